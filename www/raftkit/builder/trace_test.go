@@ -20,7 +20,7 @@ func TestSolutionsPassAndTellTheirWholeState(t *testing.T) {
 		file := buildOnce(t, labFolder(t, solution))
 		t.Run(solution, func(t *testing.T) {
 			t.Parallel()
-			trace := run(t, file, ".", 1)
+			trace := run(t, file, "3[A-D]$", 1)
 			passed := strings.Count(trace.output, "--- PASS: ")
 			if !trace.passed || passed != len(allTests) {
 				t.Fatal(trace.output)

@@ -93,7 +93,10 @@ pub fn page(cx: ViewContext<'_>) -> Html {
         View::Servers => "servers",
     };
     html! {
-        <div class="own-page" data-testid="own-page" data-page={name} key={name}>{ content }</div>
+        // Headers in a section are none of the whole page.
+        <section class="own-page" data-testid="own-page" data-page={name} key={name}>
+            { content }
+        </section>
     }
 }
 

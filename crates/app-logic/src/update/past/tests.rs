@@ -187,7 +187,7 @@ fn a_run_from_elsewhere_is_played_from_its_beginning_to_its_end_and_stays() {
     assert!(state.running());
     // After a tenth of a real second, the run has advanced by a tenth of that.
     let asked = goals(&sent(state.update(Event::PlayOn, 100.0)));
-    assert_eq!(asked[0].1, Goal::Toward(VirtualTime::new(11_000)));
+    assert_eq!(asked[0].1, at(11_000));
     let end = Event::Conductor(Box::new(found(asked[0].0, 901_000)));
     assert!(!state.update(end, 200.0).contains(&Effect::PlayOn));
     assert!(!state.running());
@@ -202,8 +202,7 @@ fn a_scene_opens_at_its_moment_and_plays_on_from_there() {
     let play = Event::Msg(Msg::Time(TimeMsg::PlayOrPause));
     assert!(state.update(play, 0.0).contains(&Effect::PlayOn));
     let asked = goals(&sent(state.update(Event::PlayOn, 100.0)));
-    let next = Goal::Toward(VirtualTime::new(410_000));
-    assert_eq!(asked[0].1, next, "a tenth of real time");
+    assert_eq!(asked[0].1, at(410_000), "a tenth of real time");
 }
 
 #[test]
