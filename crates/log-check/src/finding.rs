@@ -218,8 +218,6 @@ impl Broken {
 /// A contradiction. The lines are in the order in which they were read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Finding {
-    /// Its number among those of the group.
-    pub(crate) nth: usize,
     pub(crate) broken: Broken,
     pub(crate) grade: Grade,
     /// The servers of the two lines, which may be the same.

@@ -20,7 +20,7 @@ mod core_line;
 mod finding;
 mod json;
 mod judge;
-mod picture;
+mod logged_run;
 mod place;
 mod report;
 mod run;
@@ -38,7 +38,7 @@ use self::state_line::Json;
 
 pub use self::answer::Answer;
 pub use self::finding::Grade;
-pub use self::picture::{Lane, LogRow, Mark, Part, Picture};
+pub use self::logged_run::{LoggedMoment, LoggedRun};
 pub use self::place::Place;
 pub use self::report::{Proof, Quote, Report, Section, Verdict};
 

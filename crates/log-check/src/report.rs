@@ -4,11 +4,11 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 use symptoms::{Demo, Lang};
-use types::verdict::Invariant;
+use types::{codec, verdict::Invariant};
 
 use crate::finding::{Broken, Finding, Grade};
 use crate::judge::{Counts, Doubt, Group, Progress};
-use crate::picture::{self, Picture};
+use crate::logged_run::LoggedRun;
 use crate::place::Place;
 use crate::run::Run;
 use crate::texts::{self, Text};
@@ -85,8 +85,9 @@ pub struct Report {
     pub facts: Vec<String>,
     /// The first contradiction; absent if there is none.
     pub proof: Option<Proof>,
-    /// The run around these lines, or its end; absent if no line has a term.
-    pub picture: Option<Picture>,
+    /// The [`LoggedRun`] for the stage; absent if there is none. It is encoded, because the page
+    /// only passes it on to a program that it fetches later.
+    pub run: Option<Vec<u8>>,
     /// The line that says why the test failed; absent if there is none.
     pub reason: Option<String>,
     /// What else is known.
@@ -118,7 +119,8 @@ impl LogCheck {
         };
         let (verdict, headline) = writer.verdict(&runs, found.first());
         let proof = found.first().map(|found| writer.proof(found));
-        let picture = nth.and_then(|nth| writer.picture(runs[nth], found.first()));
+        let proved = found.first().zip(proof.as_ref());
+        let run = nth.and_then(|nth| logged_run(runs[nth], proved, &headline));
         let reason = nth.and_then(|nth| runs[nth].reason);
         let reason = reason.or_else(|| self.runs.reason());
         if let Some(run) = nth.map(|nth| runs[nth]) {
@@ -136,7 +138,7 @@ impl LogCheck {
             files: self.file_names(),
             facts: writer.facts(&runs, nth),
             proof,
-            picture,
+            run: run.map(|run| codec::encode(&run)),
             reason: reason.map(|place| writer.quote(place).text),
             sections: writer.sections,
         }
@@ -173,6 +175,18 @@ fn sound(values: &[(Text, u64)], lang: Lang) -> String {
     let parts = values.map(|(text, number)| text.with(lang, &[&count(number)]));
     let parts: Vec<String> = parts.collect();
     texts::SOUND.with(lang, &[&parts.join(texts::COMMA.plain(lang))])
+}
+
+/// Of many groups, only one in which something was found can be shown.
+fn logged_run(run: &Run, found: Option<(&Found<'_>, &Proof)>, title: &str) -> Option<LoggedRun> {
+    let mut groups = run.groups();
+    let group = match (found, groups.next(), groups.next()) {
+        (Some((found, _)), ..) => found.group,
+        (None, Some(group), None) => group,
+        _ => return None,
+    };
+    let found = found.map(|(found, proof)| (&found.finding, proof));
+    LoggedRun::new(group, found, title).filter(|_| run.doubt(group).is_none())
 }
 
 /// What is proved in a run, the first contradiction first.
@@ -504,21 +518,6 @@ impl Writer<'_> {
                 .and_then(|bug| symptoms::demo(bug, self.lang))
                 .map(Box::new),
         }
-    }
-
-    /// With many groups, only one in which something was found can be drawn.
-    fn picture(&mut self, run: &Run, found: Option<&Found<'_>>) -> Option<Picture> {
-        let mut groups = run.groups();
-        let group = match (found, groups.next(), groups.next()) {
-            (Some(found), ..) => found.group,
-            (None, Some(group), None) => group,
-            _ => return None,
-        };
-        if run.doubt(group).is_some() {
-            return None;
-        }
-        let finding = found.map(|found| &found.finding);
-        picture::draw(group, finding, |id| server(group, id), self.reread)
     }
 
     /// The later findings of the same run, and why the test failed.

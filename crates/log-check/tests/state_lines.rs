@@ -1,6 +1,7 @@
 //! State lines: every rule has a run that breaks it, and nobody is accused without a cause.
 
-use log_check::{Mark, Part};
+use log_check::LoggedRun;
+use types::codec;
 
 mod support;
 
@@ -273,7 +274,7 @@ fn a_vote_that_is_kept_for_the_next_term_accuses_nobody() {
 }
 
 #[test]
-fn the_run_is_drawn_with_both_lines_and_the_logs_there() {
+fn the_run_becomes_a_trace_with_both_lines_as_its_moments() {
     let log = lines(
         r#"{"us":10,"id":0,"life":1,"term":1,"vote":0,"leads":true,"last":2,"log":[[0,0],[1,1]]}
            {"us":20,"id":1,"life":1,"term":1,"vote":0,"last":1,"log":[[0,0],[1,1]]}
@@ -281,34 +282,40 @@ fn the_run_is_drawn_with_both_lines_and_the_logs_there() {
            {"us":40,"id":2,"life":1,"term":2,"leads":true,"last":2,"log":[[0,0],[1,1],[2,2]]}
            {"us":90,"id":0,"life":1,"term":2,"vote":1,"last":2,"log":[[0,0],[1,1]]}"#,
     );
-    let picture = report(&log).picture.expect("a picture");
-    assert!(picture.is_time);
-    assert_eq!(picture.span, (10, 90));
-    let names: Vec<&str> = picture.lanes.iter().map(|lane| &*lane.server).collect();
-    assert_eq!(names, ["S0", "S1", "S2"]);
-    let part = |span, term, leads| Part { span, term, leads };
-    assert_eq!(picture.lanes[0].parts, [part((10, 90), 1, true)]);
-    let candidate = [part((30, 40), 2, false), part((40, 90), 2, true)];
-    assert_eq!(picture.lanes[2].parts, candidate);
-    let mark = |quote, at| Mark { quote, lane: 2, at };
-    assert_eq!(picture.marks, [mark(0, 30), mark(1, 40)]);
-    let rows = picture
-        .logs
-        .iter()
-        .map(|row| (&*row.server, row.quote, row.last));
-    let wanted = [
-        ("S2", Some(0), 1),
-        ("S2", Some(1), 2),
-        ("S0", None, 2),
-        ("S1", None, 1),
-    ];
-    assert!(rows.eq(wanted), "{:?}", picture.logs);
+    let run = logged_run(&log);
+    assert!(run.has_times && run.names.is_empty());
+    let moments = run.moments.iter();
+    let moments = moments.map(|moment| (moment.quote.line, moment.server, moment.us));
+    assert!(moments.eq([(3, 2, Some(30)), (4, 2, Some(40))]), "{run:?}");
+    // The vote of the term stays, and the entry that stands for none is left out.
+    let wins = r#"{"us":40,"id":2,"life":1,"term":2,"leads":true,"vote":1,"last":2,"log":[[1,1],"#;
+    let trace = String::from_utf8_lossy(&run.lines);
+    assert!(trace.contains(wins), "{trace}");
 }
 
 #[test]
-fn without_times_the_run_is_drawn_by_lines() {
-    let log = after_election(r#"{"id":0,"life":1,"term":3}"#);
-    let picture = report(&log).picture.expect("a picture");
-    assert!(!picture.is_time && picture.marks.is_empty());
-    assert_eq!(picture.span, (1, 5));
+fn without_times_each_line_is_a_millisecond() {
+    let run = logged_run(&after_election(r#"{"id":0,"life":2,"term":3}"#));
+    assert!(!run.has_times && run.moments.is_empty());
+    assert_eq!(run.end_us, 5_000);
+    let trace = String::from_utf8_lossy(&run.lines);
+    assert!(
+        trace.contains(r#"{"us":5000,"start":0,"life":2"#),
+        "{trace}"
+    );
+}
+
+#[test]
+fn servers_with_names_get_numbers_and_a_calendar_counts_from_the_first_line() {
+    let run = logged_run(&lines(
+        r#"{"us":1700000000000000,"id":"b","life":1,"term":1,"vote":"b"}
+           {"us":1700000000000007,"id":"a","life":1,"term":1,"vote":"b"}"#,
+    ));
+    assert_eq!((run.names.join(" "), run.end_us), ("a b".to_owned(), 7));
+    let trace = String::from_utf8_lossy(&run.lines);
+    assert!(trace.contains(r#""id":1,"life":1,"term":1,"leads":false,"vote":2"#));
+}
+
+fn logged_run(log: &str) -> LoggedRun {
+    codec::decode(&report(log).run.expect("a run")).expect("a readable run")
 }

@@ -12,6 +12,7 @@ use types::{
     store::{PeerMeta, Region, RegionEpoch},
     time::{ClockRate, VirtualTime},
     verdict::Checks,
+    workload::LoadFrame,
 };
 
 use crate::{
@@ -100,6 +101,7 @@ impl TraceRun {
             blocked: ways.map(|(from, to)| (store(*from), store(*to))).collect(),
             operations: Vec::new(),
             logged: Vec::new(),
+            load: LoadFrame::default(),
             facts: Vec::new(),
             facts_skipped: 0,
             checks: Checks::default(),
@@ -248,6 +250,7 @@ fn draw_server(id: u32, server: &Server) -> StoreFrame {
         writes_per_second: 0,
         disk_full: false,
         clock_rate: ClockRate::TRUE,
+        crashes_at: None,
     }
 }
 

@@ -70,6 +70,9 @@ impl Server {
         let is_new = state.term != self.term || vote != self.vote;
         if is_new && vote == Some(id) {
             self.campaign(state.term);
+        } else if !is_new && !self.leads && state.leads == Some(false) && self.has_grown(state) {
+            // Only a leader gives entries. A log has no messages that would tell it.
+            self.campaign = None;
         }
         (self.term, self.vote) = (state.term, vote);
         self.leads = state.leads == Some(true);
@@ -80,6 +83,10 @@ impl Server {
             let log = state.log.iter();
             self.log = log.map(|(index, term)| (safe(*index), *term)).collect();
         }
+    }
+
+    fn has_grown(&self, state: &State<'_>) -> bool {
+        state.last > Some(self.last) || state.commit > Some(self.commit)
     }
 
     fn campaign(&mut self, term: u64) {

@@ -19,9 +19,9 @@ use crate::place::Place;
 
 pub(crate) use self::life::OldLife;
 use self::logs::{Committed, LeaderCommit, TermBegin};
-pub(crate) use self::progress::{Moment, Progress};
-pub(crate) use self::timeline::Axis;
-use self::timeline::Timeline;
+pub(crate) use self::progress::Progress;
+use self::timeline::{Author, Timeline};
+pub(crate) use self::timeline::{Axis, StateChange};
 
 /// A group has at most this many servers. Lines of others are not judged.
 const SERVERS_MAX: usize = 64;
@@ -125,10 +125,6 @@ pub(crate) struct Group {
     leader_commits: Vec<LeaderCommit>,
     sums: SortedMap<u64, (u64, LogLine)>,
     findings: Vec<Finding>,
-    /// The newest line of each server that told its log, at each finding.
-    states_at: Vec<Vec<(usize, Place)>>,
-    /// The same at the end of the run.
-    last_states: Vec<(usize, Place)>,
     pub(crate) doubt: Option<Doubt>,
     /// The first line of a server that forgot its term. From there on, the lines may be those of
     /// another cluster.
@@ -172,8 +168,16 @@ impl Group {
             grade: Grade::Broken,
         };
         self.progress.take(id, claim, place);
-        let has_finding = !self.findings.is_empty();
-        self.timeline.take(id, claim, place, has_finding);
+        // The stage plays a trace as it is.
+        if !self.is_traced {
+            let author = Author {
+                server: id,
+                starts: seen.life,
+                vote: claim.vote.and_then(|name| self.find(name)),
+            };
+            let has_finding = !self.findings.is_empty();
+            self.timeline.take(author, claim, place, has_finding);
+        }
         if let Some(term) = claim.term {
             self.enter_term(term, claim.source, seen);
             self.judge(term, claim, seen);
@@ -201,23 +205,6 @@ impl Group {
         self.numbers(before.as_ref(), claim, seen);
         self.logs(term, before.as_ref(), claim, seen);
         self.remember(before, term, claim, seen);
-    }
-
-    /// The newest line of each server that tells its log.
-    fn newest_states(&self) -> Vec<(usize, Place)> {
-        let servers = self.servers.iter().enumerate();
-        let states = servers.filter_map(|(id, server)| Some((id, server.state.as_ref()?)));
-        let told = states.filter(|(_, state)| state.log.is_told());
-        told.map(|(id, state)| (id, state.seen.place)).collect()
-    }
-
-    /// The newest line of each server that tells its log, at a finding or else at the end.
-    pub(crate) fn states(&self, found: Option<&Finding>) -> Vec<(usize, Place)> {
-        match found {
-            Some(found) => self.states_at[found.nth].clone(),
-            None if self.last_states.is_empty() => self.newest_states(),
-            None => self.last_states.clone(),
-        }
     }
 
     fn remember(&mut self, before: Option<State>, term: u64, claim: &Claim<'_>, seen: LogLine) {
@@ -379,9 +366,7 @@ impl Group {
             true => (one, other),
             false => (other, one),
         };
-        self.states_at.push(self.newest_states());
         self.findings.push(Finding {
-            nth: self.findings.len(),
             broken,
             grade: one.grade.max(other.grade),
             servers: (first.server, second.server),
@@ -454,9 +439,13 @@ impl Group {
         &self.servers[id].name
     }
 
+    /// The servers, without the words for "nobody".
+    pub(crate) fn known_servers(&self) -> impl Iterator<Item = usize> {
+        (0..self.servers.len()).filter(|id| self.servers[*id].is_known)
+    }
+
     /// Nothing more will come: forgets what only later lines would be compared with.
     pub(crate) fn finish(&mut self) {
-        self.last_states = self.newest_states();
         self.wins.clear();
         self.begins.clear();
         self.sums.clear();

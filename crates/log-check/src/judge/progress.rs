@@ -5,15 +5,15 @@ use types::sorted::SortedSet;
 use crate::claim::Claim;
 use crate::place::Place;
 
-/// When something was seen.
+/// The line that told something, and its time.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Moment {
+pub(crate) struct Sighting {
     /// Absent if the line tells no time.
     pub(crate) us: Option<u64>,
     pub(crate) place: Place,
 }
 
-impl Moment {
+impl Sighting {
     /// The time from `earlier` to this moment, in microseconds.
     pub(crate) fn since(self, earlier: Self) -> Option<u64> {
         self.us?.checked_sub(earlier.us?)
@@ -24,11 +24,11 @@ impl Moment {
 #[derive(Debug, Default)]
 pub(crate) struct Progress {
     /// The highest commit index, and when it was first seen.
-    pub(crate) commit: Option<(u64, Moment)>,
+    pub(crate) commit: Option<(u64, Sighting)>,
     /// When a leader was last seen.
-    pub(crate) led: Option<Moment>,
+    pub(crate) led: Option<Sighting>,
     /// The newest line.
-    pub(crate) end: Moment,
+    pub(crate) end: Sighting,
     /// Every term that a line told.
     terms: SortedSet<u64>,
     /// The newest end of the log of each server.
@@ -37,7 +37,7 @@ pub(crate) struct Progress {
 
 impl Progress {
     pub(super) fn take(&mut self, server: usize, claim: &Claim<'_>, place: Place) {
-        let now = Moment {
+        let now = Sighting {
             us: claim.us,
             place,
         };

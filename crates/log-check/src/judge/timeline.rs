@@ -1,82 +1,92 @@
-//! The leader of each term, and its time: for a picture of the run, never for a verdict.
+//! The states of all servers, one after the other: to show the run, never for a verdict.
+
+use std::rc::Rc;
 
 use crate::claim::Claim;
 use crate::place::Place;
 
-use super::progress::Moment;
+use super::progress::Sighting;
 
 /// So many changes of a group are kept. Without a finding, the older half makes room for new ones.
-const CHANGES_MAX: usize = 2_000;
+const CHANGES_MAX: usize = 1_000;
+/// So many terms of a log are kept. The stage shows fewer entries than that.
+const TERMS_MAX: usize = 64;
 
-/// A server enters a term, wins it, or loses it.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Change {
-    pub(crate) server: usize,
-    pub(crate) at: Moment,
+/// What the lines of a server have told so far. What none has told is absent.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct KnownState {
+    /// How often the server has started again.
+    pub(crate) starts: u32,
     pub(crate) term: u64,
+    /// The place of a name in the group. It may be a word for "nobody".
+    pub(crate) vote: Option<usize>,
     pub(crate) leads: bool,
+    pub(crate) commit: Option<u64>,
+    pub(crate) applied: Option<u64>,
+    /// Where each term begins, and the last index.
+    pub(crate) log: Option<(Rc<[(u64, u64)]>, u64)>,
+}
+
+/// A line that tells something new of a server.
+#[derive(Debug, Clone)]
+pub(crate) struct StateChange {
+    pub(crate) server: usize,
+    pub(crate) at: Sighting,
+    pub(crate) state: KnownState,
 }
 
 /// The changes of a group, in the order in which they were read.
 #[derive(Debug, Default)]
 pub(crate) struct Timeline {
-    pub(crate) changes: Vec<Change>,
-    /// The term of each server, and whether it leads.
-    newest: Vec<Option<(u64, bool)>>,
+    pub(crate) changes: Vec<StateChange>,
+    newest: Vec<Option<KnownState>>,
+    /// The first change that found no room.
+    end: Option<Place>,
     /// Whether a line told no time.
     lacks_time: bool,
     /// Whether lines came from several files.
     has_files: bool,
 }
 
+/// What the judge knows of a line beside what it claims.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Author {
+    pub(super) server: usize,
+    pub(super) starts: u32,
+    pub(super) vote: Option<usize>,
+}
+
 impl Timeline {
     /// Takes in what a line says. Once something was found, the changes around it stay.
-    pub(super) fn take(
-        &mut self,
-        server: usize,
-        claim: &Claim<'_>,
-        place: Place,
-        has_finding: bool,
-    ) {
-        let at = Moment {
-            us: claim.us,
-            place,
-        };
+    pub(super) fn take(&mut self, by: Author, claim: &Claim<'_>, place: Place, has_finding: bool) {
+        if self.end.is_some() {
+            return;
+        }
         self.lacks_time |= claim.us.is_none();
-        self.has_files |= self
-            .changes
-            .first()
-            .is_some_and(|first| first.at.place.file != place.file);
-        let size = self.newest.len().max(server + 1);
+        let first = self.changes.first();
+        self.has_files |= first.is_some_and(|first| first.at.place.file != place.file);
+        let size = self.newest.len().max(by.server + 1);
         self.newest.resize(size, None);
-        let before = self.newest[server];
-        let Some(term) = claim.term.or(before.map(|(term, _)| term)) else {
+        let before = self.newest[by.server].as_ref();
+        let state = KnownState::after(before, by, claim);
+        let Some(state) = state.filter(|state| Some(state) != before) else {
             return;
         };
-        let led = before == Some((term, true));
-        let leads = claim.leads.unwrap_or(led);
-        if before == Some((term, leads)) {
-            return;
+        match (self.changes.len() >= CHANGES_MAX, has_finding) {
+            (true, true) => return self.end = Some(place),
+            (true, false) => self.forget_half(),
+            (false, _) => {}
         }
-        if self.changes.len() >= CHANGES_MAX {
-            if has_finding {
-                return;
-            }
-            self.forget_half();
-        }
-        self.newest[server] = Some((term, leads));
-        self.changes.push(Change {
-            server,
-            at,
-            term,
-            leads,
-        });
+        self.newest[by.server] = Some(state.clone());
+        let (server, us) = (by.server, claim.us);
+        let at = Sighting { us, place };
+        self.changes.push(StateChange { server, at, state });
     }
 
     /// Forgets the older half, but not the state in which each server was then.
     fn forget_half(&mut self) {
         let newer = self.changes.split_off(CHANGES_MAX / 2);
-        let mut states: Vec<Change> = Vec::new();
+        let mut states: Vec<StateChange> = Vec::new();
         for change in self.changes.drain(..).rev() {
             if states.iter().all(|state| state.server != change.server) {
                 states.push(change);
@@ -87,9 +97,16 @@ impl Timeline {
         self.changes.extend(newer);
     }
 
-    /// How to place a moment on an axis: by its time, or else by its line. Absent if neither can be
+    /// The change that led to the state in a line; absent if it is not kept.
+    pub(crate) fn change_at(&self, server: usize, place: Place) -> Option<&StateChange> {
+        let is_it = |change: &&StateChange| change.server == server && change.at.place <= place;
+        let change = self.changes.iter().rfind(is_it);
+        change.filter(|_| self.end.is_none_or(|end| place < end))
+    }
+
+    /// How to order the changes: by their times, or else by their lines. Absent if neither can be
     /// compared.
-    pub(crate) fn axis(&self) -> Option<Axis> {
+    pub(crate) const fn axis(&self) -> Option<Axis> {
         match (self.lacks_time, self.has_files) {
             (false, _) => Some(Axis::Time),
             (true, false) => Some(Axis::Lines),
@@ -98,7 +115,35 @@ impl Timeline {
     }
 }
 
-/// What the axis of a picture counts.
+impl KnownState {
+    /// The state after a line. Lines of etcd and TiKV tell only a part of it.
+    fn after(before: Option<&Self>, by: Author, claim: &Claim<'_>) -> Option<Self> {
+        let term = claim.term.or(before.map(|before| before.term))?;
+        let of_life = before.filter(|before| before.starts == by.starts);
+        let of_term = of_life.filter(|before| before.term == term);
+        let log = before.and_then(|before| before.log.clone());
+        let terms = || {
+            let runs = claim.log.runs(u64::MAX).map(|run| (run.from, run.term));
+            runs.skip(claim.log.terms.len().saturating_sub(TERMS_MAX))
+        };
+        let log = match log {
+            _ if !claim.log.is_told() => log,
+            Some((old, _)) if terms().eq(old.iter().copied()) => Some((old, claim.log.last)),
+            _ => Some((terms().collect(), claim.log.last)),
+        };
+        Some(Self {
+            starts: by.starts,
+            term,
+            vote: by.vote.or(of_term.and_then(|before| before.vote)),
+            leads: claim.leads.unwrap_or(of_term.is_some_and(|it| it.leads)),
+            commit: claim.commit.or(of_life.and_then(|before| before.commit)),
+            applied: claim.applied.or(of_life.and_then(|before| before.applied)),
+            log,
+        })
+    }
+}
+
+/// What orders the changes of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Axis {
     Time,
@@ -106,11 +151,11 @@ pub(crate) enum Axis {
 }
 
 impl Axis {
-    /// Where a moment is: microseconds, or a line.
-    pub(crate) fn of(self, moment: Moment) -> u64 {
+    /// The time of a line in microseconds. Without times, each line counts as a millisecond.
+    pub(crate) fn us(self, line: Sighting) -> u64 {
         match self {
-            Self::Time => moment.us.unwrap_or_default(),
-            Self::Lines => moment.place.line.into(),
+            Self::Time => line.us.unwrap_or_default(),
+            Self::Lines => u64::from(line.place.line) * 1_000,
         }
     }
 }
@@ -119,33 +164,50 @@ impl Axis {
 mod tests {
     use super::*;
 
+    fn line(line: u32) -> Place {
+        Place {
+            line,
+            ..Place::default()
+        }
+    }
+
+    const fn by(server: usize) -> Author {
+        Author {
+            server,
+            starts: 0,
+            vote: None,
+        }
+    }
+
     fn timeline(lines: u32, has_finding: bool) -> Timeline {
         let mut timeline = Timeline::default();
-        for line in 1..=lines {
+        for number in 1..=lines {
             let claim = Claim {
-                term: Some(line.into()),
+                term: Some(number.into()),
                 ..Claim::default()
             };
-            let place = Place {
-                line,
-                ..Place::default()
-            };
             // The second server speaks only once.
-            let server = usize::from(line == 2);
-            timeline.take(server, &claim, place, has_finding);
+            let server = usize::from(number == 2);
+            timeline.take(by(server), &claim, line(number), has_finding);
         }
         timeline
     }
 
     #[test]
     fn a_long_run_keeps_its_end_and_a_finding_keeps_what_was_around_it() {
-        let term = |change: Option<&Change>| change.map(|change| change.term);
-        let long = timeline(5_000, false).changes;
-        assert!(long.len() <= CHANGES_MAX);
-        assert_eq!(term(long.last()), Some(5_000));
-        assert!(long.iter().any(|change| change.server == 1));
-        let found = timeline(5_000, true).changes;
-        assert_eq!(term(found.last()), Some(2_000));
+        let term = |timeline: &Timeline, server, number| {
+            let change = timeline.change_at(server, line(number));
+            change.map(|change| change.state.term)
+        };
+        let long = timeline(5_000, false);
+        assert!(long.changes.len() <= CHANGES_MAX);
+        assert_eq!(term(&long, 0, 5_000), Some(5_000));
+        assert_eq!((term(&long, 0, 3), term(&long, 1, 3)), (None, Some(2)));
+        let found = timeline(5_000, true);
+        assert_eq!(
+            (term(&found, 0, 3), term(&found, 0, 5_000)),
+            (Some(3), None)
+        );
     }
 
     #[test]
@@ -157,10 +219,10 @@ mod tests {
                 leads,
                 ..Claim::default()
             };
-            timeline.take(0, &claim, Place::default(), false);
+            timeline.take(by(0), &claim, Place::default(), false);
         }
-        let roles: Vec<bool> = timeline.changes.iter().map(|one| one.leads).collect();
-        assert_eq!(roles, [false, true]);
+        let roles = timeline.changes.iter().map(|one| one.state.leads);
+        assert_eq!(roles.collect::<Vec<_>>(), [false, true]);
         assert_eq!(timeline.axis(), Some(Axis::Lines));
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::line::{Field, Line, State, Timed};
+use super::line::{Field, Line, State, Timed, command_of};
 use super::message::Fields;
 use super::outcome::Code;
 
@@ -19,16 +19,40 @@ pub struct ServerField {
     pub code: Option<Code>,
 }
 
+/// An entry in the log of a server.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LogEntry {
+    /// Counts from 1.
+    pub index: u64,
+    /// The term of the leader that made it.
+    pub term: u64,
+    /// What `Start` got; absent if the leader made the entry by itself.
+    pub command: Option<String>,
+}
+
 /// How all fields of all servers change in a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct FieldHistory {
     names: Vec<(Field, String)>,
     /// The changes of each field of a server, in the order of time.
-    changes: BTreeMap<(u32, Field), Vec<Change>>,
+    changes: BTreeMap<(u32, Field), Vec<FieldChange>>,
+    /// The logs of each server, in the order of time.
+    logs: BTreeMap<u32, Vec<LogChange>>,
+    /// The commands by the index and the term of their entries. Absent if two leaders of one term
+    /// gave it different ones.
+    commands: BTreeMap<(u64, u64), Option<String>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Change {
+struct LogChange {
+    us: u64,
+    /// Where each term begins: pairs of an index and a term.
+    terms: Vec<(u64, u64)>,
+    last: u64,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct FieldChange {
     us: u64,
     value: String,
     code: Option<Code>,
@@ -45,9 +69,17 @@ impl FieldHistory {
 
     /// Reads the next lines of the same run.
     pub fn extend(&mut self, lines: &[u8]) {
-        let timed = lines.split(|byte| *byte == b'\n').filter_map(Timed::read);
-        for Timed { us, line, .. } in timed {
+        for text in lines.split(|byte| *byte == b'\n') {
+            let Some(Timed { us, line, .. }) = Timed::read(text) else {
+                continue;
+            };
             match line {
+                Line::Command { index, term, .. } => {
+                    let command = command_of(text);
+                    let known = self.commands.entry((index, term));
+                    let known = known.or_insert_with(|| command.clone());
+                    known.take_if(|known| Some(&*known) != command.as_ref());
+                }
                 Line::Kit(fields) if self.names.is_empty() => self.names = names(fields),
                 Line::State(state) => self.take(us, &state),
                 _ => {}
@@ -72,7 +104,38 @@ impl FieldHistory {
         self.names.iter().filter_map(field).collect()
     }
 
+    /// The newest entries of a server at a moment, at most `count`, the oldest first. There are
+    /// none unless the trace tells commands.
+    #[must_use]
+    pub fn entries(&self, server: u32, us: u64, count: u64) -> Vec<LogEntry> {
+        let logs = self.logs.get(&server).map_or(&[][..], Vec::as_slice);
+        let log = logs[..logs.partition_point(|log| log.us <= us)].last();
+        let Some(log) = log.filter(|_| self.commands.values().any(Option::is_some)) else {
+            return Vec::new();
+        };
+        let entry = |index: u64| {
+            let runs = log.terms.partition_point(|(first, _)| *first <= index);
+            let (_, term) = *log.terms[..runs].last()?;
+            let command = self.commands.get(&(index, term)).cloned().flatten();
+            Some(LogEntry {
+                index,
+                term,
+                command,
+            })
+        };
+        let first = log.last.saturating_sub(count).saturating_add(1);
+        (first..=log.last).filter_map(entry).collect()
+    }
+
     fn take(&mut self, us: u64, state: &State<'_>) {
+        let logs = self.logs.entry(state.server).or_default();
+        let is_known = |last, log: &LogChange| log.last == last && log.terms == state.log;
+        if let Some(last) = state.last
+            && !logs.last().is_some_and(|log| is_known(last, log))
+        {
+            let terms = state.log.clone();
+            logs.push(LogChange { us, terms, last });
+        }
         let number = |number: Option<u64>| number.map(|number| number.to_string());
         let leads = state.leads.map(|leads| match leads {
             true => "leader".to_owned(),
@@ -95,7 +158,7 @@ impl FieldHistory {
             let code = state.causes.assignment(field);
             let cut = || state.causes.assignment(Field::Cut);
             let code = code.or_else(|| cut().filter(|_| field == Field::Log));
-            changes.push(Change { us, value, code });
+            changes.push(FieldChange { us, value, code });
         }
     }
 }
@@ -173,5 +236,20 @@ mod tests {
         assert_eq!(at(70)[1], "votedFor=2@70:15");
         assert_eq!(at(70)[3], "l=1–4: T1, 5: T3@70:30");
         assert!(at(1).is_empty() && history.at(4, 70).is_empty());
+    }
+
+    #[test]
+    fn an_entry_has_its_command_unless_two_leaders_gave_it_different_ones() {
+        let commands = r#"
+{"us":60,"command":4,"to":1,"in":1,"is":104}
+{"us":61,"command":5,"to":1,"in":1,"is":105}
+{"us":62,"command":3,"to":1,"in":1,"is":103}
+{"us":63,"command":3,"to":2,"in":1,"is":999}"#;
+        let history = FieldHistory::read((RUN.replace(",\n", ",") + commands).as_bytes());
+        let entries = history.entries(3, 70, 3).into_iter();
+        let entries: Vec<_> = entries.map(|it| (it.index, it.term, it.command)).collect();
+        let known = Some("104".to_owned());
+        assert_eq!(entries, [(3, 1, None), (4, 1, known), (5, 3, None)]);
+        assert_eq!(history.entries(3, 60, 3), []);
     }
 }

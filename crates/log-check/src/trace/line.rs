@@ -622,6 +622,17 @@ impl Causes<'_> {
     }
 }
 
+/// The line of code or of the test that a line of the trace names.
+pub(super) fn code_of(line: &[u8]) -> Option<Code> {
+    Object::read(line)?.causes().place()
+}
+
+/// The command in a line that tells the answer of `Start`, as it is written.
+pub(super) fn command_of(line: &[u8]) -> Option<String> {
+    let command = Object::read(line)?.get("is")?;
+    Some(text(command.name().unwrap_or(command.text())))
+}
+
 /// Reads `raft.go:187`, perhaps with a function after it.
 fn code(named: &[u8]) -> Option<Code> {
     let mut words = named.splitn(2, |byte| *byte == b' ');

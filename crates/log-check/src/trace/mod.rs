@@ -21,7 +21,9 @@ mod sources;
 mod standstill;
 mod steps;
 mod stores;
+mod test_actions;
 mod texts;
+pub mod why;
 
 use std::collections::BTreeMap;
 
@@ -30,7 +32,7 @@ use self::line::is_traced;
 use self::requests::Requests;
 use self::stores::Stores;
 
-pub use self::history::{FieldHistory, ServerField};
+pub use self::history::{FieldHistory, LogEntry, ServerField};
 pub use self::line::{
     Applied, Causes, Disk, Line, Request, Saved, State, Step, Still, StoreLine, Timed,
 };
@@ -38,6 +40,7 @@ pub use self::members::Members;
 pub use self::message::{Fields, Kind, Value};
 pub use self::outcome::{BrokenRule, Code, Moment, Outcome, STORES_MAX, Standstill, store_of};
 pub use self::request::{Answer, Ask, Call, Text};
+pub use self::test_actions::{Fault, TestAction, TestActions};
 
 pub(crate) use self::report::report;
 pub(crate) use self::stores::StoreFault;

@@ -80,7 +80,7 @@ pub(crate) fn report(
         files,
         facts,
         proof: broken.map(|broken| proof(broken, lang)),
-        picture: None,
+        run: None,
         reason: None,
         sections: sections.into_iter().flatten().collect(),
     }

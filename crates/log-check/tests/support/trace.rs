@@ -331,6 +331,11 @@ impl Trace {
         (broken.title(Lang::En), line.unwrap_or_default(), moments)
     }
 
+    /// All lines as one text.
+    pub(crate) fn text(&self) -> Vec<u8> {
+        self.lines.join("\n").into_bytes()
+    }
+
     pub(crate) fn lines(&self) -> &[String] {
         &self.lines
     }

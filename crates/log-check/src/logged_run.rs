@@ -1,0 +1,167 @@
+//! The run in a log, written as a trace, so that the stage plays it like any other.
+
+use std::fmt::Write as _;
+
+use serde::{Deserialize, Serialize};
+
+use crate::finding::Finding;
+use crate::judge::{Axis, Group, StateChange};
+use crate::report::{Proof, Quote};
+
+/// The stage has room for so many servers.
+const SERVERS_MAX: usize = 9;
+/// Later times are those of a calendar, and count from the first line instead. In microseconds.
+const HOUR_US: u64 = 3_600_000_000;
+/// The names of the fields, as a trace tells them.
+const FIELDS: &str = concat!(
+    r#""kit":{"term":"term","vote":"vote","role":"leads","#,
+    r#""commit":"commit","applied":"applied","log":"log"}"#
+);
+
+/// The run around the lines of a proof, or the end of a run without one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LoggedRun {
+    /// What is wrong, or the verdict on a log without a proof.
+    pub title: String,
+    /// What is often behind it; empty without a proof.
+    pub advice: String,
+    /// The states as a trace. A log has no messages.
+    pub lines: Vec<u8>,
+    /// The time of its last line, in microseconds.
+    pub end_us: u64,
+    /// The lines of the proof.
+    pub moments: Vec<LoggedMoment>,
+    /// Whether the log tells times. Otherwise each of its lines counts as a millisecond.
+    pub has_times: bool,
+    /// The names in the log of the servers S1, S2 and so on; empty if it has small numbers.
+    pub names: Vec<String>,
+}
+
+/// A line of a proof.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LoggedMoment {
+    /// The line as it stands in the log.
+    pub quote: Quote,
+    /// Its server, by its number on the stage.
+    pub server: u32,
+    /// When the server got into this state; absent if that is too long before the other line.
+    pub us: Option<u64>,
+}
+
+/// The numbers of the servers on the stage, by their places in the group.
+struct Numbering(Vec<(usize, u32)>);
+
+impl Numbering {
+    /// Small numbers stay. Other names are numbered from 1, and returned in that order.
+    fn new(group: &Group) -> Option<(Self, Vec<String>)> {
+        let name = |id: usize| String::from_utf8_lossy(group.server(id)).into_owned();
+        let mut ids: Vec<usize> = group.known_servers().collect();
+        ids.sort_by_key(|id| name(*id));
+        if ids.len() > SERVERS_MAX {
+            return None;
+        }
+        let digit = |id: &usize| match group.server(*id) {
+            [digit @ b'0'..=b'9'] => Some((*id, u32::from(digit - b'0'))),
+            _ => None,
+        };
+        Some(match ids.iter().map(digit).collect() {
+            Some(numbers) => (Self(numbers), Vec::new()),
+            None => {
+                let names = ids.iter().map(|id| name(*id)).collect();
+                (Self(ids.into_iter().zip(1..).collect()), names)
+            }
+        })
+    }
+
+    fn of(&self, id: usize) -> Option<u32> {
+        let found = self.0.iter().find(|(one, _)| *one == id);
+        found.map(|(_, number)| *number)
+    }
+}
+
+impl LoggedRun {
+    /// Absent if the lines of the group have no order, or if the stage has no room for it.
+    pub(crate) fn new(
+        group: &Group,
+        found: Option<(&Finding, &Proof)>,
+        headline: &str,
+    ) -> Option<Self> {
+        let timeline = &group.timeline;
+        let axis = timeline.axis()?;
+        let (numbers, names) = Numbering::new(group)?;
+        let mut changes: Vec<&StateChange> = timeline.changes.iter().collect();
+        changes.sort_by_key(|change| axis.us(change.at));
+        let first = axis.us(changes.first()?.at);
+        let zero = if first > HOUR_US { first } else { 0 };
+        let us = |change: &StateChange| axis.us(change.at) - zero;
+        let mut lines = format!("{{\"us\":{},{FIELDS}}}\n", first - zero);
+        let mut lives = [None; SERVERS_MAX + 1];
+        for change in &changes {
+            let server = numbers.of(change.server)?;
+            let life = change.state.starts + 1;
+            let (us, known) = (us(change), &mut lives[server as usize]);
+            if known.replace(life) != Some(life) {
+                let _ = writeln!(
+                    lines,
+                    r#"{{"us":{us},"start":{server},"life":{life},"of":0}}"#
+                );
+            }
+            let state = state(change, &numbers);
+            let _ = writeln!(lines, r#"{{"us":{us},"id":{server},"life":{life}{state}}}"#);
+        }
+        let mut moments = Vec::new();
+        if let Some((
+            Finding {
+                servers, places, ..
+            },
+            proof,
+        )) = found
+        {
+            let quoted = [(servers.0, places.0), (servers.1, places.1)];
+            for ((id, place), quote) in quoted.into_iter().zip(&proof.quotes) {
+                moments.push(LoggedMoment {
+                    quote: quote.clone(),
+                    server: numbers.of(id)?,
+                    us: timeline.change_at(id, place).map(us),
+                });
+            }
+        }
+        let proof = found.map(|(_, proof)| proof);
+        Some(Self {
+            title: proof.map_or(headline, |proof| &proof.what).to_owned(),
+            advice: proof.map(|proof| proof.cause.clone()).unwrap_or_default(),
+            lines: lines.into_bytes(),
+            end_us: us(changes.last()?),
+            moments,
+            has_times: axis == Axis::Time,
+            names,
+        })
+    }
+}
+
+/// The fields of a state that the log has told, each after a comma.
+fn state(change: &StateChange, numbers: &Numbering) -> String {
+    let state = &change.state;
+    let mut text = format!(r#","term":{},"leads":{}"#, state.term, state.leads);
+    // Writing to a text cannot fail.
+    if let Some(vote) = state.vote {
+        let _ = write!(
+            text,
+            r#","vote":{}"#,
+            numbers.of(vote).map_or(-1, i64::from)
+        );
+    }
+    for (name, index) in [("commit", state.commit), ("applied", state.applied)] {
+        if let Some(index) = index {
+            let _ = write!(text, r#","{name}":{index}"#);
+        }
+    }
+    if let Some((terms, last)) = &state.log {
+        let terms = terms
+            .iter()
+            .map(|(index, term)| format!("[{index},{term}]"));
+        let terms = terms.collect::<Vec<_>>().join(",");
+        let _ = write!(text, r#","last":{last},"log":[{terms}]"#);
+    }
+    text
+}

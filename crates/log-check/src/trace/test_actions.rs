@@ -1,0 +1,178 @@
+//! The faults that a test caused, each with its line in the test.
+
+use std::collections::BTreeSet;
+
+use super::line::{Line, Timed, code_of};
+use super::outcome::{Code, store_of};
+
+/// A test needs a few microseconds to cut all links of a server. Changes that are at most so far
+/// apart, and come from the same line, are one action.
+const TOGETHER_US: u64 = 1_000;
+/// The key that says what a line is about stands within so many bytes of it.
+const KEY_WITHIN: usize = 48;
+
+/// What a test did to its servers.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Fault {
+    /// It crashed these servers.
+    Crash(BTreeSet<u32>),
+    /// It started these servers again.
+    Restart(BTreeSet<u32>),
+    /// It cut these links, each given by its two servers with the lower number first.
+    Cut(BTreeSet<(u32, u32)>),
+    /// It mended these links.
+    Mend(BTreeSet<(u32, u32)>),
+    /// The network loses and delays messages from now on, or it does so no more.
+    Unreliable(bool),
+}
+
+/// A fault with its time and its cause.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TestAction {
+    /// Virtual microseconds since the run began.
+    pub us: u64,
+    /// What was done.
+    pub fault: Fault,
+    /// The line of the test; absent if a person did it.
+    pub code: Option<Code>,
+}
+
+/// All actions of a run. How a test sets up its servers is none.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct TestActions {
+    all: Vec<TestAction>,
+    /// Links that were up once. A link from a store to itself stands for all of its links.
+    up: BTreeSet<(u32, u32)>,
+    cut: BTreeSet<(u32, u32)>,
+    down: BTreeSet<u32>,
+    is_unreliable: bool,
+}
+
+impl TestActions {
+    /// Reads the next lines of a run. Most lines are skipped after a look at their first bytes.
+    pub fn extend(&mut self, lines: &[u8]) {
+        for text in lines
+            .split(|byte| *byte == b'\n')
+            .filter(|it| is_action(it))
+        {
+            let Some(Timed { us, group, line }) = Timed::read(text) else {
+                continue;
+            };
+            if let Some(fault) = self.fault(&line, group) {
+                self.push(us, fault, code_of(text));
+            }
+        }
+    }
+
+    /// The actions up to a moment, the oldest first.
+    #[must_use]
+    pub fn until(&self, us: u64) -> &[TestAction] {
+        &self.all[..self.all.partition_point(|action| action.us <= us)]
+    }
+
+    fn fault(&mut self, line: &Line<'_>, group: u32) -> Option<Fault> {
+        match *line {
+            Line::Kill { server, .. } => {
+                let store = store_of(server);
+                self.down
+                    .insert(store)
+                    .then(|| Fault::Crash([store].into()))
+            }
+            Line::Start { server, .. } => {
+                let store = store_of(server);
+                if group > 0 {
+                    // Nobody has to connect the stores of a TinyKV.
+                    self.up.insert((store, store));
+                }
+                self.down
+                    .remove(&store)
+                    .then(|| Fault::Restart([store].into()))
+            }
+            Line::Link { from, to, is_up } if from != to => self.link((from, to), is_up),
+            Line::Network { setting, is_on } if setting == b"Reliable" => {
+                let was = std::mem::replace(&mut self.is_unreliable, !is_on);
+                (was == is_on).then_some(Fault::Unreliable(!is_on))
+            }
+            _ => None,
+        }
+    }
+
+    fn link(&mut self, (from, to): (u32, u32), is_up: bool) -> Option<Fault> {
+        let both = [(from.min(to), from.max(to))].into();
+        if is_up {
+            self.up.insert((from, to));
+            return self.cut.remove(&(from, to)).then_some(Fault::Mend(both));
+        }
+        let was_up = self.up.contains(&(from, to)) || self.up.contains(&(from, from));
+        (was_up && self.cut.insert((from, to))).then_some(Fault::Cut(both))
+    }
+
+    fn push(&mut self, us: u64, fault: Fault, code: Option<Code>) {
+        let is_near = |action: &&mut TestAction| us.saturating_sub(action.us) <= TOGETHER_US;
+        let near = self.all.iter_mut().rev().take_while(is_near);
+        for action in near.filter(|action| action.code == code) {
+            match (&mut action.fault, &fault) {
+                (Fault::Crash(all), Fault::Crash(one))
+                | (Fault::Restart(all), Fault::Restart(one)) => return all.extend(one),
+                (Fault::Cut(all), Fault::Cut(one)) | (Fault::Mend(all), Fault::Mend(one)) => {
+                    return all.extend(one);
+                }
+                _ => {}
+            }
+        }
+        self.all.push(TestAction { us, fault, code });
+    }
+}
+
+impl Fault {
+    /// Whether it makes life harder for the servers.
+    #[must_use]
+    pub const fn is_harmful(&self) -> bool {
+        matches!(self, Self::Crash(_) | Self::Cut(_) | Self::Unreliable(true))
+    }
+}
+
+fn is_action(line: &[u8]) -> bool {
+    let begin = &line[..line.len().min(KEY_WITHIN)];
+    let mut keys = begin.split(|byte| *byte == b'"');
+    keys.any(|key| matches!(key, b"kill" | b"start" | b"link" | b"net"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const RUN: &str = r#"{"us":1,"net":"Reliable","on":true,"at":"test_test.go:14"}
+{"us":2,"start":0,"life":1,"of":3,"at":"test_test.go:14"}
+{"us":2,"link":[0,1],"up":false,"at":"test_test.go:14"}
+{"us":3,"link":[0,1],"up":true,"at":"test_test.go:14"}
+{"us":3,"link":[1,0],"up":true,"at":"test_test.go:14"}
+{"us":3,"link":[2,1],"up":true,"at":"test_test.go:14"}
+{"us":5000,"link":[0,1],"up":false,"at":"test_test.go:62"}
+{"us":5001,"link":[1,0],"up":false,"at":"test_test.go:62"}
+{"us":5001,"kill":1,"life":2,"at":"test_test.go:62"}
+{"us":5002,"link":[2,1],"up":false,"at":"test_test.go:62"}
+{"us":9000,"start":1,"life":4,"of":3,"at":"test_test.go:70"}
+{"us":9000,"link":[0,1],"up":true,"at":"test_test.go:71"}
+{"us":9500,"net":"Reliable","on":false}"#;
+
+    #[test]
+    fn what_one_line_of_a_test_does_at_once_is_one_action_and_the_set_up_is_none() {
+        let mut actions = TestActions::default();
+        actions.extend(RUN.as_bytes());
+        let tell = |action: &TestAction| {
+            let line = action.code.as_ref().map(|code| code.line);
+            (action.fault.clone(), line)
+        };
+        let all: Vec<_> = actions.until(u64::MAX).iter().map(tell).collect();
+        let expected = [
+            (Fault::Cut([(0, 1), (1, 2)].into()), Some(62)),
+            (Fault::Crash([1].into()), Some(62)),
+            (Fault::Restart([1].into()), Some(70)),
+            (Fault::Mend([(0, 1)].into()), Some(71)),
+            (Fault::Unreliable(true), None),
+        ];
+        assert_eq!(all, expected);
+        assert_eq!(actions.until(4_999), []);
+    }
+}

@@ -1,0 +1,104 @@
+//! Why a commit index is as high as it is, and no higher.
+
+use super::past::{Past, Position, Rpc, Seen};
+use super::texts::{self, Name, Names, say};
+use super::{Explanation, Reason};
+use crate::trace::line::Field;
+use crate::trace::message::Kind;
+
+pub(super) fn commit(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
+    let name = now.name();
+    let Some(index) = now.state.commit else {
+        let summary = say(texts::COMMIT_UNKNOWN, &[&name]);
+        let reasons = Vec::new();
+        return Explanation { summary, reasons };
+    };
+    let mut reasons = vec![last_commit(past, now, index)];
+    let next = index.saturating_add(1);
+    let summary = match now.term_at(next) {
+        None => say(texts::ALL_COMMITTED, &[&name, &index]),
+        Some(_) if !now.leads() => say(texts::WAITS_FOR_LEADER, &[&name, &index]),
+        Some(term) => {
+            let holders = holders(past, past.end(), (next, term));
+            let states = past.all_states(past.end()).into_iter();
+            let lacking = states.filter(|seen| !holders.iter().any(|one| one.at == seen.at));
+            reasons.extend(lacking.filter_map(|seen| lacks(past, now, seen)));
+            let count = holders.len() as u64;
+            let has_own_entry = now
+                .log_end()
+                .is_some_and(|(last, _)| last == now.state.term);
+            let text = match past.voters(now) {
+                Some(all) if count <= all / 2 => texts::NO_MAJORITY,
+                _ if !has_own_entry => texts::OLDER_TERM,
+                _ => texts::NOT_COMMITTED_YET,
+            };
+            say(text, &[&name, &next, &names(&holders), &term])
+        }
+    };
+    Explanation { summary, reasons }
+}
+
+/// How the commit index became what it is.
+fn last_commit(past: &Past<'_>, now: Seen<'_, '_>, index: u64) -> Reason {
+    let name = now.name();
+    let (set, before) = past.change(now, |state| state.commit);
+    if before.is_none() {
+        return past.changed(
+            set,
+            Field::Commit,
+            say(texts::STARTS_WITH, &[&name, &index]),
+        );
+    }
+    if let Some(term) = set.term_at(index).filter(|_| set.leads()) {
+        let holders = holders(past, set.at + 1, (index, term));
+        let values: [&dyn texts::Word; 5] =
+            [&name, &index, &term, &set.state.term, &names(&holders)];
+        let code = set.state.causes.assignment(Field::Commit);
+        let evidence = holders.iter().map(|seen| seen.at).collect();
+        let place = (set.at, set.state.server);
+        return past.reason(place, say(texts::COMMITS, &values), code, evidence);
+    }
+    let sentence = match past.handled(set) {
+        Some(rpc) => say(
+            texts::TAKES_COMMIT,
+            &[&name, &index, &Name(rpc.request.from)],
+        ),
+        None => say(texts::SETS_COMMIT, &[&name, &index]),
+    };
+    past.changed(set, Field::Commit, sentence)
+}
+
+/// The servers that have an entry, given by its index and its term. Some have it in a snapshot.
+fn holders<'p, 'a>(past: &'p Past<'a>, end: Position, entry: (u64, u64)) -> Vec<Seen<'p, 'a>> {
+    let has = |seen: &Seen<'_, '_>| match seen.term_at(entry.0) {
+        Some(term) => term == entry.1,
+        None => seen.state.last >= Some(entry.0),
+    };
+    past.all_states(end).into_iter().filter(has).collect()
+}
+
+fn names(servers: &[Seen<'_, '_>]) -> Names {
+    Names(servers.iter().map(|seen| seen.state.server).collect())
+}
+
+/// What became of the newest message of the leader to a server that lacks an entry.
+fn lacks(past: &Past<'_>, leader: Seen<'_, '_>, follower: Seen<'_, '_>) -> Option<Reason> {
+    let (from, to) = (leader.state.server, follower.state.server);
+    let is_it = |rpc: &&Rpc<'_>| {
+        let is_of_leader = matches!(rpc.kind, Kind::Append | Kind::Snapshot);
+        is_of_leader && (rpc.request.from, rpc.request.to) == (from, to)
+    };
+    let rpc = past.rpcs.iter().rfind(is_it)?;
+    let Some((at, _)) = rpc.reply else {
+        return Some(past.unanswered(rpc));
+    };
+    let text = match rpc.is_granted() {
+        Some(false) => texts::REFUSES_ENTRIES,
+        _ => texts::NOT_SENT,
+    };
+    let code = rpc.request.causes.place();
+    let mut evidence = rpc.evidence();
+    evidence.push(follower.at);
+    let sentence = say(text, &[&Name(from), &Name(to)]);
+    Some(past.reason((at, from), sentence, code, evidence))
+}

@@ -1,0 +1,296 @@
+//! Why a server has its role, and why it voted as it did.
+
+use std::collections::BTreeMap;
+
+use super::past::{Past, Position, Rpc, Seen};
+use super::texts::{self, Name, Names, say};
+use super::{Explanation, Reason};
+use crate::trace::line::Field;
+use crate::trace::message::Kind;
+
+pub(super) fn role(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
+    let server = now.state.server;
+    if let Some(crash) = past.crash(server, past.end()) {
+        let sentence = say(texts::CRASHES, &[&now.name()]);
+        return Explanation {
+            summary: say(texts::IS_DOWN, &[&now.name()]),
+            reasons: vec![past.reason((crash, server), sentence, past.code(crash), Vec::new())],
+        };
+    }
+    let (entered, _) = past.change(now, |state| state.term);
+    let asked: Vec<&Rpc<'_>> = requests_for_votes(past, server)
+        .filter(|rpc| rpc.term == Some(now.state.term) && rpc.sent > entered.at)
+        .collect();
+    let heard = newest_append(past, server, past.end());
+    let heard = heard.filter(|rpc| rpc.term == Some(now.state.term));
+    match () {
+        () if now.leads() => leader(past, now, &asked),
+        () if !asked.is_empty() && heard.is_none() => candidate(past, now, &asked),
+        () => follower(past, now, heard),
+    }
+}
+
+fn requests_for_votes<'p, 'a>(past: &'p Past<'a>, from: u32) -> impl Iterator<Item = &'p Rpc<'a>> {
+    let rpcs = past.rpcs.iter();
+    rpcs.filter(move |rpc| rpc.kind == Kind::Vote && rpc.request.from == from)
+}
+
+/// The newest message of a leader that a server had answered before a place.
+fn newest_append<'p, 'a>(past: &'p Past<'a>, to: u32, end: Position) -> Option<&'p Rpc<'a>> {
+    let of_leader = |rpc: &&Rpc<'_>| matches!(rpc.kind, Kind::Append | Kind::Snapshot);
+    let rpcs = past.rpcs.iter().filter(of_leader);
+    let answered =
+        rpcs.filter(|rpc| rpc.request.to == to && rpc.answered.is_some_and(|at| at < end));
+    answered.max_by_key(|rpc| rpc.answered)
+}
+
+/// One request to each voter: one that got a yes before `end`, or else the newest.
+fn by_voter<'p, 'a>(asked: &[&'p Rpc<'a>], end: Position) -> Vec<&'p Rpc<'a>> {
+    let mut chosen: BTreeMap<u32, &Rpc<'_>> = BTreeMap::new();
+    for rpc in asked.iter().filter(|rpc| rpc.sent < end) {
+        let known = chosen.entry(rpc.request.to).or_insert(rpc);
+        if !has_yes(known, end) {
+            *known = rpc;
+        }
+    }
+    chosen.into_values().collect()
+}
+
+fn has_yes(rpc: &Rpc<'_>, end: Position) -> bool {
+    rpc.is_granted() == Some(true) && rpc.reply.is_some_and(|(at, _)| at < end)
+}
+
+fn leader(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanation {
+    let (name, term) = (now.name(), now.state.term);
+    let (won, before) = past.change(now, |state| (state.term, state.leads));
+    if let Some(before) = before.filter(|before| before.leads()) {
+        let sentence = say(texts::KEEPS_ROLE, &[&name, &term]);
+        return Explanation {
+            summary: say(texts::LEADS_UNELECTED, &[&name, &term, &before.state.term]),
+            reasons: vec![past.changed(won, Field::Term, sentence)],
+        };
+    }
+    let asked = by_voter(asked, won.at);
+    let voted = asked.iter().filter(|rpc| has_yes(rpc, won.at));
+    let voters = Names(voted.clone().map(|rpc| rpc.request.to).collect());
+    let mut reasons = campaign(past, now, &asked);
+    reasons.extend(voted.map(|rpc| decision(past, rpc)));
+    let is_unclear = |rpc: &&&Rpc<'_>| rpc.reply.is_some() && rpc.is_granted().is_none();
+    let unclear: Vec<_> = asked.iter().filter(is_unclear).collect();
+    reasons.extend(unclear.iter().map(|rpc| decision(past, rpc)));
+    reasons.extend(late_votes(past, won));
+    reasons.push(past.changed(
+        won,
+        Field::Leads,
+        say(texts::BEGINS_TO_LEAD, &[&name, &term]),
+    ));
+    reasons.extend(newer_term(past, now));
+    let votes = voters.0.len() as u64 + 1;
+    let summary = match past.voters(won) {
+        Some(1) => say(texts::LEADS_ALONE, &[&name]),
+        Some(all) if votes > all / 2 => say(texts::LEADS_BY_VOTES, &[&name, &voters]),
+        Some(all) if unclear.is_empty() && !asked.is_empty() => {
+            say(texts::LEADS_BY_FEW, &[&name, &term, &votes, &all])
+        }
+        _ => say(texts::LEADS_UNKNOWN, &[&name, &term]),
+    };
+    Explanation { summary, reasons }
+}
+
+/// What a server had heard last, and how it began to ask for votes.
+fn campaign(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Vec<Reason> {
+    if asked.is_empty() {
+        return Vec::new();
+    }
+    let (entered, _) = past.change(now, |state| state.term);
+    let server = now.state.server;
+    let heard = newest_append(past, server, entered.at).map(|rpc| heard(past, rpc));
+    let sentence = say(texts::ASKS, &[&now.name(), &now.state.term]);
+    let code = entered.state.causes.assignment(Field::Term);
+    let requests = asked.iter().map(|rpc| rpc.sent).collect();
+    let asks = past.reason((entered.at, server), sentence, code, requests);
+    heard.into_iter().chain([asks]).collect()
+}
+
+fn heard(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
+    let (from, to) = (rpc.request.from, rpc.request.to);
+    let sentence = say(texts::HEARS_LAST, &[&Name(to), &Name(from)]);
+    let arrived = rpc.arrived.unwrap_or(rpc.sent);
+    past.reason((arrived, to), sentence, None, vec![rpc.sent])
+}
+
+/// Votes of earlier terms that arrived while a server collected those with which it won.
+fn late_votes(past: &Past<'_>, won: Seen<'_, '_>) -> Vec<Reason> {
+    let (entered, _) = past.change(won, |state| state.term);
+    let late = |rpc: &Rpc<'_>| {
+        let term = rpc.term.filter(|term| *term < won.state.term)?;
+        let (at, _) = rpc.reply.filter(|(at, _)| *at > entered.at)?;
+        let sentence = say(texts::LATE_VOTE, &[&Name(rpc.request.to), &term]);
+        let reason = past.reason((at, rpc.request.from), sentence, None, rpc.evidence());
+        has_yes(rpc, won.at).then_some(reason)
+    };
+    let rpcs = requests_for_votes(past, won.state.server);
+    rpcs.filter_map(late).collect()
+}
+
+/// Why a leader goes on, although another server is in a newer term.
+fn newer_term(past: &Past<'_>, now: Seen<'_, '_>) -> Option<Reason> {
+    let (server, term) = (now.state.server, now.state.term);
+    let states = past.all_states(past.end()).into_iter();
+    let newest = states.max_by_key(|seen| seen.state.term)?;
+    if newest.state.term <= term {
+        return None;
+    }
+    let told = past.rpcs.iter().find_map(|rpc| {
+        let (at, newer, by) = match rpc.reply {
+            _ if rpc.request.to == server => (rpc.answered?, rpc.term?, rpc.request.from),
+            Some((at, reply)) if rpc.request.from == server => (at, reply.term()?, rpc.request.to),
+            _ => return None,
+        };
+        (newer > term).then_some((rpc, at, newer, by))
+    });
+    if let Some((rpc, at, newer, by)) = told {
+        let sentence = say(texts::GETS_NEWER_TERM, &[&now.name(), &newer, &Name(by)]);
+        return Some(past.reason((at, server), sentence, None, rpc.evidence()));
+    }
+    let (entered, _) = past.change(newest, |state| state.term);
+    let values: [&dyn texts::Word; 3] = [&newest.name(), &newest.state.term, &now.name()];
+    Some(past.changed(entered, Field::Term, say(texts::MISSES_NEWER_TERM, &values)))
+}
+
+fn candidate(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanation {
+    let asked = by_voter(asked, past.end());
+    let mut reasons = campaign(past, now, &asked);
+    reasons.extend(asked.iter().map(|rpc| match rpc.reply {
+        Some(_) => decision(past, rpc),
+        None => past.unanswered(rpc),
+    }));
+    let votes = asked.iter().filter(|rpc| has_yes(rpc, past.end())).count() as u64 + 1;
+    let summary = say(texts::HAS_VOTES, &[&now.name(), &now.state.term, &votes]);
+    Explanation { summary, reasons }
+}
+
+fn follower(past: &Past<'_>, now: Seen<'_, '_>, append: Option<&Rpc<'_>>) -> Explanation {
+    let (name, term) = (now.name(), now.state.term);
+    let (entered, before) = past.change(now, |state| state.term);
+    let mut reasons = vec![match before {
+        Some(before) => enters_term(past, before, entered),
+        None => past.changed(entered, Field::Term, say(texts::STARTS_IN, &[&name, &term])),
+    }];
+    if let (stopped, Some(_)) = past.change(now, |state| state.leads) {
+        reasons.push(past.changed(stopped, Field::Leads, say(texts::STEPS_DOWN, &[&name])));
+    }
+    reasons.extend(append.map(|rpc| heard(past, rpc)));
+    let summary = match append {
+        Some(rpc) => say(texts::FOLLOWS, &[&name, &Name(rpc.request.from), &term]),
+        None => say(texts::FOLLOWS_NOBODY, &[&name, &term]),
+    };
+    Explanation { summary, reasons }
+}
+
+/// The message from which a server has its term, if one had this term.
+fn enters_term(past: &Past<'_>, before: Seen<'_, '_>, entered: Seen<'_, '_>) -> Reason {
+    let (server, term) = (entered.state.server, entered.state.term);
+    let request = past.handled(entered).filter(|rpc| rpc.term == Some(term));
+    let is_between = |at: Position| (before.at..entered.at).contains(&at);
+    let has_term = |rpc: &&Rpc<'_>| {
+        let reply = rpc.reply.filter(|_| rpc.request.from == server);
+        reply.is_some_and(|(at, reply)| is_between(at) && reply.term() == Some(term))
+    };
+    let (text, other, rpc) = match (request, past.rpcs.iter().rfind(has_term)) {
+        (Some(rpc), _) => (texts::TERM_BY_REQUEST, rpc.request.from, Some(rpc)),
+        (None, Some(rpc)) => (texts::TERM_BY_ANSWER, rpc.request.to, Some(rpc)),
+        (None, None) => (texts::ENTERS_TERM, server, None),
+    };
+    let sentence = say(text, &[&entered.name(), &term, &Name(other)]);
+    let code = entered.state.causes.assignment(Field::Term);
+    let evidence = rpc.map(Rpc::evidence).unwrap_or_default();
+    past.reason((entered.at, server), sentence, code, evidence)
+}
+
+pub(super) fn vote(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
+    let (server, term) = (now.state.server, now.state.term);
+    let of_term = |rpc: &&Rpc<'_>| rpc.kind == Kind::Vote && rpc.term == Some(term);
+    let rpcs = || past.rpcs.iter().filter(of_term);
+    let own: Vec<_> = rpcs().filter(|rpc| rpc.request.from == server).collect();
+    let mut answers: BTreeMap<(u32, Option<bool>), &Rpc<'_>> = BTreeMap::new();
+    for rpc in rpcs().filter(|rpc| rpc.request.to == server && rpc.answered.is_some()) {
+        let answer = (rpc.request.from, rpc.is_granted());
+        answers.entry(answer).or_insert(rpc);
+    }
+    let granted = answers.keys().filter(|(_, yes)| *yes == Some(true));
+    let mut chosen: Vec<u32> = granted.map(|(candidate, _)| *candidate).collect();
+    chosen.extend(own.first().map(|_| server));
+    let mut reasons = campaign(past, now, &own);
+    reasons.extend(answers.values().map(|rpc| decision(past, rpc)));
+    let text = match () {
+        () if !chosen.is_empty() => texts::VOTED_FOR,
+        () if answers.is_empty() => texts::NOBODY_ASKED,
+        () if answers.keys().any(|(_, yes)| yes.is_none()) => texts::VOTE_UNKNOWN,
+        () => texts::REFUSED_ALL,
+    };
+    let summary = say(text, &[&now.name(), &term, &Names(chosen)]);
+    Explanation { summary, reasons }
+}
+
+/// What a voter answered, and what spoke against this candidate.
+fn decision(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
+    let (voter, candidate) = (rpc.request.to, rpc.request.from);
+    let arrived = rpc.arrived.unwrap_or(rpc.sent);
+    let answered = rpc.answered.unwrap_or(arrived);
+    let meanwhile = past.states(voter, answered);
+    let mut meanwhile = meanwhile.take_while(|seen| seen.at > arrived);
+    let voted = meanwhile.find_map(|seen| Some((seen, seen.state.causes.assignment(Field::Vote)?)));
+    let voted = voted.filter(|_| rpc.is_granted() == Some(true));
+    let mut evidence = rpc.evidence();
+    evidence.extend(voted.as_ref().map(|(seen, _)| seen.at));
+    let names: [&dyn texts::Word; 2] = [&Name(voter), &Name(candidate)];
+    let sentence = match (rpc.is_granted(), objection(past, rpc, &mut evidence)) {
+        (None, _) => say(texts::ANSWER_UNKNOWN, &names),
+        (Some(true), None) => say(texts::VOTES, &names),
+        (Some(true), Some(but)) => say(texts::VOTES_ALTHOUGH, &[names[0], names[1], &but]),
+        (Some(false), None) => say(texts::REFUSES_UNKNOWN, &names),
+        (Some(false), Some(because)) => say(texts::REFUSES, &[names[0], names[1], &because]),
+    };
+    let code = voted.map(|(_, code)| code);
+    past.reason((answered, voter), sentence, code, evidence)
+}
+
+/// What forbids a vote (paper, figure 2): a newer term, another vote, or a newer log.
+fn objection(
+    past: &Past<'_>,
+    rpc: &Rpc<'_>,
+    evidence: &mut Vec<Position>,
+) -> Option<texts::Sentence> {
+    let (voter, candidate, arrived) = (rpc.request.to, rpc.request.from, rpc.arrived?);
+    let own = past.states(voter, arrived).next()?;
+    if own.state.term > rpc.term? {
+        evidence.push(own.at);
+        return Some(say(texts::HAS_NEWER_TERM, &[&own.state.term]));
+    }
+    let earlier_vote = past.rpcs.iter().find(|other| {
+        let is_own = other.request.from == voter && other.sent < arrived;
+        let is_given = other.request.to == voter
+            && other.request.from != candidate
+            && other.is_granted() == Some(true)
+            && other.answered.is_some_and(|answered| answered < arrived);
+        other.kind == Kind::Vote && other.term == rpc.term && (is_own || is_given)
+    });
+    if let Some(other) = earlier_vote {
+        evidence.extend(other.evidence());
+        return Some(say(texts::HAS_VOTED, &[&Name(other.request.from)]));
+    }
+    let theirs = past.states(candidate, rpc.sent).next()?;
+    let (own_end, their_end) = (own.log_end()?, theirs.log_end()?);
+    (own_end > their_end).then(|| {
+        evidence.extend([own.at, theirs.at]);
+        let ends: [&dyn texts::Word; 5] = [
+            &own_end.1,
+            &own_end.0,
+            &Name(candidate),
+            &their_end.1,
+            &their_end.0,
+        ];
+        say(texts::HAS_NEWER_LOG, &ends)
+    })
+}

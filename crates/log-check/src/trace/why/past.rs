@@ -1,0 +1,291 @@
+//! The lines of one group up to a moment, and ways to look back through them.
+
+use std::collections::BTreeMap;
+
+use super::Reason;
+use super::texts::{self, Name, Sentence, say};
+use crate::trace::line::{Field, Line, Request, State, Step, Timed, code_of};
+use crate::trace::message::{Fields, Kind};
+use crate::trace::outcome::{Code, store_of};
+
+/// So many lines before the moment are read. That is several minutes of five servers.
+const LINES_MAX: usize = 100_000;
+/// Longer lines of evidence are cut, in bytes.
+const EVIDENCE_MAX: usize = 400;
+
+/// The place of a line in [`Past`].
+pub(super) type Position = usize;
+
+/// A state of a server, with the place of its line.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Seen<'p, 'a> {
+    pub(super) at: Position,
+    pub(super) state: &'p State<'a>,
+}
+
+/// A request, and how far it and its answer came.
+#[derive(Debug)]
+pub(super) struct Rpc<'a> {
+    pub(super) request: Request<'a>,
+    pub(super) kind: Kind,
+    pub(super) term: Option<u64>,
+    pub(super) sent: Position,
+    pub(super) arrived: Option<Position>,
+    pub(super) answered: Option<Position>,
+    pub(super) reply: Option<(Position, Fields<'a>)>,
+    pub(super) lost: Option<Position>,
+}
+
+impl Rpc<'_> {
+    /// Whether the sender has a yes; absent without an answer, or if no field of it tells.
+    pub(super) fn is_granted(&self) -> Option<bool> {
+        self.reply?.1.says_yes(self.kind)
+    }
+
+    /// Its lines.
+    pub(super) fn evidence(&self) -> Vec<Position> {
+        let reply = self.reply.map(|(at, _)| at);
+        let all = [Some(self.sent), self.arrived, reply, self.lost];
+        all.into_iter().flatten().collect()
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct Past<'a> {
+    lines: Vec<(Timed<'a>, &'a [u8])>,
+    pub(super) rpcs: Vec<Rpc<'a>>,
+}
+
+impl<'a> Past<'a> {
+    pub(super) fn read(text: &'a [u8], region: u32, until_us: u64) -> Self {
+        let read = |line: &'a [u8]| Some((Timed::read(line)?, line));
+        // Links belong to stores, and so to all regions.
+        let belongs = |timed: &Timed<'_>| {
+            timed.group.max(1) == region || matches!(timed.line, Line::Link { .. })
+        };
+        let newest_first = text.rsplit(|byte| *byte == b'\n').filter_map(read);
+        let past = newest_first.filter(|(timed, _)| timed.us <= until_us && belongs(timed));
+        let mut lines: Vec<_> = past.take(LINES_MAX).collect();
+        lines.reverse();
+        let rpcs = rpcs(&lines);
+        Self { lines, rpcs }
+    }
+
+    /// The lines before a place, the newest first.
+    pub(super) fn before(&self, end: Position) -> impl Iterator<Item = (Position, &Line<'a>)> {
+        let lines = self.lines.iter().take(end).enumerate().rev();
+        lines.map(|(at, (timed, _))| (at, &timed.line))
+    }
+
+    pub(super) const fn end(&self) -> Position {
+        self.lines.len()
+    }
+
+    /// The states of a store's peers before a place, the newest first.
+    pub(super) fn states(&self, store: u32, end: Position) -> impl Iterator<Item = Seen<'_, 'a>> {
+        self.before(end).filter_map(move |(at, line)| match line {
+            Line::State(state) if store_of(state.server) == store_of(store) => {
+                Some(Seen { at, state })
+            }
+            _ => None,
+        })
+    }
+
+    pub(super) fn newest_state(&self, store: u32) -> Option<Seen<'_, 'a>> {
+        self.states(store, self.end()).next()
+    }
+
+    /// The newest state of each server before a place, by their numbers.
+    pub(super) fn all_states(&self, end: Position) -> Vec<Seen<'_, 'a>> {
+        let mut newest = BTreeMap::new();
+        for (at, line) in self.before(end) {
+            if let Line::State(state) = line {
+                let seen = Seen { at, state };
+                newest.entry(store_of(state.server)).or_insert(seen);
+            }
+        }
+        newest.into_values().collect()
+    }
+
+    /// The state in which a value became what it is in `now`, and the state before. The second is
+    /// absent if the server has had the value since its start.
+    pub(super) fn change<'p, T: PartialEq>(
+        &'p self,
+        now: Seen<'p, 'a>,
+        value: impl Fn(&State<'_>) -> T,
+    ) -> (Seen<'p, 'a>, Option<Seen<'p, 'a>>) {
+        let mut first = now;
+        let earlier = self.states(now.state.server, now.at);
+        for seen in earlier.take_while(|seen| seen.state.life == now.state.life) {
+            if value(seen.state) != value(now.state) {
+                return (first, Some(seen));
+            }
+            first = seen;
+        }
+        (first, None)
+    }
+
+    /// The request that a server was handling at a state; absent unless there is exactly one.
+    pub(super) fn handled(&self, seen: Seen<'_, '_>) -> Option<&Rpc<'a>> {
+        let mut open = self.rpcs.iter().filter(|rpc| {
+            let end = rpc.answered.or(rpc.lost);
+            rpc.request.to == seen.state.server
+                && rpc.arrived.is_some_and(|arrived| arrived < seen.at)
+                && end.is_none_or(|end| end > seen.at)
+        });
+        open.next().filter(|_| open.next().is_none())
+    }
+
+    /// The line that crashed a server, if it has not started since.
+    pub(super) fn crash(&self, store: u32, end: Position) -> Option<Position> {
+        let is_it = |server: &u32| store_of(*server) == store_of(store);
+        let newest = self.before(end).find_map(|(at, line)| match line {
+            Line::Kill { server, .. } if is_it(server) => Some(Some(at)),
+            Line::Start { server, .. } if is_it(server) => Some(None),
+            _ => None,
+        });
+        newest.flatten()
+    }
+
+    /// The line that cut a link in one direction, if it is not mended since.
+    pub(super) fn cut(&self, link: (u32, u32), end: Position) -> Option<Position> {
+        let link = (store_of(link.0), store_of(link.1));
+        let newest = self.before(end).find_map(|(at, line)| match line {
+            Line::Link { from, to, is_up } if (*from, *to) == link => Some((!is_up).then_some(at)),
+            _ => None,
+        });
+        newest.flatten()
+    }
+
+    /// How many voters a server counts; absent if the trace does not tell.
+    pub(super) fn voters(&self, seen: Seen<'_, '_>) -> Option<u64> {
+        let members = seen.state.members.map(|members| members.count as u64);
+        let size = self.before(seen.at).find_map(|(_, line)| match line {
+            Line::Start { size, .. } => Some(u64::from(*size)),
+            _ => None,
+        });
+        members.or(size).filter(|voters| *voters > 0)
+    }
+
+    /// The line of code or of the test that a line of the trace names.
+    pub(super) fn code(&self, at: Position) -> Option<Code> {
+        code_of(self.lines.get(at)?.1)
+    }
+
+    /// A reason that happened at the line `at`, and rests on it and on `more`.
+    pub(super) fn reason(
+        &self,
+        (at, server): (Position, u32),
+        sentence: Sentence,
+        code: Option<Code>,
+        mut more: Vec<Position>,
+    ) -> Reason {
+        more.push(at);
+        more.sort_unstable();
+        more.dedup();
+        let quote = |at: &Position| {
+            let text = self.lines[*at].1;
+            String::from_utf8_lossy(&text[..text.len().min(EVIDENCE_MAX)]).into_owned()
+        };
+        Reason {
+            sentence,
+            us: self.lines[at].0.us,
+            store: store_of(server),
+            code,
+            evidence: more.iter().map(quote).collect(),
+        }
+    }
+
+    /// A reason that is the change of a field.
+    pub(super) fn changed(&self, seen: Seen<'_, '_>, field: Field, sentence: Sentence) -> Reason {
+        let code = seen.state.causes.assignment(field);
+        let handled = self.handled(seen).map(|rpc| rpc.sent);
+        let place = (seen.at, seen.state.server);
+        self.reason(place, sentence, code, handled.into_iter().collect())
+    }
+
+    /// Why the sender of a request has no answer.
+    pub(super) fn unanswered(&self, rpc: &Rpc<'_>) -> Reason {
+        let Request { from, to, .. } = rpc.request;
+        let (link, when) = match rpc.answered {
+            Some(answered) => ((to, from), answered),
+            None => ((from, to), rpc.sent),
+        };
+        let cut = self.cut(link, when);
+        let crash = self.crash(to, when).filter(|_| rpc.arrived.is_none());
+        let text = match (cut, crash, rpc.lost, rpc.answered) {
+            (_, Some(_), ..) => texts::TO_CRASHED,
+            (Some(_), ..) => texts::LINK_CUT,
+            (_, _, Some(_), Some(_)) => texts::ANSWER_LOST,
+            (_, _, Some(_), None) => texts::REQUEST_LOST,
+            _ => texts::NO_ANSWER_YET,
+        };
+        let fault = crash.or(cut);
+        let code = fault.and_then(|fault| self.code(fault));
+        let mut evidence = rpc.evidence();
+        evidence.extend(fault);
+        let sentence = say(text, &[&Name(from), &Name(to)]);
+        self.reason((rpc.sent, from), sentence, code, evidence)
+    }
+}
+
+fn rpcs<'a>(lines: &[(Timed<'a>, &'a [u8])]) -> Vec<Rpc<'a>> {
+    let (mut rpcs, mut by_number) = (Vec::<Rpc<'a>>::new(), BTreeMap::new());
+    for (at, (timed, _)) in lines.iter().enumerate() {
+        match &timed.line {
+            Line::Request(request) => {
+                by_number.insert(request.rpc, rpcs.len());
+                rpcs.push(Rpc {
+                    request: request.clone(),
+                    kind: Kind::of(request.call),
+                    term: request.fields.term(),
+                    sent: at,
+                    arrived: None,
+                    answered: None,
+                    reply: None,
+                    lost: None,
+                });
+            }
+            Line::Progress { rpc, step } => {
+                let Some(rpc) = by_number.get(rpc).map(|nth| &mut rpcs[*nth]) else {
+                    continue;
+                };
+                match step {
+                    Step::There => rpc.arrived = Some(at),
+                    Step::Answered => rpc.answered = Some(at),
+                    Step::Back(fields) => rpc.reply = Some((at, *fields)),
+                    Step::Lost => rpc.lost = Some(at),
+                    Step::Unsaved | Step::Takes(_) => {}
+                }
+            }
+            _ => {}
+        }
+    }
+    rpcs
+}
+
+impl Seen<'_, '_> {
+    pub(super) const fn name(self) -> Name {
+        Name(self.state.server)
+    }
+
+    pub(super) fn leads(self) -> bool {
+        self.state.leads == Some(true)
+    }
+
+    /// The term of an entry; absent if the log does not have it.
+    pub(super) fn term_at(self, index: u64) -> Option<u64> {
+        let log = &self.state.log;
+        let (_, term) = log[..log.partition_point(|(first, _)| *first <= index)].last()?;
+        (index <= self.state.last?).then_some(*term)
+    }
+
+    /// The term and the index of the last entry, by which voters compare logs (paper, 5.4.1).
+    /// Absent if that entry is in a snapshot.
+    pub(super) fn log_end(self) -> Option<(u64, u64)> {
+        match self.state.last? {
+            0 => Some((0, 0)),
+            last => Some((self.term_at(last)?, last)),
+        }
+    }
+}

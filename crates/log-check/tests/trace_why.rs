@@ -1,0 +1,166 @@
+//! *Why?* for a trace: each sentence rests on lines, and what no line proves is called unknown.
+
+#[path = "support/trace.rs"]
+mod support;
+
+use log_check::trace::why::{Question, Topic, explain};
+use support::{Trace, cluster};
+use symptoms::Lang;
+
+/// The summary, and then each reason with its line of code.
+fn why(trace: &Trace, store: u32, topic: Topic) -> Vec<String> {
+    let question = Question {
+        topic,
+        region: 1,
+        store,
+        us: trace.us,
+    };
+    let answer = explain(&trace.text(), question);
+    let mut said = vec![answer.summary.say(Lang::En).to_owned()];
+    for reason in answer.reasons {
+        let is_told = |line: &String| trace.lines().contains(line);
+        assert!(!reason.evidence.is_empty() && reason.evidence.iter().all(is_told));
+        let code = reason
+            .code
+            .map(|code| format!(" {}:{}", code.file, code.line));
+        said.push(reason.sentence.say(Lang::En).to_owned() + &code.unwrap_or_default());
+    }
+    said
+}
+
+fn has(said: &[String], sentence: &str) {
+    assert!(said.iter().any(|one| one == sentence), "{said:#?}");
+}
+
+#[test]
+fn a_leader_has_its_voters_and_one_with_a_newer_log_is_named_with_its_line() {
+    let mut trace = cluster(5);
+    trace.elect(4, &[0, 1]);
+    trace.command(4);
+    trace.wait(300).stand(2);
+    trace.wait(300).elect(2, &[0, 4]);
+    let said = why(&trace, 2, Topic::Role);
+    assert_eq!(said[0], "S2 leads because S0 and S4 voted for it.");
+    has(&said, "S0 votes for S2. raft.go:187");
+    let doubtful = "S4 votes for S2, although its log is newer. It ends with entry 1 of term 1, \
+        and that of S2 with entry 0 of term 0. raft.go:187";
+    has(&said, doubtful);
+    has(&said, "S2 becomes the leader of term 2. raft.go:219");
+}
+
+#[test]
+fn a_leader_without_a_majority_shows_the_vote_of_an_older_term() {
+    let mut trace = cluster(3);
+    trace.stand(0);
+    let old = trace.ask_only(0, 1);
+    trace.wait(300).stand(0);
+    trace.ask(0, 2, false);
+    trace.answer(old, "\"Term\":1,\"VoteGranted\":true");
+    trace.win(0);
+    let said = why(&trace, 0, Topic::Role);
+    assert_eq!(
+        said[0],
+        "S0 leads term 2 with 1 of 3 votes. That is no majority."
+    );
+    let late = "A vote of S1 arrives, but it is one for term 1. Whether it counts is unknown.";
+    has(&said, late);
+}
+
+#[test]
+fn an_answer_without_a_clear_field_proves_no_vote_and_no_fault() {
+    let mut trace = cluster(3);
+    trace.stand(0);
+    let rpc = trace.ask_only(0, 1);
+    trace.answer(rpc, "\"Term\":1,\"Status\":7");
+    trace.win(0);
+    let said = why(&trace, 0, Topic::Role);
+    assert_eq!(
+        said[0],
+        "S0 leads term 1. Which votes it counted is unknown."
+    );
+}
+
+#[test]
+fn a_candidate_has_what_became_of_each_request() {
+    let mut trace = cluster(5);
+    trace.stand(1);
+    trace.ask(1, 2, true);
+    trace.line(r#""link":[0,4],"up":false,"at":"test_test.go:62""#);
+    trace.stand(0);
+    trace.ask(0, 2, false);
+    trace.ask(0, 3, false);
+    trace.line(r#""rpc":99,"from":0,"to":4,"call":"RequestVote","args":{"Term":1}"#);
+    let said = why(&trace, 0, Topic::Role);
+    assert_eq!(
+        said[0],
+        "S0 asks for votes in term 1. It has 1 vote, its own included."
+    );
+    has(&said, "S2 refuses S0: it has voted for S1 in this term.");
+    has(&said, "S3 refuses S0. The reason is unknown.");
+    has(
+        &said,
+        "S0 gets no answer of S4: the link is cut. test_test.go:62",
+    );
+}
+
+#[test]
+fn a_second_vote_names_the_first_one() {
+    let mut trace = cluster(3);
+    trace.stand(0);
+    trace.stand(1);
+    trace.ask(0, 2, true);
+    trace.ask(1, 2, true);
+    let said = why(&trace, 2, Topic::Vote);
+    assert_eq!(said[0], "In term 1, S2 voted for S0 and S1.");
+    let second = "S2 votes for S1, although it has voted for S0 in this term. raft.go:187";
+    has(&said, second);
+}
+
+#[test]
+fn a_follower_an_old_leader_and_a_crashed_server_have_their_reasons() {
+    let mut trace = cluster(3);
+    trace.elect(0, &[1, 2]);
+    trace.wait(300).elect(1, &[2]);
+    let said = why(&trace, 2, Topic::Role);
+    assert!(said[0].starts_with("S2 follows S1"), "{said:#?}");
+    has(&said, "S2 takes term 2 from a request of S1. raft.go:187");
+    let old = why(&trace, 0, Topic::Role).pop().unwrap_or_default();
+    assert!(
+        old.contains("No message with a newer term has reached S0"),
+        "{old}"
+    );
+    trace.kill(2);
+    has(&why(&trace, 2, Topic::Role), "S2 crashes.");
+}
+
+#[test]
+fn a_commit_index_has_the_copies_of_its_entry_and_what_the_next_one_lacks() {
+    let mut trace = cluster(3);
+    trace.elect(0, &[1, 2]);
+    trace.replicate(0, &[1]);
+    trace.command(0);
+    trace.kill(1);
+    trace.line(r#""rpc":99,"from":0,"to":1,"call":"AppendEntries","args":{"Term":1}"#);
+    let said = why(&trace, 0, Topic::Commit);
+    assert_eq!(said[0], "S0 cannot commit entry 2: it is only on S0.");
+    let commits = "S0 leads term 1 and commits entry 1 of term 1, which is on S0 and S1.";
+    has(&said, &format!("{commits} raft.go:350"));
+    has(&said, "S0 gets no answer: S1 is down.");
+    let takes = "S1 sets its commit index to 1 while it handles a request of S0. raft.go:240";
+    has(&why(&trace, 1, Topic::Commit), takes);
+}
+
+#[test]
+fn later_lines_do_not_count_and_a_server_without_a_state_is_unknown() {
+    let mut trace = cluster(3);
+    let before = trace.us;
+    trace.wait(300).elect(0, &[1]);
+    trace.us = before;
+    let said = why(&trace, 0, Topic::Role);
+    assert_eq!(
+        said[0],
+        "S0 is in term 0, and no leader of this term has reached it."
+    );
+    let said = why(&trace, 7, Topic::Vote);
+    assert_eq!(said, ["The trace tells no state of S7 before this moment."]);
+}
