@@ -1,6 +1,7 @@
 // Shows "Run your own Raft". The page adds this script each time the user opens it, or drops a file
-// there: `files`. The program asks for runs on the stage by `ask`. It is fetched the first time, and
-// lives on in `window.ownRaft` while the page shows the cluster.
+// there. `files` is a list of them, or whether to open the lesson. The program asks for runs on the
+// stage by `ask`. It is fetched the first time, and lives on in `window.ownRaft` while the page
+// shows the cluster.
 {
   const { files, ask, src } = document.currentScript;
   const root = document.documentElement;

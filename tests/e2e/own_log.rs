@@ -5,7 +5,7 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 use tests::harness::{beside, by};
 
-use crate::rows::press;
+use crate::{own_raft::says, rows::press, screens::check};
 
 /// Drops a file with the text `a[0]` on the page.
 pub(crate) const DROP: &str = "
@@ -73,10 +73,14 @@ async fn the_example_shows_what_a_log_can_prove() -> Result<()> {
         page.click(&by("own-log-open")).await?;
         page.click(&by("own-log-example")).await?;
         page.find(&by("own-log-proof").with("rule", "R9")).await?;
-        // Both lines are marked in the run, and its two leaders are there.
-        page.find(&by("own-log-run")).await?;
-        let marks = "return document.querySelectorAll('[data-testid=own-log-mark]').length;";
+        // Its run plays on the stage, where the second line is marked.
+        page.click(&by("own-log-run")).await?;
+        page.find(&by("store").with("mark", "is-broken")).await?;
+        let marks = "return document.querySelectorAll('[data-testid=timeline-moment]').length;";
         ensure!(page.task::<u32>(marks, &[]).await? == 2);
+        says(&page, "own-fields", "vote").await?;
+        check(&page, bench.kind, "the run in a log").await?;
+        page.click(&by("own-back")).await?;
         // The tester's line leads to the symptom finder.
         page.click(&by("own-log-finder")).await?;
         page.find(&by("dialog").with("dialog", "finder")).await?;

@@ -259,6 +259,7 @@ async fn a_bug_is_named_with_its_line_and_a_new_build_without_it_says_so() -> Re
         check(&page, bench.kind, "a run").await?;
         page.click(&by("own-moment")).await?;
         says(&page, "own-output", "0.").await?;
+        says(&page, "own-fields", "votedFor").await?;
         // The clicks belong to the run, not to the cluster behind it.
         page.click(&by("own-play")).await?;
         page.find(&by("transport-play").with("running", "true"))

@@ -10,6 +10,7 @@ use types::frame::Frame;
 
 use crate::{
     own_log::{DROP, FREE_TEXT, REPLACED},
+    own_raft::says,
     rows::press,
 };
 
@@ -146,7 +147,7 @@ async fn own_logs(page: &Page, look: &mut impl AsyncFnMut(&str, &str) -> Result<
     page.find(&by("own-log-report")).await?;
     look("own log", ".dialog").await?;
     let _: Value = page.task(DROP, &[json!(REPLACED)]).await?;
-    page.find(&by("own-log-logs")).await?;
+    says(page, "own-log-proof", "S1").await?;
     look("own log with entries", ".dialog").await?;
     let _: Value = page.task(DROP, &[json!(FREE_TEXT)]).await?;
     page.find(&by("own-log-own-raft")).await?;

@@ -25,10 +25,10 @@ help-compile-more = Correct this line, then run the command again.
 help-folder = This is another folder.
 help-folder-more = Name the one that holds `raft.go` and the tests, for example `./src/raft`.
 example-label = An example of what it finds
-example-title = S0 votes twice in term 1: for S1, then for S2
-example-first = S0 votes for S1
-example-clear = A heartbeat of S1 clears its vote
-example-second = S0 votes for S2
+example-title = S1 votes twice in term 1: for S2, then for S0
+example-first = S1 votes for S2
+example-clear = A heartbeat of S2 clears its vote
+example-second = S1 votes for S0
 
 # Files that are not run
 
@@ -69,6 +69,7 @@ time-seconds = { $count ->
 tests-progress = { $done } of { $all } schedules
 tests-left = { $time } left
 tests-stopped = stopped
+tests-shorter = looking for shorter ones
 tests-stop = Stop
 tests-go-on = Go on
 tests-more = Run { $count } more
@@ -129,18 +130,24 @@ run-back = All tests
 run-label = What went wrong
 run-of = { $test }, schedule { $number }
 run-next = Next failure
+run-shorter = { $count ->
+    [0] Shorter: { $time }, no fault
+    [one] Shorter: { $time }, 1 fault
+   *[other] Shorter: { $time }, { $count } faults
+}
 run-stops = { $time } later the test stops:
 run-fails = The test fails:
 run-passes = The test passes all the same.
 run-again = This schedule runs again, to show what happened.
 run-called = called in { $lines }
 run-no-time = On the lab's network messages take no time. The stage shows one after the other, and the clock waits.
-moment-label = Output at { $time } seconds
+moment-label = Go to second { $time }
 fields-title = Fields of { $server }
 fields-name = Field
 fields-value = Value
 fields-line = Set in line
 fields-since = Since second
+fields-entries = The newest entries: index, term and command
 save = Save this run
 save-output = with what your program printed
 save-more = The file has states, messages and line numbers, but none of your code. It opens wherever this page is open.
@@ -159,3 +166,47 @@ hand-open = Play with your servers by hand
 hand-title = Your servers, live
 hand-title-more = Click a server to crash it or to cut it off. The first broken rule stops all of them.
 hand-since = You have acted on these servers. From there on the test does nothing more, and the run is yours.
+
+# Why?
+
+ask-title = Why? { $server }:
+ask-role = its role
+ask-vote = its vote
+ask-commit = its commit index
+ask-at = Why? At second { $time }
+ask-close = Close the answer
+ask-evidence = { $count ->
+    [one] 1 line of the trace
+   *[other] { $count } lines of the trace
+}
+
+# What the test did
+
+faults-title = The last faults before this moment
+fault-crash = Crash of { $servers }
+fault-restart = Restart of { $servers }
+fault-cut = Links cut: { $servers }
+fault-mend = Links mended: { $servers }
+fault-unreliable = The network loses and delays messages
+fault-reliable = The network is reliable again
+
+# The run in a log
+
+logged-label = Your log
+logged-back = Back to your log
+logged-line = { $server } in line { $line }
+logged-states = A log has states and no messages. The stage shows what each server wrote last.
+logged-no-times = This log has no times. The clock counts its lines: 0.007 is line 7.
+
+# The lesson
+
+find-label = Lesson: find the line
+find-task = This Raft has one wrong line. Watch its run, and ask why the servers vote as they do. Then choose the line below.
+find-choose = Which line is wrong?
+find-answer = Show the line
+find-missed = This line is right.
+find-missed-more = Click the voter on the stage, and ask about its vote. What does it have that the candidate lacks?
+find-near = Near, but this line is right.
+find-near-more = It acts on a decision. Which line decides that the log of the candidate is good enough?
+find-found = This is the line.
+find-found-more = It takes a longer log for a newer one. But an old leader that is cut off can make its log as long as it likes. So the terms of the last entries decide first, and the length only if they are equal (paper, section 5.4.1):

@@ -25,10 +25,10 @@ help-compile-more = 请改正这一行，再运行一次命令。
 help-folder = 这是另一个文件夹。
 help-folder-more = 请给出含有 `raft.go` 和测试的文件夹，例如 `./src/raft`。
 example-label = 它能找到什么：一个例子
-example-title = S0 在任期 1 投了两次票：先给 S1，再给 S2
-example-first = S0 投票给 S1
-example-clear = S1 的心跳清除了它的投票记录
-example-second = S0 投票给 S2
+example-title = S1 在任期 1 投了两次票：先给 S2，再给 S0
+example-first = S1 投票给 S2
+example-clear = S2 的心跳清除了它的投票记录
+example-second = S1 投票给 S0
 
 # 不会运行的文件
 
@@ -57,6 +57,7 @@ time-seconds = { $count } 秒
 tests-progress = { $done } / { $all } 种调度
 tests-left = 还需 { $time }
 tests-stopped = 已停止
+tests-shorter = 正在寻找更短的调度
 tests-stop = 停止
 tests-go-on = 继续
 tests-more = 再运行 { $count } 种
@@ -105,18 +106,20 @@ run-back = 全部测试
 run-label = 哪里出了错
 run-of = { $test }，调度 { $number }
 run-next = 下一次失败
+run-shorter = 更短的一次：{ $time }，{ $count } 次故障
 run-stops = { $time }后测试停止：
 run-fails = 测试失败：
 run-passes = 测试仍然通过。
 run-again = 正在重新运行这种调度，以显示经过。
 run-called = 调用处：{ $lines }
 run-no-time = 在实验的网络上，消息不花时间。舞台逐条显示它们，时钟会等待。
-moment-label = { $time } 秒时的输出
+moment-label = 跳到第 { $time } 秒
 fields-title = { $server } 的字段
 fields-name = 字段
 fields-value = 值
 fields-line = 赋值的代码行
 fields-since = 从第几秒起
+fields-entries = 最新的条目：索引、任期和命令
 save = 保存这次运行
 save-output = 包括程序的输出
 save-more = 文件里有状态、消息和行号，没有你的代码。在任何打开本页的地方都能打开它。
@@ -129,9 +132,50 @@ output-none = 你的代码在这里没有输出。
 fixed = 改好了？
 fixed-more = 把新的 `raft.wasm` 拖到这里，这种调度会最先运行。
 
-# Servers without a test
+# 没有测试的服务器
 
 hand-open = 手动操作你的服务器
 hand-title = 你的服务器，实时运行
 hand-title-more = 点击一台服务器，可以让它崩溃或断开它的网络。一旦有规则被违反，所有服务器都会停下。
 hand-since = 你已经操作过这些服务器。从那一刻起测试不再动作，这次运行由你掌控。
+
+# 为什么
+
+ask-title = 为什么？{ $server }：
+ask-role = 角色
+ask-vote = 选票
+ask-commit = 提交索引
+ask-at = 为什么？第 { $time } 秒
+ask-close = 关闭回答
+ask-evidence = 轨迹中的 { $count } 行
+
+# 测试做了什么
+
+faults-title = 此刻之前最近的故障
+fault-crash = { $servers } 崩溃
+fault-restart = { $servers } 重启
+fault-cut = 链路断开：{ $servers }
+fault-mend = 链路恢复：{ $servers }
+fault-unreliable = 网络开始丢失和延迟消息
+fault-reliable = 网络恢复可靠
+
+# 日志里的运行
+
+logged-label = 你的日志
+logged-back = 回到你的日志
+logged-line = { $server }，第 { $line } 行
+logged-states = 日志里只有状态，没有消息。舞台显示每台服务器最后写下的状态。
+logged-no-times = 这份日志没有时间。时钟数的是行：0.007 就是第 7 行。
+
+# 课程
+
+find-label = 课程：找出那一行
+find-task = 这个 Raft 有一行是错的。观看它的运行，问问服务器为什么这样投票，然后在下面选出那一行。
+find-choose = 哪一行是错的？
+find-answer = 显示答案
+find-missed = 这一行是对的。
+find-missed-more = 在舞台上点击投票者，问它的选票。它有什么是候选人没有的？
+find-near = 很接近，但这一行是对的。
+find-near-more = 它只是执行一个决定。是哪一行认定候选人的日志足够新？
+find-found = 就是这一行。
+find-found-more = 它把更长的日志当成了更新的日志。可是被隔离的旧 Leader 想让日志多长就能多长。所以要先比较最后一条的任期，任期相同才比较长度（论文 5.4.1 节）：

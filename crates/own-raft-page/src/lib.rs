@@ -5,9 +5,11 @@
 //!
 //! * [`state`]: all of the page's state, and what is derived from it. [`update`] changes it.
 //! * [`steps`]: what led to a failure.
+//! * [`lesson`]: a recorded run in which the reader finds the wrong line.
 //! * [`view`]: functions from the state to HTML.
 //! * `page`: the component, which connects both with the browser.
 
+pub mod lesson;
 #[cfg(target_arch = "wasm32")]
 pub mod page;
 pub mod source;

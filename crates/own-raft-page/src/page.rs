@@ -1,5 +1,7 @@
 //! The component: it holds the state and the workers, and renders.
 
+use std::rc::Rc;
+
 use app::platform::browser;
 use app_logic::{i18n::Locale, state::appearance::Lang, update::Effect as BrowserEffect};
 use js_sys::{Array, Date, Function, Reflect, Uint8Array};
@@ -14,8 +16,9 @@ use web_sys::{Blob, Element, HtmlElement};
 use yew::{html::Scope, prelude::*};
 
 use crate::{
+    lesson,
     state::{File, Search, State, View},
-    update::{Effect, Event, Msg},
+    update::{Effect, Event, Msg, Stage},
     view::{self, ViewContext},
 };
 
@@ -27,17 +30,19 @@ const LOOK_MS: i32 = 250;
 
 /// An event of the component.
 pub enum PageMsg {
-    /// The user chose or dropped files, or returned to the page without any.
-    Open(Option<Array>),
+    /// The user opens the page. A list has files, or the bytes of the run in a log. `true` asks for
+    /// the lesson.
+    Open(JsValue),
     /// The playground has another language.
     Translate(String),
     /// The texts of a language have arrived; `None` if that failed.
     Texts(Lang, Option<String>),
-    /// The playground's stage shows this time of the run, in microseconds, or no run. This server
-    /// is selected there.
-    OnStage(Option<u64>, Option<u32>),
+    /// The playground's stage shows this.
+    OnStage(Stage),
     /// The chosen file is a run, and this is its content.
     Run(Vec<u8>),
+    /// The run of the lesson has arrived.
+    Lesson(Vec<u8>),
     /// The chosen file is anything else.
     Program(Blob),
     /// The user's servers have told this: all lines, or only new ones.
@@ -60,6 +65,7 @@ pub struct Page {
     /// The workers that open the newest file, and their number.
     next: (Option<Pool>, u32),
     is_looking: bool,
+    has_new_answer: bool,
     /// The view at the last rendering.
     shown: Option<View>,
 }
@@ -95,16 +101,17 @@ pub fn start() {
     let page = yew::Renderer::<Page>::with_root_and_props(root, props).render();
     let (opens, translates) = (Scope::clone(&page), Scope::clone(&page));
     let open = Closure::<dyn Fn(JsValue)>::new(move |files: JsValue| {
-        opens.send_message(PageMsg::Open(files.dyn_into().ok()));
+        opens.send_message(PageMsg::Open(files));
     });
     let translate = Closure::<dyn Fn(String)>::new(move |lang: String| {
         translates.send_message(PageMsg::Translate(lang));
     });
     let shows = Scope::clone(&page);
-    let show = move |us: Option<f64>, server: Option<u32>| {
-        shows.send_message(PageMsg::OnStage(us.map(|us| us as u64), server));
+    let show = move |us: Option<f64>, server: Option<u32>, region: Option<u32>| {
+        let (us, region) = (us.map(|us| us as u64), region.unwrap_or(1));
+        shows.send_message(PageMsg::OnStage(Stage { us, server, region }));
     };
-    let show = Closure::<dyn Fn(Option<f64>, Option<u32>)>::new(show);
+    let show = Closure::<dyn Fn(Option<f64>, Option<u32>, Option<u32>)>::new(show);
     let hears = Scope::clone(&page);
     let hear = Closure::<dyn Fn(Uint8Array, bool)>::new(move |lines: Uint8Array, is_whole| {
         hears.send_message(PageMsg::Told(lines.to_vec(), is_whole));
@@ -138,6 +145,7 @@ impl Component for Page {
             pool: None,
             next: (None, 0),
             is_looking: false,
+            has_new_answer: false,
             shown: None,
         }
     }
@@ -148,24 +156,25 @@ impl Component for Page {
                 self.dispatch(ctx, Event::Seen(true));
                 // It takes the focus as if it had just opened.
                 self.shown = None;
-                if let Some(file) = files.and_then(|files| files.get(0).dyn_into().ok()) {
-                    self.choose(ctx, file);
-                }
+                self.open_with(ctx, &files);
+            }
+            PageMsg::Lesson(bytes) => {
+                self.dispatch(ctx, Event::Lesson(SavedRun::read(&bytes).map(Box::new)));
             }
             PageMsg::Run(bytes) => {
                 self.dispatch(ctx, Event::Read(SavedRun::read(&bytes).map(Box::new)));
             }
             PageMsg::Program(file) => self.open(ctx, file),
             PageMsg::Told(lines, is_whole) => self.dispatch(ctx, Event::Told { lines, is_whole }),
-            PageMsg::OnStage(us, server) => {
+            PageMsg::OnStage(stage) => {
                 // Beside the stage, this is not the main part of the page.
-                let role = if us.is_some() {
+                let role = if stage.us.is_some() {
                     "complementary"
                 } else {
                     "main"
                 };
                 let _ = self.root.set_attribute("role", role);
-                self.dispatch(ctx, Event::OnStage(us, server));
+                self.dispatch(ctx, Event::OnStage(stage));
             }
             PageMsg::Translate(lang) => fetch_texts(ctx, &lang),
             PageMsg::Texts(lang, Some(text)) => self.words = Some(Locale::read(lang, &text)),
@@ -189,7 +198,9 @@ impl Component for Page {
             state: &self.state,
             words,
             send: &ctx.link().callback(PageMsg::Msg),
-            files: &ctx.link().callback(|files| PageMsg::Open(Some(files))),
+            files: &ctx
+                .link()
+                .callback(|files: Array| PageMsg::Open(files.into())),
         })
     }
 
@@ -198,15 +209,39 @@ impl Component for Page {
         if view.is_some() && view != self.shown {
             self.shown = view;
             // Keyboards and screen readers go on at the new title.
-            let title = self.root.query_selector("h1").ok().flatten();
-            if let Some(title) = title.and_then(|title| title.dyn_into::<HtmlElement>().ok()) {
-                let _ = title.focus();
-            }
+            self.focus("h1");
+        }
+        if std::mem::take(&mut self.has_new_answer)
+            && let Some(answer) = self.focus(".own-answer[tabindex]")
+        {
+            answer.scroll_into_view();
         }
     }
 }
 
 impl Page {
+    fn focus(&self, selector: &str) -> Option<HtmlElement> {
+        let element = self.root.query_selector(selector).ok()??;
+        let element: HtmlElement = element.dyn_into().ok()?;
+        element.focus().ok().map(|()| element)
+    }
+
+    fn open_with(&mut self, ctx: &Context<Self>, what: &JsValue) {
+        let first = what.dyn_ref::<Array>().map(|list| list.get(0));
+        match first.map(JsCast::dyn_into::<Uint8Array>) {
+            None if what.is_truthy() => self.dispatch(ctx, Event::Msg(Msg::Lesson)),
+            Some(Ok(bytes)) => {
+                if let Ok(log) = codec::decode(&bytes.to_vec()) {
+                    self.dispatch(ctx, Event::Log(Rc::new(log)));
+                }
+            }
+            Some(Err(file)) if file.is_instance_of::<Blob>() => {
+                self.choose(ctx, file.unchecked_into());
+            }
+            _ => {}
+        }
+    }
+
     /// Opens a file: a run, or else a program.
     fn choose(&mut self, ctx: &Context<Self>, file: Blob) {
         let name = get(&file, "name").as_string().unwrap_or_default();
@@ -295,12 +330,16 @@ impl Page {
             }
             (Some(Effect::Stage(message)), _) => ask(&message),
             (Some(Effect::Fetch(file)), _) => {
-                let fetched = ctx.link().callback(PageMsg::Run);
+                let fetched = ctx.link().callback(match file {
+                    lesson::FILE => PageMsg::Lesson,
+                    _ => PageMsg::Run,
+                });
                 browser::fetch_bytes(file, move |bytes| fetched.emit(bytes));
             }
             (Some(Effect::Save { name, bytes }), _) => {
                 browser::run_effects(&BrowserEffect::Save { name, bytes });
             }
+            (Some(Effect::RevealAnswer), _) => self.has_new_answer = true,
             (Some(Effect::Stop), Some(pool)) => pool.stop(),
             (Some(Effect::GoOn(more)), Some(pool)) => pool.go_on(more),
             (Some(Effect::Show(schedule)), Some(pool)) => pool.show(schedule),

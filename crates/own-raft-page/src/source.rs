@@ -54,6 +54,28 @@ pub fn quote(program: &Program, code: &Code, around: u32) -> Vec<SourceLine> {
     lines
 }
 
+/// The lines of a method, from its head to its last brace. Empty if the program has none.
+#[must_use]
+pub fn function(program: &Program, name: &str) -> Vec<SourceLine> {
+    let head = format!(") {name}(");
+    let mut lines = Vec::new();
+    let all = program.files.iter();
+    let all = all.flat_map(|file| (1..).zip(file.text.lines()));
+    let is_head = |text: &str| text.starts_with("func (") && text.contains(&head);
+    for (number, text) in all.skip_while(|(_, text)| !is_head(text)) {
+        lines.push(SourceLine {
+            number,
+            // Half a tab, because the whole function must fit beside the stage.
+            text: text.replace('\t', &TAB[2..]),
+            is_marked: false,
+        });
+        if text == "}" {
+            break;
+        }
+    }
+    lines
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -5,9 +5,19 @@ mod parts;
 
 use std::rc::Rc;
 
-use log_check::trace::FieldHistory;
-use own_raft::{Bug, Cause, Program, Progress, Refusal, RunResult, Schedule, UnreadableRun};
+use log_check::{
+    LoggedRun,
+    trace::{
+        FieldHistory, TestActions,
+        why::{Explanation, Question},
+    },
+};
+use own_raft::{
+    Bug, Cause, Length, Program, Progress, Refusal, RunResult, Schedule, UnreadableRun,
+};
 use types::sorted::SortedSet;
+
+use crate::lesson::Lesson;
 
 pub use self::{
     earlier::{Earlier, Fate, OldBug},
@@ -71,18 +81,26 @@ pub struct Shown {
     pub result: Option<Box<RunResult>>,
     /// What the program printed, each line with its time in microseconds.
     pub output: Vec<(u64, String)>,
-    /// The selected moment, as its place in the list.
-    pub selected: Option<usize>,
     /// The time that the playground's stage shows, in microseconds; absent if it shows no run.
     pub stage_us: Option<u64>,
     /// The server that is selected there.
     pub server: Option<u32>,
+    /// The region that is shown there. The servers of a lab are region 1.
+    pub region: u32,
+    /// The newest question about a server, and its answer.
+    pub why: Option<(Question, Explanation)>,
+    /// The faults that the test caused.
+    pub actions: TestActions,
     /// What the servers' fields were.
     pub fields: FieldHistory,
-    /// All lines of the run, to save it.
+    /// All lines of the run, to save it and to answer questions.
     pub lines: Vec<u8>,
     /// The test and perhaps the code, if the run comes from a file.
     pub saved: Option<SavedProgram>,
+    /// What the lines of a log prove, if the run comes from one.
+    pub log: Option<Rc<LoggedRun>>,
+    /// How far the reader is, if the run is that of the lesson.
+    pub lesson: Option<Lesson>,
     /// Whether the user has acted on the servers. Then the test does nothing more.
     pub is_by_hand: bool,
 }
@@ -105,12 +123,16 @@ impl Shown {
             cause: None,
             result: None,
             output: Vec::new(),
-            selected: None,
             stage_us: None,
             server: None,
+            region: 1,
+            why: None,
+            actions: TestActions::default(),
             fields: FieldHistory::default(),
             lines: Vec::new(),
             saved: None,
+            log: None,
+            lesson: None,
             is_by_hand: false,
         }
     }
@@ -180,6 +202,16 @@ impl State {
         bugs.iter().find(|bug| shows(bug, run))
     }
 
+    /// A run that shows the same bug as the shown one, with fewer faults or sooner.
+    #[must_use]
+    pub fn shorter(&self) -> Option<(Length, Schedule)> {
+        let shown = self.shown.as_ref().filter(|shown| shown.saved.is_none())?;
+        let (length, cause) = (shown.result.as_ref()?.length, shown.cause.as_ref()?);
+        let bugs = &self.build.as_ref()?.search.progress.bugs;
+        let bug = bugs.iter().find(|bug| bug.cause.is_same_bug(cause))?;
+        Some(bug.shortest).filter(|(shortest, _)| *shortest < length)
+    }
+
     /// The failure after the one that is shown: another bug, as long as there is one that was not
     /// shown as often. Absent if there is no other failure.
     #[must_use]
@@ -231,7 +263,7 @@ impl Search {
 
 /// Whether this run shows the bug.
 fn shows(bug: &Bug, run: Schedule) -> bool {
-    bug.first == run || runs_of(bug).any(|one| one == run)
+    bug.first == run || bug.shortest.1 == run || runs_of(bug).any(|one| one == run)
 }
 
 /// The runs that show a bug.

@@ -4,7 +4,10 @@ use std::{collections::BTreeSet, fs, path::Path, rc::Rc};
 
 use app_logic::{i18n::Locale, state::appearance::Lang};
 use log_check::trace::Code;
-use own_raft::{Bug, BugTest, Cause, Crash, Program, Refusal, Schedule, SourceFile, TestCount};
+use own_raft::{
+    Bug, BugTest, Cause, Crash, Length, Program, Refusal, RunResult, Schedule, SourceFile,
+    TestCount,
+};
 
 use crate::{
     state::{Failure, Fate, File, Fold, Search, State, View},
@@ -54,6 +57,7 @@ fn bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
         }),
         reason: None,
         first: run(test, schedules[0]),
+        shortest: (Length::default(), run(test, schedules[0])),
         tests: vec![BugTest {
             test,
             runs: u32::try_from(schedules.len()).expect("few"),
@@ -168,6 +172,23 @@ fn the_next_failure_is_another_bug_while_there_is_one() {
     with(&mut state, search(90, vec![bug(4, 0, &[3])]));
     state.update(Event::Msg(Msg::Show(run(0, 3))));
     assert_eq!(state.next_failure(), None);
+}
+
+#[test]
+fn a_shorter_run_of_the_shown_bug_is_offered() {
+    let (mut state, mut bug) = (State::default(), bug(4, 0, &[3, 5]));
+    let length = |faults| Length { faults, ms: 900 };
+    bug.shortest = (length(1), run(0, 5));
+    with(&mut state, search(90, vec![bug.clone()]));
+    for (number, faults, shorter) in [(3, 2, Some(bug.shortest)), (5, 1, None)] {
+        state.update(Event::Msg(Msg::Show(run(0, number))));
+        state.update(Event::Ran(Box::new(RunResult {
+            cause: Some(bug.cause.clone()),
+            length: length(faults),
+            ..RunResult::of_hanging(run(0, number), 900)
+        })));
+        assert_eq!(state.shorter(), shorter);
+    }
 }
 
 #[test]

@@ -3,12 +3,19 @@
 use std::rc::Rc;
 
 use app_logic::i18n::format::clip;
-use log_check::trace::FieldHistory;
+use log_check::{
+    LoggedRun,
+    trace::{
+        FieldHistory, TestActions,
+        why::{self, Question, Topic},
+    },
+};
 use own_raft::{Program, Refusal, RunResult, SavedRun, Schedule, UnreadableRun, printed};
-use protocol::watched::FromOwnRaft;
+use protocol::watched::{FromOwnRaft, WatchedMoment};
 use symptoms::Lang;
-use types::time::VirtualTime;
+use types::{id::StoreId, time::VirtualTime};
 
+use crate::lesson::{self, Lesson};
 use crate::state::{Build, Earlier, Failure, File, Fold, SavedProgram, Search, Shown, State};
 use crate::steps;
 
@@ -18,6 +25,8 @@ pub const MORE_RUNS: u32 = 1_000;
 const LINE_MAX: usize = 300;
 /// So many servers obey the user.
 const SERVERS: u32 = 5;
+/// Stands for the schedule of a run that has no test.
+const NO_SCHEDULE: Schedule = Schedule { test: 0, number: 1 };
 /// The command that builds the program.
 pub const COMMAND: &str = "go run raftkit.go ./raft";
 
@@ -40,9 +49,12 @@ pub enum Event {
     Ran(Box<RunResult>),
     /// The user chose a file with a run.
     Read(Result<Box<SavedRun>, UnreadableRun>),
-    /// The playground's stage shows this time of the run, in microseconds, or no run. This server
-    /// is selected there.
-    OnStage(Option<u64>, Option<u32>),
+    /// The run of the lesson has arrived.
+    Lesson(Result<Box<SavedRun>, UnreadableRun>),
+    /// The user wants to watch the run in his log.
+    Log(Rc<LoggedRun>),
+    /// The playground's stage shows this.
+    OnStage(Stage),
     /// Servers that obey the user have told this.
     Told {
         /// The lines of the trace, and what the program printed.
@@ -52,6 +64,17 @@ pub enum Event {
     },
     /// The user returned from the cluster, or went there.
     Seen(bool),
+}
+
+/// What the playground's stage shows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Stage {
+    /// The time of the run, in microseconds; absent if it shows no run.
+    pub us: Option<u64>,
+    /// The selected server.
+    pub server: Option<u32>,
+    /// The shown region.
+    pub region: u32,
 }
 
 /// Something that the user does.
@@ -79,8 +102,14 @@ pub enum Msg {
     SaveOutput(bool),
     /// Shows all tests.
     Back,
-    /// Selects a moment of the run, by its place.
-    Select(usize),
+    /// Shows a moment in microseconds, right after what this server did then.
+    GoTo(u64, Option<u32>),
+    /// Asks about the selected server at the shown moment, or closes the answer.
+    Why(Option<Topic>),
+    /// Opens the lesson.
+    Lesson,
+    /// Chooses a line in the lesson, by its number.
+    Guess(u32),
     /// Shows a list whole.
     Unfold(Fold),
     /// Shows servers that obey the user, or closes them.
@@ -102,6 +131,8 @@ pub enum Effect {
     Stage(FromOwnRaft),
     /// Fetch the run in this file beside the page.
     Fetch(&'static str),
+    /// Bring the answer to a question into sight.
+    RevealAnswer,
     /// Save a file.
     Save {
         /// Its name.
@@ -133,9 +164,17 @@ impl State {
             }
             Event::Ran(result) => return self.ran(result),
             Event::Read(run) => return self.read(run),
-            Event::OnStage(us, server) => {
+            Event::Lesson(run) => {
+                let effect = self.read(run);
+                let shown = self.shown.as_mut().filter(|_| effect.is_some())?;
+                shown.lesson = Some(Lesson::default());
+                return effect;
+            }
+            Event::Log(log) => return Some(self.show_log(log)),
+            Event::OnStage(stage) => {
                 if let Some(shown) = self.shown.as_mut().or(self.servers.as_mut()) {
-                    (shown.stage_us, shown.server) = (us, server);
+                    (shown.stage_us, shown.server) = (stage.us, stage.server);
+                    shown.region = stage.region;
                 }
             }
             Event::Told { lines, is_whole } => self.take_lines(&lines, is_whole),
@@ -161,8 +200,11 @@ impl State {
         shown.is_by_hand = true;
         if is_whole {
             (shown.fields, shown.output) = (FieldHistory::default(), Vec::new());
+            (shown.actions, shown.lines, shown.why) = (TestActions::default(), Vec::new(), None);
         }
         shown.fields.extend(lines);
+        shown.actions.extend(lines);
+        shown.lines.extend(lines);
         // New lines may begin between two lines of the trace.
         let before = shown.output.last().map_or(0, |(us, _)| *us);
         let line = |(us, line): (u64, &[u8])| {
@@ -203,6 +245,49 @@ impl State {
         }
     }
 
+    /// Shows the run in a log, at the second line of its proof or else at its end.
+    fn show_log(&mut self, log: Rc<LoggedRun>) -> Effect {
+        let moments = (1..).zip(&log.moments).filter_map(|(number, moment)| {
+            Some(WatchedMoment {
+                number,
+                at: VirtualTime::try_from(moment.us?).ok()?,
+                server: Some(StoreId::new(moment.server.into())),
+                is_proof: true,
+            })
+        });
+        let moments: Vec<WatchedMoment> = moments.collect();
+        let last = moments.iter().max_by_key(|moment| moment.at).copied();
+        let end = VirtualTime::try_from(log.end_us).unwrap_or_default();
+        let watch = FromOwnRaft::Watch {
+            lines: log.lines.clone(),
+            moments,
+            at: last.map_or(end, |last| last.at),
+            server: last.and_then(|last| last.server),
+            schedule: None,
+        };
+        self.servers = None;
+        self.shown = Some(Shown {
+            fields: FieldHistory::read(&log.lines),
+            log: Some(log),
+            ..Shown::new(NO_SCHEDULE)
+        });
+        Effect::Stage(watch)
+    }
+
+    /// Answers a question about the selected server.
+    fn ask(&mut self, topic: Option<Topic>) -> Option<Effect> {
+        let shown = self.shown.as_mut().or(self.servers.as_mut())?;
+        shown.why = None;
+        let question = Question {
+            topic: topic?,
+            region: shown.region,
+            store: shown.server?,
+            us: shown.stage_us?,
+        };
+        shown.why = Some((question, why::explain(&shown.lines, question)));
+        Some(Effect::RevealAnswer)
+    }
+
     /// The shown run as a file.
     fn save(&self) -> Option<Effect> {
         let shown = self.shown.as_ref()?;
@@ -214,6 +299,10 @@ impl State {
         let test = of_file.or_else(of_build)?;
         let mut result = shown.result.as_deref()?.clone();
         result.lines.clone_from(&shown.lines);
+        if shown.is_by_hand {
+            // The verdict belongs to the run that the test had made.
+            (result.cause, result.reason, result.has_passed) = (None, None, false);
+        }
         let name = format!("{test}-{}.run", shown.schedule.number);
         let run = SavedRun {
             test,
@@ -235,6 +324,7 @@ impl State {
             shown.cause = result.cause.clone().or(shown.cause.take());
             let (lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
             shown.fields = FieldHistory::read(&lines);
+            shown.actions.extend(&lines);
             shown.lines.clone_from(&lines);
             let end = VirtualTime::new(result.virtual_ms * 1_000);
             let steps = shown.cause.as_ref().map(|cause| {
@@ -294,23 +384,23 @@ impl State {
             Msg::Example => return Some(Effect::Fetch("own-raft.example.run")),
             Msg::Play => return Some(Effect::Stage(FromOwnRaft::Play)),
             Msg::Back => {
-                self.shown = None;
-                return Some(Effect::Stage(FromOwnRaft::Close));
+                return Some(Effect::Stage(match self.shown.take()?.log {
+                    Some(_) => FromOwnRaft::BackToLog,
+                    None => FromOwnRaft::Close,
+                }));
             }
-            Msg::Select(nth) => {
-                let shown = self.shown.as_mut()?;
-                shown.selected = Some(nth);
-                let cause = shown.cause.as_ref()?;
-                // Steps without a time are not on the stage.
-                let before = &steps::steps(cause, Lang::En)[..nth];
-                let nth = steps::moments(before).len();
-                return Some(Effect::Stage(FromOwnRaft::Go(nth)));
+            Msg::GoTo(us, server) => {
+                let at = VirtualTime::try_from(us).ok()?;
+                let server = server.map(|server| StoreId::new(server.into()));
+                return Some(Effect::Stage(FromOwnRaft::Go(at, server)));
             }
+            Msg::Why(topic) => return self.ask(topic),
+            Msg::Lesson => return Some(Effect::Fetch(lesson::FILE)),
+            Msg::Guess(line) => self.shown.as_mut()?.lesson.as_mut()?.guesses.push(line),
             Msg::Hand => {
-                let schedule = Schedule { test: 0, number: 1 };
                 self.servers = match self.servers {
                     Some(_) => None,
-                    None => Some(Shown::new(schedule)),
+                    None => Some(Shown::new(NO_SCHEDULE)),
                 };
                 return Some(Effect::Stage(match self.servers {
                     Some(_) => FromOwnRaft::Servers(SERVERS),

@@ -11,6 +11,7 @@
 mod cause;
 mod flood;
 mod go_output;
+mod length;
 mod live;
 mod message;
 mod module;
@@ -27,6 +28,7 @@ mod search;
 
 pub use self::cause::Cause;
 pub use self::go_output::{Crash, Waiting};
+pub use self::length::Length;
 pub use self::live::{
     Begin, COMMAND_MAX, Live, Machine, MessageOrder, Order, RefusedOrder, Stopped,
 };

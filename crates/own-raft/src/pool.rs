@@ -405,7 +405,16 @@ impl Inner {
                 Event::Progress
             }
         };
-        self.give_work(id);
+        let search = self
+            .state
+            .borrow_mut()
+            .search
+            .as_mut()
+            .map(Search::plan_shorter);
+        match search {
+            Some(true) => self.fill(),
+            _ => self.give_work(id),
+        }
         (self.tell)(event);
     }
 

@@ -1,6 +1,6 @@
 //! What is learned from one run.
 
-use log_check::trace::{BrokenRule, Judge};
+use log_check::trace::{BrokenRule, Judge, TestActions};
 use sandbox::End;
 use serde::{Deserialize, Serialize};
 use types::codec;
@@ -8,7 +8,7 @@ use types::codec;
 use crate::cause::Cause;
 use crate::flood::FloodGauge;
 use crate::go_output::{Crash, GoOutput};
-use crate::{Program, Schedule};
+use crate::{Length, Program, Schedule};
 
 /// The beginning of each line of the trace. All other lines are the program's output.
 pub(crate) const TRACE: &[u8] = b"{\"us\":";
@@ -30,6 +30,8 @@ pub struct RunResult {
     pub reason: Option<String>,
     /// How long the run took in virtual time, in milliseconds.
     pub virtual_ms: u64,
+    /// How long it is until its bug shows.
+    pub length: Length,
     /// The hash of all lines. It is equal for equal schedules, in every browser and in Node.
     pub hash: u64,
     /// All lines of the trace and of the program's output, in order. Empty unless they were wanted.
@@ -45,6 +47,7 @@ pub struct Observer<'a> {
     judge: Judge,
     go: GoOutput,
     flood: FloodGauge,
+    actions: TestActions,
     hash: u64,
     lines: Option<Vec<u8>>,
 }
@@ -59,6 +62,7 @@ impl<'a> Observer<'a> {
             judge: Judge::new(),
             go: GoOutput::default(),
             flood: FloodGauge::default(),
+            actions: TestActions::default(),
             hash: 0,
             lines: wants_lines.then(Vec::new),
         }
@@ -74,6 +78,7 @@ impl<'a> Observer<'a> {
             self.judge.read(line);
             if let Some((us, rest)) = traced(line) {
                 self.flood.read(us, rest);
+                self.actions.extend(line);
             } else {
                 self.go.read(self.program, &String::from_utf8_lossy(line));
             }
@@ -137,11 +142,13 @@ impl<'a> Observer<'a> {
         let fell = fell.filter(|crash| !is_known || !is_of_tester(crash));
         let failed = (!has_passed).then_some(Cause::Failed);
         let cause = rule.or(flood).or(fell).or(mild).or(stuck).or(failed);
+        // Late messages can exceed the lab's limits of time. That is no bug.
+        let cause = cause.filter(|cause| cause.is_certain() || !self.schedule.has_delays());
         RunResult {
             schedule: self.schedule,
             has_passed,
-            // Late messages can exceed the lab's limits of time. That is no bug.
-            cause: cause.filter(|cause| cause.is_certain() || !self.schedule.has_delays()),
+            length: Length::of(cause.as_ref(), &self.actions, virtual_ms),
+            cause,
             reason,
             virtual_ms,
             hash: self.hash,
@@ -198,6 +205,10 @@ impl RunResult {
             has_passed: false,
             cause: Some(Cause::Hangs),
             reason: None,
+            length: Length {
+                faults: u32::MAX,
+                ms: virtual_ms,
+            },
             virtual_ms,
             hash: 0,
             lines: Vec::new(),

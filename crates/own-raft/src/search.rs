@@ -5,10 +5,12 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 use types::sorted::SortedSet;
 
-use crate::{Cause, Program, RunResult, Schedule};
+use crate::{Cause, Length, Program, RunResult, Schedule};
 
 /// So many runs are planned at first. On eight cores this takes some minutes.
 const RUNS_FIRST: u32 = 600;
+/// So many further runs look for a shorter schedule of a bug.
+const RUNS_SHORTER: u32 = 40;
 /// So many schedules of a bug are remembered for each test.
 const SCHEDULES_MAX: usize = 100;
 
@@ -42,6 +44,8 @@ pub struct Bug {
     pub reason: Option<String>,
     /// The first of these runs.
     pub first: Schedule,
+    /// The one of these runs that is easiest to follow.
+    pub shortest: (Length, Schedule),
     /// The tests that show the bug.
     pub tests: Vec<BugTest>,
 }
@@ -68,6 +72,8 @@ pub struct Progress {
     pub planned: u32,
     /// How many runs that showed a bug in an earlier build have not ended yet.
     pub again: u32,
+    /// Whether the planned runs are done, and further ones look for shorter schedules of the bugs.
+    pub is_shortening: bool,
     /// How long the tests would take with `go test`, in milliseconds.
     pub virtual_ms: u64,
     /// The time that all runs took on one core, in milliseconds.
@@ -103,6 +109,8 @@ pub struct Search {
     out_of_turn: SortedSet<Schedule>,
     /// Those that have not ended.
     awaited: SortedSet<Schedule>,
+    /// The bugs, by their first runs, for which shorter schedules were planned.
+    shortened: SortedSet<Schedule>,
     progress: Progress,
 }
 
@@ -143,6 +151,7 @@ impl Search {
             tests,
             out_of_turn: again.iter().copied().collect(),
             awaited: again.iter().copied().collect(),
+            shortened: SortedSet::new(),
             again,
             progress,
         }
@@ -162,6 +171,31 @@ impl Search {
     /// Plans more runs.
     pub fn extend(&mut self, runs: u32) {
         self.progress.planned = self.progress.planned.saturating_add(runs);
+        self.progress.is_shortening &= runs == 0;
+    }
+
+    /// If all planned runs are done, plans some that may show each bug sooner or with fewer faults.
+    /// They are further schedules of the test that has the shortest one so far. Returns whether
+    /// there are any.
+    pub fn plan_shorter(&mut self) -> bool {
+        if self.progress.runs < self.progress.planned {
+            return false;
+        }
+        let bugs = self.progress.bugs.iter();
+        let new = bugs.filter(|bug| !self.shortened.contains(&bug.first));
+        // Each run that hangs takes a worker for half a minute, and has nothing to watch.
+        let new = new.filter(|bug| bug.cause != Cause::Hangs);
+        let new: Vec<_> = new.map(|bug| (bug.first, bug.shortest.1.test)).collect();
+        for (first, test) in &new {
+            self.shortened.insert(*first);
+            for _ in 0..RUNS_SHORTER {
+                let schedule = self.next_of(*test);
+                self.again.push_back(schedule);
+            }
+            self.progress.planned = self.progress.planned.saturating_add(RUNS_SHORTER);
+        }
+        self.progress.is_shortening = !new.is_empty();
+        self.progress.is_shortening
     }
 
     /// The next run; absent if all planned runs are done or under way.
@@ -187,13 +221,18 @@ impl Search {
         let tests = self.tests.iter().enumerate();
         let due = tests.filter(|(nth, _)| self.progress.is_due(*nth));
         let (nth, _) = due.min_by_key(cost)?;
-        let test = u16::try_from(nth).ok()?;
+        Some(self.next_of(u16::try_from(nth).ok()?))
+    }
+
+    /// The next schedule of a test.
+    fn next_of(&mut self, test: u16) -> Schedule {
+        let nth = usize::from(test);
         loop {
             let number = number_of(nth, self.tests[nth].count);
             self.tests[nth].count += 1;
             let schedule = Schedule { test, number };
             if !self.out_of_turn.contains(&schedule) {
-                return Some(schedule);
+                return schedule;
             }
         }
     }
@@ -226,9 +265,7 @@ impl Search {
             (Some(_), true) => count.broken += 1,
             (Some(_), false) => count.failed += 1,
         }
-        if let Some(cause) = result.cause {
-            progress.add(cause, result.schedule, result.has_passed, result.reason);
-        }
+        progress.add(result);
     }
 }
 
@@ -251,7 +288,11 @@ impl Progress {
         added != Some(test) || others.all(|(_, count)| passes(*count))
     }
 
-    fn add(&mut self, cause: Cause, of: Schedule, has_passed: bool, reason: Option<String>) {
+    /// Counts a run for its bug, if it shows one.
+    fn add(&mut self, result: RunResult) {
+        let (Some(cause), of) = (result.cause, result.schedule) else {
+            return;
+        };
         let known = self
             .bugs
             .iter()
@@ -263,13 +304,17 @@ impl Progress {
                 cause,
                 reason: None,
                 first: of,
+                shortest: (result.length, of),
                 tests: Vec::new(),
             };
             self.bugs.insert(nth, bug);
             nth
         });
         let bug = &mut self.bugs[nth];
-        bug.reason = bug.reason.take().or(reason);
+        bug.reason = bug.reason.take().or(result.reason);
+        if result.length < bug.shortest.0 {
+            bug.shortest = (result.length, of);
+        }
         let test = match bug.tests.iter().position(|test| test.test == of.test) {
             Some(nth) => &mut bug.tests[nth],
             None => {
@@ -283,7 +328,7 @@ impl Progress {
             }
         };
         test.runs += 1;
-        test.passed += u32::from(has_passed);
+        test.passed += u32::from(result.has_passed);
         if test.schedules.len() < SCHEDULES_MAX {
             test.schedules.push(of.number);
         }
@@ -412,6 +457,31 @@ mod tests {
         assert!(matches!(bugs[0].cause, Cause::Crash(_)), "it says more");
         assert_eq!(bugs[0].tests.len(), 2);
         assert_eq!(bugs[0].tests[0].schedules, [2, 4, 3]);
+    }
+
+    #[test]
+    fn idle_workers_look_for_a_schedule_with_fewer_faults_and_then_for_an_earlier_one() {
+        let mut search = Search::new(&program(&["A", "B"]), None);
+        search.plan(4);
+        let run_all = |search: &mut Search| {
+            while let Some(schedule) = search.next_run() {
+                assert!(!search.plan_shorter(), "a run is under way");
+                let (faults, ms) = match (schedule.test, schedule.number) {
+                    (0, _) => (2, 10),
+                    (_, 17) => (1, 400),
+                    _ => (1, 900),
+                };
+                let mut result = result(schedule, Some(panics("x")));
+                result.length = Length { faults, ms };
+                search.take(result, 10);
+            }
+            search.progress().bugs[0].shortest.1
+        };
+        assert_eq!(run_all(&mut search), Schedule { test: 1, number: 2 });
+        assert!(search.plan_shorter() && search.progress().is_shortening);
+        let shortest = run_all(&mut search);
+        assert_eq!((shortest.test, shortest.number), (1, 17));
+        assert!(!search.plan_shorter() && !search.progress().is_shortening);
     }
 
     #[test]

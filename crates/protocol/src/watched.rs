@@ -22,12 +22,14 @@ pub enum FromOwnRaft {
     },
     /// Shows so many servers without a test. They obey the user.
     Servers(u32),
-    /// Shows the moment at this place.
-    Go(usize),
+    /// Shows a moment, right after what this server did then.
+    Go(VirtualTime, Option<StoreId>),
     /// Plays the run from a little before its first moment to the last one.
     Play,
     /// Shows no run any more.
     Close,
+    /// Returns to the dialog with the user's log.
+    BackToLog,
 }
 
 /// A moment of a run that explains it.

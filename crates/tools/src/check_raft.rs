@@ -170,6 +170,7 @@ fn show(options: &CheckRaft, number: u32) -> Result<u8> {
         cause: cause.clone(),
         reason: result.reason.clone(),
         first: schedule,
+        shortest: (result.length, schedule),
         tests: Vec::new(),
     };
     println!("{}", words(&bug, &program, options.lang()));

@@ -114,7 +114,7 @@ mod tests {
             files: Vec::new(),
             facts: Vec::new(),
             proof: Some(proof),
-            picture: None,
+            run: None,
             reason: None,
             sections: Vec::new(),
         };

@@ -9,7 +9,7 @@ use crate::state::{State, page::Overlay};
 /// Shows or leaves *Run your own Raft*.
 #[derive(Debug, Clone, PartialEq)]
 pub enum OwnRaftMsg {
-    /// Shows it, with the files that the user dropped.
+    /// Shows it, with the files that the user dropped, or with the bytes of the run in his log.
     Open(Option<Array>),
     /// Returns to the cluster.
     Leave,
@@ -61,7 +61,7 @@ impl State {
 
     pub(super) fn open_own_raft(&mut self, files: Option<Array>) -> Vec<Effect> {
         self.overlay = None;
-        self.setup.own_raft = true;
+        (self.setup.own_raft, self.setup.own_raft_lesson) = (true, false);
         let mut effects = self.rest_for_own_raft();
         effects.extend(self.update_address());
         effects.push(Effect::OwnRaft(files));
@@ -91,6 +91,7 @@ impl State {
         if !std::mem::take(&mut self.setup.own_raft) {
             return Vec::new();
         }
+        self.setup.own_raft_lesson = false;
         let mut effects = self.close_watched();
         if std::mem::take(&mut self.resumes) {
             effects.extend(self.run(Run::Play));

@@ -16,7 +16,7 @@ use types::{
 };
 
 use super::Effect;
-use crate::state::{PageNotice, Phase, Purpose, State, watched::WatchedRun};
+use crate::state::{PageNotice, Phase, Purpose, State, page::Overlay, watched::WatchedRun};
 
 /// Playing the moments that explain a run takes at least so many real seconds.
 const PLAY_S: u64 = 5;
@@ -59,20 +59,21 @@ impl State {
                 };
                 self.watch(run, VirtualTime::ZERO, Vec::new())
             }
-            FromOwnRaft::Go(nth) => {
-                let run = self.watched.as_ref().filter(|_| self.past.is_some());
-                let moment = run.and_then(|run| run.moments.get(nth)).copied();
-                if let Some(past) = &mut self.past {
-                    past.played_ms = None;
-                }
-                let Some(moment) = moment else {
+            FromOwnRaft::Go(at, server) => {
+                let Some(past) = self.past.as_mut().filter(|_| self.watched.is_some()) else {
                     return Vec::new();
                 };
-                self.selected = moment.server.or(self.selected);
-                self.go_to(goal(moment))
+                past.played_ms = None;
+                self.selected = server.or(self.selected);
+                self.go_to(server.map_or(Goal::Time(at), |server| Goal::Deed(at, server)))
             }
             FromOwnRaft::Play => self.play_watched(real_ms),
             FromOwnRaft::Close => self.close_watched(),
+            FromOwnRaft::BackToLog => {
+                let effects = self.leave_own_raft();
+                self.overlay = Some(Overlay::OwnLog);
+                effects
+            }
         }
     }
 
@@ -301,14 +302,6 @@ fn lines_of(message: &mut FromConductor) -> Option<Effect> {
     };
     let (lines, is_whole) = (std::mem::take(&mut result.lines), !result.film.is_empty());
     (!lines.is_empty()).then_some(Effect::OwnLines { lines, is_whole })
-}
-
-/// Right after what happened at a moment.
-fn goal(moment: WatchedMoment) -> Goal {
-    match moment.server {
-        Some(server) => Goal::Deed(moment.at, server),
-        None => Goal::Time(moment.at),
-    }
 }
 
 #[cfg(test)]

@@ -4,7 +4,11 @@
 use js_sys::WebAssembly::Module;
 use js_sys::{Array, ArrayBuffer, Function, Reflect, Uint8Array};
 use protocol::watched::FromOwnRaft;
-use types::{codec, id::StoreId, time::VirtualTime};
+use types::{
+    codec,
+    id::{RegionId, StoreId},
+    time::VirtualTime,
+};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use yew::Callback;
 
@@ -13,9 +17,9 @@ use crate::{
     update::{Msg, OwnRaftMsg},
 };
 
-/// Opens it with the files that the user dropped. `send` gets what it asks for.
-pub fn open(files: Option<&Array>, send: &Callback<Msg>) {
-    let files = files.map_or(JsValue::NULL, JsValue::from);
+/// Opens it with the files that the user dropped, or with its lesson. `send` gets what it asks for.
+pub fn open(files: Option<&Array>, is_lesson: bool, send: &Callback<Msg>) {
+    let files = files.map_or(JsValue::from(is_lesson), JsValue::from);
     let send = send.clone();
     let ask = Closure::<dyn Fn(ArrayBuffer)>::new(move |bytes: ArrayBuffer| {
         if let Ok(message) = codec::decode::<FromOwnRaft>(&Uint8Array::new(&bytes).to_vec()) {
@@ -46,16 +50,22 @@ pub fn show_lines(lines: &[u8], is_whole: bool) {
     }
 }
 
-/// Tells it which moment of its run the stage shows, and which server is selected there; no moment
-/// if the stage shows no run.
-pub fn show_time(now: Option<VirtualTime>, server: Option<StoreId>) {
+/// Tells it which moment and region of its run the stage shows, and which server is selected there;
+/// no moment if the stage shows no run.
+pub fn show_time(shown: Option<(VirtualTime, RegionId)>, server: Option<StoreId>) {
     let page = Reflect::get(&browser::window(), &"ownRaft".into());
     let show = page.and_then(|page| Reflect::get(&page, &"showTime".into()));
     if let Ok(Ok(show)) = show.map(JsCast::dyn_into::<Function>) {
         let number = |number: Option<u64>| {
             number.map_or(JsValue::UNDEFINED, |number| (number as f64).into())
         };
-        let (now, server) = (now.map(VirtualTime::get), server.map(StoreId::get));
-        let _ = show.call2(&JsValue::NULL, &number(now), &number(server));
+        let now = number(shown.map(|(now, _)| now.get()));
+        let region = number(shown.map(|(_, region)| region.get()));
+        let _ = show.call3(
+            &JsValue::NULL,
+            &now,
+            &number(server.map(StoreId::get)),
+            &region,
+        );
     }
 }

@@ -7,7 +7,7 @@ use protocol::{
 };
 use types::{
     frame::{ARRIVED_SHOWN, Frame},
-    id::StoreId,
+    id::{RegionId, StoreId},
     time::VirtualTime,
 };
 use wasm_bindgen::{JsCast, closure::Closure};
@@ -104,7 +104,7 @@ pub struct App {
     watched: Helper,
     /// The moment of such a run that *Run your own Raft* knows to be shown, and the selected
     /// server.
-    shown_time: (Option<VirtualTime>, Option<StoreId>),
+    shown_time: (Option<(VirtualTime, RegionId)>, Option<StoreId>),
     /// The page around an embed; absent if there is none.
     around: Option<Around>,
     /// The number of the last notice that the console has.
@@ -408,7 +408,7 @@ impl App {
                 Effect::OwnRaft(files) => {
                     let page = self.page.clone();
                     let send = Callback::from(move |msg| page.emit(PageEvent::Msg(msg)));
-                    own_raft::open(files.as_ref(), &send);
+                    own_raft::open(files.as_ref(), self.state.setup.own_raft_lesson, &send);
                 }
                 Effect::OwnLines { lines, is_whole } => own_raft::show_lines(lines, *is_whole),
                 Effect::Finder(question) => self.finder.ask(question),
@@ -493,7 +493,8 @@ impl App {
     fn tell_time(&mut self) {
         let frame = self.state.frame.as_ref();
         let now = frame.filter(|_| self.state.shows_watched());
-        let now = (now.map(|frame| frame.now), self.state.selected);
+        let now = now.map(|frame| (frame.now, frame.region.id));
+        let now = (now, self.state.selected);
         let is_known = std::mem::replace(&mut self.shown_time, now) == now;
         if !is_known && self.state.setup.own_raft {
             own_raft::show_time(now.0, now.1);

@@ -237,6 +237,14 @@ pub fn list(cx: ViewContext<'_>) -> Html {
         (Some(index), _) => html! {
             <div class="dg-body ls-list">
                 { for index.chapters.iter().map(|one| chapter(cx, one)) }
+                <h2>{ cx.t("own-raft-title") }</h2>
+                <ul><li>
+                    <a href={format!("{}&own_raft=lesson", address(cx, None))}
+                        data-testid="lesson-find-the-line">
+                        <b>{ cx.t("lessons-find") }<small>{ cx.t("lessons-find-more") }</small></b>
+                        <span>{ cx.tr("lesson-minutes", [("minutes", 5_usize.into())]) }</span>
+                    </a>
+                </li></ul>
                 <h2>{ cx.t("lessons-paths") }</h2>
                 <ul>{ for index.paths.iter().map(|one| path(cx, one)) }</ul>
                 { course::list(cx) }

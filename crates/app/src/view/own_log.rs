@@ -1,9 +1,7 @@
 //! The user's own log, with the first two lines that contradict each other. The worker writes the
 //! texts.
 
-mod picture;
-
-use js_sys::Array;
+use js_sys::{Array, Uint8Array};
 use log_check::{Answer, Proof, Quote, Report, Section, Verdict};
 use protocol::OtherRun;
 use yew::prelude::*;
@@ -112,10 +110,8 @@ fn report(cx: ViewContext<'_>, report: &Report) -> Html {
                         Msg::Run(commands::OWN_RAFT.command())) }
                 </p>
             }
-            if let Some(found) = &report.proof { { proof(cx, found) } }
-            if let Some(run) = &report.picture {
-                { picture::picture(cx, run, report.proof.is_some()) }
-            }
+            if let Some(found) = &report.proof { { proof(cx, found, report) } }
+            else { <p class="ol-open">{ show_run(cx, report) }</p> }
             if let Some(reason) = &report.reason {
                 <p class="ol-open">
                     { button(cx, "btn", "own-log-finder", "warn", "own-log-finder",
@@ -127,19 +123,39 @@ fn report(cx: ViewContext<'_>, report: &Report) -> Html {
     }
 }
 
-fn proof(cx: ViewContext<'_>, proof: &Proof) -> Html {
+/// The button that shows the run of the log on the stage; empty if it has none.
+fn show_run(cx: ViewContext<'_>, report: &Report) -> Html {
+    let Some(run) = report.run.clone() else {
+        return Html::default();
+    };
+    let open = cx.send.reform(move |_| {
+        let bytes = Array::of1(&Uint8Array::from(run.as_slice()));
+        Msg::OwnRaft(OwnRaftMsg::Open(Some(bytes)))
+    });
+    html! {
+        <button type="button" class={classes!("btn", report.kit.is_none().then_some("primary"))}
+            data-testid="own-log-run" onclick={open}>
+            { icon("play") }{ cx.t("own-log-run") }
+        </button>
+    }
+}
+
+fn proof(cx: ViewContext<'_>, proof: &Proof, report: &Report) -> Html {
     let rule = verdicts::invariant(proof.invariant);
     let number = proof.invariant.number();
     html! {
         <section class="ol-proof" data-testid="own-log-proof" data-rule={format!("R{number}")}>
             <h3>{ proof.what.clone() }</h3>
             <p>{ format!("R{number} {}", cx.t(rule)) }</p>
-            { for (0..).zip(&proof.quotes).map(quote) }
+            { for (1..).zip(&proof.quotes).map(quote) }
             <p>{ prose(&proof.cause) }</p>
-            if proof.demo.is_some() {
-                { button_unless(cx, cx.state.phase != Phase::Open, "btn primary", "own-log-watch",
-                    "play", "own-log-watch", Msg::OwnLog(OwnLogMsg::Watch)) }
-            }
+            <p class="ol-open">
+                { show_run(cx, report) }
+                if proof.demo.is_some() {
+                    { button_unless(cx, cx.state.phase != Phase::Open, "btn", "own-log-watch",
+                        "shieldx", "own-log-watch", Msg::OwnLog(OwnLogMsg::Watch)) }
+                }
+            </p>
         </section>
     }
 }
@@ -147,7 +163,7 @@ fn proof(cx: ViewContext<'_>, proof: &Proof) -> Html {
 fn quote((nth, quote): (u8, &Quote)) -> Html {
     html! {
         <p class="ol-line">
-            { picture::number(nth) }
+            <span class="ol-nth">{ nth }</span>
             <b>{ quote.file.clone() }{ " " }{ quote.line }</b>
             <code>{ quote.text.clone() }</code>
         </p>

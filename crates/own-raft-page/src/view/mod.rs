@@ -1,6 +1,10 @@
 //! Functions from the state to HTML.
 
+mod faults;
+mod lesson;
+mod log;
 mod run;
+mod server;
 mod start;
 mod tests;
 
@@ -26,7 +30,7 @@ use yew::prelude::*;
 
 use crate::{
     source::{SourceLine, quote},
-    state::{Build, Failure, State, View},
+    state::{Build, Failure, Shown, State, View},
     update::Msg,
 };
 
@@ -74,6 +78,16 @@ pub fn page(cx: ViewContext<'_>) -> Html {
             Some(servers) => run::servers(cx, build, servers),
             None => tests::tests(cx, build),
         },
+        (_, Some(shown @ Shown { log: Some(log), .. })) => log::log(cx, shown, log),
+        (
+            _,
+            Some(
+                shown @ Shown {
+                    lesson: Some(lesson),
+                    ..
+                },
+            ),
+        ) => lesson::lesson(cx, shown, lesson),
         (build, Some(shown)) => match (build, &shown.saved) {
             (Some(build), None) => run::run(cx, build, shown),
             (_, saved) => {

@@ -2,7 +2,7 @@
 
 use app::view::{finder::prose, icons::icon};
 use app_logic::i18n::{Arg, Sentence, format::seconds};
-use log_check::trace::{Code, ServerField};
+use log_check::trace::Code;
 use own_raft::{Cause, Crash};
 use yew::prelude::*;
 
@@ -10,7 +10,7 @@ use crate::{
     state::{Build, Shown},
     steps::{self, Step},
     update::Msg,
-    view::{ViewContext, about_file, button, choose, place, source, tests},
+    view::{ViewContext, about_file, button, choose, faults::faults, place, server, source, tests},
 };
 
 /// So many lines are shown around the line in question.
@@ -34,11 +34,10 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
     let last = steps.iter().rposition(|step| step.us.is_some());
     let blamed = cause.and_then(Cause::code);
     let first = cause.and_then(|cause| steps::first(&steps, cause));
-    let chosen = shown.selected.filter(|nth| *nth < steps.len());
     let selected = match shown.stage_us {
         // The stage may be between two steps, or before the first one.
         Some(now) => steps.iter().rposition(|step| step.us == Some(now)),
-        None => chosen.or(first),
+        None => first,
     };
     let at = shown
         .stage_us
@@ -79,7 +78,9 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
                     }
                 </section>
                 <div>
-                    { for shown.server.map(|server| fields(cx, shown, server)) }
+                    { server::answer(cx, shown, Some(&build.program)) }
+                    { server::fields(cx, shown) }
+                    { faults(cx, shown, &build.program) }
                     // A run from a file seldom has output, and nobody here can repair it.
                     if shown.saved.is_none() || !shown.output.is_empty() {
                         { output(cx, shown, at) }
@@ -87,6 +88,7 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
                     if shown.saved.is_none() { { fixed(cx) } }
                     { save(cx, shown) }
                 </div>
+                { server::questions(cx, shown) }
             </div>
         </>
     }
@@ -98,6 +100,12 @@ fn next(cx: ViewContext<'_>, can_play: bool) -> Html {
         <p class="own-next">
             if can_play {
                 { button(cx, "btn primary", "own-play", "play", cx.t("bug-watch"), Msg::Play) }
+            }
+            if let Some((length, schedule)) = cx.state.shorter() {
+                { button(cx, "btn", "own-shorter", "earlier", cx.tr("run-shorter", [
+                    ("time", cx.words.say(&short_time(length.ms)).into()),
+                    ("count", Arg::Count(length.faults.into())),
+                ]), Msg::Show(schedule)) }
             }
             if cx.state.next_failure().is_some() {
                 <button type="button" class="btn" data-testid="own-next"
@@ -135,8 +143,10 @@ pub(super) fn servers(cx: ViewContext<'_>, build: &Build, servers: &Shown) -> Ht
                         <p>{ cx.t("hand-title-more") }</p>
                     </header>
                 </section>
-                { for servers.server.map(|server| fields(cx, servers, server)) }
+                { server::answer(cx, servers, Some(&build.program)) }
+                { server::fields(cx, servers) }
                 { output(cx, servers, servers.stage_us) }
+                { server::questions(cx, servers) }
             </div>
         </>
     }
@@ -154,16 +164,6 @@ fn step_line(
         step.is_proof.then_some("is-proof"),
         is_selected.then_some("is-selected"),
     );
-    let head = html! { <><i>{ nth + 1 }</i><b>{ step.title.clone() }</b></> };
-    let head = match step.us.map(seconds) {
-        Some(at) => html! {
-            <button type="button" class="own-moment" data-testid="own-moment"
-                aria-current={is_selected.then_some("true")}
-                title={cx.tr("moment-label", [("time", at.clone().into())])}
-                onclick={cx.on(Msg::Select(nth))}>{ head }<time>{ at }</time></button>
-        },
-        None => html! { <p class="own-moment">{ head }</p> },
-    };
     let code = |code: &Code| {
         let called = match code.callers.is_empty() {
             true => Html::default(),
@@ -176,7 +176,24 @@ fn step_line(
         let around = if is_open { AROUND } else { 0 };
         html! { <>{ place(code, words) }{ source(&build.program, code, around) }</> }
     };
+    let head = moment(cx, nth, step, is_selected);
     html! { <li {class}>{ head }{ for step.code.as_ref().map(code) }</li> }
+}
+
+/// The number, the title and the time of a step. A click goes there.
+pub(super) fn moment(cx: ViewContext<'_>, nth: usize, step: &Step, is_selected: bool) -> Html {
+    let head = html! { <><i>{ nth + 1 }</i><b>{ step.title.clone() }</b></> };
+    let Some(us) = step.us else {
+        return html! { <p class="own-moment">{ head }</p> };
+    };
+    html! {
+        <button type="button" class="own-moment" data-testid="own-moment"
+            aria-current={is_selected.then_some("true")}
+            title={cx.tr("moment-label", [("time", seconds(us).into())])}
+            onclick={cx.on(Msg::GoTo(us, step.server))}>
+            { head }<time>{ seconds(us) }</time>
+        </button>
+    }
 }
 
 /// How the test ended, and how long after the last moment.
@@ -247,40 +264,6 @@ fn save(cx: ViewContext<'_>, shown: &Shown) -> Html {
                 { cx.t("save-output") }
             </label>
             <p>{ cx.t("save-more") }</p>
-        </section>
-    }
-}
-
-/// The fields of the server that is selected on the stage, with the lines that set them.
-fn fields(cx: ViewContext<'_>, shown: &Shown, server: u32) -> Html {
-    let now = shown.stage_us.unwrap_or(0);
-    let fields = shown.fields.at(server, now);
-    if shown.stage_us.is_none() || fields.is_empty() {
-        return Html::default();
-    }
-    let row = |field: &ServerField| {
-        let code = field.code.as_ref();
-        let line = code.map(|code| format!("{}:{}", code.file, code.line));
-        html! {
-            <tr class={(field.since_us == now).then_some("is-now")}>
-                <th scope="row">{ field.name.clone() }</th>
-                <td><b>{ field.value.clone() }</b></td>
-                <td>{ line }</td>
-                <td><time>{ seconds(field.since_us) }</time></td>
-            </tr>
-        }
-    };
-    let title = cx.tr("fields-title", [("server", format!("S{server}").into())]);
-    html! {
-        <section class="own-fields" data-testid="own-fields" data-server={server.to_string()}>
-            <h2>{ title }</h2>
-            <table>
-                <thead class="heard"><tr>
-                    <th>{ cx.t("fields-name") }</th><th>{ cx.t("fields-value") }</th>
-                    <th>{ cx.t("fields-line") }</th><th>{ cx.t("fields-since") }</th>
-                </tr></thead>
-                <tbody>{ for fields.iter().map(row) }</tbody>
-            </table>
         </section>
     }
 }

@@ -42,7 +42,7 @@ struct Moment {
 
 const VOTES: Moment = Moment {
     title: "example-first",
-    at: "0.369",
+    at: "0.419",
     line: 138,
     function: "RequestVote",
     code: "rf.votedFor = args.CandidateId",
@@ -52,14 +52,14 @@ const EXAMPLE: [Moment; 3] = [
     VOTES,
     Moment {
         title: "example-clear",
-        at: "0.373",
+        at: "0.441",
         line: 111,
         function: "becomeFollower",
         code: "rf.votedFor = -1",
     },
     Moment {
         title: "example-second",
-        at: "0.441",
+        at: "0.641",
         ..VOTES
     },
 ];
@@ -181,7 +181,8 @@ fn example(cx: ViewContext<'_>) -> Html {
             <h2>{ cx.t("example-title") }</h2>
             <ol class="own-moments">{ for EXAMPLE.into_iter().enumerate().map(moment) }</ol>
             <p>{ cx.t("run-passes") }</p>
-            { button(cx, "btn", "own-example", "play", cx.t("bug-watch"), Msg::Example) }
+            { button(cx, "btn", "own-example", "play", cx.t("bug-watch"), Msg::Example) }{ " " }
+            { button(cx, "btn", "own-lesson-open", "lesson", cx.t("find-label"), Msg::Lesson) }
         </aside>
     }
 }
@@ -195,14 +196,12 @@ mod tests {
     use super::*;
     use crate::{source::quote, steps};
 
-    /// After a change of the format, save the run again: put the bug into `tests/lab`, build it
-    /// with the kit, and run `cargo xtask check-raft raft.wasm --test TestInitialElection3A
-    /// --schedule 2 --save own-raft.example.run --with-code`.
+    /// `docs/own-raft.md` says how to record it again.
     const FILE: &[u8] = include_bytes!("../../../../www/own-raft.example.run");
 
     #[test]
     fn the_example_is_the_run_in_the_file() {
-        let run = SavedRun::read(FILE).expect("save it again, as it says above");
+        let run = SavedRun::read(FILE).expect("record it again");
         let cause = run.result.cause.expect("it breaks a rule");
         let texts = include_str!("../../../../www/locales/own-raft.en.ftl");
         let words = Locale::read(appearance::Lang::En, texts);

@@ -86,6 +86,7 @@ pub(crate) fn title(search: &Search) -> Sentence {
 pub(super) fn left(cx: ViewContext<'_>, search: &Search) -> String {
     match search.left_ms() {
         _ if search.is_done() => String::new(),
+        _ if search.is_running && search.progress.is_shortening => cx.t("tests-shorter"),
         Some(ms) if search.is_running => {
             cx.tr("tests-left", [("time", cx.words.say(&time(ms)).into())])
         }
@@ -190,7 +191,7 @@ fn bug(cx: ViewContext<'_>, build: &Build, nth: usize, bug: &Bug) -> Html {
         "own-watch",
         "play",
         cx.t("bug-watch"),
-        Msg::Show(bug.first),
+        Msg::Show(bug.shortest.1),
     );
     let fold = Fold::Tests(bug.first);
     let shown = match cx.state.unfolded.contains(&fold) {

@@ -1,0 +1,75 @@
+//! A recorded run on the stage: the lesson *Find the line*, *Why?*, and its frames.
+
+use anyhow::{Context, Result, ensure};
+use own_raft::SavedRun;
+use protocol::{OtherRun, ToConductor};
+use serde_json::json;
+use tests::harness::{beside, by, root};
+use trace_replay::Player;
+use types::{codec, time::VirtualTime};
+
+use crate::{own_raft::says, screens::check};
+
+/// Chooses the line of the lesson that has the text `a[0]`.
+const CHOOSE: &str = "const lines = [...document.querySelectorAll('[data-testid=own-line]')];
+    lines.find((line) => line.textContent.includes(a[0])).click();
+    return null;";
+
+/// Gives the bytes `a[0]` to the worker that makes frames of traces. Returns the FNV-1a hash of its
+/// answer.
+const ASK_WORKER: &str = "
+    const worker = new Worker('worker.js', { type: 'module', name: 'trace' });
+    const answered = new Promise((resolve) => { worker.onmessage = resolve; });
+    worker.postMessage(null);
+    worker.postMessage(new Uint8Array(a[0]).buffer);
+    const bytes = new Uint8Array((await answered).data);
+    worker.terminate();
+    return bytes.reduce((hash, byte) => Math.imul(hash ^ byte, 16777619), 2166136261) >>> 0;";
+
+#[tokio::test]
+async fn each_browser_makes_the_frames_of_a_trace_that_native_code_makes() -> Result<()> {
+    beside(|bench| async move {
+        let run = SavedRun::read(&std::fs::read(root().join("www/own-raft.example.run"))?)?;
+        let run = OtherRun::Trace {
+            lines: run.result.lines,
+            at: VirtualTime::new(641_000),
+            server: None,
+            schedule: None,
+        };
+        let watch = ToConductor::Watch { ask: 1, run };
+        let question = codec::encode(&watch);
+        let native = codec::encode(&Player::default().answer(watch).context("no answer")?);
+        ensure!(native.len() > 10_000, "the answer has no film");
+        let add = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(16_777_619);
+        let page = bench.page("&own_raft=1").await?;
+        let hash: u32 = page.task(ASK_WORKER, &[json!(question)]).await?;
+        ensure!(hash == native.iter().fold(2_166_136_261, add));
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn the_lesson_leads_from_a_vote_to_its_reason_and_to_the_wrong_line() -> Result<()> {
+    beside(|bench| async move {
+        let page = bench.page("&own_raft=lesson").await?;
+        page.find(&by("store").with("mark", "is-broken")).await?;
+        says(&page, "own-faults", "test_test.go").await?;
+        page.click(&by("own-why").with("topic", "vote")).await?;
+        says(&page, "own-answer-why", "although its log is newer").await?;
+        page.click(&by("own-evidence")).await?;
+        says(&page, "own-answer-why", r#""call":"RequestVote""#).await?;
+        for (line, guess) in [
+            ("rf.mu.Lock()", "missed"),
+            ("rf.votedFor = args.CandidateId", "near"),
+            ("isUpToDate :=", "found"),
+        ] {
+            let _: serde_json::Value = page.task(CHOOSE, &[line.into()]).await?;
+            page.find(&by("own-guess").with("guess", guess)).await?;
+        }
+        check(&page, bench.kind, "the lesson").await?;
+        page.click(&by("own-lesson-done")).await?;
+        page.find(&by("own-kit")).await.map(drop)
+    })
+    .await
+}
