@@ -292,7 +292,8 @@ fn orbit(room: Room, stores: usize, dial: f64, top: f64, bottom: f64) -> (Point,
     let count = stores.max(1) as f64;
     let reach = 54.0 * dial;
     let card = if room.small { 10.0 } else { CARD };
-    let below = if room.small { 20.0 } else { 0.0 };
+    // The name of a candidate is below its votes.
+    let below = if room.small { 18.0 + 18.0 * dial } else { 0.0 };
     let angles = || (0..stores).map(|at| TAU * (at as f64 / count - 0.25));
     let lowest = angles().map(angle::sin).fold(0.2, f64::max);
     let widest = angles().map(angle::cos).fold(0.2, f64::max);

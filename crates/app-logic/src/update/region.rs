@@ -52,13 +52,14 @@ impl State {
             return Vec::new();
         };
         self.select_tool(Tool::Select);
-        let mut effects = self.act(action);
+        let acted = self.act(action);
         // Both configurations count only until the first entry after the change is committed, which
-        // nobody would see.
-        effects.extend(self.run(Run::Until(Until {
+        // nobody would see. The pause is asked for first: time can pass between two messages.
+        let mut effects = self.run(Run::Until(Until {
             region: self.region().map(|region| region.id),
             ..UntilEvent::Members.anywhere()
-        })));
+        }));
+        effects.extend(acted);
         effects
     }
 
