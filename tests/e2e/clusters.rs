@@ -6,6 +6,9 @@ use anyhow::{Result, ensure};
 use cluster::Recording;
 use serde_json::{Value, json};
 use tests::harness::{Hosting, ONE_REGION, Options, PATIENCE, Page, beside, by, until};
+use types::frame::StoreFrame;
+
+use crate::rows::press;
 
 /// Opens another tab of the same browser. Its window is the current one afterwards.
 async fn tab(page: &Page, address: &str) -> Result<Page> {
@@ -52,7 +55,7 @@ async fn tabs_that_continue_from_a_moment_each_get_a_cluster_of_their_own() -> R
         driver.switch_to_window(other.clone()).await?;
         let beside = branch(&second).await?;
         driver.switch_to_window(window).await?;
-        // Its stores read their disks again.
+        // It replays its recording.
         driver.goto(at.as_str()).await?;
         first.opened().await?;
         first.leader().await?;
@@ -65,6 +68,34 @@ async fn tabs_that_continue_from_a_moment_each_get_a_cluster_of_their_own() -> R
         driver.switch_to_window(other).await?;
         second.opened().await?;
         second.leader().await.map(drop)
+    })
+    .await
+}
+
+#[tokio::test]
+async fn a_branch_keeps_leader_term_and_log_also_over_a_reload() -> Result<()> {
+    beside(|bench| async move {
+        let page = bench.live_page("&stores=3").await?;
+        page.put("before", "1").await?;
+        let leader = page.leader().await?;
+        page.put("left", "2").await?;
+        press(&page, ",").await?;
+        page.data_is(&by("past"), "moving", "false").await?;
+        let at = branch(&page).await?;
+        for key in ["after", "later"] {
+            page.opened().await?;
+            page.put(key, "3").await?;
+            let now = page.leader().await?;
+            let life = |store: &StoreFrame| (store.id, store.term, store.incarnation);
+            ensure!(life(&now) == life(&leader), "{now:?}");
+            page.get(key).await?;
+            page.session.driver.goto(at.as_str()).await?;
+        }
+        page.opened().await?;
+        for key in ["before", "after", "later"] {
+            ensure!(page.get(key).await?.is_some(), "{key} is lost");
+        }
+        Ok(())
     })
     .await
 }

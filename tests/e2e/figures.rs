@@ -15,7 +15,7 @@ use tests::harness::{
     Bench, Hosting, Kind, ONE_REGION, Options, Page, Server, Session, alone, beside, by, say,
     target,
 };
-use types::{action::Action, frame::Life, store::Command};
+use types::{action::Action, frame::Life, store::Command, workload::Workload};
 
 use crate::own_raft;
 
@@ -499,6 +499,38 @@ async fn what_a_paused_a_hidden_and_a_large_cluster_cost_is_measured() -> Result
             figures.push(Measured::ms(name, read));
         }
         write(&bench, "-rest", &figures)
+    })
+    .await
+}
+
+#[tokio::test]
+async fn ten_minutes_of_a_workload_are_measured() -> Result<()> {
+    measure(|bench| async move {
+        let (Some(_), Some(place)) = (writing_time(), measured(&bench).await?) else {
+            return Ok(());
+        };
+        let (session, (page, _)) = (&place.0, shown(&bench, &place, 5).await?);
+        let workload = Workload {
+            per_second: 50,
+            write_percent: 100,
+            ..Workload::default()
+        };
+        page.act(Action::Workload(Some(workload))).await?;
+        let memory = || session.page_memory().unwrap_or_default();
+        let began = Instant::now();
+        tokio::time::sleep(Duration::from_secs(120)).await;
+        let early = memory();
+        page.task::<Value>(COUNT_FRAMES, &[]).await?;
+        let frames = Work::of(&page, session).await?.frames;
+        tokio::time::sleep(Duration::from_secs(600).saturating_sub(began.elapsed())).await;
+        let done = page.frame().await?.load.done as f64;
+        let figures = [
+            Measured::new("workload, writes in ten minutes", done, "more is better"),
+            Measured::new("workload, memory after two minutes", early, "MB"),
+            Measured::new("workload, memory after ten minutes", memory(), "MB"),
+            Measured::new("workload, frames", frames, "per second, more is better"),
+        ];
+        write(&bench, "-workload", &figures)
     })
     .await
 }

@@ -363,7 +363,7 @@ async fn a_link_leads_another_visitor_to_the_same_moment() -> Result<()> {
             .await?;
         let hash = format!("{:016x}", moment.run);
         student.data_is(&by("run-hash"), "value", &hash).await?;
-        // The run continues from there as a new cluster with real disks.
+        // The run continues from there as a new cluster.
         student.click(&by("past-branch")).await?;
         student.opened().await?;
         let frame = student

@@ -347,7 +347,7 @@ past-ago = −{ $seconds } s
 past-file = Recording, { $seconds } s before its end
 past-file-end = End of the recording
 past-branch = Continue from here
-past-branch-more = Starts a new cluster with the disks of this moment, as after a power failure
+past-branch-more = Goes on from this moment as a new cluster, with its leader, timers, logs and messages
 past-close = Back to your cluster
 timeline-too-fast = faint: too fast to show every message
 

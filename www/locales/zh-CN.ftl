@@ -328,7 +328,7 @@ past-ago = −{ $seconds } 秒
 past-file = 录制，距结尾 { $seconds } 秒
 past-file-end = 录制的结尾
 past-branch = 从这里继续
-past-branch-more = 用这一刻的磁盘启动新集群，就像断电之后
+past-branch-more = 从这一刻起作为新集群继续，Leader、计时器、日志和消息都保持原样
 past-close = 回到你的集群
 timeline-too-fast = 淡色：速度太快，无法显示每条消息
 

@@ -64,6 +64,8 @@ pub(crate) struct ClientContext<'a> {
     pub(crate) history: &'a mut History,
     /// Set when an open operation ends: the store that got its last attempt, if there was one.
     pub(crate) ended: Option<Option<StoreId>>,
+    /// Set when an operation of a person's workload is acknowledged: how long it took.
+    pub(crate) latency_us: Option<u64>,
 }
 
 impl ClientContext<'_> {
@@ -200,6 +202,35 @@ impl Client {
             is_recorded: generator.is_some(),
             generator,
         }
+    }
+
+    /// A client of a person's workload. It knows the regions that this client knows.
+    pub(crate) fn for_workload(&self, id: ClientId, generator: OperationGenerator) -> Self {
+        Self {
+            id,
+            routes: self.routes.clone(),
+            answered_at: SortedMap::new(),
+            requests: 0,
+            last_operation: 0,
+            earlier_operations: 0,
+            operations: SortedMap::new(),
+            unanswered: SortedMap::new(),
+            generator: Some(generator),
+            is_recorded: true,
+        }
+    }
+
+    /// If it belongs to a person's workload, it starts no more operations.
+    pub(crate) fn stop_workload(&mut self) {
+        if let Some(generator) = self.generator.as_mut().filter(|it| it.is_of_person()) {
+            generator.stop();
+        }
+    }
+
+    /// Whether it belongs to a person's workload, and has no open operation.
+    pub(crate) fn is_finished(&self) -> bool {
+        let generator = self.generator.as_ref();
+        generator.is_some_and(OperationGenerator::is_of_person) && self.first_open().is_none()
     }
 
     /// Adds its operations to the history from now on. Clients of a workload always do so.
@@ -611,6 +642,8 @@ impl Client {
             (&mut self.generator, &state)
         {
             generator.learn(&operation.frame.command, result);
+            let latency_us = ctx.now.since(operation.frame.submitted);
+            ctx.latency_us = generator.is_of_person().then_some(latency_us);
         }
         if self.is_recorded && operation.frame.sendings > 0 {
             ctx.history.push(HistoryEvent::Returned {

@@ -12,7 +12,9 @@ mod machines;
 mod manual_clients;
 mod merge;
 mod messages;
+mod planned_crash;
 mod rounds;
+mod workload;
 
 use bytes::Bytes;
 use invariants::{Counts, Moment, Violation};
@@ -43,11 +45,13 @@ use crate::{
     round::{HostEffect, Round},
     saved::{SavedCluster, SavedLife, SavedStore, newest_operations},
     slot::{Load, Slot, SlotLife},
-    workload::{History, HistoryEvent, KeyTable, OperationGenerator, WorkloadPlan},
+    workload::{History, HistoryEvent, KeyTable, LoadMeter, OperationGenerator, WorkloadPlan},
 };
 use buffer_pool::BufferPool;
 pub use manual_clients::ClientInput;
 use manual_clients::ClientLoss;
+pub(crate) use planned_crash::PlannedCrash;
+pub use planned_crash::has_voted;
 
 /// The client of the page. The clients of a workload have the next ids.
 pub const PAGE_CLIENT: ClientId = ClientId::new(1);
@@ -71,7 +75,7 @@ pub struct Conductor {
     event: EventId,
     now: VirtualTime,
     run_hash: u64,
-    /// Facts never influence the run.
+    /// Facts do not influence the run, except that a planned crash finds its moment by them.
     #[serde(skip)]
     fact_hash: u64,
     rng: Rng,
@@ -101,6 +105,8 @@ pub struct Conductor {
     invariant_monitor: Option<InvariantMonitor>,
     #[serde(skip)]
     counter: Counter,
+    #[serde(skip)]
+    meter: LoadMeter,
     #[serde(skip)]
     spare: BufferPool,
 }
@@ -182,6 +188,7 @@ impl Conductor {
             history: History::default(),
             invariant_monitor: None,
             counter: Counter::new(settings),
+            meter: LoadMeter::default(),
             spare: BufferPool::default(),
             region,
         };
@@ -361,6 +368,7 @@ impl Conductor {
             history: _,
             invariant_monitor: _,
             counter: _,
+            meter: _,
             spare: _,
         } = self;
         let general = (settings, workload, region, event, now, run_hash, next_store);
@@ -603,8 +611,12 @@ impl Conductor {
             rng: &mut self.rng,
             history: &mut self.history,
             ended: None,
+            latency_us: None,
         };
         let result = call(client, &mut ctx);
+        if let Some(latency_us) = ctx.latency_us {
+            self.meter.count(self.now, latency_us);
+        }
         if let Some(store) = ctx.ended.filter(|_| id == PAGE_CLIENT) {
             self.projection.occurred(Until {
                 store,

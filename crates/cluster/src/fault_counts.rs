@@ -136,6 +136,14 @@ pub(crate) fn holds_raft_state(write: &DiskWrite) -> bool {
     write.ops.iter().any(of_raft) || installs(write)
 }
 
+pub(crate) fn writes_entries(write: &DiskWrite) -> bool {
+    let is_entry = |op: &RowOp| match op {
+        RowOp::Put(row) => row.key.table() == Table::RaftLog,
+        RowOp::Delete(_) | RowOp::DeleteRange { .. } => false,
+    };
+    write.ops.iter().any(is_entry)
+}
+
 /// Whether a write replaces a whole log with a snapshot. A write that only deletes a log has no
 /// applied index.
 #[must_use]

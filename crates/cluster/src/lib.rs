@@ -33,7 +33,7 @@ pub mod sim;
 mod slot;
 mod workload;
 
-pub use crate::conductor::{ClientInput, ClusterConfig, Conductor, PAGE_CLIENT};
+pub use crate::conductor::{ClientInput, ClusterConfig, Conductor, PAGE_CLIENT, has_voted};
 pub use crate::fault_counts::FaultCounts;
 pub use crate::host_event::{HostEvent, Observed};
 pub use crate::network::NetworkCounts;

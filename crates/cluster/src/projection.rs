@@ -447,6 +447,7 @@ const fn unknown_store(id: StoreId) -> StoreFrame {
         writes_per_second: 0,
         disk_full: false,
         clock_rate: ClockRate::TRUE,
+        crashes_at: None,
     }
 }
 

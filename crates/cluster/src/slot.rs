@@ -8,7 +8,10 @@ use types::{
     time::{StoreClock, StoreTime, VirtualTime},
 };
 
-use crate::queue::{Event, Key, Queue};
+use crate::{
+    conductor::PlannedCrash,
+    queue::{Event, Key, Queue},
+};
 
 /// The conductor's state of one store.
 #[derive(Debug, Clone, Serialize)]
@@ -29,6 +32,12 @@ pub(crate) struct Slot {
     /// part of the state's hash.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stalled_until: Option<VirtualTime>,
+    /// Absent if no crash waits for its moment, and then not part of the state's hash.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) planned_crash: Option<PlannedCrash>,
+    /// Whether a crash before the vote was planned when the store got its last request.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) crashes_at_vote: bool,
     pub(crate) clock: StoreClock,
     /// The name of its injected bug; absent for the correct rules.
     pub(crate) rules: Option<String>,
@@ -108,6 +117,8 @@ impl Slot {
             pause: None,
             is_full: false,
             stalled_until: None,
+            planned_crash: None,
+            crashes_at_vote: false,
             clock: StoreClock::default(),
             rules: None,
         }
@@ -159,6 +170,10 @@ impl Slot {
         for key in [boot, timer, write, answer, pause].into_iter().flatten() {
             queue.remove(key);
         }
+        // A crash that still waits looks for its moment in the next life.
+        self.planned_crash = self
+            .planned_crash
+            .map(|planned| PlannedCrash::new(planned.moment));
         self.life = life;
     }
 }

@@ -83,6 +83,7 @@ broken! {
     reads::reads_without_a_commit_of_its_own: may_answer_reads, ["R14"], Etcd;
     reads::read_trusts_an_old_round: read_waits_for, ["R14"], TinyKv;
     reads::reads_without_a_lease: holds_lease, ["R14"], Etcd;
+    reads::lease_without_a_margin: holds_lease, ["R14"], Etcd;
     reads::voters_forget_the_lease: in_lease, ["R14"], Etcd;
     persistence::vote_given_before_it_is_durable: release, ["R12"], TinyKv;
     persistence::vote_asked_before_it_is_durable: release, ["R12"], TinyKv;

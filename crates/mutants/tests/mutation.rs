@@ -74,6 +74,7 @@ fn hunt(broken: &InjectedBug, first: u64) -> Result<(), String> {
             rules: broken.rules,
             messages: HUNT_MESSAGES,
             strict: false,
+            has_wide_drift: broken.name == "lease_without_a_margin",
             ..Trial::new(seed, broken.preset)
         };
         if let Err(failure) = trial::run(&trial) {
@@ -104,6 +105,19 @@ fn hunt_all(first: impl Fn(&InjectedBug) -> u64 + Sync) {
 #[test]
 fn every_broken_rule_is_caught_by_an_invariant_within_three_hundred_seeds() {
     hunt_all(known_seed);
+}
+
+#[test]
+fn no_drift_that_the_page_allows_makes_a_read_stale() {
+    for seed in 1..=12 {
+        let trial = Trial {
+            messages: HUNT_MESSAGES,
+            has_wide_drift: true,
+            ..Trial::new(seed, Preset::Etcd)
+        };
+        let failure = trial::run(&trial).err();
+        assert!(failure.is_none(), "seed {seed}: {failure:?}");
+    }
 }
 
 #[test]

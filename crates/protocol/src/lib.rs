@@ -54,7 +54,21 @@ impl ClusterName {
     pub fn as_str(&self) -> &str {
         &self.0
     }
+
+    /// Whether the cluster goes on from a moment of another run. One worker simulates it, and the
+    /// browser keeps its recording instead of disks. `early.js` decides the same.
+    #[must_use]
+    pub fn is_branch(&self) -> bool {
+        let number = self
+            .0
+            .strip_prefix(BRANCH)
+            .and_then(|it| it.strip_prefix('-'));
+        number.is_some_and(|number| number.parse::<u32>().is_ok())
+    }
 }
+
+/// How the names of branches begin: `branch-2`, `branch-3`, …
+pub const BRANCH: &str = "branch";
 
 impl TryFrom<String> for ClusterName {
     type Error = BadClusterName;
@@ -250,13 +264,18 @@ pub enum ReplayJob {
     /// Saves a moment as another cluster with real disks: the present, or that of the last frame.
     /// Its stores start as after a power failure: they have their disks, but messages in flight are
     /// lost.
-    Branch {
+    OnRealDisks {
         /// How the name of the new cluster begins. The first free number follows.
         stem: ClusterName,
         /// Its settings.
         settings: Box<Settings>,
         /// Whether it continues from the present.
         is_live: bool,
+    },
+    /// Saves the run up to the moment of the last frame as a [branch](ClusterName::is_branch).
+    Branch {
+        /// What is done there first.
+        actions: Vec<Action>,
     },
     /// Makes a link to a moment: the present, or that of the last frame.
     Share {
@@ -366,7 +385,7 @@ pub struct ReplayResult {
     pub demo: Option<Box<Demo>>,
     /// For [`ReplayJob::Test`]: how it went.
     pub test: Option<Box<CourseRun>>,
-    /// For [`ReplayJob::Branch`]: the name of the new cluster.
+    /// For [`ReplayJob::OnRealDisks`] and [`ReplayJob::Branch`]: the name of the new cluster.
     pub cluster: Option<Box<ClusterName>>,
     /// For [`ReplayJob::Share`]: the bytes for [`ToConductor::Watch`]. For [`ReplayJob::Write`]:
     /// the text of the file.

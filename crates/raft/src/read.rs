@@ -160,6 +160,10 @@ impl<O: Instrumentation> Peer<O> {
         let check = LeaseCheck {
             now_us: self.clock_us,
             until_us: self.reads.lease_until_us,
+            margin_us: self
+                .config
+                .lease
+                .map_or(0, |lease| lease.refusal_us - lease.duration_us),
             is_given_up: self.reads.is_lease_given_up,
         };
         if self.config.lease.is_some() && rule!(self.instrumentation, holds_lease(&check)) {

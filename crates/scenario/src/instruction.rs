@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Deserializer};
 use types::{
-    action::{Action, MessageAction},
+    action::{Action, CrashMoment, MessageAction},
     frame::{Frame, Life, StoreFrame},
     id::{PeerId, RegionId, StoreId},
     link::LinkPlan,
@@ -11,6 +11,7 @@ use types::{
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, AdminRequest, ColumnFamily, Command, PeerMeta},
     time::{ClockRate, US_PER_MS},
+    workload::{WORKLOAD_PARAMETERS, Workload},
 };
 
 use crate::{
@@ -44,8 +45,18 @@ pub struct Instruction {
 type OnStore = (&'static str, fn(StoreId) -> Action);
 
 /// The words that do the same to each store behind them: `crash S4 S5`.
-pub(crate) const ON_STORES: [OnStore; 10] = [
+pub(crate) const ON_STORES: [OnStore; 14] = [
     ("crash", |store| Action::Crash { store }),
+    ("crash-before-vote", |store| {
+        crash_at(store, Some(CrashMoment::BeforeVote))
+    }),
+    ("crash-after-append", |store| {
+        crash_at(store, Some(CrashMoment::AfterAppend))
+    }),
+    ("crash-in-snapshot", |store| {
+        crash_at(store, Some(CrashMoment::InSnapshot))
+    }),
+    ("cancel-crash", |store| crash_at(store, None)),
     ("restart", |store| Action::Start { store }),
     ("pause", |store| Action::Pause { store }),
     ("resume", |store| Action::Resume { store }),
@@ -56,6 +67,10 @@ pub(crate) const ON_STORES: [OnStore; 10] = [
     ("fast-clock", |store| drift(store, ClockRate::DOUBLE)),
     ("true-clock", |store| drift(store, ClockRate::TRUE)),
 ];
+
+const fn crash_at(store: StoreId, moment: Option<CrashMoment>) -> Action {
+    Action::CrashAt { store, moment }
+}
 
 const fn drift(store: StoreId, rate: ClockRate) -> Action {
     Action::Drift { store, rate }
@@ -224,6 +239,7 @@ fn verb(text: &str) -> Option<Result<Verb, String>> {
         "block" => ways(rest).map(|ways| only(Action::Block { ways })),
         "unblock" if rest.is_empty() => Ok(only(Action::Block { ways: Vec::new() })),
         "forget-routes" if rest.is_empty() => Ok(only(Action::ForgetRoutes)),
+        "workload" => workload(rest).map(|workload| only(Action::Workload(workload))),
         "link" => link_plan(rest),
         "clog" | "unclog" => link(rest).map(|(from, to)| Verb::Clog(name == "clog", from, to)),
         _ => return None,
@@ -302,6 +318,30 @@ pub(crate) const LINK_SETTINGS: [LinkSetting; 6] = [
     ("reorder_permille", |plan| &mut plan.reorder_permille),
     ("bytes_per_ms", |plan| &mut plan.bytes_per_ms),
 ];
+
+/// `per_second = 50, keys = 1`, nothing for the usual one, or `off`
+fn workload(text: &str) -> Result<Option<Workload>, String> {
+    if text == "off" {
+        return Ok(None);
+    }
+    let mut workload = Workload::default();
+    for one in text.split(',').filter(|one| !one.trim().is_empty()) {
+        let (name, value) = one
+            .split_once('=')
+            .ok_or("write workload per_second = 50")?;
+        let name = name.trim();
+        let parameter = WORKLOAD_PARAMETERS.iter().find(|known| known.name == name);
+        let parameter = parameter.ok_or_else(|| format!("a workload has no {name:?}"))?;
+        *(parameter.place)(&mut workload) = u32::try_from(number(value)?).unwrap_or(u32::MAX);
+    }
+    match workload.invalid_parameter() {
+        Some(parameter) => {
+            let (min, max) = parameter.range();
+            Err(format!("{} is {min} to {max}", parameter.name))
+        }
+        None => Ok(Some(workload)),
+    }
+}
 
 /// `election_ticks = 10`
 fn set(text: &str) -> Result<Action, String> {

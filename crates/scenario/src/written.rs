@@ -13,6 +13,7 @@ use types::{
     settings::{Settings, TABLE},
     store::{AdminCommand, Command, PeerMeta, Region},
     time::{US_PER_MS, VirtualTime},
+    workload::{WORKLOAD_PARAMETERS, Workload},
 };
 
 use crate::{
@@ -207,6 +208,7 @@ fn line(action: &Action, frame: &Frame) -> Option<String> {
             store,
             name: Some(bug),
         } => format!("inject {bug} into {}", name(*store)),
+        Action::Workload(workload) => format!("workload {}", parameters(*workload)),
         Action::ForgetRoutes => "forget-routes".to_owned(),
         _ => return None,
     })
@@ -231,6 +233,14 @@ fn own(mut plan: LinkPlan, frame: &Frame) -> String {
         (own != usual).then(|| format!("{name} = {own}"))
     });
     settings.collect::<Vec<_>>().join(", ")
+}
+
+fn parameters(workload: Option<Workload>) -> String {
+    let Some(workload) = workload else {
+        return "off".to_owned();
+    };
+    let all = WORKLOAD_PARAMETERS.map(|one| format!("{} = {}", one.name, one.get(workload)));
+    all.join(", ")
 }
 
 fn text(bytes: &[u8]) -> Option<&str> {

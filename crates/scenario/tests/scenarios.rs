@@ -1,5 +1,5 @@
-//! Every scenario that comes with the page does what it says. With `-- --nocapture` the first test
-//! prints a table of them.
+//! Every scenario that comes with the page, or is in `tests/scenarios`, does what it says. With
+//! `-- --nocapture` the first test prints a table of them.
 
 // A test may read files and print; the crate itself may not.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
@@ -47,7 +47,8 @@ fn files(folder: &Path) -> Vec<(String, String)> {
 }
 
 fn every_scenario() -> Vec<(String, Scenario)> {
-    let files = [files(&folder()), files(&folder().join("lessons"))].concat();
+    let folders = [".", "lessons", "../../tests/scenarios"];
+    let files = folders.map(|name| files(&folder().join(name))).concat();
     let read = |(id, text): (String, String)| {
         let scenario = Scenario::read(&id, &text).unwrap_or_else(|error| panic!("{error}"));
         (id, scenario)

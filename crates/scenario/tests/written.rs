@@ -6,7 +6,7 @@ use scenario::{Line, Run, Scenario, run, write};
 use types::{action::Action, settings::Settings};
 
 /// What an author may do, at any moment.
-const DONE: [&str; 40] = [
+const DONE: [&str; 46] = [
     "crash S1",
     "crash S2 S3",
     "restart S1",
@@ -47,6 +47,12 @@ const DONE: [&str; 40] = [
     "link S1 -> S2",
     "clog S1 -> S4",
     "forget-routes",
+    "crash-before-vote S2",
+    "crash-after-append S3",
+    "crash-in-snapshot S4",
+    "cancel-crash S2",
+    "workload per_second = 10, keys = 1",
+    "workload off",
 ];
 
 fn settings(seed: u64) -> Settings {

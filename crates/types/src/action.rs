@@ -11,6 +11,7 @@ use crate::{
     settings::SettingError,
     store::{AdminRequest, Command},
     time::ClockRate,
+    workload::Workload,
 };
 use std::fmt;
 
@@ -122,6 +123,26 @@ pub enum Action {
     /// Stalls a store's disk for [`DISK_STALL_MS`], as slow hardware does. Until then no write
     /// becomes durable, and messages that wait for one are not sent.
     StallDisk { store: StoreId },
+    /// Crashes a store the next time that it gets to a moment. This replaces an earlier plan.
+    CrashAt {
+        store: StoreId,
+        /// Absent to call the crash off.
+        moment: Option<CrashMoment>,
+    },
+    /// Starts readers and writers in place of earlier ones, or stops them. They end with a reload.
+    Workload(Option<Workload>),
+}
+
+/// A moment at which a store has done one half of a step.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CrashMoment {
+    /// It has voted in memory, for another store or for itself. The write is lost.
+    BeforeVote,
+    /// New entries are on its disk. It has not acknowledged them, and does not know them to be
+    /// committed.
+    AfterAppend,
+    /// Its disk says that a snapshot replaces the log, but does not have the data yet.
+    InSnapshot,
 }
 
 /// For how long a disk stalls, in virtual milliseconds.
@@ -143,6 +164,7 @@ impl Action {
             | Self::Wipe { store, .. }
             | Self::Rule { store, .. }
             | Self::RemoveStore { store }
+            | Self::CrashAt { store, .. }
             | Self::StallDisk { store } => Some(*store),
             _ => None,
         }
@@ -290,6 +312,8 @@ pub enum Misuse {
     /// The program with the user's servers has ended.
     #[error("this run has ended; go back, or begin again")]
     RunEnded,
+    #[error("{name} of a workload is {min} to {max}")]
+    BadWorkload { name: String, min: u32, max: u32 },
     /// The setting cannot change while a cluster runs.
     #[error("{name} takes effect in a new cluster only")]
     NotLive {

@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    action::{Action, OperationId},
+    action::{Action, CrashMoment, OperationId},
     event::{EventId, MadeBy},
     id::{Cycle, Incarnation, PeerId, RegionId, StoreId},
     io::Stop,
@@ -18,6 +18,7 @@ use crate::{
     time::{ClockRate, VirtualTime},
     verdict::Checks,
     view::Fact,
+    workload::LoadFrame,
 };
 
 /// The state of the cluster at one instant, and what happened since the previous frame.
@@ -53,6 +54,7 @@ pub struct Frame {
     /// Where leaders appended the newest operations to their logs, oldest first; at most
     /// [`OPERATIONS_SHOWN`].
     pub logged: Vec<LoggedOperation>,
+    pub load: LoadFrame,
     /// The facts since the previous frame, oldest first; at most [`FACTS_SHOWN`].
     pub facts: Vec<FactFrame>,
     /// The number of further facts since the previous frame.
@@ -180,6 +182,8 @@ pub struct StoreFrame {
     /// While its disk is full, the open write fails and is tried again.
     pub disk_full: bool,
     pub clock_rate: ClockRate,
+    /// Present while a crash waits for this moment.
+    pub crashes_at: Option<CrashMoment>,
 }
 
 /// A message in flight, from the conductor's queue.

@@ -13,6 +13,7 @@
 //! * [`view`]: facts, and views of a store for checkers and the inspector; [`frame`]: what the page
 //!   draws; [`verdict`]: the results of checkers.
 //! * [`action`]: what a person can do to a running cluster; [`joint`]: changes of several voters.
+//! * [`workload`]: readers and writers that a person starts.
 //! * [`codec`]: the encoding and the hash of values.
 
 #![deny(clippy::float_arithmetic)]
@@ -37,3 +38,4 @@ pub mod time;
 pub mod until;
 pub mod verdict;
 pub mod view;
+pub mod workload;

@@ -10,8 +10,8 @@ use cluster::{
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
 use mutants::RULE_REGISTRIES;
 use protocol::{
-    Answer, Compared, FORK_MS_MAX, Hashes, Query, QueryError, ReplayError, ReplayJob, ReplayMoment,
-    ReplayResult, StoreHash, course::CourseRun,
+    Answer, BRANCH, ClusterName, Compared, FORK_MS_MAX, Hashes, Query, QueryError, ReplayError,
+    ReplayJob, ReplayMoment, ReplayResult, StoreHash, course::CourseRun,
 };
 use scenario::{Scenario, bug};
 use symptoms::Demo;
@@ -23,7 +23,7 @@ use web_sys::MessageEvent;
 use crate::{
     disk::DiskError,
     port,
-    stored_clusters::save_new,
+    stored_clusters::{NewCluster, save_new},
     wire::{FromReplay, JobRecording, ToReplay},
 };
 
@@ -103,26 +103,15 @@ fn on_message(
             job,
             recording,
         } => {
-            let mut result = work(&job, &recording, playback);
-            if let (ReplayJob::Branch { stem, settings, .. }, Ok(_)) = (job, &result) {
-                match playback.as_ref().and_then(Playback::saved) {
-                    Some((mut saved, disks)) => {
-                        saved.settings = *settings;
-                        spawn_local(async move {
-                            let cluster = save_new(&stem, &saved, disks).await;
-                            let result = cluster.map_err(|error| unsaved(&error));
-                            let result = result.map(|cluster| ReplayResult {
-                                cluster: Some(Box::new(cluster)),
-                                ..ReplayResult::default()
-                            });
-                            port::post_to_conductor(&FromReplay::Done { ask, result });
-                        });
-                        return;
-                    }
-                    None => result = Err(nowhere()),
-                }
+            let result = work(&job, &recording, playback);
+            let new = playback
+                .as_ref()
+                .and_then(|playback| new_cluster(job, playback));
+            let done = move |result| port::post_to_conductor(&FromReplay::Done { ask, result });
+            match (result, new) {
+                (Ok(_), Some(new)) => spawn_local(async move { done(save(new).await) }),
+                (result, _) => done(result),
             }
-            port::post_to_conductor(&FromReplay::Done { ask, result });
         }
         ToReplay::Begin { is_fresh, .. } => *judge = HistoryJudge::new(is_fresh),
         ToReplay::History(events) => {
@@ -141,6 +130,41 @@ fn on_message(
         }
         ToReplay::Panic => panic!("a test asked the replay to panic"),
     }
+}
+
+/// The cluster that a job saves, or why it cannot; absent if the job saves none.
+fn new_cluster(job: ReplayJob, run: &Playback<Server>) -> Option<Result<NewCluster, ReplayError>> {
+    let new = match job {
+        ReplayJob::OnRealDisks { stem, settings, .. } => run.saved().map(|(mut saved, disks)| {
+            saved.settings = *settings;
+            NewCluster {
+                stem,
+                saved,
+                disks,
+                recording: None,
+            }
+        }),
+        ReplayJob::Branch { actions } => {
+            run.excerpt()
+                .zip(run.saved())
+                .map(|(run, (saved, _))| NewCluster {
+                    stem: ClusterName::try_from(BRANCH.to_owned()).expect("a valid name"),
+                    saved,
+                    disks: Vec::new(),
+                    recording: Some(run.followed_by(actions).encode()),
+                })
+        }
+        _ => return None,
+    };
+    Some(new.ok_or_else(nowhere))
+}
+
+async fn save(new: Result<NewCluster, ReplayError>) -> Result<ReplayResult, ReplayError> {
+    let cluster = save_new(new?).await.map_err(|error| unsaved(&error))?;
+    Ok(ReplayResult {
+        cluster: Some(Box::new(cluster)),
+        ..ReplayResult::default()
+    })
 }
 
 /// What was found when a run was carried out.
@@ -274,14 +298,11 @@ fn work(
             })
         }
         // A new cluster is saved after this.
-        ReplayJob::Branch { is_live, .. } => {
-            catch_up(playback, is_live)?;
-            Ok(ReplayResult::default())
+        ReplayJob::OnRealDisks { is_live, .. } => {
+            catch_up(playback, is_live).map(|()| ReplayResult::default())
         }
-        ReplayJob::Follow => {
-            catch_up(playback, true)?;
-            Ok(ReplayResult::default())
-        }
+        ReplayJob::Branch { .. } => Ok(ReplayResult::default()),
+        ReplayJob::Follow => catch_up(playback, true).map(|()| ReplayResult::default()),
         ReplayJob::Film
         | ReplayJob::Scene(_)
         | ReplayJob::Scenario(_)

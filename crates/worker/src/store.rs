@@ -11,7 +11,7 @@ use std::{
     sync::Arc,
 };
 
-use cluster::StoreRequest;
+use cluster::{StoreRequest, has_voted};
 use gloo_timers::future::TimeoutFuture;
 use raftstore::rows;
 use types::{
@@ -88,7 +88,8 @@ impl StoreWorker {
                 let worker = Rc::clone(self);
                 spawn_local(async move { worker.open(open).await });
             }
-            ToStore::Call(request) => self.call(request),
+            ToStore::Call(request) => self.call(request, false),
+            ToStore::CallAndCrashAtVote(request) => self.call(request, true),
             ToStore::View(_) | ToStore::Hash(_) => {
                 if let Some(answer) = self.process.borrow().answer(&message) {
                     port::post_to_conductor(&answer);
@@ -137,10 +138,14 @@ impl StoreWorker {
         }
     }
 
-    fn call(self: &Rc<Self>, request: StoreRequest) {
+    fn call(self: &Rc<Self>, request: StoreRequest, crashes_at_vote: bool) {
         let output = self.process.borrow_mut().call(request);
         let write = output.write.clone();
+        let crashes = crashes_at_vote && has_voted(&output);
         port::post_to_conductor(&FromStore::Answer(output));
+        if crashes {
+            return port::scope().close();
+        }
         // If the disk is in memory, the conductor keeps the rows.
         if let Some(write) = write
             && self.disk.borrow().is_some()

@@ -16,7 +16,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
 use crate::{
-    conductor::ClusterDb,
+    conductor::{Chunk, ClusterDb},
     disk::{Database, Disk, DiskError, Existing},
     locks::{self, How, Lock},
 };
@@ -95,21 +95,27 @@ pub(crate) async fn claim_new<F: FnOnce() + 'static>(
     }
 }
 
+/// A cluster to save.
+pub(crate) struct NewCluster {
+    /// How its name begins.
+    pub(crate) stem: ClusterName,
+    pub(crate) saved: SavedCluster,
+    pub(crate) disks: Vec<(StoreId, DiskImage)>,
+    /// The run so far; present for a branch, which has no disks.
+    pub(crate) recording: Option<Vec<u8>>,
+}
+
 /// Saves a cluster and its disks under a new name, and returns the name.
 ///
 /// The cluster itself is written last. Until then, its database says that the disks may be wiped.
 /// So half a cluster never opens, and the next new cluster takes its place.
-pub(crate) async fn save_new(
-    stem: &ClusterName,
-    saved: &SavedCluster,
-    disks: Vec<(StoreId, DiskImage)>,
-) -> Result<ClusterName, DiskError> {
-    let (cluster, _lock) = claim_new(stem.as_str(), || || {}).await?;
+pub(crate) async fn save_new(new: NewCluster) -> Result<ClusterName, DiskError> {
+    let (cluster, _lock) = claim_new(new.stem.as_str(), || || {}).await?;
     let written = async {
         let db = ClusterDb::open(&locks::cluster_name(&cluster)).await?;
         db.forget().await?;
         wipe_all(&cluster).await?;
-        for (store, image) in disks {
+        for (store, image) in new.disks {
             let name = locks::store_name(&cluster, store);
             let _lock = lock_disk(&name).await?;
             let ops = image.rows.into_iter().map(RowOp::Put).collect();
@@ -117,7 +123,8 @@ pub(crate) async fn save_new(
             let disk = Disk::create(&name).await?;
             disk.write(&DiskWrite { cycle, ops }).await?;
         }
-        db.create(saved).await
+        let chunks: Vec<Chunk> = new.recording.into_iter().map(Chunk::earlier).collect();
+        db.create(&new.saved, &chunks).await
     };
     if let Err(error) = written.await {
         // It would only use space. If this fails too, the next new cluster wipes it.

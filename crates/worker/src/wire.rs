@@ -22,6 +22,8 @@ pub enum ToStore {
     Open(Open),
     /// A call of [`raftstore::Store`]. The store answers it with one [`FromStore::Answer`].
     Call(StoreRequest),
+    /// Like [`ToStore::Call`]. But if the store votes in it, its worker ends before it writes.
+    CallAndCrashAtVote(StoreRequest),
     /// Asks for the store's whole state.
     View(Question),
     /// Asks for the hash of the store's memory.

@@ -44,7 +44,7 @@ const fn limited(name: &'static str, goal: f64, limit: f64) -> Goal {
 }
 
 /// The goals, in the order in which they are printed.
-const GOALS: [Goal; 27] = [
+const GOALS: [Goal; 31] = [
     limited(ALL, 800.0, 790.0),
     limited(UNTIL_STAGE, 400.0, 397.0),
     goal(REQUESTS, 40.0),
@@ -66,6 +66,10 @@ const GOALS: [Goal; 27] = [
     goal("longest task", 50.0),
     goal("memory, at the start", 120.0),
     goal("memory, after writes", 120.0),
+    goal("workload, writes in ten minutes", 29_000.0),
+    goal("workload, memory after two minutes", 120.0),
+    goal("workload, memory after ten minutes", 120.0),
+    goal("workload, frames", 30.0),
     goal("first look back", 400.0),
     goal("a moment of the last ten seconds", 100.0),
     goal("any moment", 400.0),
@@ -119,8 +123,8 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
     let mut figures = steps.run("sizes", |_| sizes(&build::dist()))?;
     // A test run measures no times.
     if !options.check {
-        for name in ["chromium", "chromium-page", "chromium-rest", "chromium-own"] {
-            figures.extend(read::<Vec<Figure>>(name)?);
+        for more in ["", "-page", "-rest", "-own", "-workload"] {
+            figures.extend(read::<Vec<Figure>>(&format!("chromium{more}"))?);
         }
     }
     for figure in &mut figures {

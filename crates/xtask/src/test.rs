@@ -29,7 +29,7 @@ const SECOND_TRIES_MAX: usize = 3;
 
 /// End-to-end tests of what the page says and computes. Browsers cannot differ in them, so Firefox
 /// does without.
-const ONLY_IN_CHROMIUM: [&str; 18] = [
+const ONLY_IN_CHROMIUM: [&str; 20] = [
     "checks::",
     "course::",
     "figures::",
@@ -45,9 +45,11 @@ const ONLY_IN_CHROMIUM: [&str; 18] = [
     "own_tinykv::",
     "past::",
     "regions::",
+    "registry::",
     "scenarios::",
     "transfer::",
     "verbs::",
+    "workloads::",
 ];
 
 /// Options of `test`.

@@ -5,7 +5,7 @@ use types::action::{Action, STORES_MAX};
 
 use super::{
     Definition, DisabledReason, FIND_SYMPTOM, HEAL, LESSONS, Needs, OWN_RAFT, PARTITION, PRESENT,
-    Permission, SHORTCUTS,
+    Permission, SHORTCUTS, WORKLOAD,
 };
 use crate::{
     state::page::Overlay,
@@ -22,7 +22,7 @@ pub static CLUSTER_MENU: [&[&Definition]; 3] = [
         &PRESENT,
         &SHORTCUTS,
     ],
-    &[&PARTITION, &HEAL, &ADD_STORE, &RESET],
+    &[&WORKLOAD, &PARTITION, &HEAL, &ADD_STORE, &RESET],
     &[&SAVE_RECORDING, &SAVE_DISKS],
 ];
 
@@ -70,7 +70,7 @@ pub static NEW_CLUSTER: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::NewCluster)))
 };
 
-/// Continues a simulated run as a cluster with real disks.
+/// Continues a simulated run as a cluster with real disks. This restarts its stores.
 pub static REAL_DISKS: Definition = Definition {
     id: "real-disks",
     icon: "disk",
@@ -78,7 +78,7 @@ pub static REAL_DISKS: Definition = Definition {
     question: Some("confirm-real-disks"),
     needs: Needs::OpenCluster,
     ..Definition::new(|state, ()| match state.disks {
-        Some(DiskKind::Simulated) => Ok(Msg::Past(PastMsg::Fork)),
+        Some(DiskKind::Simulated) => Ok(Msg::Past(PastMsg::OnRealDisks)),
         _ => Err(DisabledReason::HasRealDisks),
     })
 };

@@ -71,6 +71,12 @@ pub enum DisabledReason {
     HoldsPeers,
     /// The cluster is not simulated.
     HasRealDisks,
+    /// This crash waits for its moment already.
+    CrashPlanned,
+    /// No crash waits for a moment.
+    NoCrashPlanned,
+    /// No workload runs.
+    NoWorkload,
     /// The key is outside the region.
     KeyOutside,
     /// The region has no keys, so it cannot be split in halves.
@@ -138,6 +144,9 @@ impl DisabledReason {
             Self::LastStore => "why-last-store",
             Self::HoldsPeers => "why-holds-peers",
             Self::HasRealDisks => "why-has-real-disks",
+            Self::CrashPlanned => "why-crash-planned",
+            Self::NoCrashPlanned => "why-no-crash-planned",
+            Self::NoWorkload => "why-no-workload",
             Self::KeyOutside => "why-key-outside",
             Self::NoKeys => "why-no-keys",
             Self::LinkIsSo => "why-link-is-so",

@@ -21,6 +21,7 @@ mod store;
 pub(crate) mod tests;
 mod time;
 mod voters;
+mod workload;
 
 use std::fmt;
 
@@ -28,7 +29,7 @@ use types::{action::Action, id::StoreId};
 
 pub use self::{
     cluster::*, disabled_reason::DisabledReason, link::*, message::*, network::*, page::*,
-    region::*, scheduler::*, store::*, time::*, voters::*,
+    region::*, scheduler::*, store::*, time::*, voters::*, workload::*,
 };
 use crate::{
     motion::MessageKey,
@@ -98,7 +99,7 @@ pub struct Group {
 }
 
 /// The groups of a store's menu. [`COMMON`] and the commands about its peer are above them.
-pub static STORE_GROUPS: [&Group; 4] = [&LINKS, &DISK, &CLOCK, &REMOVAL];
+pub static STORE_GROUPS: [&Group; 5] = [&CRASH_LATER, &LINKS, &DISK, &CLOCK, &REMOVAL];
 
 /// Every command about a store.
 fn about_stores() -> impl Iterator<Item = &'static StoreCommand> {
@@ -288,6 +289,7 @@ impl State {
             RUN_UNTIL,
             BACK_TO,
             page::ALL,
+            workload::IN_DIALOG,
         ];
         let global = CLUSTER_MENU.into_iter().chain(global).flatten();
         let global = global.map(|one| one.command());

@@ -82,6 +82,7 @@ pub fn meaning(press: &KeyPress, state: &State) -> Option<Msg> {
             Overlay::NewCluster
                 | Overlay::Settings
                 | Overlay::Split
+                | Overlay::Workload
                 | Overlay::Confirm(_)
                 | Overlay::Finder
                 | Overlay::Search

@@ -1,7 +1,7 @@
 //! Commands about one store: its process and its disk.
 
 use types::{
-    action::{Action, Identity},
+    action::{Action, CrashMoment, Identity},
     frame::Life,
     id::StoreId,
     time::ClockRate,
@@ -25,6 +25,17 @@ pub static COMMON: &[&StoreCommand] = &[&PAUSE, &CRASH, &START, &ISOLATE];
 /// The menu itself has the list of bugs.
 pub(super) static IN_NO_MENU: &[&StoreCommand] = &[&INJECT_BUG];
 
+/// The commands that crash a store at a moment that matters.
+pub static CRASH_LATER: Group = Group {
+    icon: "power",
+    label: "group-crash-later",
+    commands: &[
+        &CRASH_BEFORE_VOTE,
+        &CRASH_AFTER_APPEND,
+        &CRASH_IN_SNAPSHOT,
+        &CANCEL_CRASH,
+    ],
+};
 /// The commands about a store's disk.
 pub static DISK: Group = Group {
     icon: "disk",
@@ -58,6 +69,42 @@ pub static CRASH: StoreCommand = StoreCommand {
         Ok(()) => Err(DisabledReason::Down),
         Err(_) => Ok(Msg::Act(Action::Crash { store })),
     })
+};
+
+/// Crashes a store when it has voted, before the vote is on its disk.
+pub static CRASH_BEFORE_VOTE: StoreCommand = StoreCommand {
+    id: "crash-before-vote",
+    allowed_by: Some(Permission::Crash),
+    icon: "power",
+    label: "action-crash-before-vote",
+    ..Definition::new(|state, store| crash_at(state, store, Some(CrashMoment::BeforeVote)))
+};
+
+/// Crashes a store when new entries are on its disk, before it knows them to be committed.
+pub static CRASH_AFTER_APPEND: StoreCommand = StoreCommand {
+    id: "crash-after-append",
+    allowed_by: Some(Permission::Crash),
+    icon: "power",
+    label: "action-crash-after-append",
+    ..Definition::new(|state, store| crash_at(state, store, Some(CrashMoment::AfterAppend)))
+};
+
+/// Crashes a store when it has installed one half of a snapshot.
+pub static CRASH_IN_SNAPSHOT: StoreCommand = StoreCommand {
+    id: "crash-in-snapshot",
+    allowed_by: Some(Permission::Crash),
+    icon: "power",
+    label: "action-crash-in-snapshot",
+    ..Definition::new(|state, store| crash_at(state, store, Some(CrashMoment::InSnapshot)))
+};
+
+/// Calls off a crash that waits for its moment.
+pub static CANCEL_CRASH: StoreCommand = StoreCommand {
+    id: "cancel-crash",
+    allowed_by: Some(Permission::Crash),
+    icon: "x",
+    label: "action-cancel-crash",
+    ..Definition::new(|state, store| crash_at(state, store, None))
 };
 
 /// Starts a store from its disk.
@@ -224,6 +271,19 @@ pub static REMOVE_STORE: StoreCommand = StoreCommand {
         }
     })
 };
+
+fn crash_at(
+    state: &State,
+    store: StoreId,
+    moment: Option<CrashMoment>,
+) -> Result<Msg, DisabledReason> {
+    let planned = state.store(store).and_then(|store| store.crashes_at);
+    match (planned == moment, moment) {
+        (true, Some(_)) => Err(DisabledReason::CrashPlanned),
+        (true, None) => Err(DisabledReason::NoCrashPlanned),
+        (false, _) => Ok(Msg::Act(Action::CrashAt { store, moment })),
+    }
+}
 
 fn is_paused(state: &State, store: StoreId) -> bool {
     state.life(store) == Some(Life::Paused)

@@ -64,6 +64,7 @@ pub const CHAPTERS: [(&str, &[&str]); 5] = [
             "reads_without_a_commit_of_its_own",
             "read_trusts_an_old_round",
             "reads_without_a_lease",
+            "lease_without_a_margin",
             "voters_forget_the_lease",
         ],
     ),

@@ -3,7 +3,7 @@
 
 use protocol::{DiskKind, Notice, OpenError, QueryError, ReplayError};
 use types::{
-    action::{Action, MessageAction, Misuse},
+    action::{Action, CrashMoment, MessageAction, Misuse},
     event::MadeBy,
     frame::{Held, Holder, Life, LossReason, OperationState, Owed},
     id::{RegionId, StoreId},
@@ -243,6 +243,10 @@ pub fn misuse(misuse: &Misuse) -> Sentence {
         Misuse::BadDelay { ms, limit } => Sentence::plain("misuse-bad-delay")
             .with("ms", ms.to_string())
             .with("limit", limit.to_string()),
+        Misuse::BadWorkload { name, min, max } => Sentence::plain("misuse-bad-workload")
+            .with("name", name.clone())
+            .with("min", min.to_string())
+            .with("max", max.to_string()),
         Misuse::Setting(error) => setting(error),
         Misuse::OwnServers => Sentence::plain("misuse-own-servers"),
         Misuse::RunEnded => Sentence::plain("misuse-run-ended"),
@@ -569,6 +573,11 @@ pub fn action(action: &Action) -> Sentence {
             .with("of", rate.of.to_string()),
         Action::FillDisk { store, full: true } => named("done-fill-disk", *store),
         Action::FillDisk { store, full: false } => named("done-make-room", *store),
+        Action::CrashAt { store, moment } => named(planned_crash(*moment), *store),
+        Action::Workload(None) => Sentence::plain("done-stop-workload"),
+        Action::Workload(Some(workload)) => {
+            Sentence::plain("done-start-workload").with("rate", workload.per_second.to_string())
+        }
         Action::AddStore => Sentence::plain("done-add-store"),
         Action::ForgetRoutes => Sentence::plain("done-forget-routes"),
         Action::Rule { store, name: None } => named("done-rule-correct", *store),
@@ -580,6 +589,15 @@ pub fn action(action: &Action) -> Sentence {
             Some((command, store)) => named(command.done, store),
             None => Sentence::plain(action.into()),
         },
+    }
+}
+
+const fn planned_crash(moment: Option<CrashMoment>) -> &'static str {
+    match moment {
+        Some(CrashMoment::BeforeVote) => "done-crash-before-vote",
+        Some(CrashMoment::AfterAppend) => "done-crash-after-append",
+        Some(CrashMoment::InSnapshot) => "done-crash-in-snapshot",
+        None => "done-cancel-crash",
     }
 }
 

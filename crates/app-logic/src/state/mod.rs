@@ -687,6 +687,7 @@ pub(crate) mod tests {
             life: Life::Up,
             disk_full: false,
             clock_rate: ClockRate::TRUE,
+            crashes_at: None,
             incarnation: Incarnation::new(1),
             rules: None,
             rules_in_force: None,
@@ -755,6 +756,7 @@ pub(crate) mod tests {
             facts: Vec::new(),
             facts_skipped: 0,
             logged: Vec::new(),
+            load: types::workload::LoadFrame::default(),
             arrived: Vec::new(),
             checks: types::verdict::Checks::default(),
         }

@@ -1,6 +1,6 @@
 //! What is open on the page: panels, dialogs and tools.
 
-use types::{id::StoreId, sorted::SortedSet};
+use types::{id::StoreId, sorted::SortedSet, workload::Workload};
 
 use super::{
     feed::Filter, links::Links, search::Search, settings_form::SettingsForm, setup::Setup,
@@ -64,6 +64,8 @@ pub struct Dock {
     pub filter: Filter,
     /// The visible part of the timeline.
     pub viewport: Viewport,
+    /// The workload in its form.
+    pub workload: Workload,
     /// Whether the pointer has dragged the timeline since it was pressed.
     pub(crate) is_dragged: bool,
 }
@@ -153,6 +155,8 @@ pub enum Overlay {
     StoreMenu(StoreId, f64, f64),
     /// The menu of links, at this position in page pixels.
     LinkMenu(Links, f64, f64),
+    /// The form of a workload.
+    Workload,
     /// The menu of a message in flight.
     MessageMenu(MessageKey),
     /// The menu of the region that is shown, with the list of regions.

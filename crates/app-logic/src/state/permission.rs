@@ -12,7 +12,7 @@ use crate::commands;
 /// A group of actions that the parameter `allow` can name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Permission {
-    /// Crash stores.
+    /// Crash stores, now or at a later moment.
     Crash,
     /// Restart stores.
     Restart,
@@ -20,7 +20,7 @@ pub enum Permission {
     Pause,
     /// Separate stores by partitions and blocked links, and heal the network.
     Partition,
-    /// Read and write keys.
+    /// Read and write keys, also by a workload.
     Client,
     /// Start elections.
     Campaign,
@@ -67,7 +67,8 @@ impl Permission {
         match action {
             Action::Resume { .. } => Self::Pause,
             Action::Partition { .. } | Action::Block { .. } | Action::Heal => Self::Partition,
-            Action::Submit { .. } | Action::ForgetRoutes => Self::Client,
+            Action::Submit { .. } | Action::ForgetRoutes | Action::Workload(_) => Self::Client,
+            Action::CrashAt { .. } => Self::Crash,
             Action::Admin { request, .. } => Self::of_admin(request),
             Action::Operator { request } => match request {
                 OperatorRequest::TransferLeader { .. } => Self::Transfer,

@@ -57,6 +57,8 @@ pub struct Setup {
     pub bug: Option<String>,
     /// Whether the page shows *Run your own Raft* instead of the cluster.
     pub own_raft: bool,
+    /// Whether that page begins with its lesson.
+    pub own_raft_lesson: bool,
     /// Unknown parameters that resemble no known one.
     pub ignored: Vec<String>,
     /// The invalid parts of the address.
@@ -140,6 +142,7 @@ impl Setup {
             symptom: None,
             bug: None,
             own_raft: false,
+            own_raft_lesson: false,
             ignored: Vec::new(),
             errors: Vec::new(),
         };
@@ -166,6 +169,9 @@ impl Setup {
                 }
                 "test" => setup.test = Some(clip(&text, 80)),
                 "bug" => setup.bug = setup.choice(&name, &text, bug_name, "half_commits, …"),
+                "own_raft" if text == "lesson" => {
+                    (setup.own_raft, setup.own_raft_lesson) = (true, true);
+                }
                 "own_raft" => setup.own_raft = setup.switch(&name, &text),
                 "new" => setup.is_new = setup.switch(&name, &text),
                 "take_over" => setup.take_over = setup.switch(&name, &text),
@@ -212,10 +218,11 @@ impl Setup {
     }
 
     /// Whether the whole cluster runs in one worker, with its disks in memory. This is so in
-    /// lessons, and in embeds unless the address asks for real disks. `early.js` decides the same.
+    /// lessons and branches, and in embeds unless the address asks for real disks. `early.js`
+    /// decides the same.
     #[must_use]
     pub fn is_simulated(&self) -> bool {
-        self.lesson.is_some() || self.simulated.unwrap_or(self.embed)
+        self.lesson.is_some() || self.cluster.is_branch() || self.simulated.unwrap_or(self.embed)
     }
 
     /// Whether the cluster goes on with a recorded run. An embed has no other cluster to go back
@@ -230,7 +237,8 @@ impl Setup {
     /// The role of the conductor's worker.
     #[must_use]
     pub fn role(&self) -> &'static str {
-        match (self.is_continued(), self.is_simulated()) {
+        let is_branch = self.cluster.is_branch() && self.lesson.is_none();
+        match (self.is_continued() || is_branch, self.is_simulated()) {
             (true, _) => "continued",
             (false, true) => "simulated",
             (false, false) => "conductor",
@@ -298,13 +306,14 @@ impl Setup {
     #[must_use]
     pub fn address(&self, cluster: &ClusterName, settings: Settings) -> String {
         let mut text = address(cluster.as_str(), settings);
+        let own_raft = if self.own_raft_lesson { "lesson" } else { "1" };
         let own = [
             ("embed", self.embed.then_some("1")),
             ("disks", self.simulated.map(disks)),
             ("lang", self.lang.map(Lang::name)),
             ("theme", self.theme.map(Theme::name)),
             ("hooks", self.hooks.then_some("1")),
-            ("own_raft", self.own_raft.then_some("1")),
+            ("own_raft", self.own_raft.then_some(own_raft)),
         ];
         for (name, value) in own {
             if let Some(value) = value {

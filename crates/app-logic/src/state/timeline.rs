@@ -14,6 +14,7 @@ use types::{
     raft::{RaftFact, Role, Term},
     time::VirtualTime,
     view::{FactBody, RegionChange},
+    workload::LoadSample,
 };
 
 use crate::{
@@ -21,6 +22,8 @@ use crate::{
     state::feed::{Feed, Line, What},
 };
 
+/// So many samples of a workload are kept: those of 20 minutes.
+const SAMPLES_MAX: usize = 2_400;
 /// At most this many changes of one kind are kept.
 const CHANGES: usize = 256;
 /// At most this many messages are kept.
@@ -123,6 +126,7 @@ pub struct Timeline {
     missed: u32,
     traces: VecDeque<Trace>,
     marks: VecDeque<Line>,
+    load: VecDeque<LoadSample>,
     next_line: u64,
     seen: Option<(EventId, VirtualTime)>,
 }
@@ -148,6 +152,12 @@ impl Timeline {
             track.set(frame.now, role_of(frame, store));
         }
         self.follow_messages(frame);
+        let known = self.load.back().map(|sample| sample.number);
+        let samples = frame.load.samples.iter();
+        self.load
+            .extend(samples.filter(|sample| Some(sample.number) > known));
+        self.load
+            .drain(..self.load.len().saturating_sub(SAMPLES_MAX));
         self.seen = Some((frame.event, frame.now));
     }
 
@@ -165,6 +175,12 @@ impl Timeline {
     /// Forgets everything.
     pub fn reset(&mut self) {
         *self = Self::default();
+    }
+
+    /// What workloads have achieved, oldest first.
+    #[must_use]
+    pub const fn load(&self) -> &VecDeque<LoadSample> {
+        &self.load
     }
 
     /// The roles of a store in a region over time.

@@ -1,11 +1,15 @@
 //! Updates the dock: its panels, the timeline's viewport and the filter of events.
 
+use types::workload::WORKLOAD_PARAMETERS;
+
 use super::Effect;
 use crate::state::{State, feed::Filter, page::Panel, viewport::ViewportChange};
 
 /// What the user does with the dock.
-#[derive(Debug, Clone, Copy, PartialEq)]
+#[derive(Debug, Clone, PartialEq)]
 pub enum DockMsg {
+    /// Chooses a number in the form of a workload, by its place in the list of parameters.
+    Workload(usize, String),
     /// Opens a panel.
     Panel(Panel),
     /// Folds or unfolds the dock.
@@ -41,6 +45,12 @@ impl State {
                     let now = self.live_frame().map_or(frame.now, |live| live.now);
                     let speed = self.speed();
                     self.dock.viewport.apply(change, now, speed);
+                }
+            }
+            DockMsg::Workload(nth, text) => {
+                if let (Some(parameter), Ok(number)) = (WORKLOAD_PARAMETERS.get(nth), text.parse())
+                {
+                    *(parameter.place)(&mut self.dock.workload) = number;
                 }
             }
             DockMsg::Filter(filter) => self.dock.filter = filter,

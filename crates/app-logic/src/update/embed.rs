@@ -100,6 +100,9 @@ impl State {
     /// Begins as soon as the cluster is in its situation. `result` says whether that is after the
     /// moment that the scene is about.
     pub(super) fn begin_after(&mut self, result: Result<bool, String>) -> Vec<Effect> {
+        if self.setup.cluster.is_branch() {
+            return self.run(Run::Play);
+        }
         let is_after = result == Ok(true);
         match result {
             Ok(_) => {

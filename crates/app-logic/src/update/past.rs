@@ -9,6 +9,8 @@ use types::{
     action::Action,
     frame::{Frame, Happening, WhyTopic},
     id::RegionId,
+    settings::{SettingSpec, TABLE},
+    store::ReadMode,
     time::VirtualTime,
 };
 
@@ -37,8 +39,10 @@ pub enum PastMsg {
     Click(VirtualTime),
     /// Returns to the present.
     GoLive,
-    /// Continues from the shown moment in another cluster, on real disks.
-    Fork,
+    /// Continues from the shown moment in another cluster, with everything as it was.
+    Branch,
+    /// Starts another cluster from copies of the disks, each store in a worker of its own.
+    OnRealDisks,
     /// Opens another run.
     Open(OtherRun),
     /// Shows the run of an injected bug again with the correct rules, or the other way round.
@@ -107,7 +111,8 @@ impl State {
             PastMsg::Click(_) if self.dock.is_dragged => Vec::new(),
             PastMsg::Click(at) => self.go_to(Goal::Time(at)),
             PastMsg::GoLive => self.go_live(),
-            PastMsg::Fork => self.fork(),
+            PastMsg::Branch => self.branch(),
+            PastMsg::OnRealDisks => self.run_on_real_disks(),
             PastMsg::Open(run) => self.open_run(run),
             PastMsg::SwitchBug => self.switch_bug(),
             PastMsg::Compare => self.compare(),
@@ -289,12 +294,36 @@ impl State {
         })
     }
 
-    /// Saves the shown moment as another cluster and opens it.
-    pub(crate) fn fork(&mut self) -> Vec<Effect> {
+    /// Saves the run up to the shown moment as another cluster, and opens it.
+    fn branch(&mut self) -> Vec<Effect> {
+        let (Some(frame), Some(settings)) = (&self.frame, self.settings_to_continue()) else {
+            return Vec::new();
+        };
+        let changed = TABLE
+            .iter()
+            .filter(|spec| spec.get(&settings) != spec.get(&frame.settings));
+        let set = |spec: &SettingSpec| Action::Set {
+            name: spec.name.to_owned(),
+            value: spec.get(&settings),
+        };
+        // Stores have promised leases for the old timeout.
+        let may_change = settings.read_mode != ReadMode::Lease;
+        let actions = changed.filter(|_| may_change).map(set).collect();
+        let job = match self.setup.embed {
+            // An embed keeps nothing, and goes on in place.
+            true => ReplayJob::Share { is_live: false },
+            false => ReplayJob::Branch { actions },
+        };
+        let ask = self.ask(Purpose::Branch);
+        vec![Effect::send(ToConductor::Replay { ask, job })]
+    }
+
+    /// Saves the disks of the shown moment as another cluster, and opens it.
+    fn run_on_real_disks(&mut self) -> Vec<Effect> {
         let Some(settings) = self.settings_to_continue() else {
             return Vec::new();
         };
-        let job = ReplayJob::Branch {
+        let job = ReplayJob::OnRealDisks {
             stem: self.setup.stem(),
             settings: Box::new(settings),
             is_live: self.past.is_none(),
@@ -304,6 +333,13 @@ impl State {
     }
 
     fn forked(&mut self, result: Result<ReplayResult, ReplayError>) -> Vec<Effect> {
+        if let Ok(ReplayResult { link, .. }) = &result
+            && !link.is_empty()
+        {
+            self.setup.run = Some(OtherRun::Recording(link.clone()));
+            (self.setup.options.scenario, self.host.scene) = (None, None);
+            return self.boot();
+        }
         match result.map(|result| result.cluster.zip(self.settings_to_continue())) {
             Ok(Some((cluster, settings))) => {
                 let setup = self.setup.with_real_disks();

@@ -65,6 +65,7 @@ impl Bench {
             rng: &mut self.rng,
             history: &mut self.history,
             ended: None,
+            latency_us: None,
         };
         call(&mut self.client, &mut ctx)
     }

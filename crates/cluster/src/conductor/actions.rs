@@ -10,6 +10,7 @@ use types::{
     id::StoreId,
     settings::{Scope, SettingError, Settings, TABLE},
     store::{Change, Command, ReadMode},
+    workload::Workload,
 };
 
 use super::{Conductor, PAGE_CLIENT};
@@ -79,6 +80,7 @@ impl Conductor {
             }
             Action::AddStore => return Ok(Acted::ReturnsAs(self.add_store())),
             Action::RemoveStore { store } => self.remove_store(store),
+            Action::Workload(workload) => self.switch_workload(workload),
             Action::ForgetRoutes => {
                 self.with_client(PAGE_CLIENT, |client, _| client.forget_routes());
             }
@@ -130,7 +132,8 @@ impl Conductor {
                 let is_cut = is_partition(groups, &self.servers());
                 return is_cut.then_some(self.settings).ok_or(Misuse::BadGroups);
             }
-            Action::Heal => {}
+            Action::Heal | Action::Workload(None) => {}
+            Action::Workload(Some(workload)) => check_workload(*workload)?,
             Action::Operator { request } => {
                 self.check_scheduler()?;
                 self.check_membership(request.changes_members())?;
@@ -271,6 +274,14 @@ impl Conductor {
     pub(super) fn existing(&self, store: StoreId) -> Result<&Slot, Misuse> {
         self.slots.get(&store).ok_or(Misuse::NoSuchStore { store })
     }
+}
+
+fn check_workload(workload: Workload) -> Result<(), Misuse> {
+    let Some(parameter) = workload.invalid_parameter() else {
+        return Ok(());
+    };
+    let (name, (min, max)) = (parameter.name.to_owned(), parameter.range());
+    Err(Misuse::BadWorkload { name, min, max })
 }
 
 fn check_command(command: &Command) -> Result<(), Misuse> {

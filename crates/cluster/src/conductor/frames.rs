@@ -40,6 +40,7 @@ impl Conductor {
             links: self.network.own_plans(),
             operations: self.newest_operations(),
             logged: self.projection.newest_logged(),
+            load: self.meter.frame(self.now),
             facts,
             facts_skipped,
             checks: Checks {
@@ -86,6 +87,7 @@ impl Conductor {
             incarnation: slot.incarnation,
             disk_full: slot.is_full,
             clock_rate: slot.clock.rate(),
+            crashes_at: slot.planned_crash.map(|planned| planned.moment),
             rules: slot.rules.clone(),
             writing: if slot.is_alive() {
                 slot.write.map(|write| write.cycle)

@@ -8,7 +8,7 @@ use types::{
     time::{ClockRate, StoreClock, StoreTime, US_PER_MS, VirtualTime},
 };
 
-use super::Conductor;
+use super::{Conductor, PlannedCrash};
 use crate::{
     queue::{Event, after_ms, whole_ms},
     round::HostEffect,
@@ -30,6 +30,9 @@ impl Conductor {
                 let until = after_ms(self.now, DISK_STALL_MS);
                 let slot = self.slots.get_mut(&store).expect("a store has a slot");
                 slot.stall_disk(until, &mut self.queue);
+            }
+            Action::CrashAt { store, moment } => {
+                self.slot(store).planned_crash = moment.map(PlannedCrash::new);
             }
             _ => unreachable!("{fault:?} is no fault of a machine"),
         }

@@ -57,6 +57,7 @@ impl Conductor {
             let at = self.now;
             invariant_monitor.answered(Moment { at, event }, store, &output);
         }
+        let crashes = lives && self.reaches_crash_moment(store, &output);
         for (nth, message) in (0..).zip(output.messages.drain(..)) {
             self.send(message, MadeBy { event, nth });
         }
@@ -83,6 +84,9 @@ impl Conductor {
         }
         if lives {
             self.update_slot(store, event, &mut output);
+        }
+        if crashes && self.slots[&store].is_alive() {
+            self.crash_as_planned(store);
         }
         self.spare.keep_output(output);
     }

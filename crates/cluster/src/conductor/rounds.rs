@@ -2,10 +2,11 @@
 //! answers.
 
 use types::{
+    action::CrashMoment,
     event::EventId,
     fingerprint,
     frame::{LossReason, Owed},
-    id::StoreId,
+    id::{Cycle, StoreId},
     io::{Delivered, Envelope, Input, Output},
     sorted::SortedMap,
     time::VirtualTime,
@@ -152,15 +153,7 @@ impl Conductor {
                 self.deliver(store, Input::Wake, parcels);
             }
             Event::Message(flight) => self.arrive(*flight, parcels),
-            Event::Durable { store, cycle } => {
-                self.really_durable.remove(&(store, cycle));
-                self.notify_monitor(|invariant_monitor, moment| {
-                    invariant_monitor.durable(moment, store, cycle);
-                });
-                self.slot(store).write = None;
-                self.projection.durable(store, self.now);
-                self.deliver(store, Input::Durable(cycle), parcels);
-            }
+            Event::Durable { store, cycle } => self.finish_write(store, cycle, parcels),
             Event::LateAnswer { store, output } => self.catch_up(store, output, parcels),
             Event::Request { request, .. } if self.loses(request.id, false) => {}
             Event::Request { store, request } => {
@@ -206,6 +199,22 @@ impl Conductor {
                     self.deliver(store, Input::Admin(*request), parcels);
                 }
             }
+        }
+    }
+
+    /// Tells a store that its write is durable, unless it crashes at this moment.
+    fn finish_write(&mut self, store: StoreId, cycle: Cycle, parcels: &mut Parcels) {
+        self.really_durable.remove(&(store, cycle));
+        self.notify_monitor(|invariant_monitor, moment| {
+            invariant_monitor.durable(moment, store, cycle);
+        });
+        self.slot(store).write = None;
+        self.projection.durable(store, self.now);
+        if self.write_reaches_crash_moment(store) {
+            parcels.remove(&store);
+            self.crash_as_planned(store);
+        } else {
+            self.deliver(store, Input::Durable(cycle), parcels);
         }
     }
 
@@ -367,7 +376,10 @@ impl Conductor {
         let mut round = OpenRound::default();
         let mut deliveries = self.spare.deliveries();
         for (store, parcel) in parcels {
-            let slot = &self.slots[&store];
+            let slot = self.slot(store);
+            // Only now can the host learn of it before the store writes.
+            let moment = slot.planned_crash.map(|planned| planned.moment);
+            slot.crashes_at_vote = moment == Some(CrashMoment::BeforeVote);
             let incarnation = slot.incarnation;
             let now = self.store_time(store);
             let (event, request) = match parcel {

@@ -4,7 +4,12 @@
 
 use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
 
-use super::{CHUNK_BYTES_MAX, Record, Recording, RecordingError, encode_chunk};
+use types::action::Action;
+
+use super::{
+    CHUNK_BYTES_MAX, ExternalInput, Position, Record, RecordedInput, Recording, RecordingError,
+    encode_chunk,
+};
 
 const MAGIC: [u8; 4] = *b"RPln";
 /// The strongest compression.
@@ -18,7 +23,8 @@ impl Recording {
     }
 
     /// The chunks of the recording, without the hashes of answers.
-    pub(crate) fn encode(&self) -> Vec<u8> {
+    #[must_use]
+    pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::new();
         for segment in &self.segments {
             let start = Record::Start {
@@ -31,6 +37,22 @@ impl Recording {
             bytes.extend(encode_chunk(segment.segment, 0, &records));
         }
         bytes
+    }
+
+    /// The same run with actions at its very end. They must be possible there.
+    #[must_use]
+    pub fn followed_by(mut self, actions: Vec<Action>) -> Self {
+        if let Some(segment) = self.segments.last_mut() {
+            let at = Position {
+                seq: segment.end.seq,
+                closed: true,
+                now: segment.end.now,
+            };
+            let inputs = actions.into_iter().map(ExternalInput::Act);
+            let inputs = inputs.map(|input| RecordedInput { at, input });
+            segment.inputs.extend(inputs);
+        }
+        self
     }
 
     /// Reads a recording, or the bytes of a link.

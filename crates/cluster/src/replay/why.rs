@@ -10,7 +10,7 @@
 use types::{
     action::Action,
     event::EventId,
-    frame::{FactFrame, Frame, Happening, WhyTopic},
+    frame::{FactFrame, Frame, Happening, Life, WhyTopic},
     id::{RegionId, StoreId},
     link::LinkPlan,
     raft::{AppendRefusal, RaftFact, Role, Term, VoteVerdict},
@@ -90,7 +90,7 @@ impl Causes {
         let mut links = Vec::new();
         match topic {
             WhyTopic::Role(store) => {
-                if let Some(stop) = self.stop_of(store) {
+                if let Some(stop) = self.stop_of(store, frame) {
                     links.push(stop);
                 } else if of(store).is_some_and(|store| store.peer.is_some()) {
                     self.role_of(store, &mut links);
@@ -160,9 +160,16 @@ impl Causes {
     }
 
     /// The action that ended or paused the process of a store, if the process still does not run.
-    fn stop_of(&self, store: StoreId) -> Option<usize> {
+    fn stop_of(&self, store: StoreId, frame: &Frame) -> Option<usize> {
         let last = self.role_changes().rfind(|change| change.store == store);
         let from = last.map_or(0, |change| change.nth);
+        let mut stores = frame.stores.iter();
+        let is_down = stores.any(|one| one.id == store && one.life == Life::Crashed);
+        // A crash that waits for its moment was planned before the role changed.
+        let is_planned = |action: &Action| match action {
+            Action::CrashAt { store: of, moment } => *of == store && moment.is_some(),
+            _ => false,
+        };
         let stops = |action: &Action| match action {
             Action::Crash { store: of } | Action::Pause { store: of } => *of == store,
             Action::Wipe { store: of, .. } => *of == store,
@@ -173,8 +180,9 @@ impl Causes {
             _ => false,
         };
         let end = self.happenings.len();
-        let stop = self.act_in(from, end, stops)?;
-        self.act_in(stop, end, starts).is_none().then_some(stop)
+        let stop = self.act_in(from, end, stops);
+        let stop = stop.filter(|stop| self.act_in(*stop, end, starts).is_none());
+        stop.or_else(|| self.act_in(0, end, is_planned).filter(|_| is_down))
     }
 
     fn role_of(&self, store: StoreId, links: &mut Vec<usize>) {

@@ -8,7 +8,6 @@ use raftstore::{image::MemoryDisk, rows};
 use serde::Serialize;
 use types::{
     action::Action,
-    disk::{DiskWrite, RowOp, Table},
     frame::Owed,
     id::{Cycle, StoreId},
     io::{Input, Output},
@@ -20,8 +19,8 @@ use types::{
 };
 
 use crate::{
-    conductor::Conductor,
-    fault_counts::{holds_raft_state, installs},
+    conductor::{Conductor, has_voted},
+    fault_counts::{holds_raft_state, installs, writes_entries},
     node::{Machine, Node},
     parts::Part,
     rng::Rng,
@@ -140,14 +139,6 @@ enum LateKind {
 
 /// The longest delay of a late event, in steps of the host.
 const LATE_STEPS_MAX: u64 = 40;
-
-fn writes_entries(write: &DiskWrite) -> bool {
-    let is_entry = |op: &RowOp| match op {
-        RowOp::Put(row) => row.key.table() == Table::RaftLog,
-        RowOp::Delete(_) | RowOp::DeleteRange { .. } => false,
-    };
-    write.ops.iter().any(is_entry)
-}
 
 /// Whether the round tells the store that a write is durable.
 fn reports_durable_write(round: &Round, store: StoreId) -> bool {
@@ -605,7 +596,7 @@ impl<N: Node> SimulatedHost<N> {
 
     fn call(&mut self, conductor: &mut Conductor, delivery: &Delivery) -> Box<Output> {
         let store = delivery.store;
-        let spare = conductor.take_spare();
+        let (spare, crashes_at_vote) = (conductor.take_spare(), conductor.crashes_at_vote(store));
         let mut call_log = self.event_log.call_log(conductor);
         if let StoreRequest::Handle(envelope) = &delivery.request {
             let inputs = envelope.inputs.iter().map(|delivered| &delivered.input);
@@ -631,6 +622,9 @@ impl<N: Node> SimulatedHost<N> {
         {
             self.unwritable.insert(store);
             self.counts.full_disks += u64::from(holds_raft_state(write));
+        }
+        if crashes_at_vote && has_voted(&output) {
+            self.unwritable.insert(store);
         }
         if let Some(leads) = leads_after(&output.facts) {
             if leads {

@@ -9,11 +9,15 @@ use types::{
     id::ClientId,
     store::{Change, ColumnFamily, Command, CommandResult},
     time::VirtualTime,
+    workload::Workload,
 };
 
 use super::{ClientLoop, KeyChoice, WorkloadPlan};
 use crate::rng::Rng;
 
+/// So many operations of a client in a person's workload may be open. With more, the check of
+/// linearizability could not decide.
+const OPEN_MAX: u32 = 3;
 /// The highest limit of a scan, in pairs.
 const SCAN_PAIRS_MAX: u64 = 8;
 /// The most changes in a batch.
@@ -68,6 +72,9 @@ pub(crate) struct OperationGenerator {
     /// The last known values of keys in the default column family. Its compare-and-sets expect
     /// them.
     seen: BTreeMap<Bytes, Option<Bytes>>,
+    /// Puts fill their values up to this size. Present only in a person's workload.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    value_bytes: Option<u32>,
     /// Not part of the state, because it follows from the plan.
     #[serde(skip)]
     keys: KeyTable,
@@ -85,8 +92,35 @@ impl OperationGenerator {
             plan,
             rng: Rng::new(&("workload", seed, segment, client)),
             seen: BTreeMap::new(),
+            value_bytes: None,
             keys,
         }
+    }
+
+    /// The generator of one client in a person's workload, which must be valid.
+    pub(crate) fn of_workload(workload: Workload, seed: u64, segment: u32, id: ClientId) -> Self {
+        let plan = WorkloadPlan {
+            clients: workload.clients,
+            keys: workload.keys,
+            client_loop: ClientLoop::Open { open_max: OPEN_MAX },
+            // Pauses from 1 ms up to this have the mean that gives the rate.
+            think_ms_max: 2_000 * workload.clients / workload.per_second - 1,
+            put_permille: 10 * workload.write_percent,
+            delete_permille: 0,
+            ..WorkloadPlan::default()
+        };
+        Self {
+            value_bytes: Some(workload.value_bytes),
+            ..Self::new(plan, KeyTable::of(&plan), seed, segment, id)
+        }
+    }
+
+    pub(crate) const fn is_of_person(&self) -> bool {
+        self.value_bytes.is_some()
+    }
+
+    pub(crate) const fn stop(&mut self) {
+        self.plan.until = Some(VirtualTime::ZERO);
     }
 
     /// The pause before the next operation, in milliseconds.
@@ -120,7 +154,9 @@ impl OperationGenerator {
         };
         let value = || Bytes::from(format!("{client}@{event}"));
         if is(self.plan.put_permille) {
-            let (cf, value) = (self.draw_family(), value());
+            let size = self.value_bytes.unwrap_or(0) as usize;
+            let value = Bytes::from(format!("{:.<size$}", format!("{client}@{event}")));
+            let cf = self.draw_family();
             Command::Put { cf, key, value }
         } else if is(self.plan.delete_permille) {
             let cf = self.draw_family();

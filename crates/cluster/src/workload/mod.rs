@@ -4,12 +4,14 @@ mod convert;
 mod generator;
 mod history;
 mod judge;
+mod meter;
 
 pub use convert::key_of;
 pub use convert::{Converted, HistoryFault};
 pub(crate) use generator::{KeyTable, OperationGenerator};
 pub use history::{HISTORY_LENGTH_MAX, History, HistoryEvent};
 pub use judge::HistoryJudge;
+pub(crate) use meter::LoadMeter;
 
 use serde::{Deserialize, Serialize};
 use types::{store::Command, time::VirtualTime};

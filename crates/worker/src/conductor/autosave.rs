@@ -92,11 +92,7 @@ impl Autosave {
 
     /// The recording begins with these chunks of earlier segments.
     pub(super) fn begin_after(&mut self, earlier: Vec<u8>) {
-        self.chunks.push_back(Chunk {
-            segment: 0,
-            n: 0,
-            bytes: earlier.into(),
-        });
+        self.chunks.push_back(Chunk::earlier(earlier));
     }
 
     fn take(&mut self, chunk: Bytes) {

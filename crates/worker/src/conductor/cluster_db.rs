@@ -4,7 +4,7 @@ use std::{cell::RefCell, collections::VecDeque, rc::Rc};
 
 use bytes::Bytes;
 use cluster::{SavedCluster, SavedError};
-use idb::{Query, Request};
+use idb::{ObjectStore, Query, Request};
 use js_sys::{Array, Uint8Array};
 use protocol::OpenError;
 use types::sorted::SortedMap;
@@ -32,6 +32,17 @@ pub(crate) struct Chunk {
     pub(super) segment: u32,
     pub(super) n: u32,
     pub(super) bytes: Bytes,
+}
+
+impl Chunk {
+    /// Whole segments, which come before all other chunks.
+    pub(crate) fn earlier(segments: Vec<u8>) -> Self {
+        Self {
+            segment: 0,
+            n: 0,
+            bytes: segments.into(),
+        }
+    }
 }
 
 /// The open database.
@@ -141,49 +152,57 @@ impl ClusterDb {
                 .table(CLUSTER)?
                 .put(&row, Some(&JsValue::from_str(SAVED)))
                 .map_err(|error| refused(&error))?;
-            let recording = transaction.table(RECORDING)?;
-            for chunk in chunks {
-                let key = Array::of2(&JsValue::from(chunk.segment), &JsValue::from(chunk.n));
-                let bytes = Uint8Array::from(chunk.bytes.as_ref());
-                recording
-                    .put(&bytes, Some(&key))
-                    .map_err(|error| refused(&error))?;
-            }
-            Ok(())
+            put_chunks(&transaction.table(RECORDING)?, chunks)
         })?;
         transaction.end().await
     }
 
-    /// Saves a new cluster. What was left of an earlier one goes.
-    pub(crate) async fn create(&self, saved: &SavedCluster) -> Result<(), DiskError> {
-        self.replace_all(Some((SAVED, &row_of(saved)))).await
+    /// Saves a new cluster with its recording so far. What was left of an earlier one goes.
+    pub(crate) async fn create(
+        &self,
+        saved: &SavedCluster,
+        run: &[Chunk],
+    ) -> Result<(), DiskError> {
+        self.replace_all(Some((SAVED, &row_of(saved))), run).await
     }
 
     /// Deletes the cluster and its recording.
     pub(crate) async fn forget(&self) -> Result<(), DiskError> {
-        match self.replace_all(Some((FORGOTTEN, &JsValue::TRUE))).await {
+        match self
+            .replace_all(Some((FORGOTTEN, &JsValue::TRUE)), &[])
+            .await
+        {
             // Deleting needs no space. If the disks are not wiped now, the user decides about them.
-            Err(DiskError::Full) => self.replace_all(None).await,
+            Err(DiskError::Full) => self.replace_all(None, &[]).await,
             ended => ended,
         }
     }
 
-    /// Replaces everything by one row of [`CLUSTER`], or by none.
-    async fn replace_all(&self, row: Option<(&str, &JsValue)>) -> Result<(), DiskError> {
-        if self.try_replace_all(row).await.is_ok() {
+    /// Replaces everything by chunks and one row of [`CLUSTER`], or none.
+    async fn replace_all(
+        &self,
+        row: Option<(&str, &JsValue)>,
+        chunks: &[Chunk],
+    ) -> Result<(), DiskError> {
+        if self.try_replace_all(row, chunks).await.is_ok() {
             return Ok(());
         }
         self.reopen().await?;
-        self.try_replace_all(row).await
+        self.try_replace_all(row, chunks).await
     }
 
-    async fn try_replace_all(&self, row: Option<(&str, &JsValue)>) -> Result<(), DiskError> {
+    async fn try_replace_all(
+        &self,
+        row: Option<(&str, &JsValue)>,
+        chunks: &[Chunk],
+    ) -> Result<(), DiskError> {
         let transaction = self.database().write(&TABLES, Durability::Relaxed)?;
         transaction.issue(|| {
             for table in TABLES {
                 let cleared = transaction.table(table)?.clear();
                 cleared.map_err(|error| refused(&error))?;
             }
+            put_chunks(&transaction.table(RECORDING)?, chunks)?;
             let Some((key, value)) = row else {
                 return Ok(());
             };
@@ -222,6 +241,18 @@ impl ClusterDb {
         }
         Ok(chunks.into_values().flatten().collect())
     }
+}
+
+fn put_chunks<'a>(
+    recording: &ObjectStore,
+    chunks: impl IntoIterator<Item = &'a Chunk>,
+) -> Result<(), DiskError> {
+    for chunk in chunks {
+        let key = Array::of2(&JsValue::from(chunk.segment), &JsValue::from(chunk.n));
+        let put = recording.put(&Uint8Array::from(chunk.bytes.as_ref()), Some(&key));
+        put.map_err(|error| refused(&error))?;
+    }
+    Ok(())
 }
 
 fn row_of(saved: &SavedCluster) -> JsValue {

@@ -1,7 +1,8 @@
 //! Opens a cluster that goes on with a recorded run: it replays the recording to its end and takes
 //! the run over there, with its leader, timers, logs, and messages in flight.
 //!
-//! It is in a module of its own, because few pages need it.
+//! Embeds with a recording do this, and branches each time that they are opened. It is in a module
+//! of its own, because few pages need it.
 
 use std::rc::Rc;
 
@@ -11,12 +12,12 @@ use cluster::{
 };
 use gloo_timers::future::TimeoutFuture;
 use mutants::RULE_REGISTRIES;
-use protocol::{FromConductor, Run, ToConductor};
+use protocol::{FromConductor, OpenError, Run, ToConductor};
 use types::settings::Settings;
 use wasm_bindgen_futures::spawn_local;
 
 use super::{ConductorWorker, Phase, live::Live, open::ClusterHandle};
-use crate::{port, process::Process, wire::FromStore};
+use crate::{disk::DiskError, port, process::Process, wire::FromStore};
 
 /// At most about this many frames show the run on the way to its end.
 const FRAMES: u64 = 200;
@@ -37,11 +38,20 @@ pub(super) fn open(
         handle.tell_opened(false);
         match replay(&host, &recording).await {
             Ok(run) if !host.is_over() => {
-                let live = Live::take_over(&host, handle, run);
+                let mut live = Live::take_over(&host, Rc::clone(&handle), run);
+                if let Err(error) = live.replace_recording().await {
+                    let reason = error.to_string();
+                    return host.shut(handle, OpenError::Browser { reason });
+                }
+                if host.is_over() {
+                    return;
+                }
                 host.go_live(live);
                 host.with_live(|live| live.tell_scripted(Ok(true)));
             }
             Ok(_) => {}
+            // A new cluster would replace the saved one.
+            Err(reason) if handle.db.is_some() => host.shut(handle, OpenError::Corrupt { reason }),
             Err(reason) => {
                 host.recording.take();
                 host.create(handle, settings).await;
@@ -104,6 +114,16 @@ impl Live {
             live.take_machine(host, machine);
         }
         live
+    }
+
+    /// Saves the recording of a branch anew, because the replay has cut it into other chunks.
+    async fn replace_recording(&mut self) -> Result<(), DiskError> {
+        let Some(db) = self.handle.saves_to().cloned() else {
+            return Ok(());
+        };
+        self.keep_chunk();
+        let chunks = self.autosave.chunks.make_contiguous();
+        db.create(&self.conductor.saved(), chunks).await
     }
 
     fn take_machine(&mut self, host: &Rc<ConductorWorker>, machine: ContinuedMachine<Server>) {

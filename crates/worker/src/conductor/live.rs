@@ -6,7 +6,7 @@
 use std::rc::{Rc, Weak};
 
 use cluster::Server;
-use cluster::{Conductor, HostEffect, Next, Round, StoreRequest, check_rules};
+use cluster::{Conductor, HostEffect, Next, Round, StoreRequest, check_rules, has_voted};
 use gloo_timers::callback::Timeout;
 use mutants::RULE_REGISTRIES;
 use protocol::{DiskKind, FromConductor, Hook, Notice, Run, ToConductor};
@@ -129,7 +129,9 @@ impl Live {
         handle: Rc<ClusterHandle>,
         conductor: Conductor,
     ) -> Self {
-        let is_simulated = matches!(handle.disks, DiskKind::Simulated);
+        let is_simulated = host
+            .upgrade()
+            .is_some_and(|it| it.pool.borrow().is_simulated());
         let clock = Clock::new(conductor.now(), port::real_us(), is_simulated);
         let segment = conductor.event().segment;
         let autosave = Autosave::new(segment);
@@ -339,7 +341,8 @@ impl Live {
 
     fn answer(&mut self, store: StoreId, output: Output) {
         let cycle = output.write.as_ref().map(|write| write.cycle);
-        let is_kept = self.keep(store, output.write.as_deref());
+        let is_lost = self.conductor.crashes_at_vote(store) && has_voted(&output);
+        let is_kept = !is_lost && self.keep(store, output.write.as_deref());
         let stop = output.stop.clone();
         // Each heartbeat resets timers.
         let is_news = |fact: &Fact| !matches!(fact.body, FactBody::TimerReset { .. });
@@ -571,7 +574,11 @@ impl Live {
                 // The user waits for this store, so the page gets a frame as soon as it is up.
                 self.frames.credit = true;
             }
-            self.send(store, ToStore::Call(delivery.request));
+            let call = match self.conductor.crashes_at_vote(store) {
+                true => ToStore::CallAndCrashAtVote,
+                false => ToStore::Call,
+            };
+            self.send(store, call(delivery.request));
         }
     }
 

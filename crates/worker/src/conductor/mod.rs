@@ -23,7 +23,7 @@ mod replay_worker;
 mod script;
 mod worker_pool;
 
-pub(crate) use cluster_db::ClusterDb;
+pub(crate) use cluster_db::{Chunk, ClusterDb};
 
 use std::{
     cell::{Cell, RefCell},

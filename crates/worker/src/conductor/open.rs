@@ -47,10 +47,10 @@ pub(super) struct ClusterHandle {
 }
 
 impl ClusterHandle {
-    /// The database to save the cluster in; absent if its disks are in memory.
+    /// The database to save the cluster in; absent if nothing of it outlives the page.
     pub(super) fn saves_to(&self) -> Option<&Rc<ClusterDb>> {
         let db = self.db.as_ref();
-        db.filter(|_| self.disks == DiskKind::IndexedDb)
+        db.filter(|_| !matches!(self.disks, DiskKind::Memory { .. }))
     }
 
     /// The same cluster with its disks elsewhere. The lock moves there.
@@ -147,6 +147,9 @@ impl ConductorWorker {
             None => Ok(None),
         };
         match saved {
+            Ok(Some(saved)) if handle.disks == DiskKind::Simulated => {
+                self.open_branch(handle, saved.settings).await;
+            }
             Ok(Some(saved)) => {
                 let conductor = Conductor::resume(saved);
                 self.launch(handle, conductor, true).await;
@@ -163,6 +166,19 @@ impl ConductorWorker {
                 Err(error) => self.shut(handle, browser(&error)),
             },
             Err(error) => self.shut(handle, error),
+        }
+    }
+
+    /// Goes on with the recording of a branch.
+    async fn open_branch(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
+        let (Some(go_on), Some(db)) = (self.go_on, handle.db.clone()) else {
+            unreachable!("only a worker that can go on with a recording claims a branch");
+        };
+        match db.recording(&[]).await {
+            // It was closed before its first moment.
+            Ok(run) if run.is_empty() => self.create(handle, settings).await,
+            Ok(run) => go_on(Rc::clone(self), handle, run.into(), settings),
+            Err(error) => self.shut(handle, browser(&error)),
         }
     }
 
@@ -187,7 +203,7 @@ impl ConductorWorker {
         match wiped {
             // There may be space for them now.
             Ok(()) => {
-                let handle = handle.with_disks(DiskKind::IndexedDb);
+                let handle = handle.with_disks(self.usual_disks());
                 self.create(handle, settings).await;
             }
             Err(error) => self.shut(handle, browser(&error)),
@@ -223,7 +239,7 @@ impl ConductorWorker {
             // twice.
             let saved = match resumed {
                 true => db.save(&conductor.saved(), &VecDeque::new()).await,
-                false => db.create(&conductor.saved()).await,
+                false => db.create(&conductor.saved(), &[]).await,
             };
             match saved {
                 Ok(()) => {}
@@ -250,6 +266,14 @@ impl ConductorWorker {
         self.go_live(live);
     }
 
+    /// Where this worker has the disks, unless the browser refuses.
+    fn usual_disks(&self) -> DiskKind {
+        match self.pool.borrow().is_simulated() {
+            true => DiskKind::Simulated,
+            false => DiskKind::IndexedDb,
+        }
+    }
+
     /// Finds out where disks can be stored, and takes the cluster's lock.
     async fn claim(
         self: &Rc<Self>,
@@ -263,10 +287,18 @@ impl ConductorWorker {
             lock: RefCell::default(),
             channel: RefCell::default(),
         };
-        if self.pool.borrow().is_simulated() {
-            let disks = DiskKind::Simulated;
+        let disks = self.usual_disks();
+        let is_branch = cluster.is_branch() && self.go_on.is_some();
+        if disks == DiskKind::Simulated && !is_branch {
             return Ok(Ok(without_db(disks)));
         }
+        let without_db = |memory| {
+            without_db(if is_branch {
+                DiskKind::Simulated
+            } else {
+                memory
+            })
+        };
         let (name, lock) = match self.take(cluster, take_over).await {
             Ok(Some(taken)) => taken,
             Ok(None) => return Ok(Err(OpenElsewhere)),
@@ -275,7 +307,7 @@ impl ConductorWorker {
         match ClusterDb::open(&locks::cluster_name(&name)).await {
             Ok(db) => Ok(Ok(ClusterHandle {
                 cluster: name,
-                disks: DiskKind::IndexedDb,
+                disks,
                 db: Some(Rc::new(db)),
                 lock: RefCell::new(Some(lock)),
                 channel: RefCell::default(),

@@ -210,7 +210,9 @@ impl WorkerPool {
                 None
             }
             Some((_, Member::Here(process))) => match message {
-                ToStore::Call(request) => Some(FromStore::Answer(process.call(request))),
+                ToStore::Call(request) | ToStore::CallAndCrashAtVote(request) => {
+                    Some(FromStore::Answer(process.call(request)))
+                }
                 ToStore::Panic => panic!("a test asked {store} to panic"),
                 question => process.answer(&question),
             },

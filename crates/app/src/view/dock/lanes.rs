@@ -25,7 +25,7 @@ use crate::{
     update::{DockMsg, Msg, PastMsg},
     view::{
         context::{ViewContext, term_class, yes},
-        dock::{log, marks},
+        dock::{load, log, marks},
         icons::icon,
     },
 };
@@ -147,13 +147,16 @@ pub fn lanes(cx: ViewContext<'_>) -> Html {
     let Some(view) = View::new(cx) else {
         return html! { <p class="empty">{ cx.t("log-empty") }</p> };
     };
-    let height = TOP + view.frame.stores.len() as f64 * view.lane;
+    let bottom = TOP + view.frame.stores.len() as f64 * view.lane;
+    let height = bottom + load::height(cx);
     let is_live = view.is_live;
     let origin = is_live.then(|| view.origin.get().to_string());
     html! {
-        <div class="lanes" style={format!("--lane:{}px", px(view.lane))}>
+        <div class="lanes"
+            style={format!("--lane:{}px;--load:{}px", px(view.lane), px(load::height(cx)))}>
             <div class="lm-labels">
                 { for view.frame.stores.iter().map(|store| log::label(cx, store)) }
+                { load::labels(cx) }
             </div>
             <div id="lanes" class={classes!("ln-body", (!is_live).then_some("is-past"))}
                 data-testid="timeline" role="group" aria-label={cx.t("timeline-title")}
@@ -167,6 +170,7 @@ pub fn lanes(cx: ViewContext<'_>) -> Html {
                         <g id="lanes-ground" data-origin={origin}
                             data-scale={decimals(view.scale, 4)}>
                             { drawing(cx, &view, height) }
+                            { load::graphs(cx, &view, bottom) }
                             { playhead(cx, &view, height) }
                             { marks::moments(cx, &view) }
                         </g>

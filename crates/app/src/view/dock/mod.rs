@@ -3,6 +3,7 @@
 pub mod client;
 pub mod feed;
 pub mod lanes;
+pub mod load;
 pub mod log;
 pub mod marks;
 pub mod operations;
@@ -10,9 +11,11 @@ pub mod operations;
 use yew::prelude::*;
 
 use crate::{
+    commands,
     state::{decimals::px, page::Panel},
     update::DockMsg,
     view::{
+        command_buttons,
         context::{ViewContext, yes},
         icons::icon,
     },
@@ -26,7 +29,13 @@ pub fn dock(cx: ViewContext<'_>) -> Html {
     let folded = cx.state.is_folded();
     let lanes = cx.state.stores().len();
     let (panel, controls) = match cx.state.dock.panel {
-        Panel::Client => (client_panel(cx), note(cx.t("client-sub"))),
+        Panel::Client => {
+            let workload = command_buttons::button(cx, commands::WORKLOAD.command());
+            (
+                client_panel(cx),
+                html! { <>{ note(cx.t("client-sub")) }{ workload }</> },
+            )
+        }
         Panel::Events => (feed::feed(cx), feed::controls(cx)),
         Panel::Timeline | Panel::Log | Panel::Inspect | Panel::Lesson => {
             (lanes::lanes(cx), lanes::controls(cx))
@@ -36,7 +45,8 @@ pub fn dock(cx: ViewContext<'_>) -> Html {
     html! {
         <section id="dock" class={classes!("dock", folded.then_some("is-folded"))}
             data-testid="dock" data-folded={yes(folded)} aria-label={cx.t("dock-label")}
-            style={format!("--lanes:{lanes};--lane:{}px", px(log::lane(cx)))}>
+            style={format!("--lanes:{lanes};--lane:{}px;--load:{}px", px(log::lane(cx)),
+                px(load::height(cx)))}>
             <div class="dk-panel">
                 <div class="dk-head">
                     { tabs(cx) }

@@ -14,6 +14,7 @@ pub mod settings;
 pub mod share;
 pub mod shortcuts;
 pub mod until;
+pub mod workload;
 
 use yew::prelude::*;
 
@@ -43,6 +44,7 @@ pub fn overlay(cx: ViewContext<'_>) -> Html {
         Some(Overlay::LinkMenu(links, x, y)) => link::menu(cx, *links, (*x, *y)),
         Some(Overlay::MessageMenu(picked)) => message::menu(cx, *picked),
         Some(Overlay::Split) => region::split(cx),
+        Some(Overlay::Workload) => workload::workload(cx),
         Some(Overlay::NewCluster) => new_cluster::new_cluster(cx),
         Some(Overlay::Settings) => settings::settings(cx),
         Some(Overlay::Share) => share::share(cx),

@@ -49,7 +49,7 @@ pub fn bar(cx: ViewContext<'_>) -> Html {
             { beside("past-back", "earlier", "past-back", ",", Goal::Back) }
             { beside("past-forward", "step", "past-forward", ".", Goal::Forward) }
             <button type="button" class="btn" data-testid="past-branch"
-                title={cx.t("past-branch-more")} onclick={cx.on(PastMsg::Fork)}>
+                title={cx.t("past-branch-more")} onclick={cx.on(PastMsg::Branch)}>
                 { icon("move") }{ cx.t("past-branch") }
             </button>
             <button type="button" class="btn primary" data-testid="past-live"

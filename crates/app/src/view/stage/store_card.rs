@@ -3,6 +3,7 @@
 use std::cmp::Ordering;
 
 use types::{
+    action::CrashMoment,
     frame::{Life, StoreFrame},
     id::StoreId,
     raft::Role,
@@ -231,7 +232,11 @@ fn status(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Option<(&'static s
     let class = match life {
         Life::Up => {
             let voter = || Some(("", joint::voter(cx, store.id)?));
-            return clock(cx, store)
+            let waits = store
+                .crashes_at
+                .map(|moment| ("bad", cx.t(waits_for(moment))));
+            return waits
+                .or_else(|| clock(cx, store))
                 .or_else(voter)
                 .or_else(|| behind(cx, store));
         }
@@ -240,6 +245,15 @@ fn status(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Option<(&'static s
         Life::Crashed | Life::Stopped(_) => "bad",
     };
     Some((class, cx.t(variants::life_key(&life))))
+}
+
+/// The locale key that says for which moment a crash waits.
+const fn waits_for(moment: CrashMoment) -> &'static str {
+    match moment {
+        CrashMoment::BeforeVote => "store-card-crash-vote",
+        CrashMoment::AfterAppend => "store-card-crash-append",
+        CrashMoment::InSnapshot => "store-card-crash-snapshot",
+    }
 }
 
 /// Whether a store's clock runs too slowly or too fast; absent if it is correct.

@@ -46,6 +46,9 @@ pub struct Trial {
     /// injected bug this is off: the receiver drops the message, and the trial continues until an
     /// invariant is violated.
     pub strict: bool,
+    /// Whether clocks run at half to double speed, as on the page. Reads then rest on leases that
+    /// are short enough for this.
+    pub has_wide_drift: bool,
 }
 
 /// The result of a trial that did not fail.
@@ -146,6 +149,7 @@ impl Trial {
             rules: &CORRECT,
             messages: 1_000,
             strict: true,
+            has_wide_drift: false,
         }
     }
 }

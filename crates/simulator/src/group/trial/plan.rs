@@ -3,9 +3,11 @@
 
 use raft::{Lease, Limits};
 use types::{
+    action::Action,
+    id::StoreId,
     raft::{LogPosition, Preset},
     settings::{Override, Settings},
-    time::{US_PER_MS, VirtualTime},
+    time::{ClockRate, US_PER_MS, VirtualTime},
 };
 
 use super::Trial;
@@ -16,7 +18,7 @@ use crate::{
 use cluster::{
     ClusterConfig,
     rng::Rng,
-    sim::{HostConfig, SimulationConfig},
+    sim::{HostConfig, ScriptStep, SimulationConfig},
 };
 
 /// The script has faults for so long, in virtual time.
@@ -102,7 +104,7 @@ impl TrialPlan {
             HostConfig::new(trial.seed)
         };
         (host.observe, host.catch_panics) = (true, true);
-        let config = SimulationConfig {
+        let mut config = SimulationConfig {
             cluster: ClusterConfig {
                 settings,
                 workload: None,
@@ -110,6 +112,10 @@ impl TrialPlan {
             script: draw_plan(trial.seed, &settings, until, &kinds, timing),
             host,
         };
+        if trial.has_wide_drift {
+            config.script.extend(draw_wide_drift(trial, &settings));
+            config.script.sort_by_key(|(at, _)| *at);
+        }
         let setup = draw_setup(trial, &settings, &mut rng);
         let step_kinds = draw_steps(trial.preset, &mut rng);
         let step_pause = rng.between(60, 300);
@@ -148,6 +154,24 @@ fn draw_settings(trial: &Trial, rng: &mut Rng) -> Settings {
     }
 }
 
+/// New speeds for all clocks, again and again until the faults end.
+fn draw_wide_drift(trial: &Trial, settings: &Settings) -> Vec<(VirtualTime, ScriptStep)> {
+    let mut rng = Rng::new(&("clocks", trial.seed));
+    let mut script = Vec::new();
+    for ms in (0..FAULTS_MS).step_by(300).chain([FAULTS_MS]) {
+        for store in (1..=settings.stores).map(StoreId::new) {
+            let rate = match rng.happens(500) {
+                _ if ms == FAULTS_MS => ClockRate::TRUE,
+                true => ClockRate::HALF,
+                false => ClockRate::DOUBLE,
+            };
+            let step = ScriptStep::Act(Action::Drift { store, rate });
+            script.push((VirtualTime::new(ms * US_PER_MS), step));
+        }
+    }
+    script
+}
+
 fn draw_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> GroupSetup {
     let changes = trial.preset != Preset::Mit6824;
     let first = rng.between(3, settings.stores.min(5));
@@ -160,10 +184,13 @@ fn draw_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> GroupSetup {
     };
     let refusal_us = settings.election_ticks * settings.tick_ms * US_PER_MS;
     let lease = Lease {
-        duration_us: refusal_us / 10 * 9,
+        duration_us: match trial.has_wide_drift {
+            true => refusal_us / 4,
+            false => refusal_us / 10 * 9,
+        },
         refusal_us,
     };
-    let has_lease = rng.happens(500) && trial.preset == Preset::Etcd;
+    let has_lease = rng.happens(500) && trial.preset == Preset::Etcd || trial.has_wide_drift;
     let limits = if rng.happens(400) {
         Limits {
             in_flight_appends: as_usize(rng.between(1, 4)),

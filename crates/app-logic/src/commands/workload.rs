@@ -1,0 +1,51 @@
+//! Commands about readers and writers that run by themselves.
+
+use types::action::Action;
+
+use super::{Definition, DisabledReason, Permission};
+use crate::{
+    state::{State, page::Overlay},
+    update::Msg,
+};
+
+/// The commands that the cluster's menu does not have.
+pub(super) static IN_DIALOG: &[&Definition] = &[&START_WORKLOAD, &STOP_WORKLOAD];
+
+/// Opens the form of a workload.
+pub static WORKLOAD: Definition = Definition {
+    id: "workload",
+    allowed_by: Some(Permission::Client),
+    icon: "client",
+    label: "action-workload",
+    ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Workload)))
+};
+
+/// Starts the workload in the form, in place of one that runs.
+pub static START_WORKLOAD: Definition = Definition {
+    id: "start-workload",
+    allowed_by: Some(Permission::Client),
+    icon: "play",
+    label: "action-start-workload",
+    ..Definition::new(|state, ()| Ok(Msg::Act(Action::Workload(Some(state.dock.workload)))))
+};
+
+/// Stops the workload.
+pub static STOP_WORKLOAD: Definition = Definition {
+    id: "stop-workload",
+    allowed_by: Some(Permission::Client),
+    icon: "pause",
+    label: "action-stop-workload",
+    ..Definition::new(|state, ()| match state.has_workload() {
+        true => Ok(Msg::Act(Action::Workload(None))),
+        false => Err(DisabledReason::NoWorkload),
+    })
+};
+
+impl State {
+    /// Whether a workload runs at the shown moment.
+    #[must_use]
+    pub fn has_workload(&self) -> bool {
+        let frame = self.frame.as_ref();
+        frame.is_some_and(|frame| frame.load.running.is_some())
+    }
+}

@@ -1,0 +1,114 @@
+//! Throughput and latency of a workload, below the lanes of the timeline.
+
+use std::fmt::Write as _;
+
+use types::{
+    time::VirtualTime,
+    workload::{LoadSample, SAMPLE_US},
+};
+use yew::prelude::*;
+
+use crate::{
+    state::decimals::px,
+    view::{context::ViewContext, dock::lanes::View},
+};
+
+/// The height of both graphs together, in pixels.
+const HEIGHT: f64 = 64.0;
+/// The height of one of them, without the distance to the other.
+const GRAPH: f64 = 28.0;
+/// The latency graph is logarithmic. It has room for so many doublings of a millisecond: 4 s.
+const DOUBLINGS: f64 = 12.0;
+
+/// The room that the graphs take, in pixels; none before the first workload.
+#[must_use]
+pub fn height(cx: ViewContext<'_>) -> f64 {
+    match cx.state.timeline.load().is_empty() {
+        true => 0.0,
+        false => HEIGHT,
+    }
+}
+
+const fn per_second(sample: &LoadSample) -> u64 {
+    sample.done as u64 * 1_000_000 / SAMPLE_US
+}
+
+/// The values at the shown moment, left of the graphs.
+pub(super) fn labels(cx: ViewContext<'_>) -> Html {
+    let (load, Some(frame)) = (cx.state.timeline.load(), &cx.state.frame) else {
+        return Html::default();
+    };
+    if load.is_empty() {
+        return Html::default();
+    }
+    let current = frame.now.get() / SAMPLE_US;
+    let sample = load.iter().rfind(|sample| sample.number + 1 == current);
+    let latency = sample.filter(|sample| sample.done > 0);
+    let number = |number: Option<u64>| number.map_or("–".to_owned(), |one| one.to_string());
+    html! {
+        <>
+            <p class="ld-label" data-testid="load-rate" title={cx.t("workload-rate")}>
+                { number(sample.map(per_second)) }{ "/s" }
+            </p>
+            <p class="ld-label is-latency" title={cx.t("workload-latency")}>
+                { number(latency.map(|sample| sample.latency_us / 1_000)) }{ " ms" }
+            </p>
+        </>
+    }
+}
+
+/// A bar for each sample, in each graph. `top` is where the lanes end.
+pub(super) fn graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> Html {
+    let begin = |number: u64| VirtualTime::new(number * SAMPLE_US);
+    let is_seen = |sample: &&LoadSample| {
+        view.shows(begin(sample.number)) || view.shows(begin(sample.number + 1))
+    };
+    let samples = || cx.state.timeline.load().iter().filter(is_seen);
+    let Some(most) = samples().map(|sample| sample.done.max(1)).max() else {
+        return Html::default();
+    };
+    let (mut rate, mut latency) = (String::new(), String::new());
+    for sample in samples() {
+        let (left, right) = (
+            view.x(begin(sample.number)),
+            view.x(begin(sample.number + 1)),
+        );
+        let bar = |path: &mut String, bottom: f64, share: f64| {
+            // A sample without an answer stays a thin line: the workload ran.
+            let y = px(bottom - (GRAPH * share).max(1.0));
+            let _ = write!(
+                path,
+                "M{} {}V{y}H{}V{}z",
+                px(left),
+                px(bottom),
+                px(right),
+                px(bottom)
+            );
+        };
+        bar(
+            &mut rate,
+            top + HEIGHT / 2.0,
+            f64::from(sample.done) / f64::from(most),
+        );
+        if sample.done > 0 {
+            bar(
+                &mut latency,
+                top + HEIGHT,
+                doublings(sample.latency_us) / DOUBLINGS,
+            );
+        }
+    }
+    html! {
+        <g data-testid="load-graph">
+            <path class="ld-rate" d={rate}><title>{ cx.t("workload-rate") }</title></path>
+            <path class="ld-latency" d={latency}><title>{ cx.t("workload-latency") }</title></path>
+        </g>
+    }
+}
+
+/// About the binary logarithm of so many milliseconds: exact at powers of two, straight between.
+fn doublings(us: u64) -> f64 {
+    let ms = (us / 1_000).max(1);
+    let whole = ms.ilog2();
+    (f64::from(whole) + ms as f64 / (1_u64 << whole) as f64 - 1.0).min(DOUBLINGS)
+}

@@ -1,0 +1,58 @@
+//! The form of a workload.
+
+use types::workload::{WORKLOAD_PARAMETERS, WorkloadParameter};
+use yew::prelude::*;
+
+use crate::{
+    commands,
+    i18n::Arg,
+    update::{DockMsg, Msg},
+    view::{command_buttons, context::ViewContext, overlay::dialog, select::Select},
+};
+
+/// The locale keys of the parameters, in their order.
+const LABELS: [&str; 5] = [
+    "workload-per-second",
+    "workload-write-percent",
+    "workload-keys",
+    "workload-value-bytes",
+    "workload-clients",
+];
+
+/// The dialog.
+pub fn workload(cx: ViewContext<'_>) -> Html {
+    let field = |(nth, parameter): (usize, &WorkloadParameter)| {
+        let option =
+            |number: &u32| html! { <option value={number.to_string()}>{ number }</option> };
+        html! {
+            <label>
+                { cx.t(LABELS[nth]) }
+                <Select id={LABELS[nth]} value={parameter.get(cx.state.dock.workload).to_string()}
+                    onchange={cx.chosen(move |text| DockMsg::Workload(nth, text))}>
+                    { for parameter.choices.iter().map(option) }
+                </Select>
+            </label>
+        }
+    };
+    let done = cx.state.frame.as_ref().map_or(0, |frame| frame.load.done);
+    let start = Msg::Run(commands::START_WORKLOAD.command());
+    let content = html! {
+        <form class="dg-body wk" onsubmit={cx.sent(start)}>
+            <p>{ cx.t("workload-explained") }</p>
+            { for WORKLOAD_PARAMETERS.iter().enumerate().map(field) }
+            <div class="dg-act">
+                <button type="submit" class="btn primary" data-testid="workload-start"
+                    data-first="">{ cx.t("action-start-workload") }</button>
+                if cx.state.has_workload() {
+                    { command_buttons::button(cx, commands::STOP_WORKLOAD.command()) }
+                }
+                if done > 0 {
+                    <span class="mut">
+                        { cx.tr("workload-done", [("count", Arg::Count(done))]) }
+                    </span>
+                }
+            </div>
+        </form>
+    };
+    dialog::frame(cx, "workload", cx.t("workload-title"), content)
+}

@@ -1,0 +1,113 @@
+//! Crashes a store the next time that it gets to a moment that a person has chosen.
+//!
+//! The conductor sees the moment in the store's answer or in its write. So the crash comes at the
+//! same event on every host and in every replay.
+
+use serde::Serialize;
+use types::{
+    action::CrashMoment,
+    id::{RegionId, StoreId},
+    io::Output,
+    raft::{LogIndex, RaftFact, Role, VoteVerdict},
+    view::{Fact, FactBody},
+};
+
+use super::Conductor;
+use crate::{
+    fault_counts::{installs, writes_entries},
+    slot::SlotLife,
+};
+
+/// A crash that waits for its moment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub(crate) struct PlannedCrash {
+    pub(crate) moment: CrashMoment,
+    /// The last entry that the store has appended since, unless it knows that it is committed.
+    uncommitted: Option<(RegionId, LogIndex)>,
+    /// Whether the open write leads to the moment.
+    is_writing: bool,
+}
+
+impl PlannedCrash {
+    pub(crate) const fn new(moment: CrashMoment) -> Self {
+        Self {
+            moment,
+            uncommitted: None,
+            is_writing: false,
+        }
+    }
+
+    fn follow(&mut self, output: &Output) {
+        for fact in &output.facts {
+            match &fact.body {
+                FactBody::Raft(RaftFact::Appended { entries, .. }) => {
+                    let last = entries.last().map(|entry| (fact.region, entry.index));
+                    self.uncommitted = self.uncommitted.or(last);
+                }
+                FactBody::Raft(RaftFact::Committed { to, .. }) => {
+                    let is_it = |last: &mut (_, _)| last.0 == fact.region && last.1 <= *to;
+                    self.is_writing &= self.uncommitted.take_if(is_it).is_none()
+                        || self.moment != CrashMoment::AfterAppend;
+                }
+                _ => {}
+            }
+        }
+        if let Some(write) = &output.write {
+            self.is_writing = match self.moment {
+                CrashMoment::BeforeVote => false,
+                CrashMoment::AfterAppend => self.uncommitted.is_some() && writes_entries(write),
+                CrashMoment::InSnapshot => installs(write),
+            };
+        }
+    }
+}
+
+/// Whether a store votes in this answer, for another one or for itself.
+#[must_use]
+pub fn has_voted(output: &Output) -> bool {
+    output.facts.iter().any(|Fact { body, .. }| {
+        matches!(
+            body,
+            FactBody::Raft(
+                RaftFact::VoteDecided {
+                    verdict: VoteVerdict::Granted,
+                    pre_vote: false,
+                    ..
+                } | RaftFact::RoleChanged {
+                    role: Role::Candidate,
+                    ..
+                }
+            )
+        )
+    })
+}
+
+impl Conductor {
+    /// Whether the store crashes if it votes in the answer that it owes now; see [`has_voted`]. The
+    /// host must then keep the write of this answer from the disk.
+    #[must_use]
+    pub fn crashes_at_vote(&self, store: StoreId) -> bool {
+        let slot = self.slots.get(&store);
+        slot.is_some_and(|slot| slot.crashes_at_vote)
+    }
+
+    /// Follows a store on its way to the moment. Returns whether it is there with this answer.
+    pub(super) fn reaches_crash_moment(&mut self, store: StoreId, output: &Output) -> bool {
+        let slot = self.slot(store);
+        if let Some(planned) = &mut slot.planned_crash {
+            planned.follow(output);
+        }
+        slot.crashes_at_vote && has_voted(output)
+    }
+
+    /// Whether the write that has just become durable leads to the moment.
+    pub(super) fn write_reaches_crash_moment(&self, store: StoreId) -> bool {
+        let planned = self.slots[&store].planned_crash;
+        planned.is_some_and(|planned| planned.is_writing)
+    }
+
+    pub(super) fn crash_as_planned(&mut self, store: StoreId) {
+        self.slot(store).planned_crash = None;
+        self.end_life(store, SlotLife::Crashed);
+    }
+}

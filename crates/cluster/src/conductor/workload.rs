@@ -1,0 +1,28 @@
+//! Starts and stops the workload of a person.
+
+use types::{id::ClientId, workload::Workload};
+
+use super::{Conductor, PAGE_CLIENT};
+use crate::{client::Client, workload::OperationGenerator};
+
+impl Conductor {
+    /// Replaces the workload. The old clients start nothing more, but wait for their answers.
+    pub(super) fn switch_workload(&mut self, workload: Option<Workload>) {
+        self.meter.switch(self.now, workload);
+        self.clients.values_mut().for_each(Client::stop_workload);
+        let Some(workload) = workload else {
+            return;
+        };
+        // Each workload has new ids, because timers and answers for the old ones may still come.
+        let last = self.clients.keys().copied().max().unwrap_or(PAGE_CLIENT);
+        self.clients.retain(|_, client| !client.is_finished());
+        for nth in 1..=u64::from(workload.clients) {
+            let id: ClientId = last.plus(nth);
+            let (seed, segment) = (self.settings.seed, self.event.segment);
+            let generator = OperationGenerator::of_workload(workload, seed, segment, id);
+            let client = self.clients[&PAGE_CLIENT].for_workload(id, generator);
+            self.clients.insert(id, client);
+            self.with_client(id, Client::schedule_next_operation);
+        }
+    }
+}

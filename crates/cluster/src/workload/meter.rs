@@ -1,0 +1,81 @@
+//! Counts what the clients of a person's workload achieve. It never influences the run.
+
+use std::collections::VecDeque;
+
+use types::{
+    time::VirtualTime,
+    workload::{LoadFrame, LoadSample, SAMPLE_US, SAMPLES_SHOWN, Workload},
+};
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct LoadMeter {
+    running: Option<Workload>,
+    done: u64,
+    samples: VecDeque<LoadSample>,
+    /// The sample that is not complete. Its latency is the sum so far.
+    open: LoadSample,
+}
+
+impl LoadMeter {
+    /// A workload starts, or ends.
+    pub(crate) fn switch(&mut self, now: VirtualTime, workload: Option<Workload>) {
+        self.advance(now);
+        self.running = workload;
+    }
+
+    /// An operation is acknowledged.
+    pub(crate) fn count(&mut self, now: VirtualTime, latency_us: u64) {
+        self.advance(now);
+        self.done += 1;
+        self.open.done += 1;
+        self.open.latency_us += latency_us;
+    }
+
+    pub(crate) fn frame(&mut self, now: VirtualTime) -> LoadFrame {
+        self.advance(now);
+        LoadFrame {
+            running: self.running,
+            done: self.done,
+            samples: self.samples.iter().copied().collect(),
+        }
+    }
+
+    /// Completes the samples before `now`. While a workload runs, also those without an answer.
+    fn advance(&mut self, now: VirtualTime) {
+        let current = now.get() / SAMPLE_US;
+        while self.open.number < current && (self.running.is_some() || self.open.done > 0) {
+            let sample = std::mem::take(&mut self.open);
+            let latency_us = sample.latency_us / u64::from(sample.done.max(1));
+            if self.samples.len() == SAMPLES_SHOWN {
+                self.samples.pop_front();
+            }
+            self.samples.push_back(LoadSample {
+                latency_us,
+                ..sample
+            });
+            self.open.number = sample.number + 1;
+        }
+        self.open.number = current;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_without_answers_is_a_sample_only_while_a_workload_runs() {
+        let at = |samples: u64| VirtualTime::new(samples * SAMPLE_US + 1);
+        let mut meter = LoadMeter::default();
+        meter.switch(at(10), Some(Workload::default()));
+        meter.count(at(10), 4_000);
+        meter.count(at(10), 8_000);
+        meter.switch(at(12), None);
+        meter.count(at(20), 9_000);
+        let frame = meter.frame(at(99));
+        let samples = frame.samples.iter();
+        let samples = samples.map(|sample| (sample.number, sample.done, sample.latency_us));
+        assert!(samples.eq([(10, 2, 6_000), (11, 0, 0), (20, 1, 9_000)]));
+        assert_eq!((frame.done, frame.running), (3, None));
+    }
+}

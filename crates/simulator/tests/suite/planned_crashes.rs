@@ -1,0 +1,90 @@
+//! Crashes that wait for a moment that a person has chosen.
+
+use types::{
+    action::{Action, CrashMoment},
+    frame::Life,
+    id::StoreId,
+    store::AdminCommand,
+};
+
+use crate::support::{
+    Sim, act, admin, all, check_replay, commit, converge, frame, isolate, led, peer, put, read,
+    start, submit, write,
+};
+
+fn plan(sim: &mut Sim, store: StoreId, moment: Option<CrashMoment>) {
+    act(sim, Action::CrashAt { store, moment });
+}
+
+fn shown(sim: &mut Sim, id: StoreId) -> (Life, Option<CrashMoment>) {
+    let mut stores = frame(sim).stores.into_iter();
+    let store = stores.find(|store| store.id == id).expect("a store");
+    (store.life, store.crashes_at)
+}
+
+/// Starts a store that has crashed as planned. It hears nobody, so it knows only its disk.
+fn start_alone(sim: &mut Sim, store: StoreId) {
+    assert_eq!(shown(sim, store), (Life::Crashed, None));
+    isolate(sim, &[store]);
+    start(sim, store);
+    sim.run_ms(100);
+}
+
+fn followers(sim: &Sim, leader: StoreId) -> [StoreId; 2] {
+    let mut others = all(sim).into_iter().filter(|id| *id != leader);
+    [(); 2].map(|()| others.next().expect("a follower"))
+}
+
+#[test]
+fn a_vote_is_lost_whether_it_is_for_another_store_or_for_the_voter() {
+    for seed in 0..12 {
+        let (mut sim, leader) = led(seed);
+        converge(&mut sim);
+        let [candidate, voter] = followers(&sim, leader);
+        let store = if seed % 2 == 0 { voter } else { candidate };
+        let term = peer(&sim, store).hard_state.term;
+        plan(&mut sim, store, Some(CrashMoment::BeforeVote));
+        write(&mut sim, "key", "value");
+        converge(&mut sim);
+        let waits = (Life::Up, Some(CrashMoment::BeforeVote));
+        assert_eq!(shown(&mut sim, store), waits);
+        admin(&mut sim, candidate, AdminCommand::Campaign);
+        sim.run_ms(200);
+        start_alone(&mut sim, store);
+        assert_eq!(peer(&sim, store).hard_state.term, term, "seed {seed}");
+        act(&mut sim, Action::Heal);
+        converge(&mut sim);
+        check_replay(&mut sim);
+    }
+}
+
+#[test]
+fn an_entry_is_on_the_disk_and_not_known_to_be_committed() {
+    for seed in 0..12 {
+        let (mut sim, leader) = led(seed);
+        converge(&mut sim);
+        let [follower, _] = followers(&sim, leader);
+        let store = if seed % 2 == 0 { leader } else { follower };
+        let before = commit(&sim, leader);
+        plan(&mut sim, store, Some(CrashMoment::AfterAppend));
+        submit(&mut sim, put("key", "value"), Some(leader));
+        sim.run_ms(300);
+        start_alone(&mut sim, store);
+        assert_eq!(peer(&sim, store).last.index, before.plus(1), "seed {seed}");
+        assert!(commit(&sim, store) <= before, "seed {seed}");
+        act(&mut sim, Action::Heal);
+        converge(&mut sim);
+        assert_eq!(read(&mut sim, "key").as_deref(), Some("value"));
+        check_replay(&mut sim);
+    }
+}
+
+#[test]
+fn a_crash_that_is_called_off_does_not_happen() {
+    let (mut sim, leader) = led(1);
+    converge(&mut sim);
+    plan(&mut sim, leader, Some(CrashMoment::AfterAppend));
+    plan(&mut sim, leader, None);
+    write(&mut sim, "key", "value");
+    assert_eq!(shown(&mut sim, leader), (Life::Up, None));
+}

@@ -1,0 +1,78 @@
+//! Readers and writers that a person starts.
+
+use types::{
+    action::{Action, Misuse},
+    workload::{LoadSample, Workload},
+};
+
+use crate::support::{act, check_replay, converge, crash, frame, led, set};
+
+fn writers() -> Workload {
+    Workload {
+        per_second: 50,
+        write_percent: 100,
+        ..Workload::default()
+    }
+}
+
+#[test]
+fn ten_minutes_of_fifty_writes_a_second_are_acknowledged() {
+    let (mut sim, _) = led(1);
+    act(&mut sim, Action::Workload(Some(writers())));
+    sim.run_ms(600_000);
+    let done = frame(&mut sim).load.done;
+    assert!((29_000..31_000).contains(&done), "{done}");
+}
+
+#[test]
+fn an_election_is_a_gap_in_the_throughput_and_a_slow_network_raises_the_latency() {
+    let (mut sim, leader) = led(2);
+    act(&mut sim, Action::Workload(Some(writers())));
+    sim.run_ms(3_000);
+    let calm = frame(&mut sim).load.samples;
+    crash(&mut sim, leader);
+    sim.run_ms(10_000);
+    let samples = frame(&mut sim).load.samples;
+    let slowest = |samples: &[LoadSample]| samples.iter().map(|one| one.latency_us).max();
+    assert!(calm[1..].iter().all(|sample| sample.done > 0), "{calm:?}");
+    assert!(samples.iter().any(|sample| sample.done == 0), "{samples:?}");
+    assert!(samples.last().is_some_and(|sample| sample.done > 10));
+    set(&mut sim, "latency_ms_max", 100);
+    set(&mut sim, "latency_ms_min", 100);
+    sim.run_ms(3_000);
+    let slow = frame(&mut sim).load.samples;
+    assert!(slowest(&slow[slow.len() - 3..]) > slowest(&calm).map(|us| 2 * us));
+    check_replay(&mut sim);
+}
+
+#[test]
+fn a_workload_replaces_the_one_before_and_can_be_stopped() {
+    let (mut sim, _) = led(3);
+    for _ in 0..3 {
+        act(&mut sim, Action::Workload(Some(writers())));
+        sim.run_ms(4_000);
+    }
+    act(&mut sim, Action::Workload(None));
+    sim.run_ms(1_000);
+    let load = frame(&mut sim).load;
+    assert!((500..700).contains(&load.done), "{}", load.done);
+    converge(&mut sim);
+    sim.run_ms(5_000);
+    let later = frame(&mut sim).load;
+    assert_eq!((later.done, later.running), (load.done, None));
+    check_replay(&mut sim);
+}
+
+#[test]
+fn a_workload_with_a_number_out_of_range_is_refused() {
+    let (mut sim, _) = led(4);
+    let workload = Workload {
+        per_second: 0,
+        ..Workload::default()
+    };
+    let (name, min, max) = ("per_second".to_owned(), 1, 200);
+    assert_eq!(
+        sim.act(Action::Workload(Some(workload))),
+        Err(Misuse::BadWorkload { name, min, max })
+    );
+}

@@ -1,0 +1,120 @@
+//! Readers and writers that a person starts, and what they achieve.
+
+use serde::{Deserialize, Serialize};
+
+/// Clients that read and write by themselves. They keep their rate also if answers are late, as the
+/// users of a service do.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Workload {
+    pub clients: u32,
+    /// Operations that all clients together start in a virtual second, on average.
+    pub per_second: u32,
+    /// The share of puts. The other operations are gets.
+    pub write_percent: u32,
+    /// The keys are `k000`, `k001` and so on. All are equally likely.
+    pub keys: u32,
+    /// The size of a value. It is longer if its writer and its event need more room.
+    pub value_bytes: u32,
+}
+
+/// A number of a [`Workload`].
+#[derive(Debug, Clone, Copy)]
+pub struct WorkloadParameter {
+    /// Its name in scenarios.
+    pub name: &'static str,
+    pub place: fn(&mut Workload) -> &mut u32,
+    /// What the page offers, in ascending order. Every number from the first to the last is valid.
+    pub choices: &'static [u32],
+}
+
+/// All numbers of a [`Workload`].
+pub static WORKLOAD_PARAMETERS: [WorkloadParameter; 5] = [
+    WorkloadParameter {
+        name: "per_second",
+        place: |workload| &mut workload.per_second,
+        choices: &[1, 5, 10, 20, 50, 100, 200],
+    },
+    WorkloadParameter {
+        name: "write_percent",
+        place: |workload| &mut workload.write_percent,
+        choices: &[0, 10, 50, 90, 100],
+    },
+    WorkloadParameter {
+        name: "keys",
+        place: |workload| &mut workload.keys,
+        choices: &[1, 8, 1_000],
+    },
+    WorkloadParameter {
+        name: "value_bytes",
+        place: |workload| &mut workload.value_bytes,
+        choices: &[16, 256, 4_096],
+    },
+    WorkloadParameter {
+        name: "clients",
+        place: |workload| &mut workload.clients,
+        choices: &[1, 2, 4, 8, 16],
+    },
+];
+
+impl Default for Workload {
+    fn default() -> Self {
+        Self {
+            clients: 4,
+            per_second: 20,
+            write_percent: 50,
+            keys: 8,
+            value_bytes: 16,
+        }
+    }
+}
+
+impl WorkloadParameter {
+    #[must_use]
+    pub fn get(&self, mut workload: Workload) -> u32 {
+        *(self.place)(&mut workload)
+    }
+
+    /// The lowest and the highest valid number.
+    #[must_use]
+    pub const fn range(&self) -> (u32, u32) {
+        (self.choices[0], self.choices[self.choices.len() - 1])
+    }
+}
+
+impl Workload {
+    /// The first number that is out of range.
+    #[must_use]
+    pub fn invalid_parameter(self) -> Option<&'static WorkloadParameter> {
+        WORKLOAD_PARAMETERS.iter().find(|parameter| {
+            let (min, max) = parameter.range();
+            !(min..=max).contains(&parameter.get(self))
+        })
+    }
+}
+
+/// The length of a [`LoadSample`], in virtual microseconds.
+pub const SAMPLE_US: u64 = 500_000;
+/// A frame has the samples of 16 s, so a page that gets few frames misses none.
+pub const SAMPLES_SHOWN: usize = 32;
+
+/// What the clients of a workload achieved in a short time.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LoadSample {
+    /// It begins at so many times [`SAMPLE_US`].
+    pub number: u64,
+    /// The operations that were acknowledged in it.
+    pub done: u32,
+    /// The mean time from their start to their answer, in microseconds; 0 without any.
+    pub latency_us: u64,
+}
+
+/// The workload in a frame.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LoadFrame {
+    /// Absent if no workload runs.
+    pub running: Option<Workload>,
+    /// The acknowledged operations of all workloads since the cluster was opened.
+    pub done: u64,
+    /// The newest complete samples, oldest first. There are none for times without a workload.
+    pub samples: Vec<LoadSample>,
+}

@@ -1,0 +1,86 @@
+//! Runs the commands for crashes, links, clocks and workloads as the registry lists them: in
+//! simulated and live clusters, and in an embed. Then replays the run, and writes it as a scenario.
+
+use anyhow::{Result, ensure};
+use app_logic::{
+    commands::{CLOCK, CRASH_LATER, Command, ON_LINKS, START_WORKLOAD, STOP_WORKLOAD},
+    state::{links::Links, permission::PERMISSIONS},
+};
+use cluster::{
+    ExternalInput, Recording, Server,
+    replay::{Goal, Playback},
+};
+use mutants::RULE_REGISTRIES;
+use tests::harness::{PATIENCE, Page, beside, by, until};
+use types::id::StoreId;
+
+use crate::rows::{follower, press};
+
+/// In an order in which each can be done, and none lets the store crash.
+fn commands(store: StoreId) -> Vec<Command> {
+    let on_store = [CRASH_LATER.commands, CLOCK.commands].concat();
+    let on_store = on_store.into_iter().map(|command| command.on(store));
+    let on_links = ON_LINKS.iter().map(|command| command.on(Links::Of(store)));
+    let workload = [START_WORKLOAD.command(), STOP_WORKLOAD.command()];
+    on_store.chain(on_links).chain(workload).collect()
+}
+
+async fn actions(page: &Page) -> Result<usize> {
+    let recording = Recording::decode(&page.recording().await?)?;
+    let inputs = recording.segments.iter().flat_map(|one| &one.inputs);
+    Ok(inputs
+        .filter(|one| matches!(one.input, ExternalInput::Act(_)))
+        .count())
+}
+
+async fn runs_each_command(page: &Page) -> Result<()> {
+    page.put("key", "1").await?;
+    let store = follower(page).await?;
+    page.pause().await?;
+    for command in commands(store) {
+        let (id, before) = (command.id(), actions(page).await?);
+        let typed = match command {
+            Command::Global(_) => id.to_owned(),
+            _ => format!("{id} {store}"),
+        };
+        press(page, "/").await?;
+        page.fill(&by("search-text"), &typed).await?;
+        page.click(&by("search-hit").with("hit", id)).await?;
+        until(format!("{id} is recorded"), PATIENCE, || async {
+            Ok((actions(page).await? > before).then_some(()))
+        })
+        .await?;
+    }
+    page.play().await?;
+    page.put("key", "2").await?;
+    let recording = Recording::decode(&page.recording().await?)?;
+    let text = scenario::write(&recording, RULE_REGISTRIES);
+    ensure!(!text.contains("No line says this"), "{text}");
+    let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
+    playback.go(Goal::Time(playback.span().1))?;
+    ensure!(playback.is_true(), "the replay is another run");
+    Ok(())
+}
+
+#[tokio::test]
+async fn each_command_works_in_a_simulated_cluster() -> Result<()> {
+    beside(|bench| async move { runs_each_command(&bench.page("").await?).await }).await
+}
+
+#[tokio::test]
+async fn each_command_works_in_a_live_cluster() -> Result<()> {
+    beside(|bench| async move { runs_each_command(&bench.live_page("").await?).await }).await
+}
+
+#[tokio::test]
+async fn each_command_works_in_an_embed_that_allows_what_the_registry_names() -> Result<()> {
+    beside(|bench| async move {
+        let all = commands(StoreId::new(1));
+        let is_needed = |one| all.iter().any(|command| command.allowed_by() == Some(one));
+        let needed = PERMISSIONS.into_iter().filter(|(_, one)| is_needed(*one));
+        let words: Vec<&str> = needed.map(|(word, _)| word).collect();
+        let query = format!("&embed=1&allow={}", words.join("+"));
+        runs_each_command(&bench.page(&query).await?).await
+    })
+    .await
+}

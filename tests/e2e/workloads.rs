@@ -1,0 +1,41 @@
+//! Readers and writers that run by themselves.
+
+use anyhow::{Result, ensure};
+use tests::harness::{Page, beside, by};
+use types::frame::Frame;
+
+async fn open_form(page: &Page) -> Result<()> {
+    page.click(&by("cluster-menu")).await?;
+    page.click(&by("menu-workload")).await
+}
+
+async fn acknowledged(page: &Page, at_least: u64) -> Result<u64> {
+    let done = |frame: &Frame| (frame.load.done >= at_least).then_some(frame.load.done);
+    page.frame_with("the workload gets answers", done).await
+}
+
+async fn runs_through_an_election(page: &Page) -> Result<()> {
+    let leader = page.leader().await?.id;
+    open_form(page).await?;
+    page.click(&by("workload-start")).await?;
+    let done = acknowledged(page, 20).await?;
+    page.find(&by("load-graph")).await?;
+    page.crash(leader).await?;
+    acknowledged(page, done + 40).await?;
+    open_form(page).await?;
+    page.click(&by("do-stop-workload")).await?;
+    let has_ended = |frame: &Frame| frame.load.running.is_none().then_some(());
+    page.frame_with("the workload has ended", has_ended).await?;
+    ensure!(page.get("k000").await?.is_some() || page.get("k001").await?.is_some());
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_workload_runs_through_an_election_of_simulated_stores() -> Result<()> {
+    beside(|bench| async move { runs_through_an_election(&bench.page("").await?).await }).await
+}
+
+#[tokio::test]
+async fn a_workload_runs_through_an_election_of_stores_with_real_disks() -> Result<()> {
+    beside(|bench| async move { runs_through_an_election(&bench.live_page("").await?).await }).await
+}
