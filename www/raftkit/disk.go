@@ -20,7 +20,12 @@ var (
 func DisksOf(store uint64, data, log any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
+	_, isKnown := stores[data]
 	stores[data], stores[log], logs[log] = int(store), int(store), true
+	if !isKnown {
+		tellDatabase(data)
+		tellDatabase(log)
+	}
 }
 
 // A savedPeer is what a store has on its disk about a peer.

@@ -86,7 +86,7 @@ func ByHand() {
 
 // TesterWakes is called when a tester has slept. If a person has taken over, it never acts again.
 func TesterWakes() {
-	if hand != nil {
+	if hand != nil || storeHand != nil {
 		select {}
 	}
 }
@@ -131,6 +131,8 @@ func obey(orders string) {
 		a, _ := strconv.Atoi(first)
 		b, _ := strconv.Atoi(text)
 		switch {
+		case ClusterOf != nil:
+			obeyInStores(order)
 		case name == "take-over" && hand == nil:
 			takeOver()
 		case hand == nil:

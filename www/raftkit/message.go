@@ -49,6 +49,9 @@ var requests = map[int]requestKind{
 type sentMessage struct {
 	call int // the number of the request, or 0 if it was not told
 	life int // of the sender
+	// Only by hand: since when it is shown, and whether its request brought no entries.
+	since       time.Time
+	isHeartbeat bool
 }
 
 // inFlightMax is how many messages are remembered. Some never arrive.
@@ -83,10 +86,10 @@ func keep(in map[Message][]sentMessage, m Message, one sentMessage) {
 
 // Deliver sends a message from one store to another.
 func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
-	leaves(m, termOf)
+	one := leaves(m, termOf)
 	deliver := func() error {
 		err := errNoPower
-		if hasPower(m.From) && hasPower(m.To) {
+		if hasPower(m.From) && hasPower(m.To) && !storeHand.drops(one.call) {
 			err = send()
 		}
 		if err != nil {
@@ -94,10 +97,14 @@ func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 		}
 		return err
 	}
-	if delay <= 0 {
+	switch {
+	case storeHand != nil && m.Kind == snapshotKind:
+		deliverSnapshot(m, one, deliver)
+	case delay > 0:
+		deliverLater(m, one, deliver)
+	default:
 		return deliver()
 	}
-	deliverLater([2]uint64{m.From, m.To}, deliver)
 	return nil
 }
 
@@ -112,11 +119,19 @@ type delayedMessage struct {
 // goroutine that delivers them, as long as there are any.
 var delayed = map[[2]uint64][]delayedMessage{}
 
-func deliverLater(ends [2]uint64, deliver func() error) {
+// lastArrival has the time at which the newest message from one peer to another arrives.
+var lastArrival = map[[2]uint64]time.Time{}
+
+func deliverLater(m Message, one sentMessage, deliver func() error) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
+	ends, arrival := [2]uint64{m.From, m.To}, time.Now().Add(delayNow())
+	if arrival.After(lastArrival[ends]) {
+		lastArrival[ends] = arrival
+	}
+	one.tellArrival(m, lastArrival[ends])
 	_, isBusy := delayed[ends]
-	delayed[ends] = append(delayed[ends], delayedMessage{time.Now().Add(delayNow()), deliver})
+	delayed[ends] = append(delayed[ends], delayedMessage{arrival, deliver})
 	if !isBusy {
 		go func() {
 			for next := nextDelayed(ends); next != nil; next = nextDelayed(ends) {
@@ -140,29 +155,33 @@ func nextDelayed(ends [2]uint64) *delayedMessage {
 }
 
 // HasDelays tells whether messages arrive late. Then their sender must not change them.
-func HasDelays() bool { return delay > 0 }
+func HasDelays() bool { return delay > 0 || storeHand != nil }
 
-func leaves(m Message, termOf func(nth int) uint64) {
+func leaves(m Message, termOf func(nth int) uint64) (one sentMessage) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	sender := replicas[m.From]
 	if sender == nil {
-		return
+		return one
 	}
-	one := sentMessage{life: sender.life}
+	one.life = sender.life
 	switch request := requests[m.Kind]; {
 	case request.call == "":
 		one, _ = take(answers, m)
-		if one.call > 0 && !m.isSaved(sender) {
+		if one.call > 0 && !one.isHeartbeat && !m.isSaved(sender) {
 			m.is(one.call, "unsaved")
 		}
+	case storeHand != nil:
+		one.call, one.since, one.isHeartbeat = m.tell(sender, termOf), time.Now(), m.isEmpty()
 	case !m.isEmpty():
 		one.call = m.tell(sender, termOf)
 	}
 	keep(inFlight, m, one)
+	return one
 }
 
-// isEmpty tells whether a message brings no entries. The trace leaves it out if it changes nothing.
+// isEmpty tells whether a message brings no entries. The trace leaves it out if it changes nothing,
+// unless a person watches.
 func (m Message) isEmpty() bool {
 	return m.Kind == heartbeatKind || m.Kind == appendKind && m.Entries == 0
 }
@@ -287,7 +306,11 @@ func (p *Peer) answer(messages int) {
 	for i := h.before; i < messages; i++ {
 		if m := p.Sends(i); m.Kind == request.answer && m.To == h.From {
 			h.is(h.call, "answered")
-			if !h.isEmpty() {
+			isWatched := !h.since.IsZero()
+			if isWatched {
+				h.since = time.Now()
+			}
+			if isWatched || !h.isEmpty() {
 				keep(answers, m, h.sentMessage)
 			}
 			return

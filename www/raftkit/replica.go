@@ -82,6 +82,7 @@ func StoreStopped(store uint64) {
 			r.begin("kill").number("life", r.life).testLine().write()
 		}
 	}
+	tellStore(int(store), false)
 }
 
 // tellDisk writes what a peer finds after a restart.

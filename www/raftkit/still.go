@@ -70,6 +70,7 @@ func lookAtWorkers() {
 
 // StoreStops is called when a store should end its work. It waits for its worker.
 func StoreStops(store uint64) {
+	isChanging[int(store)] = true
 	w := workers[int(store)]
 	if w == nil || w.isStill {
 		return

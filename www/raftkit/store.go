@@ -55,13 +55,26 @@ func WriteToDisk(isNew bool) {
 func ClientAsks() {
 	lookAtWorkers()
 	sleep(requestTime)
+	TesterWakes()
 }
 
 // Random is a number below a limit, for tests of the kit.
 func Random(limit int) int { return randomBelow(limit) }
 
-// StoreStarts is called before a store starts.
-func StoreStarts() { sleep(randomBelow(startTime)) }
+// StoreStarts is called before a store starts, and what it returns afterwards.
+func StoreStarts(store uint64) (started func()) {
+	isOfTester := storeHand == nil
+	isChanging[int(store)] = true
+	sleep(randomBelow(startTime))
+	return func() {
+		kitLock.Lock()
+		tellStore(int(store), true)
+		kitLock.Unlock()
+		if isOfTester {
+			TesterWakes()
+		}
+	}
+}
 
 // cutLinks are those between two stores that a filter cuts.
 var cutLinks [][2]int
@@ -119,15 +132,19 @@ func StoreAsked(call, family string, key []byte, values ...[]byte) Question {
 	}
 	asking[client] = true
 	kitLock.Unlock()
-	name := string(key)
-	if family != "default" {
-		name = family + ":" + name
-	}
 	var all []any
 	for _, value := range values {
 		all = append(all, string(value))
 	}
-	return Question{Asked(client, call, name, all...), client}
+	return Question{Asked(client, call, judgedKey(family, key), all...), client}
+}
+
+// judgedKey is the name of a key in the history of requests.
+func judgedKey(family string, key []byte) string {
+	if family != "default" {
+		return family + ":" + string(key)
+	}
+	return string(key)
 }
 
 // StoreAnswered is called when the client has its answer.

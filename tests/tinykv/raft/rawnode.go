@@ -27,6 +27,8 @@ func NewRawNode(id uint64, peers []uint64, storage Storage, applied uint64) *Raw
 
 func (rn *RawNode) Tick() { rn.Raft.tick() }
 
+func (rn *RawNode) Campaign() { rn.Raft.campaign() }
+
 func (rn *RawNode) Step(m pb.Message) error { return rn.Raft.Step(m) }
 
 func (rn *RawNode) Propose(data []byte) (index uint64, ok bool) { return rn.Raft.propose(data) }

@@ -125,9 +125,22 @@ func (db *DB) IngestExternalFiles(files []*os.File) (int, error) {
 	db.mutex.Lock()
 	defer db.mutex.Unlock()
 	db.version++
+	changed := make([]raftkit.Row, 0, len(rows))
 	for _, added := range rows {
 		added.version = db.version
 		db.rows = db.rows.with(added)
+		changed = append(changed, raftkit.Row{Key: added.key, Value: added.value})
 	}
+	raftkit.RowsChange(db, changed)
 	return len(files), nil
+}
+
+// RaftkitRows gives all rows, for the trace.
+func (db *DB) RaftkitRows() (rows []raftkit.Row) {
+	all := cursor{}
+	all.seek(db.rows, nil)
+	for r := all.next(); r != nil; r = all.next() {
+		rows = append(rows, raftkit.Row{Key: r.key, Value: r.value})
+	}
+	return rows
 }

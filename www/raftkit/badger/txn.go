@@ -112,12 +112,14 @@ func (txn *Txn) Commit() error {
 	}
 	db.version++
 	rows := make([]raftkit.Row, 0, len(txn.pending))
+	changed := txn.changes()
 	for key, entry := range txn.pending {
 		rows = append(rows, raftkit.Row{Key: []byte(key), Value: entry.value()})
 		db.commits[key] = db.version
 		db.rows = entry.write(db.rows, db.version)
 		entry.Key = binary.BigEndian.AppendUint64(copyOf(entry.Key), math.MaxUint64-db.version)
 	}
+	raftkit.RowsChange(db, changed)
 	raftkit.Commits(db, rows)
 	return nil
 }
@@ -125,12 +127,29 @@ func (txn *Txn) Commit() error {
 // isNew tells whether any row changes.
 func (txn *Txn) isNew() bool {
 	for key, entry := range txn.pending {
-		old := txn.db.rows.get([]byte(key))
-		if entry.isDeleted != (old == nil) || old != nil && !bytes.Equal(old.value, entry.Value) {
+		if entry.changes(txn.db.rows.get([]byte(key))) {
 			return true
 		}
 	}
 	return false
+}
+
+// changes gives the rows that change. Only a deleted one has nil as its value.
+func (txn *Txn) changes() (rows []raftkit.Row) {
+	for key, entry := range txn.pending {
+		if entry.changes(txn.db.rows.get([]byte(key))) {
+			row := raftkit.Row{Key: []byte(key), Value: entry.value()}
+			if row.Value == nil && !entry.isDeleted {
+				row.Value = []byte{}
+			}
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+func (e *Entry) changes(old *row) bool {
+	return e.isDeleted != (old == nil) || old != nil && !bytes.Equal(old.value, e.Value)
 }
 
 // value is nil for a deleted row.

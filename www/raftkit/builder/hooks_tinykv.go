@@ -50,6 +50,9 @@ func (h *hooks) writeTinyKV() error {
 			if err := h.addPowerTest(); err != nil {
 				return err
 			}
+			if err := h.addStoresByHand(); err != nil {
+				return err
+			}
 		}
 		if err := h.copy(files); err != nil {
 			return err
@@ -72,13 +75,7 @@ func (h *hooks) addPowerTest() error {
 		return nil
 	}
 	h.added = []string{powerTest}
-	module := ""
-	for _, one := range h.packages {
-		if h.pathIn(one) == "kv/config" {
-			module = strings.TrimSuffix(one.ImportPath, "/kv/config")
-		}
-	}
-	text := strings.Replace(kitFiles["power/power.go"], "MODULE", module, 1)
+	text := strings.Replace(kitFiles["power/power.go"], "MODULE", h.tinykvModule(), 1)
 	text = strings.TrimPrefix(text, "//go:build ignore\n")
 	return h.copyAs(filepath.Join(h.folder, powerFile), text)
 }
@@ -107,6 +104,7 @@ func (h *hooks) hookTinyKV(path string, f *sourceFile) {
 	case "kv/raftstore":
 		f.hookNewPeer()
 	case storeTests:
+		f.hookTakeOver()
 		f.hookStores()
 	}
 }
@@ -245,7 +243,7 @@ func (f *sourceFile) hookStores() {
 			f.insert(begin, fmt.Sprintf(" raftkit.ClientAsks(); if raftkit.IsDown(%s) { return nil, nil }; ",
 				nameOf(function, 0)))
 		case "Cluster.StartServer":
-			f.insert(begin, " raftkit.StoreStarts(); ")
+			f.insert(begin, fmt.Sprintf(" defer raftkit.StoreStarts(%s)(); ", nameOf(function, 0)))
 		case "NodeSimulator.StopStore":
 			store := nameOf(function, 0)
 			f.insert(begin, fmt.Sprintf(" raftkit.StoreStops(%s); defer raftkit.StoreStopped(%s); ",

@@ -30,6 +30,10 @@ func TestATinyKVRunsItsTests(t *testing.T) {
 		t.Fatal(stores.output)
 	}
 	checkPeers(t, stores)
+	t.Run("by hand", func(t *testing.T) { checkStoresObey(t, filepath.Join(output, storeOutput)) })
+	t.Run("from a test", func(t *testing.T) {
+		checkStoreTesterFallsSilent(t, filepath.Join(output, storeOutput))
+	})
 }
 
 // checkPeers looks for complete states: three stores that lead in turn, and start again.
@@ -118,7 +122,8 @@ func TestAFolderOfATinyKVIsFound(t *testing.T) {
 // What the page shows must be the student's code, and not the course's.
 func TestOnlyTheStudentsFilesArePacked(t *testing.T) {
 	got := packedFiles(t, filepath.Join(tinykvFolder(t), "kv", "test_raftstore"))
-	if got != "test_test.go keys.go log.go raft.go rawnode.go peer.go store.go" {
+	want := "test_test.go callback.go keys.go log.go raft.go rawnode.go peer.go router.go store.go"
+	if got != want {
 		t.Error(got)
 	}
 }

@@ -18,6 +18,7 @@ type Transport interface {
 
 // A Store has one goroutine, which changes its peer.
 type Store struct {
+	peer  *Peer
 	inbox chan interface{}
 	done  chan bool
 }
@@ -25,7 +26,7 @@ type Store struct {
 const tickTime = 10 * time.Millisecond
 
 func StartStore(peer *Peer, transport Transport) *Store {
-	s := &Store{inbox: make(chan interface{}, 1000), done: make(chan bool)}
+	s := &Store{peer: peer, inbox: make(chan interface{}, 1000), done: make(chan bool)}
 	go s.run(peer, transport)
 	return s
 }
@@ -55,6 +56,8 @@ func (s *Store) run(peer *Peer, transport Transport) {
 			switch what := what.(type) {
 			case nil:
 				return
+			case Campaign:
+				peer.node.Campaign()
 			case Request:
 				peer.propose(what)
 			case *raft_serverpb.RaftMessage:

@@ -16,17 +16,20 @@ import (
 )
 
 type Cluster struct {
-	simulator *NodeSimulator
-	region    *metapb.Region
-	engines   map[uint64]*engine_util.Engines
+	simulator       *NodeSimulator
+	schedulerClient *MockSchedulerClient
+	region          *metapb.Region
+	engines         map[uint64]*engine_util.Engines
 }
 
 // NewTestCluster has stores with one region.
 func NewTestCluster(count int, _ *config.Config) *Cluster {
 	log.SetLevel(log.LOG_LEVEL_INFO)
-	transport := &MockTransport{stores: map[uint64]*raftstore.Store{}}
+	transport := &MockTransport{routers: map[uint64]*raftstore.Store{}}
 	region := &metapb.Region{Id: 1, RegionEpoch: &metapb.RegionEpoch{ConfVer: 1, Version: 1}}
-	c := &Cluster{&NodeSimulator{transport}, region, map[uint64]*engine_util.Engines{}}
+	simulator := &NodeSimulator{transport, map[uint64]*raftstore.Store{}}
+	scheduler := &MockSchedulerClient{region, transport, uint64(count)}
+	c := &Cluster{simulator, scheduler, region, map[uint64]*engine_util.Engines{}}
 	for id := uint64(1); id <= uint64(count); id++ {
 		region.Peers = append(region.Peers, &metapb.Peer{Id: id, StoreId: id})
 		c.engines[id] = &engine_util.Engines{Kv: openDB(), Raft: openDB()}

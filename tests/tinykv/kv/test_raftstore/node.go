@@ -33,7 +33,7 @@ func (f *PartitionFilter) Before(message *raft_serverpb.RaftMessage) bool {
 type MockTransport struct {
 	sync.RWMutex
 	filters []Filter
-	stores  map[uint64]*raftstore.Store
+	routers map[uint64]*raftstore.Store
 }
 
 func (t *MockTransport) AddFilter(filter Filter) {
@@ -57,7 +57,7 @@ func (t *MockTransport) Send(message *raft_serverpb.RaftMessage) error {
 			return errors.New("the message is dropped")
 		}
 	}
-	store := t.stores[message.ToPeer.StoreId]
+	store := t.routers[message.ToPeer.StoreId]
 	if store == nil {
 		return errors.New("the store is closed")
 	}
@@ -65,19 +65,23 @@ func (t *MockTransport) Send(message *raft_serverpb.RaftMessage) error {
 	return nil
 }
 
-type NodeSimulator struct{ trans *MockTransport }
+type NodeSimulator struct {
+	trans *MockTransport
+	nodes map[uint64]*raftstore.Store
+}
 
 func (c *NodeSimulator) RunStore(id uint64, peer *raftstore.Peer) {
 	store := raftstore.StartStore(peer, c.trans)
 	c.trans.Lock()
 	defer c.trans.Unlock()
-	c.trans.stores[id] = store
+	c.trans.routers[id], c.nodes[id] = store, store
 }
 
 func (c *NodeSimulator) StopStore(id uint64) {
 	c.trans.Lock()
-	store := c.trans.stores[id]
-	delete(c.trans.stores, id)
+	store := c.nodes[id]
+	delete(c.nodes, id)
+	delete(c.trans.routers, id)
 	c.trans.Unlock()
 	store.Stop()
 }
@@ -87,7 +91,7 @@ var errNoAnswer = errors.New("the store does not answer")
 func (c *NodeSimulator) CallCommandOnStore(store uint64, command string,
 	timeout time.Duration) ([]byte, error) {
 	c.trans.RLock()
-	to := c.trans.stores[store]
+	to := c.trans.routers[store]
 	c.trans.RUnlock()
 	if to == nil {
 		return nil, errNoAnswer

@@ -6,7 +6,7 @@ import "github.com/Connor1996/badger"
 // Engines are the databases: one has the logs, and the other one the data.
 type Engines struct{ Kv, Raft *badger.DB }
 
-// A WriteBatch is written at once.
+// A WriteBatch is written at once. An empty value deletes its key.
 type WriteBatch struct{ entries []*badger.Entry }
 
 func KeyWithCF(cf string, key []byte) []byte { return append([]byte(cf+"_"), key...) }
@@ -27,7 +27,11 @@ func (wb *WriteBatch) WriteToDB(db *badger.DB) error {
 	}
 	return db.Update(func(txn *badger.Txn) error {
 		for _, entry := range wb.entries {
-			if err := txn.SetEntry(entry); err != nil {
+			write := txn.SetEntry
+			if len(entry.Value) == 0 {
+				write = func(entry *badger.Entry) error { return txn.Delete(entry.Key) }
+			}
+			if err := write(entry); err != nil {
 				return err
 			}
 		}

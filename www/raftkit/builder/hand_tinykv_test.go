@@ -1,0 +1,105 @@
+package main
+
+import (
+	"encoding/hex"
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+)
+
+// ask is the order for an operation at a virtual millisecond.
+func ask(ms int, verb string, store int, key, value string) string {
+	return fmt.Sprintf("@%d=operation %s 1 %d 100 default %x %x", ms, verb, store, key, value)
+}
+
+func fromHex(text interface{}) string {
+	digits, _ := text.(string)
+	data, _ := hex.DecodeString(digits)
+	return string(data)
+}
+
+// outcomes tells how the operations have ended, each with its error and its rows.
+func (tr trace) outcomes(t *testing.T) map[int]string {
+	all := map[int]string{}
+	for _, line := range tr.with("outcome") {
+		text := strings.TrimSpace(fmt.Sprint(line["outcome"], " ", fromHex(line["error"])))
+		for _, row := range line["rows"].([]interface{}) {
+			parts := row.([]interface{})
+			text += " " + fromHex(parts[0]) + "=" + fromHex(parts[1])
+		}
+		all[number(t, line, "operation")] = text
+	}
+	return all
+}
+
+// data gives the values of clients on the disk of a store before a virtual millisecond.
+func (tr trace) data(t *testing.T, store, ms int) map[string]string {
+	data := map[string]string{}
+	for _, line := range tr.until(t, ms) {
+		if line["disk"] != float64(store) {
+			continue
+		}
+		for _, row := range line["rows"].([]interface{}) {
+			parts := row.([]interface{})
+			if key := fromHex(parts[0]); parts[1] == nil {
+				delete(data, strings.TrimPrefix(key, "default_"))
+			} else if strings.HasPrefix(key, "default_") {
+				data[strings.TrimPrefix(key, "default_")] = fromHex(parts[1])
+			}
+		}
+	}
+	return data
+}
+
+func checkStoresObey(t *testing.T, file string) {
+	tr := run(t, file, handTest, 1, "RAFTKIT_SERVERS=3", "RAFTKIT_DELAY=2000",
+		ask(500, "put", 0, "a", "1"), ask(1000, "transfer", 2, "", ""), "@1500=crash 3",
+		ask(1600, "put", 0, "b", "2"), ask(1800, "get", 3, "b", ""), ask(1900, "get", 1, "b", ""),
+		ask(2000, "delete", 0, "a", ""), ask(2200, "put", 0, "c", "3"), "@2500=restart 3",
+		ask(3000, "get", 0, "b", ""), ask(3200, "scan", 0, "", ""), ask(3400, "scan", 0, "", "c"),
+		"@3600=cut 2 1\ncut 2 3", ask(3601, "put", 2, "d", "4"),
+		ask(4500, "split", 0, "", ""), ask(4600, "remove", 3, "", ""), "@10000=end")
+	want := map[int]string{1: "done", 2: "done", 3: "done", 4: "down", 5: "refused not leader",
+		6: "done", 7: "done", 8: "done b=2", 9: "done b=2 c=3", 10: "done b=2", 13: "unknown"}
+	got := tr.outcomes(t)
+	if !strings.HasPrefix(got[12], "refused no split at c into region ") || got[11] == "done" {
+		t.Errorf("split: %q, put without a quorum: %q", got[12], got[11])
+	}
+	delete(got, 11)
+	delete(got, 12)
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("%v", got)
+	}
+	if tr.leaderAt(t, 1500) != 2 || tr.leaderAt(t, 4500) == 2 {
+		t.Errorf("%d leads, then %d", tr.leaderAt(t, 1500), tr.leaderAt(t, 4500))
+	}
+	if !strings.Contains(tr.output, "remove peer 3 on store 3 from region 1") {
+		t.Error(tr.output)
+	}
+	// The crashed store has its old rows until it has caught up.
+	if got := fmt.Sprint(tr.data(t, 3, 2500), tr.data(t, 3, 3600)); got != "map[a:1] map[b:2 c:3]" {
+		t.Error(got)
+	}
+}
+
+// At this moment the tester has cut off store 1, and waits for its first put.
+func checkStoreTesterFallsSilent(t *testing.T, file string) {
+	const name, ms = "TestPersistPartition2B", 140
+	whole := run(t, file, name, 1)
+	ours := run(t, file, name, 1, fmt.Sprintf("@%d=take-over", ms), ask(1000, "put", 0, "x", "7"),
+		"@2000=mend 1 2\nmend 2 1\nmend 1 3\nmend 3 1", "@4000=end")
+	before := whole.until(t, ms)
+	if len(trace{lines: before}.with("link")) != 4 || !reflect.DeepEqual(before, ours.until(t, ms)) {
+		t.Errorf("%d lines are not as before", len(before))
+	}
+	for _, line := range ours.lines[len(before):] {
+		if at, _ := line["at"].(string); strings.HasPrefix(at, "test_test.go") {
+			t.Errorf("the tester acts: %v", line)
+		}
+	}
+	if ours.data(t, 2, 2000)["x"] != "7" || ours.data(t, 1, 2000)["x"] != "" ||
+		ours.data(t, 1, 4000)["x"] != "7" {
+		t.Errorf("%v, then %v", ours.data(t, 1, 2000), ours.data(t, 1, 4000))
+	}
+}

@@ -1,0 +1,23 @@
+package raftkit
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestASnapshotIsSeenOnItsWay(t *testing.T) {
+	PeerMade(60, 1, 61, 2, regionOf(60, "", "", 1))
+	PeerKnown(60, 2, 62)
+	hostLines, storeHand = nil, &storesByHand{}
+	defer func() { storeHand = nil }()
+	arrived := make(chan bool, 1)
+	_ = Deliver(Message{Kind: snapshotKind, From: 61, To: 62, Term: 6}, nil, func() error {
+		arrived <- true
+		return nil
+	})
+	if len(arrived) > 0 || len(hostLines) != 2 || !strings.Contains(hostLines[0], "MsgSnapshot") ||
+		!strings.Contains(hostLines[1], `"takes":2`) {
+		t.Errorf("%d have arrived: %v", len(arrived), hostLines)
+	}
+	<-arrived
+}

@@ -1,0 +1,309 @@
+package raftkit
+
+import (
+	"bytes"
+	"encoding/hex"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A Region is what the scheduler knows of one.
+type Region struct {
+	ID, Version, ConfVer uint64
+	Start, End           []byte
+	Peers                map[uint64]uint64 // their ids, by their stores
+}
+
+// A StoreRequest is a command for the peer of a region on a store.
+type StoreRequest struct {
+	Verb   string // "put", "get", "delete", "scan", "split" or "compact"
+	Region *Region
+	Store  uint64
+	Wait   time.Duration // for the reply
+
+	Family     string
+	Key, Value []byte   // a scan goes from the key up to the value
+	Limit      int      // of a scan
+	IDs        []uint64 // of a split: the new region, then its peers
+	Index      uint64   // of a compaction, with its term
+	Term       uint64
+}
+
+// A StoreReply is what came back.
+type StoreReply struct {
+	Outcome string
+	Error   string // in the words of the store
+	Rows    []Row  // what was read
+	End     []byte // of the region that was scanned
+}
+
+// How a request or an operation can end. The page has a text for each one.
+const (
+	Done      = "done"
+	Refused   = "refused"
+	Unknown   = "unknown"
+	Malformed = "malformed" // the reply does not have what was asked for
+	NoPeer    = "no-peer"
+	StoreDown = "down"
+	noLeader  = "no-leader"
+	noKeys    = "no-keys"    // to find the middle of a region
+	noEntries = "no-entries" // to compact
+)
+
+const (
+	// operationWait is how long an operation takes at most, as in the course's tests.
+	operationWait = 5 * time.Second
+	// readWait is how long a read waits before it asks again. A write waits until the end.
+	readWait = time.Second
+	// adminWait is how long an admin request waits for a refusal. Many stores send no response.
+	adminWait = 200 * time.Millisecond
+	// retryPause is the time between two requests, and pollPause that between two looks.
+	retryPause, pollPause = 100 * time.Millisecond, 10 * time.Millisecond
+	// scanMax is how many rows a scan reads at most, and errorMax the longest error in bytes.
+	scanMax, errorMax = 1_000, 200
+)
+
+// An operation is what a person asks of the stores or of the scheduler.
+type operation struct {
+	*storesByHand
+	number int
+	until  time.Time
+
+	verb, family string
+	region       uint64
+	store        uint64 // for a client: the only store to ask, or 0
+	other        uint64 // the limit of a scan, or the store to which a peer moves
+	key, value   []byte
+}
+
+// begin starts an operation: "VERB REGION STORE OTHER FAMILY KEY VALUE". Key and value are
+// hexadecimal.
+func (h *storesByHand) begin(order string) {
+	words := strings.Split(order, " ")
+	if len(words) != 7 {
+		return
+	}
+	h.operations++
+	o := &operation{storesByHand: h, number: h.operations, verb: words[0], family: words[4],
+		until: time.Now().Add(operationWait)}
+	for i, number := range []*uint64{&o.region, &o.store, &o.other} {
+		*number, _ = strconv.ParseUint(words[1+i], 10, 64)
+	}
+	o.key, _ = hex.DecodeString(words[5])
+	o.value, _ = hex.DecodeString(words[6])
+	o.tell(append(plain(append(line{}.key("order"), '"'), order), '"', ','))
+	go func() {
+		reply := o.carryOut()
+		l := line{}.text("outcome", reply.Outcome)
+		l = l.hex("error", []byte(reply.Error[:min(len(reply.Error), errorMax)]))
+		o.tell(l.rows(reply.Rows))
+	}()
+}
+
+func (o *operation) tell(fields line) {
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	append(newLine().number("operation", o.number), fields...).write()
+}
+
+func (o *operation) carryOut() StoreReply {
+	switch o.verb {
+	case "put", "delete":
+		return o.request(StoreRequest{Verb: o.verb, Key: o.key, Value: o.value, Wait: operationWait})
+	case "get":
+		return o.request(StoreRequest{Verb: o.verb, Key: o.key, Wait: readWait})
+	case "scan":
+		return o.scan(o.key, o.value, int(min(o.other, scanMax)))
+	case "split":
+		return o.split()
+	case "compact":
+		return o.compact()
+	case "move":
+		if added := o.schedule("add", o.other); added.Outcome != Done {
+			return added
+		}
+		o.until = time.Now().Add(operationWait)
+		return o.schedule("remove", o.store)
+	}
+	return o.schedule(o.verb, o.store)
+}
+
+// request asks the leader of the key's region until it gets an answer that is no refusal.
+func (o *operation) request(r StoreRequest) StoreReply {
+	reply := StoreReply{Outcome: noLeader}
+	for r.Family = o.family; time.Now().Before(o.until); time.Sleep(retryPause) {
+		if r.Region, r.Store = o.cluster.RegionWith(r.Key), o.store; r.Region == nil {
+			continue
+		}
+		if leader := leaderOf(r.Region.ID); r.Store == 0 && leader != nil {
+			r.Store = uint64(leader.store)
+		}
+		if r.Store == 0 {
+			continue
+		}
+		reply = o.send(r)
+		isLostWrite := reply.Outcome == Unknown && r.Wait != readWait
+		if reply.Outcome == Done || reply.Outcome == Malformed || isLostWrite || o.store != 0 {
+			break
+		}
+	}
+	return reply
+}
+
+// judgedCalls are the names of requests in the history that the judge reads.
+var judgedCalls = map[string]string{"put": "Put", "delete": "Delete", "get": "Get"}
+
+// send asks one store once. For the judge, each time is a request of its own: a store may carry out
+// a write that it has refused.
+func (o *operation) send(r StoreRequest) StoreReply {
+	switch {
+	case !isRunning[int(r.Store)] || isChanging[int(r.Store)]:
+		return StoreReply{Outcome: StoreDown}
+	case r.Region.Peers[r.Store] == 0:
+		return StoreReply{Outcome: NoPeer}
+	}
+	if r.Verb == "split" {
+		for range 1 + len(r.Region.Peers) {
+			r.IDs = append(r.IDs, o.cluster.AllocID())
+		}
+	}
+	o.tell(line{}.number("sent", int(r.Store)))
+	// A test may have written this key in a way that the trace does not show.
+	_, isTold := told[judgedKey(r.Family, r.Key)]
+	call := judgedCalls[r.Verb]
+	if call == "" || call == "Get" && o.isAfterTest && !isTold {
+		return o.cluster.Send(r)
+	}
+	var values [][]byte
+	if call == "Put" {
+		values = append(values, r.Value)
+	}
+	question := StoreAsked(call, r.Family, r.Key, values...)
+	reply := o.cluster.Send(r)
+	switch {
+	case reply.Outcome != Done:
+	case call != "Get":
+		StoreAnswered(question)
+	case len(reply.Rows) == 0:
+		StoreAnswered(question, nil)
+	default:
+		StoreAnswered(question, reply.Rows[0].Value)
+	}
+	return reply
+}
+
+// leaderOf gives the leader of a region with the highest term, or nil.
+func leaderOf(region uint64) (leader *replica) {
+	for _, r := range made {
+		leads := r.region == int(region) && r.isAlive && !r.isRemoved && r.peer != nil &&
+			r.peer.told.Leads
+		if leads && (leader == nil || r.peer.told.Term > leader.peer.told.Term) {
+			leader = r
+		}
+	}
+	return leader
+}
+
+// scan reads one region after the other. Without an end, it goes on to the last one.
+func (o *operation) scan(start, end []byte, limit int) StoreReply {
+	all := StoreReply{Outcome: Done}
+	for len(all.Rows) < limit && (len(end) == 0 || bytes.Compare(start, end) < 0) {
+		part := o.request(StoreRequest{Verb: "scan", Key: start, Value: end,
+			Limit: limit - len(all.Rows), Wait: readWait})
+		if part.Outcome != Done {
+			return part
+		}
+		all.Rows = append(all.Rows, part.Rows...)
+		if len(part.End) == 0 {
+			break
+		}
+		if bytes.Compare(part.End, start) <= 0 {
+			return StoreReply{Outcome: Malformed}
+		}
+		start = part.End
+	}
+	return all
+}
+
+// split splits a region at the key, or else at its middle one.
+func (o *operation) split() StoreReply {
+	key := o.key
+	if region := o.cluster.RegionByID(o.region); len(key) == 0 {
+		if region == nil {
+			return StoreReply{Outcome: noLeader}
+		}
+		all := o.scan(region.Start, region.End, scanMax)
+		if all.Outcome != Done {
+			return all
+		}
+		if len(all.Rows) < 2 {
+			return StoreReply{Outcome: noKeys}
+		}
+		key = all.Rows[len(all.Rows)/2].Key
+	}
+	return o.await(o.request(StoreRequest{Verb: "split", Key: key, Wait: adminWait}), func() bool {
+		region := o.cluster.RegionWith(key)
+		return region != nil && bytes.Equal(region.Start, key)
+	})
+}
+
+// compact removes the applied entries except the last one, as the course's own timer does.
+func (o *operation) compact() StoreReply {
+	leader, region := leaderOf(o.region), o.cluster.RegionByID(o.region)
+	if leader == nil || region == nil {
+		return StoreReply{Outcome: noLeader}
+	}
+	peer := leader.peer
+	if leader.disk.applied <= peer.told.First {
+		return StoreReply{Outcome: noEntries}
+	}
+	index := leader.disk.applied - 1
+	term, err := peer.TermOf(index)
+	if err != nil {
+		return StoreReply{Outcome: noEntries}
+	}
+	reply := o.send(StoreRequest{Verb: "compact", Region: region, Store: uint64(leader.store),
+		Index: index, Term: term, Wait: adminWait})
+	return o.await(reply, func() bool { return peer.told.First > index })
+}
+
+// schedule gives an operator to the scheduler, which repeats it at each heartbeat of the leader.
+func (o *operation) schedule(verb string, store uint64) StoreReply {
+	region := o.cluster.RegionByID(o.region)
+	if region == nil {
+		return StoreReply{Outcome: noLeader}
+	}
+	peer := region.Peers[store]
+	if peer == 0 && verb != "add" {
+		return StoreReply{Outcome: NoPeer}
+	}
+	if peer == 0 {
+		peer = o.cluster.AllocID()
+	}
+	o.cluster.Schedule(verb, o.region, store, peer)
+	return o.await(StoreReply{Outcome: Unknown}, func() bool {
+		region, leader, r := o.cluster.RegionByID(o.region), leaderOf(o.region), replicas[peer]
+		switch verb {
+		case "add":
+			hasLog := r != nil && r.peer != nil && r.peer.told.Commit > 0
+			return region != nil && region.Peers[store] == peer && hasLog
+		case "remove":
+			return region != nil && region.Peers[store] != peer
+		}
+		return leader != nil && leader.store == int(store)
+	})
+}
+
+// await waits for the effect of a request that nobody has refused.
+func (o *operation) await(reply StoreReply, hasEffect func() bool) StoreReply {
+	if reply.Outcome != Done && reply.Outcome != Unknown {
+		return reply
+	}
+	for ; time.Now().Before(o.until); time.Sleep(pollPause) {
+		if hasEffect() {
+			return StoreReply{Outcome: Done}
+		}
+	}
+	return StoreReply{Outcome: Unknown}
+}
