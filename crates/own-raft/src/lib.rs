@@ -24,6 +24,7 @@ mod run;
 mod saved;
 mod schedule;
 mod search;
+mod stores;
 
 pub use self::cause::Cause;
 pub use self::go_output::{Crash, Waiting};
@@ -39,3 +40,6 @@ pub use self::run::{Observer, RunResult, SLICE_US, printed};
 pub use self::saved::{RUN_MAGIC, SavedRun, UnreadableRun};
 pub use self::schedule::Schedule;
 pub use self::search::{Bug, BugTest, Progress, Search, TestCount};
+pub use self::stores::{
+    DiskHistory, DiskRow, LifeChange, Operation, OperationEnd, Outcome, StoreHistory,
+};

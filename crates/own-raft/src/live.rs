@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::run::{SLICE_US, TRACE, files_of};
 use crate::schedule::settings_without_test;
-use crate::{Cause, Observer, Program, Schedule};
+use crate::{Cause, Observer, Program, Schedule, stores};
 
 mod order;
 
@@ -290,6 +290,9 @@ impl<M: Machine> Live<M> {
         };
         if !self.run.is_ours && self.now_us() >= us {
             self.run.is_ours = true;
+            if self.program.is_tinykv() {
+                self.run.judge.judge_answers();
+            }
             // A rule that was broken before does not stop what comes.
             self.run.is_judged = !self.run.judge.is_broken();
             self.tell("take-over");
@@ -361,17 +364,29 @@ impl Run {
             self.printed.extend_from_slice(line);
             self.printed.push(b'\n');
         }
+        if stores::ends_operation(line) {
+            self.judge.judge_answers();
+        }
         if self.broken_at.is_none() && self.judge.is_broken() {
             self.broken_at = Some(self.count);
         }
-        let (server, is_up) = match Timed::read(line).map(|timed| timed.line) {
+        // The peers of a TinyKV do not tell whether their store runs.
+        let of_lab = Timed::read(line).filter(|timed| timed.group == 0);
+        let (server, is_up) = match of_lab.map(|timed| timed.line) {
             Some(Line::Start { server, size, .. }) => {
                 let size = usize::try_from(size.min(SERVERS_MAX)).unwrap_or(0);
                 self.is_up.resize(size.max(self.is_up.len()), false);
                 (server, true)
             }
             Some(Line::Kill { server, .. }) => (server, false),
-            _ => return,
+            _ => match stores::life_change(line) {
+                Some(change) if change.store < SERVERS_MAX => {
+                    let size = self.is_up.len().max(change.store as usize + 1);
+                    self.is_up.resize(size, false);
+                    (change.store, change.is_up)
+                }
+                _ => return,
+            },
         };
         let server = usize::try_from(server).ok();
         if let Some(known) = server.and_then(|server| self.is_up.get_mut(server)) {

@@ -159,7 +159,7 @@ pub(crate) fn files_of(program: &Program) -> Vec<(String, String)> {
 }
 
 /// The time of a line of the trace, and what follows it; `None` for the program's output.
-fn traced(line: &[u8]) -> Option<(u64, &[u8])> {
+pub(crate) fn traced(line: &[u8]) -> Option<(u64, &[u8])> {
     let rest = line.strip_prefix(TRACE)?;
     let digits = rest.iter().take_while(|byte| byte.is_ascii_digit()).count();
     let us = rest[..digits].iter().fold(0_u64, |us, digit| {

@@ -200,6 +200,11 @@ impl Judge {
     /// clients: if a rule of Raft is broken, wrong answers follow from that.
     pub(crate) fn settle(&mut self) {
         self.groups.values_mut().for_each(Cluster::finish);
+        self.judge_answers();
+    }
+
+    /// Judges the answers that clients have got so far, unless a rule is broken already.
+    pub fn judge_answers(&mut self) {
         if self.first_broken().is_none() {
             self.broken = self.requests.judge();
         }

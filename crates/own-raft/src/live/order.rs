@@ -3,6 +3,9 @@
 use std::fmt::Write as _;
 
 use serde::{Deserialize, Serialize};
+use types::action::Action;
+
+use crate::stores::operation;
 
 /// The longest command, in bytes.
 pub const COMMAND_MAX: usize = 100;
@@ -26,6 +29,8 @@ pub enum Order {
         /// The command.
         text: String,
     },
+    /// Asks the stores of a TinyKV, or their scheduler. [`Order::operation`] makes the text.
+    Operation(String),
     /// From now on, a message travels up to so many microseconds.
     Delay(u32),
     /// Whether the lab's network loses some messages.
@@ -76,6 +81,9 @@ pub enum RefusedOrder {
         /// Its length.
         bytes: u64,
     },
+    /// A TinyKV has no such operation.
+    #[error("a TinyKV cannot do that")]
+    NoOperation,
     /// The delay is too long.
     #[error("a message can be delayed by at most {} s, not {ms} ms", DELAY_US_MAX / 1_000_000)]
     BadDelay {
@@ -85,6 +93,15 @@ pub enum RefusedOrder {
 }
 
 impl Order {
+    /// The order for a client's command, or for a request about a region of a TinyKV.
+    ///
+    /// # Errors
+    ///
+    /// Why a TinyKV cannot carry it out.
+    pub fn operation(action: &Action) -> Result<Self, RefusedOrder> {
+        operation::text(action).map(Self::Operation)
+    }
+
     /// Checks whether servers can do this. `is_up` says which of them run.
     pub(super) fn check(&self, is_up: &[bool]) -> Result<(), RefusedOrder> {
         let runs = |server: u32| {
@@ -141,6 +158,7 @@ impl Order {
                 let server = server.map_or("-1".to_owned(), |server| server.to_string());
                 format!("command {server} {text}")
             }
+            Self::Operation(text) => format!("operation {text}"),
             Self::Delay(us) => format!("delay {us}"),
             Self::Unreliable(yes) => format!("unreliable {}", u8::from(*yes)),
             Self::Message { request, order } => match order {

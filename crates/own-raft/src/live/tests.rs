@@ -149,3 +149,31 @@ fn a_program_that_has_ended_obeys_no_more() {
     assert_eq!(live.stopped(), Some(&Stopped::Ended(cause)));
     assert_eq!(live.order(Order::Crash(1)), Err(RefusedOrder::Ended));
 }
+
+#[test]
+fn a_stale_answer_of_a_store_stops_the_run() {
+    let script = vec![
+        (1_500, r#""store":4,"up":true"#),
+        (
+            2_500,
+            r#""ask":1,"client":1,"call":"Put","key":"k","value":"new""#,
+        ),
+        (3_500, r#""answer":1"#),
+        (4_500, r#""ask":2,"client":1,"call":"Get","key":"k""#),
+        (5_500, r#""answer":2,"value":"""#),
+        (5_600, r#""operation":2,"outcome":"done""#),
+    ];
+    let double = Double {
+        script,
+        ..Double::default()
+    };
+    let mut live = Live::new(double, Program::default(), SERVERS);
+    until(&mut live, 5_000);
+    assert_eq!(live.stopped(), None);
+    assert_eq!(live.order(Order::Start(4)), Err(RefusedOrder::IsUp(4)));
+    until(&mut live, 9_000);
+    let Some(Stopped::Broken { rule, .. }) = live.stopped() else {
+        panic!("the run goes on");
+    };
+    assert_eq!(rule.rule, types::verdict::Invariant::Linearizable);
+}

@@ -1,0 +1,123 @@
+//! The rows in the databases of each store over time.
+
+use std::collections::BTreeMap;
+
+use serde::Deserialize;
+
+use super::{from_hex, line_with};
+
+/// A row as the kit writes it: its key, its value, and the size of the value. A deleted row has no
+/// value.
+pub(super) type RowText<'a> = (&'a str, Option<&'a str>, u64);
+
+/// A row of a database.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DiskRow {
+    /// Its key.
+    pub key: Box<[u8]>,
+    /// Its value. Of a long one, the trace has only the beginning.
+    pub value: Box<[u8]>,
+    /// The size of the whole value, in bytes.
+    pub size: u64,
+}
+
+impl DiskRow {
+    /// Absent if the row is deleted.
+    pub(super) fn of((key, value, size): &RowText<'_>) -> Option<Self> {
+        Some(Self {
+            key: from_hex(key).into(),
+            value: from_hex((*value)?).into(),
+            size: *size,
+        })
+    }
+
+    /// Whether the trace has all of its value.
+    #[must_use]
+    pub fn is_whole(&self) -> bool {
+        self.value.len() as u64 >= self.size
+    }
+}
+
+/// A write to a database.
+#[derive(Deserialize)]
+struct DiskLine<'a> {
+    us: u64,
+    /// The store.
+    disk: u32,
+    /// Whether this is the database for logs, and not the one for data.
+    raft: bool,
+    #[serde(borrow)]
+    rows: Vec<RowText<'a>>,
+    /// Whether the database has no other rows.
+    #[serde(default)]
+    whole: bool,
+}
+
+/// What one key was: since when in microseconds, and the row unless it was deleted.
+type Versions = Vec<(u64, Option<DiskRow>)>;
+/// A key, and whether it is in the database for logs.
+type DiskKey = (Box<[u8]>, bool);
+
+/// How the rows of all stores change in a run.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct DiskHistory {
+    stores: BTreeMap<u32, BTreeMap<DiskKey, Versions>>,
+}
+
+impl DiskHistory {
+    /// Reads the next line of a run. Lines about anything else are skipped.
+    pub fn read(&mut self, line: &[u8]) {
+        let Some(line): Option<DiskLine<'_>> = line_with(line, b"\"disk\":") else {
+            return;
+        };
+        let keys = self.stores.entry(line.disk).or_default();
+        if line.whole {
+            let old = keys.iter_mut().filter(|((_, raft), _)| *raft == line.raft);
+            old.for_each(|(_, versions)| versions.push((line.us, None)));
+        }
+        for row in &line.rows {
+            let key = (from_hex(row.0).into(), line.raft);
+            let versions = keys.entry(key).or_default();
+            versions.push((line.us, DiskRow::of(row)));
+        }
+    }
+
+    /// The rows of a store at a moment in microseconds, in the order of their keys. Each says
+    /// whether it is in the database for logs. Absent if the trace tells nothing of this store.
+    #[must_use]
+    pub fn at(&self, store: u32, us: u64) -> Option<Vec<(&DiskRow, bool)>> {
+        let keys = self.stores.get(&store)?.iter();
+        let rows = keys.filter_map(|((_, is_raft), versions)| {
+            let past = versions.partition_point(|(since, _)| *since <= us);
+            Some((versions[..past].last()?.1.as_ref()?, *is_raft))
+        });
+        Some(rows.collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const RUN: &str = r#"{"us":1,"disk":2,"raft":false,"rows":[["62","31",1]],"whole":true}
+{"us":2,"disk":2,"raft":true,"rows":[["61","",0]],"whole":true}
+{"us":3,"disk":2,"raft":false,"rows":[["62","32",1],["63","33",900]]}
+{"us":4,"disk":2,"raft":false,"rows":[["62",null,0]]}
+{"us":5,"disk":2,"raft":false,"rows":[],"whole":true}"#;
+
+    #[test]
+    fn each_moment_has_the_rows_that_were_written_until_then() {
+        let mut history = DiskHistory::default();
+        RUN.lines().for_each(|line| history.read(line.as_bytes()));
+        let at = |us| {
+            let rows = history.at(2, us).expect("a known store");
+            let text = |(row, _): &(&DiskRow, bool)| [&row.key[..], &row.value].concat();
+            String::from_utf8(rows.iter().flat_map(text).collect()).expect("text")
+        };
+        assert_eq!(
+            [0, 1, 2, 3, 4, 5].map(at),
+            ["", "b1", "ab1", "ab2c3", "ac3", "a"]
+        );
+        assert_eq!(history.at(1, 5), None);
+    }
+}
