@@ -19,6 +19,8 @@ impl TraceRun {
         let mut started = SortedSet::new();
         for place in 0..self.end() {
             let action = match self.line(place) {
+                // A store has several peers, and a split starts new ones.
+                Some(Line::Kill { .. } | Line::Start { .. }) if self.has_stores() => continue,
                 Some(Line::Kill { server, .. }) => Action::Crash {
                     store: store(server),
                 },
@@ -48,6 +50,11 @@ impl TraceRun {
             let at = self.moment(place + 1).now;
             actions.push(Happening::Act { at, event, action });
         }
+        actions.extend(self.store_actions());
+        actions.sort_by_key(|action| match action {
+            Happening::Act { at, .. } => Some(*at),
+            _ => None,
+        });
         let surplus = actions.len().saturating_sub(ACTIONS_MAX);
         actions.split_off(surplus)
     }

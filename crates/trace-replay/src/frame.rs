@@ -78,8 +78,9 @@ impl TraceRun {
             frame
         });
         let messages = world.flying.iter().map(|way| &self.ways[*way]);
+        let messages = messages.filter(|way| self.is_on_its_way(way, at.now));
         let ways = world.blocked.iter();
-        Frame {
+        let mut frame = Frame {
             event: event(at.place),
             now: at.now,
             run_hash: 0,
@@ -104,7 +105,9 @@ impl TraceRun {
             facts_skipped: 0,
             checks: Checks::default(),
             arrived: self.arrived(since, at.place),
-        }
+        };
+        self.draw_stores(&mut frame, world);
+        frame
     }
 
     /// The messages that ended between two moments, in that order.

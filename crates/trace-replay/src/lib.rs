@@ -15,6 +15,7 @@ mod live;
 mod message;
 mod player;
 mod run;
+mod stores;
 mod world;
 
 pub use self::live::UserProgram;

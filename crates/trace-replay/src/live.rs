@@ -15,7 +15,7 @@ use types::{
 };
 
 use crate::{
-    frame::region_id,
+    frame::{At, region_id},
     message::{safe, store},
     run::{Place, TraceRun},
 };
@@ -29,6 +29,8 @@ const LOSS: &str = "loss_permille";
 const AFTER_US: u64 = 1_000;
 /// A step ends after so much time if nothing happens.
 const STEP_US_MAX: u64 = 2_000_000;
+/// The stores of a TinyKV get so much time to start or to stop.
+const STORE_US_MAX: u64 = 5_000_000;
 
 /// A program with the user's servers.
 #[derive(Debug)]
@@ -50,13 +52,26 @@ impl Session {
     /// Starts the servers, and lets them run up to the moment at which they obey.
     pub(crate) fn new(program: UserProgram, begin: Begin, run: &mut TraceRun) -> Self {
         let UserProgram { machine, program } = program;
+        let stores = match begin {
+            Begin::Servers { servers, .. } if program.is_tinykv() => servers as usize,
+            _ => 0,
+        };
         let mut session = Self {
             live: Live::new(machine, program, begin),
             commands: 0,
         };
         *run = TraceRun::default();
         session.run(run, VirtualTime::new(AFTER_US));
+        session.await_stores(run, |run| run.history.lives.len() < stores);
         session
+    }
+
+    /// Lets the servers run as long as stores are about to start or to stop.
+    fn await_stores(&mut self, run: &mut TraceRun, is_changing: impl Fn(&TraceRun) -> bool) {
+        let until = self.now().plus(STORE_US_MAX);
+        while is_changing(run) && self.now() < until && self.stopped().is_none() {
+            self.run(run, self.now().plus(AFTER_US));
+        }
     }
 
     /// Ends it. The program can run again.
@@ -68,6 +83,15 @@ impl Session {
     /// Where the servers are.
     pub(crate) fn now(&self) -> VirtualTime {
         VirtualTime::new(safe(self.live.now_us()))
+    }
+
+    /// The newest moment. Some lines of a TinyKV belong to no moment, so its clock counts.
+    pub(crate) fn present(&self, run: &TraceRun) -> At {
+        let mut at = run.moment(run.end());
+        if run.has_stores() {
+            at.now = at.now.max(self.now());
+        }
+        at
     }
 
     /// What stops the servers.
@@ -107,10 +131,11 @@ impl Session {
             self.run(run, now);
         }
         let order = order(run, action)?;
-        let is_command = matches!(order, Order::Command { .. });
+        let is_command = matches!(action, Action::Submit { .. });
         self.live.order(order).map_err(misuse)?;
         self.live.ignore_broken_rule();
         self.run(run, self.now().plus(AFTER_US));
+        self.await_stores(run, |run| run.awaits_store(action));
         if !is_command {
             return Ok(Acted::Done);
         }
@@ -143,6 +168,9 @@ pub(crate) fn violation(stopped: Option<&Stopped>) -> Option<Violation> {
 
 /// What the user's servers must do for an action on the stage.
 pub(crate) fn order(run: &TraceRun, action: &Action) -> Result<Order, Misuse> {
+    if let Some(order) = run.store_order(action) {
+        return order;
+    }
     Ok(match action {
         Action::Crash { store } => Order::Crash(server(*store)?),
         Action::Start { store } => Order::Start(server(*store)?),
@@ -217,7 +245,7 @@ fn text(command: &Command) -> Result<String, Misuse> {
     })
 }
 
-fn misuse(refused: RefusedOrder) -> Misuse {
+pub(crate) fn misuse(refused: RefusedOrder) -> Misuse {
     match refused {
         RefusedOrder::NoSuchServer(server) => Misuse::NoSuchStore {
             store: store(server),
@@ -237,6 +265,7 @@ fn misuse(refused: RefusedOrder) -> Misuse {
             ms,
             limit: DELAY_MS_MAX,
         },
+        RefusedOrder::NoOperation => Misuse::OwnServers,
         RefusedOrder::OfTest | RefusedOrder::Ended => Misuse::RunEnded,
     }
 }

@@ -51,7 +51,11 @@ impl TraceRun {
             from: store(way.from),
             to: store(way.to),
             region: region_id(self.group(way.request)),
-            kind: shown_kind(kind, way.is_answer, has_entries),
+            kind: match request.call {
+                b"MsgTimeoutNow" => MessageKind::TimeoutNow,
+                b"MsgTransferLeader" => MessageKind::TransferLeader,
+                _ => shown_kind(kind, way.is_answer, has_entries),
+            },
             term: Term::new(safe(term)),
             detail: detail(&request, kind, way.is_answer, says_yes),
             sent: VirtualTime::new(way.sent.1),

@@ -98,9 +98,12 @@ impl Player {
                     delay_us,
                 };
                 let run = self.run.insert(TraceRun::default());
-                self.session = Some(Session::new(program, begin, run));
-                self.at = run.moment(run.end());
-                self.group = 0;
+                let session = self.session.insert(Session::new(program, begin, run));
+                if run.stores().is_empty() {
+                    return Err(refusal("none of your servers starts"));
+                }
+                self.at = session.present(run);
+                self.group = u32::from(run.has_stores());
                 Ok(opened(run, self.at, self.group))
             }
             _ => Err(refusal("it is no run of your own servers")),
@@ -126,7 +129,7 @@ impl Player {
             }
         };
         let result = session.act(run, now, action);
-        self.at = run.moment(run.end());
+        self.at = session.present(run);
         result
     }
 
@@ -146,6 +149,8 @@ impl Player {
         let stopped = self.session.as_ref().and_then(Session::stopped);
         let is_shown = |violation: &Violation| violation.moment.at <= self.at.now;
         let violation = live::violation(stopped).filter(is_shown);
+        let blamed = self.run.as_ref().zip(violation);
+        let violation = blamed.map(|(run, violation)| run.blame_store(violation));
         Ok(ReplayResult {
             frame,
             violation: violation.map(Box::new),

@@ -1,6 +1,7 @@
 //! A run by the lines of its trace, and how to get to any moment of it.
 
 use log_check::trace::{Kind, Line, Request, STORES_MAX, Step, Timed, store_of};
+use own_raft::StoreHistory;
 use types::{
     frame::LossReason,
     sorted::{SortedMap, SortedSet},
@@ -82,6 +83,8 @@ pub struct TraceRun {
     newest: World,
     /// The moments after which the timeline shows something else of a server.
     pub(crate) changes: Vec<Place>,
+    /// What the other lines tell about the stores of a TinyKV.
+    pub(crate) history: StoreHistory,
 }
 
 impl TraceRun {
@@ -111,6 +114,8 @@ impl TraceRun {
                 self.reader.take(&timed, self.lines.len(), &mut self.ways);
                 let us = self.reader.us;
                 self.lines.push(LineAt { begin, end, us });
+            } else {
+                self.history.read(line);
             }
             begin = end;
         }
@@ -302,9 +307,19 @@ impl Reader {
                 };
                 self.send(request.rpc, way, ways);
             }
+            // A message of a TinyKV that has arrived is not lost. It only gets no answer.
+            Line::Progress {
+                rpc,
+                step: Step::Lost,
+            } if timed.group > 0 && self.has_arrived(*rpc, ways) => {}
             Line::Progress { rpc, step } => self.progress(*rpc, step, here, ways),
             _ => {}
         }
+    }
+
+    fn has_arrived(&self, rpc: u64, ways: &[MessageWay]) -> bool {
+        let newest = self.open.get(&rpc);
+        newest.is_some_and(|(way, _)| ways[*way].end.is_some())
     }
 
     fn progress(

@@ -142,6 +142,8 @@ impl World {
             Line::State(state) => {
                 let server = self.server(group, state.server);
                 server.take(state.server, state, ballot);
+                // The log of a peer begins with the end of its snapshot, which is no entry.
+                server.log.retain(|(_, term)| group == 0 || *term > 0);
             }
             Line::Start { server, .. } => {
                 self.server(group, *server).start();

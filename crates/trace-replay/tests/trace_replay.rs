@@ -207,3 +207,49 @@ fn each_region_of_a_tinykv_has_its_peers_and_its_leader() {
     assert_eq!(peers(&first), [(1, true), (2, true), (3, true)]);
     assert_eq!(roles(&first)[2], (Role::Leader, 6));
 }
+
+/// Store 2 of a TinyKV gets a snapshot and gives no answer. It loses its only peer, and crashes.
+const STORES: &str = include_str!("stores.jsonl");
+
+fn open_stores(player: &mut Player) -> ReplayResult {
+    let run = OtherRun::Trace {
+        lines: STORES.as_bytes().to_vec(),
+        at: VirtualTime::new(5_000),
+        server: None,
+        schedule: None,
+    };
+    ask(player, ToConductor::Watch { ask: 1, run })
+}
+
+#[test]
+fn a_snapshot_is_on_its_way_until_it_arrives_and_is_not_lost_without_an_answer() {
+    let mut player = Player::default();
+    let frame = open_stores(&mut player).frame.expect("a frame");
+    let kinds = |all: &[types::frame::MessageFrame]| -> Vec<_> {
+        all.iter().map(|message| message.kind).collect()
+    };
+    // Nothing is known of the heartbeat.
+    assert_eq!(kinds(&frame.messages), [MessageKind::Snapshot]);
+    assert_eq!(frame.stores[0].truncated.index.get(), 5);
+    let later = go(&mut player, Goal::Time(VirtualTime::new(9_500)));
+    assert_eq!(kinds(&later.arrived), [MessageKind::Snapshot]);
+    assert!(later.messages.is_empty() && later.lost.is_empty());
+}
+
+#[test]
+fn a_store_runs_and_crashes_whichever_peers_it_has() {
+    let mut player = Player::default();
+    let happenings = open_stores(&mut player).happenings;
+    let name = |happening: &Happening| match happening {
+        Happening::Act { action, .. } => <&str>::from(action),
+        Happening::Fact(_) => "fact",
+    };
+    let names: Vec<_> = happenings.iter().map(name).collect();
+    assert_eq!(names, ["operator", "crash", "crash"]);
+    let mut second = |us| {
+        let frame = go(&mut player, Goal::Time(VirtualTime::new(us)));
+        (frame.stores[1].life.clone(), frame.stores[1].peer)
+    };
+    assert_eq!(second(12_500), (Life::Up, None));
+    assert_eq!(second(13_000), (Life::Crashed, None));
+}
