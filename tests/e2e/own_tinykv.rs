@@ -3,32 +3,68 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
-use tests::harness::root;
+use tests::harness::{Bench, PATIENCE, beside, by, root};
 use tokio::process::Command;
+
+use crate::{
+    own_raft::{choose_file, says},
+    screens::check,
+};
 
 /// Both tests run on the course's own network, and one of them with delays. The test of the kit
 /// runs after the first two, because they pass.
 const RUNS: &str = "4";
 
-/// A store of TinyKV writes and reads files. No lab does.
+/// Both parts share one build.
 #[tokio::test]
-async fn stores_have_files_in_memory() -> Result<()> {
-    let folder = tempfile::tempdir()?;
+async fn stores_have_files_in_memory_and_obey_the_user() -> Result<()> {
+    beside(|bench| async move {
+        let folder = tempfile::tempdir()?;
+        let program = folder.path().join("store.wasm");
+        build_and_search(&program).await?;
+        act_by_hand(&bench, &program).await
+    })
+    .await
+}
+
+/// A store of TinyKV writes and reads files. No lab does.
+async fn build_and_search(program: &Path) -> Result<()> {
     let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS names no program")?;
-    let program = folder.path().join("store.wasm");
     let mut build = Command::new("go");
     build.arg("run").arg(Path::new(&page).join("raftkit.go"));
-    build.arg("-o").arg(&program).arg("kv");
+    build.arg("-o").arg(program).arg("kv");
     build.current_dir(root().join("tests/tinykv"));
     let output = build.output().await.context("Go does not start")?;
     let errors = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.success(), "{errors}");
     let mut check = Command::new(tools);
-    check.arg("check-raft").arg(&program);
+    check.arg("check-raft").arg(program);
     check.args(["--schedules", RUNS, "--runner", &page]);
     let output = check.output().await.context("the tools do not start")?;
     let said = String::from_utf8_lossy(&output.stdout);
     ensure!(output.status.code() == Some(0), "{said}");
     Ok(())
+}
+
+/// A put reaches the disk of a store, and a get finds it after the store has crashed.
+async fn act_by_hand(bench: &Bench, program: &Path) -> Result<()> {
+    let page = bench.page("&own_raft=1").await?;
+    choose_file(&page, program).await?;
+    page.find_within(&by("own-servers"), PATIENCE * 4).await?;
+    page.click(&by("own-servers")).await?;
+    page.fill(&by("own-key"), "colour").await?;
+    page.fill(&by("own-value"), "green").await?;
+    page.click(&by("own-put")).await?;
+    let store = by("store").with("store", "2");
+    page.click(&store).await?;
+    page.find(&by("own-disk").with("store", "2")).await?;
+    says(&page, "own-rows", "data colour").await?;
+    page.find(&by("own-state-field").with("field", "applied_index"))
+        .await?;
+    page.click(&by("do-crash")).await?;
+    page.find(&store.with("life", "crashed")).await?;
+    page.click(&by("own-get")).await?;
+    says(&page, "own-answer", "green").await?;
+    check(&page, bench.kind, "live stores").await
 }

@@ -159,3 +159,44 @@ hand-open = Play with your servers by hand
 hand-title = Your servers, live
 hand-title-more = Click a server to crash it or to cut it off. The first broken rule stops all of them.
 hand-since = You have acted on these servers. From there on the test does nothing more, and the run is yours.
+
+# The stores of a TinyKV
+
+stores-title = Your stores, live
+stores-title-more = Click a store to see its rows, to crash it, or to change its peer. The first broken rule stops all stores.
+stores-ended = Your program has ended. Go back in time to act in another way.
+stores-client = Client
+stores-key = key
+stores-value = value
+stores-put = Put
+stores-get = Get
+stores-delete = Delete
+stores-scan = Scan
+stores-via = Send to the leader or to one store
+stores-via-leader = via leader
+stores-via-store = via { $store }
+stores-operations = Operations, newest first
+stores-open = waiting
+stores-done = done
+stores-unknown = unknown
+stores-failed = failed
+stores-sent = { $count ->
+    [one] sent to { $store }
+   *[other] { $count } requests, the last to { $store }
+}
+stores-needs-time = goes on while the run plays
+stores-no-value = no value
+stores-refused = Your store answers: { $error }
+stores-no-reply = No reply came in time. It may or may not take effect.
+stores-no-effect = It has not happened in time. It may still happen.
+stores-malformed = Your store's response does not have what was asked for.
+stores-no-peer = This store has no peer of the region.
+stores-down = This store does not run.
+stores-no-leader = The region has no known leader.
+stores-no-keys = The region has fewer than two keys. Name the key of the split.
+stores-no-entries = The log has no applied entries to remove.
+stores-disk = Disk of { $store } at { $time }
+stores-rows = Rows on disk
+stores-rows-count = { $count } in both databases
+stores-meaning = meaning
+stores-bytes = bytes

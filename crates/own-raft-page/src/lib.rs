@@ -5,14 +5,17 @@
 //!
 //! * [`state`]: all of the page's state, and what is derived from it. [`update`] changes it.
 //! * [`steps`]: what led to a failure.
+//! * [`stores`] and [`rows`]: the client of a TinyKV, and what its databases hold.
 //! * [`view`]: functions from the state to HTML.
 //! * `page`: the component, which connects both with the browser.
 
 #[cfg(target_arch = "wasm32")]
 pub mod page;
+pub mod rows;
 pub mod source;
 pub mod state;
 pub mod steps;
+pub mod stores;
 #[cfg(test)]
 mod tests;
 pub mod update;

@@ -15,6 +15,7 @@ use yew::{html::Scope, prelude::*};
 
 use crate::{
     state::{File, Search, State, View},
+    stores::StoreMsg,
     update::{Effect, Event, Msg},
     view::{self, ViewContext},
 };
@@ -48,6 +49,8 @@ pub enum PageMsg {
     Look,
     /// The user did something.
     Msg(Msg),
+    /// The user did something with the stores of a TinyKV.
+    Store(StoreMsg),
 }
 
 /// The page.
@@ -176,6 +179,7 @@ impl Component for Page {
                 self.is_looking = false;
                 self.look(ctx);
             }
+            PageMsg::Store(msg) => self.dispatch(ctx, Event::Store(msg)),
             PageMsg::Msg(msg) => self.dispatch(ctx, Event::Msg(msg)),
         }
         true
@@ -189,6 +193,7 @@ impl Component for Page {
             state: &self.state,
             words,
             send: &ctx.link().callback(PageMsg::Msg),
+            stores: &ctx.link().callback(PageMsg::Store),
             files: &ctx.link().callback(|files| PageMsg::Open(Some(files))),
         })
     }

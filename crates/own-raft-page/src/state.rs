@@ -9,6 +9,8 @@ use log_check::trace::FieldHistory;
 use own_raft::{Bug, Cause, Program, Progress, Refusal, RunResult, Schedule, UnreadableRun};
 use types::sorted::SortedSet;
 
+use crate::stores::{StoreForm, Stores};
+
 pub use self::{
     earlier::{Earlier, Fate, OldBug},
     parts::{Part, part_of, parts, short_name},
@@ -79,6 +81,8 @@ pub struct Shown {
     pub server: Option<u32>,
     /// What the servers' fields were.
     pub fields: FieldHistory,
+    /// What its stores did, if it is a run of a TinyKV.
+    pub stores: Stores,
     /// All lines of the run, to save it.
     pub lines: Vec<u8>,
     /// The test and perhaps the code, if the run comes from a file.
@@ -109,6 +113,7 @@ impl Shown {
             stage_us: None,
             server: None,
             fields: FieldHistory::default(),
+            stores: Stores::default(),
             lines: Vec::new(),
             saved: None,
             is_by_hand: false,
@@ -140,6 +145,8 @@ pub struct State {
     pub unfolded: SortedSet<Fold>,
     /// The servers without a test that the stage shows; absent if it shows none.
     pub servers: Option<Shown>,
+    /// The client of a TinyKV.
+    pub store_form: StoreForm,
     /// Whether a saved run has what the program printed.
     pub saves_output: bool,
     /// Whether the command was copied.

@@ -11,6 +11,7 @@ use types::time::VirtualTime;
 
 use crate::state::{Build, Earlier, Failure, File, Fold, SavedProgram, Search, Shown, State};
 use crate::steps;
+use crate::stores::{StoreMsg, Stores};
 
 /// So many runs follow when the planned ones found nothing.
 pub const MORE_RUNS: u32 = 1_000;
@@ -26,6 +27,8 @@ pub const COMMAND: &str = "go run raftkit.go ./raft";
 pub enum Event {
     /// The user did something.
     Msg(Msg),
+    /// The user did something with the stores of a TinyKV.
+    Store(StoreMsg),
     /// The user chose or dropped a file, which is being opened.
     Chosen(File),
     /// The file is a program of the kit, and its tests run.
@@ -116,6 +119,7 @@ impl State {
     pub fn update(&mut self, event: Event) -> Option<Effect> {
         match event {
             Event::Msg(msg) => return self.update_by(msg),
+            Event::Store(msg) => return self.store_form.update(msg),
             Event::Chosen(file) => (self.opening, self.failure) = (Some(file), None),
             Event::Opened(program) => self.opened(program),
             Event::Refused(refusal) => {
@@ -161,8 +165,10 @@ impl State {
         shown.is_by_hand = true;
         if is_whole {
             (shown.fields, shown.output) = (FieldHistory::default(), Vec::new());
+            shown.stores = Stores::default();
         }
         shown.fields.extend(lines);
+        shown.stores.extend(lines);
         // New lines may begin between two lines of the trace.
         let before = shown.output.last().map_or(0, |(us, _)| *us);
         let line = |(us, line): (u64, &[u8])| {
@@ -235,6 +241,8 @@ impl State {
             shown.cause = result.cause.clone().or(shown.cause.take());
             let (lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
             shown.fields = FieldHistory::read(&lines);
+            shown.stores = Stores::default();
+            shown.stores.extend(&lines);
             shown.lines.clone_from(&lines);
             let end = VirtualTime::new(result.virtual_ms * 1_000);
             let steps = shown.cause.as_ref().map(|cause| {

@@ -1,7 +1,7 @@
 //! What *Run your own Raft* asks of the playground around it: to show a run on the stage.
 
 use serde::{Deserialize, Serialize};
-use types::{id::StoreId, time::VirtualTime};
+use types::{action::Action, id::StoreId, time::VirtualTime};
 
 /// A message from *Run your own Raft* to the playground.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,6 +28,8 @@ pub enum FromOwnRaft {
     Play,
     /// Shows no run any more.
     Close,
+    /// Acts on the servers of the shown run.
+    Act(Action),
 }
 
 /// A moment of a run that explains it.

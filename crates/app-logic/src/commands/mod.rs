@@ -48,6 +48,8 @@ const FOR_OWN_SERVERS: [&str; 9] = [
     "hold",
     "drop",
 ];
+/// The commands that the stores of the user's TinyKV can do, too.
+const FOR_OWN_STORES: [&str; 5] = ["split", "compact", "lead", "add-peer", "remove-peer"];
 
 /// A command about a `T`: nothing, a store, or a message in flight.
 pub struct Definition<T = ()> {
@@ -365,7 +367,9 @@ impl State {
         match definition.needs {
             Needs::OpenCluster | Needs::Present if !is_open => Err(DisabledReason::NotOpen),
             Needs::Present if self.acts_on_own_servers() => {
-                match FOR_OWN_SERVERS.contains(&definition.id) {
+                let is_for_stores =
+                    self.scheduler().is_some() && FOR_OWN_STORES.contains(&definition.id);
+                match is_for_stores || FOR_OWN_SERVERS.contains(&definition.id) {
                     true => (definition.run)(self, about),
                     false => Err(DisabledReason::OwnServers),
                 }

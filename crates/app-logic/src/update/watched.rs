@@ -73,6 +73,8 @@ impl State {
             }
             FromOwnRaft::Play => self.play_watched(real_ms),
             FromOwnRaft::Close => self.close_watched(),
+            FromOwnRaft::Act(action) if self.acts_on_own_servers() => self.act(action),
+            FromOwnRaft::Act(_) => Vec::new(),
         }
     }
 
@@ -418,6 +420,12 @@ mod tests {
         let state = watching(Some((3, 7)));
         assert_eq!(reason(&state, crash), None);
         assert_eq!(reason(&state, wipe), Some(DisabledReason::OwnServers));
+        // Only a TinyKV has regions.
+        let (mut state, split) = (state, commands::SPLIT.command());
+        assert_eq!(reason(&state, split), Some(DisabledReason::OwnServers));
+        let shown = Rc::make_mut(state.frame.as_mut().expect("a frame"));
+        shown.scheduler = Some(types::frame::Life::Up);
+        assert_eq!(reason(&state, split), None);
     }
 
     #[test]

@@ -23,6 +23,15 @@ use crate::{
 const SPEEDS: [u32; 3] = [10, 100, 1_000];
 /// How many entries of each log are shown.
 const LOG_COLUMNS: u64 = 9;
+/// The buttons for the selected server. A lab has only the first three.
+static ON_SERVER: [&commands::StoreCommand; 6] = [
+    &commands::ISOLATE,
+    &commands::CRASH,
+    &commands::START,
+    &commands::TRANSFER_LEADER,
+    &commands::ADD_PEER,
+    &commands::REMOVE_PEER,
+];
 
 /// The row that opens it.
 pub fn open_button(cx: ViewContext<'_>) -> Html {
@@ -57,9 +66,8 @@ pub fn place(cx: ViewContext<'_>) -> Html {
             // is ever before it.
             <div id="own-raft"></div>
             if watches {
-                if cx.state.frame.as_ref().is_some_and(|frame| frame.regions.len() > 1) {
-                    { ruler::ruler(cx) }
-                }
+                // Only a TinyKV has one.
+                if cx.state.scheduler().is_some() { { ruler::ruler(cx) } }
                 { stage::stage(cx) }
                 { hand(cx) }
                 { timeline(cx) }
@@ -78,26 +86,31 @@ fn hand(cx: ViewContext<'_>) -> Html {
     else {
         return Html::default();
     };
+    let has_regions = cx.state.scheduler().is_some();
     let on_server = |store| {
-        let commands = [&commands::ISOLATE, &commands::CRASH, &commands::START];
+        let commands = &ON_SERVER[..if has_regions { ON_SERVER.len() } else { 3 }];
         let button =
-            |one: &'static commands::StoreCommand| command_buttons::button(cx, one.on(store));
-        html! { <div><b>{ store.to_string() }</b>{ for commands.map(button) }</div> }
+            |one: &&'static commands::StoreCommand| command_buttons::button(cx, one.on(store));
+        html! { <div><b>{ store.to_string() }</b>{ for commands.iter().map(button) }</div> }
     };
     let drawing = cx.state.partition.tool == Tool::Partition;
     html! {
         <section class="own-hand" data-testid="own-hand" aria-label={cx.t("own-hand-label")}>
             { for cx.state.selected.map(on_server) }
             <form onsubmit={cx.sent(Msg::OwnRaft(OwnRaftMsg::SendCommand))} autocomplete="off">
-                <label for="own-command">{ cx.t("own-hand-command") }</label>
-                <input type="text" id="own-command" class="in" data-testid="own-command"
-                    spellcheck="false" maxlength="100"
-                    value={run.command.clone()}
-                    oninput={cx.typed(|text| Msg::OwnRaft(OwnRaftMsg::TypeCommand(text)))} />
-                <button type="submit" class="btn sm" data-testid="own-command-send">
-                    { icon("play") }
-                    <span>{ format!("Start({})", run.command) }</span>
-                </button>
+                if has_regions {
+                    { command_buttons::button(cx, commands::SPLIT.command()) }
+                } else {
+                    <label for="own-command">{ cx.t("own-hand-command") }</label>
+                    <input type="text" id="own-command" class="in" data-testid="own-command"
+                        spellcheck="false" maxlength="100"
+                        value={run.command.clone()}
+                        oninput={cx.typed(|text| Msg::OwnRaft(OwnRaftMsg::TypeCommand(text)))} />
+                    <button type="submit" class="btn sm" data-testid="own-command-send">
+                        { icon("play") }
+                        <span>{ format!("Start({})", run.command) }</span>
+                    </button>
+                }
                 { command_buttons::tool(cx, commands::PARTITION.command(), drawing) }
                 { command_buttons::tool(cx, commands::HEAL.command(), false) }
             </form>

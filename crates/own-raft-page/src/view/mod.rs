@@ -1,5 +1,7 @@
 //! Functions from the state to HTML.
 
+mod client;
+mod disk;
 mod run;
 mod start;
 mod tests;
@@ -27,6 +29,7 @@ use yew::prelude::*;
 use crate::{
     source::{SourceLine, quote},
     state::{Build, Failure, State, View},
+    stores::StoreMsg,
     update::Msg,
 };
 
@@ -39,6 +42,8 @@ pub struct ViewContext<'a> {
     pub words: &'a Locale,
     /// Receives what the user does.
     pub send: &'a Callback<Msg>,
+    /// Receives what the user does with the stores of a TinyKV.
+    pub stores: &'a Callback<StoreMsg>,
     /// Receives the files that the user chose.
     pub files: &'a Callback<Array>,
 }

@@ -10,7 +10,9 @@ use crate::{
     state::{Build, Shown},
     steps::{self, Step},
     update::Msg,
-    view::{ViewContext, about_file, button, choose, place, source, tests},
+    view::{
+        ViewContext, about_file, button, choose, client::client, disk::disk, place, source, tests,
+    },
 };
 
 /// So many lines are shown around the line in question.
@@ -79,6 +81,8 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
                     }
                 </section>
                 <div>
+                    { client(cx, build, shown) }
+                    { disk(cx, shown) }
                     { for shown.server.map(|server| fields(cx, shown, server)) }
                     // A run from a file seldom has output, and nobody here can repair it.
                     if shown.saved.is_none() || !shown.output.is_empty() {
@@ -120,6 +124,10 @@ fn fixed(cx: ViewContext<'_>) -> Html {
 
 /// Servers that obey the user, beside the stage.
 pub(super) fn servers(cx: ViewContext<'_>, build: &Build, servers: &Shown) -> Html {
+    let (title, more) = match build.program.is_tinykv() {
+        true => ("stores-title", "stores-title-more"),
+        false => ("hand-title", "hand-title-more"),
+    };
     html! {
         <>
             <nav class="own-back">
@@ -131,10 +139,12 @@ pub(super) fn servers(cx: ViewContext<'_>, build: &Build, servers: &Shown) -> Ht
             <div class="own-run">
                 <section class="own-card" data-testid="own-live">
                     <header class="is-live">
-                        <h1 tabindex="-1">{ cx.t("hand-title") }</h1>
-                        <p>{ cx.t("hand-title-more") }</p>
+                        <h1 tabindex="-1">{ cx.t(title) }</h1>
+                        <p>{ cx.t(more) }</p>
                     </header>
                 </section>
+                { client(cx, build, servers) }
+                { disk(cx, servers) }
                 { for servers.server.map(|server| fields(cx, servers, server)) }
                 { output(cx, servers, servers.stage_us) }
             </div>

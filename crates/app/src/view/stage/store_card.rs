@@ -214,6 +214,8 @@ fn card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
                     { injected_bugs::mark(cx, store) }
                     { disk(cx, store) }
                 </span>
+            } else if cx.state.watched.is_some() && cx.state.scheduler().is_some() {
+                <span class="p-more" aria-hidden="true">{ ruler::chips(cx, id) }</span>
             }
         </span>
     }
