@@ -210,3 +210,44 @@ find-near = Near, but this line is right.
 find-near-more = It acts on a decision. Which line decides that the log of the candidate is good enough?
 find-found = This is the line.
 find-found-more = It takes a longer log for a newer one. But an old leader that is cut off can make its log as long as it likes. So the terms of the last entries decide first, and the length only if they are equal (paper, section 5.4.1):
+
+# The stores of a TinyKV
+
+stores-title = Your stores, live
+stores-title-more = Click a store to see its rows, to crash it, or to change its peer. The first broken rule stops all stores.
+stores-ended = Your program has ended. Go back in time to act in another way.
+stores-client = Client
+stores-key = key
+stores-value = value
+stores-put = Put
+stores-get = Get
+stores-delete = Delete
+stores-scan = Scan
+stores-via = Send to the leader or to one store
+stores-via-leader = via leader
+stores-via-store = via { $store }
+stores-operations = Operations, newest first
+stores-open = waiting
+stores-done = done
+stores-unknown = unknown
+stores-failed = failed
+stores-sent = { $count ->
+    [one] sent to { $store }
+   *[other] { $count } requests, the last to { $store }
+}
+stores-needs-time = goes on while the run plays
+stores-no-value = no value
+stores-refused = Your store answers: { $error }
+stores-no-reply = No reply came in time. It may or may not take effect.
+stores-no-effect = It has not happened in time. It may still happen.
+stores-malformed = Your store's response does not have what was asked for.
+stores-no-peer = This store has no peer of the region.
+stores-down = This store does not run.
+stores-no-leader = The region has no known leader.
+stores-no-keys = The region has fewer than two keys. Name the key of the split.
+stores-no-entries = The log has no applied entries to remove.
+stores-disk = Disk of { $store } at { $time }
+stores-rows = Rows on disk
+stores-rows-count = { $count } in both databases
+stores-meaning = meaning
+stores-bytes = bytes

@@ -18,6 +18,7 @@ use yew::{html::Scope, prelude::*};
 use crate::{
     lesson,
     state::{File, Search, State, View},
+    stores::StoreMsg,
     update::{Effect, Event, Msg, Stage},
     view::{self, ViewContext},
 };
@@ -53,6 +54,8 @@ pub enum PageMsg {
     Look,
     /// The user did something.
     Msg(Msg),
+    /// The user did something with the stores of a TinyKV.
+    Store(StoreMsg),
 }
 
 /// The page.
@@ -185,6 +188,7 @@ impl Component for Page {
                 self.is_looking = false;
                 self.look(ctx);
             }
+            PageMsg::Store(msg) => self.dispatch(ctx, Event::Store(msg)),
             PageMsg::Msg(msg) => self.dispatch(ctx, Event::Msg(msg)),
         }
         true
@@ -201,6 +205,7 @@ impl Component for Page {
             files: &ctx
                 .link()
                 .callback(|files: Array| PageMsg::Open(files.into())),
+            stores: &ctx.link().callback(PageMsg::Store),
         })
     }
 

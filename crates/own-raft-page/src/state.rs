@@ -18,6 +18,7 @@ use own_raft::{
 use types::sorted::SortedSet;
 
 use crate::lesson::Lesson;
+use crate::stores::{StoreForm, Stores};
 
 pub use self::{
     earlier::{Earlier, Fate, OldBug},
@@ -93,6 +94,8 @@ pub struct Shown {
     pub actions: TestActions,
     /// What the servers' fields were.
     pub fields: FieldHistory,
+    /// What its stores did, if it is a run of a TinyKV.
+    pub stores: Stores,
     /// All lines of the run, to save it and to answer questions.
     pub lines: Vec<u8>,
     /// The test and perhaps the code, if the run comes from a file.
@@ -129,6 +132,7 @@ impl Shown {
             why: None,
             actions: TestActions::default(),
             fields: FieldHistory::default(),
+            stores: Stores::default(),
             lines: Vec::new(),
             saved: None,
             log: None,
@@ -162,6 +166,8 @@ pub struct State {
     pub unfolded: SortedSet<Fold>,
     /// The servers without a test that the stage shows; absent if it shows none.
     pub servers: Option<Shown>,
+    /// The client of a TinyKV.
+    pub store_form: StoreForm,
     /// Whether a saved run has what the program printed.
     pub saves_output: bool,
     /// Whether the command was copied.

@@ -18,6 +18,7 @@ use types::{id::StoreId, time::VirtualTime};
 use crate::lesson::{self, Lesson};
 use crate::state::{Build, Earlier, Failure, File, Fold, SavedProgram, Search, Shown, State};
 use crate::steps;
+use crate::stores::{StoreMsg, Stores};
 
 /// So many runs follow when the planned ones found nothing.
 pub const MORE_RUNS: u32 = 1_000;
@@ -35,6 +36,8 @@ pub const COMMAND: &str = "go run raftkit.go ./raft";
 pub enum Event {
     /// The user did something.
     Msg(Msg),
+    /// The user did something with the stores of a TinyKV.
+    Store(StoreMsg),
     /// The user chose or dropped a file, which is being opened.
     Chosen(File),
     /// The file is a program of the kit, and its tests run.
@@ -147,6 +150,7 @@ impl State {
     pub fn update(&mut self, event: Event) -> Option<Effect> {
         match event {
             Event::Msg(msg) => return self.update_by(msg),
+            Event::Store(msg) => return self.store_form.update(msg),
             Event::Chosen(file) => (self.opening, self.failure) = (Some(file), None),
             Event::Opened(program) => self.opened(program),
             Event::Refused(refusal) => {
@@ -201,10 +205,12 @@ impl State {
         if is_whole {
             (shown.fields, shown.output) = (FieldHistory::default(), Vec::new());
             (shown.actions, shown.lines, shown.why) = (TestActions::default(), Vec::new(), None);
+            shown.stores = Stores::default();
         }
-        shown.fields.extend(lines);
         shown.actions.extend(lines);
         shown.lines.extend(lines);
+        shown.fields.extend(lines);
+        shown.stores.extend(lines);
         // New lines may begin between two lines of the trace.
         let before = shown.output.last().map_or(0, |(us, _)| *us);
         let line = |(us, line): (u64, &[u8])| {
@@ -325,6 +331,8 @@ impl State {
             let (lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
             shown.fields = FieldHistory::read(&lines);
             shown.actions.extend(&lines);
+            shown.stores = Stores::default();
+            shown.stores.extend(&lines);
             shown.lines.clone_from(&lines);
             let end = VirtualTime::new(result.virtual_ms * 1_000);
             let steps = shown.cause.as_ref().map(|cause| {

@@ -74,6 +74,8 @@ impl State {
                 self.overlay = Some(Overlay::OwnLog);
                 effects
             }
+            FromOwnRaft::Act(action) if self.acts_on_own_servers() => self.act(action),
+            FromOwnRaft::Act(_) => Vec::new(),
         }
     }
 
@@ -411,6 +413,12 @@ mod tests {
         let state = watching(Some((3, 7)));
         assert_eq!(reason(&state, crash), None);
         assert_eq!(reason(&state, wipe), Some(DisabledReason::OwnServers));
+        // Only a TinyKV has regions.
+        let (mut state, split) = (state, commands::SPLIT.command());
+        assert_eq!(reason(&state, split), Some(DisabledReason::OwnServers));
+        let shown = Rc::make_mut(state.frame.as_mut().expect("a frame"));
+        shown.scheduler = Some(types::frame::Life::Up);
+        assert_eq!(reason(&state, split), None);
     }
 
     #[test]

@@ -23,9 +23,12 @@ pub(crate) struct KnownState {
     pub(crate) leads: bool,
     pub(crate) commit: Option<u64>,
     pub(crate) applied: Option<u64>,
-    /// Where each term begins, and the last index.
-    pub(crate) log: Option<(Rc<[(u64, u64)]>, u64)>,
+    /// The terms of the log, and its last index.
+    pub(crate) log: Option<(TermStarts, u64)>,
 }
+
+/// The first index of each term, with the term. States share it while it stays the same.
+type TermStarts = Rc<[(u64, u64)]>;
 
 /// A line that tells something new of a server.
 #[derive(Debug, Clone)]

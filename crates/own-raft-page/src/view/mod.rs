@@ -1,5 +1,7 @@
 //! Functions from the state to HTML.
 
+mod client;
+mod disk;
 mod faults;
 mod lesson;
 mod log;
@@ -31,6 +33,7 @@ use yew::prelude::*;
 use crate::{
     source::{SourceLine, quote},
     state::{Build, Failure, Shown, State, View},
+    stores::StoreMsg,
     update::Msg,
 };
 
@@ -43,6 +46,8 @@ pub struct ViewContext<'a> {
     pub words: &'a Locale,
     /// Receives what the user does.
     pub send: &'a Callback<Msg>,
+    /// Receives what the user does with the stores of a TinyKV.
+    pub stores: &'a Callback<StoreMsg>,
     /// Receives the files that the user chose.
     pub files: &'a Callback<Array>,
 }

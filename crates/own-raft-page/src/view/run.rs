@@ -10,7 +10,10 @@ use crate::{
     state::{Build, Shown},
     steps::{self, Step},
     update::Msg,
-    view::{ViewContext, about_file, button, choose, faults::faults, place, server, source, tests},
+    view::{
+        ViewContext, about_file, button, choose, client::client, disk::disk, faults::faults, place,
+        server, source, tests,
+    },
 };
 
 /// So many lines are shown around the line in question.
@@ -79,6 +82,8 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
                 </section>
                 <div>
                     { server::answer(cx, shown, Some(&build.program)) }
+                    { client(cx, build, shown) }
+                    { disk(cx, shown) }
                     { server::fields(cx, shown) }
                     { faults(cx, shown, &build.program) }
                     // A run from a file seldom has output, and nobody here can repair it.
@@ -128,6 +133,10 @@ fn fixed(cx: ViewContext<'_>) -> Html {
 
 /// Servers that obey the user, beside the stage.
 pub(super) fn servers(cx: ViewContext<'_>, build: &Build, servers: &Shown) -> Html {
+    let (title, more) = match build.program.is_tinykv() {
+        true => ("stores-title", "stores-title-more"),
+        false => ("hand-title", "hand-title-more"),
+    };
     html! {
         <>
             <nav class="own-back">
@@ -139,11 +148,13 @@ pub(super) fn servers(cx: ViewContext<'_>, build: &Build, servers: &Shown) -> Ht
             <div class="own-run">
                 <section class="own-card" data-testid="own-live">
                     <header class="is-live">
-                        <h1 tabindex="-1">{ cx.t("hand-title") }</h1>
-                        <p>{ cx.t("hand-title-more") }</p>
+                        <h1 tabindex="-1">{ cx.t(title) }</h1>
+                        <p>{ cx.t(more) }</p>
                     </header>
                 </section>
                 { server::answer(cx, servers, Some(&build.program)) }
+                { client(cx, build, servers) }
+                { disk(cx, servers) }
                 { server::fields(cx, servers) }
                 { output(cx, servers, servers.stage_us) }
                 { server::questions(cx, servers) }
