@@ -7,8 +7,9 @@ import (
 )
 
 // On a busy machine, goroutines go on late. That does harm only at certain moments: a reply comes
-// when its server leads again, or a request leaves when its entries have changed. By chance alone
-// such moments are rare, so the kit waits for them.
+// when its server leads again, a request leaves when its entries have changed, or a snapshot
+// reaches the service after newer entries. By chance alone such moments are rare, so the kit waits
+// for them.
 
 // A request of a server that has no reply yet.
 type request struct {
@@ -159,4 +160,41 @@ func (s *Server) termsOfShared(args reflect.Value) func() int {
 		}
 	}
 	return nil
+}
+
+// ApplyBegins is called before a server sends to a channel that may be its apply channel. If the
+// service lacks the server's snapshot, one of two senders waits until another one overtakes it.
+// Where one goroutine sends everything, nobody does.
+func ApplyBegins(applyCh any) {
+	if late <= 0 {
+		return
+	}
+	s := lateApplier(applyCh)
+	if s == nil {
+		return
+	}
+	defer func() { s.hasLateApply = false }()
+	before, most := s.delivered, time.Duration(late/4)*time.Microsecond
+	for waited := time.Duration(0); waited < most; waited += changeStep {
+		if s.isKilled || s.delivered != before {
+			return
+		}
+		time.Sleep(changeStep)
+	}
+}
+
+// lateApplier gives the server of an apply channel if its sender is to wait, or nil. Under the
+// server's lock, nobody could overtake the sender.
+func lateApplier(applyCh any) *Server {
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	s := appliers[addressOf(applyCh)]
+	if s == nil || s.hasLateApply || s.main != nil && s.main.IsHeld {
+		return nil
+	}
+	if s.delivered >= s.log.snapshot || randomBelow(2) != 0 {
+		return nil
+	}
+	s.hasLateApply = true
+	return s
 }

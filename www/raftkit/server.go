@@ -42,6 +42,7 @@ type Server struct {
 	roleChanges    chan struct{}
 	hasLateReply   bool // one of its replies waits until it leads again
 	hasLateRequest bool // one of its requests waits until its entries change in the log
+	hasLateApply   bool // one of its messages to the service waits until another one overtakes it
 }
 
 var (

@@ -184,7 +184,8 @@ func waits(function *ast.FuncDecl, all map[string]*ast.FuncDecl, seen map[*ast.F
 
 var apply = regexp.MustCompile(`(?i)apply`)
 
-// hookApplyChannels shows what the tester takes from an apply channel.
+// hookApplyChannels shows what the tester takes from an apply channel, and lets a server send to it
+// late.
 func hookApplyChannels(f *sourceFile) {
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		switch node := node.(type) {
@@ -196,6 +197,9 @@ func hookApplyChannels(f *sourceFile) {
 			for _, statement := range node.List {
 				if from, message := received(statement); from != nil {
 					f.showApplied(from, message, statement.End(), "; ", "")
+				}
+				if send, ok := statement.(*ast.SendStmt); ok && isApplyChannel(send.Chan) {
+					f.insert(send.Pos(), "raftkit.ApplyBegins("+f.source(send.Chan)+"); ")
 				}
 			}
 		case *ast.CommClause:
@@ -217,13 +221,18 @@ func received(statement ast.Stmt) (from, message ast.Expr) {
 	return nil, nil
 }
 
-func (f *sourceFile) showApplied(from, message ast.Expr, at token.Pos, before, after string) {
-	name, ok := from.(*ast.Ident)
-	if field, isField := from.(*ast.SelectorExpr); isField {
+// isApplyChannel tells whether a variable or a field has the name of an apply channel.
+func isApplyChannel(channel ast.Expr) bool {
+	name, ok := channel.(*ast.Ident)
+	if field, isField := channel.(*ast.SelectorExpr); isField {
 		name, ok = field.Sel, true
 	}
+	return ok && apply.MatchString(name.Name)
+}
+
+func (f *sourceFile) showApplied(from, message ast.Expr, at token.Pos, before, after string) {
 	to, isNamed := message.(*ast.Ident)
-	if ok && isNamed && to.Name != "_" && apply.MatchString(name.Name) {
+	if isNamed && to.Name != "_" && isApplyChannel(from) {
 		call := fmt.Sprintf("raftkit.Applied(%s, %s)", f.source(from), to.Name)
 		f.insert(at, before+call+after)
 	}
