@@ -131,7 +131,7 @@ const SENT_ENTRIES_CHANGE: Mistake = Mistake {
         ("rf.log[:kept:kept]", "rf.log[:kept]"),
     ],
     kind: "A message of an old term has newer entries",
-    line: "AppendEntriesArgs{",
+    line: "entries := rf.log[previous+1-rf.lastIncludedIndex:]",
 };
 
 const ENTRIES_NOT_SAVED: Mistake = Mistake {

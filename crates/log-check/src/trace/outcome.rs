@@ -140,6 +140,7 @@ impl BrokenRule {
             self.what,
             What::Servers(Broken::LeadsWithoutVotes { .. }, _)
         );
+        let is_of_entries = matches!(self.what, What::Servers(Broken::SentNewerEntry { .. }, _));
         let blamed = self.blamed.and_then(|nth| usize::try_from(nth).ok());
         let Some(moment) = blamed.and_then(|nth| self.moments.get_mut(nth)) else {
             return;
@@ -147,8 +148,11 @@ impl BrokenRule {
         if is_of_votes && let Some(code) = &mut moment.code {
             sources::count_of_votes(code, files);
         } else if !self.call.is_empty()
-            && let Some(maker) = sources::maker_of(&self.call, files)
+            && let Some(mut maker) = sources::maker_of(&self.call, files)
         {
+            if is_of_entries {
+                sources::shared_entries(&mut maker, files);
+            }
             moment.code = Some(maker);
         }
     }

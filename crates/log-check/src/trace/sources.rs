@@ -57,6 +57,34 @@ pub(super) fn maker_of(call: &str, files: &[(String, String)]) -> Option<Code> {
     made.all(is_same).then_some(first)
 }
 
+/// Moves from the line that makes a request to the one that takes its entries from the log without
+/// a copy. It stays unless the function has exactly one such line, and copies nothing.
+pub(super) fn shared_entries(code: &mut Code, files: &[(String, String)]) {
+    let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file) else {
+        return;
+    };
+    let begins = || functions(text).map(|(line, _)| line);
+    let begin = begins().take_while(|line| *line <= code.line).last();
+    let end = begins().find(|line| *line > code.line);
+    let body = begin.unwrap_or(0)..end.unwrap_or(u32::MAX);
+    let lines = (1_u32..).zip(text.lines());
+    let lines = lines.filter(|(line, _)| body.contains(line));
+    let lines = lines.map(|(line, text)| (line, text.split("//").next().unwrap_or(text)));
+    let copies = |text: &str| {
+        ["copy(", "Clone(", "...)"]
+            .iter()
+            .any(|it| text.contains(it))
+    };
+    if lines.clone().any(|(_, text)| copies(text)) {
+        return;
+    }
+    let takes_end = |text: &str| text.trim_end().trim_end_matches(',').ends_with(":]");
+    let mut shared = lines.filter(|(_, text)| takes_end(text));
+    if let (Some((line, _)), None) = (shared.next(), shared.next()) {
+        code.line = line;
+    }
+}
+
 /// Moves from the line where a server begins to lead to the one that looks whether an answer grants
 /// a vote, if it is before it in the same function.
 pub(super) fn count_of_votes(code: &mut Code, files: &[(String, String)]) {
@@ -117,6 +145,29 @@ mod tests {
         let mut with_test = files(&[handler, maker]);
         with_test.push(("raft_test.go".to_owned(), other.to_owned()));
         assert!(maker_of("AppendEntries", &with_test).is_some());
+    }
+
+    #[test]
+    fn entries_without_a_copy_are_marked_where_they_are_taken() {
+        let line = |takes: &str| {
+            let text = format!(
+                "func send() {{\n\t{takes}\n\targs := Args{{entries}}\n}}\n\n\
+                func other() {{\n\tlog = log[1:]\n}}\n"
+            );
+            let file = "raft.go".to_owned();
+            let files = [(file.clone(), text)];
+            let mut code = Code {
+                file,
+                line: 3,
+                ..Code::default()
+            };
+            shared_entries(&mut code, &files);
+            code.line
+        };
+        assert_eq!(line("entries := log[next:] // copy(…) is slow"), 2);
+        assert_eq!(line("entries := append([]Entry{}, log[next:]...)"), 3);
+        assert_eq!(line("copy(entries, tail); tail = log[next:]"), 3);
+        assert_eq!(line("entries := after(next)"), 3);
     }
 
     #[test]
