@@ -240,8 +240,11 @@ impl<'a> Message<'a> {
     }
 }
 
+/// A field of a message: its number, its integer or length, and its bytes.
+type WireField<'a> = (u64, u64, &'a [u8]);
+
 /// The first field of a message, and the bytes after it.
-fn field(bytes: &[u8]) -> Option<((u64, u64, &[u8]), &[u8])> {
+fn field(bytes: &[u8]) -> Option<(WireField<'_>, &[u8])> {
     let (key, rest) = varint(bytes)?;
     let (value, rest) = varint(rest)?;
     match key & 7 {

@@ -53,13 +53,7 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
     let title = shown.cause.as_ref().map(|cause| cause.title(cx.lang()));
     html! {
         <>
-            <nav class="own-back">
-                { button(cx, "btn", "own-back", "chevron", cx.t("run-back"), Msg::Back) }
-                if shown.saved.is_none() {
-                    <span>{ cx.words.say(&tests::title(&build.search)) }</span>
-                    <span>{ tests::left(cx, &build.search) }</span>
-                }
-            </nav>
+            { way_back(cx, build, shown) }
             { about_file(cx) }
             <div class="own-run">
                 <section class="own-card" aria-label={cx.t("run-label")} data-testid="own-run">
@@ -96,6 +90,19 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
                 { server::questions(cx, shown) }
             </div>
         </>
+    }
+}
+
+/// Leads back to all tests, and says how far they are.
+fn way_back(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
+    html! {
+        <nav class="own-back">
+            { button(cx, "btn", "own-back", "chevron", cx.t("run-back"), Msg::Back) }
+            if shown.saved.is_none() {
+                <span>{ cx.words.say(&tests::title(&build.search)) }</span>
+                <span>{ tests::left(cx, &build.search) }</span>
+            }
+        </nav>
     }
 }
 
