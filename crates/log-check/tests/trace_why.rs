@@ -104,6 +104,26 @@ fn a_candidate_has_what_became_of_each_request() {
 }
 
 #[test]
+fn a_vote_is_known_from_the_voters_state_while_the_answer_is_on_its_way() {
+    let mut trace = cluster(3);
+    trace.stand(0);
+    trace.ask(0, 1, true);
+    let back = trace
+        .lines()
+        .iter()
+        .rposition(|line| line.contains(r#""is":"back""#));
+    let text = trace.lines()[..back.expect("an answer")].join("\n");
+    let question = Question {
+        topic: Topic::Vote,
+        region: 1,
+        store: 1,
+        us: trace.us,
+    };
+    let answer = explain(text.as_bytes(), question);
+    assert_eq!(answer.reasons[0].sentence.say(Lang::En), "S1 votes for S0.");
+}
+
+#[test]
 fn a_second_vote_names_the_first_one() {
     let mut trace = cluster(3);
     trace.stand(0);

@@ -34,18 +34,24 @@ pub(super) struct Rpc<'a> {
     pub(super) answered: Option<Position>,
     pub(super) reply: Option<(Position, Fields<'a>)>,
     pub(super) lost: Option<Position>,
+    /// The state in which the receiver has voted for the sender, while it handles the request.
+    vote: Option<Position>,
 }
 
 impl Rpc<'_> {
-    /// Whether the sender has a yes; absent without an answer, or if no field of it tells.
+    /// Whether the receiver says yes; absent if no line tells. An answer is in the trace only when
+    /// it has arrived. Until then, a vote is known from the voter's state.
     pub(super) fn is_granted(&self) -> Option<bool> {
-        self.reply?.1.says_yes(self.kind)
+        match self.reply {
+            Some((_, reply)) => reply.says_yes(self.kind),
+            None => self.vote.map(|_| true),
+        }
     }
 
     /// Its lines.
     pub(super) fn evidence(&self) -> Vec<Position> {
         let reply = self.reply.map(|(at, _)| at);
-        let all = [Some(self.sent), self.arrived, reply, self.lost];
+        let all = [Some(self.sent), self.arrived, self.vote, reply, self.lost];
         all.into_iter().flatten().collect()
     }
 }
@@ -244,7 +250,20 @@ fn rpcs<'a>(lines: &[(Timed<'a>, &'a [u8])]) -> Vec<Rpc<'a>> {
                     answered: None,
                     reply: None,
                     lost: None,
+                    vote: None,
                 });
+            }
+            Line::State(state) if state.causes.assignment(Field::Vote).is_some() => {
+                let is_chosen = |rpc: &&mut Rpc<'_>| {
+                    let Request { from, to, .. } = rpc.request;
+                    (rpc.kind, rpc.term, to) == (Kind::Vote, Some(state.term), state.server)
+                        && state.vote == Some(from.into())
+                };
+                let is_open = |rpc: &&mut Rpc<'_>| rpc.arrived.is_some() && rpc.answered.is_none();
+                let mut handled = rpcs.iter_mut().rev().filter(is_open);
+                if let Some(rpc) = handled.find(is_chosen) {
+                    rpc.vote.get_or_insert(at);
+                }
             }
             Line::Progress { rpc, step } => {
                 let Some(rpc) = by_number.get(rpc).map(|nth| &mut rpcs[*nth]) else {
