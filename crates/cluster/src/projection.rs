@@ -43,6 +43,8 @@ pub(crate) struct Projection {
     lost: VecDeque<LostMessage>,
     arrived: VecDeque<MessageFrame>,
     facts: VecDeque<FactFrame>,
+    /// Older facts that were kept when `facts` was full, because they are rare.
+    rare_facts: VecDeque<FactFrame>,
     facts_skipped: u64,
     logged: VecDeque<LoggedOperation>,
     /// The event that the run stops at, and whether it has happened.
@@ -140,6 +142,7 @@ impl Projection {
             lost: VecDeque::new(),
             arrived: VecDeque::new(),
             facts: VecDeque::new(),
+            rare_facts: VecDeque::new(),
             facts_skipped: 0,
             logged: VecDeque::new(),
             until: None,
@@ -208,10 +211,7 @@ impl Projection {
                 known.fold(&fact.body, clock, &self.store_of);
             }
         }
-        if self.facts.len() == FACTS_SHOWN {
-            self.facts.pop_front();
-            self.facts_skipped += 1;
-        }
+        self.make_room_for_fact();
         let fact = FactFrame { store, at, fact };
         let fact_before = Occurrence::Fact {
             fact: &fact,
@@ -219,6 +219,22 @@ impl Projection {
         };
         self.is_reached |= self.until.is_some_and(|until| until.is_met(&fact_before));
         self.facts.push_back(fact);
+    }
+
+    /// Drops the oldest fact if the list is full. Under load, appends and commits would push an
+    /// election out of it. So rare facts may keep half of the list.
+    fn make_room_for_fact(&mut self) {
+        while self.facts.len() + self.rare_facts.len() == FACTS_SHOWN {
+            let oldest = self.facts.pop_front();
+            if let Some(rare) = oldest.filter(|oldest| is_rare(&oldest.fact.body)) {
+                self.rare_facts.push_back(rare);
+                if self.rare_facts.len() <= FACTS_SHOWN / 2 {
+                    continue;
+                }
+                self.rare_facts.pop_front();
+            }
+            self.facts_skipped += 1;
+        }
     }
 
     /// The highest term and commit index in a region, for [`Occurrence::Fact`].
@@ -337,7 +353,8 @@ impl Projection {
 
     /// The facts since the last call, and how many were dropped because the list was full.
     pub(crate) fn take_facts(&mut self) -> (Vec<FactFrame>, u64) {
-        let facts = self.facts.drain(..).collect();
+        let facts = self.rare_facts.drain(..).chain(self.facts.drain(..));
+        let facts = facts.collect();
         (facts, std::mem::take(&mut self.facts_skipped))
     }
 
@@ -413,6 +430,22 @@ fn drop_old(instants: &mut VecDeque<VirtualTime>, now: VirtualTime) {
     {
         instants.pop_front();
     }
+}
+
+/// Whether a fact changes a role, a term, or the members or keys of a region.
+const fn is_rare(body: &FactBody) -> bool {
+    matches!(
+        body,
+        FactBody::Started { .. }
+            | FactBody::PeerRemoved { .. }
+            | FactBody::RegionChanged { .. }
+            | FactBody::Raft(
+                RaftFact::TermChanged { .. }
+                    | RaftFact::RoleChanged { .. }
+                    | RaftFact::VoteDecided { .. }
+                    | RaftFact::SnapshotRestored { .. }
+            )
+    )
 }
 
 const fn unknown_store(id: StoreId) -> StoreFrame {

@@ -2,6 +2,9 @@
 
 use types::{
     action::{Action, Misuse},
+    frame::FactFrame,
+    raft::{RaftFact, Role},
+    view::FactBody,
     workload::{LoadSample, Workload},
 };
 
@@ -43,6 +46,22 @@ fn an_election_is_a_gap_in_the_throughput_and_a_slow_network_raises_the_latency(
     let slow = frame(&mut sim).load.samples;
     assert!(slowest(&slow[slow.len() - 3..]) > slowest(&calm).map(|us| 2 * us));
     check_replay(&mut sim);
+}
+
+#[test]
+fn an_election_is_told_also_if_a_frame_has_no_room_for_all_facts() {
+    let (mut sim, leader) = led(2);
+    act(&mut sim, Action::Workload(Some(writers())));
+    frame(&mut sim);
+    crash(&mut sim, leader);
+    sim.run_ms(10_000);
+    let frame = frame(&mut sim);
+    let leads = |told: &FactFrame| match told.fact.body {
+        FactBody::Raft(RaftFact::RoleChanged { role, .. }) => role == Role::Leader,
+        _ => false,
+    };
+    assert!(frame.facts_skipped > 1_000 && frame.facts.iter().any(leads));
+    assert!(frame.facts.is_sorted_by_key(|told| told.at));
 }
 
 #[test]
