@@ -18,7 +18,7 @@ use types::{
 use super::Effect;
 use crate::state::{
     Lateness, PageNotice, Phase, Purpose, ShownNotice, State,
-    page::{Overlay, Verdict},
+    page::{Overlay, Panel, Verdict},
     past::ScenePart,
     stalls::Stalls,
     viewport::Viewport,
@@ -384,6 +384,10 @@ impl State {
 
     pub(crate) fn act(&mut self, action: Action) -> Vec<Effect> {
         self.overlay = None;
+        if matches!(action, Action::Workload(Some(_))) && self.dock.panel == Panel::Client {
+            // Its graphs are there.
+            self.dock.panel = Panel::Timeline;
+        }
         self.order(action, Purpose::Act)
     }
 

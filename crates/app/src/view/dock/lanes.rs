@@ -174,6 +174,7 @@ pub fn lanes(cx: ViewContext<'_>) -> Html {
                             { playhead(cx, &view, height) }
                             { marks::moments(cx, &view) }
                         </g>
+                        { load::names(cx, bottom) }
                     </svg>
                     { leader_now(cx, &view) }
                 </div>

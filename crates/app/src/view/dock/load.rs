@@ -57,6 +57,19 @@ pub(super) fn labels(cx: ViewContext<'_>) -> Html {
     }
 }
 
+/// What each graph shows. `top` is where the lanes end.
+pub(super) fn names(cx: ViewContext<'_>, top: f64) -> Html {
+    let name = |key: &str, y: f64| {
+        html! { <text class="ld-name" x="4" y={px(y + 12.0)}>{ cx.t(key) }</text> }
+    };
+    html! {
+        if !cx.state.timeline.load().is_empty() {
+            { name("workload-rate-name", top) }
+            { name("workload-latency-name", top + HEIGHT / 2.0) }
+        }
+    }
+}
+
 /// A bar for each sample, in each graph. `top` is where the lanes end.
 pub(super) fn graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> Html {
     let begin = |number: u64| VirtualTime::new(number * SAMPLE_US);

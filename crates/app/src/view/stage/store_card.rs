@@ -166,6 +166,9 @@ fn tag(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
             if let Some(store) = frame {
                 <span aria-hidden="true">{ injected_bugs::mark(cx, store) }</span>
             }
+            if let Some(moment) = frame.and_then(|store| store.crashes_at) {
+                <small class="waits">{ cx.t(waits_for(moment)) }</small>
+            }
             if let Some(store) = frame.filter(|_| cx.state.mark_of(id) == Some(Mark::Difference)) {
                 <small>
                     { cx.t("store-card-last") }{ " " }<b>{ store.last.index.get() }</b>{ " " }
