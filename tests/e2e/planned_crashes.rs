@@ -1,7 +1,7 @@
 //! Crashes at a moment that matters, with real workers and disks.
 
 use anyhow::{Context, Result, ensure};
-use tests::harness::{PATIENCE, beside, until};
+use tests::harness::{PATIENCE, beside, by, until};
 use types::{frame::Life, id::StoreId};
 
 use crate::rows::{On, at, choose, field, follower, rows_of};
@@ -35,6 +35,7 @@ async fn a_store_that_crashes_before_its_vote_has_no_vote_on_its_disk() -> Resul
         .await?;
         choose(&page, voter, "menu-campaign").await?;
         page.life(voter, &Life::Crashed).await?;
+        page.find(&by("notice").with("notice", "Crashed")).await?;
         let after = hard_state(on, voter).await?;
         ensure!(after == before, "{before:?} became {after:?}");
         choose(&page, voter, "menu-start").await?;

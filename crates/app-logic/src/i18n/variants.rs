@@ -490,6 +490,7 @@ pub fn explain(tell: &PageNotice) -> (&'static str, Vec<Sentence>) {
         ),
         PageNotice::NotAllowed => ("NotAllowed", vec![Sentence::plain("notice-not-allowed")]),
         PageNotice::InThePast => ("InThePast", vec![Sentence::plain("notice-in-the-past")]),
+        PageNotice::Crashed(store, moment) => ("Crashed", vec![named(crashed(*moment), *store)]),
         PageNotice::TooLong => ("TooLong", vec![Sentence::plain("notice-too-long")]),
         PageNotice::NoRecording(error) => (
             "NoRecording",
@@ -589,6 +590,14 @@ pub fn action(action: &Action) -> Sentence {
             Some((command, store)) => named(command.done, store),
             None => Sentence::plain(action.into()),
         },
+    }
+}
+
+const fn crashed(moment: CrashMoment) -> &'static str {
+    match moment {
+        CrashMoment::BeforeVote => "notice-crashed-vote",
+        CrashMoment::AfterAppend => "notice-crashed-append",
+        CrashMoment::InSnapshot => "notice-crashed-snapshot",
     }
 }
 

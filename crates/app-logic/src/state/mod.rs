@@ -50,7 +50,7 @@ use types::sorted::{SortedMap, SortedSet};
 use protocol::{AskId, ClusterName, DiskKind, Notice, OpenError, StorageUse};
 use symptoms::Demo;
 use types::{
-    action::{Action, Misuse},
+    action::{Action, CrashMoment, Misuse},
     frame::{Frame, Life, StoreFrame},
     id::StoreId,
     raft::{LogIndex, MessageKind, Role},
@@ -248,6 +248,8 @@ pub enum PageNotice {
     Misuse(Misuse),
     /// The scheduler got a request, but cannot act on it yet for this reason.
     Waits(DisabledReason),
+    /// A store has reached the moment of its planned crash.
+    Crashed(StoreId, CrashMoment),
     /// A message could not be read.
     Unreadable(String),
     /// A file could not be created.

@@ -247,6 +247,7 @@ impl State {
             self.host.part = Some(ScenePart::After);
         }
         self.check_region(&frame);
+        self.note_planned_crashes(&frame);
         self.feed.take(&frame);
         self.timeline.take(&frame);
         self.stalls.take(&frame);
@@ -288,6 +289,19 @@ impl State {
         effects.extend(self.stop_at_headline());
         effects.extend(self.report_changes());
         effects
+    }
+
+    /// Says which stores have reached the moment of their crash. A crash by hand leaves the plan.
+    fn note_planned_crashes(&mut self, frame: &Frame) {
+        let is_done =
+            |store: &&StoreFrame| store.life == Life::Crashed && store.crashes_at.is_none();
+        for store in frame.stores.iter().filter(is_done) {
+            let stores = self.live_frame().map_or(&[][..], |last| &last.stores);
+            let ran = |last: &&StoreFrame| last.id == store.id && last.life != Life::Crashed;
+            if let Some(moment) = stores.iter().find(ran).and_then(|last| last.crashes_at) {
+                self.notify(PageNotice::Crashed(store.id, moment));
+            }
+        }
     }
 
     /// On a busy computer, any store may be late for a moment. The stage shows it if it lasts. The
