@@ -291,9 +291,10 @@ fn dial_scale(room: Room, stores: usize, top: f64, bottom: f64) -> f64 {
 fn orbit(room: Room, stores: usize, dial: f64, top: f64, bottom: f64) -> (Point, Point) {
     let count = stores.max(1) as f64;
     let reach = 54.0 * dial;
-    let card = if room.small { 10.0 } else { CARD };
-    // The name of a candidate is below its votes.
-    let below = if room.small { 18.0 + 18.0 * dial } else { 0.0 };
+    // The name below a small dial is wider than the dial.
+    let name = (48.0 - reach).max(10.0);
+    let card = if room.small { name } else { CARD };
+    let below = if room.small { 20.0 } else { 0.0 };
     let angles = || (0..stores).map(|at| TAU * (at as f64 / count - 0.25));
     let lowest = angles().map(angle::sin).fold(0.2, f64::max);
     let widest = angles().map(angle::cos).fold(0.2, f64::max);
