@@ -19,8 +19,8 @@ const (
 type Progress struct{ Match, Next uint64 }
 
 const (
-	heartbeatTicks = 2
-	electionTicks  = 10
+	heartbeatTicks = 5
+	electionTicks  = 25
 )
 
 type Raft struct {
