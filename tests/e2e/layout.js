@@ -3,8 +3,9 @@
 // stage. Shortened text is allowed if its `title` has the rest.
 const least = arguments[0];
 const found = new Set();
-// Dialogs and menus cover the page on purpose, and so does the label of the newest moment.
-const OVER = '.dialog, .menu, .toast, .blocking-screen, .card, .about, .ln-now, .mobile .partition-preview';
+// Dialogs and menus cover the page on purpose. So do the label of the newest moment, and the
+// questions below a panel that scrolls.
+const OVER = '.dialog, .menu, .toast, .blocking-screen, .card, .about, .ln-now, .own-ask, .mobile .partition-preview';
 // These move by themselves: messages on the stage, and the background of the timeline.
 const MOVES = '#messages, #lanes-ground';
 const style = new Map();

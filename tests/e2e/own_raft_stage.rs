@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use own_raft::SavedRun;
-use protocol::{OtherRun, ToConductor};
+use protocol::{FromConductor, OtherRun, ReplayResult, ToConductor};
 use serde_json::json;
 use tests::harness::{beside, by, root};
 use trace_replay::Player;
@@ -29,17 +29,22 @@ const ASK_WORKER: &str = "
 #[tokio::test]
 async fn each_browser_makes_the_frames_of_a_trace_that_native_code_makes() -> Result<()> {
     beside(|bench| async move {
-        let run = SavedRun::read(&std::fs::read(root().join("www/own-raft.example.run"))?)?;
+        let run = SavedRun::read(&std::fs::read(root().join("www/own-raft.lesson.run"))?)?;
         let run = OtherRun::Trace {
             lines: run.result.lines,
-            at: VirtualTime::new(641_000),
+            at: VirtualTime::new(2_516_747),
             server: None,
             schedule: None,
         };
         let watch = ToConductor::Watch { ask: 1, run };
         let question = codec::encode(&watch);
-        let native = codec::encode(&Player::default().answer(watch).context("no answer")?);
-        ensure!(native.len() > 10_000, "the answer has no film");
+        let answer = Player::default().answer(watch).context("no answer")?;
+        let has_frame = |result: &ReplayResult| result.frame.is_some();
+        ensure!(
+            matches!(&answer, FromConductor::Replay { result: Ok(it), .. } if has_frame(it)),
+            "{answer:?}"
+        );
+        let native = codec::encode(&answer);
         let add = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(16_777_619);
         let page = bench.page("&own_raft=1").await?;
         let hash: u32 = page.task(ASK_WORKER, &[json!(question)]).await?;

@@ -6,12 +6,12 @@ use std::collections::BTreeSet;
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 use tests::harness::{Kind, PATIENCE, Page, beside, by, until};
-use types::frame::Frame;
+use types::frame::{Frame, Life};
 
 use crate::{
     own_log::{DROP, FREE_TEXT, REPLACED},
     own_raft::says,
-    rows::press,
+    rows::{press, settled},
 };
 
 const ESCAPE: &str = "\u{e00c}";
@@ -185,9 +185,11 @@ async fn disturbed(
     look("partition", ".stage").await?;
     press(page, "h").await?;
     joint(page, look).await?;
-    let leader = page.leader().await?.id;
+    // Only three of the stores vote now.
+    let leader = settled(page).await?.id;
     page.crash(leader).await?;
-    page.leader().await?;
+    page.life(leader, &Life::Crashed).await?;
+    settled(page).await?;
     look("crash", ".stage").await
 }
 

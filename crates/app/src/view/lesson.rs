@@ -239,8 +239,7 @@ pub fn list(cx: ViewContext<'_>) -> Html {
                 { for index.chapters.iter().map(|one| chapter(cx, one)) }
                 <h2>{ cx.t("own-raft-title") }</h2>
                 <ul><li>
-                    <a href={format!("{}&own_raft=lesson", address(cx, None))}
-                        data-testid="lesson-find-the-line">
+                    <a href={format!("{}&own_raft=lesson", address(cx, None))}>
                         <b>{ cx.t("lessons-find") }<small>{ cx.t("lessons-find-more") }</small></b>
                         <span>{ cx.tr("lesson-minutes", [("minutes", 5_usize.into())]) }</span>
                     </a>
