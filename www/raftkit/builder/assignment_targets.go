@@ -2,6 +2,7 @@ package main
 
 import (
 	"go/ast"
+	"go/token"
 	"go/types"
 )
 
@@ -122,7 +123,9 @@ func (h *assignmentHooks) addTarget(target ast.Expr, found *assignment) {
 			if name == "" {
 				name = h.wholePart(inner)
 			}
-			at = inner.X
+			if at = h.pointedTo(inner.X); at == nil {
+				at = inner.X
+			}
 		case *ast.SelectorExpr:
 			if field := h.field(inner.Sel); name == "" && field != nil {
 				if isElement && !canHoldEntries(field.Type()) {
@@ -155,6 +158,58 @@ func (h *assignmentHooks) addTarget(target ast.Expr, found *assignment) {
 	if name != "" {
 		found.fields = append(found.fields, name)
 	}
+}
+
+// findPointers finds variables as in `role := (*uint32)(&rf.role)`.
+func (h *assignmentHooks) findPointers(syntax []*ast.File) map[types.Object]ast.Expr {
+	found := map[types.Object]ast.Expr{}
+	for _, file := range syntax {
+		ast.Inspect(file, func(node ast.Node) bool {
+			set, ok := node.(*ast.AssignStmt)
+			if !ok || set.Tok != token.DEFINE || len(set.Lhs) != len(set.Rhs) {
+				return true
+			}
+			for i, left := range set.Lhs {
+				name, _ := left.(*ast.Ident)
+				target := h.pointedTo(set.Rhs[i])
+				if variable := h.types.Defs[name]; variable != nil && h.isBasic(target) {
+					found[variable] = target
+				}
+			}
+			return true
+		})
+	}
+	return found
+}
+
+func (h *assignmentHooks) isBasic(value ast.Expr) bool {
+	if value == nil || h.types.TypeOf(value) == nil {
+		return false
+	}
+	_, ok := h.types.TypeOf(value).Underlying().(*types.Basic)
+	return ok
+}
+
+// pointedTo gives `rf.role` for `&rf.role`, also if it is converted or in a variable. It is nil for
+// all other expressions.
+func (h *assignmentHooks) pointedTo(pointer ast.Expr) ast.Expr {
+	switch pointer := pointer.(type) {
+	case *ast.UnaryExpr:
+		if pointer.Op == token.AND {
+			return pointer.X
+		}
+	case *ast.CallExpr:
+		if h.isConversion(pointer) {
+			return h.pointedTo(pointer.Args[0])
+		}
+	case *ast.Ident:
+		return h.pointers[h.types.Uses[pointer]]
+	}
+	return nil
+}
+
+func (h *assignmentHooks) isConversion(call *ast.CallExpr) bool {
+	return len(call.Args) == 1 && h.types.Types[call.Fun].IsType()
 }
 
 // wholePart names a part of a server that is replaced whole: `*l = Log{}` gives "Log.".

@@ -53,6 +53,7 @@ func hookAssignments(files []*sourceFile, server string) assignments {
 	h.isRead = h.readByGetState(syntax, server)
 	h.isAwaited = h.findAwaited(syntax)
 	h.first = findOnlyInMake(syntax)
+	h.pointers = h.findPointers(syntax)
 	for _, f := range files {
 		if !f.isTest() {
 			h.hookFile(f)
@@ -69,7 +70,9 @@ type assignmentHooks struct {
 	// isAwaited has the timers and times for which somebody waits.
 	isAwaited map[types.Object]bool
 	first     *onlyInMake
-	all       []assignment
+	// pointers has each variable that points to a number, a flag or a text, with its target.
+	pointers map[types.Object]ast.Expr
+	all      []assignment
 }
 
 // typeInfo is what Go's type checker says about the student's package.
@@ -222,7 +225,7 @@ func (h *assignmentHooks) inCalls(value ast.Expr, found *assignment) {
 			return false // it has statements of its own
 		}
 		call, ok := node.(*ast.CallExpr)
-		if !ok {
+		if !ok || h.isConversion(call) {
 			return true
 		}
 		switch function := call.Fun.(type) {
@@ -242,8 +245,8 @@ func (h *assignmentHooks) inCalls(value ast.Expr, found *assignment) {
 			}
 		}
 		for _, argument := range call.Args {
-			if address, ok := argument.(*ast.UnaryExpr); ok && address.Op == token.AND {
-				h.addTarget(address.X, found)
+			if target := h.pointedTo(argument); target != nil {
+				h.addTarget(target, found)
 			}
 		}
 		return true

@@ -159,6 +159,17 @@ func (rf *Raft) changeNumbers() {
 			rf.commitIndex.Add(1) // by: commit
 		}
 	})
+	rf.locked(func() {
+		applied := (*int32)(&rf.lastApplied)
+		atomic.StoreInt32(applied, 6) // by: applied
+		again := (*int32)(&rf.lastApplied)
+		atomic.LoadInt32(again)
+	})
+	rf.locked(func() { atomic.StoreInt32((*int32)(&rf.lastApplied), 7) }) // by: applied
+	rf.locked(func() {
+		vote := &rf.votedFor
+		*vote = 4 // by: vote
+	})
 }
 
 func (rf *Raft) changeLog() {
