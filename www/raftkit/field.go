@@ -196,9 +196,9 @@ var (
 	voteTermName = pattern("vot.*term$|term.*vot(e|ed)$", "")
 	roleName     = pattern("^(.*state|.*role|.*status|identity|.*leader|kind|type|character|position|"+
 		"who|rafttype|servertype|mode|id(en)?t.*)$", "vot|snap|log|persist")
-	commitName = pattern("com+it.*(ind|idx|id$|log|pos|point)|(last|max|highest|high).*com+it|"+
-		"^com+it(t?ed)?(to)?$", "term|time|count|chan|old|prev")
-	appliedName = pattern("last.*appl|appl.*(ind|idx|id$|pos|point|upto)|^applied(to)?$",
+	commitName = pattern("com+it.*(ind|idx|id$|log|pos|point|ptr|cursor)|"+
+		"(last|max|highest|high).*com+it|^com+it(t?ed)?(to)?$", "term|time|count|chan|old|prev")
+	appliedName = pattern("last.*appl|appl.*(ind|idx|id$|pos|point|ptr|cursor|upto)|^applied(to)?$",
 		"term|time|count|chan")
 	// The index at which the log begins after a snapshot.
 	baseName = pattern("last.*incl.*(ind|idx)|incl.*(ind|idx)|snap.*(ind|idx|end|last|pos|id$)|"+

@@ -147,3 +147,11 @@ func TestFunctionsAreNamedWithoutTheirType(t *testing.T) {
 		}
 	}
 }
+
+func TestAnIndexMayBeCalledAPointer(t *testing.T) {
+	for _, names := range [][2]string{{"commit_ptr", "apply_ptr"}, {"commitCursor", "applyCursor"}} {
+		if !commitName.matches(names[0]) || !appliedName.matches(names[1]) {
+			t.Errorf("%v are not found", names)
+		}
+	}
+}
