@@ -402,6 +402,22 @@ fn a_message_of_a_former_leader_may_leave_late() {
 }
 
 #[test]
+fn without_a_field_for_the_commit_index_it_may_pass_entries_of_old_terms() {
+    let mut trace = cluster(3);
+    trace.line(r#""kit":{"term":"term","vote":"vote","log":"log"}"#);
+    trace.elect(0, &[1, 2]);
+    trace.command(0);
+    trace.append(0, 1);
+    trace.elect(1, &[2]);
+    trace.command(1);
+    trace.append(1, 2);
+    // The leader commits both entries at once, and its service takes one after the other.
+    trace.commit(1, 1);
+    trace.wait(1).commit(1, 2);
+    trace.accuses_nobody();
+}
+
+#[test]
 fn a_server_may_wait_for_the_candidate_that_it_voted_for() {
     let mut trace = cluster(3);
     trace.stand(1);

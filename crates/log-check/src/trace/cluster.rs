@@ -58,6 +58,9 @@ pub(super) struct Cluster {
     is_proved: [bool; 2],
     /// Whether the commit index is what it seems to be.
     has_commits: bool,
+    /// Whether a field has the commit index. If not, the kit tells what the service has taken, and
+    /// that passes each entry.
+    has_commit_field: bool,
     /// Whether logs were seen to change outside of requests. Then their states come late.
     has_late_logs: bool,
     /// Whether an answer said yes to a request for a vote.
@@ -97,6 +100,7 @@ impl Cluster {
             unsettled: Vec::new(),
             is_proved: [false; 2],
             has_commits: true,
+            has_commit_field: true,
             has_late_logs: false,
             knows_grants: false,
             has_unordered_logs: false,
@@ -224,6 +228,7 @@ impl Cluster {
                     self.restarts_timer(id, causes.function_name(), text);
                 }
             }
+            Line::Kit(fields) => self.has_commit_field = fields.text("commit").is_some(),
             Line::Shift { .. } => self.forget_indexes(),
             Line::Link { from, to, is_up } => {
                 let link = (self.server(from)?, self.server(to)?);
@@ -435,6 +440,7 @@ impl Cluster {
                     let (index, commit) = (to, from);
                     Broken::OldSnapshot { index, commit }
                 }
+                Broken::OldTermCommitted { .. } if !self.has_commit_field => continue,
                 broken => broken,
             };
             self.fault(broken, steps, finding.servers);
