@@ -219,6 +219,9 @@ var (
 var (
 	entryTermName  = pattern("^(log|entry)?(cur|current)?term(id|num)?$|term$|epoch", "")
 	entryIndexName = pattern("^(log|entry|command|cmd|cur(rent)?)?(ind(ex)?|idx|id|pos)$", "")
+	// An entry can have both, if the service does not get all entries.
+	logIndexName     = pattern("^(log|entry)?(ind(ex)?|idx)$", "")
+	serviceIndexName = pattern("^(command|cmd)(ind(ex)?|idx)$", "")
 )
 
 // An entryType tells how to read the entries of a log.
@@ -228,6 +231,8 @@ type entryType struct {
 	term      *field
 	index     *field // nil if entries do not have one
 	command   *field // nil if it is no interface
+	// serviceIndex is what Start answers. It is nil unless an entry has it beside its index.
+	serviceIndex *field
 }
 
 // at gives the entry with this number in a slice, or nil.
@@ -275,7 +280,8 @@ func entryTypeOf(goType reflect.Type) *entryType {
 			term = onlyNumberBesideCommand(all)
 		}
 		if term != nil {
-			entry = &entryType{isPointer, goType.Size(), term, entryIndexName.number(all), nil}
+			entry = &entryType{isPointer: isPointer, size: goType.Size(), term: term}
+			entry.findIndexes(all)
 			for _, f := range all {
 				if entry.command == nil && f.kind == reflect.Interface {
 					entry.command = f
@@ -285,6 +291,13 @@ func entryTypeOf(goType reflect.Type) *entryType {
 	}
 	entryTypes[goType] = entry
 	return entry
+}
+
+func (e *entryType) findIndexes(all []*field) {
+	e.index, e.serviceIndex = logIndexName.number(all), serviceIndexName.number(all)
+	if e.index == nil || e.serviceIndex == nil {
+		e.index, e.serviceIndex = entryIndexName.number(all), nil
+	}
 }
 
 // onlyNumberBesideCommand finds the term of an entry that has a name of its own.

@@ -184,6 +184,9 @@ func (s *Server) checkLog(command any, index, term int) {
 	}
 	for i := length - 1; i >= 0; i-- {
 		if isThere(i) {
+			if f := l.entry.serviceIndex; f != nil && f.int(l.entry.at(entries, i)) == index {
+				return
+			}
 			if own := l.ownIndex(l.entry.at(entries, i)); l.entry.index != nil && own != index {
 				if own == index-1 {
 					l.fromZero = 1

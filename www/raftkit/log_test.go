@@ -174,3 +174,24 @@ func TestIndexesThatFallAtASnapshotAreCorrected(t *testing.T) {
 		}
 	}
 }
+
+// A new leader appends an entry that the service never gets. So the service counts other indexes.
+func TestTheIndexOfTheServiceIsNotThatOfTheLog(t *testing.T) {
+	type entry struct {
+		Command                      any
+		CommandIndex, LogIndex, Term int
+	}
+	type hidingRaft struct{ log []entry }
+	raft := &hidingRaft{log: make([]entry, 1)}
+	s := &Server{raft: unsafe.Pointer(raft), layout: layoutOf(reflect.TypeFor[hidingRaft]())}
+	s.layout.begin(s.raft)
+	for term := 1; term <= 2; term++ {
+		raft.log = append(raft.log, entry{nil, term - 1, 2*term - 1, term})
+		raft.log = append(raft.log, entry{10 * term, term, 2 * term, term})
+		s.report()
+		s.checkLog(10*term, term, term)
+	}
+	if got, want := fmt.Sprint(s.log.last, s.log.runs), "4 [[1 1] [3 2]]"; got != want {
+		t.Errorf("%s, and not %s", got, want)
+	}
+}
