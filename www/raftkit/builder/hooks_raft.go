@@ -127,9 +127,13 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl) {
 	}
 	quiet := []edit{replaced(function.Name, "RaftkitGetState")}
 	locked := []edit{replaced(function.Name, "RaftkitGetLockedState")}
+	hasTicket := false
 	ast.Inspect(function.Body, func(node ast.Node) bool {
 		var call *ast.CallExpr
 		switch node := node.(type) {
+		case *ast.AssignStmt:
+			call, ok := node.Rhs[0].(*ast.CallExpr)
+			hasTicket = hasTicket || ok && isLocking(call)
 		case *ast.ExprStmt:
 			call, _ = node.X.(*ast.CallExpr)
 		case *ast.DeferStmt:
@@ -142,15 +146,25 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl) {
 		if !isDeferred && prints.MatchString(f.source(call.Fun)) {
 			quiet = append(quiet, replaced(call.Fun, "raftkit.Nothing"))
 			locked = append(locked, replaced(call.Fun, "raftkit.Nothing"))
-		} else if method, ok := call.Fun.(*ast.SelectorExpr); ok && locks.MatchString(method.Sel.Name) {
-			// The mutex may have a variable, which must be used.
-			locked = append(locked, replaced(node, "_ = "+f.source(method)))
+		} else if isLocking(call) {
+			// The mutex and the arguments may have variables, which must be used.
+			locked = append(locked, replaced(node, "_ = func() { "+f.source(call)+" }"))
+			return false
 		}
 		return true
 	})
+	if hasTicket {
+		// A call with a result must stay, and so must the one that unlocks.
+		locked = append(locked[:1], quiet[1:]...)
+	}
 	text := f.text[from:f.offset(function.Body.End())]
 	f.after(function, "func "+applyEdits(text, quiet))
 	f.after(function, "func "+applyEdits(text, locked))
+}
+
+func isLocking(call *ast.CallExpr) bool {
+	method, ok := call.Fun.(*ast.SelectorExpr)
+	return ok && locks.MatchString(method.Sel.Name)
 }
 
 // waits tells whether a function waits for other goroutines, except for a mutex. It also looks at

@@ -3,6 +3,7 @@ package main
 import (
 	"go/ast"
 	"go/token"
+	"go/types"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -95,6 +96,29 @@ func (rf *Raft) Term() int             { rf.log("!"); return 1 }
 	for name, want := range map[string]bool{"GetState": true, "Term": false} {
 		if waits(functions[name], functions, map[*ast.FuncDecl]bool{}) != want {
 			t.Errorf("%s", name)
+		}
+	}
+}
+
+// Some helpers that lock take a name, or give a ticket for the one that unlocks.
+func TestTheCopiesOfGetStateUseAllVariables(t *testing.T) {
+	for _, locking := range []string{
+		"ticket := rf.lock(0); defer rf.unlock(ticket)",
+		"name := 1; rf.lock(name); defer rf.unlock(name)",
+	} {
+		file := parseText(t, `package raft
+
+type Raft struct{}
+
+func (rf *Raft) GetState() (int, bool) { `+locking+`; return 0, false }
+func (rf *Raft) lock(name int) int     { return name }
+func (rf *Raft) unlock(ticket int)     {}
+`)
+		file.copyGetState(file.functions()[0])
+		edited := parseText(t, file.edited())
+		_, err := new(types.Config).Check("raft", edited.set, []*ast.File{edited.syntax}, nil)
+		if err != nil {
+			t.Errorf("%s: %v", locking, err)
 		}
 	}
 }
