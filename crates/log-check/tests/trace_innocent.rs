@@ -418,6 +418,21 @@ fn without_a_field_for_the_commit_index_it_may_pass_entries_of_old_terms() {
 }
 
 #[test]
+fn an_old_log_does_not_stand_for_one_that_cannot_be_read() {
+    let mut trace = working();
+    trace.command(0);
+    // S1 has got an entry of term 2, and the kit counts its log wrong.
+    let life = trace.servers[1].life;
+    trace.line(&format!(
+        "\"id\":1,\"life\":{life},\"term\":3,\"vote\":1,\"leads\":false,\"last\":2,\
+         \"log\":[[-1,1],[2,2]]"
+    ));
+    (trace.servers[1].term, trace.servers[1].log) = (3, vec![1, 1, 2]);
+    trace.ask(1, 0, true);
+    trace.accuses_nobody();
+}
+
+#[test]
 fn a_server_may_wait_for_the_candidate_that_it_voted_for() {
     let mut trace = cluster(3);
     trace.stand(1);

@@ -493,9 +493,12 @@ fn fault<'a>(fields: &Object<'a>) -> Option<Line<'a>> {
 }
 
 fn state<'a>(server: u32, fields: &Object<'a>) -> Option<State<'a>> {
-    let mut log = Vec::new();
-    if let Some(terms) = fields.get("log") {
-        terms.pairs(&mut log)?;
+    let (mut log, mut last) = (Vec::new(), fields.number("last"));
+    // If the kit counts wrong, indexes can be negative. The rest still replaces the older state.
+    if let Some(terms) = fields.get("log")
+        && terms.pairs(&mut log).is_none()
+    {
+        (log, last) = (Vec::new(), None);
     }
     Some(State {
         server,
@@ -505,7 +508,7 @@ fn state<'a>(server: u32, fields: &Object<'a>) -> Option<State<'a>> {
         leads: fields.flag("leads"),
         commit: fields.number("commit"),
         applied: fields.number("applied"),
-        last: fields.number("last"),
+        last,
         log,
         members: Members::read(fields.inner("peers")),
         causes: fields.causes(),
