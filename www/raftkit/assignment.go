@@ -165,6 +165,10 @@ func (s *Server) compare(assignment int) {
 	}
 	s.isTouched = true
 	now := s.readNumbers(partsOf[assignment])
+	old := s.reported.numbers[votePart]
+	if old >= 0 && s.changed.numbers[votePart] == old && now[votePart] != old {
+		s.changed.by[clearPart].set(assignment)
+	}
 	for i, n := range now {
 		if n != s.changed.numbers[i] {
 			s.changed.numbers[i] = n
@@ -237,6 +241,11 @@ func (s *Server) assignments(l line, now numbers, isLogNew bool) line {
 			isNew = now[i] != s.reported.numbers[i]
 		case part(i) == cutPart:
 			isNew = isLogNew && causes[i].assignment != causes[logPart].assignment
+		case part(i) == clearPart:
+			// The vote comes earlier, so its assignment is gone unless it changed.
+			vote := causes[votePart].assignment
+			isSameTerm := now[termPart] == s.reported.numbers[termPart]
+			isNew = isSameTerm && vote != 0 && causes[i].assignment != vote
 		}
 		if !isNew {
 			causes[i].assignment = 0

@@ -14,13 +14,17 @@ const (
 	logPart
 	// cutPart is a log that became shorter.
 	cutPart
+	// clearPart is a vote that went away within its term, before another one came.
+	clearPart
 	partCount
 )
 
 // numberParts are the parts that are one number. They come first.
 const numberParts = int(logPart)
 
-var partNames = [partCount]string{"term", "vote", "leads", "commit", "applied", "log", "cut"}
+var partNames = [partCount]string{
+	"term", "vote", "leads", "commit", "applied", "log", "cut", "clear",
+}
 
 // numbers are the values of the first parts.
 type numbers [numberParts]int

@@ -670,3 +670,21 @@ fn a_refused_request_that_restarts_the_timer_is_named_unless_its_term_is_new() {
     );
     refuse(true).accuses_nobody();
 }
+
+#[test]
+fn a_vote_that_is_cleared_and_given_under_one_lock_names_what_cleared_it() {
+    let mut trace = cluster(3);
+    trace.stand(0);
+    trace.stand(1);
+    trace.ask(0, 2, true);
+    let rpc = trace.ask_only(1, 2);
+    let life = trace.servers[2].life;
+    trace.line(&format!(
+        "\"id\":2,\"life\":{life},\"term\":1,\"vote\":1,\"leads\":false,\"in\":\"RequestVote\",\
+         \"by\":{{\"vote\":\"raft.go:187\",\"clear\":\"raft.go:180\"}}"
+    ));
+    trace.answer(rpc, "\"Term\":1,\"VoteGranted\":true");
+    let (title, line, _) = trace.story();
+    assert_eq!(title, "S2 votes twice in term 1: for S0, then for S1");
+    assert_eq!(line, "raft.go:180 RequestVote");
+}

@@ -438,8 +438,21 @@ impl Story<'_> {
                 moment.code = Some(code);
             }
             self.blamed = first;
+        } else if self.names_clear(second) {
+            let by = self.cause(second);
+            let event = Event::ClearsVote { by };
+            let moment = self.cluster.moment(second, event, Field::Clear, false);
+            // It comes between the two votes.
+            self.moments.push((first, moment));
+            self.blamed = first;
         }
         self.proof(second, Event::Votes { to: id(then) }, Field::Vote);
+    }
+
+    /// Whether a state line tells that one lock covers the end of a vote and the next vote.
+    fn names_clear(&self, number: u32) -> bool {
+        let state = self.cluster.steps.get(number).and_then(Step::state);
+        state.is_some_and(|state| state.causes.assignment(Field::Clear).is_some())
     }
 
     /// The state and the code that cleared a vote under the lock that gave it. Then only the answer

@@ -570,6 +570,8 @@ pub(crate) enum Field {
     Log,
     /// What made the log shorter.
     Cut,
+    /// What cleared a vote within its term, before the next one was given.
+    Clear,
 }
 
 impl Field {
@@ -582,6 +584,7 @@ impl Field {
             Self::Applied => "applied",
             Self::Log => "log",
             Self::Cut => "cut",
+            Self::Clear => "clear",
         }
     }
 }

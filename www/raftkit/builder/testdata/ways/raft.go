@@ -90,6 +90,10 @@ func (rf *Raft) changeAll() {
 		copied := *part
 		copied.votedFor = 3
 	})
+	rf.locked(func() {
+		rf.votedFor = -1 // by: clear
+		rf.votedFor = 1  // by: vote
+	})
 	rf.changeHeads()
 	rf.changeSwitches()
 	rf.changeNumbers()
