@@ -402,6 +402,37 @@ fn a_message_of_a_former_leader_may_leave_late() {
 }
 
 #[test]
+fn without_a_field_for_the_commit_index_it_may_pass_entries_of_old_terms() {
+    let mut trace = cluster(3);
+    trace.line(r#""kit":{"term":"term","vote":"vote","log":"log"}"#);
+    trace.elect(0, &[1, 2]);
+    trace.command(0);
+    trace.append(0, 1);
+    trace.elect(1, &[2]);
+    trace.command(1);
+    trace.append(1, 2);
+    // The leader commits both entries at once, and its service takes one after the other.
+    trace.commit(1, 1);
+    trace.wait(1).commit(1, 2);
+    trace.accuses_nobody();
+}
+
+#[test]
+fn an_old_log_does_not_stand_for_one_that_cannot_be_read() {
+    let mut trace = working();
+    trace.command(0);
+    // S1 has got an entry of term 2, and the kit counts its log wrong.
+    let life = trace.servers[1].life;
+    trace.line(&format!(
+        "\"id\":1,\"life\":{life},\"term\":3,\"vote\":1,\"leads\":false,\"last\":2,\
+         \"log\":[[-1,1],[2,2]]"
+    ));
+    (trace.servers[1].term, trace.servers[1].log) = (3, vec![1, 1, 2]);
+    trace.ask(1, 0, true);
+    trace.accuses_nobody();
+}
+
+#[test]
 fn a_server_may_wait_for_the_candidate_that_it_voted_for() {
     let mut trace = cluster(3);
     trace.stand(1);

@@ -90,6 +90,10 @@ func (rf *Raft) changeAll() {
 		copied := *part
 		copied.votedFor = 3
 	})
+	rf.locked(func() {
+		rf.votedFor = -1 // by: clear
+		rf.votedFor = 1  // by: vote
+	})
 	rf.changeHeads()
 	rf.changeSwitches()
 	rf.changeNumbers()
@@ -158,6 +162,17 @@ func (rf *Raft) changeNumbers() {
 		for range 3 {
 			rf.commitIndex.Add(1) // by: commit
 		}
+	})
+	rf.locked(func() {
+		applied := (*int32)(&rf.lastApplied)
+		atomic.StoreInt32(applied, 6) // by: applied
+		again := (*int32)(&rf.lastApplied)
+		atomic.LoadInt32(again)
+	})
+	rf.locked(func() { atomic.StoreInt32((*int32)(&rf.lastApplied), 7) }) // by: applied
+	rf.locked(func() {
+		vote := &rf.votedFor
+		*vote = 4 // by: vote
 	})
 }
 
