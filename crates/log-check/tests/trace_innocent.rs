@@ -433,6 +433,21 @@ fn an_old_log_does_not_stand_for_one_that_cannot_be_read() {
 }
 
 #[test]
+fn a_server_that_saves_its_applied_index_may_go_on_after_it() {
+    let mut trace = working();
+    trace.apply(1, 1, 101);
+    trace.kill(1);
+    trace.servers[1].life = 9;
+    trace.line(r#""start":1,"life":9,"of":3"#);
+    trace.line(r#""id":1,"life":9,"term":1,"commit":2,"applied":1,"last":2,"log":[[1,1]]"#);
+    trace.wait(10).apply(1, 2, 102);
+    trace.accuses_nobody();
+    // Newer testers have a service that forgets.
+    trace.print("apply error: server 1 apply out of order, expected index 1, got 2");
+    assert_eq!(trace.story().0, "S1 applies entry 2 without entry 1");
+}
+
+#[test]
 fn a_server_may_wait_for_the_candidate_that_it_voted_for() {
     let mut trace = cluster(3);
     trace.stand(1);

@@ -53,7 +53,7 @@ impl Cluster {
         (service.last, service.step) = (Some(index), step);
         service.jump.take_if(|jump| index > *jump);
         // In a new life, all entries after the snapshot come again.
-        let is_new = old.jump.is_none() && old.snapshot == 0 && begins_at_one;
+        let is_new = old.jump.is_none() && old.snapshot == 0 && begins_at_one && !old.is_restored;
         let Some(last) = old.last.or(is_new.then_some(0)) else {
             return;
         };

@@ -324,6 +324,7 @@ impl Cluster {
             let promised = &mut server.promises.vote;
             promised.take_if(|(term, to, _)| now.term == *term && voted != Some(*to));
         }
+        server.service.is_restored |= !server.has_spoken && state.applied > Some(0);
         server.has_spoken = true;
         let is_new_term = old.as_ref().is_none_or(|old| old.term != now.term);
         server.state = Some(now);

@@ -145,6 +145,8 @@ pub(super) struct Service {
     pub(super) step: u32,
     /// The last index of any snapshot that it may have.
     pub(super) snapshot: u64,
+    /// Whether this life began with an applied index. Then the service may have kept its state.
+    pub(super) is_restored: bool,
 }
 
 /// One server of a group, with all its lives.
