@@ -136,6 +136,16 @@ fn nothing_is_taken_away_for_good_before_a_person_was_asked_twice() {
 }
 
 #[test]
+fn a_students_server_0_is_not_the_scheduler() {
+    let (mut frame, store) = (frame(1_000), StoreId::new(0));
+    (frame.stores[0].id, frame.stores[0].life) = (store, Life::Crashed);
+    let start = page(frame).availability(commands::START.on(store));
+    assert!(start.is_ok(), "{start:?}");
+    let said = variants::action_on_servers(&Action::Crash { store });
+    assert_eq!(said.args, [("store", "S0".into())]);
+}
+
+#[test]
 fn a_pause_ends_by_the_same_button() {
     let mut frame = scheduled();
     let pause = page(frame.clone()).availability(commands::PAUSE.on(S1));

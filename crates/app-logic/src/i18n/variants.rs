@@ -617,16 +617,36 @@ pub fn ways(shut: &[Way], opened: &[Way]) -> Sentence {
         let ends = |(from, to): &Way| [*from, *to].contains(&StoreId::SCHEDULER);
         !ways.is_empty() && ways.iter().all(ends)
     };
-    let way = |(from, to): &Way| format!("{from} → {to}");
     match shut {
         [] if of_scheduler(opened) => Sentence::plain("done-join-scheduler"),
-        [] => Sentence::plain("done-unblock"),
         shut if of_scheduler(shut) => Sentence::plain("done-cut-scheduler"),
-        shut => {
-            let ways: Vec<String> = shut.iter().map(way).collect();
-            Sentence::plain("done-block").with("ways", ways.join(", "))
-        }
+        shut => ways_of_servers(shut),
     }
+}
+
+/// Like [`ways`] for a student's servers, where number 0 is a server and not the scheduler.
+#[must_use]
+pub fn ways_of_servers(shut: &[Way]) -> Sentence {
+    let way = |(from, to): &Way| format!("{from} → {to}");
+    let ways: Vec<String> = shut.iter().map(way).collect();
+    match shut {
+        [] => Sentence::plain("done-unblock"),
+        _ => Sentence::plain("done-block").with("ways", ways.join(", ")),
+    }
+}
+
+/// Like [`action`] for a student's servers.
+#[must_use]
+pub fn action_on_servers(done: &Action) -> Sentence {
+    let mut sentence = action(done);
+    let stores = sentence
+        .args
+        .iter_mut()
+        .filter(|(name, _)| *name == "store");
+    for ((_, name), store) in stores.zip(done.store()) {
+        *name = store.to_string().into();
+    }
+    sentence
 }
 
 /// What the user did to a message.

@@ -104,10 +104,11 @@ impl State {
     /// is late only briefly counts as running.
     #[must_use]
     pub fn life(&self, machine: StoreId) -> Option<Life> {
-        let life = match machine {
-            StoreId::SCHEDULER => self.scheduler(),
-            store => self.store(store).map(|store| &store.life),
-        }?;
+        // Among a student's servers, the scheduler's number is that of the first server.
+        let life = match self.store(machine) {
+            Some(store) => &store.life,
+            None => self.scheduler().filter(|_| machine == StoreId::SCHEDULER)?,
+        };
         let is_late = self
             .late_stores
             .get(&machine)

@@ -59,11 +59,13 @@ pub(super) fn moments(cx: ViewContext<'_>, view: &View<'_>) -> Html {
 fn disc(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html> {
     let frame = cx.state.frame.as_ref()?;
     let (mark, words, class) = match &line.what {
-        What::Action(action) => (
-            action_mark(action),
-            variants::action(action),
-            "ln-mark is-yours",
-        ),
+        What::Action(action) => {
+            let words = match cx.state.watched {
+                Some(_) => variants::action_on_servers(action),
+                None => variants::action(action),
+            };
+            (action_mark(action), words, "ln-mark is-yours")
+        }
         What::Fact(fact) => {
             let mark = Mark {
                 store: Some(fact.store),
@@ -73,7 +75,10 @@ fn disc(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html> {
             (mark, facts::sentence(fact, frame), "ln-mark")
         }
         What::Ways { shut, opened } => {
-            let words = variants::ways(shut, opened);
+            let words = match cx.state.watched {
+                Some(_) => variants::ways_of_servers(shut),
+                None => variants::ways(shut, opened),
+            };
             (above("partition"), words, "ln-mark is-yours")
         }
         What::Skipped(_) | What::Late(_) => return None,
