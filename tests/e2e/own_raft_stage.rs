@@ -62,7 +62,7 @@ async fn the_lesson_leads_from_a_vote_to_its_reason_and_to_the_wrong_line() -> R
         says(&page, "own-faults", "test_test.go").await?;
         page.click(&by("own-why").with("topic", "vote")).await?;
         says(&page, "own-answer-why", "although its log is newer").await?;
-        page.click(&by("own-evidence")).await?;
+        page.find(&by("own-evidence")).await?.click().await?;
         says(&page, "own-answer-why", r#""call":"RequestVote""#).await?;
         for (line, guess) in [
             ("rf.mu.Lock()", "missed"),

@@ -6,7 +6,10 @@ use std::collections::BTreeSet;
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 use tests::harness::{Kind, PATIENCE, Page, beside, by, until};
-use types::frame::{Frame, Life};
+use types::{
+    frame::{Frame, Life, StoreFrame},
+    raft::Role,
+};
 
 use crate::{
     own_log::{DROP, FREE_TEXT, REPLACED},
@@ -195,7 +198,15 @@ async fn disturbed(
 
 /// A change of several voters: the choice, and while two configurations count.
 async fn joint(page: &Page, look: &mut impl AsyncFnMut(&str, &str) -> Result<()>) -> Result<()> {
-    page.leader().await?;
+    // Stores that come back from a partition can end the leader's term.
+    let is_calm = |frame: &Frame| {
+        let leader = frame.stores.iter().find(|one| one.role == Role::Leader)?;
+        let state = |one: &StoreFrame| (one.leader, one.term, one.applied);
+        let wanted = (Some(leader.id), leader.term, leader.last.index);
+        let mut others = frame.stores.iter().filter(|one| one.id != leader.id);
+        (frame.cut.is_empty() && others.all(|one| state(one) == wanted)).then_some(())
+    };
+    page.frame_with("all follow one leader", is_calm).await?;
     for key in ["j", "4", "5"] {
         press(page, key).await?;
     }
