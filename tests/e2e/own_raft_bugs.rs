@@ -161,7 +161,7 @@ const TIMER_ALWAYS_RESTARTS: Mistake = Mistake {
 const OLD_ANSWERS_COUNT: Mistake = Mistake {
     file: RAFT,
     part: "Figure8Unreliable3C",
-    runs: 4,
+    runs: 12,
     changes: &[(
         "rf.state != leader || rf.currentTerm != args.Term",
         "rf.state != leader",
