@@ -112,6 +112,10 @@ impl Page {
                 return Ok(None);
             };
             self.open_fold(selector).await?;
+            // A driver does not scroll to what is under a bar at the edge of its panel.
+            if refusal.borrow().contains("intercepted") {
+                element.scroll_into_view().await.ok();
+            }
             // The page may replace the element between two commands.
             Ok(element
                 .click()
