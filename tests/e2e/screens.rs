@@ -127,7 +127,7 @@ async fn walk(page: &Page, mut look: impl AsyncFnMut(&str, &str) -> Result<()>) 
     look("search", ".dialog").await?;
     press(page, ESCAPE).await?;
     own_logs(page, &mut look).await?;
-    for entry in ["menu-new-cluster", "menu-reset"] {
+    for entry in ["menu-workload", "menu-new-cluster", "menu-reset"] {
         page.click(&by("cluster-menu")).await?;
         page.click(&by(entry)).await?;
         page.find(&by("dialog")).await?;
