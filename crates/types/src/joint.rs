@@ -7,6 +7,7 @@ use crate::{
     id::{PeerId, RegionId, StoreId},
     raft::ConfState,
     scheduler::OperatorStep,
+    sorted::SortedSet,
     store::{PeerMeta, Region},
 };
 
@@ -23,9 +24,8 @@ impl JointVoters {
     pub fn of(members: &ConfState, region: &Region) -> Option<Self> {
         let stores = |peers: &[PeerId]| {
             let on = |peer: &PeerId| region.peer(*peer).map(|peer| peer.store);
-            let mut stores: Vec<StoreId> = peers.iter().filter_map(on).collect();
-            stores.sort_unstable();
-            stores
+            let stores: SortedSet<StoreId> = peers.iter().filter_map(on).collect();
+            stores.into_iter().collect()
         };
         members.is_joint().then(|| Self {
             old: stores(&members.outgoing),
@@ -43,9 +43,7 @@ impl Frame {
         let Some(from) = regions.find(|one| one.region.id == region) else {
             return Vec::new();
         };
-        let mut voters = voters.to_vec();
-        voters.sort_unstable();
-        voters.dedup();
+        let voters: SortedSet<StoreId> = voters.iter().copied().collect();
         let mut last = self.last_id(&from.region);
         let add = |store: &StoreId| {
             let peer = match from.region.peer_on(*store) {

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::{
     commands,
     i18n::verdicts,
-    state::page::Tool,
+    state::{decimals::px, page::Tool},
     update::{Msg, OwnRaftMsg, PastMsg},
     view::{
         button::icon_button,
@@ -152,7 +152,7 @@ fn timeline(cx: ViewContext<'_>) -> Html {
     let stores = cx.state.stores().len();
     html! {
         <section id="dock" class="dock" data-testid="dock" aria-label={cx.t("dock-label")}
-            style={format!("--lanes:{stores};--lane:{}px", log::lane(cx))}>
+            style={format!("--lanes:{stores};--lane:{}px", px(log::lane(cx)))}>
             <div class="dk-panel">
                 <div class="dk-head">
                     <b>{ cx.t("timeline-title") }</b>{ lanes::controls(cx) }
