@@ -4,7 +4,7 @@
 use anyhow::{Result, ensure};
 use app_logic::{
     commands::{CLOCK, CRASH_LATER, Command, ON_LINKS, START_WORKLOAD, STOP_WORKLOAD},
-    state::{links::Links, permission::PERMISSIONS},
+    state::links::Links,
 };
 use cluster::{
     ExternalInput, Recording, Server,
@@ -12,7 +12,7 @@ use cluster::{
 };
 use mutants::RULE_REGISTRIES;
 use tests::harness::{PATIENCE, Page, beside, by, until};
-use types::id::StoreId;
+use types::{id::StoreId, permission::PERMISSIONS};
 
 use crate::rows::{follower, press};
 

@@ -3,19 +3,63 @@
 //! The worker reads the file of a lesson and follows a live cluster. The page passes messages
 //! between the worker and the conductor without reading them.
 
-use serde::{Deserialize, Serialize};
+use std::fmt;
+
+use serde::{
+    Deserialize, Deserializer, Serialize,
+    de::{Error, MapAccess, Visitor, value::MapAccessDeserializer},
+};
 use types::action::Action;
 
 use crate::{AskId, course::CourseTest};
 
-/// A text in both languages.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+/// A text in both languages. If a file has only one, as `text = "…"` or `text.zh = "…"`, it stands
+/// for both.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Text {
     /// English.
     pub en: String,
     /// 简体中文.
     pub zh: String,
+}
+
+impl<'de> Deserialize<'de> for Text {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        match deserializer.is_human_readable() {
+            true => deserializer.deserialize_any(TextVisitor),
+            false => Deserialize::deserialize(deserializer).map(|(en, zh)| Self { en, zh }),
+        }
+    }
+}
+
+struct TextVisitor;
+
+impl<'de> Visitor<'de> for TextVisitor {
+    type Value = Text;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a text, or texts for `en` and `zh`")
+    }
+
+    fn visit_str<E: Error>(self, text: &str) -> Result<Text, E> {
+        let (en, zh) = (text.to_owned(), text.to_owned());
+        Ok(Text { en, zh })
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, table: A) -> Result<Text, A::Error> {
+        #[derive(Deserialize)]
+        #[serde(deny_unknown_fields)]
+        struct Languages {
+            en: Option<String>,
+            zh: Option<String>,
+        }
+        let Languages { en, zh } = Deserialize::deserialize(MapAccessDeserializer::new(table))?;
+        match (en, zh) {
+            (Some(en), Some(zh)) => Ok(Text { en, zh }),
+            (Some(only), None) | (None, Some(only)) => self.visit_str(&only),
+            (None, None) => Err(Error::missing_field("en")),
+        }
+    }
 }
 
 /// The description of a lesson.

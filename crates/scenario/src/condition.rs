@@ -88,6 +88,8 @@ enum Test {
     Writes(StoreId),
     /// One of these invariants was broken.
     Broken(Vec<Invariant>),
+    /// All tests of one of these groups hold: `a and b or c`.
+    Any(Vec<Vec<Test>>),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -160,7 +162,32 @@ fn parts(text: &str) -> Result<(u64, u64, Test), String> {
         }
         None => (0, text),
     };
-    Ok((lasts_ms, limit_ms, test(text.trim())?))
+    Ok((lasts_ms, limit_ms, alternatives(text)?))
+}
+
+/// `TEST and TEST or TEST`; `and` binds more tightly.
+fn alternatives(text: &str) -> Result<Test, String> {
+    let all = |text| split(text, " and ").into_iter().map(test).collect();
+    let groups = split(text, " or ").into_iter().map(all);
+    let groups: Vec<Vec<Test>> = groups.collect::<Result<_, String>>()?;
+    Ok(match groups.concat().as_slice() {
+        [only] => only.clone(),
+        _ => Test::Any(groups),
+    })
+}
+
+/// Splits a text at a word, but not between brackets: `op(tea or milk)` names one value.
+fn split<'a>(text: &'a str, word: &str) -> Vec<&'a str> {
+    let (mut parts, mut begin, mut is_inside) = (Vec::new(), 0, false);
+    for (at, letter) in text.char_indices() {
+        is_inside = letter == '(' || (is_inside && letter != ')');
+        if !is_inside && at >= begin && text[at..].starts_with(word) {
+            parts.push(text[begin..at].trim());
+            begin = at + word.len();
+        }
+    }
+    parts.push(text[begin..].trim());
+    parts
 }
 
 #[expect(clippy::too_many_lines, reason = "a table of all conditions")]
@@ -308,100 +335,126 @@ fn invariants(text: &str) -> Result<Vec<Invariant>, String> {
 impl Condition {
     /// Whether it is about a broken invariant.
     #[must_use]
-    pub const fn is_of_violation(&self) -> bool {
-        matches!(self.test, Test::Broken(_))
+    pub fn is_of_violation(&self) -> bool {
+        self.tests().any(|test| matches!(test, Test::Broken(_)))
     }
 
     /// Whether only the checker of the clients' history can tell.
     pub(crate) fn is_of_history(&self) -> bool {
-        matches!(&self.test, Test::Broken(all) if all.contains(&Invariant::Linearizable))
+        let mut tests = self.tests();
+        tests
+            .any(|test| matches!(test, Test::Broken(all) if all.contains(&Invariant::Linearizable)))
     }
 
     /// The stores that it names.
     pub(crate) fn stores(&self) -> Vec<StoreId> {
-        match &self.test {
-            Test::Leads(on, _)
-            | Test::Campaigns(on)
-            | Test::Disks(.., on)
-            | Test::Down(on)
-            | Test::Up(on)
-            | Test::Stopped(on)
-            | Test::Members(_, on)
-            | Test::Peers(_, on) => on.clone(),
-            Test::Partition(groups) => groups.concat(),
-            Test::Match(one, other, _) | Test::Sends(one, other) => vec![*one, *other],
-            Test::Number(_, on, _) | Test::Fetches(on) | Test::Writes(on) => vec![*on],
-            Test::Leaders(_)
-            | Test::SplitVote
-            | Test::Write(..)
-            | Test::Read(..)
-            | Test::Whole
-            | Test::SameLogs
-            | Test::Regions(_)
-            | Test::Joint(_)
-            | Test::Version(..)
-            | Test::Held(_)
-            | Test::Broken(_) => Vec::new(),
-        }
+        self.test.stores()
     }
 
     /// Whether it holds at the moment of a frame, no matter for how long.
     #[must_use]
-    #[expect(clippy::too_many_lines, reason = "a table of all conditions")]
     pub fn holds(&self, frame: &Frame) -> bool {
+        self.test.holds(frame)
+    }
+
+    /// Its test, and those that `and` and `or` combine.
+    fn tests(&self) -> impl Iterator<Item = &Test> {
+        let groups = match &self.test {
+            Test::Any(groups) => groups.as_slice(),
+            _ => &[],
+        };
+        std::iter::once(&self.test).chain(groups.iter().flatten())
+    }
+}
+
+impl Test {
+    fn stores(&self) -> Vec<StoreId> {
+        match self {
+            Self::Any(groups) => groups.iter().flatten().flat_map(Self::stores).collect(),
+            Self::Leads(on, _)
+            | Self::Campaigns(on)
+            | Self::Disks(.., on)
+            | Self::Down(on)
+            | Self::Up(on)
+            | Self::Stopped(on)
+            | Self::Members(_, on)
+            | Self::Peers(_, on) => on.clone(),
+            Self::Partition(groups) => groups.concat(),
+            Self::Match(one, other, _) | Self::Sends(one, other) => vec![*one, *other],
+            Self::Number(_, on, _) | Self::Fetches(on) | Self::Writes(on) => vec![*on],
+            Self::Leaders(_)
+            | Self::SplitVote
+            | Self::Write(..)
+            | Self::Read(..)
+            | Self::Whole
+            | Self::SameLogs
+            | Self::Regions(_)
+            | Self::Joint(_)
+            | Self::Version(..)
+            | Self::Held(_)
+            | Self::Broken(_) => Vec::new(),
+        }
+    }
+
+    #[expect(clippy::too_many_lines, reason = "a table of all conditions")]
+    fn holds(&self, frame: &Frame) -> bool {
         let running = || frame.stores.iter().filter(|store| runs(store));
         let of = |id: &StoreId| frame.stores.iter().find(|store| store.id == *id);
         let leading = || running().filter(|store| store.role == Role::Leader);
         let count = |count: usize| u64::try_from(count).unwrap_or(u64::MAX);
-        match &self.test {
-            Test::Leads(stores, term) => leading().any(|store| {
+        match self {
+            Self::Any(groups) => {
+                let mut groups = groups.iter();
+                groups.any(|all| all.iter().all(|test| test.holds(frame)))
+            }
+            Self::Leads(stores, term) => leading().any(|store| {
                 let is_term = term.is_none_or(|term| term.admits(store.term.get()));
                 is_term && stores.contains(&store.id)
             }),
-            Test::Leaders(wanted) => wanted.admits(count(leading().count())),
-            Test::Campaigns(stores) => running().any(|store| {
+            Self::Leaders(wanted) => wanted.admits(count(leading().count())),
+            Self::Campaigns(stores) => running().any(|store| {
                 let asks = matches!(store.role, Role::Candidate | Role::PreCandidate);
                 asks && stores.contains(&store.id)
             }),
-            Test::SplitVote => is_split_vote(frame),
-            Test::Disks(index, term, comparison, on) => {
+            Self::SplitVote => is_split_vote(frame),
+            Self::Disks(index, term, comparison, on) => {
                 let holding = frame
                     .stores
                     .iter()
                     .filter(|store| holds(store, *index, *term));
                 is_set(holding.map(|store| store.id), *comparison, on)
             }
-            Test::Match(leader, follower, wanted) => of(leader).is_some_and(|leader| {
+            Self::Match(leader, follower, wanted) => of(leader).is_some_and(|leader| {
                 let mut progress = leader.progress.iter();
                 let of_follower = progress.find(|(store, ..)| store == follower);
                 of_follower.is_some_and(|(_, matched, _)| wanted.admits(matched.get()))
             }),
-            Test::Number(field, store, wanted) => {
+            Self::Number(field, store, wanted) => {
                 of(store).is_some_and(|store| wanted.admits(field.of(store)))
             }
-            Test::Write(value, wanted) => {
+            Self::Write(value, wanted) => {
                 let wrote = write(frame, value);
                 wrote.is_some_and(|one| outcome_of(&one.state) == *wanted)
             }
-            Test::Read(key, wanted) => read(frame, key).is_some_and(|one| match wanted {
+            Self::Read(key, wanted) => read(frame, key).is_some_and(|one| match wanted {
                 Ok(wanted) => outcome_of(&one.state) == *wanted,
                 Err(value) => is_answer(&one.state, value.as_deref()),
             }),
-            Test::Partition(groups) => sorted_groups(frame.cut.clone()) == *groups,
-            Test::Whole => frame.cut.is_empty() && frame.blocked.is_empty(),
-            Test::Down(stores) => stores
+            Self::Partition(groups) => sorted_groups(frame.cut.clone()) == *groups,
+            Self::Whole => frame.cut.is_empty() && frame.blocked.is_empty(),
+            Self::Down(stores) => stores
                 .iter()
                 .all(|id| of(id).is_some_and(|store| is_down(&store.life))),
-            Test::Up(stores) => stores.iter().all(|id| of(id).is_some_and(runs)),
-            Test::Stopped(stores) => stores
+            Self::Up(stores) => stores.iter().all(|id| of(id).is_some_and(runs)),
+            Self::Stopped(stores) => stores
                 .iter()
                 .all(|id| of(id).is_some_and(|store| matches!(store.life, Life::Stopped(_)))),
-            Test::SameLogs => {
+            Self::SameLogs => {
                 let mut logs = running().filter(|store| store.peer.is_some());
                 let first = logs.next();
                 first.is_some_and(|first| logs.all(|store| is_same_log(first, store)))
             }
-            Test::Members(region, stores) => {
+            Self::Members(region, stores) => {
                 let mut regions = frame.regions.iter().map(|one| &one.region);
                 let region = regions.find(|one| one.id == *region);
                 region.is_some_and(|region| {
@@ -409,35 +462,35 @@ impl Condition {
                     is_set(on, Comparison::Equal, stores)
                 })
             }
-            Test::Joint(region) => {
+            Self::Joint(region) => {
                 let mut regions = frame.regions.iter();
                 regions.any(|one| one.region.id == *region && one.joint.is_some())
             }
-            Test::Peers(comparison, stores) => {
+            Self::Peers(comparison, stores) => {
                 let with_peer = frame.stores.iter().filter(|store| store.peer.is_some());
                 is_set(with_peer.map(|store| store.id), *comparison, stores)
             }
-            Test::Regions(wanted) => wanted.admits(count(frame.regions.len())),
-            Test::Version(region, wanted) => {
+            Self::Regions(wanted) => wanted.admits(count(frame.regions.len())),
+            Self::Version(region, wanted) => {
                 let mut regions = frame.regions.iter().map(|one| &one.region);
                 let region = regions.find(|one| one.id == *region);
                 region.is_some_and(|region| wanted.admits(region.epoch.version))
             }
-            Test::Fetches(store) => frame.messages.iter().any(|message| {
+            Self::Fetches(store) => frame.messages.iter().any(|message| {
                 let is_snapshot =
                     matches!(message.kind, MessageKind::Snapshot | MessageKind::Chunk);
                 is_snapshot && message.to == *store
             }),
-            Test::Sends(from, to) => frame.messages.iter().any(|message| {
+            Self::Sends(from, to) => frame.messages.iter().any(|message| {
                 let is_right = message.from == *from && message.to == *to;
                 is_right && matches!(message.detail, MessageDetail::Entries(..))
             }),
-            Test::Held(wanted) => {
+            Self::Held(wanted) => {
                 let held = frame.messages.iter().filter(|message| is_held(message));
                 wanted.admits(count(held.count()))
             }
-            Test::Writes(store) => of(store).is_some_and(|store| store.writing.is_some()),
-            Test::Broken(invariants) => invariants.iter().any(|one| is_broken(frame, *one)),
+            Self::Writes(store) => of(store).is_some_and(|store| store.writing.is_some()),
+            Self::Broken(invariants) => invariants.iter().any(|one| is_broken(frame, *one)),
         }
     }
 }

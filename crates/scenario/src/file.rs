@@ -7,9 +7,13 @@ use serde::{
     Deserialize, Deserializer,
     de::{DeserializeSeed, Error, MapAccess, Visitor},
 };
-use types::settings::{SettingError, SettingSpec, Settings};
+use toml::Spanned;
+use types::{
+    permission::{self, Permission},
+    settings::{SettingError, SettingSpec, Settings},
+};
 
-use crate::{Condition, Line};
+use crate::{Condition, Goal, Line};
 
 /// A prepared run, and what there is to learn from it.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -18,7 +22,16 @@ pub struct Scenario {
     /// Settings that differ from the usual ones, by name.
     #[serde(default, deserialize_with = "read_changes")]
     pub settings: Changes,
+    /// The heading above the stage.
+    pub title: Option<Text>,
+    /// A sentence below the title: what to notice, or the task.
+    pub caption: Option<Text>,
+    /// What makes an exercise of it: the text of a valid [`Goal`].
+    pub goal: Option<String>,
+    /// What the reader may do: a valid text for [`Permission::read_all`]. Absent for everything.
+    pub allow: Option<String>,
     /// What happens before the run is shown.
+    #[serde(default)]
     pub before: Vec<Line>,
     /// How a scene goes on after the moment that it is about. The page plays it.
     #[serde(default)]
@@ -28,6 +41,24 @@ pub struct Scenario {
     /// The steps of the lesson, in order.
     #[serde(default)]
     pub steps: Vec<Step>,
+    /// Where each line of `before` and then of `after` is in the file, counted from 1.
+    #[serde(skip)]
+    pub line_numbers: Vec<u32>,
+}
+
+/// The scripts of a scene as they are written.
+#[derive(Deserialize)]
+struct Written {
+    #[serde(default)]
+    before: Vec<Spanned<String>>,
+    #[serde(default)]
+    after: Vec<Spanned<String>>,
+}
+
+/// The number of the line with this byte of a text, counted from 1.
+pub(crate) fn line_at(text: &str, at: usize) -> u32 {
+    let before = text.bytes().take(at);
+    before.fold(1, |line, byte| line + u32::from(byte == b'\n'))
 }
 
 /// Changed settings, by name; values as in links, so that choices can be named.
@@ -168,7 +199,7 @@ pub enum ReadError {
         /// The name of the file.
         file: String,
         /// The line with the mistake, counted from 1.
-        line: usize,
+        line: u32,
         /// What is wrong there.
         problem: String,
     },
@@ -177,10 +208,9 @@ pub enum ReadError {
 impl ReadError {
     /// A mistake at this byte of the file.
     pub(crate) fn at(file: &str, text: &str, at: usize, problem: impl fmt::Display) -> Self {
-        let before = text.as_bytes().iter().take(at);
         Self::Mistake {
             file: file.to_owned(),
-            line: 1 + before.filter(|byte| **byte == b'\n').count(),
+            line: line_at(text, at),
             problem: problem.to_string(),
         }
     }
@@ -194,7 +224,8 @@ impl ReadError {
 
 /// Where a scenario has a mistake.
 enum Location {
-    Settings,
+    /// A key at the top of the file.
+    Key(&'static str),
     Lesson,
     /// A step, counted from 0.
     Step(usize),
@@ -213,7 +244,12 @@ impl Location {
             steps.nth(nth).map_or(0, |(at, _)| at)
         };
         match self {
-            Self::Settings => after(0, "settings"),
+            Self::Key(key) => {
+                let lines = text.split_inclusive('\n');
+                let before = lines.take_while(|line| !line.trim_start().starts_with(key));
+                let at = before.map(str::len).sum();
+                if at < text.len() { at } else { after(0, key) }
+            }
             Self::Lesson => text.find("[lesson]").unwrap_or_else(|| step(0)),
             Self::Step(nth) => step(*nth),
             Self::Restart(nth) => after(step(*nth), "restart"),
@@ -229,8 +265,11 @@ impl Scenario {
     ///
     /// [`ReadError`] names the file and the line.
     pub fn read(file: &str, text: &str) -> Result<Self, ReadError> {
-        let scenario: Self =
-            toml::from_str(text).map_err(|error| ReadError::toml(file, text, &error))?;
+        let mistake = |error| ReadError::toml(file, text, &error);
+        let mut scenario: Self = toml::from_str(text).map_err(mistake)?;
+        let Written { before, after } = toml::from_str(text).map_err(mistake)?;
+        let lines = before.iter().chain(&after);
+        scenario.line_numbers = lines.map(|line| line_at(text, line.span().start)).collect();
         scenario
             .check_parts()
             .map_err(|(part, problem)| ReadError::at(file, text, part.find(text), problem))?;
@@ -251,7 +290,8 @@ impl Scenario {
             Ok(settings) => Ok(settings.stores),
             Err(error) => Err((part, error.to_string())),
         };
-        let mut count = stores(&Changes::new(), Location::Settings)?;
+        let mut count = stores(&Changes::new(), Location::Key("settings"))?;
+        self.check_exercise(count)?;
         check_stores(None, self.before.iter().chain(&self.after), count)?;
         for (nth, step) in self.steps.iter().enumerate() {
             if let Some(problem) = step.problem() {
@@ -267,6 +307,28 @@ impl Scenario {
             check_stores(Some(nth), lines.chain(&step.expect), count)?;
         }
         Ok(())
+    }
+
+    fn check_exercise(&self, stores: u64) -> Result<(), (Location, String)> {
+        let wrong = |key, problem| Err((Location::Key(key), problem));
+        let allowed = self.allow.as_deref().map(Permission::read_all);
+        if allowed == Some(None) {
+            return wrong("allow", format!("the words are {}", permission::WORDS));
+        }
+        let goal = match self.goal.as_deref().map(Goal::read) {
+            None => return Ok(()),
+            Some(Err(problem)) => return wrong("goal", problem),
+            Some(Ok(goal)) => goal,
+        };
+        if self.lesson.is_some() {
+            return wrong("goal", "a lesson has `until` in place of `goal`".to_owned());
+        }
+        let may_add = allowed.flatten();
+        let may_add = may_add.is_none_or(|all| all.contains(&Permission::Stores));
+        match goal.stores().iter().find(|store| store.get() > stores) {
+            Some(store) if !may_add => wrong("goal", format!("there is no {store}")),
+            _ => Ok(()),
+        }
     }
 
     /// The settings of its cluster, with later changes.

@@ -9,14 +9,10 @@ use protocol::{
 };
 use types::{frame::Frame, id::StoreId, time::VirtualTime};
 
-use crate::{Condition, Line, Progress, condition::limit_us};
+use crate::{Goal, Line, Progress, condition::limit_us};
 
 /// At most this many lines wait for a condition or for time to pass.
 const WAITING_MAX: usize = 20;
-/// A goal has at most this many conditions.
-const CONDITIONS_MAX: usize = 20;
-/// Before a condition that must always hold.
-const ALWAYS: &str = "always ";
 
 /// The requests of the page around an embed.
 #[derive(Debug, Default)]
@@ -26,6 +22,8 @@ pub struct Requests {
     early: Vec<(AskId, String)>,
     waiting: Vec<Waiting>,
     goal: Option<Goal>,
+    /// Whether the stores that the goal names were looked for in a frame.
+    is_goal_checked: bool,
 }
 
 /// A line that waits.
@@ -35,26 +33,6 @@ struct Waiting {
     line: Line,
     since: VirtualTime,
     progress: Progress,
-}
-
-/// What the reader should reach.
-#[derive(Debug, Default)]
-struct Goal {
-    /// These must hold together at the end.
-    reached: Vec<Condition>,
-    progress: Progress,
-    /// These must hold all the time, from their first time on.
-    always: Vec<Always>,
-    /// Whether a cluster was there to say which stores there are.
-    is_checked: bool,
-}
-
-/// A condition that must not break.
-#[derive(Debug)]
-struct Always {
-    condition: Condition,
-    /// Whether it has held. While a cluster starts, no store is up yet.
-    has_held: bool,
 }
 
 impl Requests {
@@ -96,7 +74,7 @@ impl Requests {
     pub fn goal(&mut self, text: &str) -> Vec<FromLesson> {
         match Goal::read(text) {
             Ok(goal) => {
-                self.goal = Some(goal);
+                (self.goal, self.is_goal_checked) = (Some(goal), false);
                 self.look()
             }
             Err(reason) => vec![FromLesson::Goal(GoalResult::Unreadable(reason))],
@@ -141,8 +119,9 @@ impl Requests {
             None => true,
         });
         self.waiting = waiting;
-        let goal = self.goal.as_mut().filter(|goal| !goal.is_checked);
-        if let Some(store) = goal.and_then(|goal| goal.check(frame)) {
+        let is_new = !std::mem::replace(&mut self.is_goal_checked, true);
+        let goal = self.goal.as_ref().filter(|_| is_new);
+        if let Some(store) = goal.and_then(|goal| missing(&goal.stores(), frame)) {
             // The reader may add it.
             let reason = format!("the goal names {store}, but there is no {store}");
             answers.push(FromLesson::Goal(GoalResult::Unreadable(reason)));
@@ -185,59 +164,6 @@ impl Waiting {
             ask: self.ask,
             result,
         }
-    }
-}
-
-impl Goal {
-    /// `leads(S3); always up(S1 S2 S3)`
-    fn read(text: &str) -> Result<Self, String> {
-        let mut goal = Self::default();
-        let parts: Vec<&str> = text.split(';').collect();
-        if parts.len() > CONDITIONS_MAX {
-            return Err(format!("a goal has at most {CONDITIONS_MAX} conditions"));
-        }
-        for part in parts {
-            let part = part.trim();
-            let read = |text: &str| {
-                let condition = Condition::try_from(text.trim().to_owned());
-                condition.map_err(|error| error.to_string())
-            };
-            match part.strip_prefix(ALWAYS) {
-                Some(rest) => goal.always.push(Always {
-                    condition: read(rest)?,
-                    has_held: false,
-                }),
-                None => goal.reached.push(read(part)?),
-            }
-        }
-        if goal.reached.is_empty() {
-            return Err("a goal needs a condition without `always`".to_owned());
-        }
-        Ok(goal)
-    }
-
-    /// The first store that it names and the cluster does not have.
-    fn check(&mut self, frame: &Frame) -> Option<StoreId> {
-        self.is_checked = true;
-        let always = self.always.iter().map(|always| &always.condition);
-        let stores = self
-            .reached
-            .iter()
-            .chain(always)
-            .flat_map(Condition::stores);
-        missing(&stores.collect::<Vec<StoreId>>(), frame)
-    }
-
-    fn look(&mut self, frame: &Frame) -> Option<GoalResult> {
-        for one in &mut self.always {
-            let holds = one.condition.holds(frame);
-            if one.has_held && !holds {
-                return Some(GoalResult::Missed);
-            }
-            one.has_held |= holds;
-        }
-        let is_reached = self.progress.have_held(&self.reached, frame);
-        is_reached.then_some(GoalResult::Reached)
     }
 }
 

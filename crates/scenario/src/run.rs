@@ -46,28 +46,19 @@ pub enum RunError {
         /// The conditions that did not hold at the end.
         missing: Vec<String>,
     },
+    /// A line of a file fails.
+    #[error("line {number}: {error}")]
+    Line {
+        /// Counted from 1.
+        number: u32,
+        error: Box<Self>,
+    },
     /// The run cannot be recorded.
     #[error("no recording: {reason}")]
     Recording {
         /// Why.
         reason: String,
     },
-}
-
-impl RunError {
-    /// The message, with the number of the line in the text of the scenario's file.
-    #[must_use]
-    pub fn in_file(&self, text: &str) -> String {
-        let line = match self {
-            Self::Misuse { line, .. } | Self::NothingThere { line } => Some(line),
-            Self::Waits { missing } => missing.first(),
-            Self::Settings(_) | Self::Recording { .. } => None,
-        };
-        match line.and_then(|line| text.find(line.as_str())) {
-            Some(at) => format!("line {}: {self}", 1 + text[..at].matches('\n').count()),
-            None => self.to_string(),
-        }
-    }
 }
 
 /// Carries out a scene, or the script before a lesson. Returns the whole run
@@ -85,8 +76,17 @@ pub fn run(
     let settings = scenario.settings(&Changes::new())?;
     let mut run = Run::new(settings, rule_registries);
     run.report = report;
+    let mut numbers = scenario.line_numbers.iter();
+    let mut carry_out = |run: &mut Run, line| {
+        let number = numbers.next().copied().unwrap_or_default();
+        let error = |error| RunError::Line {
+            number,
+            error: Box::new(error),
+        };
+        run.carry_out(line).map_err(error)
+    };
     for line in &scenario.before {
-        run.carry_out(line)?;
+        carry_out(&mut run, line)?;
     }
     let Frame { event, now, .. } = run.frame();
     if !scenario.after.is_empty() {
@@ -94,7 +94,7 @@ pub fn run(
         run.sim.run_until(now.plus(1));
     }
     for line in &scenario.after {
-        run.carry_out(line)?;
+        carry_out(&mut run, line)?;
     }
     let now = Some(now);
     Ok((run.recording()?, Goal::Event { event, now }))

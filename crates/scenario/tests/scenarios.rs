@@ -270,7 +270,13 @@ fn a_file_that_is_no_scenario_is_refused_with_file_line_and_field() {
             &["line 1", "\"yes\" is too much"],
         ),
         ("before = [\"op(x) = great\"]", &["line 1", "great"]),
-        ("settings = { stores = 5 }", &["missing field `before`"]),
+        ("# the goal\ngoal = \"leads(S1) or\"", &["line 2", "leads"]),
+        ("\nallow = \"crash restrat\"", &["line 2", "restart"]),
+        (
+            "allow = \"crash\"\ngoal = \"leads(S7)\"",
+            &["line 2", "there is no S7"],
+        ),
+        ("\ntitle = { de = \"Wahl\" }", &["line 2", "de"]),
         ("before = []\ncolour = 1", &["line 2", "colour"]),
         (
             "before = []\nsettings = { stroes = 5 }",
@@ -354,13 +360,14 @@ alone = { en = "a", zh = "b" }
 #[test]
 fn a_line_that_fails_while_it_runs_is_reported_with_its_number() {
     for line in ["leads(S1) within 300 ms", "restart S1", "drop S1 -> S2"] {
-        let text =
-            format!("settings.election_ticks = 1000\nbefore = [\n  \"run 1 s\",\n  {line:?},\n]");
+        let text = format!(
+            "settings.election_ticks = 1000 # {line}\nbefore = [\n  \"run 1 s\",\n  {line:?},\n]"
+        );
         let scenario = Scenario::read("a test", &text).expect("it can be read");
         let Err(error) = run(&scenario, RULE_REGISTRIES, |_| ()) else {
             panic!("{line} does not fail");
         };
-        let error = error.in_file(&text);
+        let error = error.to_string();
         assert!(error.starts_with("line 4: "), "{error}");
     }
 }

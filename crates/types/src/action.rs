@@ -7,9 +7,10 @@ use crate::{
     event::MadeBy,
     id::{StoreId, number},
     link::LinkPlan,
+    permission::Permission,
     scheduler::OperatorRequest,
     settings::SettingError,
-    store::{AdminRequest, Command},
+    store::{AdminCommand, AdminRequest, Command},
     time::ClockRate,
     workload::Workload,
 };
@@ -167,6 +168,35 @@ impl Action {
             | Self::CrashAt { store, .. }
             | Self::StallDisk { store } => Some(*store),
             _ => None,
+        }
+    }
+
+    /// The word of `allow` that permits it.
+    #[must_use]
+    pub const fn permission(&self) -> Permission {
+        match self {
+            Self::Crash { .. } | Self::CrashAt { .. } => Permission::Crash,
+            Self::Start { .. } => Permission::Restart,
+            Self::Pause { .. } | Self::Resume { .. } => Permission::Pause,
+            Self::Partition { .. } | Self::Block { .. } | Self::Heal => Permission::Partition,
+            Self::Submit { .. } | Self::ForgetRoutes | Self::Workload(_) => Permission::Client,
+            Self::Admin { request, .. } => match request.command {
+                AdminCommand::Campaign | AdminCommand::ForgetLeader => Permission::Campaign,
+                AdminCommand::TransferLeader { .. } => Permission::Transfer,
+                _ => Permission::Regions,
+            },
+            Self::Operator { request } => match request {
+                OperatorRequest::TransferLeader { .. } => Permission::Transfer,
+                _ => Permission::Regions,
+            },
+            Self::Link { .. } | Self::Message { .. } => Permission::Messages,
+            Self::FillDisk { .. }
+            | Self::StallDisk { .. }
+            | Self::CorruptRow { .. }
+            | Self::Wipe { .. } => Permission::Disks,
+            Self::AddStore | Self::RemoveStore { .. } => Permission::Stores,
+            Self::Set { .. } | Self::Drift { .. } => Permission::Settings,
+            Self::Rule { .. } => Permission::Bugs,
         }
     }
 

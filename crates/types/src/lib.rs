@@ -13,6 +13,7 @@
 //! * [`view`]: facts, and views of a store for checkers and the inspector; [`frame`]: what the page
 //!   draws; [`verdict`]: the results of checkers.
 //! * [`action`]: what a person can do to a running cluster; [`joint`]: changes of several voters.
+//! * [`permission`]: the groups of actions that an exercise can allow.
 //! * [`workload`]: readers and writers that a person starts.
 //! * [`codec`]: the encoding and the hash of values.
 
@@ -29,6 +30,7 @@ pub mod id;
 pub mod io;
 pub mod joint;
 pub mod link;
+pub mod permission;
 pub mod raft;
 pub mod scheduler;
 pub mod settings;

@@ -410,10 +410,7 @@ fn prepared(job: &ReplayJob) -> Result<(Recording, Goal), String> {
         }
         _ => return Err("this is no scenario".to_owned()),
     };
-    scenario::run(&scenario, RULE_REGISTRIES, report).map_err(|error| match job {
-        ReplayJob::Scenario(text) => error.in_file(text),
-        _ => error.to_string(),
-    })
+    scenario::run(&scenario, RULE_REGISTRIES, report).map_err(|error| error.to_string())
 }
 
 fn unsaved(error: &DiskError) -> ReplayError {

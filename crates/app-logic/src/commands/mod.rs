@@ -25,7 +25,10 @@ mod workload;
 
 use std::fmt;
 
-use types::{action::Action, id::StoreId};
+use types::{
+    permission::Permission,
+    {action::Action, id::StoreId},
+};
 
 pub use self::{
     cluster::*, disabled_reason::DisabledReason, link::*, message::*, network::*, page::*,
@@ -33,7 +36,7 @@ pub use self::{
 };
 use crate::{
     motion::MessageKey,
-    state::{Phase, State, links::Links, page::Overlay, permission::Permission},
+    state::{Phase, State, links::Links, page::Overlay},
     update::Msg,
 };
 

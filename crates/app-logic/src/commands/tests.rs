@@ -18,7 +18,6 @@ use crate::{
         appearance::{Lang, Theme},
         geometry::Point,
         page::{Overlay, Tool},
-        permission::Permission,
         setup::Setup,
         tests::{frame, store},
     },
@@ -547,7 +546,7 @@ fn whatever_is_done_to_a_store_is_found_and_has_a_text_and_a_permission() {
         if let Ok(Msg::Act(action)) = state.confirmed(command) {
             let key = variants::action(&action).key;
             assert!(words.has(key), "{command:?} has no text: {key}");
-            assert_eq!(command.allowed_by(), Some(Permission::of(&action)));
+            assert_eq!(command.allowed_by(), Some(action.permission()));
         }
     }
     for id in ["inspect", "fill-disk", "corrupt-row", "scheduler-power"] {

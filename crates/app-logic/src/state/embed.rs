@@ -3,6 +3,7 @@
 use protocol::SCENES;
 use types::{
     id::RegionId,
+    permission::{self, Permission},
     time::VirtualTime,
     until::{Until, UntilEvent},
 };
@@ -11,7 +12,6 @@ use super::{
     appearance::Theme,
     host::Budget,
     past::ScenePart,
-    permission::{self, PERMISSIONS, Permission},
     setup::{Setup, SetupError, resembled},
 };
 use crate::i18n::format::clip;
@@ -150,13 +150,7 @@ impl Setup {
                 self.options.parts = parts.unwrap_or_default();
             }
             "allow" => {
-                let read = |text: &str| match text {
-                    permission::NONE => Some(Vec::new()),
-                    _ => words_of(&PERMISSIONS, text),
-                };
-                let all = "none, crash, restart, pause, partition, client, campaign, transfer, \
-                    messages, regions, disks, stores, settings, bugs";
-                let allowed = self.choice(name, text, read, all);
+                let allowed = self.choice(name, text, Permission::read_all, permission::WORDS);
                 self.options.allowed = Some(allowed.unwrap_or_default());
             }
             "symptom" => self.symptom = Some(text.to_owned()),

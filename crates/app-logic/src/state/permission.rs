@@ -2,97 +2,10 @@
 
 use types::{
     action::Action,
-    scheduler::OperatorRequest,
-    store::{AdminCommand, AdminRequest},
+    permission::{NONE, PERMISSIONS, Permission},
 };
 
 use super::{State, embed::Options};
-use crate::commands;
-
-/// A group of actions that the parameter `allow` can name.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Permission {
-    /// Crash stores, now or at a later moment.
-    Crash,
-    /// Restart stores.
-    Restart,
-    /// Pause stores, and resume them.
-    Pause,
-    /// Separate stores by partitions and blocked links, and heal the network.
-    Partition,
-    /// Read and write keys, also by a workload.
-    Client,
-    /// Start elections.
-    Campaign,
-    /// Transfer leadership.
-    Transfer,
-    /// Hold, drop, delay and copy messages, and change links.
-    Messages,
-    /// Split regions, move their replicas, and compact their logs.
-    Regions,
-    /// Fill, damage and wipe disks.
-    Disks,
-    /// Add and remove stores.
-    Stores,
-    /// Change settings and clocks.
-    Settings,
-    /// Inject bugs.
-    Bugs,
-}
-
-/// All permissions by their names, which are words of scenarios where there is one.
-pub const PERMISSIONS: [(&str, Permission); 13] = [
-    ("crash", Permission::Crash),
-    ("restart", Permission::Restart),
-    ("pause", Permission::Pause),
-    ("partition", Permission::Partition),
-    ("client", Permission::Client),
-    ("campaign", Permission::Campaign),
-    ("transfer", Permission::Transfer),
-    ("messages", Permission::Messages),
-    ("regions", Permission::Regions),
-    ("disks", Permission::Disks),
-    ("stores", Permission::Stores),
-    ("settings", Permission::Settings),
-    ("bugs", Permission::Bugs),
-];
-
-/// The value of `allow` that permits no action.
-pub const NONE: &str = "none";
-
-impl Permission {
-    /// The permission that an action needs.
-    #[must_use]
-    pub fn of(action: &Action) -> Self {
-        match action {
-            Action::Resume { .. } => Self::Pause,
-            Action::Partition { .. } | Action::Block { .. } | Action::Heal => Self::Partition,
-            Action::Submit { .. } | Action::ForgetRoutes | Action::Workload(_) => Self::Client,
-            Action::CrashAt { .. } => Self::Crash,
-            Action::Admin { request, .. } => Self::of_admin(request),
-            Action::Operator { request } => match request {
-                OperatorRequest::TransferLeader { .. } => Self::Transfer,
-                _ => Self::Regions,
-            },
-            Action::Link { .. } | Action::Message { .. } => Self::Messages,
-            Action::AddStore => Self::Stores,
-            Action::Set { .. } | Action::Drift { .. } => Self::Settings,
-            Action::Rule { .. } => Self::Bugs,
-            _ => {
-                let command = commands::of(action).and_then(|(command, _)| command.allowed_by);
-                command.unwrap_or(Self::Disks)
-            }
-        }
-    }
-
-    const fn of_admin(request: &AdminRequest) -> Self {
-        match request.command {
-            AdminCommand::Campaign | AdminCommand::ForgetLeader => Self::Campaign,
-            AdminCommand::TransferLeader { .. } => Self::Transfer,
-            _ => Self::Regions,
-        }
-    }
-}
 
 impl Options {
     /// Whether the address permits this.
@@ -119,7 +32,7 @@ impl State {
     /// Whether the address permits an action.
     #[must_use]
     pub fn allows(&self, action: &Action) -> bool {
-        self.setup.options.allows(Permission::of(action))
+        self.setup.options.allows(action.permission())
     }
 }
 
@@ -131,7 +44,7 @@ mod tests {
     use super::*;
     use crate::{
         commands::{
-            DisabledReason,
+            self, DisabledReason,
             tests::{actions, acts, page},
         },
         state::{PageNotice, setup::Setup, tests::frame},
@@ -179,7 +92,7 @@ mod tests {
             for action in acts(&mut state.clone(), msg) {
                 assert_eq!(
                     command.allowed_by(),
-                    Some(Permission::of(&action)),
+                    Some(action.permission()),
                     "{command:?}"
                 );
                 count += 1;

@@ -3,6 +3,7 @@
 use protocol::{ClusterName, Query, ToConductor};
 use types::{
     action::Action,
+    permission::Permission,
     settings::{ElectionWarning, SettingError, SettingSpec, Settings},
 };
 
@@ -10,7 +11,6 @@ use super::Effect;
 use crate::state::{
     PageNotice, Phase, Purpose, State,
     page::Overlay,
-    permission::Permission,
     ring::Ring,
     setup::{self, usual},
 };

@@ -1,6 +1,6 @@
 //! The client's form, with which the user reads and writes keys.
 
-use types::store::ColumnFamily;
+use types::{permission::Permission, store::ColumnFamily};
 use yew::prelude::*;
 
 use crate::{
@@ -8,7 +8,6 @@ use crate::{
     state::{
         Phase,
         client::{CommandKind, Field},
-        permission::Permission,
     },
     update::ClientMsg,
     view::{

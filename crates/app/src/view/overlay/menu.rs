@@ -1,13 +1,13 @@
 //! The menus of stores, of the cluster and of the scheduler. Their ARIA role is `dialog`, because
 //! the role `menu` allows no select elements and no groups that open.
 
-use types::{frame::StoreFrame, id::StoreId};
+use types::{frame::StoreFrame, id::StoreId, permission::Permission};
 use yew::prelude::*;
 
 use crate::{
     commands::{self, Definition, StoreCommand},
     i18n::variants,
-    state::{decimals::px, is_alive, permission::Permission},
+    state::{decimals::px, is_alive},
     update::Msg,
     view::{
         command_buttons,

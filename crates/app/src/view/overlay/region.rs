@@ -3,12 +3,13 @@
 use types::{
     frame::{RegionFrame, StoreFrame},
     id::{RegionId, StoreId},
+    permission::Permission,
 };
 use yew::prelude::*;
 
 use crate::{
     commands,
-    state::{page::Overlay, permission::Permission},
+    state::page::Overlay,
     update::{Msg, RegionMsg},
     view::{
         command_buttons,

@@ -3,6 +3,7 @@
 use types::{
     frame::MessageFrame,
     id::StoreId,
+    permission::Permission,
     raft::{MessageKind, Preset, Role},
 };
 use yew::prelude::*;
@@ -15,7 +16,6 @@ use crate::{
         geometry::{Geometry, Island},
         is_alive,
         page::Tool,
-        permission::Permission,
     },
     update::{Msg, NetworkMsg},
     view::{

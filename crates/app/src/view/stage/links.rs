@@ -1,6 +1,6 @@
 //! The background of the stage: the ring, the islands, the partition lines and the links.
 
-use types::{frame::Life, id::StoreId, link::LinkPlan, raft::Role};
+use types::{frame::Life, id::StoreId, link::LinkPlan, permission::Permission, raft::Role};
 use yew::prelude::*;
 
 use crate::{
@@ -11,7 +11,6 @@ use crate::{
         geometry::{Geometry, LANE, Point},
         links::Links,
         page::{Overlay, Tool},
-        permission::Permission,
     },
     update::Msg,
     view::{

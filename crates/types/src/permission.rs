@@ -1,0 +1,71 @@
+//! The groups of actions that an embed or an exercise can allow.
+
+/// A group of actions that the parameter `allow` can name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Permission {
+    /// Crash stores, now or at a later moment.
+    Crash,
+    /// Restart stores.
+    Restart,
+    /// Pause stores, and resume them.
+    Pause,
+    /// Separate stores by partitions and blocked links, and heal the network.
+    Partition,
+    /// Read and write keys, also by a workload.
+    Client,
+    /// Start elections.
+    Campaign,
+    /// Transfer leadership.
+    Transfer,
+    /// Hold, drop, delay and copy messages, and change links.
+    Messages,
+    /// Split regions, move their replicas, and compact their logs.
+    Regions,
+    /// Fill, damage and wipe disks.
+    Disks,
+    /// Add and remove stores.
+    Stores,
+    /// Change settings and clocks.
+    Settings,
+    /// Inject bugs.
+    Bugs,
+}
+
+/// All permissions by their names, which are words of scenarios where there is one.
+pub const PERMISSIONS: [(&str, Permission); 13] = [
+    ("crash", Permission::Crash),
+    ("restart", Permission::Restart),
+    ("pause", Permission::Pause),
+    ("partition", Permission::Partition),
+    ("client", Permission::Client),
+    ("campaign", Permission::Campaign),
+    ("transfer", Permission::Transfer),
+    ("messages", Permission::Messages),
+    ("regions", Permission::Regions),
+    ("disks", Permission::Disks),
+    ("stores", Permission::Stores),
+    ("settings", Permission::Settings),
+    ("bugs", Permission::Bugs),
+];
+
+/// All words of `allow`, for a message about a wrong one.
+pub const WORDS: &str = "none, crash, restart, pause, partition, client, campaign, transfer, \
+    messages, regions, disks, stores, settings, bugs";
+
+/// The value of `allow` that permits no action.
+pub const NONE: &str = "none";
+
+impl Permission {
+    /// Reads a value of `allow`: names with spaces between them, or [`NONE`]. Returns nothing if a
+    /// name is unknown, or if there is none.
+    #[must_use]
+    pub fn read_all(text: &str) -> Option<Vec<Self>> {
+        if text == NONE {
+            return Some(Vec::new());
+        }
+        let named = |name| PERMISSIONS.iter().find(|(known, _)| *known == name);
+        let all = text.split_whitespace().map(|name| Some(named(name)?.1));
+        all.collect::<Option<Vec<Self>>>()
+            .filter(|all| !all.is_empty())
+    }
+}
