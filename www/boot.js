@@ -5,6 +5,13 @@ import init from "./app.js";
 // milliseconds. Who only has a look does not download what the page does not show.
 const COPY_AFTER = 35_000;
 
+// An embed may not read the files of its course page, unless their server allows it. The page may.
+self.fetchFile = (address) =>
+  fetch(address).catch(async (error) => {
+    if (parent === self || address.startsWith(`${origin}/`)) throw error;
+    return (await import("./embed.frame.js")).fetchThroughPage(address, error);
+  });
+
 const root = document.documentElement;
 if (!root.dataset.failed) {
   try {

@@ -12,14 +12,14 @@ interface RaftPlaygroundAttributes {
   /** What the reader should reach, for example `leads(S3); always up(S1 S2 S3)`. */
   goal?: string;
   lang?: "en" | "zh";
-  /** The id of a lesson. */
+  /** The id of a lesson, or the address of a `.toml` file with one. */
   lesson?: string;
   paused?: boolean | "";
   /** The address of a recording. Another site than the playground's must allow it by CORS. */
   recording?: string;
   /** The number of the region to show. */
   region?: number | string;
-  /** The id of a prepared situation, for example `figure-8`. */
+  /** The id of a prepared situation, for example `figure-8`, or the address of a `.toml` file. */
   scenario?: string;
   /** Any of `stage timeline log client inspector controls`. */
   show?: string;

@@ -1,5 +1,6 @@
 // What an embed tells the page around it: the height that it needs, and the keys that it does not
-// use. It also tells the embed itself when nobody can see it. `boot.js` loads this in embeds.
+// use. It asks that page for the files beside it. It also tells the embed itself when nobody can
+// see it. `boot.js` loads this in embeds.
 
 const MARK = "raft-playground/1";
 // The height of the stage as a part of its width, and its limits in pixels.
@@ -7,9 +8,26 @@ const [PART, LEAST, MOST] = [0.55, 260, 420];
 // At most this often the height is measured, in milliseconds.
 const PAUSE = 150;
 
-const tell = (message) => {
-  if (parent !== self) parent.postMessage(`${MARK} ${JSON.stringify(message)}`, "*");
+// Around a plain iframe no element answers. After this many milliseconds that is assumed.
+const PATIENCE = 5_000;
+
+const tell = (message, ports) => {
+  if (parent !== self) parent.postMessage(`${MARK} ${JSON.stringify(message)}`, "*", ports);
 };
+
+/** Lets the element fetch a file that one of its attributes names. Otherwise fails with `error`. */
+export function fetchThroughPage(address, error) {
+  return new Promise((resolve, reject) => {
+    const { port1, port2 } = new MessageChannel();
+    const timer = setTimeout(reject, PATIENCE, error);
+    port1.onmessage = ({ data }) => {
+      clearTimeout(timer);
+      if (data instanceof Blob) resolve(new Response(data));
+      else if (data !== "fetching") reject(error);
+    };
+    tell({ event: "file", address }, [port2]);
+  });
+}
 
 // The height does not depend on the present one, so the two windows never answer each other
 // forever.

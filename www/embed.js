@@ -10,6 +10,8 @@
     "allow", "at", "caption", "disks", "goal", "lang", "lesson", "paused", "recording", "region",
     "scenario", "show", "speed", "step", "symptom", "text", "theme", "title", "until",
   ];
+  // These name one of ours by its id, or a file by its address.
+  const SCENARIOS = ["lesson", "scenario"];
   // Attributes of the element itself.
   const OWN = /^(id|class|style|slot|part|is|hidden|role|dir|tabindex|link|src|(on|aria-|data-).*)$/;
   // Pixels, until the frame tells the height that it needs; and its limits.
@@ -26,6 +28,12 @@
     } catch {
       return null;
     }
+  }
+
+  /** The address of the file that an attribute names: beside this page, not beside the playground. */
+  function fileOf({ name, value }) {
+    const isFile = name === "recording" || (SCENARIOS.includes(name) && value.includes(".toml"));
+    return isFile && value ? parse(value, document.baseURI)?.href : undefined;
   }
 
   // The distance of the lower edge from the top of the page, without transformations: slides are
@@ -93,9 +101,7 @@
       if (link !== null && !hash && !searchParams?.size) url.searchParams.set("link", link);
       url.searchParams.set("embed", "1");
       for (const { name, value } of this.attributes) {
-        // The file of a recording is beside this page, not beside the playground.
-        const file = name === "recording" && value && parse(value, document.baseURI);
-        const text = file ? file.href : name === "paused" ? value || "1" : value;
+        const text = fileOf({ name, value }) ?? (name === "paused" ? value || "1" : value);
         if (!OWN.test(name)) url.searchParams.set(name.replaceAll("-", "_"), text);
       }
       return url.href;
@@ -180,7 +186,7 @@
       this.#waiting.clear();
     }
 
-    #take({ source, origin, data }) {
+    #take({ source, origin, data, ports }) {
       if (!this.#frame || source !== this.#frame.contentWindow) return;
       // The frame may have gone to another site.
       if (origin !== new URL(this.#frame.src).origin) return;
@@ -202,11 +208,21 @@
       } else if (message.event === "size") {
         this.#height = Math.min(Math.max(Number(message.height) || HEIGHT, LEAST), MOST);
         this.#fit();
+      } else if (message.event === "file" && ports.length) {
+        this.#lend(message.address, ports[0]);
       } else if (/^key(down|up)$/.test(message.event)) {
         this.#press(message);
       } else if (EVENTS.includes(message.event)) {
         this.#tell(message);
       }
+    }
+
+    // The frame gets the files that the attributes name, and no others of this site.
+    async #lend(address, port) {
+      const isNamed = address && [...this.attributes].map(fileOf).includes(address);
+      port.postMessage("fetching");
+      const response = isNamed ? await fetch(address).catch(() => null) : null;
+      port.postMessage(response?.ok ? await response.blob().catch(() => null) : null);
     }
 
     // A key that the cluster does not use belongs to this page: a presenter's remote control goes

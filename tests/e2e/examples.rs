@@ -65,6 +65,10 @@ async fn plain_html_has_running_clusters() -> Result<()> {
     beside(|bench| async move {
         let (_site, page) = example(&bench, "/course.html").await?;
         ensure!(page.task::<u64>(STORES, &[json!("#election")]).await? == 3);
+        let scroll = "document.querySelector('#task').scrollIntoView(); return null";
+        page.script::<Value>(scroll, &[]).await?;
+        let first = "return (await document.querySelector('#task').ask('state')).term";
+        ensure!(page.task::<u64>(first, &[]).await? == 1);
         let scroll = "document.querySelector('[scenario=figure-8]').scrollIntoView(); return null";
         page.script::<Value>(scroll, &[]).await?;
         ensure!(
@@ -115,6 +119,24 @@ async fn a_slide_of_reveal_js_has_room_for_the_whole_cluster_and_gets_the_keys_o
                 .await?;
         }
         Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn an_exported_notebook_shows_the_figure_of_the_manual() -> Result<()> {
+    let notebook: Value = serde_json::from_str(include_str!("../../www/examples/notebook.ipynb"))?;
+    let lines: Vec<String> = serde_json::from_value(notebook["cells"][1]["source"].clone())?;
+    let code = lines.concat().replace("../", YOURS);
+    let (_, code) = code
+        .split_once("from IPython")
+        .context("the cell imports nothing")?;
+    ensure!(crate::lecturers::MANUAL.contains(code), "{code}");
+    beside(|bench| async move {
+        let (_site, page) = example(&bench, "/notebook.html").await?;
+        page.session.driver.enter_frame(0).await?;
+        let crashed = by("store").with("store", "5");
+        page.data_is(&crashed, "life", "crashed").await
     })
     .await
 }

@@ -16,6 +16,7 @@ mod finder;
 mod forms;
 mod hands;
 mod keyboard;
+mod lecturers;
 mod lessons;
 mod links;
 mod minute;

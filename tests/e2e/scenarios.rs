@@ -15,7 +15,7 @@ const CHOOSE: &str = "const field = document.querySelector('[data-testid=own-log
     field.dispatchEvent(new Event('change', { bubbles: true }));
     return true;";
 
-async fn choose(page: &Page, text: &str) -> Result<()> {
+pub(crate) async fn choose(page: &Page, text: &str) -> Result<()> {
     page.click(&by("cluster-menu")).await?;
     page.click(&by("own-log-open")).await?;
     page.find(&by("own-log-file")).await?;

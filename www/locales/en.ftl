@@ -10,6 +10,9 @@ embed-summary = { $stores ->
 }
 embed-goal-reached = Goal reached
 embed-goal-missed = Goal missed
+hand-in = Hand in
+exercise-goal = Goal: { $goal }
+exercise-leave = Leave the exercise
 embed-open-full = Open full
 close = Close
 nobody = none
@@ -545,6 +548,7 @@ notice-not-found = That did not happen in this part of the run.
 notice-no-schedule = None of the next 30 schedules breaks the same rule.
 notice-no-moment = This moment cannot be shown: { $reason }.
 notice-host = The page around this one asked for something impossible: { $reason }
+notice-file = The file cannot be used: { $reason }
 notice-ignored = These parameters in the URL have no effect: { $names }.
 
 # Errors

@@ -41,6 +41,7 @@ group-machine = Removal
 confirm-wipe = This deletes everything on the disk of { $store }. The store returns with a new ID.
 confirm-remove-store = This removes { $store } and deletes its disk.
 confirm-real-disks = This restarts all stores from copies of their disks, as a new cluster in your browser. Messages in flight are lost, and the stores elect a new leader.
+why-in-the-present = go back to a moment first, for example with a click on the timeline
 confirm-reset = This wipes every disk of “{ $cluster }”. The cluster starts again with its current settings and original stores.
 confirm-reset-as-asked = This wipes every disk of “{ $cluster }”. The cluster starts again with the settings in the URL.
 split-title = Split { $region }
@@ -729,3 +730,8 @@ course-bug = It fails with this bug:
 own-hand-label = Your servers
 own-hand-command = Command
 own-hand-broken = { $store } breaks a rule: { $rule }
+
+## A lecturer's files
+
+hand-in-text = Send this link to your teacher. It contains all that you did here. Nothing is uploaded.
+chapters-label = Chapters

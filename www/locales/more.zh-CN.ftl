@@ -41,6 +41,7 @@ group-machine = 下线
 confirm-wipe = { $store } 磁盘上的全部内容将被删除。它会以新的编号回来。
 confirm-remove-store = { $store } 将被移除，其磁盘也会被删除。
 confirm-real-disks = 这会用磁盘的副本重启所有节点，作为保存在浏览器里的新集群。在途消息会丢失，节点会重新选举 Leader。
+why-in-the-present = 请先回到某一刻，比如点击时间线
 confirm-reset = “{ $cluster }”的所有磁盘都将被清空。集群会以当前设置和最初的节点重新开始。
 confirm-reset-as-asked = “{ $cluster }”的所有磁盘都将被清空。集群会以网址中的设置重新开始。
 split-title = 分裂 { $region }
@@ -718,3 +719,8 @@ course-bug = 有这个缺陷时它会失败：
 own-hand-label = 你的服务器
 own-hand-command = 命令
 own-hand-broken = { $store } 违反了规则：{ $rule }
+
+## A lecturer's files
+
+hand-in-text = 把这个链接发给老师。它包含你在这里做过的全部操作，不会上传任何内容。
+chapters-label = 章节

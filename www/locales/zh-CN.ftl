@@ -4,6 +4,9 @@ brand-name = Raft Playground
 embed-summary = { $stores } 个节点，{ $regions } 个 Region
 embed-goal-reached = 已达成目标
 embed-goal-missed = 未达成目标
+hand-in = 提交
+exercise-goal = 目标：{ $goal }
+exercise-leave = 退出练习
 embed-open-full = 完整打开
 close = 关闭
 nobody = 无
@@ -526,6 +529,7 @@ notice-not-found = 这段运行中没有发生过。
 notice-no-schedule = 之后的 30 种时序都没有违反同一条规则。
 notice-no-moment = 无法显示这一时刻：{ $reason }。
 notice-host = 外层页面提出了无法执行的请求：{ $reason }
+notice-file = 无法使用此文件：{ $reason }
 notice-ignored = 网址中的这些参数没有作用：{ $names }。
 
 # 错误

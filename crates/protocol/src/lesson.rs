@@ -11,7 +11,7 @@ use serde::{
 };
 use types::action::Action;
 
-use crate::{AskId, course::CourseTest};
+use crate::{AskId, course::CourseTest, scene::ScenarioFile};
 
 /// A text in both languages. If a file has only one, as `text = "…"` or `text.zh = "…"`, it stands
 /// for both.
@@ -151,6 +151,13 @@ pub enum ToLesson {
         /// The first step to show, counted from 0.
         step: usize,
     },
+    /// A lecturer's file: a scenario or a playlist.
+    Read {
+        /// Where it is from; absent if the user dropped it or chose it.
+        address: Option<String>,
+        /// Absent if it did not load.
+        text: Option<String>,
+    },
     /// The text of `scenarios/index.toml`.
     List(String),
     /// A file of course tests.
@@ -192,8 +199,12 @@ pub enum Press {
 /// A message from the lesson worker to the page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromLesson {
-    /// The file is no valid lesson. The reason names the file, the line and the field.
+    /// A file cannot be used. The reason names the file, the line and the field.
     Refused(String),
+    /// The scenario of a [`ToLesson::Read`].
+    File(Box<ScenarioFile>),
+    /// The chapters of the playlist of a [`ToLesson::Read`]: ids of scenes, and addresses of files.
+    Playlist(Vec<String>),
     /// The list of all lessons.
     Index(Index),
     /// The course tests of a file.

@@ -173,6 +173,8 @@ pub enum ToConductor {
         lines: Vec<String>,
         /// What follows that moment.
         sequel: Vec<String>,
+        /// For errors: see [`Scene::line_numbers`](scene::Scene::line_numbers).
+        line_numbers: Vec<u32>,
         /// Where virtual time pauses; absent for the end of `lines`. What is left is carried out
         /// while virtual time passes. An action of the reader ends it.
         at: Option<VirtualTime>,

@@ -193,6 +193,12 @@ pub enum ReadError {
         /// The id of the lesson.
         name: String,
     },
+    /// The same for a file at any address.
+    #[error(
+        "{address} did not load. If it is on another site than the playground, that site must \
+         send Access-Control-Allow-Origin."
+    )]
+    NotLoaded { address: String },
     /// A mistake in the file.
     #[error("{file}, line {line}: {problem}")]
     Mistake {

@@ -109,6 +109,10 @@ impl Player {
     pub fn open(file: &str, text: &str, step: usize) -> Result<(Self, Vec<Reaction>), ReadError> {
         // Some servers answer with a page of theirs if there is no such file.
         if text.is_empty() || text.starts_with('<') {
+            if file.contains("://") {
+                let address = file.to_owned();
+                return Err(ReadError::NotLoaded { address });
+            }
             let name = file.trim_start_matches("lessons/");
             let name = name.trim_end_matches(".toml").to_owned();
             return Err(ReadError::Missing { name });
@@ -229,9 +233,12 @@ impl Player {
         self.todo.clear();
         self.speed = None;
         self.set_mode(Mode::Preparing(then), out);
-        let sequel = Vec::new();
-        let at = None;
-        let script = ToConductor::Script { lines, sequel, at };
+        let script = ToConductor::Script {
+            lines,
+            sequel: Vec::new(),
+            line_numbers: Vec::new(),
+            at: None,
+        };
         out.push(Reaction::Tell(Box::new(script)));
     }
 

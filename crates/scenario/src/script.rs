@@ -18,6 +18,10 @@ const LOOK_US: u64 = 50 * US_PER_MS;
 #[derive(Debug)]
 pub struct Script {
     lines: VecDeque<Line>,
+    /// Where its last lines are in their file, counted from 1.
+    line_numbers: Vec<u32>,
+    /// How many lines follow the one that [`Script::next`] has looked at last.
+    following: usize,
     /// Since when the first line waits.
     since: Option<VirtualTime>,
     progress: Progress,
@@ -45,6 +49,8 @@ impl Script {
         let lines: Result<_, _> = lines.collect();
         Ok(Self {
             lines: lines.map_err(|error| error.to_string())?,
+            line_numbers: Vec::new(),
+            following: 0,
             since: None,
             progress: Progress::default(),
         })
@@ -62,6 +68,24 @@ impl Script {
         Ok(script)
     }
 
+    /// The script with the numbers that its lines have in their file.
+    #[must_use]
+    pub fn numbered(self, line_numbers: &[u32]) -> Self {
+        let line_numbers = line_numbers.to_vec();
+        Self {
+            line_numbers,
+            ..self
+        }
+    }
+
+    /// The start of a message about the line that [`Script::next`] has looked at last: `line 7: `.
+    /// Empty if the lines have no numbers.
+    #[must_use]
+    pub fn place(&self) -> String {
+        let number = self.line_numbers.iter().rev().nth(self.following);
+        number.map_or_else(String::new, |number| format!("line {number}: "))
+    }
+
     /// Looks at the cluster, and says what to do next.
     ///
     /// # Errors
@@ -70,6 +94,7 @@ impl Script {
     pub fn next(&mut self, frame: &Frame) -> Result<Todo, String> {
         loop {
             let since = *self.since.get_or_insert(frame.now);
+            self.following = self.lines.len().saturating_sub(1);
             let until = match self.lines.front() {
                 None => return Ok(Todo::End),
                 Some(Line::Do(instruction)) => {

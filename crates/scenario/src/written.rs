@@ -21,6 +21,14 @@ use crate::{
     instruction::{LINK_SETTINGS, ON_STORES},
 };
 
+/// The start of every file.
+const HEAD: &str = r#"# docs/scenarios.md explains the lines. With a goal, this file is an exercise:
+# title = "Week 5"
+# caption = "Make S2 or S3 the leader."
+# goal = "leads(S2) or leads(S3)"
+# allow = "crash restart partition"
+"#;
+
 /// The text of a scenario that leads to the end of the recording's last segment. Comments name what
 /// the language cannot say.
 ///
@@ -29,7 +37,7 @@ use crate::{
 /// When the recording holds settings that are not valid, which no decoded one does.
 #[must_use]
 pub fn write(recording: &Recording, rule_registries: RuleRegistries) -> String {
-    let mut text = String::from("# docs/scenarios.md explains the lines.\n");
+    let mut text = String::from(HEAD);
     let Some(segment) = recording.segments.last() else {
         return text;
     };

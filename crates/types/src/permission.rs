@@ -1,7 +1,9 @@
 //! The groups of actions that an embed or an exercise can allow.
 
+use serde::{Deserialize, Serialize};
+
 /// A group of actions that the parameter `allow` can name.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Permission {
     /// Crash stores, now or at a later moment.
     Crash,

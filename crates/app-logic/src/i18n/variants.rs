@@ -514,6 +514,10 @@ pub fn explain(tell: &PageNotice) -> (&'static str, Vec<Sentence>) {
             "Host",
             vec![Sentence::plain("notice-host").with("reason", reason.clone())],
         ),
+        PageNotice::File(reason) => (
+            "File",
+            vec![Sentence::plain("notice-file").with("reason", reason.clone())],
+        ),
         PageNotice::Value(error) => ("Value", vec![setup(error)]),
         PageNotice::Ignored(names) => (
             "Ignored",

@@ -10,6 +10,7 @@ use types::{
 
 use super::{
     appearance::Theme,
+    files::is_file,
     host::Budget,
     past::ScenePart,
     setup::{Setup, SetupError, resembled},
@@ -83,6 +84,10 @@ const TEXT_MAX: usize = 300;
 pub struct Options {
     /// The scene to bring the cluster to, by its id.
     pub scenario: Option<&'static str>,
+    /// The address of a lecturer's scenario, in the place of that scene.
+    pub file: Option<String>,
+    /// The address of a lecturer's playlist; only pages have one.
+    pub playlist: Option<String>,
     /// Another moment of that scene; absent for its own.
     pub at: Option<VirtualTime>,
     /// The address of a recording; absent as soon as a page has fetched it. An embed keeps it.
@@ -133,11 +138,13 @@ impl Setup {
     pub(super) fn take_option(&mut self, name: &str, text: &str) -> bool {
         let words = || Some(clip(text, TEXT_MAX)).filter(|text| !text.is_empty());
         match name {
+            "scenario" if is_file(text) => self.options.file = Some(text.to_owned()),
+            "playlist" => self.options.playlist = Some(text.to_owned()),
             // Older links have `scene`.
             "scenario" | "scene" => {
                 let read = |text: &str| SCENES.into_iter().find(|scene| *scene == text);
                 let choices = "election, split-vote, minority, longest-log, figure-7, figure-8, \
-                    joint, snapshot, region-split";
+                    joint, snapshot, region-split, NAME.toml";
                 self.options.scenario = self.choice(name, text, read, choices);
             }
             "at" => {
@@ -196,19 +203,17 @@ impl Setup {
         });
         let twice = known.map(|(_, name)| SetupError::Twice(name.clone()));
         self.errors.extend(twice);
+        let has_scenario = self.options.scenario.is_some() || self.options.file.is_some();
+        let may_have_steps = self.lesson.is_some() || self.options.file.is_some();
         for (is_alone, name, needed) in [
-            (self.step > 0 && self.lesson.is_none(), "step", "lesson"),
-            (
-                self.options.at.is_some() && self.options.scenario.is_none(),
-                "at",
-                "scenario",
-            ),
+            (self.step > 0 && !may_have_steps, "step", "lesson"),
+            (self.options.at.is_some() && !has_scenario, "at", "scenario"),
         ] {
             if is_alone {
                 self.errors.push(SetupError::Without(name, needed));
             }
         }
-        let others = ["bug", "own_raft", "test"].into_iter();
+        let others = ["bug", "own_raft", "playlist", "test"].into_iter();
         let others = others.filter(|other| names.iter().any(|name| name == other));
         self.errors.extend(others.map(SetupError::NotEmbedded));
     }

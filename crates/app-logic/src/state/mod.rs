@@ -10,6 +10,7 @@ pub mod embed;
 pub mod explanation;
 pub mod feed;
 pub mod few;
+pub mod files;
 pub mod finder;
 pub mod geometry;
 pub mod host;
@@ -268,6 +269,8 @@ pub enum PageNotice {
     Value(SetupError),
     /// The page around an embed asked for something impossible, for this reason.
     Host(String),
+    /// A lecturer's file cannot be used, for this reason.
+    File(String),
     /// The address does not permit this.
     NotAllowed,
 }
@@ -375,6 +378,8 @@ pub struct State {
     pub presenter: Presenter,
     /// What an embed knows of the page around it.
     pub host: embed::Host,
+    /// A lecturer's files.
+    pub files: files::Files,
     /// Whether virtual time passes again when the user leaves *Run your own Raft*.
     pub(crate) resumes: bool,
     /// Actions that no frame shows yet.
@@ -461,6 +466,7 @@ impl State {
             explanation: None,
             presenter: Presenter::default(),
             host: embed::Host::default(),
+            files: files::Files::default(),
             resumes: false,
             pending_actions: Vec::new(),
             pending_speed: PendingSpeed::default(),

@@ -81,7 +81,7 @@ impl State {
     /// Whether the shown run has a heading of its own: a scene, an injected bug or a course test.
     #[must_use]
     pub fn has_run_heading(&self) -> bool {
-        let is_named = self.scene.is_some() || self.shown_bug.is_some();
+        let is_named = self.has_scene() || self.shown_bug.is_some();
         let has_step = !self.window.small && self.test_step().is_some();
         self.shows_recording() && self.comparison.is_none() && (is_named || has_step)
     }
@@ -89,11 +89,11 @@ impl State {
     /// How the shown moment relates to the one that the scene is about; absent without a scene.
     #[must_use]
     pub fn scene_part(&self) -> Option<ScenePart> {
-        if self.host.part.is_some() {
+        if self.host.part.is_some() && !self.shows_recording() {
             return self.host.part;
         }
         let (past, frame) = (self.past.as_ref()?, self.frame.as_ref()?);
-        let subject = past.subject.filter(|_| self.scene.is_some())?;
+        let subject = past.subject.filter(|_| self.has_scene())?;
         Some(match frame.now.cmp(&subject) {
             Ordering::Less => ScenePart::Before,
             Ordering::Equal => ScenePart::Subject,

@@ -23,8 +23,11 @@ pub enum Present {
     Leave,
     /// Goes to the next sentence. After the newest one, virtual time passes until there is another.
     Next,
-    /// Goes to the previous sentence and its moment.
+    /// Goes to the previous sentence and its moment. Both go on in the neighbouring chapter of a
+    /// playlist.
     Before,
+    /// Goes to a chapter of the playlist, counted from 0.
+    Chapter(usize),
 }
 
 /// The state of the view.

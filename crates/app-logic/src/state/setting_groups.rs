@@ -90,7 +90,47 @@ pub const GROUPS: [Group; 7] = [
 
 #[cfg(test)]
 mod tests {
+    use types::settings::{Scope, SettingSpec, Settings};
+
     use super::*;
+    use crate::i18n::Locale;
+
+    fn row(words: &Locale, name: &str) -> String {
+        let spec = SettingSpec::named(name).expect("a setting");
+        let values = match spec.names() {
+            [] => format!("{} to {} {}", spec.min(), spec.max(), spec.unit()),
+            names => names.join(", "),
+        };
+        format!(
+            "| `{name}` | {} | {} | {} | {} |\n",
+            words.t(&format!("settings-{}", name.replace('_', "-"))),
+            values.trim_end(),
+            spec.text(spec.get(&Settings::default())),
+            if spec.scope == Scope::Live {
+                "yes"
+            } else {
+                "no"
+            },
+        )
+    }
+
+    #[test]
+    fn the_manual_lists_every_setting_as_it_is() {
+        const HEAD: &str = "| name | what it is | values | default | `set` changes it |\n\
+            | --- | --- | --- | --- | --- |\n";
+        let mut words = Locale::english();
+        words.add(include_str!("../../../../www/locales/more.en.ftl"));
+        let mut wanted = format!("{HEAD}{}{}", row(&words, "stores"), row(&words, "preset"));
+        for group in GROUPS {
+            wanted += &format!("\n## {}\n\n{HEAD}", words.t(group.title));
+            wanted.extend(group.settings.iter().map(|name| row(&words, name)));
+        }
+        let manual = include_str!("../../../../docs/settings.md");
+        assert!(
+            manual.ends_with(&wanted),
+            "docs/settings.md must end with:\n\n{wanted}"
+        );
+    }
 
     #[test]
     fn every_setting_is_in_one_group_but_for_stores_and_preset() {

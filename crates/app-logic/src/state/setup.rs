@@ -8,6 +8,7 @@ use crate::{
     state::{
         appearance::{Lang, Theme},
         embed::{self, Options},
+        files::{is_file, parameter},
     },
 };
 
@@ -45,9 +46,9 @@ pub struct Setup {
     pub welcome: Option<bool>,
     /// The other run that the address leads to.
     pub run: Option<OtherRun>,
-    /// The id of the lesson to open; absent if the address names none.
+    /// The id or the address of the lesson to open; absent if the address names none.
     pub lesson: Option<String>,
-    /// The first step to show, counted from 0.
+    /// The first step of a lesson or the first chapter of a playlist to show, counted from 0.
     pub step: usize,
     /// The name of the course test to play; absent if the address names none, or once it plays.
     pub test: Option<String>,
@@ -105,13 +106,14 @@ impl Default for Setup {
 /// The cluster that opens if the address names none.
 pub const DEFAULT_CLUSTER: &str = "default";
 /// The parameters that are no settings, and that embeds do not need.
-const OWN: [&str; 9] = [
+const OWN: [&str; 10] = [
     "bug",
     "cluster",
     "embed",
     "hooks",
     "new",
     "own_raft",
+    "playlist",
     "take_over",
     "test",
     "welcome",
@@ -337,11 +339,7 @@ impl Setup {
     pub fn lesson_address(&self, lesson: Option<&str>) -> String {
         let name = lesson.map_or(DEFAULT_CLUSTER, |_| "lesson");
         let cluster = cluster_named(name).unwrap_or_else(|_| self.named.clone());
-        let address = self.address(&cluster, usual());
-        match lesson {
-            Some(lesson) => format!("{address}&lesson={lesson}"),
-            None => address,
-        }
+        self.without_exercise().address(&cluster, usual()) + &parameter("lesson", lesson)
     }
 
     /// The address that plays a course test.
@@ -411,11 +409,11 @@ const fn disks(is_simulated: bool) -> &'static str {
     if is_simulated { "simulated" } else { "real" }
 }
 
-/// A valid id of a lesson. It becomes part of a file's address.
+/// The address of a lesson, or a valid id. An id becomes part of a file's address.
 fn lesson_id(text: &str) -> Option<String> {
     let is_plain = |sign: char| sign.is_ascii_lowercase() || sign == '-';
     let is_id = !text.is_empty() && text.chars().all(is_plain);
-    is_id.then(|| text.to_owned())
+    (is_id || is_file(text)).then(|| text.to_owned())
 }
 
 /// A text that can be the name of an injected bug. The symptom finder says if there is none.
@@ -495,7 +493,7 @@ pub fn a_new_one() -> ClusterName {
     cluster_named(NEW_CLUSTER).unwrap_or_else(|error| panic!("{error}"))
 }
 
-fn cluster_named(text: &str) -> Result<ClusterName, BadClusterName> {
+pub(super) fn cluster_named(text: &str) -> Result<ClusterName, BadClusterName> {
     ClusterName::try_from(text.to_owned())
 }
 

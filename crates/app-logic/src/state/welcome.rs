@@ -23,7 +23,7 @@ impl State {
     pub fn shows_welcome(&self) -> bool {
         let is_there = matches!(self.phase, Phase::Booting | Phase::Opening | Phase::Open);
         let is_calm = self.verdict.is_none() && self.past.is_none() && self.setup.lesson.is_none();
-        self.welcome && is_there && !self.setup.embed && is_calm
+        self.welcome && is_there && !self.setup.is_scenario_live() && is_calm
     }
 
     /// The action to propose now.

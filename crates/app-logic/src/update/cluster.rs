@@ -10,6 +10,7 @@ use types::{
 use super::Effect;
 use crate::state::{
     PageNotice, Phase, Purpose, State,
+    files::parameter,
     page::Overlay,
     ring::Ring,
     setup::{self, usual},
@@ -84,10 +85,13 @@ impl State {
                 Vec::new()
             }
             ClusterMsg::Start => self.start_cluster(),
-            ClusterMsg::Reset { as_asked } => self.reset_with(match as_asked {
-                true => self.setup.settings,
-                false => self.settings(),
-            }),
+            // The script of a scene may have changed settings.
+            ClusterMsg::Reset { as_asked } => {
+                self.reset_with(match as_asked || self.host.scene.is_some() {
+                    true => self.setup.settings,
+                    false => self.settings(),
+                })
+            }
             ClusterMsg::TakeOver => self.open(true),
             ClusterMsg::Restart => self.boot(),
             ClusterMsg::Reload => vec![Effect::StopWorker, Effect::Reload],
@@ -268,7 +272,17 @@ impl State {
     /// embed stays, because it identifies the embed's cluster.
     pub(crate) fn update_address(&self) -> Option<Effect> {
         let setup = &self.setup;
-        let address = || setup.address(&setup.named, setup.settings);
+        let options = &setup.options;
+        let address = || match (&self.files.live, &options.file, &options.playlist) {
+            (Some(_), Some(file), _) => setup.exercise_address(file),
+            (.., None) => setup.address(&setup.named, setup.settings),
+            (.., Some(playlist)) => format!(
+                "{}{}&step={}",
+                setup.address(&setup.named, setup.settings),
+                parameter("playlist", Some(playlist)),
+                self.files.chapter + 1
+            ),
+        };
         (!setup.embed).then(|| Effect::Address(address()))
     }
 

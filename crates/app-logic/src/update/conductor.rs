@@ -279,6 +279,7 @@ impl State {
         let recording = self.setup.options.recording.take_if(|_| is_film);
         let mut effects = self.rest_for_own_raft();
         effects.extend(self.begin_test());
+        effects.extend(self.fetch_named_file());
         if let Some(address) = recording {
             self.ask(Purpose::Film);
             effects.push(Effect::FetchRecording(address));

@@ -20,15 +20,20 @@ const WATCHING_SPEED: u32 = 100;
 impl State {
     /// The file that is needed before the cluster can open: a recording, or the scene with its
     /// settings.
-    pub(super) fn missing_file(&self) -> Option<Effect> {
+    pub(super) fn missing_file(&mut self) -> Option<Effect> {
         let options = &self.setup.options;
         if self.setup.is_continued() {
             let recording = options.recording.clone();
             let recording = recording.filter(|_| self.setup.run.is_none());
             return recording.map(Effect::FetchRecording);
         }
-        let scenario = options.scenario.filter(|_| self.host.scene.is_none());
-        scenario.map(Effect::FetchScene)
+        if self.host.scene.is_some() || !self.setup.is_scenario_live() {
+            return None;
+        }
+        match options.file.clone() {
+            Some(address) => Some(self.fetch_file(address)),
+            None => options.scenario.map(Effect::FetchScene),
+        }
     }
 
     /// Shows that the cluster of an embed is still on its way to the end of its recorded run.
@@ -89,6 +94,7 @@ impl State {
             Some(scene) => vec![Effect::send(ToConductor::Script {
                 lines: scene.lines.clone(),
                 sequel: scene.sequel.clone(),
+                line_numbers: scene.line_numbers.clone(),
                 at: self.setup.options.at,
             })],
             // The conductor replays the run first.
@@ -114,13 +120,24 @@ impl State {
                 });
             }
             Err(reason) if self.setup.is_continued() => self.lose_run(reason),
-            Err(reason) => drop(self.refuse(&reason)),
+            Err(reason) => self.lose_scene(&reason),
         }
         match self.host.is_ready {
             // The scene has come to its moment meanwhile.
             true => Vec::new(),
             false => self.begin_as_asked(),
         }
+    }
+
+    /// Says which line of the scene failed. The goal was about the situation that it leads to.
+    fn lose_scene(&mut self, reason: &str) {
+        self.setup.options.goal = None;
+        let name = self
+            .files
+            .live
+            .as_ref()
+            .map_or("scenario", |file| &file.name);
+        self.notify(PageNotice::File(format!("{name}, {reason}")));
     }
 
     /// Begins as the address says: with this region, speed and goal, paused or not.
@@ -130,7 +147,10 @@ impl State {
         if let Some(region) = options.region {
             effects.push(Effect::send(ToConductor::Show(region)));
         }
-        let usual = options.scenario.map(|_| WATCHING_SPEED);
+        // The reader of an exercise waits for timeouts, and can choose another speed.
+        let is_watched =
+            options.scenario.is_some() || (self.files.live.is_some() && options.goal.is_none());
+        let usual = is_watched.then_some(WATCHING_SPEED);
         if let Some(speed) = options.speed.or(usual) {
             effects.extend(self.run(Run::Speed(speed)));
         }
@@ -142,7 +162,7 @@ impl State {
         if self.host.is_away {
             effects.extend(self.run(Run::Pause));
             self.host.resumes = (run != Run::Pause).then_some(run);
-        } else if run != Run::Play || self.setup.embed {
+        } else if run != Run::Play || self.setup.is_scenario_live() {
             effects.extend(self.run(run));
         }
         if let Some(goal) = options.goal {
@@ -481,6 +501,7 @@ mod tests {
         let script = ToConductor::Script {
             lines: vec!["campaign S1".to_owned()],
             sequel: vec!["crash S1".to_owned()],
+            line_numbers: Vec::new(),
             at: None,
         };
         assert_eq!(state.begin_embed(), [Effect::send(script)]);

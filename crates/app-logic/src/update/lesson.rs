@@ -158,6 +158,11 @@ impl State {
             FromLesson::Tests(tests) => return self.take_tests(tests),
             FromLesson::Line { .. } | FromLesson::Goal(_) => return self.on_host_result(message),
             FromLesson::Index(index) => self.lessons.index = Some(index),
+            FromLesson::File(file) => return self.take_file(*file),
+            FromLesson::Playlist(names) => return self.take_playlist(names),
+            FromLesson::Refused(reason) if self.files.awaited > 0 => {
+                return self.refuse_file(reason);
+            }
             FromLesson::Refused(reason) => {
                 self.lessons.failure = Some(reason);
                 // The list says why the test in the address cannot be played.

@@ -8,6 +8,7 @@ mod conductor;
 mod course;
 mod dock;
 mod embed;
+mod files;
 mod finder;
 mod job;
 mod lesson;
@@ -68,9 +69,6 @@ use crate::{
         presenter::Present,
     },
 };
-
-/// The id of the lesson that the user opened from a file.
-pub const OWN_LESSON: &str = "own";
 
 /// Something that happens to the page.
 #[derive(Debug, Clone, PartialEq)]
@@ -219,10 +217,12 @@ pub enum Effect {
     FetchLessons,
     /// Fetch the course tests.
     FetchTests,
-    /// Fetch the lesson with this id, and start it at this step.
+    /// Fetch the lesson with this id or address, and start it at this step.
     FetchLesson(String, usize),
     /// Fetch the scene with this id.
     FetchScene(&'static str),
+    /// Fetch a lecturer's file at this address, for the lesson worker.
+    FetchFile(String),
     /// Fetch the recording at this address.
     FetchRecording(String),
     /// Send this message to the page around an embed.
@@ -235,8 +235,10 @@ pub enum Effect {
     Reload,
     /// Open another address.
     Go(String),
-    /// Remember the text of a lesson from a file, for [`OWN_LESSON`].
-    KeepLesson(String),
+    /// The same, but *Back* does not lead to the present address, which only leads on.
+    GoInstead(String),
+    /// Remember the text of a file, for [`OWN_FILE`](crate::state::files::OWN_FILE).
+    KeepFile(String),
     /// Copy this text.
     Copy(String),
     /// Replace the address of this page without loading it.

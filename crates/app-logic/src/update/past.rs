@@ -370,7 +370,7 @@ impl State {
         };
         let mut effects = self.leave_own_raft();
         effects.extend(self.go_live());
-        (self.opened_from, self.course.open) = (opened_from, None);
+        (self.opened_from, self.course.open, self.files.shown) = (opened_from, None, None);
         self.scene = match &run {
             OtherRun::Scene(id) => SCENES.into_iter().find(|scene| scene == id),
             OtherRun::Recording(_)
@@ -444,9 +444,9 @@ impl State {
         let pace = frame.as_ref().map(|frame| frame.pace.clone());
         let mut pace = pace.unwrap_or_default();
         pace.running = false;
-        pace.asked_permille = match self.scene {
-            Some(_) => SCENE_SPEED,
-            None => USUAL_SPEED,
+        pace.asked_permille = match self.has_scene() {
+            true => SCENE_SPEED,
+            false => USUAL_SPEED,
         };
         let resumes = self.running();
         let own = LiveRun {
@@ -465,9 +465,9 @@ impl State {
         self.dock.viewport.hold(last.now);
         let length = last.now.since(begin);
         let width = self.window.stage.0 * 0.6;
-        match self.scene {
-            Some(_) => self.dock.viewport.fit(length, width),
-            None => self.dock.viewport.enlarge(length, width),
+        match self.has_scene() {
+            true => self.dock.viewport.fit(length, width),
+            false => self.dock.viewport.enlarge(length, width),
         }
         let last = Rc::new(last);
         self.frame = Some(last.clone());

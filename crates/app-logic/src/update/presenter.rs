@@ -16,7 +16,13 @@ impl State {
         }
         let now = self.frame.as_ref().map(|frame| frame.now);
         let now = now.unwrap_or_default();
+        let (has_chapters, chapter) = (!self.files.chapters.is_empty(), self.files.chapter);
         match wish {
+            Present::Chapter(nth) => self.open_chapter(nth),
+            Present::Next | Present::Before if has_chapters && self.is_opening_run() => Vec::new(),
+            Present::Next | Present::Before if has_chapters && !self.shows_recording() => {
+                self.open_chapter(chapter)
+            }
             Present::Enter | Present::Leave => {
                 let on = wish == Present::Enter;
                 self.presenter = Presenter { on, until: None };
@@ -27,15 +33,18 @@ impl State {
                 let shown = self.lecture_steps().filter(|at| *at <= now).max();
                 let before = self.lecture_steps();
                 let before = before.filter(|at| shown.is_some_and(|shown| *at < shown));
-                let before = before.max();
-                before.map_or_else(Vec::new, |at| self.go_to(Goal::Time(at)))
+                match (before.max(), chapter.checked_sub(1)) {
+                    (Some(at), _) => self.go_to(Goal::Time(at)),
+                    (None, Some(earlier)) => self.open_chapter(earlier),
+                    (None, None) => Vec::new(),
+                }
             }
             Present::Next if self.past.is_some() => {
                 let next = self.lecture_steps().filter(|at| *at > now).min();
                 match next {
                     Some(at) => self.go_to(Goal::Time(at)),
-                    // Whoever presents a recording does not want to end it by one step too many.
-                    None if self.shows_recording() => Vec::new(),
+                    // Without another chapter it stays: one step too many must not end a recording.
+                    None if self.shows_recording() => self.open_chapter(chapter + 1),
                     None => self.go_live(),
                 }
             }

@@ -2,9 +2,9 @@
 //! uploaded.
 
 use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
-use protocol::{OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor};
+use protocol::{ReplayError, ReplayJob, ReplayResult, ToConductor};
 
-use super::{Effect, OWN_LESSON};
+use super::Effect;
 use crate::state::{PageNotice, Purpose, State, page::Overlay};
 
 /// The start of the address fragment that holds a run.
@@ -67,16 +67,6 @@ impl State {
                 Vec::new()
             }
         }
-    }
-
-    /// Opens a scenario from a file. A lesson restarts its cluster, so it opens in the cluster for
-    /// lessons.
-    pub(super) fn open_scenario(&mut self, text: String) -> Vec<Effect> {
-        if !text.contains("[[steps]]") {
-            return self.open_run(OtherRun::Scenario(text));
-        }
-        let address = self.setup.lesson_address(Some(OWN_LESSON));
-        vec![Effect::KeepLesson(text), Effect::Go(address)]
     }
 
     pub(crate) fn shared(&mut self, result: Result<ReplayResult, ReplayError>) {

@@ -13,6 +13,7 @@ use web_sys::{
 use crate::{
     state::{
         appearance::{Lang, Theme},
+        files::OWN_FILE,
         setup::Setup,
     },
     update::{self, Effect},
@@ -34,6 +35,10 @@ const RUN_MAGIC: &[u8] = b"RPrn";
 
 #[wasm_bindgen]
 extern "C" {
+    /// `fetch`, but an embed also gets the files beside its course page (`www/boot.js`).
+    #[wasm_bindgen(js_name = fetchFile)]
+    fn request(address: &str) -> Promise;
+
     /// A `Response`, with only what we need.
     type Fetched;
 
@@ -222,10 +227,13 @@ pub fn first_welcome(setup: &Setup) -> bool {
     setup.welcome.unwrap_or_else(is_new)
 }
 
-/// The lesson that the user opened from a file; empty if there is none.
-#[must_use]
-pub fn own_lesson() -> String {
-    kept(LESSON).unwrap_or_default()
+/// Fetches a lecturer's file, or takes the one that the user dropped last. `then` gets nothing if
+/// there is none.
+pub fn fetch_file(address: &str, then: impl FnOnce(Option<String>) + 'static) {
+    match address == OWN_FILE {
+        true => then(kept(LESSON)),
+        false => fetch(address, then),
+    }
 }
 
 /// Turns larger text and stronger lines for a projector on or off.
@@ -264,12 +272,15 @@ pub fn run_effects(effect: &Effect) {
             project(*on);
         }
         Effect::Welcomed => keep(WELCOME, "seen"),
-        Effect::KeepLesson(text) => keep(LESSON, text),
+        Effect::KeepFile(text) => keep(LESSON, text),
         Effect::Reload => {
             let _ = window().location().reload();
         }
         Effect::Go(address) => {
             let _ = window().location().assign(address);
+        }
+        Effect::GoInstead(address) => {
+            let _ = window().location().replace(address);
         }
         Effect::Address(address) => {
             // A sandboxed frame cannot change its address.
@@ -307,6 +318,7 @@ pub fn run_effects(effect: &Effect) {
         | Effect::OwnLines { .. }
         | Effect::OwnRaft(_)
         | Effect::Lesson(_)
+        | Effect::FetchFile(_)
         | Effect::FetchLessons
         | Effect::FetchRecording(_)
         | Effect::FetchLesson(..)
@@ -445,7 +457,7 @@ async fn recording_of(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
 /// there is none.
 pub fn fetch_recording(address: String, then: impl FnOnce(Result<Vec<u8>, String>) + 'static) {
     let fetched = async move {
-        let response = JsFuture::from(window().fetch_with_str(&address_of(&address)?)).await?;
+        let response = JsFuture::from(request(&address_of(&address)?)).await?;
         let response: Fetched = response.unchecked_into();
         if !response.ok() {
             return Ok(None);
@@ -494,7 +506,7 @@ pub fn fetch(file: impl Into<String>, then: impl FnOnce(Option<String>) + 'stati
 /// Fetches a file beside the page; `then` gets nothing where there is none to be had.
 pub fn fetch_bytes(file: &'static str, then: impl FnOnce(Vec<u8>) + 'static) {
     let fetched = async move {
-        let response = JsFuture::from(window().fetch_with_str(&address_of(file)?)).await?;
+        let response = JsFuture::from(request(&address_of(file)?)).await?;
         let response: Fetched = response.unchecked_into();
         let file: Blob = JsFuture::from(response.blob()).await?.unchecked_into();
         JsFuture::from(file.array_buffer()).await
@@ -506,7 +518,7 @@ pub fn fetch_bytes(file: &'static str, then: impl FnOnce(Vec<u8>) + 'static) {
 }
 
 async fn text_of(file: &str) -> Result<Option<String>, JsValue> {
-    let response = JsFuture::from(window().fetch_with_str(&address_of(file)?)).await?;
+    let response = JsFuture::from(request(&address_of(file)?)).await?;
     let response: Fetched = response.unchecked_into();
     if !response.ok() {
         return Ok(None);

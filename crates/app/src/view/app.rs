@@ -23,8 +23,14 @@ use crate::{
         browser, embed::Around, explain, focus, helper::Helper, hooks::Hooks, measure, own_raft,
         reveal::Revealed, touch, worker::Link,
     },
-    state::{Phase, State, appearance::Lang, host, page::Overlay},
-    update::{COURSE_FILES, ClusterMsg, Effect, Event as PageEvent, Msg, OWN_LESSON, PageMsg},
+    state::{
+        Phase, State,
+        appearance::Lang,
+        files::{OWN_FILE, is_file},
+        host,
+        page::Overlay,
+    },
+    update::{COURSE_FILES, ClusterMsg, Effect, Event as PageEvent, Msg, PageMsg},
     view::{context::ViewContext, embed, own_log::open_files, page},
 };
 
@@ -447,6 +453,7 @@ impl App {
                     }
                 }
                 Effect::FetchLesson(id, step) => self.begin_lesson(id, *step),
+                Effect::FetchFile(address) => self.read_file(address),
                 Effect::FetchScene(id) => {
                     let page = self.page.clone();
                     browser::fetch(format!("scenarios/{id}.toml"), move |text| {
@@ -514,13 +521,28 @@ impl App {
         });
     }
 
+    /// Fetches a lecturer's file, and gives it to the lesson worker.
+    fn read_file(&self, address: &str) {
+        let to_lesson = self.to_lesson.clone();
+        let named = (address != OWN_FILE).then(|| address.to_owned());
+        browser::fetch_file(address, move |text| {
+            to_lesson.emit(ToLesson::Read {
+                address: named,
+                text,
+            });
+        });
+    }
+
     /// Starts a lesson.
     fn begin_lesson(&mut self, id: &str, step: usize) {
         self.follow_cluster();
-        if id == OWN_LESSON {
-            let (file, text) = ("the file".to_owned(), browser::own_lesson());
-            self.to_lesson.emit(ToLesson::Open { file, text, step });
-            return;
+        if is_file(id) {
+            let to_lesson = self.to_lesson.clone();
+            let file = if id == OWN_FILE { "the file" } else { id }.to_owned();
+            return browser::fetch_file(id, move |text| {
+                let text = text.unwrap_or_default();
+                to_lesson.emit(ToLesson::Open { file, text, step });
+            });
         }
         self.fetch_for_lesson(&format!("lessons/{id}.toml"), move |file, text| {
             ToLesson::Open { file, text, step }

@@ -20,7 +20,9 @@ use crate::{
         context::ViewContext,
         dock::{client, lanes, log, operations},
         icons::{icon, logo},
-        inspector, lesson,
+        inspector,
+        lecture::goal,
+        lesson,
         overlay::banner,
         ruler,
         run_heading::scene_text,
@@ -39,7 +41,8 @@ pub fn embed(cx: ViewContext<'_>) -> Html {
     // What the course page does not say, the scene says itself.
     let scene = options.scenario.or(cx.state.scene);
     let of_scene = || Some(cx.t(&format!("scene-{}", scene?)));
-    let title = options.title.clone().or_else(of_scene);
+    let of_file = || Some(cx.state.text(&cx.state.shown_file()?.title).to_owned());
+    let title = options.title.clone().or_else(of_file).or_else(of_scene);
     let caption = options.caption.clone().or_else(|| scene_text(cx));
     html! {
         <div class="app embed">
@@ -133,21 +136,6 @@ fn transport(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// Whether the reader reached the goal that the course page set.
-fn goal(cx: ViewContext<'_>) -> Html {
-    let Some(is_reached) = cx.state.host.is_reached else {
-        return Html::default();
-    };
-    let (sign, key) = match is_reached {
-        true => ("check", "embed-goal-reached"),
-        false => ("x", "embed-goal-missed"),
-    };
-    html! {
-        <span class="em-goal" role="status" data-testid="goal"
-            data-reached={is_reached.to_string()}>{ icon(sign) }{ cx.t(key) }</span>
-    }
-}
-
 fn summary(cx: ViewContext<'_>) -> String {
     let regions = cx
         .state
@@ -176,6 +164,7 @@ fn open_full(cx: ViewContext<'_>) -> Html {
         _ if cx.state.setup.is_continued() => {
             browser::address_of_run(setup.options.recording.as_deref())
         }
+        _ if let Some(file) = &setup.options.file => setup.exercise_address(file),
         (Some(scenario), _) => format!("?scenario={scenario}{at}"),
         (None, Some(lesson)) => setup.lesson_address(Some(lesson)),
         (None, None) => setup.address(&setup.cluster, cx.state.settings()) + "&take_over=1",

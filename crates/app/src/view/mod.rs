@@ -14,6 +14,7 @@ pub mod finder;
 pub mod icons;
 pub mod injected_bugs;
 pub mod inspector;
+pub mod lecture;
 pub mod lesson;
 pub mod mobile;
 pub mod overlay;

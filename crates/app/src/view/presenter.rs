@@ -14,9 +14,9 @@ use crate::{
         few,
     },
     view::{
-        context::ViewContext,
+        context::{ViewContext, yes},
         dock::{lanes, log},
-        ruler, run_heading, stage, why,
+        lecture, ruler, run_heading, stage, why,
     },
 };
 
@@ -26,7 +26,8 @@ const COLUMNS: u64 = 8;
 /// The whole page.
 pub fn presenter(cx: ViewContext<'_>) -> Html {
     html! {
-        <div class="app presents" data-testid="presenter">
+        <div class="app presents" data-testid="presenter" aria-busy={yes(cx.state.is_opening_run())}>
+            { lecture::chapters(cx) }
             <header class="pr-head">
                 <p data-testid="headline" role="status">{ said(cx) }</p>
                 <span class="clock"><b id="clock"></b><span>{ "s" }</span></span>

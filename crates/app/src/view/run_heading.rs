@@ -9,6 +9,7 @@ use super::{
     context::{ViewContext, yes},
     course,
     finder::{self, prose},
+    lecture,
 };
 use crate::{
     state::{Guess, ShownBug, page::Overlay, past::ScenePart},
@@ -17,6 +18,9 @@ use crate::{
 
 /// The heading; without a run from elsewhere, the steps that demonstrate an injected bug.
 pub fn heading(cx: ViewContext<'_>) -> Html {
+    if let Some(file) = cx.state.shown_file() {
+        return lecture::heading(cx, file);
+    }
     if !cx.state.has_run_heading() {
         return finder::guide(cx);
     }
@@ -34,6 +38,7 @@ pub fn heading(cx: ViewContext<'_>) -> Html {
                     </span>
                 </p>
                 { back_to_causes(cx) }
+                { lecture::chapters(cx) }
             </section>
         },
         (None, Some(bug)) if bug.guesses.is_empty() => shown_bug(cx, bug),
@@ -44,6 +49,15 @@ pub fn heading(cx: ViewContext<'_>) -> Html {
 
 /// What the shown part of a scene shows; absent without a scene, and before its moment.
 pub fn scene_text(cx: ViewContext<'_>) -> Option<String> {
+    if let Some(file) = cx.state.shown_file() {
+        let caption = file
+            .caption
+            .as_ref()
+            .map(|text| cx.state.text(text).to_owned());
+        let goal = cx.state.setup.options.goal.clone();
+        let task = |goal: String| cx.tr("exercise-goal", [("goal", goal.into())]);
+        return caption.or_else(|| goal.map(task));
+    }
     // In an embed the scene is live.
     let scene = cx.state.scene.or(cx.state.setup.options.scenario)?;
     let end = match cx.state.scene_part()? {

@@ -43,6 +43,10 @@ mod worker {
                 }
                 Err(error) => return vec![FromLesson::Refused(error.to_string())],
             },
+            (_, ToLesson::Read { address, text }) => {
+                let read = scenario::read_for_page(address.as_deref(), text.as_deref());
+                return vec![read.unwrap_or_else(|error| FromLesson::Refused(error.to_string()))];
+            }
             (_, ToLesson::List(text)) => {
                 return vec![match toml::from_str(&text) {
                     Ok(index) => FromLesson::Index(index),

@@ -201,7 +201,12 @@ impl Live {
             ToConductor::Hook(Hook::PanicReplay) => self.replay.send_trick(&ToReplay::Panic),
             ToConductor::Credit => self.frames.credit = true,
             ToConductor::Seen(seen) => self.see(seen),
-            ToConductor::Script { lines, sequel, at } => self.begin_script(lines, sequel, at),
+            ToConductor::Script {
+                lines,
+                sequel,
+                line_numbers,
+                at,
+            } => self.begin_script(lines, sequel, line_numbers, at),
             ToConductor::Show(region) => {
                 self.conductor.show(region);
                 self.frames.stale = true;

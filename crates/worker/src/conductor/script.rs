@@ -37,16 +37,22 @@ impl Live {
         &mut self,
         lines: Vec<String>,
         sequel: Vec<String>,
+        line_numbers: Vec<u32>,
         at: Option<VirtualTime>,
     ) {
         self.run(Run::Pause);
+        let (first, later) = line_numbers.split_at(lines.len().min(line_numbers.len()));
         // In a live cluster, actions would come too late.
         let scripts = match self.is_simulated {
             true => Script::read(lines).and_then(|script| Ok((script, Script::sequel(sequel)?))),
             false => Err("scenarios need simulated disks".to_owned()),
         };
         let (before, after, result) = match scripts {
-            Ok((before, after)) => (Some(before), Some(after), Ok(false)),
+            Ok((before, after)) => (
+                Some(before.numbered(first)),
+                Some(after.numbered(later)),
+                Ok(false),
+            ),
             Err(reason) => (None, None, Err(reason)),
         };
         self.scripts = Scripts {
@@ -79,7 +85,9 @@ impl Live {
         self.arrived.append(&mut frame.arrived);
         let next_at = self.conductor.next_at();
         let is_there = |at| frame.now >= at && next_at.is_none_or(|next| next > at);
-        match script.next(&frame) {
+        let todo = script.next(&frame);
+        let place = script.place();
+        match todo {
             Ok(Todo::Pass(_)) if is_preparing && at.is_some_and(is_there) => {
                 self.end_script(Ok(is_after));
             }
@@ -89,8 +97,8 @@ impl Live {
             Ok(Todo::Act(actions)) => {
                 for action in actions {
                     if self.carry_out_action(action).is_err() {
-                        // Tests carry out every scene, so its exact reason is not worth its size.
-                        self.end_script(Err("an action of the scenario is impossible".to_owned()));
+                        // The texts of all reasons are not worth their size in every first load.
+                        self.end_script(Err(format!("{place}this is impossible at that moment")));
                         break;
                     }
                 }
@@ -109,7 +117,7 @@ impl Live {
                     Some(_) => port::post_to_parent(&FromConductor::Scripted(Ok(true))),
                 }
             }
-            Err(reason) => self.end_script(Err(reason)),
+            Err(reason) => self.end_script(Err(place + &reason)),
         }
         Followed::Acted
     }
@@ -130,6 +138,8 @@ impl Live {
         }
         if was_preparing {
             self.tell_scripted(result);
+        } else if result.is_err() {
+            port::post_to_parent(&FromConductor::Scripted(result));
         }
     }
 

@@ -13,6 +13,9 @@ const PARTS: [&str; 2] = ["stage", "dock"];
 
 /// The link and the line of HTML, as soon as they exist.
 pub fn share(cx: ViewContext<'_>) -> Html {
+    if cx.state.can_hand_in() {
+        return hand_in(cx);
+    }
     let content = html! {
         <div class="dg-body">
             <p>{ cx.t("share-text") }</p>
@@ -34,6 +37,17 @@ pub fn share(cx: ViewContext<'_>) -> Html {
         </div>
     };
     dialog::frame(cx, "share", cx.t("share-title"), content)
+}
+
+/// The link is all that a student needs.
+fn hand_in(cx: ViewContext<'_>) -> Html {
+    let content = html! {
+        <div class="dg-body">
+            <p>{ cx.t("hand-in-text") }</p>
+            { run(cx).map(|(link, _)| to_copy(cx, "share-link", "primary", link)) }
+        </div>
+    };
+    dialog::frame(cx, "share", cx.t("hand-in"), content)
 }
 
 /// The link to the run that the replay worker wrote, and the attribute with it.

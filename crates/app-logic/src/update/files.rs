@@ -1,0 +1,163 @@
+//! Opens a lecturer's files. The lesson worker reads them, because only it has a parser for TOML.
+
+use std::rc::Rc;
+
+use protocol::{OtherRun, SCENES, lesson::ToLesson, scene::ScenarioFile};
+
+use super::Effect;
+use crate::state::{
+    PageNotice, Phase, State,
+    files::{Chapter, OWN_FILE},
+};
+
+impl State {
+    pub(super) fn fetch_file(&mut self, address: String) -> Effect {
+        self.files.awaited += 1;
+        Effect::FetchFile(address)
+    }
+
+    /// Fetches the film or the playlist of the page's address, once.
+    pub(super) fn fetch_named_file(&mut self) -> Option<Effect> {
+        if self.setup.is_scenario_live() || std::mem::replace(&mut self.files.has_asked, true) {
+            return None;
+        }
+        let options = &self.setup.options;
+        let address = options.playlist.as_ref().or(options.file.as_ref())?;
+        Some(self.fetch_file(address.clone()))
+    }
+
+    /// Opens a file that the user dropped or chose.
+    pub(super) fn open_scenario(&mut self, text: String) -> Vec<Effect> {
+        if self.setup.embed {
+            // It has one run.
+            self.notify(PageNotice::NotAllowed);
+            return Vec::new();
+        }
+        (self.files.awaited, self.files.chapters) = (1, Vec::new());
+        let (address, text) = (None, Some(text));
+        vec![Effect::Lesson(Box::new(ToLesson::Read { address, text }))]
+    }
+
+    /// Whether the cluster does not open before the file of its scenario is there.
+    fn waits_for_file(&self) -> bool {
+        self.phase == Phase::Opening && self.setup.is_scenario_live()
+    }
+
+    pub(super) fn take_file(&mut self, file: ScenarioFile) -> Vec<Effect> {
+        let Some(awaited) = self.files.awaited.checked_sub(1) else {
+            // Another file of its playlist was refused.
+            return Vec::new();
+        };
+        self.files.awaited = awaited;
+        let file = Rc::new(file);
+        if self.waits_for_file() {
+            return self.begin_with(file);
+        }
+        if !self.files.chapters.is_empty() {
+            return self.take_chapter(&file);
+        }
+        if file.scene.is_some() && file.goal.is_none() && self.setup.options.goal.is_none() {
+            return self.show_file(file);
+        }
+        // Lessons and exercises have clusters of their own.
+        let named = file.address.as_deref().unwrap_or(OWN_FILE);
+        let address = match file.scene {
+            Some(_) => self.setup.without_exercise().exercise_address(named),
+            None => self.setup.lesson_address(Some(named)),
+        };
+        match file.address {
+            Some(_) => vec![Effect::GoInstead(address)],
+            None => vec![Effect::KeepFile(file.text.clone()), Effect::Go(address)],
+        }
+    }
+
+    /// Opens the cluster of an embed or an exercise. The address overrides the file.
+    fn begin_with(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
+        let options = &mut self.setup.options;
+        options.goal = options.goal.take().or_else(|| file.goal.clone());
+        options.allowed = options.allowed.take().or_else(|| file.allowed.clone());
+        match &file.scene {
+            Some(scene) => {
+                self.setup.settings = scene.settings;
+                self.host.scene = Some(scene.clone());
+                self.files.live = Some(file);
+            }
+            None => self.setup.lesson = options.file.take(),
+        }
+        self.open(false)
+    }
+
+    fn show_file(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
+        let effects = self.open_run(OtherRun::Scenario(file.text.clone()));
+        self.files.shown = Some(file);
+        effects
+    }
+
+    /// Says why a file cannot be used. A cluster that waits for it opens without it, and without
+    /// the goal.
+    pub(super) fn refuse_file(&mut self, reason: String) -> Vec<Effect> {
+        (self.files.awaited, self.files.chapters) = (0, Vec::new());
+        self.notify(PageNotice::File(reason));
+        if !self.waits_for_file() {
+            return Vec::new();
+        }
+        (self.setup.options.file, self.setup.options.goal) = (None, None);
+        self.open(false)
+    }
+
+    /// Fetches all chapters at once, so that a mistake shows before the lecture.
+    pub(super) fn take_playlist(&mut self, names: Vec<String>) -> Vec<Effect> {
+        if self.waits_for_file() || !self.files.chapters.is_empty() {
+            return self.refuse_file("a playlist is no scenario".to_owned());
+        }
+        self.files.awaited = 0;
+        let mut effects = Vec::new();
+        for name in names {
+            if !SCENES.contains(&name.as_str()) {
+                effects.push(self.fetch_file(name.clone()));
+            }
+            self.files.chapters.push(Chapter { name, file: None });
+        }
+        effects.extend(self.begin_lecture());
+        effects
+    }
+
+    fn take_chapter(&mut self, file: &Rc<ScenarioFile>) -> Vec<Effect> {
+        if file.scene.is_none() {
+            return self.refuse_file(format!("{} is a lesson, and no chapter", file.name));
+        }
+        for chapter in &mut self.files.chapters {
+            if Some(&chapter.name) == file.address.as_ref() {
+                chapter.file = Some(file.clone());
+            }
+        }
+        self.begin_lecture()
+    }
+
+    /// Shows the chapter of the address in the presenter view, as soon as all files are there.
+    fn begin_lecture(&mut self) -> Vec<Effect> {
+        if self.files.awaited > 0 {
+            return Vec::new();
+        }
+        self.presenter.on = true;
+        let asked = std::mem::take(&mut self.setup.step);
+        self.open_chapter(asked.min(self.files.chapters.len() - 1))
+    }
+
+    /// Shows a chapter, counted from 0. Does nothing if there is none.
+    pub(super) fn open_chapter(&mut self, nth: usize) -> Vec<Effect> {
+        let Some(Chapter { name, file }) = self.files.chapters.get(nth).cloned() else {
+            return Vec::new();
+        };
+        self.files.chapter = nth;
+        let mut effects = match file {
+            Some(file) => self.show_file(file),
+            None => self.open_run(OtherRun::Scene(name)),
+        };
+        effects.extend(self.update_address());
+        effects
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,127 @@
+use protocol::{
+    ToConductor,
+    lesson::{FromLesson, Text},
+    scene::Scene,
+};
+use types::{permission::Permission, settings::Settings};
+
+use super::*;
+use crate::{
+    commands::tests::page,
+    state::{setup::Setup, tests::frame},
+    update::{ClusterMsg, Event, Msg},
+};
+
+const ADDRESS: &str = "https://uni.example/a b.toml";
+
+fn page_at(query: &str) -> State {
+    let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
+    let mut state = page(frame(1_000));
+    state.setup = Setup::from_pairs(pairs.map(|(name, text)| (name.into(), text.into())));
+    assert_eq!(state.setup.errors, []);
+    state
+}
+
+fn exercise() -> ScenarioFile {
+    let (en, zh) = ("Week 5".to_owned(), "第 5 周".to_owned());
+    ScenarioFile {
+        address: Some(ADDRESS.to_owned()),
+        name: "a b.toml".to_owned(),
+        text: "the text".to_owned(),
+        title: Text { en, zh },
+        caption: None,
+        goal: Some("leads(S2)".to_owned()),
+        allowed: Some(vec![Permission::Crash]),
+        scene: Some(Scene {
+            settings: Settings {
+                stores: 3,
+                election_ticks: 999,
+                ..Settings::default()
+            },
+            lines: vec!["set election_ticks = 10".to_owned()],
+            sequel: Vec::new(),
+            line_numbers: vec![7],
+        }),
+    }
+}
+
+fn hear(state: &mut State, message: FromLesson) -> Vec<Effect> {
+    state.update(Event::Lesson(message), 0.0)
+}
+
+fn embed(more: &str) -> State {
+    let mut state = page_at(&format!("embed=1&scenario={ADDRESS}&{more}"));
+    assert_eq!(state.open(false), [Effect::FetchFile(ADDRESS.to_owned())]);
+    state
+}
+
+#[test]
+fn attributes_override_the_file() {
+    for (more, goal, allow) in [
+        ("", "leads(S2)", "crash"),
+        ("goal=whole&allow=none", "whole", "none"),
+    ] {
+        let mut state = embed(more);
+        hear(&mut state, FromLesson::File(Box::new(exercise())));
+        let options = &state.setup.options;
+        assert_eq!(options.goal.as_deref(), Some(goal));
+        assert_eq!(options.allow().as_deref(), Some(allow));
+    }
+}
+
+#[test]
+fn a_reset_begins_with_the_settings_of_the_file_although_its_script_changed_them() {
+    let mut state = embed("");
+    hear(&mut state, FromLesson::File(Box::new(exercise())));
+    state.phase = Phase::Open;
+    let reset = Msg::Cluster(ClusterMsg::Reset { as_asked: false });
+    let settings = exercise().scene.expect("a scene").settings;
+    let renew = Effect::send(ToConductor::Renew { settings });
+    assert_eq!(state.update(Event::Msg(reset), 0.0).first(), Some(&renew));
+}
+
+#[test]
+fn no_goal_can_be_reached_from_another_start_than_that_of_the_file() {
+    let mut unread = embed("goal=whole");
+    let opened = hear(&mut unread, FromLesson::Refused("line 3".to_owned()));
+    assert!(matches!(opened[..], [Effect::Send(_)]), "{opened:?}");
+    let mut failed = embed("");
+    hear(&mut failed, FromLesson::File(Box::new(exercise())));
+    failed.begin_after(Err("line 7: no".to_owned()));
+    for (state, reason) in [(unread, "line 3"), (failed, "a b.toml, line 7: no")] {
+        assert_eq!(state.setup.options.goal, None);
+        let notice = state.notices.last().map(|notice| &notice.what);
+        assert_eq!(notice, Some(&PageNotice::File(reason.to_owned())));
+    }
+}
+
+#[test]
+fn a_page_opens_an_exercise_in_a_cluster_of_its_own_and_leads_back() {
+    let mut state = page_at(&format!("scenario={ADDRESS}"));
+    assert!(state.fetch_named_file().is_some() && state.fetch_named_file().is_none());
+    let query = "cluster=exercise&disks=simulated&scenario=https://uni.example/a%20b.toml";
+    let effects = hear(&mut state, FromLesson::File(Box::new(exercise())));
+    assert_eq!(effects, [Effect::GoInstead(format!("?{query}"))]);
+    let mut state = page_at(query);
+    assert!(matches!(state.open(false)[..], [Effect::FetchFile(_)]));
+    hear(&mut state, FromLesson::File(Box::new(exercise())));
+    assert_eq!(state.setup.lesson_address(None), "?cluster=default");
+}
+
+#[test]
+fn a_lecture_begins_when_all_its_files_are_there_and_not_with_one_that_is_wrong() {
+    for is_wrong in [false, true] {
+        let mut state = page_at("playlist=week5.toml&step=2");
+        state.fetch_named_file();
+        let names = vec!["election".to_owned(), ADDRESS.to_owned()];
+        let fetches = hear(&mut state, FromLesson::Playlist(names));
+        assert_eq!(fetches, [Effect::FetchFile(ADDRESS.to_owned())]);
+        let mut file = exercise();
+        file.scene.take_if(|_| is_wrong);
+        let effects = hear(&mut state, FromLesson::File(Box::new(file)));
+        assert_eq!(state.presenter.on, !is_wrong);
+        assert_eq!(state.notices.len(), usize::from(is_wrong));
+        let address = "?cluster=default&playlist=week5.toml&step=2".to_owned();
+        assert_eq!(effects.contains(&Effect::Address(address)), !is_wrong);
+    }
+}

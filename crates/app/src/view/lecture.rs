@@ -1,0 +1,86 @@
+//! What a lecturer's files add to the page: title and task, the goal, and the chapters.
+
+use protocol::scene::ScenarioFile;
+use yew::prelude::*;
+
+use super::{
+    button::button,
+    command_buttons,
+    context::{ViewContext, yes},
+    icons::icon,
+    run_heading,
+};
+use crate::{
+    commands,
+    state::{files::Chapter, presenter::Present},
+    update::{Msg, PastMsg},
+};
+
+/// The heading of a scene or an exercise from a file.
+pub fn heading(cx: ViewContext<'_>, file: &ScenarioFile) -> Html {
+    let leave = cx.t("exercise-leave");
+    html! {
+        <section class="guide is-run" data-testid="file" aria-label={cx.t("run-label")}>
+            <p><b>{ cx.state.text(&file.title) }</b><span>{ run_heading::scene_text(cx) }</span></p>
+            if cx.state.shows_recording() {
+                { chapters(cx) }
+            } else {
+                <div class="gd-act is-exercise">
+                    { goal(cx) }
+                    { command_buttons::tool(cx, commands::RESET.command(), false) }
+                    <a class="ib" data-testid="exercise-leave" title={leave.clone()}
+                        href={cx.state.setup.lesson_address(None)} aria-label={leave}>
+                        { icon("x") }
+                    </a>
+                </div>
+            }
+        </section>
+    }
+}
+
+/// Whether the reader has reached the goal, and then the way to the link that proves it.
+pub fn goal(cx: ViewContext<'_>) -> Html {
+    let Some(is_reached) = cx.state.host.is_reached else {
+        return Html::default();
+    };
+    let (sign, key) = match is_reached {
+        true => ("check", "embed-goal-reached"),
+        false => ("x", "embed-goal-missed"),
+    };
+    html! {
+        <>
+            <b class="em-goal" role="status" data-testid="goal" data-reached={yes(is_reached)}>
+                { icon(sign) }{ cx.t(key) }
+            </b>
+            if cx.state.can_hand_in() {
+                { button(cx, "btn sm primary", "hand-in", "", "hand-in", PastMsg::Share) }
+            }
+        </>
+    }
+}
+
+/// The chapters of the playlist; nothing without one.
+pub fn chapters(cx: ViewContext<'_>) -> Html {
+    let files = &cx.state.files;
+    if files.chapters.is_empty() {
+        return Html::default();
+    }
+    let chapter = |(nth, chapter): (usize, &Chapter)| {
+        let title = match &chapter.file {
+            Some(file) => cx.state.text(&file.title).to_owned(),
+            None => cx.t(&format!("scene-{}", chapter.name)),
+        };
+        html! {
+            <button type="button" data-testid="chapter" title={title.clone()}
+                aria-current={yes(nth == files.chapter)}
+                onclick={cx.on(Msg::Presenter(Present::Chapter(nth)))}>
+                <i>{ nth + 1 }</i>{ title }
+            </button>
+        }
+    };
+    html! {
+        <nav class="chapters" aria-label={cx.t("chapters-label")}>
+            { for files.chapters.iter().enumerate().map(chapter) }
+        </nav>
+    }
+}

@@ -1,0 +1,189 @@
+//! Reads the files that a lecturer puts beside a course page: scenarios and playlists.
+
+use protocol::{
+    lesson::{FromLesson, Text},
+    scene::{ScenarioFile, Scene},
+};
+use serde::Deserialize;
+use toml::Spanned;
+use types::permission::Permission;
+
+use crate::{Changes, Line, ReadError, Scenario};
+
+/// The largest file, in bytes.
+const BYTES_MAX: usize = 256 * 1_024;
+/// A playlist has at most this many chapters.
+const CHAPTERS_MAX: usize = 40;
+/// The name of a file that has no address.
+const NAMELESS: &str = "the file";
+
+/// The scenes of a lecture, in their order.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Playlist {
+    /// Ids of our scenes, and addresses of scenarios, relative to that of the playlist.
+    chapters: Spanned<Vec<Spanned<String>>>,
+}
+
+/// Reads a scenario or a playlist for the page. `text` is absent if the file did not load.
+///
+/// # Errors
+///
+/// [`ReadError`] names the file and the line.
+pub fn read_for_page(address: Option<&str>, text: Option<&str>) -> Result<FromLesson, ReadError> {
+    let name = address.map_or(NAMELESS, |address| split(address).1);
+    // Some servers answer with a page of theirs if there is no such file.
+    let Some(text) = text.filter(|text| !text.trim_start().starts_with('<')) else {
+        let address = address.unwrap_or(NAMELESS).to_owned();
+        return Err(ReadError::NotLoaded { address });
+    };
+    if text.len() > BYTES_MAX {
+        let problem = format!("a file has at most {} KB", BYTES_MAX / 1_024);
+        return Err(ReadError::at(name, text, BYTES_MAX, problem));
+    }
+    let is_playlist = |line: &str| line.split('=').next().map(str::trim) == Some("chapters");
+    if text.lines().any(is_playlist) {
+        return chapters(address, name, text).map(FromLesson::Playlist);
+    }
+    let scenario = Scenario::read(name, text)?;
+    let stem = name.trim_end_matches(".toml");
+    let title = scenario.title.clone().unwrap_or_else(|| Text {
+        en: stem.to_owned(),
+        zh: stem.to_owned(),
+    });
+    Ok(FromLesson::File(Box::new(ScenarioFile {
+        address: address.map(str::to_owned),
+        name: name.to_owned(),
+        text: text.to_owned(),
+        title,
+        allowed: scenario.allow.as_deref().and_then(Permission::read_all),
+        scene: scenario.lesson.is_none().then(|| scene(&scenario)),
+        caption: scenario.caption,
+        goal: scenario.goal,
+    })))
+}
+
+fn scene(scenario: &Scenario) -> Scene {
+    let settings = scenario.settings(&Changes::new());
+    Scene {
+        settings: settings.expect("they were checked when the file was read"),
+        lines: scenario.before.iter().map(Line::text).collect(),
+        sequel: scenario.after.iter().map(Line::text).collect(),
+        line_numbers: scenario.line_numbers.clone(),
+    }
+}
+
+/// The folder of an address with its last slash, and the name of its file.
+fn split(address: &str) -> (&str, &str) {
+    let path = address.split(['?', '#']).next().unwrap_or_default();
+    path.split_at(path.rfind('/').map_or(0, |slash| slash + 1))
+}
+
+fn chapters(address: Option<&str>, name: &str, text: &str) -> Result<Vec<String>, ReadError> {
+    let Playlist { chapters } =
+        toml::from_str(text).map_err(|error| ReadError::toml(name, text, &error))?;
+    if !(1..=CHAPTERS_MAX).contains(&chapters.get_ref().len()) {
+        let problem = format!("a playlist has 1 to {CHAPTERS_MAX} chapters");
+        return Err(ReadError::at(name, text, chapters.span().start, problem));
+    }
+    let read = |chapter: &Spanned<String>| {
+        let found = locate(chapter.get_ref(), address);
+        found.map_err(|problem| ReadError::at(name, text, chapter.span().start, problem))
+    };
+    chapters.get_ref().iter().map(read).collect()
+}
+
+/// The id or the address of a chapter in the playlist at this address.
+fn locate(chapter: &str, playlist: Option<&str>) -> Result<String, String> {
+    let is_file = split(chapter).1.ends_with(".toml");
+    if protocol::SCENES.contains(&chapter) || (is_file && chapter.contains("://")) {
+        return Ok(chapter.to_owned());
+    }
+    match playlist {
+        _ if !is_file => Err(format!(
+            "{chapter:?} is neither a .toml file nor one of {}",
+            protocol::SCENES.join(", ")
+        )),
+        Some(playlist) if !chapter.starts_with('/') => {
+            Ok(format!("{}{chapter}", split(playlist).0))
+        }
+        _ => Err(format!("write the whole address of {chapter:?}: https://…")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ADDRESS: &str = "https://uni.example/ds/week5.toml?v=2/3";
+
+    fn refusal(address: Option<&str>, text: Option<&str>) -> String {
+        read_for_page(address, text)
+            .expect_err("it is refused")
+            .to_string()
+    }
+
+    #[test]
+    fn an_exercise_needs_one_language_and_knows_where_its_lines_are() {
+        let text = "caption.zh = '让 S2 当选'\ngoal = 'leads(S2)'\nallow = 'crash restart'\n\
+            before = [\n  # campaign S1\n  'campaign S1', 'leads(S1)']\nafter = ['run 1 s']";
+        let Ok(FromLesson::File(file)) = read_for_page(Some(ADDRESS), Some(text)) else {
+            panic!("it is no scenario");
+        };
+        assert_eq!((&*file.name, &*file.title.en), ("week5.toml", "week5"));
+        assert_eq!(file.caption.expect("a caption").en, "让 S2 当选");
+        let allowed = vec![Permission::Crash, Permission::Restart];
+        assert_eq!(file.allowed, Some(allowed));
+        let scene = file.scene.expect("it is no lesson");
+        assert_eq!(scene.lines, ["campaign S1", "leads(S1)"]);
+        assert_eq!(scene.line_numbers, [6, 6, 7]);
+    }
+
+    #[test]
+    fn the_files_of_a_playlist_are_beside_it() {
+        let text = "chapters = ['figure-8', 'more/a.toml', 'https://other.example/b.toml']";
+        let wanted = [
+            "figure-8",
+            "https://uni.example/ds/more/a.toml",
+            "https://other.example/b.toml",
+        ];
+        let wanted = FromLesson::Playlist(wanted.map(str::to_owned).into());
+        assert_eq!(read_for_page(Some(ADDRESS), Some(text)).ok(), Some(wanted));
+    }
+
+    #[test]
+    fn a_mistake_in_a_playlist_is_named_with_its_line() {
+        for (text, wanted) in [
+            (
+                "chapters = [\n'election',\n'figure-9']",
+                "line 3: \"figure-9\" is neither",
+            ),
+            ("\nchapters = []", "line 2: a playlist has 1 to"),
+            (
+                "chapters = [\n'/a.toml']",
+                "line 2: write the whole address",
+            ),
+            (
+                "chapters = ['election']\ngoal = 'whole'",
+                "line 2: unknown field `goal`",
+            ),
+        ] {
+            let refusal = refusal(Some(ADDRESS), Some(text));
+            assert!(
+                refusal.starts_with(&format!("week5.toml, {wanted}")),
+                "{refusal}"
+            );
+        }
+        let dropped = refusal(None, Some("chapters = ['a.toml']"));
+        assert!(dropped.contains("whole address"), "{dropped}");
+    }
+
+    #[test]
+    fn what_is_no_file_of_ours_is_refused() {
+        for text in [None, Some("\n<!doctype html>")] {
+            assert!(refusal(Some(ADDRESS), text).contains("did not load"));
+        }
+        let long = "#".repeat(BYTES_MAX + 1);
+        assert!(refusal(None, Some(&long)).contains("at most 256 KB"));
+    }
+}
