@@ -74,7 +74,11 @@ async fn visit_snippet(bench: &Bench, nth: usize, course: &Server) -> Result<Pag
     let address = address.replace(PLAYGROUND, &bench.server.url("/"));
     // The cluster behind it is not shared with other tests, and needs only one worker.
     let own = format!("&cluster={}&disks=simulated&welcome=0", bench.cluster("c"));
-    visit(bench, &(address.replace(COURSE, &course.url("/")) + own.as_str())).await
+    visit(
+        bench,
+        &(address.replace(COURSE, &course.url("/")) + own.as_str()),
+    )
+    .await
 }
 
 async fn ask(page: &Page, line: &str) -> Result<Value> {
@@ -236,6 +240,11 @@ async fn a_saved_scenario_becomes_an_exercise_in_the_page() -> Result<()> {
         let example = "/?hooks=1&scenario=examples/week5.toml&disks=simulated";
         page.session.driver.goto(bench.server.url(example)).await?;
         reads(&page, "[data-testid=file]", "Two leaders").await?;
+        page.find(&by("tab-raft")).await?;
+        ensure!(
+            !page.shows(&by("inspector-crash")).await?,
+            "it is not allowed"
+        );
         page.click(&by("exercise-leave")).await?;
         until("the page has its own cluster", PATIENCE, || async {
             let address = page.session.driver.current_url().await?;

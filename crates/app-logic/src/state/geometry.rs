@@ -89,6 +89,8 @@ pub struct Room {
     pub height: f64,
     /// Whether store cards shrink to a name below the dial.
     pub small: bool,
+    /// Whether tools are above the stores and a legend is below them.
+    pub has_tools: bool,
 }
 
 /// The positions of stores, islands and partition lines.
@@ -270,6 +272,8 @@ fn margins(room: Room, cut: bool) -> (f64, f64) {
     match (room.small, cut) {
         (true, true) => (34.0, 12.0),
         (true, false) => (10.0, 8.0),
+        (false, true) if !room.has_tools => (20.0, 8.0),
+        (false, false) if !room.has_tools => (16.0, 16.0),
         (false, true) => (76.0, 52.0),
         (false, false) => (22.0, 46.0),
     }
@@ -469,6 +473,7 @@ mod tests {
             width,
             height,
             small: width < 1_000.0,
+            has_tools: true,
         }
     }
 
@@ -608,6 +613,7 @@ mod tests {
             width: 737.0,
             height: 572.0,
             small: false,
+            has_tools: true,
         };
         let all = stores(5);
         for far in 1..=4_usize {

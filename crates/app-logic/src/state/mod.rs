@@ -546,6 +546,7 @@ impl State {
         let (width, height) = self.window.stage;
         // The bar of the past covers the bottom of the stage.
         let bar = match (&self.past, self.window.small) {
+            _ if self.presenter.on => 0.0,
             (None, _) => 0.0,
             (Some(_), false) => 46.0,
             (Some(_), true) => 54.0,
@@ -556,7 +557,8 @@ impl State {
         let room = Room {
             width,
             height,
-            small: self.window.small || self.setup.embed && width < enough,
+            small: self.is_stage_small() || self.setup.embed && width < enough,
+            has_tools: !self.presenter.on,
         };
         Geometry::new(room, self.ring_order().order(), self.cut())
     }

@@ -40,7 +40,16 @@ pub struct Presenter {
     pub(crate) until: Option<u64>,
 }
 
+/// A narrower stage has no room for cards beside the stores, in pixels.
+const NARROW: f64 = 560.0;
+
 impl State {
+    /// Whether the stage is drawn as on a telephone. The presenter view keeps its layout there.
+    #[must_use]
+    pub fn is_stage_small(&self) -> bool {
+        self.window.small || self.presenter.on && self.window.stage.0 < NARROW
+    }
+
     /// The events that are important enough for a large sentence, newest first.
     pub(crate) fn headlines(&self) -> impl Iterator<Item = &Line> {
         self.feed.lines.iter().filter(|line| match &line.what {

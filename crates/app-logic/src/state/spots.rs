@@ -127,6 +127,7 @@ mod tests {
             width: 1084.0,
             height: 482.0,
             small: false,
+            has_tools: true,
         };
         let stores: Vec<StoreId> = (1..=stores).map(StoreId::new).collect();
         Geometry::new(room, &stores, &[])

@@ -12,7 +12,7 @@ pub struct WatchedRun {
     pub moments: Vec<WatchedMoment>,
     /// Whether the user can act on its servers.
     pub(crate) can_act: bool,
-    /// Whether the servers obey him already. Then the run goes on after its end.
+    /// Whether the servers are driven by hand already. Then the run goes on after its end.
     pub(crate) is_live: bool,
     /// The command for a server that he types.
     pub command: String,

@@ -34,6 +34,7 @@ impl State {
             return Vec::new();
         }
         (self.files.awaited, self.files.chapters) = (1, Vec::new());
+        self.overlay = None;
         let (address, text) = (None, Some(text));
         vec![Effect::Lesson(Box::new(ToLesson::Read { address, text }))]
     }

@@ -10,6 +10,7 @@ pub mod store;
 
 use types::{
     frame::{Life, StoreFrame},
+    permission::Permission,
     view::{PeerView, StoreView},
 };
 use yew::prelude::*;
@@ -85,7 +86,9 @@ fn role(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
 
 fn power(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let id = store.id;
+    let allows = |permission| cx.state.setup.options.allows(permission);
     match store.life {
+        Life::Crashed | Life::Stopped(_) if !allows(Permission::Restart) => Html::default(),
         Life::Crashed | Life::Stopped(_) => html! {
             <button type="button" class="btn sm" data-testid="inspector-start"
                 title={format!("{} (R)", cx.t("action-start"))} disabled={cx.state.past.is_some()}
@@ -93,6 +96,7 @@ fn power(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
                 { icon("restart") }{ cx.t("action-start") }
             </button>
         },
+        _ if !allows(Permission::Crash) => Html::default(),
         Life::Starting | Life::Up | Life::Late | Life::Paused => html! {
             <button type="button" class="btn sm danger" data-testid="inspector-crash"
                 title={format!("{} (K)", cx.t("action-crash"))} disabled={cx.state.past.is_some()}

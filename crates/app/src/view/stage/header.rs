@@ -37,7 +37,7 @@ pub fn title(cx: ViewContext<'_>) -> Html {
         return Html::default();
     };
     // The heading above the stage says what to look at.
-    if cx.state.has_run_heading() {
+    if cx.state.has_run_heading() || cx.state.shown_file().is_some() {
         return Html::default();
     }
     if let Some(title) = joint::title(cx) {
@@ -187,7 +187,7 @@ fn island(cx: ViewContext<'_>, at: usize, island: &Island) -> Html {
         .map(|store| store.get().to_string())
         .collect();
     let title = match char::from_u32('A' as u32 + at as u32) {
-        Some(letter) if !cx.state.window.small => {
+        Some(letter) if !cx.state.is_stage_small() => {
             cx.tr("island-name", [("letter", letter.to_string().into())])
         }
         _ => names.join(" "),
@@ -203,16 +203,16 @@ fn island(cx: ViewContext<'_>, at: usize, island: &Island) -> Html {
             style={format!("left:{}px;top:{}px;max-width:{}px", px(island.x + island.width / 2.0),
                 px(island.y), px(island.width - 20.0))}>
             // If there is little space, the names are cut off first.
-            if cx.state.window.small { <b>{ fate(cx, &island.stores) }</b> }
+            if cx.state.is_stage_small() { <b>{ fate(cx, &island.stores) }</b> }
             <span>{ title }</span>
-            if !cx.state.window.small { <b>{ fate(cx, &island.stores) }</b> }
+            if !cx.state.is_stage_small() { <b>{ fate(cx, &island.stores) }</b> }
         </div>
     }
 }
 
 pub(super) fn fate(cx: ViewContext<'_>, stores: &[StoreId]) -> String {
     let quorum = cx.state.has_quorum(stores);
-    if cx.state.window.small {
+    if cx.state.is_stage_small() {
         return cx.t(if quorum {
             "fate-quorum-short"
         } else {
