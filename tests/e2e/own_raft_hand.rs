@@ -1,4 +1,4 @@
-//! A student's servers obey the user. The worker that the page asks runs here in Node, with the
+//! A student's servers, by hand. The worker that the page asks runs here in Node, with the
 //! same messages.
 
 use std::path::Path;
@@ -209,7 +209,7 @@ async fn goes_on_from_a_test(stage: &mut Stage, program: &Path, folder: &Path) -
 }
 
 #[tokio::test]
-async fn servers_obey_the_user_and_the_same_actions_give_the_same_run() -> Result<()> {
+async fn servers_are_driven_by_hand_and_the_same_actions_give_the_same_run() -> Result<()> {
     beside(|_| async {
         let folder = tempfile::tempdir()?;
         let program = build(folder.path(), None).await?;

@@ -17,7 +17,7 @@ const RUNS: &str = "4";
 
 /// Both parts share one build.
 #[tokio::test]
-async fn stores_have_files_in_memory_and_obey_the_user() -> Result<()> {
+async fn stores_have_files_in_memory_and_are_driven_by_hand() -> Result<()> {
     beside(|bench| async move {
         let folder = tempfile::tempdir()?;
         let program = folder.path().join("store.wasm");

@@ -69,7 +69,7 @@ func handOver(servers int) *byHand {
 		held: map[int]chan struct{}{}, isDropped: map[int]bool{}}
 }
 
-// ByHand starts servers that obey a person.
+// ByHand starts servers that a person drives.
 func ByHand() {
 	h := handOver(min(max(setting("RAFTKIT_SERVERS", 5), 1), serversMax))
 	h.network, _ = OfLab.MakeNetwork().(network)

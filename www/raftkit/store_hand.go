@@ -60,7 +60,7 @@ func ClusterStarts(cluster any) { testCluster = cluster }
 // StoresWanted is how many stores a person has asked for.
 func StoresWanted() int { return min(max(setting("RAFTKIT_SERVERS", 5), 1), serversMax) }
 
-// StoresByHand lets a cluster that has started obey a person.
+// StoresByHand lets a person drive a cluster that has started.
 func StoresByHand(cluster any) {
 	testCluster = cluster
 	takeOverStores(false)

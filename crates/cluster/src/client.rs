@@ -190,9 +190,13 @@ impl Operation {
 impl Client {
     /// Creates a client that knows only `region`.
     pub(crate) fn new(id: ClientId, region: Region, generator: Option<OperationGenerator>) -> Self {
+        Self::with_routes(id, Routes::of(region), generator)
+    }
+
+    fn with_routes(id: ClientId, routes: Routes, generator: Option<OperationGenerator>) -> Self {
         Self {
             id,
-            routes: Routes::of(region),
+            routes,
             answered_at: SortedMap::new(),
             requests: 0,
             last_operation: 0,
@@ -206,18 +210,7 @@ impl Client {
 
     /// A client of a person's workload. It knows the regions that this client knows.
     pub(crate) fn for_workload(&self, id: ClientId, generator: OperationGenerator) -> Self {
-        Self {
-            id,
-            routes: self.routes.clone(),
-            answered_at: SortedMap::new(),
-            requests: 0,
-            last_operation: 0,
-            earlier_operations: 0,
-            operations: SortedMap::new(),
-            unanswered: SortedMap::new(),
-            generator: Some(generator),
-            is_recorded: true,
-        }
+        Self::with_routes(id, self.routes.clone(), Some(generator))
     }
 
     /// If it belongs to a person's workload, it starts no more operations.

@@ -185,7 +185,7 @@ pub enum View {
     Tests,
     /// One run.
     Run,
-    /// Servers that obey the user.
+    /// Servers that are driven by hand.
     Servers,
 }
 

@@ -24,7 +24,7 @@ use crate::stores::{StoreMsg, Stores};
 pub const MORE_RUNS: u32 = 1_000;
 /// Longer lines of the program's output are cut, in characters.
 const LINE_MAX: usize = 300;
-/// So many servers obey the user.
+/// So many servers start to be driven by hand.
 const SERVERS: u32 = 5;
 /// Stands for the schedule of a run that has no test.
 const NO_SCHEDULE: Schedule = Schedule { test: 0, number: 1 };
@@ -58,7 +58,7 @@ pub enum Event {
     Log(Rc<LoggedRun>),
     /// The playground's stage shows this.
     OnStage(Stage),
-    /// Servers that obey the user have told this.
+    /// Servers that are driven by hand have told this.
     Told {
         /// The lines of the trace, and what the program printed.
         lines: Vec<u8>,
@@ -115,7 +115,7 @@ pub enum Msg {
     Guess(u32),
     /// Shows a list whole.
     Unfold(Fold),
-    /// Shows servers that obey the user, or closes them.
+    /// Shows servers that are driven by hand, or closes them.
     Hand,
 }
 
@@ -196,7 +196,7 @@ impl State {
         None
     }
 
-    /// Servers that obey the user have told something.
+    /// Servers that are driven by hand have told something.
     fn take_lines(&mut self, lines: &[u8], is_whole: bool) {
         let Some(shown) = self.shown.as_mut().or(self.servers.as_mut()) else {
             return;

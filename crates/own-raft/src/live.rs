@@ -1,4 +1,4 @@
-//! A student's servers that obey a person: he cuts links, crashes servers and gives commands.
+//! A student's servers, driven by hand: the user cuts links, crashes servers and gives commands.
 //!
 //! A run follows from where it begins and from the orders with their times. So to go back is to run
 //! it again, up to a moment.
@@ -127,7 +127,7 @@ pub enum Stopped {
     TooLong,
 }
 
-/// Servers that obey a person.
+/// Servers that are driven by hand.
 #[derive(Debug)]
 pub struct Live<M> {
     machine: M,
@@ -155,7 +155,7 @@ struct Run {
     broken_at: Option<usize>,
     /// Whether each server runs.
     is_up: Vec<bool>,
-    /// Whether the servers obey. Before that, a test uses them.
+    /// Whether the servers are driven by hand. Before that, a test uses them.
     is_ours: bool,
     /// Whether the first broken rule still stops the run.
     is_judged: bool,
@@ -218,7 +218,7 @@ impl<M: Machine> Live<M> {
         self.machine.now_us()
     }
 
-    /// Whether the servers obey. Before that, a test uses them.
+    /// Whether the servers are driven by hand. Before that, a test uses them.
     #[must_use]
     pub const fn is_ours(&self) -> bool {
         self.run.is_ours
@@ -260,8 +260,8 @@ impl<M: Machine> Live<M> {
         Ok(())
     }
 
-    /// Lets the servers run for a moment: a millisecond, or longer until they obey. Returns whether
-    /// the run can go on.
+    /// Lets the servers run for a moment: a millisecond, or longer until they take orders. Returns
+    /// whether the run can go on.
     pub fn step(&mut self) -> bool {
         if self.run.stopped.is_some() {
             return false;

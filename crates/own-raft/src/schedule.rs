@@ -25,7 +25,7 @@ const DISTURBANCES: [Disturbance; 5] = [
 /// A person may go on for so long, in virtual seconds. The limits have equally many digits, because
 /// another length of the arguments would change the run.
 const LIVE_SECONDS_MAX: u32 = 999;
-/// The test in which servers obey a person from the start.
+/// The test whose servers are driven by hand from the start.
 const LIVE_TEST: &str = "TestByHand";
 /// So many times of 100, another goroutine goes first at a lock.
 const SHUFFLE_PERCENT: u32 = 10;

@@ -215,7 +215,7 @@ pub enum OtherRun {
         /// Without it, nobody can act on the servers.
         schedule: Option<(u16, u32)>,
     },
-    /// The user's own servers, which obey him. No test uses them.
+    /// The user's own servers, driven by hand. No test uses them.
     Servers {
         /// How many; 1 to 9.
         servers: u32,
@@ -345,7 +345,7 @@ pub enum Goal {
     /// user's own servers; elsewhere it is the same as [`Goal::Time`].
     Toward(VirtualTime),
     /// The instant at which this server did something, right after it.
-    Deed(VirtualTime, StoreId),
+    AfterStep(VirtualTime, StoreId),
     /// The end of the round that contains this event.
     Event(EventId),
     /// One round back.
@@ -399,8 +399,8 @@ pub struct ReplayResult {
     pub happenings: Vec<Happening>,
     /// For [`ReplayJob::Look`]: the answer.
     pub answer: Option<Result<Answer, QueryError>>,
-    /// What the user's servers told since the last answer, if they obey him. With a film, this is
-    /// all that they told.
+    /// What the user's servers told since the last answer, if they are driven by hand. With a film,
+    /// this is all that they told.
     pub lines: Vec<u8>,
     /// For [`ReplayJob::Compare`]: the two runs.
     pub compared: Option<Box<Compared>>,

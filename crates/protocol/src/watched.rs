@@ -20,7 +20,7 @@ pub enum FromOwnRaft {
         /// servers.
         schedule: Option<(u16, u32)>,
     },
-    /// Shows so many servers without a test. They obey the user.
+    /// Shows so many servers without a test. The user drives them by hand.
     Servers(u32),
     /// Shows a moment, right after what this server did then.
     Go(VirtualTime, Option<StoreId>),

@@ -28,8 +28,8 @@ pub struct Program {
 #[derive(Debug)]
 struct Exports {
     step: Function,
-    /// Absent if no person can have the program's servers.
-    obey: Option<Function>,
+    /// Absent if the program's servers cannot be driven by hand.
+    take_orders: Option<Function>,
 }
 
 /// The system of the current run, and the program's memory.
@@ -104,8 +104,8 @@ impl Program {
             let function: Function = get(name)?.dyn_into()?;
             function.call0(&JsValue::NULL)?;
         }
-        let obey = get("raftkit_obey")?.dyn_into().ok();
-        self.exports = Some(Exports { step, obey });
+        let take_orders = get("raftkit_obey")?.dyn_into().ok();
+        self.exports = Some(Exports { step, take_orders });
         Ok(())
     }
 
@@ -119,8 +119,8 @@ impl Program {
     /// Returns how the program ended; absent if it can go on.
     pub fn order(&mut self, lines: &str) -> Option<End> {
         self.system().give(lines.as_bytes());
-        self.call(|exports| match &exports.obey {
-            Some(obey) => obey.call0(&JsValue::NULL),
+        self.call(|exports| match &exports.take_orders {
+            Some(take_orders) => take_orders.call0(&JsValue::NULL),
             None => Ok(JsValue::UNDEFINED),
         })
     }

@@ -1,4 +1,4 @@
-//! Servers that obey the user: his actions on the stage become orders to his own program.
+//! Servers that are driven by hand: actions on the stage become orders to the user's program.
 
 use own_raft::{
     Begin, COMMAND_MAX, Live, Machine, MessageOrder, Order, Program, RefusedOrder, Stopped,
@@ -41,7 +41,7 @@ pub struct UserProgram {
     pub program: Program,
 }
 
-/// The user's servers while they obey him.
+/// The user's servers while they are driven by hand.
 #[derive(Debug)]
 pub(crate) struct Session {
     live: Live<Box<dyn Machine>>,
@@ -49,7 +49,7 @@ pub(crate) struct Session {
 }
 
 impl Session {
-    /// Starts the servers, and lets them run up to the moment at which they obey.
+    /// Starts the servers, and lets them run up to the moment from which they take orders.
     pub(crate) fn new(program: UserProgram, begin: Begin, run: &mut TraceRun) -> Self {
         let UserProgram { machine, program } = program;
         let stores = match begin {

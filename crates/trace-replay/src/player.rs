@@ -28,7 +28,7 @@ pub struct Player {
     group: u32,
     /// The shown run, if it can go on by hand.
     schedule: Option<Schedule>,
-    /// Absent while its servers obey.
+    /// Absent while its servers are driven by hand.
     program: Option<UserProgram>,
     session: Option<Session>,
     /// So many bytes of the lines of a live run are told.
@@ -57,7 +57,7 @@ impl Player {
         Some(FromConductor::Replay { ask, result })
     }
 
-    /// Adds what servers that obey have told since the last answer.
+    /// Adds what servers that are driven by hand have told since the last answer.
     fn with_lines(&mut self, mut result: ReplayResult) -> ReplayResult {
         if let (Some(run), Some(_)) = (&self.run, &self.session) {
             let is_whole = !result.film.is_empty();
@@ -81,7 +81,7 @@ impl Player {
             } => {
                 self.schedule = schedule.map(|(test, number)| Schedule { test, number });
                 let run = TraceRun::read(lines).map_err(|error| refusal(&error.to_string()))?;
-                self.at = run.deed(at, server);
+                self.at = run.after_step(at, server);
                 self.group = run.group_at(self.at.place);
                 Ok(opened(self.run.insert(run), self.at, self.group))
             }
@@ -110,7 +110,7 @@ impl Player {
         }
     }
 
-    /// Carries out an action at the shown moment. The servers of a test obey from there on.
+    /// Carries out an action at the shown moment. From there on, no test drives the servers.
     fn act(&mut self, action: &Action) -> Result<Acted, Misuse> {
         let run = self.run.as_mut().ok_or(Misuse::OwnServers)?;
         // To repeat a run takes time, so this comes first. What is on its way is known later.
@@ -158,7 +158,7 @@ impl Player {
         })
     }
 
-    /// Lets servers that obey run on, if somebody wants to see what comes.
+    /// Lets servers that are driven by hand run on, if somebody wants to see what comes.
     fn run_on(&mut self, to: Goal) -> Goal {
         let (Some(session), Some(run)) = (&mut self.session, &mut self.run) else {
             return to;
@@ -192,7 +192,7 @@ impl Player {
         };
         self.at = match to {
             Goal::Time(now) => whole(now),
-            Goal::Deed(now, server) => run.deed(now, Some(server)),
+            Goal::AfterStep(now, server) => run.after_step(now, Some(server)),
             Goal::Toward(now) => match run.next_quick(before.place, now) {
                 Some(place) => run.moment(place),
                 None => whole(now),
@@ -234,7 +234,7 @@ impl TraceRun {
     /// The moment at which a server did something: right after its last state at that instant, with
     /// the answer that it sends then. Without a server, or if it did nothing, all of the instant
     /// counts.
-    fn deed(&self, at: VirtualTime, server: Option<StoreId>) -> At {
+    fn after_step(&self, at: VirtualTime, server: Option<StoreId>) -> At {
         let end = self.after(at);
         let is_it = |place: &Place| {
             let state = match self.line(*place) {

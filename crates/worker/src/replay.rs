@@ -349,9 +349,9 @@ fn shared(job: &ReplayJob, run: &Recording) -> Vec<u8> {
 
 const fn goal(to: protocol::Goal) -> Goal {
     match to {
-        protocol::Goal::Time(now) | protocol::Goal::Toward(now) | protocol::Goal::Deed(now, _) => {
-            Goal::Time(now)
-        }
+        protocol::Goal::Time(now)
+        | protocol::Goal::Toward(now)
+        | protocol::Goal::AfterStep(now, _) => Goal::Time(now),
         protocol::Goal::Event(event) => Goal::Event { event, now: None },
         protocol::Goal::Back => Goal::Back,
         protocol::Goal::Forward => Goal::Forward,

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// handFile is where Go believes the test to be in which servers obey a person.
+// handFile is where Go believes the test to be in which a person drives the servers.
 const handFile = "raftkit_hand_test.go"
 
 // addHandTest adds this test to those of a Raft. It needs only Make and labrpc, as in all editions.

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// handTest is the pattern of the test in which servers obey a person.
+// handTest is the pattern of the test in which a person drives the servers.
 const handTest = "^TestByHand$"
 
 // until gives the lines before a virtual millisecond.
@@ -55,7 +55,7 @@ func cutOff(order string, server int) string {
 	return text
 }
 
-func TestServersObeyAPerson(t *testing.T) {
+func TestAPersonDrivesTheServers(t *testing.T) {
 	file := buildOnce(t, labFolder(t, "mutex"))
 	const delay = "RAFTKIT_DELAY=8000"
 	first := run(t, file, handTest, 1, delay, "@1500=end")

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// addStoresByHand adds the test in which the stores of a TinyKV obey a person. It finds leaders by
+// addStoresByHand adds the test in which a person drives the stores of a TinyKV. It finds leaders by
 // the states of peers.
 func (h *hooks) addStoresByHand() error {
 	h.hasHand = h.hasStores() && !h.missing.hand && !h.missing.peers

@@ -52,7 +52,7 @@ func (tr trace) data(t *testing.T, store, ms int) map[string]string {
 	return data
 }
 
-func checkStoresObey(t *testing.T, file string) {
+func checkStoresByHand(t *testing.T, file string) {
 	tr := run(t, file, handTest, 1, "RAFTKIT_SERVERS=3", "RAFTKIT_DELAY=2000",
 		ask(500, "put", 0, "a", "1"), ask(1000, "transfer", 2, "", ""), "@1500=crash 3",
 		ask(1600, "put", 0, "b", "2"), ask(1800, "get", 3, "b", ""), ask(1900, "get", 1, "b", ""),

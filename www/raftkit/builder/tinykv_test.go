@@ -30,7 +30,7 @@ func TestATinyKVRunsItsTests(t *testing.T) {
 		t.Fatal(stores.output)
 	}
 	checkPeers(t, stores)
-	t.Run("by hand", func(t *testing.T) { checkStoresObey(t, filepath.Join(output, storeOutput)) })
+	t.Run("by hand", func(t *testing.T) { checkStoresByHand(t, filepath.Join(output, storeOutput)) })
 	t.Run("from a test", func(t *testing.T) {
 		checkStoreTesterFallsSilent(t, filepath.Join(output, storeOutput))
 	})

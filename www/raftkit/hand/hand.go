@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestByHand is not of the course. Its servers obey a person.
+// TestByHand is not of the course. A person drives its servers.
 func TestByHand(*testing.T) { raftkit.ByHand() }
 
 func init() {

@@ -17,7 +17,7 @@ import (
 	"MODULE/proto/pkg/raft_serverpb"
 )
 
-// TestByHand is not of the course. Its stores obey a person.
+// TestByHand is not of the course. A person drives its stores.
 func TestByHand(*testing.T) {
 	c := NewTestCluster(raftkit.StoresWanted(), config.NewTestConfig())
 	c.Start()

@@ -65,7 +65,7 @@ impl State {
                 };
                 past.played_ms = None;
                 self.selected = server.or(self.selected);
-                self.go_to(server.map_or(Goal::Time(at), |server| Goal::Deed(at, server)))
+                self.go_to(server.map_or(Goal::Time(at), |server| Goal::AfterStep(at, server)))
             }
             FromOwnRaft::Play => self.play_watched(real_ms),
             FromOwnRaft::Close => self.close_watched(),
@@ -193,7 +193,7 @@ impl State {
         }
     }
 
-    /// Servers that obey the user have run on, or a broken rule has stopped them.
+    /// Servers that are driven by hand have run on, or a broken rule has stopped them.
     pub(super) fn follow_servers(&mut self, frame: &Frame, broken: Option<Box<Violation>>) {
         let end = self.past.as_ref().map(|past| past.live.now);
         if self.has_live_servers() && end.is_some_and(|end| frame.now > end) {

@@ -23,7 +23,7 @@ const ANSWER_SHOWN: usize = 2_000;
 /// Go prints at most so many lines after the message of a panic.
 const LAST_LINES: usize = 300;
 
-/// The whole client; nothing unless the stage shows stores that can obey the user.
+/// The whole client; nothing unless the stage shows stores that can be driven by hand.
 pub(super) fn client(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
     let stores = shown.stores.history.stores();
     let can_act = build.program.hand && !stores.is_empty();

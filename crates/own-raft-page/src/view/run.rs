@@ -138,7 +138,7 @@ fn fixed(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// Servers that obey the user, beside the stage.
+/// Servers that are driven by hand, beside the stage.
 pub(super) fn servers(cx: ViewContext<'_>, build: &Build, servers: &Shown) -> Html {
     let (title, more) = match build.program.is_tinykv() {
         true => ("stores-title", "stores-title-more"),

@@ -141,7 +141,7 @@ fn the_first_broken_rule_stops_the_run() {
 }
 
 #[test]
-fn a_program_that_has_ended_obeys_no_more() {
+fn a_program_that_has_ended_takes_no_more_orders() {
     let mut live = Live::new(Double::default(), Program::default(), SERVERS);
     until(&mut live, 2_000);
     assert_eq!(live.order(Order::Crash(2)), Ok(()));
