@@ -50,7 +50,8 @@ fn problem(text: &Text, words: usize, characters: usize) -> Option<String> {
     let mut all = lower.split(|letter: char| !letter.is_alphanumeric());
     let count = en.split_whitespace().count();
     let length = zh.chars().filter(|letter| !letter.is_ascii()).count();
-    if en.is_empty() || zh.is_empty() || en == zh {
+    // A single word, such as a value, can be the same in both.
+    if en.is_empty() || zh.is_empty() || (en == zh && count > 1) {
         Some("a language is missing".to_owned())
     } else if count > words {
         Some(format!("{count} words, at most {words}"))

@@ -86,7 +86,8 @@ proptest! {
         }
         let recording = author.recording().expect("it is recorded");
         let text = write(&recording, RULE_REGISTRIES);
-        prop_assert!(text.matches('#').count() == 1, "{text}");
+        let (_, after_head) = text.split_once("\nsettings").expect("it has settings");
+        prop_assert!(!after_head.contains('#'), "{text}");
         let scenario = Scenario::read("written", &text);
         let scenario = scenario.unwrap_or_else(|error| panic!("{error}\n{text}"));
         let again = run(&scenario, RULE_REGISTRIES, |_| ());

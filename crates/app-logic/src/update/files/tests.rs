@@ -19,6 +19,7 @@ fn page_at(query: &str) -> State {
     let mut state = page(frame(1_000));
     state.setup = Setup::from_pairs(pairs.map(|(name, text)| (name.into(), text.into())));
     assert_eq!(state.setup.errors, []);
+    state.files.has_asked = false;
     state
 }
 
