@@ -169,8 +169,10 @@ async fn an_exercise_is_solved_beside_a_server_that_lets_no_other_site_read() ->
 #[tokio::test]
 async fn an_embed_takes_a_lesson_from_a_file_and_names_each_mistake() -> Result<()> {
     beside(|bench| async move {
+        let stuck = format!("{LESSON}setup = [\n'restart S1']");
         let files = [
             ("lesson.toml", LESSON),
+            ("stuck.toml", &stuck),
             ("word.toml", "title = 'a'\n\ngoal = 'leeds(S1)'"),
             ("run.toml", "before = [\n'crash S1',\n'crash S1']"),
         ];
@@ -181,6 +183,11 @@ async fn an_embed_takes_a_lesson_from_a_file_and_names_each_mistake() -> Result<
         for (attributes, selector, wanted) in [
             ("scenario=lesson.toml lang=zh", step, "Only in English."),
             ("lesson=lesson.toml", step, "Only in English."),
+            (
+                "lesson=stuck.toml",
+                "[role=alert].ls-body",
+                "stuck.toml, line 12: ",
+            ),
             ("scenario=word.toml", notice, "word.toml, line 3: "),
             ("scenario=run.toml", notice, "run.toml, line 3: "),
             ("scenario=none.toml", notice, "none.toml did not load"),

@@ -56,7 +56,7 @@ struct Written {
 }
 
 /// The number of the line with this byte of a text, counted from 1.
-pub(crate) fn line_at(text: &str, at: usize) -> u32 {
+fn line_at(text: &str, at: usize) -> u32 {
     let before = text.bytes().take(at);
     before.fold(1, |line, byte| line + u32::from(byte == b'\n'))
 }
@@ -262,6 +262,11 @@ impl Location {
             Self::Line(nth, line) => after(nth.map_or(0, step), line),
         }
     }
+}
+
+/// The number of the line in a file that has this line of a step, or else the start of the step.
+pub(crate) fn line_in_step(text: &str, step: usize, line: &str) -> u32 {
+    line_at(text, Location::Line(Some(step), line.to_owned()).find(text))
 }
 
 impl Scenario {

@@ -16,7 +16,10 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-use crate::{Changes, LIMIT_MS, Line, Progress, ReadError, Scenario, Step, condition::limit_us};
+use crate::{
+    Changes, LIMIT_MS, Line, Progress, ReadError, Scenario, Step, condition::limit_us,
+    file::line_in_step,
+};
 
 /// The speed at which messages can be followed, unless a step names another one.
 const WATCHING_SPEED: u32 = 50;
@@ -42,11 +45,17 @@ pub enum Reaction {
     Show(Box<LessonView>),
     /// To be told the conductor.
     Tell(Box<ToConductor>),
+    /// A line of the file fails in a new cluster. The reason names the file and the line.
+    Refuse(String),
 }
 
 /// A lesson that is being read.
 #[derive(Debug)]
 pub struct Player {
+    /// The name and the text of the file, for errors.
+    file: (String, String),
+    /// Whether the script that runs began in a new cluster. Then the reader has not made it fail.
+    is_script_whole: bool,
     scenario: Scenario,
     lesson: Lesson,
     /// The step that is shown, counted from 0.
@@ -122,6 +131,8 @@ impl Player {
         let lesson =
             lesson.ok_or_else(|| ReadError::at(file, text, 0, "this is a scene and no lesson"))?;
         let mut player = Self {
+            file: (file.to_owned(), text.to_owned()),
+            is_script_whole: false,
             scenario,
             lesson,
             step: 0,
@@ -152,7 +163,11 @@ impl Player {
                 None => return self.go(self.step, Then::Read),
             },
             FromConductor::Scripted(result) if self.renewals == 0 => {
+                let is_whole = self.is_script_whole;
                 self.prepared(result.is_ok(), &mut out);
+                if let (Err(reason), true) = (result, is_whole) {
+                    out.push(Reaction::Refuse(format!("{}, {reason}", self.file.0)));
+                }
             }
             FromConductor::Acted { ask, .. } if (FIRST_ASK..2 * FIRST_ASK).contains(ask) => {
                 self.last_answer = *ask;
@@ -190,7 +205,7 @@ impl Player {
             Press::Next if has_acted => return self.go(self.step + 1, Then::Read),
             Press::Next => {
                 let lines = whole(self.now());
-                self.prepare(lines, Then::Next, &mut out);
+                self.prepare(lines, Vec::new(), Then::Next, &mut out);
             }
             Press::DoIt if !is_open => {}
             Press::DoIt if has_acted => return self.go(self.step, Then::Do),
@@ -214,29 +229,40 @@ impl Player {
         let settings = self.scenario.settings(changes.unwrap_or(&none));
         let settings = settings.expect("they were checked when the file was read");
         let mut lines: Vec<String> = self.scenario.before.iter().map(Line::text).collect();
+        let mut line_numbers = self.scenario.line_numbers.clone();
         for (nth, step) in steps.iter().enumerate().skip(first.unwrap_or_default()) {
             lines.extend(step.setup.iter().map(Line::text));
             if nth < self.step {
                 lines.extend(whole(step));
             }
+            let new = lines[line_numbers.len()..].iter();
+            line_numbers.extend(new.map(|line| line_in_step(&self.file.1, nth, line)));
         }
         self.renewals += 1;
         self.last_answer = self.last_ask;
         let renew = ToConductor::Renew { settings };
         let mut out = vec![Reaction::Tell(Box::new(renew))];
-        self.prepare(lines, then, &mut out);
+        self.prepare(lines, line_numbers, then, &mut out);
         out
     }
 
-    /// Lets the conductor carry out a script. Time stands before and after it.
-    fn prepare(&mut self, lines: Vec<String>, then: Then, out: &mut Vec<Reaction>) {
+    /// Lets the conductor carry out a script. Time stands before and after it. Only a script that
+    /// begins in a new cluster has `line_numbers`.
+    fn prepare(
+        &mut self,
+        lines: Vec<String>,
+        line_numbers: Vec<u32>,
+        then: Then,
+        out: &mut Vec<Reaction>,
+    ) {
+        self.is_script_whole = !line_numbers.is_empty();
         self.todo.clear();
         self.speed = None;
         self.set_mode(Mode::Preparing(then), out);
         let script = ToConductor::Script {
             lines,
             sequel: Vec::new(),
-            line_numbers: Vec::new(),
+            line_numbers,
             at: None,
         };
         out.push(Reaction::Tell(Box::new(script)));
@@ -269,7 +295,7 @@ impl Player {
         if setup.is_empty() {
             self.let_read(out);
         } else {
-            self.prepare(setup, Then::Read, out);
+            self.prepare(setup, Vec::new(), Then::Read, out);
         }
     }
 

@@ -68,6 +68,7 @@ impl Page {
         for reaction in reactions {
             match reaction {
                 Reaction::Show(view) => self.view = Some(*view),
+                Reaction::Refuse(reason) => panic!("{reason}"),
                 Reaction::Tell(message) => self.send(*message),
             }
         }

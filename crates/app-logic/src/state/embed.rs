@@ -76,7 +76,7 @@ const UNTIL: [(&str, UntilEvent); 6] = [
     ("split", UntilEvent::Split),
 ];
 
-/// The longest title, caption and goal, in characters.
+/// The longest title and caption, in characters.
 const TEXT_MAX: usize = 300;
 
 /// What the address chooses for an embed.
@@ -165,7 +165,8 @@ impl Setup {
             "recording" => self.options.recording = Some(text.to_owned()),
             "title" => self.options.title = words(),
             "caption" => self.options.caption = Some(clip(text, TEXT_MAX)),
-            "goal" => self.options.goal = Some(clip(text, TEXT_MAX)),
+            // A part of a goal would be another goal.
+            "goal" => self.options.goal = Some(text.to_owned()),
             "paused" => self.options.is_paused = self.switch(name, text),
             "speed" => self.options.speed = self.choice(name, text, permille, "0.01 to 10"),
             "until" => {

@@ -57,7 +57,8 @@ impl State {
         if !self.files.chapters.is_empty() {
             return self.take_chapter(&file);
         }
-        if file.scene.is_some() && file.goal.is_none() && self.setup.options.goal.is_none() {
+        let is_goal_named = file.address.is_some() && self.setup.options.goal.is_some();
+        if file.scene.is_some() && file.goal.is_none() && !is_goal_named {
             return self.show_file(file);
         }
         // Lessons and exercises have clusters of their own.

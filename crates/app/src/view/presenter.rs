@@ -26,7 +26,8 @@ const COLUMNS: u64 = 8;
 /// The whole page.
 pub fn presenter(cx: ViewContext<'_>) -> Html {
     html! {
-        <div class="app presents" data-testid="presenter" aria-busy={yes(cx.state.is_opening_run())}>
+        <div class="app presents" data-testid="presenter"
+            aria-busy={yes(cx.state.is_opening_run())}>
             { lecture::chapters(cx) }
             <header class="pr-head">
                 <p data-testid="headline" role="status">{ said(cx) }</p>

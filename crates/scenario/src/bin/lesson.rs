@@ -75,6 +75,7 @@ mod worker {
         };
         let answer = |reaction| match reaction {
             Reaction::Show(view) => FromLesson::Show(view),
+            Reaction::Refuse(reason) => FromLesson::Refused(reason),
             Reaction::Tell(message) => FromLesson::Tell(encode(&message)),
         };
         answers.extend(reactions.into_iter().map(answer));

@@ -206,7 +206,7 @@ impl Live {
                 sequel,
                 line_numbers,
                 at,
-            } => self.begin_script(lines, sequel, line_numbers, at),
+            } => self.begin_script(lines, sequel, &line_numbers, at),
             ToConductor::Show(region) => {
                 self.conductor.show(region);
                 self.frames.stale = true;

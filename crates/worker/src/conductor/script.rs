@@ -37,7 +37,7 @@ impl Live {
         &mut self,
         lines: Vec<String>,
         sequel: Vec<String>,
-        line_numbers: Vec<u32>,
+        line_numbers: &[u32],
         at: Option<VirtualTime>,
     ) {
         self.run(Run::Pause);
