@@ -14,16 +14,28 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use crate::js::{self, LockManager};
 
+/// The last engine whose names have no version. Browsers still hold its clusters.
+const UNNUMBERED_ENGINE: u32 = 13;
+
+/// How the names of all locks and databases of this engine begin. All versions of a site share one
+/// origin, and none may touch the clusters of another. `www/versions.js` reads these names, too.
+pub(crate) fn prefix() -> String {
+    match cluster::ENGINE_VERSION {
+        UNNUMBERED_ENGINE => "rp/".to_owned(),
+        engine => format!("rp-e{engine}/"),
+    }
+}
+
 /// The name of a cluster's lock and of its database. The conductor holds the lock.
 #[must_use]
 pub fn cluster_name(cluster: &ClusterName) -> String {
-    format!("rp/{}", cluster.as_str())
+    prefix() + cluster.as_str()
 }
 
 /// The name of a store's lock and of its database. The store's worker holds the lock.
 #[must_use]
 pub fn store_name(cluster: &ClusterName, store: StoreId) -> String {
-    format!("rp/{}/{}", cluster.as_str(), store.get())
+    format!("{}/{}", cluster_name(cluster), store.get())
 }
 
 /// How to request a lock.

@@ -207,7 +207,7 @@ pub(crate) async fn storage_use() -> StorageUse {
         Existing::Unknown => Vec::new(),
     };
     let of = |name: &String| {
-        let name = name.strip_prefix("rp/")?.split('/').next()?;
+        let name = name.strip_prefix(&locks::prefix())?.split('/').next()?;
         ClusterName::try_from(name.to_owned()).ok()
     };
     let mut clusters: Vec<ClusterName> = names.iter().filter_map(of).collect();
