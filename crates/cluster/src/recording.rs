@@ -9,6 +9,10 @@
 //! A recording is a sequence of chunks, each `magic | version | segment | number | length | hash |
 //! postcard records`. Integers are little-endian. The chunks of a segment are numbered from 0. The
 //! end of a segment may be missing, because a browser may close at any time.
+//!
+//! The place of the engine's version never changes: it follows the header, the number of records
+//! and the variant of the first one. Every released page reads it there (`www/versions.js`), to
+//! find the engine for a recording that it cannot read.
 
 use serde::{Deserialize, Serialize};
 use types::{
@@ -30,7 +34,7 @@ mod link;
 
 /// Changes with the behaviour of the engine. A recording replays only with the version that made
 /// it.
-pub const ENGINE_VERSION: u32 = 13;
+pub const ENGINE_VERSION: u32 = 13 + cfg!(feature = "next-engine") as u32;
 /// The version of the recording's format.
 pub const RECORDING_VERSION: u16 = 5;
 /// Longer payloads of a chunk are refused.

@@ -12,7 +12,8 @@ pub struct Rng(Xoshiro256PlusPlus);
 impl Rng {
     /// The stream for `parts`: usually a name and a seed.
     pub fn new<T: Serialize>(parts: &T) -> Self {
-        Self(Xoshiro256PlusPlus::seed_from_u64(codec::hash_of(parts)))
+        let seed = codec::hash_of(parts) ^ u64::from(cfg!(feature = "next-engine"));
+        Self(Xoshiro256PlusPlus::seed_from_u64(seed))
     }
 
     /// A random number from `0..bound`. The bias is below `bound / 2^64`.

@@ -79,6 +79,23 @@ fn an_invalid_cluster_is_refused() {
     ));
 }
 
+/// Released pages read it there, and they cannot be changed any more.
+#[test]
+fn the_engine_version_keeps_its_place_in_recordings_and_links() {
+    let start = Record::Start {
+        engine_version: 300,
+        saved: Box::new(SavedCluster::fresh(Settings::default(), None)),
+    };
+    let file = encode_chunk(1, 0, &[start, checkpoint(0, 0)]);
+    assert_eq!(&file[..4], b"RPrc");
+    // Two records, the first variant, and 300, each as LEB128.
+    assert_eq!(file[26..30], [2, 0, 0xac, 0x02]);
+    let link = Recording::decode(&file).expect("it is valid").encode_link();
+    let packed = link.strip_prefix(b"RPln").expect("the mark of links");
+    let unpacked = miniz_oxide::inflate::decompress_to_vec(packed).expect("raw DEFLATE");
+    assert_eq!(unpacked, file);
+}
+
 #[test]
 fn chunks_out_of_order_are_refused() {
     let first = encode_chunk(1, 0, &[start(), checkpoint(0, 0)]);
