@@ -13,7 +13,11 @@ self.fetchFile = (address) =>
   });
 
 const root = document.documentElement;
+const versions = () => import("./versions.js").catch(console.warn);
+// The app calls this, too.
+self.forwardRun = async (run) => (await versions())?.forwardRun(run);
 if (!root.dataset.failed) {
+  if (location.hash.startsWith("#run=")) await forwardRun(location.hash);
   try {
     await init({ module_or_path: new URL("./app_bg.wasm", import.meta.url) });
   } catch (error) {
@@ -22,6 +26,7 @@ if (!root.dataset.failed) {
     document.getElementById("failed-detail").textContent = String(error);
     throw error;
   }
+  if (location.pathname.includes(`/e${root.dataset.engine}/`)) versions().then((it) => it?.tell());
   const query = new URLSearchParams(location.search);
   if (query.get("embed") === "1") import("./embed.frame.js");
   if (query.get("hooks") === "1") {
@@ -29,16 +34,5 @@ if (!root.dataset.failed) {
     await hooks.default({ module_or_path: new URL("./hooks_bg.wasm", import.meta.url) });
   }
 }
-setTimeout(async () => {
-  // A frame needs the page around it, and this one cannot be copied.
-  if (parent !== self || !navigator.serviceWorker) return;
-  try {
-    // `offline.js` says which hosts want no copies.
-    const { ok, headers } = await fetch("./files.json", { method: "HEAD" });
-    if (!ok || headers.get("Cache-Control")?.includes("no-store")) return;
-    await navigator.serviceWorker.register("./offline.js");
-    (await navigator.serviceWorker.ready).active.postMessage(null);
-  } catch {
-    // Without a network there is no newer build. Some browsers refuse storage.
-  }
-}, COPY_AFTER);
+// A frame needs the page around it, and this one cannot be copied.
+if (parent === self) setTimeout(() => import("./offline.start.js").catch(() => {}), COPY_AFTER);

@@ -50,7 +50,8 @@ function neededHeight() {
     columns[isWhole ? 0 : box.offsetLeft < 2 ? 1 : 2] += height(box);
   }
   const zoom = Number(getComputedStyle(document.documentElement).getPropertyValue("--ui-zoom"));
-  return Math.ceil((columns[0] + Math.max(columns[1], columns[2])) * (zoom || 1));
+  const line = document.getElementById("engine-line")?.offsetHeight ?? 0;
+  return Math.ceil((columns[0] + Math.max(columns[1], columns[2])) * (zoom || 1)) + line;
 }
 
 let [told, timer, isOld] = [0, 0, false];

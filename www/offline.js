@@ -1,4 +1,5 @@
-// Opens the page without a network, from a copy of all files of one build. boot.js starts it.
+// Opens the page without a network, from a copy of all files of one build. offline.start.js starts
+// it. In a release each engine has its own, and so has the front page.
 //
 // files.json lists the files of the build on the host, with their hashes. All open windows get
 // their files from the same build: from its copy, or from the host until the copy is complete.
@@ -106,6 +107,8 @@ addEventListener("fetch", (event) => {
   const { request } = event;
   const url = address(request);
   if (request.method !== "GET" || !url.startsWith(PAGE)) return;
+  // The folder of an engine, below the front page of a release.
+  if (/^e\d+\//.test(url.slice(PAGE.length))) return;
   if (isPage(url) && request.mode === "navigate") event.respondWith(open(request));
   if (request.mode === "navigate") return;
   // Firefox removes a service worker that answers several requests with a network error.

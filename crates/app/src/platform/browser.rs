@@ -76,6 +76,11 @@ extern "C" {
 
     #[wasm_bindgen(method, getter)]
     fn types(this: &FileField) -> Array;
+
+    /// Takes a recording of another engine to that engine (`www/versions.js`). The promise is
+    /// fulfilled only if this page should open it.
+    #[wasm_bindgen(js_name = forwardRun)]
+    fn forward_run(recording: &Blob) -> Promise;
 }
 
 /// The window.
@@ -441,7 +446,7 @@ pub fn read_if_begins(
     });
 }
 
-/// The bytes of a recording; absent for any other file.
+/// The bytes of a recording; absent for any other file. Never returns if another engine opens it.
 async fn recording_of(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
     if file.size() > RECORDING_MAX {
         return Ok(None);
@@ -449,6 +454,7 @@ async fn recording_of(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
     if magic(file).await? != RECORDING_MAGIC {
         return Ok(None);
     }
+    JsFuture::from(forward_run(file)).await?;
     let bytes = JsFuture::from(file.array_buffer()).await?;
     Ok(Some(Uint8Array::new(&bytes).to_vec()))
 }
