@@ -20,6 +20,7 @@ mod go_tests;
 mod layering;
 mod lint;
 mod page;
+mod release;
 mod results;
 mod serve;
 mod shots;
@@ -28,6 +29,8 @@ mod style_checks;
 mod system_packages;
 mod test;
 mod tools;
+#[cfg(test)]
+mod workflows;
 
 use std::process::ExitCode;
 
@@ -54,6 +57,9 @@ enum Command {
     Test(test::Test),
     /// Build the page for release into `dist/`.
     Build(build::Build),
+    /// Make a release in `target/release-files/`: a site with all engine versions, as an archive
+    /// and as an npm package.
+    Release(release::Release),
     /// Check formatting, clippy, documentation and the rules of this repository.
     Lint(lint::Lint),
     /// Run a recording again and compare every hash.
@@ -111,6 +117,7 @@ fn run(options: Options, steps: &mut Steps) -> Result<ExitCode> {
         Command::Serve(command) => serve::run(&command, steps),
         Command::Test(command) => test::run(&command, steps),
         Command::Build(command) => build::run(&command, steps),
+        Command::Release(command) => release::run(&command, steps),
         Command::Lint(command) => lint::run(&command, steps),
         Command::Course(command) => course::run(&command, steps),
         Command::Clean(command) => clean::run(&command),

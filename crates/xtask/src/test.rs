@@ -18,7 +18,7 @@ use crate::page::{self, Mode};
 use crate::results::{Failed, Results};
 use crate::steps::Steps;
 use crate::tools::{self, AXE, BINARYEN, GECKODRIVER, MDBOOK, REVEAL, Ready, TRUNK, WASM_TARGET};
-use crate::{build, examples};
+use crate::{build, examples, release};
 
 /// The time limit for a suite in a browser and for the start of its driver, in seconds.
 const BROWSER_SECONDS_MAX: &str = "600";
@@ -330,8 +330,11 @@ impl Prepared {
         let tools = engine_tools::build(steps)?;
         let examples = examples::for_tests(&page, &self.tools, steps)?;
         let axe = self.tools.program(AXE.program)?;
+        let releases = options.all.then(|| release::for_tests(&page, steps));
+        let releases = releases.transpose()?;
         let command = || -> Result<Command> {
             let mut command = e2e("e2e")?;
+            command.envs(releases.iter().map(|folder| ("E2E_RELEASES", folder)));
             command.env("E2E_DIST", &page).env("E2E_TOOLS", &tools);
             command.env("E2E_EXAMPLES", &examples).env("E2E_AXE", &axe);
             self.choose_browser(group, &mut command);

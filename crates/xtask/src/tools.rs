@@ -110,6 +110,15 @@ pub(crate) const GO_FROM_PYPI: Tool = Tool {
     program: "go",
 };
 
+/// GitHub's own parser of workflows, with their schema.
+#[cfg(test)]
+pub(crate) const WORKFLOW_PARSER: Tool = Tool {
+    name: "@actions/workflow-parser",
+    version: "0.3.61",
+    source: Source::Npm("node_modules/@actions/workflow-parser/dist"),
+    program: "index.js",
+};
+
 /// Installed tools, as the folders to put in front of `PATH`.
 #[derive(Debug, Default)]
 pub(crate) struct Ready {
@@ -144,7 +153,7 @@ pub(crate) fn folder() -> Result<PathBuf> {
 
 impl Tool {
     /// The folder with the tool's program. Installs the tool if it is missing.
-    fn ensure(&self, progress: &Progress) -> Result<PathBuf> {
+    pub(crate) fn ensure(&self, progress: &Progress) -> Result<PathBuf> {
         if let Some(program) = exec::find(self.program)
             && exec::output(&program, &["--version"])
                 .is_some_and(|text| names_version(&text, self.version))
@@ -153,7 +162,7 @@ impl Tool {
             return Ok(folder.to_path_buf());
         }
         let all = folder()?;
-        let own = all.join(format!("{}-{}", self.name, self.version));
+        let own = all.join(format!("{}-{}", self.file_name(), self.version));
         let programs = own.join(match self.source {
             Source::Cargo | Source::Conda => "bin",
             Source::Npm(folder) | Source::Pip(folder) => folder,
@@ -171,6 +180,11 @@ impl Tool {
         Ok(programs)
     }
 
+    /// The name without its npm scope.
+    fn file_name(&self) -> &str {
+        self.name.rsplit('/').next().unwrap_or(self.name)
+    }
+
     fn install(&self, folder: &Path, progress: &Progress) -> Result<()> {
         let Self { name, version, .. } = self;
         progress.say(&format!("  installing {name} {version}, once"));
@@ -178,7 +192,7 @@ impl Tool {
         for stale in [&partial, folder] {
             exec::remove(stale)?;
         }
-        let log = exec::report_dir("logs")?.join(format!("install-{name}.log"));
+        let log = exec::report_dir("logs")?.join(format!("install-{}.log", self.file_name()));
         let run = |mut command: Command| exec::logged(&mut command, &log, progress);
         let installed = match self.source {
             Source::Cargo if has_micromamba() => run(self.conda_install(&partial)).or_else(|_| {
@@ -223,14 +237,7 @@ impl Tool {
     }
 
     fn npm_install(&self, folder: &Path) -> Result<Command> {
-        let npm = exec::find("npm").ok_or_else(|| {
-            anyhow!(
-                "Node with npm is needed for {} and is not on PATH: install Node 20 or later \
-                 (https://nodejs.org, or `sudo apt-get install nodejs npm`) and run this again",
-                self.name
-            )
-        })?;
-        let mut command = exec::command(npm);
+        let mut command = npm(self.name)?;
         command.args(["install", "--no-audit", "--no-fund", "--no-save"]);
         command.args(["--ignore-scripts", "--prefix"]).arg(folder);
         command.arg(format!("{}@{}", self.name, self.version));
@@ -259,6 +266,17 @@ impl Tool {
         command.arg(format!("{}=={}", self.name, self.version));
         Ok(command)
     }
+}
+
+/// A command of npm. The error names the `purpose`.
+pub(crate) fn npm(purpose: &str) -> Result<Command> {
+    let npm = exec::find("npm").ok_or_else(|| {
+        anyhow!(
+            "Node with npm is needed for {purpose} and is not on PATH: install Node 20 or later \
+             (https://nodejs.org, or `sudo apt-get install nodejs npm`) and run this again"
+        )
+    })?;
+    Ok(exec::command(npm))
 }
 
 /// Whether the output of `--version` contains exactly this version as a word.

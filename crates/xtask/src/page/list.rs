@@ -44,7 +44,7 @@ struct List<'a> {
 
 impl Files {
     /// Adds the list of all files, or replaces it.
-    pub(super) fn add_list(&mut self) -> Result<()> {
+    pub(crate) fn add_list(&mut self) -> Result<()> {
         let is_copied = |name: &&str| !OTHERS.iter().any(|other| name.starts_with(other));
         let names = self.names().filter(is_copied).filter(|name| *name != NAME);
         let hash = |name| {

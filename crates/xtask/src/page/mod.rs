@@ -2,6 +2,7 @@
 //!
 //! Cargo gets the same arguments as from trunk, so nothing is compiled twice if both are used.
 
+mod engine;
 mod files;
 mod http;
 mod list;
@@ -36,6 +37,9 @@ const BINDGEN: &str = "bindgen";
 /// The package with the tests in WebAssembly.
 const TESTS: &str = "tests";
 
+/// The package with the workers that hold the engine.
+const WORKER: &str = "worker";
+
 /// The end of a module's name. Its script has `.js` there.
 const MODULE: &str = "_bg.wasm";
 
@@ -46,6 +50,8 @@ pub(crate) enum Mode<'a> {
     Quick,
     /// The same for tests, which also need the other tools of `wasm-bindgen`.
     Tested,
+    /// Like the one for tests, with another engine.
+    NextEngine,
     /// For visitors. The same as `trunk build --release`.
     Release {
         /// The tools with `wasm-opt`. If absent, the modules are not optimised further.
@@ -106,6 +112,7 @@ impl Mode<'_> {
     fn name(self) -> &'static str {
         match self {
             Self::Quick | Self::Tested => "quick",
+            Self::NextEngine => "next-engine",
             Self::Release { optimiser: None } => "release",
             Self::Release { optimiser: Some(_) } => "optimised",
         }
@@ -142,6 +149,28 @@ pub(crate) fn build_program(name: &str, steps: &mut Steps) -> Result<PathBuf> {
         compile(Mode::Quick, &[program], progress)?;
         bind(program, Mode::Quick, progress)
     })
+}
+
+/// Turns a built page into that of the next engine, for the tests of releases. It compiles the
+/// workers again, with the feature that changes the engine's version and its random numbers.
+pub(crate) fn with_next_engine(mut page: Files, steps: &mut Steps) -> Result<Files> {
+    let text = read("index.html")?;
+    let html = Html::parse(&text).context("cannot read index.html")?;
+    let mut programs = html.programs();
+    programs.retain(|program| program.package == WORKER);
+    let mut command = page_build(Mode::NextEngine, &programs)?;
+    select_tested(&mut command)?;
+    command.args(["--features", "worker/next-engine"]);
+    steps.run("the next engine", |progress| {
+        cargo("next-engine", &mut command, progress)?;
+        for program in programs {
+            page.copy_all(&bind(program, Mode::NextEngine, progress)?)?;
+        }
+        Ok(())
+    })?;
+    page.set_engine(page.engine()? + 1)?;
+    page.finish()?;
+    Ok(page)
 }
 
 /// Only compiles the page's programs for visitors.
@@ -302,7 +331,7 @@ pub(crate) fn select_tested(command: &mut Command) -> Result<()> {
 
 fn profile<'a>(mode: Mode, program: &'a Program) -> &'a str {
     match mode {
-        Mode::Quick | Mode::Tested => &program.quick_profile,
+        Mode::Quick | Mode::Tested | Mode::NextEngine => &program.quick_profile,
         Mode::Release { .. } => "release",
     }
 }
@@ -313,7 +342,7 @@ fn read(name: &str) -> Result<String> {
 }
 
 /// The SHA-256 of some bytes, in hexadecimal digits.
-fn hex_digest(bytes: &[u8]) -> String {
+pub(crate) fn hex_digest(bytes: &[u8]) -> String {
     let digest = Sha256::digest(bytes);
     digest.iter().map(|byte| format!("{byte:02x}")).collect()
 }
