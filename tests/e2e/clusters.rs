@@ -145,7 +145,7 @@ async fn a_tab_that_hung_saves_nothing_over_a_cluster_that_another_tab_continued
 }
 
 /// Lets every write of a worker fail as in a browser without free storage.
-const FULL: &str = "
+pub(crate) const FULL: &str = "
     const { put } = IDBObjectStore.prototype;
     IDBObjectStore.prototype.put = function (...row) {
         const { transaction } = this;

@@ -35,6 +35,7 @@ mod planned_crashes;
 mod recording;
 mod regions;
 mod registry;
+mod releases;
 mod reload;
 mod rows;
 mod scenarios;

@@ -13,7 +13,7 @@ const COPY: &str = "
     (await navigator.serviceWorker.ready).active.postMessage(null);";
 
 /// Waits until there is a copy of the build on the host.
-const COPIED: &str = "
+pub(crate) const COPIED: &str = "
     const list = await (await fetch('./files.json', { cache: 'no-store' })).json();
     for (;;) {
         const names = (await caches.keys()).filter((name) => name.endsWith(list.build));

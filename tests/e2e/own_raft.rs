@@ -44,7 +44,7 @@ const ENDS: [(&str, &str); 7] = [
 const SEARCH: Duration = Duration::from_secs(180);
 
 /// Drops a file with the name `a[0]` and the bytes `a[1]` on the page.
-const DROP: &str = "
+pub(crate) const DROP: &str = "
     const data = new DataTransfer();
     data.items.add(new File([new Uint8Array(a[1])], a[0]));
     const options = { dataTransfer: data, bubbles: true, cancelable: true };

@@ -29,6 +29,9 @@ pub struct Hosting {
     pub pages: BTreeMap<String, Vec<u8>>,
     /// Allow browsers to use each file again for ten minutes without asking, as static hosts do.
     pub copies: bool,
+    /// Allow copies, but no use of them without asking. Only a service worker helps without a
+    /// network then.
+    pub always_asks: bool,
     /// Close all connections without an answer, as if there were no network.
     pub is_down: bool,
 }
@@ -215,10 +218,10 @@ fn head(hosting: &Hosting, answer: &Answer) -> String {
         "HTTP/1.1 {status} {phrase}\r\nContent-Type: {mime}\r\nContent-Length: {}\r\n",
         body.len()
     );
-    let caching = if hosting.copies {
-        "max-age=600"
-    } else {
-        "no-store"
+    let caching = match (hosting.always_asks, hosting.copies) {
+        (true, _) => "no-cache",
+        (false, true) => "max-age=600",
+        (false, false) => "no-store",
     };
     head.push_str(&format!("Cache-Control: {caching}\r\n"));
     if let Some(policy) = &hosting.policy {
@@ -272,12 +275,9 @@ impl Shared {
                 body: script.clone().into_bytes(),
             };
         }
-        let inside = if inside.is_empty() {
-            "index.html"
-        } else {
-            inside
-        };
-        let file = self.dist.join(inside);
+        let is_folder = inside.is_empty() || inside.ends_with('/');
+        let inside = format!("{inside}{}", if is_folder { "index.html" } else { "" });
+        let file = self.dist.join(&inside);
         let Ok(mut body) = std::fs::read(&file) else {
             return missing;
         };
