@@ -115,11 +115,10 @@ pub fn controls(cx: ViewContext<'_>) -> Html {
         }
     };
     let zoom = |by| ViewportChange::Zoom(by, 0.0);
+    let note = (!cx.state.timeline.sees_all()).then(|| cx.t("timeline-too-fast"));
     html! {
         <>
-            <span class="dk-sub grow">
-                if !cx.state.timeline.sees_all() { { cx.t("timeline-too-fast") } }
-            </span>
+            <span class="dk-sub grow" title={note.clone()}>{ note }</span>
             <span class="ln-tools" role="group" aria-label={cx.t("timeline-view")}>
                 { button("timeline-back", "earlier", "timeline-back", ViewportChange::Back(240.0)) }
                 { button("timeline-smaller", "minus", "timeline-smaller", zoom(0.5)) }
