@@ -18,9 +18,12 @@ const CODE: u8 = 10;
 /// A module begins with this many bytes that belong to no section.
 const HEADER: usize = 8;
 
+/// Our scripts that every visit needs. People read the others, such as `embed.js`, as they are.
+const FIRST_SCRIPTS: [&str; 3] = ["boot.js", "early.js", "worker.js"];
+
 impl Files {
     /// Numbers the hashes in the names that scripts and modules share, and leaves out the comments
-    /// and the indentation of the page's styles.
+    /// and the indentation of these scripts and of the page's styles.
     pub(super) fn shorten(&mut self) {
         let modules = self.names().filter(|name| name.ends_with(MODULE));
         let modules: Vec<String> = modules.map(str::to_owned).collect();
@@ -35,8 +38,13 @@ impl Files {
             let names_end = before_code(&new_module);
             number(&mut new_script, &names);
             number(&mut new_module[..names_end], &names);
-            self.add(&script, new_script);
+            self.add(&script, plain_script(&new_script));
             self.add(&module, new_module);
+        }
+        for name in FIRST_SCRIPTS {
+            if let Some(script) = self.get(name).map(plain_script) {
+                self.add(name, script);
+            }
         }
         if let Some(page) = self.get("index.html") {
             let page = plain_styles(&String::from_utf8_lossy(page));
@@ -101,7 +109,22 @@ fn before_code(module: &[u8]) -> usize {
     module.len()
 }
 
-/// The page with shorter styles. None of our styles has a comment sign inside a text.
+/// A script without indentation and without lines of comments. None of its texts has two lines.
+fn plain_script(script: &[u8]) -> Vec<u8> {
+    let script = String::from_utf8_lossy(script);
+    let mut is_comment = false;
+    let is_code = |line: &&str| {
+        is_comment |= line.starts_with("/*");
+        let is_code = !is_comment && !line.is_empty() && !line.starts_with("//");
+        is_comment &= !line.ends_with("*/");
+        is_code
+    };
+    let lines: Vec<&str> = script.lines().map(str::trim).filter(is_code).collect();
+    lines.join("\n").into_bytes()
+}
+
+/// The page with shorter styles. None of our styles has a comment sign or one of `{};:,` inside a
+/// text.
 fn plain_styles(page: &str) -> String {
     let mut parts = page.split("<style>");
     let mut text = parts.next().unwrap_or_default().to_owned();
@@ -112,7 +135,11 @@ fn plain_styles(page: &str) -> String {
         let after = pieces.filter_map(|piece| Some(piece.split_once("*/")?.1));
         let style: String = [first].into_iter().chain(after).collect();
         let lines = style.lines().map(str::trim).filter(|line| !line.is_empty());
-        let style = lines.collect::<Vec<_>>().join("\n");
+        let mut style = lines.collect::<Vec<_>>().join(" ");
+        for spaced in [" {", "{ ", " }", "} ", "; ", ": ", ", "] {
+            style = style.replace(spaced, spaced.trim());
+        }
+        let style = style.replace(";}", "}");
         text += &format!("<style>{style}</style>{rest}");
     }
     text
@@ -165,10 +192,15 @@ mod tests {
 
     #[test]
     fn styles_lose_their_comments_and_their_indentation() {
-        let page = "<style>/* One. */\na {\n  color: red;\n}\n\n/* Two. */</style>\n  <p>";
-        assert_eq!(
-            plain_styles(page),
-            "<style>a {\ncolor: red;\n}</style>\n  <p>"
-        );
+        let page =
+            "<style>/* One. */\na :is(b, i) {\n  margin: 0 1px;\n}\n\n/* Two. */</style>\n <p>";
+        let short = "<style>a :is(b,i){margin:0 1px}</style>\n <p>";
+        assert_eq!(plain_styles(page), short);
+    }
+
+    #[test]
+    fn scripts_lose_their_comments_and_their_indentation() {
+        let script = b"// One.\n/**\n * Two.\n */\nif (a) {\n\n  /* Three. */\n  b('//');\n}\n";
+        assert_eq!(plain_script(script), b"if (a) {\nb('//');\n}");
     }
 }
