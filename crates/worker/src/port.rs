@@ -30,7 +30,12 @@ const MESSAGES_KEPT: u32 = 2_000;
 
 /// Posts `message` from the conductor to the page, which gets an `ArrayBuffer`.
 pub fn post_to_parent<T: Serialize>(message: &T) {
-    let buffer = Uint8Array::from(codec::encode(message).as_slice()).buffer();
+    pass_to_parent(&codec::encode(message));
+}
+
+/// The same for a message that is encoded already.
+pub fn pass_to_parent(message: &[u8]) {
+    let buffer = Uint8Array::from(message).buffer();
     log_refusal(scope().post_message_with_transfer(&buffer, &Array::of1(&buffer)));
 }
 

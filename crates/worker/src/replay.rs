@@ -107,7 +107,7 @@ fn on_message(
             let new = playback
                 .as_ref()
                 .and_then(|playback| new_cluster(job, playback));
-            let done = move |result| port::post_to_conductor(&FromReplay::Done { ask, result });
+            let done = move |result| port::post_to_conductor(&FromReplay::done(ask, result));
             match (result, new) {
                 (Ok(_), Some(new)) => spawn_local(async move { done(save(new).await) }),
                 (result, _) => done(result),

@@ -1,9 +1,12 @@
 //! The messages between the conductor and its workers: the stores and the replay worker.
 
+use bytes::Bytes;
 use cluster::{HistoryEvent, StoreRequest};
-use protocol::{AskId, ClusterName, ReplayError, ReplayJob, ReplayResult};
+use protocol::{AskId, ClusterName, FromConductor, ReplayError, ReplayJob, ReplayResult};
 use serde::{Deserialize, Serialize};
+use symptoms::Demo;
 use types::{
+    codec,
     disk::DiskImage,
     id::{Cycle, Incarnation, StoreId},
     io::{Output, Stop},
@@ -100,8 +103,13 @@ pub enum FromReplay {
     Done {
         /// The id of the job.
         ask: AskId,
-        /// The result, or why the job failed.
-        result: Result<ReplayResult, ReplayError>,
+        /// The encoded [`FromConductor::Replay`] for the page. The conductor passes it on unread,
+        /// so it needs no code that decodes frames.
+        answer: Bytes,
+        /// Whether the job failed because of its recording.
+        is_unusable: bool,
+        /// The demonstration in the result, if it has one.
+        demo: Option<Box<Demo>>,
     },
     /// How far the worker is with its job, in virtual time.
     At(VirtualTime),
@@ -117,6 +125,19 @@ pub enum FromReplay {
         /// The message of the panic.
         message: String,
     },
+}
+
+impl FromReplay {
+    /// The message with the result of a job.
+    #[must_use]
+    pub fn done(ask: AskId, result: Result<ReplayResult, ReplayError>) -> Self {
+        Self::Done {
+            ask,
+            is_unusable: matches!(result, Err(ReplayError::Recording { .. })),
+            demo: result.as_ref().ok().and_then(|result| result.demo.clone()),
+            answer: codec::encode(&FromConductor::Replay { ask, result }).into(),
+        }
+    }
 }
 
 /// The identity of a store and the location of its disk.

@@ -272,7 +272,7 @@ impl ReplayWorker {
             self.recording = Loaded::None;
         }
         if self.jobs.remove(&ask) && ask != FOLLOW {
-            answer(ask, Err(ReplayError::Recording { reason }));
+            answer_error(ask, ReplayError::Recording { reason });
         }
     }
 
@@ -309,7 +309,7 @@ impl ReplayWorker {
         self.judged = 0;
         for ask in std::mem::take(&mut self.jobs) {
             let reason = reason.to_owned();
-            answer(ask, Err(ReplayError::Ended { reason }));
+            answer_error(ask, ReplayError::Ended { reason });
         }
     }
 
@@ -331,19 +331,21 @@ impl ReplayWorker {
         }
         match message {
             FromReplay::Announce { .. } => {}
-            FromReplay::Done { ask, result } => {
-                let is_unusable = matches!(result, Err(ReplayError::Recording { .. }));
+            FromReplay::Done {
+                ask,
+                answer,
+                is_unusable,
+                demo: found,
+            } => {
                 if is_unusable && matches!(self.recording, Loaded::Own(_)) {
                     self.recording = Loaded::None;
                 }
                 // Another schedule takes the place of the run that is shown.
-                if let (Some(OtherRun::Bug { demo, .. }), Ok(result)) = (&mut self.file, &result)
-                    && let Some(found) = &result.demo
-                {
-                    demo.clone_from(found);
+                if let (Some(OtherRun::Bug { demo, .. }), Some(found)) = (&mut self.file, found) {
+                    *demo = found;
                 }
                 if self.jobs.remove(&ask) && ask != FOLLOW {
-                    answer(ask, result);
+                    port::pass_to_parent(&answer);
                 }
             }
             FromReplay::At(now) => port::post_to_parent(&FromConductor::ReplayAt(now)),
@@ -439,6 +441,7 @@ impl Drop for Running {
     }
 }
 
-fn answer(ask: AskId, result: Result<protocol::ReplayResult, ReplayError>) {
+fn answer_error(ask: AskId, error: ReplayError) {
+    let result = Err(error);
     port::post_to_parent(&FromConductor::Replay { ask, result });
 }
