@@ -121,28 +121,10 @@ message-wake-up = Wake-up
 message-yes = granted
 message-no = refused
 message-now = election
-message-entry = entry { $index }
-message-entries = entries { $first }–{ $last }
-message-matched = log matches up to { $index }
-message-rejected = log does not match
-message-commit = commit { $index }
-message-nth-chunk = chunk { $nth }
-message-times = sent { $sent }, arrives { $due }
 tools-label = Tools
 tool-select = Select
 tool-partition = Draw a partition
 tool-heal = Heal
-partition-hint = Click the stores of one side, or draw a line between the sides.
-partition-apply = Partition
-partition-one-way = One way
-partition-one-way-explained = The selected stores still receive, but what they send is lost.
-partition-cancel = Cancel
-partition-release = Release to cut { $links ->
-    [one] 1 link
-   *[other] { $links } links
-}
-partition-release-one-way = one way
-partition-release-cancel = cancel
 island-name = Group { $letter }
 fate-quorum = quorum · { $votes } of { $voters } voters
 fate-no-quorum = no quorum · { $votes } of { $voters } voters
@@ -158,38 +140,12 @@ action-isolate = Isolate
 action-rows = Show the disk
 action-pause = Pause
 action-resume = Resume
-action-fill-disk = Fill the disk
-action-stall-disk = Stall the disk for 3 s
-action-slow-clock = Run the clock at half speed
-action-fast-clock = Run the clock at double speed
-action-true-clock = Correct the clock
-action-make-room = Free disk space
 action-inject-bug = Inject a bug…
-action-corrupt-row = Flip a bit on the disk
-action-wipe = Wipe the disk…
 action-links = Latency, loss and bandwidth…
-action-mute = Drop outgoing messages
-action-deafen = Drop incoming messages
-action-empty = Move all replicas away
-action-reuse = Allow replicas again
 action-add-store = Add a store
 action-remove-store = Remove the store…
-action-crash-scheduler = Crash the scheduler
-action-start-scheduler = Restart the scheduler
-action-cut-scheduler = Isolate the scheduler
-action-join-scheduler = Reconnect the scheduler
-action-balance-on = Balance regions and leaders
-action-balance-off = Stop balancing
-action-repair-on = Replace lost replicas
-action-repair-off = Stop replacing lost replicas
 action-real-disks = Run on real disks…
 action-reset = Reset the cluster…
-action-deliver = Deliver now
-action-release = Release
-action-hold = Hold
-action-delay = Delay by
-action-double = Duplicate
-action-drop = Drop
 action-reset-as-asked = Reset to these settings…
 commands-store = Actions for { $store }
 commands-more = More
@@ -198,54 +154,9 @@ menu-is-up = the store is running
 menu-no-partition = there is no partition
 menu-not-open = the cluster is not open yet
 region-here = { $region } on this store
-region-add = Add a peer
-region-remove = Remove the peer
-region-move = Move the peer to
 region-lead = Transfer leadership here
-region-snapshot = Send a snapshot
 region-campaign = Start an election
-region-voters-change = Change the voters (joint consensus)
-region-split = Split at a key
-region-compact = Compact the log
-region-cancel = Cancel the scheduler’s operator
-why-in-the-past = the past cannot be changed; “Continue from here” makes a cluster of this moment
-why-no-scheduler = this cluster has no scheduler
-why-scheduler-down = the scheduler is down; restart it first
-why-scheduler-paused = the scheduler is paused; resume it first
-why-scheduler-cut = the scheduler cannot reach the region’s leader; heal the network first
-why-no-leader = the region has no leader
-why-no-quorum = the region’s leader reaches no quorum
-why-enough-replicas = the region has enough replicas; first choose “Stop replacing lost replicas”
-why-no-peer = the region has no peer on this store
-why-has-peer = the region already has a peer on this store
-why-leads = it is the leader
-why-only-peer = it is the only peer
-why-learner = it is a learner and has no vote
-why-not-allowed = this page does not allow it
-why-paused = the store is paused
-why-needed = the other peers are no quorum and cannot commit anything new
-why-too-few-left = too few of the other voters run; restart one of them first
-why-changing = the last change of voters is not complete
-why-same-voters = these stores vote already
-why-no-voters = at least one store must vote
-why-fixed-members = this cluster has fixed members
-why-no-repair = the scheduler must replace replicas; first choose “Replace lost replicas”
-why-nowhere-to-go = every other running store already has a replica; add a store first
-why-alone = the store is already isolated
-why-too-many-stores = a cluster has at most nine stores
-why-last-store = it is the only store
-why-holds-peers = the store has replicas; move them away first
-why-link-is-so = the link is like that already
-why-arrived = the message is no longer in flight
-why-in-hand = the message is held; release it first
-why-clogged = the link is clogged; heal the network first
-why-doubled = both copies are in flight
-why-has-real-disks = the cluster already has real disks
-why-key-outside = the key must be inside the region and after its first key
-why-no-keys = the region is empty and has no middle; enter a key
 menu-new-cluster = New cluster
-menu-download-recording = Download recording
-menu-download-disks = Download disks
 
 # Client
 
@@ -277,13 +188,6 @@ operations-empty = No operations yet. Put a key, then get it.
 
 feed-title = Events
 feed-empty = No events
-feed-you = You
-feed-someone = Someone
-feed-late = replied late because this computer is busy. The others may elect a new leader.
-feed-skipped = { $count ->
-    [one] 1 more event is not shown
-   *[other] { $count } more events are not shown
-}
 
 # Timeline
 
@@ -298,61 +202,9 @@ timeline-live = Live
 timeline-end = End
 why-ask = Why?
 why-label = Why did this happen?
-why-leader = Why is { $store } the leader of term { $term }?
-why-candidate = Why does { $store } ask for votes?
-why-follower = Why is { $store } a follower in term { $term }?
-why-down = Why is { $store } down?
-why-committed = Why is entry { $index } committed on { $store }?
-why-not-committed = Why is entry { $index } not committed on { $store }?
-why-vote = Why did { $store } vote for { $candidate } in term { $term }?
-why-no-vote = Why did { $store } vote for nobody in term { $term }?
-why-logs = . Its log ends at { $own }, the candidate’s at { $theirs }
-why-report = Why did { $store } do this?
-why-cut = Why is { $store } cut off?
-why-store-paused = Why is { $store } paused?
-why-nobody-leads = Why does { $region } have no leader?
-why-no-replica = Why does { $store } have no replica of { $region }?
-why-replica-comes = It is a member of the region. It gets its replica as soon as the leader reaches it.
-why-no-member = It is no member of the region.
-why-first-term = As in TinyKV, the log of a region starts at term 5. So its first election is for term 6.
-why-operation = What happened to { $command }?
-why-replaced = Another entry was committed in its place, so it has no effect.
-why-overwritten = Another leader’s entry has its place in this log now.
-why-not-taken = No leader has added it to its log yet.
 run-label = What this run shows
-why-wait = Replaying the run…
-job-at = { $at } s of it are done.
-why-nothing = The run does not explain this yet.
-why-note = Each line is an action or a report of a store. Click a time to go there.
-why-go = Show this moment
 share-open = Share
 share-title = Share this moment
-share-text = The link contains the run up to this moment. Nothing is uploaded: the browser replays the run.
-share-copy = Copy
-share-copied = Copied
-share-link = Link
-share-html = To show it in your own page, copy this HTML:
-share-scenario = Save as a scenario
-share-scenario-more = A text file with all that was done, to be edited and opened again
-notice-too-long = This run is too long for a link. Download its recording instead.
-shown-bug-off = Same run without the bug
-shown-bug-on = Same run with the bug
-shown-bug-schedule = Find another schedule
-shown-bug-look = Look at { $store }.
-shown-bug-is-off = The same steps without the bug.
-past-label = The past
-past-title = You are { $seconds } s in the past.
-past-note = Looking around changes nothing.
-past-back = One event back
-past-forward = One event forward
-past-live = Go live
-past-ago = −{ $seconds } s
-past-file = Recording, { $seconds } s before its end
-past-file-end = End of the recording
-past-branch = Continue from here
-past-branch-more = Goes on from this moment as a new cluster, with its leader, timers, logs and messages
-past-close = Back to your cluster
-timeline-too-fast = faint: too fast to show every message
 
 # Log
 
@@ -394,26 +246,11 @@ heading-apply = Apply state
 regions-led = { $regions } here, leader of { $leads }
 field-range = keys
 field-on-stores = stores
-heading-hashes = Hashes
 heading-peer = Peer state
 heading-progress = Replication progress
 heading-votes = Votes in term { $term }
 heading-pre-votes = Pre-votes for term { $term }
-heading-disk = Disk
-heading-states = States on disk
-heading-rows = Rows on disk
-heading-data = Keys and values
-field-life = state
-field-incarnation = starts
-field-now = clock
-field-written = writes begun
-field-durable = writes done
-field-tick = tick
 field-epoch = conf / version
-field-state-hash = memory
-field-conductor-hash = engine
-field-run-hash = run
-field-event = event
 field-term = term
 field-vote = vote
 field-role = role
@@ -435,8 +272,6 @@ field-election = election
 field-peer = peer
 field-of-ticks = of { $ticks } ticks
 field-on-disk = on disk
-field-last-on-disk = log on disk
-field-rows = rows
 progress-self = self
 progress-level = all acknowledged
 progress-unknown = unknown
@@ -455,15 +290,7 @@ column-index = index
 column-term = term
 column-entry = entry
 column-held = copies
-column-key = key
-column-meaning = meaning
-column-bytes = bytes
-column-value = value
 log-truncated = Compacted up to index { $index }, term { $term }.
-rows-note = keys as in TinyKV
-data-note = applied { $index }
-data-empty = No keys yet.
-data-more = The first { $shown } of { $all } pairs.
 
 # Status bar
 
@@ -483,10 +310,6 @@ panel-inspect = Inspect
 # Settings
 
 settings-title = Settings
-unit-ticks = ticks
-unit-bytes = B
-unit-entries = entries
-unit-bytes-per-ms = B/ms
 
 # Keys
 
@@ -496,24 +319,13 @@ describe-title = This moment in words
 # Banners and notices
 
 banner-memory = This browser does not let the page save data, so the disks are in memory.
-banner-full = The browser's storage is full.
-banner-full-real = Writes wait until there is space.
-banner-full-memory = You can look at everything, but what you change is lost when you close the tab.
 banner-memory-more = Crash and restart work, but closing the tab deletes everything.
-banner-retry = Try again
-banner-save = Download disks
-banner-delete = Delete { $cluster }…
-banner-delete-yes = Delete { $cluster } and all of its data
 banner-settings = This cluster already exists and keeps its settings.
 banner-settings-more = The URL asks for different ones.
 banner-setting = { $setting }: { $asked } instead of { $now }
 banner-beside = Open another cluster
 banner-keep = Keep this cluster
 banner-change = Change settings
-banner-stopped = Time is paused, because an invariant was violated: { $name }.
-banner-stopped-more = No store replies until you continue.
-banner-why = Details
-gone-voter = { $store } is gone, but counts as a voter until the region removes it.
 blocked-elsewhere = This cluster is open in another tab
 blocked-elsewhere-text = If you take it over, its stores stop there and start here from the same disks.
 blocked-take-over = Take over
@@ -534,19 +346,13 @@ blocked-bad-url-text = No cluster was started. Correct the URL, or use the defau
 blocked-plain = Use the default settings
 blocked-no-worker = The engine did not start
 blocked-no-worker-text = The page needs web workers and WebAssembly. In a sandboxed frame, the host must also allow cross-origin requests.
-notice-disk-refused = A write to the disk of { $store } failed and is tried again: { $reason }
-notice-unsaved = This cluster cannot be saved now: { $reason }
-notice-store-stopped = { $store } stopped itself.
 notice-refused = The engine could not read a message from this page: { $reason }
 notice-waits = The scheduler has to wait: { $why }.
 notice-unreadable = This page could not read a message from the engine: { $reason }
-notice-no-file = The file could not be created.
 notice-not-allowed = This page does not allow that.
 notice-in-the-past = The past cannot be changed. “Continue from here” makes a cluster of this moment.
 notice-no-recording = This run cannot be shown: { $reason }.
 notice-not-found = That did not happen in this part of the run.
-notice-no-schedule = None of the next 30 schedules breaks the same rule.
-notice-no-moment = This moment cannot be shown: { $reason }.
 notice-host = The page around this one asked for something impossible: { $reason }
 notice-file = The file cannot be used: { $reason }
 notice-ignored = These parameters in the URL have no effect: { $names }.
@@ -591,16 +397,6 @@ setup-twice = “{ $name }” is there twice.
 setup-without = “{ $name }” needs “{ $needed }”.
 setup-not-embedded = “{ $name }” does not work in an embed. Open that run in the playground, and use its link from “Share”.
 setup-misspelt = There is no setting “{ $name }”. Did you mean “{ $meant }”?
-stop-corrupt-row = A row of { $table } is corrupt: { $reason }
-stop-inconsistent-disk = The disk of { $region } is inconsistent: { $reason }
-stop-newer-disk = A newer version of this page wrote the disk (format { $found }, known: { $known }). Reload the page.
-stop-foreign-disk = The disk belongs to { $found }, not to { $expected }.
-stop-committed-overwritten = { $region }: entry { $index } of term { $term } would replace a committed entry.
-stop-entries-skipped = { $region }: entry { $expected } must be applied next, but { $found } came.
-stop-panic = The store panicked. This is a bug in Raft Playground: { $message }
-query-no-such-store = There is no { $store }.
-query-silent = { $store } does not reply.
-query-disk = The disk cannot be read: { $reason }
 open-newer = This page is out of date: { $reason }.
 open-older = The page was updated: { $reason }. You can download its data, or start a new cluster.
 open-corrupt = Its saved data cannot be read: { $reason }
@@ -619,13 +415,6 @@ checks-broken = violated: { $name }
 checks-explained = Checks what the stores report, send and write
 history-none = nothing to check yet
 progress-none = { $store } makes no progress
-progress-peer = { $store } is a member of { $region }, but has had no peer for { $seconds } s.
-progress-snapshot = { $region } on { $store } has waited { $seconds } s for a snapshot.
-progress-snapshot-sent = { $region } on { $store } has waited { $seconds } s for a snapshot. { $snapshots ->
-    [one] The leader has sent one, and { $store } has not used it.
-   *[other] The leader has sent { $snapshots }, and { $store } has not used them.
-}
-progress-entries = { $region } on { $store } has not received committed entries for { $seconds } s.
 history-yes = linearizable · { $count } checked
 history-behind = { $count ->
     [one] checking 1 event
@@ -635,39 +424,12 @@ history-undecided = undecided for { $key }
 history-no = not linearizable
 history-unwatched = history not checked
 history-explained = Whether one order of all operations explains every reply
-history-undecided-explained = Too many operations used this key at once. All other keys are checked.
-history-unwatched-explained = The history could not be checked, or it is too long.
 verdict-label = Verdict
-verdict-at = Invariant violated at { $at } s
-verdict-history = No order of operations explains the replies
-verdict-who = store
-verdict-invariant = invariant
-verdict-key = key
-verdict-client = client
-verdict-culprit = { $store } has an injected bug: { $rule }
-verdict-show = Show the violation
-verdict-rule = Rule: { $rule }
-verdict-steps = What led to this
-verdict-details = All details
-verdict-steps-shown = the last { $shown } of { $all } steps
-verdict-order = A valid order of the other operations
-verdict-order-earlier = { $count } earlier
-verdict-not-placed = No order explains this reply
-verdict-stopped = You can continue, but invariants are no longer checked: later violations may only follow from this one.
-verdict-go-on = Continue
 
 # Injected bugs
 
 bugs-label = Injected bug
 bugs-correct = none
-bugs-broken = Injected bug: { $rule }
-bugs-waiting = Not active yet.
-bugs-explained = Replaces one rule of Raft on this store. The checks show what it breaks.
-bugs-election = Elections
-bugs-replication = Replication
-bugs-membership = Membership
-bugs-reads = Reads
-bugs-persistence = Disk
 misuse-no-such-bug = There is no injected bug “{ $rule }”.
 
 # Symptom finder
@@ -677,35 +439,6 @@ own-log-more = State lines, a log of etcd or TiKV, a recording or a scenario
 finder-title = My test fails
 own-raft-title = Run your own Raft
 own-raft-more = The tests of the lab, hundreds of times
-guess-title = Quiz: which bug does this run have?
-guess-more = One of these bugs was injected into a simulated cluster.
-guess-wrong = Wrong. With that bug: { $effect }
-guess-right = Right.
-guess-back = Back to the causes
-guide-label = Steps to see an injected bug
-guide-place = Injected bug on { $store }
-guide-everywhere = Injected bug on every store
-guide-remove = Remove the bug
-step-crash = Crash { $store }
-step-restart = Restart { $store }
-step-crash-leader = Crash the leader
-step-cut-off = Isolate { $store }
-step-heal = Heal the network
-step-write = Write 3 keys
-step-write-here = Write 6 keys on { $store }
-step-read-here = Read a key on { $store }
-step-compact = Compact the log
-step-lead = Make { $store } the leader
-step-campaign = Start an election on { $store }
-step-hold-vote = Start an election on { $store } that only the leader hears, and hold its vote back
-step-remove = Remove the peer on { $store }
-step-remove-leader = Remove the leader’s peer
-step-remove-two = Remove both followers at once
-step-remove-unheard = Remove the leader and lose its last message
-step-fill-disk = Fill the disk of { $store }
-step-free-disk = Make room on { $store }
-step-add = Add a peer on { $store }
-step-split = Split the region
 
 # Welcome
 
@@ -732,13 +465,8 @@ welcome-crash-more = The other { $others ->
     [8] eight
    *[other] { $others }
 } elect a new leader.
-welcome-wait = The stores are electing a leader.
-welcome-wait-more = This takes about a second.
-welcome-play = Time is paused.
-welcome-play-more = Press play to let messages travel.
-welcome-restart = { $store } is down. Restart it.
-welcome-restart-more = Too few stores run to elect a leader.
 welcome-finder-more = Paste the error to find its cause
+
 # Presentation view
 present-action = { $who } { $what }.
 present-store = { $store } { $what }.
@@ -757,52 +485,20 @@ stage-waits-more = A store becomes leader with { $quorum } of { $voters } votes.
 command-details = Show key space, scheduler and counters
 command-fewer-details = Hide key space, scheduler and counters
 command-region-menu = Region menu
-command-slower = Slower
-command-faster = Faster
-command-client = Read and write keys
-command-events = Show events
 command-theme = Change the theme
 
 # Search
 
 search-title = Search
 search-hint = Search or paste an error
-search-commands = Commands
-search-none = No results. Paste an error line, or try another word.
-search-choose = choose
 search-open = open
-search-paste = Paste an error line to find its cause.
-
-# New cluster
-
-dialog-more = More settings
-dialog-start = Start
-dialog-wipe-and-start = Wipe and start
-dialog-keep = Keep “{ $cluster }” in this browser
-dialog-name = Name
-dialog-name-help = The URL contains this name, so that you can find the cluster again.
-dialog-stores-down = { $down ->
-    [0] Works only while all of them run.
-    [1] Works while one of them is down.
-    [2] Works while two of them are down.
-    [3] Works while three of them are down.
-   *[other] Works while four of them are down.
-}
 
 # More events
 
-feed-campaigned = started { $count } elections, terms { $from } to { $to }
-feed-repeated = { $words } ({ $count } times, until { $until } s)
-feed-show = Show this moment
-feed-older = Show older events
 feed-by-store = Filter by store
 feed-by-kind = Filter by kind
 feed-all-stores = all stores
 feed-all-kinds = all events
-feed-kind-yours = actions
-feed-kind-elections = elections
-feed-kind-log = log and snapshots
-feed-kind-members = starts and members
 
 # Scenes
 
@@ -810,65 +506,34 @@ scenes-title = Scenes
 scene-election = Election
 scene-election-text = Three votes of five made S3 the leader. S1 led before and crashed, and S3 was the first to start an election.
 scene-election-next = Press play: the others follow S3, and S1 returns as a follower.
-scene-election-after = The others follow S3. S1 returns as a follower.
 scene-split-vote = Split vote
 scene-split-vote-text = Two candidates have two of five votes each, so nobody leads this term. S2 and S4 started their elections at the same moment.
 scene-split-vote-next = Press play: a store waits for a random time, and wins a later term.
-scene-split-vote-after = Each store waits for a random time. The first one to start an election again wins a later term.
 scene-minority = Partition
 scene-minority-text = S1 still leads two stores, and its write waits. S4 leads the other three, and its write is done.
 scene-minority-next = Press play: the network heals, and the entry of S1 gives way.
-scene-minority-after = The network heals. S1 hears of the newer term and follows S4. Its own entry gives way, so its write never took place.
 scene-longest-log = Longest log
 scene-longest-log-text = S2 has the longest log and cannot win. S4 and S5 refuse to vote for it, because its last entry is of an earlier term.
 scene-longest-log-next = Press play: S4 wins, and S2 drops its longer end.
-scene-longest-log-after = S4 wins, and S2 drops its longer end. Nobody had counted it as committed.
 scene-figure-7 = Figure 7
 scene-figure-7-text = S1 has just become the leader of term 8. S2 to S7 have the logs (a) to (f) of the paper.
 scene-figure-7-next = Press play: S1 makes all of them equal to its own.
-scene-figure-7-after = S1 makes all logs equal to its own. In each log it looks for the last entry that both have, and replaces what follows.
 scene-figure-8 = Figure 8
 scene-figure-8-text = Entry 7, juice, is on four of five disks and not committed. S1 leads term 8 and counts disks only for entries of its own term. It has none: the empty entry of a new leader is switched off here.
 scene-figure-8-next = Press play: S5 returns and replaces juice with milk. Or continue from here, and write something: then juice is committed, too.
-scene-figure-8-after = S5 returns, wins term 9 and replaces juice with milk. If S1 had counted the four disks, a committed write would be lost.
 scene-joint = Joint consensus
 scene-joint-text = The voters change from S1, S2 and S3 to S3, S4 and S5. Until that is complete, each entry needs two majorities. Entry 9 is on all old voters, but only on one of the new ones.
 scene-joint-next = Press play: S4 and S5 catch up, the change is complete, and the new voters elect a leader.
-scene-joint-after = S4 and S5 catch up. Both majorities have the entry, so the change is complete. S1 is no longer a member, and the new voters elect a leader.
 scene-snapshot = Snapshot
 scene-snapshot-text = S3 was down while the log was compacted. The entries that it missed are gone, so it gets a snapshot.
 scene-snapshot-next = Press play: S3 takes it over, and its log begins after it.
-scene-snapshot-after = S3 takes over the snapshot, and its log begins after it.
 scene-region-split = Region split
 scene-region-split-text = One region became two at the key m. Each has its own log and elects its own leader.
 scene-region-split-next = Press play: each region gets a write.
-scene-region-split-after = Each region takes its write with a leader and a log of its own.
 
 # Run until
-until-leader = Run until a leader is elected
-until-vote = Run until a store votes
-until-commit = Run until an entry commits
-until-snapshot = Run until a snapshot is sent
-until-members = Run until the members change
-until-split = Run until a region splits
-back-to-leader = Back to the last election
-back-to-vote = Back to the last vote
-back-to-commit = Back to the last commit
-back-to-snapshot = Back to the last snapshot
-back-to-members = Back to the last membership change
-back-to-split = Back to the last split
 until-menu = Run until…
-until-any = any store
-until-event-leader = becomes leader
-until-event-vote = votes
-until-event-term = reaches term
-until-event-index = commits index
-until-event-sent = sends
-until-event-received = receives
-until-event-operation = ends an operation
-until-event-violation = breaks an invariant
-until-last = Back to the last time
-until-next = Run until it happens
+
 # Lessons
 lessons-title = Lessons
 lessons-paths = Where to start
@@ -898,8 +563,3 @@ lesson-skip = Skip
 lesson-alone = Try it yourself
 lesson-after = Next: { $title }
 welcome-lessons-more = Predict, do it, see why. 5 to 8 minutes each
-
-# Pictures
-picture-title = Picture for slides
-picture-stage = Cluster
-picture-dock = Timeline and log

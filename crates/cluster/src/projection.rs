@@ -5,6 +5,8 @@
 use std::collections::VecDeque;
 
 use types::{
+    action::CrashMoment,
+    event::EventId,
     frame::{
         ARRIVED_SHOWN, ENTRIES_SHOWN, FACTS_SHOWN, FactFrame, LOST_SHOWN_US, Life, LoggedOperation,
         LossReason, LostMessage, MessageFrame, OPERATIONS_SHOWN, RegionFrame, StoreFrame,
@@ -13,6 +15,7 @@ use types::{
     joint::JointVoters,
     raft::{EntryBrief, LogIndex, LogPosition, RaftFact, Role, Term, VoteVerdict},
     scheduler::RegionHeartbeat,
+    sort,
     sorted::SortedMap,
     store::Region,
     time::{ClockRate, StoreClock, VirtualTime},
@@ -180,7 +183,7 @@ impl Projection {
             }
         };
         let mut frames: Vec<RegionFrame> = self.regions.values().map(frame).collect();
-        frames.sort_by(|a, b| a.region.start.cmp(&b.region.start));
+        sort::by(&mut frames, |a, b| a.region.start.cmp(&b.region.start));
         frames
     }
 
@@ -219,6 +222,24 @@ impl Projection {
         };
         self.is_reached |= self.until.is_some_and(|until| until.is_met(&fact_before));
         self.facts.push_back(fact);
+    }
+
+    /// A store crashed as planned, during the event `cause`.
+    pub(crate) fn crashed(
+        &mut self,
+        store: StoreId,
+        moment: CrashMoment,
+        at: VirtualTime,
+        cause: EventId,
+    ) {
+        let fact = Fact {
+            cause,
+            waited_for: None,
+            region: self.shown,
+            body: FactBody::Crashed(moment),
+        };
+        self.make_room_for_fact();
+        self.facts.push_back(FactFrame { store, at, fact });
     }
 
     /// Drops the oldest fact if the list is full. Under load, appends and commits would push an
@@ -437,6 +458,7 @@ const fn is_rare(body: &FactBody) -> bool {
     matches!(
         body,
         FactBody::Started { .. }
+            | FactBody::Crashed(_)
             | FactBody::PeerRemoved { .. }
             | FactBody::RegionChanged { .. }
             | FactBody::Raft(
@@ -522,7 +544,8 @@ impl Known {
             FactBody::Proposed { .. }
             | FactBody::RegionChanged { .. }
             | FactBody::PeerRemoved { .. }
-            | FactBody::RulesChanged { .. } => {}
+            | FactBody::RulesChanged { .. }
+            | FactBody::Crashed(_) => {}
             FactBody::TimerReset { started, deadline } => {
                 frame.timer = Some((clock.shows(*started), clock.shows(*deadline)));
             }
@@ -563,7 +586,7 @@ impl Known {
                 if let Some(voter) = store(voter) {
                     frame.votes.retain(|(known, _)| *known != voter);
                     frame.votes.push((voter, *granted));
-                    frame.votes.sort_unstable();
+                    sort::ascending(&mut frame.votes);
                 }
             }
             RaftFact::Appended { entries, .. } => append(frame, entries),
@@ -579,7 +602,7 @@ impl Known {
                 if let Some(store) = store(peer) {
                     frame.progress.retain(|(known, ..)| *known != store);
                     frame.progress.push((store, *matched, *next));
-                    frame.progress.sort_unstable();
+                    sort::ascending(&mut frame.progress);
                 }
             }
             RaftFact::SnapshotRestored { last, .. } => {

@@ -10,6 +10,7 @@ use types::{
     io::Stop,
     link::OwnLink,
     settings::{SettingError, Settings},
+    sort,
     store::{Change, Command, CommandResult},
     time::{StoreClock, VirtualTime},
 };
@@ -255,7 +256,7 @@ fn are_ways(ways: &[(StoreId, StoreId)], stores: &[StoreId]) -> bool {
 /// Whether `groups` are two or more and hold each of `stores` exactly once.
 pub(crate) fn is_partition(groups: &[Vec<StoreId>], stores: &[StoreId]) -> bool {
     let mut members: Vec<StoreId> = groups.iter().flatten().copied().collect();
-    members.sort_unstable();
+    sort::ascending(&mut members);
     groups.len() >= 2 && groups.iter().all(|group| !group.is_empty()) && members == stores
 }
 

@@ -276,7 +276,8 @@ impl Group {
             | FactBody::Proposed { .. }
             | FactBody::TimerReset { .. }
             | FactBody::TimerStopped
-            | FactBody::RulesChanged { .. } => Ok(()),
+            | FactBody::RulesChanged { .. }
+            | FactBody::Crashed(_) => Ok(()),
         }
     }
 
@@ -584,7 +585,7 @@ impl Group {
         let term = replica.log.term(to);
         let at = term.map(|term| LogPosition { index: to, term });
         match evidence {
-            CommitEvidence::Quorum { matched, term } => {
+            CommitEvidence::Quorum { matched, term, .. } => {
                 current_term::counted(replica, to, *term)?;
                 membership::counted(replica, to, matched)?;
                 persist_first::own_match(replica, matched)?;

@@ -346,6 +346,7 @@ impl TestCluster {
                 yes: 1,
                 no: 0,
                 needed: 2,
+                joint: None,
                 pre_vote: false,
             },
         )
@@ -472,7 +473,16 @@ impl TestCluster {
         matched.dedup();
         let entry = self.peers[&id].log.get(to as usize - 1);
         let term = entry.map_or(Term::ZERO, |entry| entry.term);
-        self.committed(id, to, CommitEvidence::Quorum { matched, term })
+        let joint = None;
+        self.committed(
+            id,
+            to,
+            CommitEvidence::Quorum {
+                matched,
+                term,
+                joint,
+            },
+        )
     }
 
     pub(crate) fn commit(&mut self, id: u64) {

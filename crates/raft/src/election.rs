@@ -4,8 +4,8 @@
 use bytes::Bytes;
 use types::id::{MAX_SAFE, PeerId};
 use types::raft::{
-    CommitEvidence, EntryKind, LogIndex, LogPosition, Message, MessageBody, RaftFact, Role,
-    RoleReason, Term, VoteVerdict,
+    CommitEvidence, EntryKind, JointCount, LogIndex, LogPosition, Message, MessageBody, RaftFact,
+    Role, RoleReason, Term, VoteVerdict,
 };
 
 use crate::instrumentation::Instrumentation;
@@ -248,6 +248,7 @@ impl<O: Instrumentation> Peer<O> {
                 yes: count(yes),
                 no: count(peer.votes.len() - yes),
                 needed: count(majority(largest)),
+                joint: JointCount::of(conf_state, &|voter| peer.votes.get(&voter) == Some(&true)),
                 pre_vote: peer.role == Role::PreCandidate,
             }
         });

@@ -8,6 +8,7 @@
 use serde::Serialize;
 use types::id::PeerId;
 use types::raft::{ConfChange, ConfState, SingleChange, Transition};
+use types::sort;
 
 use crate::error::{ConfChangeError, ConfigError};
 
@@ -28,7 +29,7 @@ impl Membership {
     /// Checks a membership from a disk or a snapshot.
     pub(crate) fn new(mut state: ConfState) -> Result<Self, ConfigError> {
         for list in lists(&mut state) {
-            list.sort_unstable();
+            sort::ascending(list);
             if let Some(pair) = list.windows(2).find(|pair| pair[0] == pair[1]) {
                 return Err(ConfigError::RepeatedVoter { voter: pair[0] });
             }
@@ -89,7 +90,7 @@ impl Membership {
     pub(crate) fn members(&self) -> Vec<PeerId> {
         let state = &self.state;
         let mut members = [&state.voters[..], &state.outgoing, &state.learners].concat();
-        members.sort_unstable();
+        sort::ascending(&mut members);
         members.dedup();
         members
     }
@@ -97,7 +98,7 @@ impl Membership {
     /// The voters of both sets, sorted.
     pub(crate) fn voters(&self) -> Vec<PeerId> {
         let mut voters = [&self.state.voters[..], &self.state.outgoing].concat();
-        voters.sort_unstable();
+        sort::ascending(&mut voters);
         voters.dedup();
         voters
     }

@@ -4,6 +4,7 @@
 use serde::Serialize;
 use types::id::PeerId;
 use types::raft::{ConfState, LogIndex};
+use types::sort;
 
 /// How many voters are a majority; at least 1, so an empty group elects no leader.
 #[must_use]
@@ -24,7 +25,7 @@ pub const fn majority(voters: usize) -> usize {
 /// ```
 #[must_use]
 pub fn reached<T: Copy + Ord + Default>(values: &mut [T]) -> T {
-    values.sort_unstable_by(|a, b| b.cmp(a));
+    sort::by(values, |a, b| b.cmp(a));
     values
         .get(majority(values.len()) - 1)
         .copied()

@@ -3,8 +3,8 @@
 use bytes::Bytes;
 use types::id::PeerId;
 use types::raft::{
-    AppendRefusal, AppendResult, CommitEvidence, Entries, EntryBrief, EntryKind, LogIndex,
-    LogPosition, MessageBody, RaftFact, Term,
+    AppendRefusal, AppendResult, CommitEvidence, Entries, EntryBrief, EntryKind, JointCount,
+    LogIndex, LogPosition, MessageBody, RaftFact, Term,
 };
 
 use crate::error::ProposeError;
@@ -331,9 +331,14 @@ impl<O: Instrumentation> Peer<O> {
         );
         if let CommitVerdict::Advance { to } = verdict {
             self.hard_state.commit = to;
-            self.report_commit(|peer| CommitEvidence::Quorum {
-                matched: peer.by_voter(own, Progress::matched),
-                term: peer.log.term(to).unwrap_or_default(),
+            self.report_commit(|peer| {
+                let matched = peer.by_voter(own, Progress::matched);
+                let has = |voter| matched.iter().any(|one| one.0 == voter && one.1 >= to);
+                CommitEvidence::Quorum {
+                    joint: JointCount::of(peer.membership.state(), &has),
+                    matched,
+                    term: peer.log.term(to).unwrap_or_default(),
+                }
             });
             self.request_appends();
             self.start_early_reads();

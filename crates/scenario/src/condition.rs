@@ -11,6 +11,7 @@ use types::{
     },
     id::{RegionId, StoreId},
     raft::{MessageKind, Role},
+    sort,
     store::{Command, CommandResult, ReplyError},
     time::{US_PER_MS, VirtualTime},
     verdict::{HistoryVerdict, Invariant},
@@ -306,13 +307,13 @@ fn some_stores(text: &str) -> Result<Vec<StoreId>, String> {
         return Ok(Vec::new());
     }
     let mut stores = stores(text)?;
-    stores.sort_unstable();
+    sort::ascending(&mut stores);
     Ok(stores)
 }
 
 fn sorted_groups(mut groups: Vec<Vec<StoreId>>) -> Vec<Vec<StoreId>> {
-    groups.iter_mut().for_each(|group| group.sort_unstable());
-    groups.sort_unstable();
+    groups.iter_mut().for_each(|group| sort::ascending(group));
+    sort::ascending(&mut groups);
     groups
 }
 
@@ -534,7 +535,7 @@ fn is_set(
     wanted: &[StoreId],
 ) -> bool {
     let mut found: Vec<StoreId> = found.collect();
-    found.sort_unstable();
+    sort::ascending(&mut found);
     match comparison {
         Comparison::Equal => found == wanted,
         Comparison::AtLeast => wanted.iter().all(|store| found.contains(store)),

@@ -3,6 +3,7 @@
 use types::{
     id::{RegionId, StoreId},
     scheduler::OperatorReason,
+    sort,
     store::PeerMeta,
 };
 
@@ -35,7 +36,7 @@ pub fn plan(
     let mut stores: Vec<(u64, StoreId)> = stores
         .map(|store| (store.status.leaders, store.id))
         .collect();
-    stores.sort_unstable();
+    sort::ascending(&mut stores);
     let ends = stores.iter().rev().zip(stores.iter());
     ends.flat_map(|(most, fewest)| [(most.1, true), (fewest.1, false)])
         .find_map(|(store, gives)| {
@@ -57,7 +58,9 @@ fn out_of(
     let led: Vec<RegionId> = ctx.cluster.map().on(from)?.leaders().collect();
     let info = pick(ctx, operators, rng, led)?;
     let mut followers: Vec<PeerMeta> = info.followers().collect();
-    followers.sort_unstable_by_key(|peer| (leaders(ctx, peer.store), peer.store));
+    sort::by_key(&mut followers, |peer| {
+        (leaders(ctx, peer.store), peer.store)
+    });
     let mut worth = followers.into_iter().filter(|to| {
         let more = (rules.is_worth_leading)(leaders(ctx, from), leaders(ctx, to.store));
         more && ctx.can_lead(info, *to)

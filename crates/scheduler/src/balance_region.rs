@@ -3,6 +3,7 @@
 use types::{
     id::{RegionId, StoreId},
     scheduler::OperatorReason,
+    sort,
 };
 
 use crate::{
@@ -46,7 +47,7 @@ pub fn plan(
             (size.saturating_sub(goes), store.id)
         })
         .collect();
-    stores.sort_unstable();
+    sort::ascending(&mut stores);
     stores.iter().rev().find_map(|(source, from)| {
         let info = pick(ctx, operators, rng, *from)?;
         let is_target =

@@ -34,6 +34,7 @@ pub mod permission;
 pub mod raft;
 pub mod scheduler;
 pub mod settings;
+pub mod sort;
 pub mod sorted;
 pub mod store;
 pub mod time;

@@ -14,8 +14,8 @@ mod message;
 
 pub use entries::Entries;
 pub use fact::{
-    AppendRefusal, CommitEvidence, ProgressKind, RaftFact, ReadEvidence, RoleReason, TransferEnd,
-    VoteVerdict,
+    AppendRefusal, CommitEvidence, JointCount, ProgressKind, RaftFact, ReadEvidence, RoleReason,
+    TransferEnd, VoteVerdict,
 };
 pub use membership::{ConfChange, ConfState, SingleChange, Transition};
 pub use message::{AppendResult, Message, MessageBody, MessageKind, ReadId, Snapshot};

@@ -23,6 +23,17 @@ pub struct Fact {
     pub body: FactBody,
 }
 
+impl Fact {
+    /// The region that it is about; absent if it is about the whole store.
+    #[must_use]
+    pub const fn of_region(&self) -> Option<RegionId> {
+        match self.body {
+            FactBody::Crashed(_) => None,
+            _ => Some(self.region),
+        }
+    }
+}
+
 /// The content of a fact. Facts are made and moved often, so large and rare parts are boxed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FactBody {
@@ -78,6 +89,9 @@ pub enum FactBody {
         /// The name of the injected bug; absent for the correct rules.
         name: Option<String>,
     },
+    /// The store has reached the moment of its planned crash. The conductor reports this, because
+    /// the store no longer can. It concerns all regions of the store, not only that of the fact.
+    Crashed(crate::action::CrashMoment),
 }
 
 impl FactBody {

@@ -10,7 +10,7 @@ use protocol::{ClusterName, StorageUse};
 use types::{
     disk::{DiskImage, DiskWrite, RowOp},
     id::{Cycle, StoreId},
-    settings,
+    settings, sort,
 };
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -164,7 +164,7 @@ pub(crate) async fn stores_of(cluster: &ClusterName) -> Vec<StoreId> {
                 .iter()
                 .filter_map(|name| store_of(cluster, name))
                 .collect();
-            stores.sort_unstable();
+            sort::ascending(&mut stores);
             stores
         }
         Existing::Unknown => {
@@ -211,7 +211,7 @@ pub(crate) async fn storage_use() -> StorageUse {
         ClusterName::try_from(name.to_owned()).ok()
     };
     let mut clusters: Vec<ClusterName> = names.iter().filter_map(of).collect();
-    clusters.sort_unstable();
+    sort::ascending(&mut clusters);
     clusters.dedup();
     let mut others = Vec::new();
     for other in clusters {

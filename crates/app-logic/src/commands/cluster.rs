@@ -70,6 +70,19 @@ pub static NEW_CLUSTER: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::NewCluster)))
 };
 
+/// Goes on from the moment of the past that is shown, as a new cluster.
+pub static CONTINUE: Definition = Definition {
+    id: "continue",
+    icon: "move",
+    label: "past-branch",
+    needs: Needs::OpenCluster,
+    ..Definition::new(|state, ()| match (&state.watched, &state.past) {
+        (Some(_), _) => Err(DisabledReason::OwnServers),
+        (None, None) => Err(DisabledReason::InThePresent),
+        (None, Some(_)) => Ok(Msg::Past(PastMsg::Branch)),
+    })
+};
+
 /// Continues a simulated run as a cluster with real disks. This restarts its stores.
 pub static REAL_DISKS: Definition = Definition {
     id: "real-disks",

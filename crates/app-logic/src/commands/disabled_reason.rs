@@ -9,6 +9,8 @@ pub enum DisabledReason {
     NotOpen,
     /// A moment of the past is shown.
     InThePast,
+    /// No moment of the past is shown.
+    InThePresent,
     /// Only our own stores can do it, not the user's servers.
     OwnServers,
     /// The address of an embed does not permit it.
@@ -113,6 +115,7 @@ impl DisabledReason {
         match self {
             Self::NotOpen => "menu-not-open",
             Self::InThePast => "why-in-the-past",
+            Self::InThePresent => "why-in-the-present",
             Self::OwnServers => "misuse-own-servers",
             Self::NotAllowed => "why-not-allowed",
             Self::NoScheduler => "why-no-scheduler",

@@ -1,6 +1,6 @@
 //! Commands about the page itself: panels, dialogs, tools and colours.
 
-use super::{Definition, DisabledReason, Needs, Permission, REAL_DISKS, Toggled};
+use super::{CONTINUE, Definition, DisabledReason, Needs, Permission, REAL_DISKS, Toggled};
 use crate::{
     state::{
         State,
@@ -13,6 +13,7 @@ use crate::{
 /// The commands that are in no menu.
 pub(super) static ALL: &[&Definition] = &[
     &OWN_LOG,
+    &CONTINUE,
     &REAL_DISKS,
     &CLIENT,
     &EVENTS,

@@ -1,13 +1,14 @@
 //! Texts for facts.
 
 use types::{
-    frame::{FactFrame, Frame, RegionFrame},
+    action::CrashMoment,
+    frame::{FactFrame, Frame},
     id::PeerId,
     raft::{
-        AppendRefusal, CommitEvidence, ConfState, EntryBrief, LogIndex, ProgressKind, RaftFact,
-        ReadEvidence, Role, RoleReason, Term, TransferEnd, VoteVerdict,
+        AppendRefusal, CommitEvidence, ConfState, EntryBrief, JointCount, LogIndex, ProgressKind,
+        RaftFact, ReadEvidence, Role, RoleReason, Term, TransferEnd, VoteVerdict,
     },
-    store::Region,
+    store::{PeerMeta, Region},
     time::{ClockRate, US_PER_MS},
     view::{FactBody, RegionChange},
 };
@@ -47,6 +48,7 @@ pub const fn name(body: &FactBody) -> &'static str {
         FactBody::RegionChanged { .. } => "region-changed",
         FactBody::PeerRemoved { .. } => "peer-removed",
         FactBody::RulesChanged { .. } => "rules-changed",
+        FactBody::Crashed(_) => "crashed",
     }
 }
 
@@ -85,32 +87,31 @@ pub fn term(body: &FactBody) -> Option<Term> {
         | FactBody::TimerStopped
         | FactBody::RegionChanged { .. }
         | FactBody::PeerRemoved { .. }
-        | FactBody::RulesChanged { .. } => None,
+        | FactBody::RulesChanged { .. }
+        | FactBody::Crashed(_) => None,
     }
 }
 
-/// What happened, as a sentence that follows the store's name.
+/// What happened, as a sentence that follows the store's name. It calls each of `peers` by its
+/// store.
 #[must_use]
-pub fn sentence(fact: &FactFrame, frame: &Frame) -> Sentence {
-    let about = |one: &&RegionFrame| one.region.id == fact.fact.region;
-    let found = frame.regions.iter().find(about);
-    let region = found.map_or(&frame.region, |one| &one.region);
+pub fn sentence(fact: &FactFrame, frame: &Frame, peers: &[PeerMeta]) -> Sentence {
     // A tick is as long as the store's own clock says.
     let store = frame.stores.iter().find(|store| store.id == fact.store);
     let rate = store.map_or(ClockRate::TRUE, |store| store.clock_rate);
     let tick_us = frame.settings.tick_ms * US_PER_MS * u64::from(rate.of) / u64::from(rate.ahead);
-    body(&fact.fact.body, region, tick_us)
+    body(&fact.fact.body, peers, tick_us)
 }
 
-pub(super) fn peer_name(region: &Region, peer: PeerId) -> String {
-    match region.peer(peer) {
+pub(super) fn peer_name(peers: &[PeerMeta], peer: PeerId) -> String {
+    match peers.iter().find(|known| known.id == peer) {
         Some(peer) => peer.store.to_string(),
         None => peer.to_string(),
     }
 }
 
 /// What happened, as a sentence without the store.
-fn body(body: &FactBody, region: &Region, tick_us: u64) -> Sentence {
+fn body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Sentence {
     match body {
         FactBody::Started {
             incarnation,
@@ -121,7 +122,7 @@ fn body(body: &FactBody, region: &Region, tick_us: u64) -> Sentence {
             .with("life", incarnation.get().to_string())
             .with("term", hard_state.term.get().to_string())
             .with("entries", entries.len()),
-        FactBody::Raft(fact) => raft(fact, region, tick_us),
+        FactBody::Raft(fact) => raft(fact, peers, tick_us),
         FactBody::Applied { to, .. } => {
             Sentence::plain("fact-applied").with("index", to.to_string())
         }
@@ -132,9 +133,12 @@ fn body(body: &FactBody, region: &Region, tick_us: u64) -> Sentence {
         FactBody::TimerReset { .. } => Sentence::plain("fact-timer-reset"),
         FactBody::TimerStopped => Sentence::plain("fact-timer-stopped"),
         FactBody::RegionChanged { region, by, .. } => region_changed(region, *by),
-        FactBody::PeerRemoved { peer } => {
-            Sentence::plain("fact-peer-removed").with("peer", peer.to_string())
-        }
+        FactBody::PeerRemoved { .. } => Sentence::plain("fact-peer-removed"),
+        FactBody::Crashed(moment) => Sentence::plain(match moment {
+            CrashMoment::BeforeVote => "fact-crashed-vote",
+            CrashMoment::AfterAppend => "fact-crashed-append",
+            CrashMoment::InSnapshot => "fact-crashed-snapshot",
+        }),
         FactBody::RulesChanged { name: None } => Sentence::plain("fact-bug-removed"),
         FactBody::RulesChanged { name: Some(name) } => {
             Sentence::plain("fact-bug-injected").with("rule", Arg::Rule(name.clone()))
@@ -162,8 +166,8 @@ fn region_changed(region: &Region, by: RegionChange) -> Sentence {
         .with("stores", stores.join(", "))
 }
 
-fn raft(fact: &RaftFact, region: &Region, tick_us: u64) -> Sentence {
-    let about = |key, peer: &PeerId| Sentence::plain(key).with("store", peer_name(region, *peer));
+fn raft(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Sentence {
+    let about = |key, peer: &PeerId| Sentence::plain(key).with("store", peer_name(peers, *peer));
     match fact {
         RaftFact::TermChanged { to, .. } => in_term(Sentence::plain("fact-term-changed"), *to),
         RaftFact::RoleChanged {
@@ -172,7 +176,7 @@ fn raft(fact: &RaftFact, region: &Region, tick_us: u64) -> Sentence {
             term,
             reason,
         } => {
-            let leader = leader.map(|peer| peer_name(region, peer));
+            let leader = leader.map(|peer| peer_name(peers, peer));
             in_term(role_changed(*role, leader, *reason, tick_us), *term)
         }
         RaftFact::VoteDecided {
@@ -182,8 +186,8 @@ fn raft(fact: &RaftFact, region: &Region, tick_us: u64) -> Sentence {
             candidate_last,
             own_last,
             pre_vote,
-        } => in_term(vote(verdict, *pre_vote, region), *term)
-            .with("candidate", peer_name(region, *candidate))
+        } => in_term(vote(verdict, *pre_vote, peers), *term)
+            .with("candidate", peer_name(peers, *candidate))
             .with("theirs", candidate_last.to_string())
             .with("own", own_last.to_string()),
         RaftFact::VoteCounted {
@@ -191,10 +195,11 @@ fn raft(fact: &RaftFact, region: &Region, tick_us: u64) -> Sentence {
             granted,
             yes,
             needed,
+            joint,
             pre_vote,
             ..
-        } => Sentence::plain(vote_counted(*granted, *pre_vote))
-            .with("voter", peer_name(region, *voter))
+        } => vote_counted(*granted, *pre_vote, *joint)
+            .with("voter", peer_name(peers, *voter))
             .with("yes", yes.to_string())
             .with("needed", needed.to_string()),
         RaftFact::Appended { entries, .. } => {
@@ -202,7 +207,7 @@ fn raft(fact: &RaftFact, region: &Region, tick_us: u64) -> Sentence {
         }
         RaftFact::ConflictsDeleted { from } => at(Sentence::plain("fact-conflicts-deleted"), *from),
         RaftFact::Durable { to } => at(Sentence::plain("fact-durable"), *to),
-        RaftFact::Committed { to, evidence, .. } => at(committed(*to, evidence, region), *to),
+        RaftFact::Committed { to, evidence, .. } => at(committed(*to, evidence, peers), *to),
         RaftFact::Progressed {
             peer,
             matched,
@@ -211,7 +216,7 @@ fn raft(fact: &RaftFact, region: &Region, tick_us: u64) -> Sentence {
         } => about(progressed(*kind), peer)
             .with("match", matched.to_string())
             .with("next", next.to_string()),
-        RaftFact::ConfChanged { conf_state } => members(conf_state, region),
+        RaftFact::ConfChanged { conf_state } => members(conf_state, peers),
         RaftFact::SnapshotSent { to, last } => at(about("fact-snapshot-sent", to), last.index),
         RaftFact::SnapshotRestored { last, .. } => {
             at(Sentence::plain("fact-snapshot-restored"), last.index)
@@ -225,9 +230,9 @@ fn raft(fact: &RaftFact, region: &Region, tick_us: u64) -> Sentence {
             index,
             evidence,
             ..
-        } => at(read_confirmed(evidence), *index).with("store", peer_name(region, *from)),
+        } => at(read_confirmed(evidence), *index).with("store", peer_name(peers, *from)),
         RaftFact::AppendRefused { leader, reason } => {
-            append_refused(reason).with("store", peer_name(region, *leader))
+            append_refused(reason).with("store", peer_name(peers, *leader))
         }
     }
 }
@@ -299,8 +304,8 @@ fn role_changed(role: Role, leader: Option<String>, reason: RoleReason, tick_us:
         .with("ms", silent.to_string())
 }
 
-fn vote(verdict: &VoteVerdict, pre_vote: bool, region: &Region) -> Sentence {
-    let other = |key, peer: &PeerId| Sentence::plain(key).with("other", peer_name(region, *peer));
+fn vote(verdict: &VoteVerdict, pre_vote: bool, peers: &[PeerMeta]) -> Sentence {
+    let other = |key, peer: &PeerId| Sentence::plain(key).with("other", peer_name(peers, *peer));
     match (verdict, pre_vote) {
         (VoteVerdict::Granted, false) => Sentence::plain("fact-vote-granted"),
         (VoteVerdict::Granted, true) => Sentence::plain("fact-pre-vote-granted"),
@@ -320,13 +325,26 @@ fn vote(verdict: &VoteVerdict, pre_vote: bool, region: &Region) -> Sentence {
     }
 }
 
-const fn vote_counted(granted: bool, pre_vote: bool) -> &'static str {
-    match (granted, pre_vote) {
-        (true, false) => "fact-vote-counted-yes",
-        (false, false) => "fact-vote-counted-no",
-        (true, true) => "fact-pre-vote-counted-yes",
-        (false, true) => "fact-pre-vote-counted-no",
+fn vote_counted(granted: bool, pre_vote: bool, joint: Option<JointCount>) -> Sentence {
+    match (granted, pre_vote, joint) {
+        (true, false, Some(joint)) => counted_jointly("fact-vote-counted-joint", joint),
+        (true, true, Some(joint)) => counted_jointly("fact-pre-vote-counted-joint", joint),
+        (true, false, None) => Sentence::plain("fact-vote-counted-yes"),
+        (true, true, None) => Sentence::plain("fact-pre-vote-counted-yes"),
+        (false, false, _) => Sentence::plain("fact-vote-counted-no"),
+        (false, true, _) => Sentence::plain("fact-pre-vote-counted-no"),
     }
+}
+
+fn counted_jointly(key: &'static str, JointCount { old, new }: JointCount) -> Sentence {
+    let add = |sentence: Sentence, (name, count): (_, u32)| sentence.with(name, count.to_string());
+    let counts = [
+        ("old", old.0),
+        ("allold", old.1),
+        ("new", new.0),
+        ("allnew", new.1),
+    ];
+    counts.into_iter().fold(Sentence::plain(key), add)
 }
 
 const fn progressed(kind: ProgressKind) -> &'static str {
@@ -371,9 +389,9 @@ fn counted(key: &'static str, voters: impl ExactSizeIterator<Item = bool>) -> Se
 }
 
 /// The members of the group now.
-fn members(conf_state: &ConfState, region: &Region) -> Sentence {
-    let list = |peers: &[PeerId]| {
-        let names: Vec<String> = peers.iter().map(|peer| peer_name(region, *peer)).collect();
+fn members(conf_state: &ConfState, peers: &[PeerMeta]) -> Sentence {
+    let list = |ids: &[PeerId]| {
+        let names: Vec<String> = ids.iter().map(|peer| peer_name(peers, *peer)).collect();
         names.join(" ")
     };
     let key = match (conf_state.is_joint(), conf_state.learners.is_empty()) {
@@ -389,8 +407,11 @@ fn members(conf_state: &ConfState, region: &Region) -> Sentence {
 
 /// The evidence for a commit. An injected bug may commit without a quorum, or beyond what the
 /// leader reported.
-fn committed(to: LogIndex, evidence: &CommitEvidence, region: &Region) -> Sentence {
+fn committed(to: LogIndex, evidence: &CommitEvidence, peers: &[PeerMeta]) -> Sentence {
     match evidence {
+        CommitEvidence::Quorum {
+            joint: Some(joint), ..
+        } => counted_jointly("fact-committed-joint", *joint),
         CommitEvidence::Quorum { matched, .. } => counted(
             "fact-committed-quorum",
             matched.iter().map(|(_, matched)| *matched >= to),
@@ -400,7 +421,7 @@ fn committed(to: LogIndex, evidence: &CommitEvidence, region: &Region) -> Senten
         }
         CommitEvidence::Leader { .. } => Sentence::plain("fact-committed-leader"),
         CommitEvidence::Vote { from, .. } => {
-            Sentence::plain("fact-committed-vote").with("store", peer_name(region, *from))
+            Sentence::plain("fact-committed-vote").with("store", peer_name(peers, *from))
         }
         CommitEvidence::Restart => Sentence::plain("fact-committed-restart"),
     }
@@ -450,7 +471,7 @@ mod tests {
         };
         for (ahead, ms) in [(1, "600"), (2, "300")] {
             frame.stores[0].clock_rate = ClockRate { ahead, of: 1 };
-            let said = Locale::new(Lang::En).say(&sentence(&fact, &frame));
+            let said = Locale::new(Lang::En).say(&sentence(&fact, &frame, &[]));
             assert!(said.contains(&format!("for {ms} ms")), "{said}");
         }
     }
@@ -512,6 +533,7 @@ mod tests {
             yes: 1,
             no: 0,
             needed: 2,
+            joint: None,
             pre_vote,
         });
         decided.into_iter().chain(counted).collect()
@@ -562,6 +584,7 @@ mod tests {
             }),
             committed(CommitEvidence::Quorum {
                 matched: vec![(PEER, INDEX)],
+                joint: None,
                 term: TERM,
             }),
             RaftFact::SnapshotSent {
@@ -652,11 +675,11 @@ mod tests {
 
     #[test]
     fn facts_read_as_sentences_with_store_names_in_both_languages() {
-        let region = frame(0).region;
+        let peers = frame(0).region.peers;
         for lang in [Lang::En, Lang::Zh] {
             let words = Locale::new(lang);
             for fact in facts() {
-                let sentence = raft(&fact, &region, 50);
+                let sentence = raft(&fact, &peers, 50);
                 let text = words.say(&sentence);
                 assert_ne!(text, sentence.key, "{lang:?} has no words");
                 assert!(!text.contains('$') && !text.contains("P12"), "{text}");
@@ -666,9 +689,9 @@ mod tests {
 
     #[test]
     fn what_a_broken_rule_does_is_told_with_the_numbers_that_it_rests_on() {
-        let region = frame(0).region;
+        let peers = frame(0).region.peers;
         let words = Locale::new(Lang::En);
-        let say = |fact: &RaftFact| words.say(&raft(fact, &region, 50));
+        let say = |fact: &RaftFact| words.say(&raft(fact, &peers, 50));
         let held = [(11, 214), (12, 9), (13, 9)];
         let held = held.map(|(peer, index)| (PeerId::new(peer), LogIndex::new(index)));
         let alone = RaftFact::Committed {
@@ -676,6 +699,7 @@ mod tests {
             prefix_hash: 0,
             evidence: CommitEvidence::Quorum {
                 matched: held.into(),
+                joint: None,
                 term: TERM,
             },
         };
@@ -724,7 +748,7 @@ mod tests {
             applied: LogIndex::ZERO,
         };
         let words = Locale::new(Lang::En);
-        let text = words.say(&body(&started, &frame(0).region, 50));
+        let text = words.say(&body(&started, &[], 50));
         assert!(text.contains('2'), "{text}");
     }
 }

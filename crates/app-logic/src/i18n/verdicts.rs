@@ -128,7 +128,7 @@ fn result_text(result: &types::store::CommandResult) -> String {
 /// One step of a trace.
 #[must_use]
 pub fn step(seen: &Seen, region: &Region) -> Sentence {
-    let name = |peer: &PeerId| facts::peer_name(region, *peer);
+    let name = |peer: &PeerId| facts::peer_name(&region.peers, *peer);
     let about = |key, peer: &PeerId| Sentence::plain(key).with("store", name(peer));
     let upto = |key, index: String| Sentence::plain(key).with("index", index);
     match seen {

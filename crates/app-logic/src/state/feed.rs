@@ -11,6 +11,7 @@ use types::{
     frame::{FactFrame, Frame},
     id::{PeerId, RegionId, StoreId},
     raft::{CommitEvidence, RaftFact, Role, VoteVerdict},
+    store::{PeerMeta, Region},
     time::VirtualTime,
     view::FactBody,
 };
@@ -184,6 +185,8 @@ pub struct Feed {
     pub lines: VecDeque<Line>,
     /// Disk writes per second at regular instants, oldest first.
     pub writes: SortedMap<StoreId, VecDeque<u32>>,
+    /// Every peer that a frame has named, by id. Lines still name those that were removed since.
+    pub peers: Vec<PeerMeta>,
     next: u64,
     sampled: Option<VirtualTime>,
 }
@@ -198,6 +201,27 @@ impl Feed {
             self.fact(fact);
         }
         self.sample(frame);
+        self.note_peers(frame);
+    }
+
+    fn note_peers(&mut self, frame: &Frame) {
+        let mut note = |region: &Region| {
+            for peer in &region.peers {
+                if let Err(at) = self.peers.binary_search_by_key(&peer.id, |known| known.id) {
+                    self.peers.insert(at, *peer);
+                }
+            }
+        };
+        note(&frame.region);
+        frame.regions.iter().for_each(|one| note(&one.region));
+        // A region can change twice between two frames.
+        for fact in &frame.facts {
+            if let FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } =
+                &fact.fact.body
+            {
+                note(region);
+            }
+        }
     }
 
     /// Adds an action of the user. `blocked` are the links that were blocked then.
@@ -292,7 +316,8 @@ fn is_told(body: &FactBody) -> bool {
         | FactBody::Proposed { .. }
         | FactBody::RegionChanged { .. }
         | FactBody::PeerRemoved { .. }
-        | FactBody::RulesChanged { .. } => true,
+        | FactBody::RulesChanged { .. }
+        | FactBody::Crashed(_) => true,
         FactBody::Raft(fact) => match fact {
             RaftFact::RoleChanged { .. }
             | RaftFact::VoteDecided { .. }
@@ -326,12 +351,15 @@ fn is_told(body: &FactBody) -> bool {
 mod tests {
     use types::{
         event::EventId,
-        raft::{RoleReason, Term},
+        raft::{JointCount, RoleReason, Term},
         view::Fact,
     };
 
     use super::*;
-    use crate::state::tests::frame;
+    use crate::{
+        i18n::{Locale, facts},
+        state::tests::frame,
+    };
 
     fn role(store: u64, term: u64, role: Role) -> FactFrame {
         let body = FactBody::Raft(RaftFact::RoleChanged {
@@ -398,6 +426,32 @@ mod tests {
         assert_eq!(count(Some(StoreId::new(5)), None), 2);
         assert_eq!(count(None, Some(Kind::Yours)), 1);
         assert_eq!(count(None, Some(Kind::Log)), 0);
+    }
+
+    #[test]
+    fn a_line_names_a_store_that_was_removed_since_and_counts_both_majorities() {
+        let (mut feed, mut frame) = (Feed::default(), frame(1));
+        feed.take(&frame);
+        let removed = frame.region.peers.remove(1);
+        frame.regions.clear();
+        feed.take(&frame);
+        let mut fact = role(1, 7, Role::Candidate);
+        fact.fact.body = FactBody::Raft(RaftFact::VoteCounted {
+            voter: removed.id,
+            granted: true,
+            yes: 2,
+            no: 0,
+            needed: 2,
+            joint: Some(JointCount {
+                old: (2, 3),
+                new: (0, 4),
+            }),
+            pre_vote: false,
+        });
+        assert_eq!(
+            Locale::english().say(&facts::sentence(&fact, &frame, &feed.peers)),
+            "got the vote of S2: it has 2 of 3 old voters and 0 of 4 new voters"
+        );
     }
 
     #[test]

@@ -21,7 +21,7 @@ pub enum Links {
 /// A property of a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LinkChange {
-    /// The shortest latency, in milliseconds. The longest one is half as long again.
+    /// The latency of every message, in milliseconds.
     Latency(u64),
     /// Messages lost, in thousandths.
     Loss(u64),
@@ -51,7 +51,7 @@ impl LinkChange {
         match self {
             Self::Latency(ms) => {
                 plan.latency_ms_min = ms;
-                plan.latency_ms_max = ms + ms / 2;
+                plan.latency_ms_max = ms;
             }
             Self::Loss(share) => plan.loss_permille = share,
             Self::Reorder(share) => plan.reorder_permille = share,

@@ -96,7 +96,9 @@ impl State {
 
     fn is_headline(&self, body: &FactBody) -> bool {
         match body {
-            FactBody::RegionChanged { .. } | FactBody::RulesChanged { .. } => true,
+            FactBody::RegionChanged { .. }
+            | FactBody::RulesChanged { .. }
+            | FactBody::Crashed(_) => true,
             FactBody::Raft(fact) => match fact {
                 RaftFact::RoleChanged { role, reason, .. } => {
                     *role != Role::Follower || *reason == RoleReason::QuorumLost

@@ -14,7 +14,7 @@ use types::{
     raft::{RaftFact, Role, Term},
     time::VirtualTime,
     view::{FactBody, RegionChange},
-    workload::LoadSample,
+    workload::{LoadSample, SAMPLE_US},
 };
 
 use crate::{
@@ -139,6 +139,10 @@ impl Timeline {
             self.miss(before, frame);
         }
         for fact in &frame.facts {
+            if let FactBody::Crashed(_) = fact.fact.body {
+                let process = self.processes.entry(fact.store).or_default();
+                process.set(fact.at, ProcessState::Down);
+            }
             let track = self.roles.entry((fact.fact.region, fact.store));
             let track = track.or_default();
             if let Some(role) = role_after(track.newest(), &fact.fact.body) {
@@ -183,6 +187,17 @@ impl Timeline {
         &self.load
     }
 
+    /// Whether a workload ran at an instant, or in the sample before it. The sample of the newest
+    /// instant is not complete yet.
+    #[must_use]
+    pub fn had_load(&self, at: VirtualTime) -> bool {
+        let number = at.get() / SAMPLE_US;
+        let before = self.load.partition_point(|one| one.number + 1 < number);
+        self.load
+            .get(before)
+            .is_some_and(|one| one.number <= number)
+    }
+
     /// The roles of a store in a region over time.
     #[must_use]
     pub fn role(&self, region: RegionId, store: StoreId) -> Option<&Track<RegionRole>> {
@@ -210,6 +225,17 @@ impl Timeline {
     #[must_use]
     pub fn process(&self, store: StoreId) -> Option<&Track<ProcessState>> {
         self.processes.get(&store)
+    }
+
+    /// The first instant from `begin` on at which a store was down; absent if there is none. Frames
+    /// show the last role of a store that is down, so a role can seem to begin after the crash.
+    #[must_use]
+    pub fn down_from(&self, store: StoreId, begin: VirtualTime) -> Option<VirtualTime> {
+        let mut spans = self.process(store)?.spans();
+        let down = spans.find(|(_, end, state)| {
+            **state == ProcessState::Down && end.is_none_or(|end| end > begin)
+        });
+        down.map(|(since, ..)| since.max(begin))
     }
 
     /// Whether the history of messages is complete now.
@@ -299,6 +325,7 @@ fn is_milestone(what: &What) -> bool {
         What::Fact(fact) => matches!(
             fact.fact.body,
             FactBody::Raft(RaftFact::SnapshotRestored { .. })
+                | FactBody::Crashed(_)
                 | FactBody::RegionChanged {
                     by: RegionChange::Split | RegionChange::Membership,
                     ..
@@ -353,6 +380,7 @@ fn role_after(before: Option<&RegionRole>, body: &FactBody) -> Option<RegionRole
 #[cfg(test)]
 mod tests {
     use types::{
+        action::CrashMoment,
         frame::{FactFrame, LossReason},
         raft::RoleReason,
         view::Fact,
@@ -432,6 +460,37 @@ mod tests {
         assert_eq!(roles(&timeline, S1), [(1_000, Some((Role::Leader, 6)))]);
         let wanted = [(1_000, None), (90_000, Some((Role::Follower, 8)))];
         assert_eq!(roles(&timeline, S2), wanted);
+    }
+
+    #[test]
+    fn a_planned_crash_is_marked_at_its_own_instant() {
+        let (mut timeline, mut feed) = (Timeline::default(), Feed::default());
+        timeline.take(&frame(1_000));
+        let mut next = frame(90_000);
+        next.stores[0].life = Life::Crashed;
+        next.facts = vec![became(S1, 20_000, Role::Leader, 6)];
+        next.facts[0].fact.body = FactBody::Crashed(CrashMoment::AfterAppend);
+        feed.take(&next);
+        timeline.take(&next);
+        timeline.mark(&feed);
+        let at = VirtualTime::new(20_000);
+        assert_eq!(timeline.marks().front().map(|mark| mark.at), Some(at));
+        assert_eq!(timeline.down_from(S1, VirtualTime::ZERO), Some(at));
+    }
+
+    #[test]
+    fn a_role_that_is_first_seen_after_a_crash_has_ended_already() {
+        let mut timeline = Timeline::default();
+        for (now, region) in [(1_000, 2), (5_000, 1)] {
+            let mut next = frame(now);
+            next.region.id = RegionId::new(region);
+            next.stores[0].life = Life::Crashed;
+            timeline.take(&next);
+        }
+        let elected = timeline.elected(R1, S1).expect("it was the last leader");
+        assert_eq!(timeline.down_from(S1, elected), Some(elected));
+        timeline.take(&frame(9_000));
+        assert_eq!(timeline.down_from(S1, VirtualTime::new(9_000)), None);
     }
 
     fn flying(now: u64, messages: Vec<MessageFrame>) -> Frame {

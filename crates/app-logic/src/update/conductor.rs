@@ -13,6 +13,7 @@ use types::{
     scheduler::OperatorRequest,
     time::US_PER_MS,
     verdict::HistoryVerdict,
+    view::FactBody,
 };
 
 use super::Effect;
@@ -292,15 +293,10 @@ impl State {
         effects
     }
 
-    /// Says which stores have reached the moment of their crash. A crash by hand leaves the plan.
     fn note_planned_crashes(&mut self, frame: &Frame) {
-        let is_done =
-            |store: &&StoreFrame| store.life == Life::Crashed && store.crashes_at.is_none();
-        for store in frame.stores.iter().filter(is_done) {
-            let stores = self.live_frame().map_or(&[][..], |last| &last.stores);
-            let ran = |last: &&StoreFrame| last.id == store.id && last.life != Life::Crashed;
-            if let Some(moment) = stores.iter().find(ran).and_then(|last| last.crashes_at) {
-                self.notify(PageNotice::Crashed(store.id, moment));
+        for fact in &frame.facts {
+            if let FactBody::Crashed(moment) = fact.fact.body {
+                self.notify(PageNotice::Crashed(fact.store, moment));
             }
         }
     }

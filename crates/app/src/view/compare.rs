@@ -78,7 +78,7 @@ fn difference(cx: ViewContext<'_>, comparison: &Comparison) -> Html {
     let say = |(run, fact): (&ComparedRun, &Option<FactFrame>)| {
         let frame = run.state.frame.as_deref();
         let told = fact.as_ref().zip(frame).map(|(fact, frame)| {
-            let words = cx.say(&facts::sentence(fact, frame));
+            let words = cx.say(&facts::sentence(fact, frame, &run.state.feed.peers));
             html! { <><b>{ fact.store.to_string() }</b>{ " " }{ words }</> }
         });
         told.unwrap_or_else(|| html! { { cx.t("compare-nothing") } })

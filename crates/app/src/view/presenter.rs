@@ -96,7 +96,7 @@ fn headline(cx: ViewContext<'_>) -> String {
                     ],
                 );
             }
-            let what = cx.say(&facts::sentence(fact, frame));
+            let what = cx.say(&facts::sentence(fact, frame, &cx.state.feed.peers));
             cx.tr(
                 "present-store",
                 [("store", store.into()), ("what", what.into())],

@@ -87,7 +87,10 @@ fn reasons(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
         let (who, words) = match &line.what {
             What::Action(action) => (cx.actor(), variants::action(action)),
             What::Ways { shut, opened } => (cx.actor(), variants::ways(shut, opened)),
-            What::Fact(fact) => (fact.store.to_string(), facts::sentence(fact, frame)),
+            What::Fact(fact) => (
+                fact.store.to_string(),
+                facts::sentence(fact, frame, &cx.state.feed.peers),
+            ),
             What::Late(_) | What::Skipped(_) => return Html::default(),
         };
         event(cx, who, &words, line.newest(), is_last(line))

@@ -213,7 +213,7 @@ fn sentence(
             fact.store.to_string(),
             format!(
                 "{}{}",
-                cx.say(&facts::sentence(fact, frame)),
+                cx.say(&facts::sentence(fact, frame, &cx.state.feed.peers)),
                 logs(cx, &fact.fact.body)
             ),
             fact.at,

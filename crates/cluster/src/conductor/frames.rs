@@ -6,6 +6,7 @@ use types::{
         FactFrame, Frame, Life, MessageFrame, OPERATIONS_SHOWN, OperationFrame, Pace, StoreFrame,
     },
     id::{RegionId, StoreId},
+    sort,
     store::RequestId,
     verdict::{Checks, Violation},
 };
@@ -110,7 +111,7 @@ impl Conductor {
             .map(|flight| flight.frame.clone());
         let moving = self.queue.events().filter_map(in_flight);
         let mut messages: Vec<MessageFrame> = moving.chain(held).collect();
-        messages.sort_by_key(|message| (message.id, message.duplicate));
+        sort::by_key(&mut messages, |message| (message.id, message.duplicate));
         messages
     }
 

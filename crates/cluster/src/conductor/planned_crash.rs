@@ -107,7 +107,9 @@ impl Conductor {
     }
 
     pub(super) fn crash_as_planned(&mut self, store: StoreId) {
-        self.slot(store).planned_crash = None;
+        if let Some(PlannedCrash { moment, .. }) = self.slot(store).planned_crash.take() {
+            self.projection.crashed(store, moment, self.now, self.event);
+        }
         self.end_life(store, SlotLife::Crashed);
     }
 }

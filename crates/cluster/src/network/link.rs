@@ -14,6 +14,7 @@ use types::{
     link::{LatencyShape, LinkPlan},
     raft::{MessageBody, MessageKind},
     settings::Settings,
+    sort,
     store::{PeerMessage, StoreMessage, TransferMessage},
     time::{US_PER_MS, VirtualTime},
 };
@@ -267,7 +268,7 @@ impl Link {
     /// limited bandwidth they come one after the other.
     pub(super) fn release_all(&mut self, plan: &LinkPlan, now: VirtualTime) -> Vec<Flight> {
         let mut freed = std::mem::take(&mut self.waiting);
-        freed.sort_by_key(|flight| (flight.frame.due, flight.name()));
+        sort::by_key(&mut freed, |flight| (flight.frame.due, flight.name()));
         let mut before = None;
         for flight in &mut freed {
             let bytes = bytes_of(&flight.message.body);

@@ -63,6 +63,7 @@ impl Causes {
         let is_reason = matches!(
             fact.fact.body,
             FactBody::PeerRemoved { .. }
+                | FactBody::Crashed(_)
                 | FactBody::RegionChanged {
                     by: RegionChange::Membership,
                     ..
@@ -74,7 +75,7 @@ impl Causes {
                         | RaftFact::AppendRefused { .. }
                 )
         );
-        if is_reason && fact.fact.region == self.region {
+        if is_reason && fact.fact.of_region().is_none_or(|of| of == self.region) {
             self.happenings.push(Happening::Fact(Box::new(fact)));
         }
     }
@@ -90,7 +91,12 @@ impl Causes {
         let mut links = Vec::new();
         match topic {
             WhyTopic::Role(store) => {
-                if let Some(stop) = self.stop_of(store, frame) {
+                let is_down = of(store).is_some_and(|store| store.life == Life::Crashed);
+                let planned = self.planned_crash_in(0, self.happenings.len(), store);
+                let (stop, planned) = (self.stop_of(store), planned.filter(|_| is_down));
+                if let Some(crash) = planned.filter(|_| planned > stop) {
+                    self.way_to_crash(crash, store, &mut links);
+                } else if let Some(stop) = stop {
                     links.push(stop);
                 } else if of(store).is_some_and(|store| store.peer.is_some()) {
                     self.role_of(store, &mut links);
@@ -160,16 +166,9 @@ impl Causes {
     }
 
     /// The action that ended or paused the process of a store, if the process still does not run.
-    fn stop_of(&self, store: StoreId, frame: &Frame) -> Option<usize> {
+    fn stop_of(&self, store: StoreId) -> Option<usize> {
         let last = self.role_changes().rfind(|change| change.store == store);
         let from = last.map_or(0, |change| change.nth);
-        let mut stores = frame.stores.iter();
-        let is_down = stores.any(|one| one.id == store && one.life == Life::Crashed);
-        // A crash that waits for its moment was planned before the role changed.
-        let is_planned = |action: &Action| match action {
-            Action::CrashAt { store: of, moment } => *of == store && moment.is_some(),
-            _ => false,
-        };
         let stops = |action: &Action| match action {
             Action::Crash { store: of } | Action::Pause { store: of } => *of == store,
             Action::Wipe { store: of, .. } => *of == store,
@@ -181,8 +180,30 @@ impl Causes {
         };
         let end = self.happenings.len();
         let stop = self.act_in(from, end, stops);
-        let stop = stop.filter(|stop| self.act_in(*stop, end, starts).is_none());
-        stop.or_else(|| self.act_in(0, end, is_planned).filter(|_| is_down))
+        stop.filter(|stop| self.act_in(*stop, end, starts).is_none())
+    }
+
+    /// The last planned crash of a store that happened between two positions.
+    fn planned_crash_in(&self, from: usize, to: usize, store: StoreId) -> Option<usize> {
+        (from..to).rfind(|nth| {
+            matches!(&self.happenings[*nth], Happening::Fact(fact)
+                if fact.store == store && matches!(fact.fact.body, FactBody::Crashed(_)))
+        })
+    }
+
+    /// The planned crash at position `crash`, and the action that planned it.
+    fn way_to_crash(&self, crash: usize, store: StoreId, links: &mut Vec<usize>) {
+        let plans =
+            |action: &Action| matches!(action, Action::CrashAt { store: of, .. } if *of == store);
+        links.extend(self.act_in(0, crash, plans));
+        links.push(crash);
+    }
+
+    /// What last kept others from hearing a leader, before the position `to`.
+    fn silence_of(&self, leader: RoleChange, to: usize) -> Option<usize> {
+        let cuts = |action: &Action| may_cut_off(action, leader.store);
+        let crash = self.planned_crash_in(leader.nth, to, leader.store);
+        self.act_in(leader.nth, to, cuts).max(crash)
     }
 
     fn role_of(&self, store: StoreId, links: &mut Vec<usize>) {
@@ -267,8 +288,7 @@ impl Causes {
         links.push(campaign.nth);
         let before = |change: &RoleChange| change.role == Role::Leader && change.nth < campaign.nth;
         if let Some(leader) = self.role_changes().rfind(before) {
-            let cuts = |action: &Action| may_cut_off(action, leader.store);
-            links.extend(self.act_in(leader.nth, campaign.nth, cuts));
+            links.extend(self.silence_of(leader, campaign.nth));
         }
         campaign.nth
     }
@@ -279,11 +299,10 @@ impl Causes {
         let mut from = 0;
         if let Some(leader) = self.role_changes().rfind(leads) {
             from = leader.nth;
-            let cuts = |action: &Action| may_cut_off(action, leader.store);
             let steps_down =
                 |change: &RoleChange| change.nth > from && change.store == leader.store;
             links.push(from);
-            links.extend(self.act_in(from, self.happenings.len(), cuts));
+            links.extend(self.silence_of(leader, self.happenings.len()));
             links.extend(
                 self.role_changes()
                     .find(steps_down)

@@ -67,6 +67,7 @@ mod tests {
         let evidence = CommitEvidence::Quorum {
             matched: [1, 2, 3].map(|id| (peer(id), index(1))).to_vec(),
             term: Term::new(4),
+            joint: None,
         };
         assert_eq!(
             broken(cluster.committed(1, 1, evidence)),

@@ -15,6 +15,7 @@ use std::ops::Bound;
 
 use types::id::PeerId;
 use types::raft::{ConfState, EntryBrief, EntryKind, LogIndex};
+use types::sort;
 use types::sorted::SortedMap;
 
 use crate::replica::{Replica, Start};
@@ -361,7 +362,7 @@ fn objection(before: &ConfState, after: &ConfState) -> Option<&'static str> {
         }
         (true, false) => {
             let mut learners = [&before.learners[..], &before.learners_next].concat();
-            learners.sort_unstable();
+            sort::ascending(&mut learners);
             learners.dedup();
             (learners != after.learners).then_some("the joint phase ended with other learners")
         }
@@ -717,6 +718,7 @@ mod tests {
         let evidence = CommitEvidence::Quorum {
             matched: [1, 2, 3, 4].map(|id| (peer(id), index(5))).to_vec(),
             term: Term::new(1),
+            joint: None,
         };
         assert_eq!(
             broken(cluster.committed(1, 5, evidence)),

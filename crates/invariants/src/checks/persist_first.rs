@@ -391,6 +391,7 @@ mod tests {
         let evidence = CommitEvidence::Quorum {
             matched: [1, 2, 3].map(|id| (peer(id), to)).to_vec(),
             term: term(1),
+            joint: None,
         };
         assert_eq!(broken(cluster.committed(1, last, evidence)), BROKEN);
     }

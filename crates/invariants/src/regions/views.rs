@@ -3,6 +3,7 @@
 
 use bytes::Bytes;
 use types::id::{PeerId, RegionId, StoreId};
+use types::sort;
 use types::store::Region;
 
 use super::broken;
@@ -22,7 +23,7 @@ pub struct PeerSeen {
 /// M1: finds a gap or an overlap between regions that should cover all keys.
 pub(crate) fn find_gap<'a>(regions: impl Iterator<Item = &'a Region>) -> Option<Fault> {
     let mut regions: Vec<&Region> = regions.collect();
-    regions.sort_by(|a, b| a.start.cmp(&b.start));
+    sort::by(&mut regions, |a, b| a.start.cmp(&b.start));
     let mut reached = Some(Bytes::new());
     for region in regions {
         if reached.as_ref() != Some(&region.start) {

@@ -5,6 +5,7 @@ use raft::rules::{
     SnapshotVerdict, Splice, SpliceCheck, leader_commit, splice,
 };
 use types::raft::{LogIndex, Term};
+use types::sort;
 
 /// A new leader tries to send entries from before the start of the log.
 pub(super) fn next_starts_at_zero(_last: LogIndex) -> LogIndex {
@@ -85,7 +86,7 @@ pub(super) fn refusal_goes_below_the_match(_refusal: &Refusal) -> LogIndex {
 
 /// An entry on half of the voters counts as committed, and the other half never saw it.
 pub(super) fn half_commits(matched: &mut [LogIndex]) -> LogIndex {
-    matched.sort_unstable_by(|a, b| b.cmp(a));
+    sort::by(matched, |a, b| b.cmp(a));
     let half = (matched.len() / 2).max(1);
     matched.get(half - 1).copied().unwrap_or_default()
 }

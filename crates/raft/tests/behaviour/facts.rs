@@ -84,6 +84,7 @@ fn an_election_is_reported_vote_by_vote() {
                 yes: 1,
                 no: 0,
                 needed: 2,
+                joint: None,
                 pre_vote: false,
             },
         ]
@@ -100,6 +101,7 @@ fn an_election_is_reported_vote_by_vote() {
                 yes: 2,
                 no: 0,
                 needed: 2,
+                joint: None,
                 pre_vote: false,
             },
             RaftFact::RoleChanged {
@@ -144,6 +146,7 @@ fn a_commit_is_reported_with_the_match_index_of_every_voter() {
                         (peer(3), index(1))
                     ],
                     term: term(1),
+                    joint: None,
                 },
             },
         ]

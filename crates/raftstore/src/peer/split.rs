@@ -3,6 +3,7 @@
 use types::{
     id::PeerId,
     raft::ConfState,
+    sort,
     store::{Region, Split},
     view::RegionChange,
 };
@@ -21,7 +22,7 @@ impl Peer {
         let region = &self.region;
         let has_ids = split.new_peers.len() == region.peers.len();
         let mut ids = split.new_peers.clone();
-        ids.sort_unstable();
+        sort::ascending(&mut ids);
         ids.dedup();
         let are_proper = ids.len() == split.new_peers.len() && !ids.contains(&PeerId::ZERO);
         let is_inside = (self.rules.can_split_at)(&SplitCheck {
@@ -100,7 +101,7 @@ impl Peer {
         };
         let renamed = |ids: &[PeerId]| {
             let mut ids: Vec<PeerId> = ids.iter().filter_map(new_id).collect();
-            ids.sort_unstable();
+            sort::ascending(&mut ids);
             ids
         };
         ConfState {

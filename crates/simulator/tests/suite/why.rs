@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use cluster::{replay::Goal, sim::SimulationConfig};
 use types::{
-    action::Action,
+    action::{Action, CrashMoment},
     frame::{FactFrame, Happening, StoreFrame, WhyTopic},
     id::{RegionId, StoreId},
     link::LinkPlan,
@@ -34,6 +34,7 @@ fn why(sim: &mut Sim, topic: WhyTopic) -> Vec<Happening> {
 fn words(why: &[Happening]) -> Vec<(Option<StoreId>, &'static str)> {
     let word = |body: &FactBody| match body {
         FactBody::PeerRemoved { .. } => "destroyed",
+        FactBody::Crashed(_) => "crashed",
         FactBody::RegionChanged {
             by: RegionChange::Membership,
             ..
@@ -332,4 +333,18 @@ fn a_leader_whose_links_are_clogged_is_the_reason_for_the_next_one() {
         act(&mut sim, Action::Link { from, to, plan });
     }
     assert_eq!(why(&mut sim, WhyTopic::Cut(first)), []);
+}
+
+#[test]
+fn a_planned_crash_explains_why_its_store_is_down_and_why_another_one_leads() {
+    let (mut sim, store) = led(1);
+    let moment = Some(CrashMoment::AfterAppend);
+    act(&mut sim, Action::CrashAt { store, moment });
+    submit(&mut sim, put("key", "value"), None);
+    let leader = wait_for_leader(&mut sim, &[store]);
+    let crashed = (Some(store), "crashed");
+    let down = why(&mut sim, WhyTopic::Role(store));
+    assert_eq!(words(&down), [(None, "you"), crashed]);
+    let leads = why(&mut sim, WhyTopic::Role(leader));
+    assert_eq!(words(&leads[..1]), [crashed]);
 }

@@ -5,6 +5,28 @@ use serde::{Deserialize, Serialize};
 use super::{ConfState, EntryBrief, LogIndex, LogPosition, ReadId, Role, Term};
 use crate::id::PeerId;
 
+/// During joint consensus: how many voters did their part, and how many there are.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JointCount {
+    pub old: (u32, u32),
+    pub new: (u32, u32),
+}
+
+impl JointCount {
+    /// Counts the voters that `did` accepts; absent unless `members` are a joint configuration.
+    #[must_use]
+    pub fn of(members: &ConfState, did: &dyn Fn(PeerId) -> bool) -> Option<Self> {
+        let count = |voters: &[PeerId]| {
+            let add = |(some, all), voter: &PeerId| (some + u32::from(did(*voter)), all + 1);
+            voters.iter().fold((0, 0), add)
+        };
+        members.is_joint().then(|| Self {
+            old: count(&members.outgoing),
+            new: count(&members.voters),
+        })
+    }
+}
+
 /// Something that happened in a peer's Raft state, with the values that the decision depended on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RaftFact {
@@ -41,6 +63,8 @@ pub enum RaftFact {
         no: u32,
         /// The size of a majority. During joint consensus, that of the larger one.
         needed: u32,
+        /// The granted votes of both sets of voters; absent unless two configurations count.
+        joint: Option<JointCount>,
         pre_vote: bool,
     },
     /// Entries were added to the end of the log.
@@ -247,6 +271,8 @@ pub enum CommitEvidence {
         matched: Vec<(PeerId, LogIndex)>,
         /// The term of the entry.
         term: Term,
+        /// How many of both sets of voters store it; absent unless two configurations count.
+        joint: Option<JointCount>,
     },
     /// The leader sent its commit index, and the log matches the leader's up to `matched`.
     Leader {

@@ -4,6 +4,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use crate::id::PeerId;
+use crate::sort;
 
 /// The membership of a group (etcd: `ConfState`). All lists are sorted.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -23,7 +24,7 @@ impl ConfState {
     /// A membership without learners.
     #[must_use]
     pub fn of_voters(mut voters: Vec<PeerId>) -> Self {
-        voters.sort_unstable();
+        sort::ascending(&mut voters);
         Self {
             voters,
             ..Self::default()

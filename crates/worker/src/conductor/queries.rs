@@ -6,7 +6,7 @@ use std::{collections::VecDeque, rc::Rc};
 use protocol::{
     Answer, AskId, ClusterName, DiskKind, FromConductor, Hashes, Query, QueryError, StoreHash,
 };
-use types::{disk::DiskImage, id::StoreId, sorted::SortedMap, view::StoreView};
+use types::{disk::DiskImage, id::StoreId, sort, sorted::SortedMap, view::StoreView};
 use wasm_bindgen_futures::spawn_local;
 
 use super::{live::Live, open::ClusterHandle};
@@ -295,7 +295,7 @@ impl Live {
 
     fn send_hashes(&self, hashes: PendingHash) {
         let mut stores = hashes.told;
-        stores.sort_by_key(|hash| hash.store);
+        sort::by_key(&mut stores, |hash| hash.store);
         let told = Hashes {
             event: self.conductor.event(),
             now: self.conductor.now(),

@@ -8,6 +8,7 @@ use raftstore::rows::{self, Content};
 use types::{
     disk::{DISK_VERSION, DiskImage, DiskWrite, Row, RowKey, RowOp, Table},
     id::Cycle,
+    sort,
 };
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -397,7 +398,7 @@ impl Disk {
     /// [`DiskError::Refused`]: nothing was written.
     pub async fn write(&self, write: &DiskWrite) -> Result<(), DiskError> {
         let mut tables: Vec<&str> = write.ops.iter().map(|op| table_of(op).name()).collect();
-        tables.sort_unstable();
+        sort::ascending(&mut tables);
         tables.dedup();
         let transaction = self.database.write(&tables, self.durability)?;
         transaction.issue(|| {

@@ -104,7 +104,7 @@ fn line(cx: ViewContext<'_>, line: &Line) -> Html {
             let term = facts::term(&fact.fact.body).map(term_class);
             let words = match &line.repeats {
                 Some(repeats) => repeated(cx, line, repeats),
-                None => cx.say(&facts::sentence(fact, frame)),
+                None => cx.say(&facts::sentence(fact, frame, &cx.state.feed.peers)),
             };
             let count = line.repeats.as_ref().map_or(1, |repeats| repeats.count);
             html! {
@@ -115,7 +115,7 @@ fn line(cx: ViewContext<'_>, line: &Line) -> Html {
                     <i class={classes!("fd-dot", term)} aria-hidden="true"></i>
                     <b>{ fact.store.to_string() }</b>
                     <span>
-                        if frame.regions.len() > 1 {
+                        if frame.regions.len() > 1 && fact.fact.of_region().is_some() {
                             <em class={classes!("fd-region",
                                 cx.state.region_class(fact.fact.region))}>
                                 { fact.fact.region.to_string() }
@@ -174,7 +174,7 @@ fn repeated(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> String {
             ],
         );
     }
-    let words = cx.say(&facts::sentence(last, frame));
+    let words = cx.say(&facts::sentence(last, frame, &cx.state.feed.peers));
     let until = seconds(last.at.get());
     cx.tr(
         "feed-repeated",

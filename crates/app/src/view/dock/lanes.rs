@@ -173,8 +173,8 @@ pub fn lanes(cx: ViewContext<'_>) -> Html {
                             { playhead(cx, &view, height) }
                             { marks::moments(cx, &view) }
                         </g>
-                        { load::names(cx, bottom) }
                     </svg>
+                    { load::names(cx, bottom) }
                     { leader_now(cx, &view) }
                 </div>
                 if is_live {
@@ -191,12 +191,14 @@ pub fn lanes(cx: ViewContext<'_>) -> Html {
 
 /// Everything that happened.
 fn drawing(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
+    let [below, above] = messages(cx, view);
     html! {
         <>
             { ground(view, height) }
             { leaders(cx, view) }
+            { below }
             { for view.frame.stores.iter().map(|store| lane(cx, view, store)) }
-            { messages(cx, view) }
+            { above }
             { marks::marks(cx, view) }
         </>
     }
@@ -431,15 +433,9 @@ fn reigns(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
     for store in view.frame.stores.iter().map(|store| store.id) {
         let timeline = &cx.state.timeline;
         let track = timeline.role(view.frame.region.id, store);
-        // If a process ended, its last role ended with it.
-        let states = timeline.process(store).into_iter();
-        let states = states.flat_map(Track::spans);
-        let ends: Vec<VirtualTime> = states
-            .filter(|(_, _, state)| **state == ProcessState::Down)
-            .map(|(since, ..)| since)
-            .collect();
         for (begin, end, role) in track.into_iter().flat_map(Track::spans) {
-            let died = ends.iter().copied().find(|since| *since >= begin);
+            // If a process ended, its last role ended with it.
+            let died = timeline.down_from(store, begin);
             let end = end.into_iter().chain(died).min();
             if let RegionRole::Peer { role, term, .. } = *role
                 && role == Role::Leader
@@ -468,7 +464,8 @@ fn lane(cx: ViewContext<'_>, view: &View<'_>, store: &StoreFrame) -> Html {
     let roles = timeline.role(view.frame.region.id, store.id);
     let roles = roles.into_iter().flat_map(Track::spans);
     let role = |(begin, end, role): (VirtualTime, Option<VirtualTime>, &RegionRole)| {
-        let seen = view.seen(begin, end)?;
+        let died = timeline.down_from(store.id, begin);
+        let seen = view.seen(begin, end.into_iter().chain(died).min())?;
         let (class, thick) = style(role, view.lane);
         Some(bar(class, thick, y, seen))
     };
@@ -546,16 +543,22 @@ struct Paths {
 }
 
 /// All messages as a few paths: one for each line style, one for arrivals, one for losses. Messages
-/// from incomplete frames are faint.
-fn messages(cx: ViewContext<'_>, view: &View<'_>) -> Html {
-    let (mut all, mut some) = (Paths::default(), Paths::default());
+/// from incomplete frames are faint. Those that a workload causes would hide the roles, so they
+/// come first, for a place below the lanes.
+fn messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
+    let [mut all, mut some, mut busy]: [Paths; 3] = Default::default();
     for trace in cx.state.timeline.traces() {
         let (line, from) = stroke(trace.message.kind);
         let seen = (view.scale >= from).then(|| ends(view, trace));
         let Some((a, b)) = seen.flatten() else {
             continue;
         };
-        let paths = if trace.among_all { &mut all } else { &mut some };
+        let is_routine = matches!(line, 0 | 3) && !trace.is_lost;
+        let paths = match trace.among_all {
+            _ if is_routine && cx.state.timeline.had_load(trace.message.sent) => &mut busy,
+            true => &mut all,
+            false => &mut some,
+        };
         paths.lines[line].push_str(&format!("M{} {}L{} {}", px(a.0), px(a.1), px(b.0), px(b.1)));
         if trace.is_lost {
             let (x, y) = (b.0 - 3.0, b.1 - 3.0);
@@ -568,12 +571,16 @@ fn messages(cx: ViewContext<'_>, view: &View<'_>) -> Html {
                 .push_str(&format!("M{} {}h0", px(b.0), px(b.1)));
         }
     }
-    html! {
+    let above = html! {
         <>
             <g class="ln-msgs is-some">{ some.draw() }</g>
             <g class="ln-msgs" data-testid="timeline-messages">{ all.draw() }</g>
         </>
-    }
+    };
+    [
+        html! { <g class="ln-msgs is-load">{ busy.draw() }</g> },
+        above,
+    ]
 }
 
 impl Paths {

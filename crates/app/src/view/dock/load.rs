@@ -57,10 +57,10 @@ pub(super) fn labels(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// What each graph shows. `top` is where the lanes end.
+/// What each graph shows, over its oldest bars. `top` is where the lanes end.
 pub(super) fn names(cx: ViewContext<'_>, top: f64) -> Html {
     let name = |key: &str, y: f64| {
-        html! { <text class="ld-name" x="4" y={px(y + 12.0)}>{ cx.t(key) }</text> }
+        html! { <span class="ld-name" style={format!("top:{}px", px(y))}>{ cx.t(key) }</span> }
     };
     html! {
         if !cx.state.timeline.load().is_empty() {

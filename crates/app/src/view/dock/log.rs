@@ -163,7 +163,9 @@ fn broken(cx: ViewContext<'_>, terms: &SortedMap<u64, Term>) -> Option<(StoreId,
 /// The height of a row, in pixels.
 #[must_use]
 pub fn lane(cx: ViewContext<'_>) -> f64 {
+    let has_graphs = !cx.state.timeline.load().is_empty();
     match cx.state.stores().len() {
+        _ if has_graphs && cx.state.window.small => 20.0,
         0..=5 if !cx.state.presenter.on => 32.0,
         _ => 24.0,
     }

@@ -69,10 +69,14 @@ fn disc(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html> {
         What::Fact(fact) => {
             let mark = Mark {
                 store: Some(fact.store),
-                region: Some(fact.fact.region),
+                region: fact.fact.of_region(),
                 sign: turn(&fact.fact.body),
             };
-            (mark, facts::sentence(fact, frame), "ln-mark")
+            (
+                mark,
+                facts::sentence(fact, frame, &cx.state.feed.peers),
+                "ln-mark",
+            )
         }
         What::Ways { shut, opened } => {
             let words = match cx.state.watched {
@@ -101,6 +105,7 @@ fn disc(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html> {
 fn turn(body: &FactBody) -> &'static str {
     match body {
         FactBody::Raft(RaftFact::SnapshotRestored { .. }) => "snapshot",
+        FactBody::Crashed(_) => "power",
         FactBody::RegionChanged {
             by: RegionChange::Split,
             ..
@@ -128,6 +133,8 @@ fn action_mark(action: &Action) -> Mark {
         Action::Resume { store } => on(store, "play"),
         Action::Rule { store, .. } => on(store, "shieldx"),
         Action::Drift { store, .. } => on(store, "hourglass"),
+        Action::CrashAt { store, .. } => on(store, "hourglass"),
+        Action::Workload(_) => above("client"),
         Action::AddStore => above("plus"),
         Action::Heal => above("heal"),
         Action::Partition { .. } | Action::Block { .. } | Action::Link { .. } => above("partition"),

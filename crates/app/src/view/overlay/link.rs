@@ -158,8 +158,10 @@ pub fn words(cx: ViewContext<'_>, plan: LinkPlan) -> Vec<String> {
         words.push(cx.t("link-clogged"));
     }
     if latency(&plan) != latency(&usual) {
-        let (min, max) = latency(&plan);
-        words.push(format!("{min}–{max} ms"));
+        words.push(match latency(&plan) {
+            (min, max) if min == max => amount(LinkChange::Latency(min)),
+            (min, max) => format!("{min}–{max} ms"),
+        });
     }
     for (key, own, usual) in [
         ("link-lost", plan.loss_permille, usual.loss_permille),

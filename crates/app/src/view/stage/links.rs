@@ -73,6 +73,9 @@ pub fn links(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     html! { <><g class="links">{ for lines }</g>{ own }</> }
 }
 
+/// How far beside its link a label stands, in pixels. Messages would cover one that is closer.
+const LABEL_LANE: f64 = 4.0 * LANE;
+
 /// What differs from the settings, beside the sender of each direction. It stands there once if
 /// both directions are alike.
 fn differences(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId) -> Vec<Html> {
@@ -80,7 +83,7 @@ fn differences(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId)
     let is_same = there == back;
     let label = |from: StoreId, to: StoreId, plan: Option<LinkPlan>| {
         let mut words = link::words(cx, plan?);
-        let (begin, end) = geometry.way(from, to, if is_same { 0.0 } else { LANE })?;
+        let (begin, end) = geometry.way(from, to, LABEL_LANE)?;
         // A small stage has room for one of them, but no gauge in its centre.
         let share = if geometry.room.small { 0.5 } else { 0.3 };
         words.truncate(if geometry.room.small { 1 } else { words.len() });

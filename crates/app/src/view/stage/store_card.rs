@@ -166,8 +166,8 @@ fn tag(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
             if let Some(store) = frame {
                 <span aria-hidden="true">{ injected_bugs::mark(cx, store) }</span>
             }
-            if let Some(moment) = frame.and_then(|store| store.crashes_at) {
-                <small class="waits">{ cx.t(waits_for(moment)) }</small>
+            if let Some((class, words)) = frame.and_then(|store| fault(cx, store)) {
+                <small class={classes!("p-state", class)}>{ words }</small>
             }
             if let Some(store) = frame.filter(|_| cx.state.mark_of(id) == Some(Mark::Difference)) {
                 <small>
@@ -199,6 +199,9 @@ fn card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
                 </span>
                 if let Some((class, words)) = status(cx, frame) {
                     <span class={classes!("p-state", class)}>{ words }</span>
+                }
+                if let Some(words) = joint::voter(cx, id) {
+                    <span class="p-state" data-testid="voter-of">{ words }</span>
                 }
             </span>
             if let Some(store) = frame.filter(|store| store.peer.is_some()) {
@@ -235,21 +238,20 @@ fn status(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Option<(&'static s
         .life(store.id)
         .unwrap_or_else(|| store.life.clone());
     let class = match life {
-        Life::Up => {
-            let voter = || Some(("", joint::voter(cx, store.id)?));
-            let waits = store
-                .crashes_at
-                .map(|moment| ("bad", cx.t(waits_for(moment))));
-            return waits
-                .or_else(|| clock(cx, store))
-                .or_else(voter)
-                .or_else(|| behind(cx, store));
-        }
+        Life::Up => return fault(cx, store).or_else(|| behind(cx, store)),
         Life::Starting => "",
         Life::Late | Life::Paused => "warn",
         Life::Crashed | Life::Stopped(_) => "bad",
     };
     Some((class, cx.t(variants::life_key(&life))))
+}
+
+/// A crash that waits for its moment, or else a wrong clock.
+fn fault(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
+    match store.crashes_at {
+        Some(moment) => Some(("bad", cx.t(waits_for(moment)))),
+        None => clock(cx, store),
+    }
 }
 
 /// The locale key that says for which moment a crash waits.
