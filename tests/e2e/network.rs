@@ -216,6 +216,10 @@ async fn a_click_on_a_link_leads_to_its_latency() -> Result<()> {
                 own.eq(wanted).then_some(())
             };
             page.frame_with("the link has this latency", is_so).await?;
+            if latency.is_some() {
+                let label = page.text(&by("link-own")).await?;
+                ensure!(label == "200 ms", "{label}");
+            }
         }
         Ok(())
     })

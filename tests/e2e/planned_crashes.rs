@@ -36,6 +36,8 @@ async fn a_store_that_crashes_before_its_vote_has_no_vote_on_its_disk() -> Resul
         choose(&page, voter, "menu-campaign").await?;
         page.life(voter, &Life::Crashed).await?;
         page.find(&by("notice").with("notice", "Crashed")).await?;
+        page.click(&by("dock-events")).await?;
+        page.find(&by("fact").with("fact", "crashed")).await?;
         let after = hard_state(on, voter).await?;
         ensure!(after == before, "{before:?} became {after:?}");
         choose(&page, voter, "menu-start").await?;

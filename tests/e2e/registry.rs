@@ -1,9 +1,13 @@
-//! Runs the commands for crashes, links, clocks and workloads as the registry lists them: in
-//! simulated and live clusters, and in an embed. Then replays the run, and writes it as a scenario.
+//! Runs the commands for voters, crashes, links, clocks, workloads and branches as the registry
+//! lists them: in simulated and live clusters, and in an embed. Then replays the run, and writes it
+//! as a scenario.
 
 use anyhow::{Result, ensure};
 use app_logic::{
-    commands::{CLOCK, CRASH_LATER, Command, ON_LINKS, START_WORKLOAD, STOP_WORKLOAD},
+    commands::{
+        CHANGE_VOTERS, CLOCK, CONTINUE, CRASH_LATER, Command, ON_LINKS, START_WORKLOAD, STEP_BACK,
+        STOP_WORKLOAD,
+    },
     state::links::Links,
 };
 use cluster::{
@@ -11,10 +15,11 @@ use cluster::{
     replay::{Goal, Playback},
 };
 use mutants::RULE_REGISTRIES;
+use scenario::Scenario;
 use tests::harness::{PATIENCE, Page, beside, by, until};
-use types::{id::StoreId, permission::PERMISSIONS};
+use types::{frame::Frame, id::StoreId, permission::PERMISSIONS};
 
-use crate::rows::{follower, press};
+use crate::rows::{at, follower, press};
 
 /// In an order in which each can be done, and none lets the store crash.
 fn commands(store: StoreId) -> Vec<Command> {
@@ -33,19 +38,58 @@ async fn actions(page: &Page) -> Result<usize> {
         .count())
 }
 
+/// Runs a command from the search.
+async fn run(page: &Page, command: Command) -> Result<()> {
+    let id = command.id();
+    let typed = match command.store() {
+        None => id.to_owned(),
+        Some(store) => format!("{id} {store}"),
+    };
+    press(page, "/").await?;
+    page.fill(&by("search-text"), &typed).await?;
+    page.click(&by("search-hit").with("hit", id)).await
+}
+
+/// Takes a follower out with joint consensus. The command only begins the choice on the stage.
+async fn changes_voters(page: &Page) -> Result<()> {
+    let store = follower(page).await?;
+    run(page, CHANGE_VOTERS.command()).await?;
+    page.click(&at(store)).await?;
+    page.click(&by("voters-apply")).await?;
+    page.find(&by("joint")).await?;
+    page.play().await?;
+    let has_left = |frame: &Frame| {
+        let mut stores = frame.stores.iter();
+        let is_gone = stores.any(|one| one.id == store && one.peer.is_none());
+        is_gone.then_some(())
+    };
+    page.frame_with("the store has left", has_left).await
+}
+
+/// Goes back by one event, and continues from there with the same values.
+async fn continues(page: &Page) -> Result<()> {
+    page.pause().await?;
+    run(page, STEP_BACK.command()).await?;
+    page.data_is(&by("past"), "moving", "false").await?;
+    run(page, CONTINUE.command()).await?;
+    until("the past is the present", PATIENCE, || async {
+        Ok((!page.shows(&by("past")).await?).then_some(()))
+    })
+    .await?;
+    page.opened().await?;
+    page.play().await?;
+    ensure!(page.get("key").await?.is_some());
+    Ok(())
+}
+
 async fn runs_each_command(page: &Page) -> Result<()> {
     page.put("key", "1").await?;
+    changes_voters(page).await?;
     let store = follower(page).await?;
     page.pause().await?;
     for command in commands(store) {
         let (id, before) = (command.id(), actions(page).await?);
-        let typed = match command {
-            Command::Global(_) => id.to_owned(),
-            _ => format!("{id} {store}"),
-        };
-        press(page, "/").await?;
-        page.fill(&by("search-text"), &typed).await?;
-        page.click(&by("search-hit").with("hit", id)).await?;
+        run(page, command).await?;
         until(format!("{id} is recorded"), PATIENCE, || async {
             Ok((actions(page).await? > before).then_some(()))
         })
@@ -56,10 +100,12 @@ async fn runs_each_command(page: &Page) -> Result<()> {
     let recording = Recording::decode(&page.recording().await?)?;
     let text = scenario::write(&recording, RULE_REGISTRIES);
     ensure!(!text.contains("No line says this"), "{text}");
+    ensure!(text.contains("change R1 to"), "{text}");
+    Scenario::read("written", &text)?;
     let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
     playback.go(Goal::Time(playback.span().1))?;
     ensure!(playback.is_true(), "the replay is another run");
-    Ok(())
+    continues(page).await
 }
 
 #[tokio::test]
@@ -75,7 +121,7 @@ async fn each_command_works_in_a_live_cluster() -> Result<()> {
 #[tokio::test]
 async fn each_command_works_in_an_embed_that_allows_what_the_registry_names() -> Result<()> {
     beside(|bench| async move {
-        let all = commands(StoreId::new(1));
+        let all = [commands(StoreId::new(1)), vec![CHANGE_VOTERS.command()]].concat();
         let is_needed = |one| all.iter().any(|command| command.allowed_by() == Some(one));
         let needed = PERMISSIONS.into_iter().filter(|(_, one)| is_needed(*one));
         let words: Vec<&str> = needed.map(|(word, _)| word).collect();

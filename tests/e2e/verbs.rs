@@ -447,7 +447,11 @@ async fn voters(on: On<'_>) -> Result<()> {
     page.find(&then[1]).await?;
     page.run(Run::Play).await?;
     holds_key(on, new, "apple").await?;
-    page.data_is(&at(gone), "role", "none").await
+    page.data_is(&at(gone), "role", "none").await?;
+    page.click(&by("dock-events")).await?;
+    let events = page.text(&by("feed")).await?;
+    ensure!(events.contains("old voters and"), "{events}");
+    page.click(&by("dock-timeline")).await
 }
 
 async fn splits(on: On<'_>) -> Result<()> {
