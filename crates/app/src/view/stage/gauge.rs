@@ -17,7 +17,8 @@ use crate::{
 
 /// The gauge. Its background covers the links that cross the centre.
 pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
-    if cx.state.window.small || cx.state.setup.embed {
+    // An embed is plain, but a joint phase cannot be understood without its two majorities.
+    if cx.state.window.small || cx.state.setup.embed && cx.state.joint_progress().is_none() {
         return Html::default();
     }
     let at = geometry.center;
