@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
-use app_logic::update::fragment;
 use cluster::{ENGINE_VERSION, Recording, sim::Simulation};
+use protocol::link::fragment;
 use serde_json::{Value, json};
 use simulator::golden::{self, Golden};
 use tests::harness::{

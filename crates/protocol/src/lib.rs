@@ -8,6 +8,7 @@
 
 pub mod course;
 pub mod lesson;
+pub mod link;
 pub mod memory;
 pub mod scene;
 pub mod start;

@@ -5,6 +5,15 @@ use types::{permission::Permission, settings::Settings};
 
 use crate::lesson::Text;
 
+/// The settings of a cluster without a scene, unless its address names others.
+#[must_use]
+pub fn usual_settings() -> Settings {
+    Settings {
+        scheduler: true,
+        ..Settings::default()
+    }
+}
+
 /// A lecturer's scenario, as the lesson worker has read it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScenarioFile {

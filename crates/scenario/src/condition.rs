@@ -634,6 +634,13 @@ impl Progress {
         each.map(look).collect()
     }
 
+    /// The next instant after `now` at which a condition with `for` has held for long enough.
+    pub(crate) fn due_after(&self, all: &[Condition], now: VirtualTime) -> Option<VirtualTime> {
+        let each = all.iter().zip(&self.since);
+        let due = each.filter_map(|(one, since)| Some((*since)?.plus(one.lasts_ms * US_PER_MS)));
+        due.filter(|due| *due > now).min()
+    }
+
     /// Whether all of them hold at the next frame, and have for long enough.
     pub fn have_held(&mut self, conditions: &[Condition], frame: &Frame) -> bool {
         self.observe(conditions, frame).iter().all(|holds| *holds)

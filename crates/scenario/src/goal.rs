@@ -1,7 +1,7 @@
 //! What the reader of an exercise should reach: `leads(S3) or leads(S4); always up(S1 S2)`.
 
 use protocol::lesson::GoalResult;
-use types::{frame::Frame, id::StoreId};
+use types::{frame::Frame, id::StoreId, time::VirtualTime};
 
 use crate::{Condition, Progress};
 
@@ -80,6 +80,29 @@ impl Goal {
         let is_reached = self.progress.have_held(&self.reached, frame);
         let is_kept = self.always.iter().all(|always| always.has_held);
         (is_reached && is_kept).then_some(GoalResult::Reached)
+    }
+
+    /// The next instant after `now` at which time alone can bring the goal nearer.
+    #[must_use]
+    pub fn due_after(&self, now: VirtualTime) -> Option<VirtualTime> {
+        self.progress.due_after(&self.reached, now)
+    }
+
+    /// The conditions with `always` that have held, and do not hold in this frame.
+    #[must_use]
+    pub fn broken(&self, frame: &Frame) -> Vec<String> {
+        let always = self.always.iter();
+        let broken = always.filter(|one| one.has_held && !one.condition.holds(frame));
+        broken.map(|one| one.condition.text.clone()).collect()
+    }
+
+    /// The conditions that keep the goal open in this frame, which must be the newest one.
+    pub fn missing(&mut self, frame: &Frame) -> Vec<String> {
+        let holds = self.progress.observe(&self.reached, frame);
+        let reached = self.reached.iter().zip(holds);
+        let always = self.always.iter().map(|one| (&one.condition, one.has_held));
+        let missing = reached.chain(always).filter(|(_, holds)| !holds);
+        missing.map(|(one, _)| one.text.clone()).collect()
     }
 }
 

@@ -31,7 +31,7 @@ pub use requests::Requests;
 pub use run::{Run, RunError, run};
 pub use script::{Script, Todo};
 pub use words::WordError;
-pub use written::write;
+pub use written::{line_of, write};
 
 /// The scenes that come with the page, in the order in which they are offered: id and file.
 pub const SCENES: [(&str, &str); 9] = [

@@ -15,7 +15,7 @@ use crate::{Line, Progress, condition::limit_us};
 const LOOK_US: u64 = 50 * US_PER_MS;
 
 /// The lines that are still to do.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Script {
     lines: VecDeque<Line>,
     /// Where its last lines are in their file, counted from 1.
@@ -119,6 +119,41 @@ impl Script {
                 return Ok(Todo::Pass(until));
             }
             self.pop();
+        }
+    }
+
+    /// This script, and then the lines of another one.
+    #[must_use]
+    pub fn followed_by(mut self, other: Option<Self>) -> Self {
+        self.lines.extend(other.into_iter().flat_map(|it| it.lines));
+        self
+    }
+
+    /// Whether the next line does something.
+    #[must_use]
+    pub fn is_at_action(&self) -> bool {
+        matches!(self.lines.front(), Some(Line::Do(_)))
+    }
+
+    /// Whether the next line waits for time or for conditions.
+    #[must_use]
+    pub fn waits(&self) -> bool {
+        matches!(self.lines.front(), Some(Line::Run(_) | Line::Wait(_)))
+    }
+
+    /// Follows a run that somebody else drives: passes the lines that have waited long enough, up
+    /// to the next action. No line times out. Returns when time alone ends the current wait.
+    pub fn pass_waits(&mut self, frame: &Frame) -> Option<VirtualTime> {
+        loop {
+            let since = *self.since.get_or_insert(frame.now);
+            match self.lines.front()? {
+                Line::Do(_) => return None,
+                Line::Run(us) if frame.now < since.plus(*us) => return Some(since.plus(*us)),
+                Line::Wait(all) if !self.progress.have_held(all, frame) => {
+                    return self.progress.due_after(all, frame.now);
+                }
+                Line::Run(_) | Line::Wait(_) => self.pop(),
+            }
         }
     }
 

@@ -151,6 +151,16 @@ fn said(actions: &[(VirtualTime, &Action)], frame: &Frame) -> Option<(String, us
     is_same.then_some((text, does.len()))
 }
 
+/// An action in the words of a scenario; its kind and its store if no line says it.
+#[must_use]
+pub fn line_of(action: &Action, frame: &Frame) -> String {
+    line(action, frame).unwrap_or_else(|| {
+        let kind: &str = action.into();
+        let store = action.store().map(|store| format!(" {}", name(store)));
+        format!("{kind}{}", store.unwrap_or_default())
+    })
+}
+
 /// The line that may say this.
 fn line(action: &Action, frame: &Frame) -> Option<String> {
     if let Some(store) = action.store()

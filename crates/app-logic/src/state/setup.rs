@@ -478,10 +478,7 @@ fn distance(one: &str, other: &str) -> usize {
 /// The default settings of new clusters: a replica on every store, and a scheduler for splits.
 #[must_use]
 pub fn usual() -> Settings {
-    Settings {
-        scheduler: true,
-        ..Settings::default()
-    }
+    protocol::scene::usual_settings()
 }
 
 /// The setting for the number of replicas of a region.

@@ -55,7 +55,6 @@ pub use self::{
     past::{PastMsg, Picture},
     region::RegionMsg,
     search::SearchMsg,
-    share::{fragment, run_of},
     store::StoreMsg,
     time::TimeMsg,
 };

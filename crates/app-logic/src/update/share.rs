@@ -1,29 +1,13 @@
 //! Links to a moment of a run. The link contains everything that the replay needs, so nothing is
 //! uploaded.
 
-use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
-use protocol::{ReplayError, ReplayJob, ReplayResult, ToConductor};
+use protocol::{
+    ReplayError, ReplayJob, ReplayResult, ToConductor,
+    link::{LENGTH_MAX, fragment},
+};
 
 use super::Effect;
 use crate::state::{PageNotice, Purpose, State, page::Overlay};
-
-/// The start of the address fragment that holds a run.
-const NAME: &str = "run=";
-/// The longest run in a link, in characters. Many chat and mail programs cut longer links.
-const LENGTH_MAX: usize = 8_000;
-
-/// The address fragment that holds a run.
-#[must_use]
-pub fn fragment(run: &[u8]) -> String {
-    format!("#{NAME}{}", BASE64_URL_SAFE_NO_PAD.encode(run))
-}
-
-/// The run in an address fragment; empty if it is damaged, and absent if there is none.
-#[must_use]
-pub fn run_of(fragment: &str) -> Option<Vec<u8>> {
-    let text = fragment.strip_prefix('#')?.strip_prefix(NAME)?;
-    Some(BASE64_URL_SAFE_NO_PAD.decode(text).unwrap_or_default())
-}
 
 /// The address fragment that holds a run; absent if it is too long.
 pub(super) fn link(run: &[u8]) -> Option<String> {
@@ -85,19 +69,5 @@ impl State {
                 self.notify(PageNotice::NoMoment(error));
             }
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_address_leads_back_to_the_run_that_it_was_made_of() {
-        let run: Vec<u8> = (0..=255).collect();
-        assert_eq!(run_of(&fragment(&run)), Some(run));
-        assert_eq!(run_of(""), None);
-        assert_eq!(run_of("#top"), None);
-        assert_eq!(run_of("#run=%%%"), Some(Vec::new()));
     }
 }

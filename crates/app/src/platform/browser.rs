@@ -16,7 +16,7 @@ use crate::{
         files::OWN_FILE,
         setup::Setup,
     },
-    update::{self, Effect},
+    update::Effect,
 };
 
 const THEME: &str = "raft-playground-theme";
@@ -171,7 +171,7 @@ pub fn setup() -> Setup {
     }
     let hash = window().location().hash().unwrap_or_default();
     let mut setup = Setup::from_pairs(pairs);
-    if let Some(run) = update::run_of(&hash) {
+    if let Some(run) = protocol::link::run_of(&hash) {
         setup.run = Some(OtherRun::Recording(run));
     }
     setup

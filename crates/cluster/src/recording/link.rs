@@ -2,13 +2,15 @@
 //! inputs, compressed, but no hashes of answers. The hash of the run at its end shows whether a
 //! replay is correct.
 
+use std::borrow::Cow;
+
 use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
 
 use types::action::Action;
 
 use super::{
-    CHUNK_BYTES_MAX, ExternalInput, Position, Record, RecordedInput, Recording, RecordingError,
-    encode_chunk,
+    CHUNK_BYTES_MAX, ExternalInput, HEADER_BYTES, Position, Record, RecordedInput, Recording,
+    RecordingError, encode_chunk,
 };
 
 const MAGIC: [u8; 4] = *b"RPln";
@@ -57,11 +59,27 @@ impl Recording {
 
     /// Reads a recording, or the bytes of a link.
     pub fn decode_any(bytes: &[u8]) -> Result<Self, RecordingError> {
+        Self::decode(&Self::unpack(bytes, CHUNK_BYTES_MAX)?)
+    }
+
+    /// The chunks in the bytes of a link, if they have at most `limit` bytes. Other bytes stay as
+    /// they are.
+    pub fn unpack(bytes: &[u8], limit: usize) -> Result<Cow<'_, [u8]>, RecordingError> {
         let Some(packed) = bytes.strip_prefix(&MAGIC) else {
-            return Self::decode(bytes);
+            return Ok(Cow::Borrowed(bytes));
         };
-        let unpacked = decompress_to_vec_with_limit(packed, CHUNK_BYTES_MAX);
+        let unpacked = decompress_to_vec_with_limit(packed, limit);
         let unpacked = unpacked.map_err(|_| RecordingError::NotARecording { at: 0 })?;
-        Self::decode(&unpacked)
+        Ok(Cow::Owned(unpacked))
+    }
+
+    /// The version of the engine that made these chunks, also if this one cannot decode them.
+    #[must_use]
+    pub fn engine_of(chunks: &[u8]) -> Option<u32> {
+        let records = chunks.get(HEADER_BYTES..);
+        let records = records.filter(|_| chunks.starts_with(&super::MAGIC))?;
+        // The number of records, the variant of the first one, and its first field.
+        let (start, _) = postcard::take_from_bytes::<(u64, u32, u32)>(records).ok()?;
+        (start.1 == 0).then_some(start.2)
     }
 }
