@@ -10,6 +10,7 @@
 
 mod check_disk;
 mod check_history;
+mod check_links;
 mod check_log;
 mod check_raft;
 mod progress;
@@ -30,6 +31,9 @@ enum Command {
     CheckDisk(check_disk::CheckDisk),
     /// Judge a recorded history: is it linearizable? Ends with 0 yes, 1 no, 2 unknown or malformed.
     CheckHistory(check_history::CheckHistory),
+    /// Which links of students reach the goal of an exercise? Ends with 0 all, 1 not all, 2 the
+    /// list or the exercise cannot be used.
+    CheckLinks(check_links::CheckLinks),
     /// Does a log break a rule of Raft? Ends with 0 no, 1 yes, 2 the log does not tell.
     CheckLog(check_log::CheckLog),
     /// Run the tests of your own Raft over many schedules. Ends with 0 no bug, 1 a bug, 2 no
@@ -43,6 +47,7 @@ fn main() -> ExitCode {
     let result = match Command::parse() {
         // Their exit codes are verdicts and no success or failure.
         Command::CheckHistory(command) => return check_history::run(&command),
+        Command::CheckLinks(command) => return check_links::run(&command),
         Command::CheckLog(command) => return check_log::run(&command),
         Command::CheckRaft(command) => return check_raft::run(&command),
         Command::Replay(command) => replay::run(&command),

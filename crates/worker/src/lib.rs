@@ -13,8 +13,10 @@
 //!   ([`locks`]).
 //! * The replay worker, started by the conductor when there is a job, works in memory only. It
 //!   replays, seeks and forks recordings, and checks the clients' history.
+//! * `handins`, started by the page *Check hand-ins*, checks links. It shares the module of the
+//!   replay worker, and has a script of its own (`www/handins.worker.js`).
 //!
-//! `www/worker.js` starts each of them. The worker's name is its role. Workers that run from a blob
+//! `www/worker.js` starts the others. The worker's name is its role. Workers that run from a blob
 //! (in sandboxed frames) also have the absolute URL of that script after a `|`:
 //! `conductor|https://host/worker.js`.
 //!
@@ -23,6 +25,7 @@
 
 pub mod conductor;
 pub mod disk;
+mod handins;
 pub mod js;
 pub mod locks;
 pub mod port;
@@ -35,9 +38,12 @@ pub mod wire;
 /// The version of this engine: a hash over the sources of the crates that decide what a run is.
 pub const BUILD: &str = env!("RAFT_PLAYGROUND_ENGINE");
 
-/// Runs the role of the replay worker.
+/// Runs the role in the worker's name, in the module of the replay worker.
 pub fn start_replay() {
-    replay::run();
+    match role().0.as_str() {
+        "handins" => handins::run(),
+        _ => replay::run(),
+    }
 }
 
 /// Runs a simulated cluster that goes on with a recorded run.

@@ -69,6 +69,9 @@ enum Command {
     /// Check whether a recorded history is linearizable. Exit code: 0 yes, 1 no, 2 unknown or
     /// malformed.
     CheckHistory(engine_tools::Arguments),
+    /// Check which links of students reach the goal of an exercise. Exit code: 0 all, 1 not all, 2
+    /// nothing to judge.
+    CheckLinks(engine_tools::Arguments),
     /// Check whether a log breaks a rule of Raft. Exit code: 0 no, 1 yes, 2 nothing to judge.
     CheckLog(engine_tools::Arguments),
     /// Run the tests of your own Raft over many schedules. Exit code: 0 no bug, 1 a bug, 2 no
@@ -110,6 +113,7 @@ fn run(options: Options, steps: &mut Steps) -> Result<ExitCode> {
         Command::Replay(arguments) => return engine_tools::run("replay", &arguments),
         Command::CheckDisk(arguments) => return engine_tools::run("check-disk", &arguments),
         Command::CheckHistory(arguments) => return engine_tools::run("check-history", &arguments),
+        Command::CheckLinks(arguments) => return engine_tools::run("check-links", &arguments),
         Command::CheckLog(arguments) => return engine_tools::run("check-log", &arguments),
         Command::CheckRaft(arguments) => return engine_tools::check_raft(arguments, steps),
         Command::Soak(arguments) => return engine_tools::run("soak", &arguments),

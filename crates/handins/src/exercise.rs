@@ -1,0 +1,298 @@
+//! The lecturer's side: the cluster at the moment when students take over, the goal, and what they
+//! may do.
+
+use cluster::{
+    ClusterConfig, Conductor, ExternalInput, INSTANT_MAX, RecordedInput, Recording, SavedCluster,
+    replay::Continuation,
+};
+use mutants::RULE_REGISTRIES;
+use protocol::link::run_of;
+use scenario::{Changes, Goal, Line, ReadError, Scenario, Script, Todo};
+use serde::Deserialize;
+use types::{
+    id::RegionId,
+    permission::{self, Permission},
+    settings::{SettingError, SettingSpec, Settings},
+    time::VirtualTime,
+};
+
+use crate::{attributes, host::Host};
+
+/// Attributes that change neither the run nor its judgement.
+const LOOKS: [&str; 21] = [
+    "caption", "class", "dir", "embed", "hidden", "id", "lang", "part", "paused", "role", "show",
+    "slot", "speed", "src", "style", "symptom", "tabindex", "text", "theme", "title", "until",
+];
+/// The same for attributes that begin like this.
+const PREFIXES: [&str; 3] = ["aria_", "data_", "on"];
+
+/// An exercise as the lecturer gives it. Texts are empty where they say nothing.
+#[derive(Debug, Clone, Default, Deserialize)]
+pub struct Task {
+    /// The element from the course page, or only its attributes. They override the file.
+    pub embed: String,
+    /// The scenario or the recording with which the exercise begins.
+    pub file: Option<File>,
+    /// Overrides `embed` and `file`.
+    pub goal: String,
+    /// Overrides `embed` and `file`.
+    pub allow: String,
+}
+
+/// A file of the lecturer.
+#[derive(Debug, Clone, Deserialize)]
+pub struct File {
+    /// Errors name it.
+    pub name: String,
+    #[serde(with = "serde_bytes")]
+    pub bytes: Vec<u8>,
+}
+
+/// Why links cannot be checked against a [`Task`].
+#[derive(Debug, thiserror::Error)]
+pub enum ExerciseError {
+    #[error("the exercise has no goal; give one, such as leads(S3)")]
+    NoGoal,
+    #[error("the goal: {0}")]
+    Goal(String),
+    #[error("allow = {0:?}: the words are {words}", words = permission::WORDS)]
+    Allow(String),
+    #[error("the exercise begins with the file {0}; give that file, too")]
+    NeedsFile(String),
+    #[error("{name} = {value:?} cannot be read")]
+    Attribute { name: String, value: String },
+    #[error("links of a lesson cannot be checked; give a scene or an exercise")]
+    Lesson,
+    #[error("with real disks a run depends on the student's computer; remove disks=\"real\"")]
+    RealDisks,
+    #[error(transparent)]
+    Setting(#[from] SettingError),
+    #[error(transparent)]
+    File(#[from] ReadError),
+    #[error("the start of the exercise fails: {0}")]
+    Start(String),
+}
+
+/// An exercise that is ready for any number of links.
+#[derive(Debug, Clone)]
+pub struct Exercise {
+    /// The goal, as it is written.
+    pub goal_text: String,
+    /// The value of `allow`; absent if everything is allowed.
+    pub allow_text: Option<String>,
+    pub(crate) goal: Goal,
+    pub(crate) allowed: Option<Vec<Permission>>,
+    /// The cluster at the end of the prepared part.
+    pub(crate) host: Host,
+    /// The cluster before the prepared part.
+    pub(crate) saved: SavedCluster,
+    /// The actions and single steps of the prepared part.
+    pub(crate) prepared: Vec<RecordedInput>,
+    /// What goes on by itself until the student acts.
+    pub(crate) sequel: Option<Script>,
+}
+
+/// What the attributes of an embed say about its run.
+#[derive(Default)]
+struct Embed {
+    settings: Vec<(String, String)>,
+    scenario: Option<String>,
+    recording: Option<String>,
+    link: Option<Vec<u8>>,
+    at: Option<VirtualTime>,
+    region: Option<RegionId>,
+    goal: Option<String>,
+    allow: Option<String>,
+}
+
+/// How an exercise begins.
+enum Start {
+    New(Settings),
+    Scenario(Box<Scenario>),
+    Recorded(Recording),
+}
+
+impl Exercise {
+    /// Reads a task, and runs its prepared part.
+    ///
+    /// # Errors
+    ///
+    /// [`ExerciseError`]
+    pub fn open(task: &Task) -> Result<Self, ExerciseError> {
+        let embed = Embed::read(&task.embed)?;
+        let start = embed.start(task.file.as_ref())?;
+        let (file_goal, file_allow) = match &start {
+            Start::Scenario(file) => (file.goal.clone(), file.allow.clone()),
+            Start::New(_) | Start::Recorded(_) => (None, None),
+        };
+        let given = |text: &str| Some(text.trim().to_owned()).filter(|text| !text.is_empty());
+        let goal_text = given(&task.goal).or(embed.goal).or(file_goal);
+        let goal_text = goal_text.ok_or(ExerciseError::NoGoal)?;
+        let goal = Goal::read(&goal_text).map_err(ExerciseError::Goal)?;
+        let allow_text = given(&task.allow).or(embed.allow).or(file_allow);
+        let read = |text: &String| {
+            Permission::read_all(text).ok_or_else(|| ExerciseError::Allow(text.clone()))
+        };
+        let allowed = allow_text.as_ref().map(read).transpose()?;
+        let (mut host, sequel) = start.prepare(embed.at)?;
+        if let Some(region) = embed.region {
+            host.conductor.show(region);
+        }
+        let mut recording = Recording::decode(&host.conductor.take_chunk()).map_err(fails)?;
+        let segment = recording.segments.remove(0);
+        host.conductor.stop_recording();
+        Ok(Self {
+            goal_text,
+            allow_text,
+            goal,
+            allowed,
+            host,
+            saved: segment.saved,
+            prepared: segment.inputs.into_iter().filter(is_by_hand).collect(),
+            sequel,
+        })
+    }
+}
+
+/// Whether a person or a script makes this input, and not the host.
+pub(crate) const fn is_by_hand(recorded: &RecordedInput) -> bool {
+    matches!(recorded.input, ExternalInput::Act(_) | ExternalInput::Step)
+}
+
+fn fails(reason: impl std::fmt::Display) -> ExerciseError {
+    ExerciseError::Start(reason.to_string())
+}
+
+impl Embed {
+    fn read(text: &str) -> Result<Self, ExerciseError> {
+        let mut embed = Self::default();
+        for (name, value) in attributes::read(text) {
+            let wrong = || ExerciseError::Attribute {
+                name: name.clone(),
+                value: value.chars().take(80).collect(),
+            };
+            match name.as_str() {
+                "goal" => embed.goal = Some(value),
+                "allow" => embed.allow = Some(value),
+                "scenario" | "scene" => embed.scenario = Some(value),
+                "recording" => embed.recording = Some(value),
+                "link" => {
+                    let run = value.find('#').and_then(|at| run_of(&value[at..]));
+                    embed.link = Some(run.ok_or_else(wrong)?);
+                }
+                "at" => match Line::try_from(format!("run {value} s")) {
+                    Ok(Line::Run(us)) => embed.at = Some(VirtualTime::new(us)),
+                    _ => return Err(wrong()),
+                },
+                "region" => {
+                    embed.region = Some(RegionId::new(value.parse().map_err(|_| wrong())?));
+                }
+                "lesson" | "step" => return Err(ExerciseError::Lesson),
+                "disks" if value == "real" => return Err(ExerciseError::RealDisks),
+                "disks" => {}
+                name if LOOKS.contains(&name) => {}
+                name if PREFIXES.iter().any(|prefix| name.starts_with(prefix))
+                    && SettingSpec::named(name).is_err() => {}
+                _ => embed.settings.push((name, value)),
+            }
+        }
+        Ok(embed)
+    }
+
+    fn start(&self, file: Option<&File>) -> Result<Start, ExerciseError> {
+        let mut settings = protocol::scene::usual_settings();
+        for (name, value) in &self.settings {
+            let spec = SettingSpec::named(name)?;
+            spec.set(&mut settings, spec.parse(value)?)?;
+        }
+        if let Some(file) = file {
+            return file.start();
+        }
+        if let Some(run) = &self.link {
+            let recording = Recording::decode_any(run).map_err(fails)?;
+            return Ok(Start::Recorded(recording));
+        }
+        match self.recording.as_ref().or(self.scenario.as_ref()) {
+            None => Ok(Start::New(settings.validate()?)),
+            Some(name) => Scenario::named(name)
+                .map(|scene| Start::Scenario(Box::new(scene)))
+                .ok_or_else(|| ExerciseError::NeedsFile(name.clone())),
+        }
+    }
+}
+
+impl File {
+    fn start(&self) -> Result<Start, ExerciseError> {
+        // Every recording has a zero byte, and no scenario has one.
+        if self.bytes.contains(&0) {
+            let recording = Recording::decode_any(&self.bytes).map_err(fails)?;
+            return Ok(Start::Recorded(recording));
+        }
+        let scenario = Scenario::read(&self.name, &String::from_utf8_lossy(&self.bytes))?;
+        match scenario.lesson {
+            Some(_) => Err(ExerciseError::Lesson),
+            None => Ok(Start::Scenario(Box::new(scenario))),
+        }
+    }
+}
+
+impl Start {
+    /// The cluster as a student gets it, and what would go on by itself.
+    fn prepare(self, at: Option<VirtualTime>) -> Result<(Host, Option<Script>), ExerciseError> {
+        let new = |settings| {
+            let workload = None;
+            Host::start(Conductor::create(ClusterConfig { settings, workload }))
+        };
+        match self {
+            Self::New(settings) => Ok((new(settings), None)),
+            Self::Recorded(recording) => {
+                let run = Continuation::new(recording, RULE_REGISTRIES);
+                let run = run.and_then(|run| run.advance(INSTANT_MAX));
+                Ok((Host::take_over(run.map_err(fails)?.finish()), None))
+            }
+            Self::Scenario(scenario) => {
+                let mut host = new(scenario.settings(&Changes::new())?);
+                let sequel = follow(&mut host, &scenario, at).map_err(ExerciseError::Start)?;
+                Ok((host, Some(sequel)))
+            }
+        }
+    }
+}
+
+/// Carries out a scenario as an embed does (`worker/src/conductor/script.rs`): to the end of
+/// `before`, or to the instant `at`. Returns the rest.
+fn follow(host: &mut Host, scenario: &Scenario, at: Option<VirtualTime>) -> Result<Script, String> {
+    let texts = |lines: &[Line]| lines.iter().map(Line::text).collect();
+    let (first, later) = scenario.line_numbers.split_at(scenario.before.len());
+    let mut script = Script::read(texts(&scenario.before))?.numbered(first);
+    let mut after = Some(Script::sequel(texts(&scenario.after))?.numbered(later));
+    loop {
+        let frame = host.frame();
+        let next_at = host.conductor.next_at();
+        let is_there = at.is_some_and(|at| frame.now >= at && next_at.is_none_or(|next| next > at));
+        let todo = script.next(&frame);
+        let until = match (todo.map_err(|reason| script.place() + &reason)?, at) {
+            (Todo::Act(actions), _) => {
+                let mut actions = actions.into_iter();
+                let acted = actions.try_for_each(|action| host.act(action));
+                acted.map_err(|misuse| format!("{}{misuse}", script.place()))?;
+                continue;
+            }
+            (Todo::End, None) => break,
+            (Todo::End, Some(at)) => match after.take() {
+                Some(after) => {
+                    script = after;
+                    continue;
+                }
+                None => at,
+            },
+            (Todo::Pass(until), _) => at.map_or(until, |at| until.min(at)),
+        };
+        if is_there {
+            break;
+        }
+        host.open_round(until);
+        host.close_round();
+    }
+    Ok(script.followed_by(after))
+}

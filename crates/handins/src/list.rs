@@ -1,0 +1,119 @@
+//! Finds names and links in a list: lines of text, a CSV file, or cells copied from a spreadsheet.
+
+use protocol::link::START as RUN;
+use serde::{Deserialize, Serialize};
+
+/// Longer names are cut, in characters.
+const NAME_MAX: usize = 80;
+const SEPARATORS: [char; 5] = ['\t', ',', ';', '，', '；'];
+/// A first line without a link is the head of a table if it has one of these words.
+const HEADS: [&str; 4] = ["link", "links", "url", "链接"];
+
+/// One line of the list.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HandIn {
+    /// The cells before the link, or those after it if there are none. It may be empty.
+    pub name: String,
+    /// The different runs in the line, each as the fragment of an address: `#run=…`. The rest of a
+    /// link is dropped, because it could lead to any site.
+    pub runs: Vec<String>,
+}
+
+/// Reads one hand-in from each line. An empty line between others stays, so that the result still
+/// fits beside the table that the list came from.
+#[must_use]
+pub fn read_list(text: &str) -> Vec<HandIn> {
+    let text = text.trim_start_matches('\u{feff}').trim_end();
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    let mut rest = text.as_str();
+    let mut list = Vec::new();
+    while !rest.is_empty() {
+        let cells;
+        (cells, rest) = line(rest);
+        list.push(hand_in(&cells));
+    }
+    if list.first().is_some_and(is_head) {
+        list.remove(0);
+    }
+    list
+}
+
+fn is_head(first: &HandIn) -> bool {
+    let mut words = first.name.split(|sign: char| !sign.is_alphanumeric());
+    first.runs.is_empty() && words.any(|word| HEADS.contains(&word.to_lowercase().as_str()))
+}
+
+/// The cells of the first line, and the other lines. A cell in quotes can hold line breaks, so a
+/// student cannot add a line for somebody else.
+fn line(mut text: &str) -> (Vec<String>, &str) {
+    let mut cells = Vec::new();
+    loop {
+        let (cell, rest) = in_quotes(text).unwrap_or_else(|| {
+            let (cell, rest) = text.split_at(text.find(ends_cell).unwrap_or(text.len()));
+            (cell.to_owned(), rest)
+        });
+        cells.push(cell);
+        match rest.strip_prefix(SEPARATORS) {
+            Some(rest) => text = rest,
+            None => return (cells, rest.strip_prefix('\n').unwrap_or(rest)),
+        }
+    }
+}
+
+fn ends_cell(sign: char) -> bool {
+    sign == '\n' || SEPARATORS.contains(&sign)
+}
+
+/// The first cell and the rest; absent unless quotes enclose the whole cell.
+fn in_quotes(text: &str) -> Option<(String, &str)> {
+    let mut rest = text.strip_prefix('"')?;
+    let mut cell = String::new();
+    loop {
+        let (part, after) = rest.split_once('"')?;
+        cell.push_str(part);
+        match after.strip_prefix('"') {
+            Some(after) => rest = after,
+            None => {
+                return after
+                    .chars()
+                    .next()
+                    .is_none_or(ends_cell)
+                    .then_some((cell, after));
+            }
+        }
+        cell.push('"');
+    }
+}
+
+fn hand_in(cells: &[String]) -> HandIn {
+    let cells = cells.iter().map(|cell| cell.trim());
+    let cells: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
+    let text = cells.join(", ");
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let is_link = |word: &&str| word.contains("://") || word.contains(RUN);
+    let name = match words.iter().position(is_link) {
+        Some(0) => words.rsplit(is_link).next().unwrap_or_default(),
+        Some(first) => &words[..first],
+        None => &words,
+    };
+    let name = name.join(" ");
+    let name = name.trim_end_matches([',', ':']).chars().take(NAME_MAX);
+    let is_base64 = |sign: char| sign.is_ascii_alphanumeric() || sign == '-' || sign == '_';
+    let mut runs = Vec::new();
+    for rest in text.split(RUN).skip(1) {
+        let run = rest.split(|sign| !is_base64(sign)).next();
+        runs.push(format!("{RUN}{}", run.unwrap_or_default()));
+    }
+    runs.dedup();
+    HandIn {
+        name: printable(&name.collect::<String>()),
+        runs,
+    }
+}
+
+/// The text without signs that move the cursor of a terminal, or turn the writing around.
+pub(crate) fn printable(text: &str) -> String {
+    let turns = |sign| matches!(sign, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let breaks = |sign: char| sign.is_control() || matches!(sign, '\u{2028}' | '\u{2029}');
+    text.replace(|sign| breaks(sign) || turns(sign), " ")
+}
