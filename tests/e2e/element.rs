@@ -79,7 +79,7 @@ const NOTE_READY: &str = "<script>
 const RECORDING: &[u8] = include_bytes!("../fixtures/run.recording");
 
 /// Opens a course page on another origin with this body.
-async fn course(bench: &Bench, body: &str, options: &Options) -> Result<(Server, Page)> {
+pub(crate) async fn course(bench: &Bench, body: &str, options: &Options) -> Result<(Server, Page)> {
     let script = bench.server.url("/embed.js");
     let html = format!(
         "<!doctype html><title>Course</title><script src=\"{script}\" defer></script>{body}"

@@ -14,6 +14,7 @@ mod examples;
 mod figures;
 mod finder;
 mod forms;
+mod handins;
 mod hands;
 mod keyboard;
 mod lecturers;

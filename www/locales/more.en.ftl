@@ -901,6 +901,7 @@ own-log-run = Watch your run
 own-log-back = Back to your log
 own-log-watch = Watch such a bug in our Raft
 own-log-finder = Find out why the test failed
+lessons-handins = For lecturers: check hand-ins
 lessons-find = Find the line
 lessons-find-more = The run of a Raft in Go with one wrong line
 finder-explained = Paste an error line or the whole output, or describe what happens. The text stays in this browser.

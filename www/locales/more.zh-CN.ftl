@@ -878,6 +878,7 @@ own-log-run = 观看你的运行
 own-log-back = 回到你的日志
 own-log-watch = 在我们的 Raft 里看这类 bug
 own-log-finder = 查找测试失败的原因
+lessons-handins = 教师：检查作业
 lessons-find = 找出那一行
 lessons-find-more = 一个有一行错误的 Go 版 Raft 的运行
 finder-explained = 粘贴一行错误或全部输出，也可以描述现象。文本只留在此浏览器中。

@@ -5,7 +5,7 @@
 //! `cargo xtask figures` finds them.
 
 mod core;
-mod embed;
+mod page;
 mod program;
 mod sim;
 mod store;
@@ -19,7 +19,7 @@ use crate::steps::Steps;
 /// Options of `bench`.
 #[derive(Debug, Args)]
 pub(crate) struct Bench {
-    /// What to measure: `core`, `embed`, `sim` or `store`.
+    /// What to measure: `core`, `embed`, `handins`, `sim` or `store`.
     name: String,
     /// Rounds of each case. The result is their median.
     #[arg(long, default_value_t = 7, value_parser = clap::value_parser!(u32).range(5..))]
@@ -30,9 +30,10 @@ pub(crate) struct Bench {
 type Make = fn(&Bench, &mut Steps) -> Result<Vec<Figure>>;
 
 /// Everything that can be measured.
-const BENCHES: [(&str, Make); 4] = [
+const BENCHES: [(&str, Make); 5] = [
     ("core", core::run),
-    ("embed", embed::run),
+    ("embed", page::embed),
+    ("handins", page::handins),
     ("sim", sim::run),
     ("store", store::run),
 ];
@@ -102,7 +103,7 @@ mod tests {
     fn an_unknown_name_is_an_error_that_lists_the_names() {
         let error = find("cores").expect_err("there is none").to_string();
         assert!(
-            error.contains("`cores`") && error.ends_with("core, embed, sim, store"),
+            error.contains("`cores`") && error.ends_with("core, embed, handins, sim, store"),
             "{error}"
         );
         assert!(find("core").is_ok());

@@ -168,6 +168,7 @@ fn locales(folder: &Path) -> Result<Vec<String>> {
 /// The classes in the style sheets that neither the page nor its scripts use.
 fn styles(root: &Path) -> Result<Vec<String>> {
     let mut users = read(&root.join("index.html"))? + &read(&root.join("www/icons.svg"))?;
+    users += &read(&root.join("www/handins.html"))?;
     for file in sources(root)? {
         let folders = ["crates/app", "crates/app-logic", "crates/own-raft-page"];
         if folders.iter().any(|one| file.starts_with(root.join(one))) {

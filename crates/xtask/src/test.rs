@@ -29,12 +29,14 @@ const SECOND_TRIES_MAX: usize = 3;
 
 /// End-to-end tests of what the page says and computes. Browsers cannot differ in them, so Firefox
 /// does without.
-const ONLY_IN_CHROMIUM: [&str; 20] = [
+const ONLY_IN_CHROMIUM: [&str; 22] = [
     "checks::",
     "course::",
     "figures::",
     "finder::",
     "forms::",
+    "handins::honest_links",
+    "handins::many_different_runs",
     "hands::",
     "lessons::",
     "links::",

@@ -19,16 +19,19 @@ const NAME: &str = "files.json";
 /// The page itself. Some hosts redirect from this name to the folder.
 const PAGE: &str = "index.html";
 /// Files that only course pages with their embeds, tests, and browsers themselves load, or that
-/// belong to *Run your own Raft*.
-const OTHERS: [&str; 9] = [
+/// belong to *Run your own Raft* or to *Check hand-ins*.
+const OTHERS: [&str; 12] = [
+    "base.css",
     "continued",
     "embed.",
     "examples/",
+    "handins.",
     "hooks",
     "offline.js",
     "own-raft",
     "raftkit.go",
     "runner",
+    "tokens.css",
     "trace",
 ];
 

@@ -1,0 +1,308 @@
+//! Tests of the page *Check hand-ins*, with links from real embeds.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Result, ensure};
+use mutants::RULE_REGISTRIES;
+use scenario::Scenario;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tests::harness::{Bench, Options, PATIENCE, Page, beside, by, until};
+
+use crate::{
+    element::course,
+    figures::{Measured, measure, write, writing_time},
+    own_raft::says,
+    screens,
+};
+
+/// Replaces the embed by the element `a[0]`, and asks it for the lines `a[1]`. Returns what it says
+/// of its goal, with the link of that event; or the link that the last line asks for.
+const SOLVE: &str = "
+    document.querySelector('raft-playground').outerHTML = a[0];
+    const cluster = document.querySelector('raft-playground');
+    const decided = new Promise((resolve) => cluster.addEventListener('goal', resolve));
+    let link = null;
+    for (const line of a[1]) {
+        if (line === 'wait') await new Promise((resolve) => setTimeout(resolve, 30));
+        else link = await cluster.ask(line);
+    }
+    if (typeof link === 'string') return { link };
+    const { detail } = await decided;
+    return { link: await detail.link(), reached: detail.reached, time: detail.time };";
+
+const AWAIT_READY: &str = "
+    window.ready = new Promise((resolve) => addEventListener('ready', resolve, true));";
+const LINK_AFTER_RESET: &str = "
+    const { target } = await window.ready;
+    await target.ask('crash S1');
+    return await target.ask('link');";
+
+/// Fills the fields `a[0]`, and drops the files `a[1]`.
+const FILL: &str = "
+    for (const [id, text] of Object.entries(a[0])) document.getElementById(id).value = text;
+    const dataTransfer = new DataTransfer();
+    for (const [name, text] of Object.entries(a[1])) dataTransfer.items.add(new File([text], name));
+    dispatchEvent(new DragEvent('drop', { dataTransfer, cancelable: true }));";
+
+/// The cells of the table, once it is complete.
+const ROWS: &str = "
+    const [result, error] = ['result', 'error'].map((id) => document.getElementById(id));
+    if (!error.hidden) throw new Error(error.textContent);
+    if (result.hidden || result.dataset.state !== 'done') return null;
+    const rows = [...document.getElementById('rows').rows];
+    return rows.map((row) => [...row.cells].map((cell) => cell.textContent.trim()));";
+
+#[derive(Debug, Deserialize)]
+struct Solved {
+    link: String,
+    reached: Option<bool>,
+    /// In virtual seconds.
+    time: Option<f64>,
+}
+
+async fn solve(page: &Page, element: &str, lines: &[&str]) -> Result<Solved> {
+    page.task(SOLVE, &[json!(element), json!(lines)]).await
+}
+
+async fn open(bench: &Bench, page: &Page, query: &str) -> Result<()> {
+    let url = bench.server.url(&format!("/handins.html?{query}"));
+    Ok(page.session.driver.goto(url).await?)
+}
+
+async fn fill(page: &Page, fields: Value, files: Value) -> Result<()> {
+    page.task::<Value>(FILL, &[fields, files]).await.map(drop)
+}
+
+/// Presses the button, and returns the cells of each row.
+async fn check(page: &Page, limit: Duration) -> Result<Vec<Vec<String>>> {
+    page.click(&by("check")).await?;
+    until("all links are checked", limit, || page.script(ROWS, &[])).await
+}
+
+fn column(rows: &[Vec<String>], nth: usize) -> Vec<&str> {
+    rows.iter().map(|cells| cells[nth].as_str()).collect()
+}
+
+#[tokio::test]
+async fn an_exercise_is_solved_handed_in_and_checked() -> Result<()> {
+    const FILE: &str = include_str!("../../www/examples/week5.toml");
+    const CUT: &str = "partition S1 S2 | S3 S4 S5";
+    beside(|bench| async move {
+        let (_outer, page) = course(&bench, "<raft-playground>", &Options::default()).await?;
+        let file = bench.server.url("/examples/week5.toml");
+        let element = format!("<raft-playground scenario=\"{file}\"></raft-playground>");
+        let lines = [CUT, "pause", "step", "wait", "campaign S4", "play"];
+        let ada = solve(&page, &element, &lines).await?;
+        let bob = solve(&page, &element, &["campaign S2", "leads(S2)", "link"]).await?;
+        // She has changed the element in her browser.
+        let free = element.replace("scenario", "allow='pause partition campaign' scenario");
+        let eve = solve(&page, &free, &["pause S2", CUT, "campaign S4"]).await?;
+        ensure!((ada.reached, eve.reached) == (Some(true), Some(true)));
+
+        open(&bench, &page, "hooks=1&lang=en").await?;
+        let (good, cut) = (&ada.link, &ada.link[..100]);
+        let (bob, eve) = (&bob.link, &eve.link);
+        let list = format!("Ada\t{good}\nBob\t{bob}\nEve\t{eve}\n=Cut\t{cut}\nCopy\t{good}");
+        fill(&page, json!({ "list": list, "embed": element }), json!({})).await?;
+        page.click(&by("check")).await?;
+        says(&page, "error", "Choose that file").await?;
+        screens::check(&page, bench.kind, "the list of hand-ins").await?;
+        fill(&page, json!({}), json!({ "week5.toml": FILE })).await?;
+        says(&page, "file-name", "week5.toml").await?;
+        let rows = check(&page, PATIENCE).await?;
+        let verdicts = [
+            "Reached",
+            "Not reached",
+            "Does not count",
+            "Not checked",
+            "Reached",
+        ];
+        ensure!(column(&rows, 1) == verdicts, "{rows:?}");
+        let at: f64 = rows[0][2].trim_end_matches(" s").parse()?;
+        ensure!(ada.time.is_some_and(|time| at <= time), "{rows:?} {ada:?}");
+        for (nth, words) in [(0, "as Copy"), (1, "without leads(S1)"), (2, "pause S2")] {
+            ensure!(rows[nth][3].contains(words), "{rows:?}");
+        }
+        ensure!(page.text(&by("summary")).await? == "2 of 5 reached the goal");
+        screens::check(&page, bench.kind, "checked hand-ins").await?;
+
+        let listen = "navigator.clipboard.writeText = async (text) => { window.copied = text; };";
+        page.script::<Value>(listen, &[]).await?;
+        page.click(&by("copy")).await?;
+        let copied: String = page.script("return window.copied", &[]).await?;
+        ensure!(copied.contains("\n'=Cut\tNot checked\t\t"), "{copied}");
+
+        let here = "document.querySelector('[data-testid=open]').target = '_self'";
+        page.script::<Value>(here, &[]).await?;
+        page.click(&by("open")).await?;
+        page.find(&by("past")).await?;
+        for store in ["1", "4"] {
+            let leader = by("store").with("store", store).with("role", "leader");
+            page.find(&leader).await?;
+        }
+
+        page.session
+            .driver
+            .goto(bench.address("&lesson=who-leads"))
+            .await?;
+        page.opened().await?;
+        page.click(&by("lessons-open")).await?;
+        page.click(&by("handins")).await?;
+        page.find(&by("check")).await.map(drop)
+    })
+    .await
+}
+
+/// Faults that decide which writes reach a disk.
+const FAULTS: [&str; 19] = [
+    "speed 10",
+    "workload per_second = 50",
+    "leaders = 1",
+    "fill S2",
+    "run 300 ms",
+    "crash S2",
+    "restart S2",
+    "clear S2",
+    "stall S3",
+    "crash-after-append S1",
+    "crash-before-vote S4",
+    "campaign S5",
+    "pause",
+    "step",
+    "step",
+    "crash S3",
+    "play",
+    "run 1 s",
+    "link",
+];
+
+/// The check has a host of its own, which must do what the worker of an embed does.
+#[tokio::test]
+async fn honest_links_of_all_kinds_are_runs_of_their_exercise() -> Result<()> {
+    beside(|bench| async move {
+        let (_outer, page) = course(&bench, "<raft-playground>", &Options::default()).await?;
+        let after = ["speed 1", "leads(S5)", "run 500 ms", "link"];
+        let stepped = [
+            "step",
+            "wait",
+            "step",
+            "wait",
+            "speed 1",
+            "play",
+            "leads(S5)",
+            "link",
+        ];
+        let back = [
+            "speed 10", "crash S1", "run 2 s", "go 1", "wait", "link 1.5",
+        ];
+        let write = ["leaders = 1", "pause", "put a = 1"];
+        let write = [
+            &write[..],
+            &["step"; 25],
+            &["wait", "play", "op(1) = done", "link"],
+        ]
+        .concat();
+        let exercises: [(&str, &[&str]); 5] = [
+            ("seed=3", &FAULTS),
+            ("scenario=figure-8 allow=none", &after),
+            ("scenario=figure-8 allow=none at=0.5 paused", &stepped),
+            ("stores=3 allow=crash", &back),
+            ("stores=3 allow=client", &write),
+        ];
+        let mut links = Vec::new();
+        for (attributes, lines) in exercises {
+            let element = format!("<raft-playground {attributes}></raft-playground>");
+            let link = solve(&page, &element, lines).await?.link;
+            links.push((element, link));
+        }
+        let element = format!(
+            "<raft-playground link=\"{}\"></raft-playground>",
+            links[3].1
+        );
+        let continued = solve(&page, &element, &["put a = 1", "run 100 ms", "link"]).await?;
+        links.push((element, continued.link));
+        let element = "<raft-playground scenario=minority allow=crash></raft-playground>";
+        solve(&page, element, &["crash S1", "link"]).await?;
+        page.task::<Value>(AWAIT_READY, &[]).await?;
+        page.session.driver.enter_frame(0).await?;
+        page.click(&by("do-reset")).await?;
+        page.click(&by("confirm-yes")).await?;
+        page.session.driver.enter_default_frame().await?;
+        let link = page.task(LINK_AFTER_RESET, &[]).await?;
+        links.push((element.to_owned(), link));
+        open(&bench, &page, "lang=en").await?;
+        for (embed, list) in links {
+            let fields = json!({ "list": list, "embed": embed, "goal": "regions = 99" });
+            fill(&page, fields, json!({})).await?;
+            let rows = check(&page, PATIENCE).await?;
+            ensure!(column(&rows, 1) == ["Not reached"], "{embed}: {rows:?}");
+            page.click(&by("change")).await?;
+        }
+        Ok(())
+    })
+    .await
+}
+
+/// Five stores and a scheduler. No run reaches the goal, so each one is judged to its end.
+const WEEK: &str = "settings = { scheduler = 'on' }
+    goal = 'leads(S3, term >= 99); always up(S5)'
+    allow = 'crash restart client bugs'
+    before = ['campaign S1', 'leads(S1)'";
+
+/// A run of so many seconds with a crash of the leader, a restart and five writes.
+fn different_run(nth: u64, seconds: u64) -> Result<String> {
+    // The simulator, unlike an embed, can lose a write that is open at the crash.
+    let calm = 100 + nth;
+    let mut lines = format!("'run {calm} ms', 'crash S1', 'leaders = 1', 'restart S1'");
+    for key in 0..5 {
+        lines += &format!(", 'run {} ms', 'put k{key} = {nth}'", seconds * 200);
+    }
+    line(nth, &lines)
+}
+
+/// A store panics in this run, which ends the worker that checks it.
+const PANICS: &str = "'run 100 ms', 'inject missing_term_is_fatal into S2', 'crash S2',
+    'put a = 1', 'op(1) = done', 'restart S2', 'put b = 2', 'stopped(S2)'";
+
+/// The line of the list for a student who does these lines.
+fn line(nth: u64, lines: &str) -> Result<String> {
+    let scenario = Scenario::read("a run", &format!("{WEEK}, {lines}]"))?;
+    let (recording, _) = scenario::run(&scenario, RULE_REGISTRIES, |_| ())?;
+    let fragment = protocol::link::fragment(&recording.encode_link());
+    Ok(format!("Student {nth},https://course.example/{fragment}\n"))
+}
+
+/// `cargo xtask bench handins` measures with 200 runs of a minute.
+#[tokio::test]
+async fn many_different_runs_are_checked_in_the_order_of_a_dropped_list() -> Result<()> {
+    let (count, seconds) = writing_time().map_or((6, 1), |_| (200, 60));
+    let list = (1..=count).map(|nth| different_run(nth, seconds));
+    let list: String = [line(0, PANICS)]
+        .into_iter()
+        .chain(list)
+        .collect::<Result<_>>()?;
+    measure(|bench| async move {
+        let page = Page::new(bench.browser(&Options::default()).await?, "");
+        open(&bench, &page, "lang=zh").await?;
+        let files = json!({ "list.csv": list, "week5.toml": format!("{WEEK}]") });
+        fill(&page, json!({}), files).await?;
+        says(&page, "file-name", "week5.toml").await?;
+        let begun = Instant::now();
+        let rows = check(&page, 20 * PATIENCE).await?;
+        let taken = begun.elapsed().as_secs_f64();
+        let names: Vec<String> = (0..=count).map(|nth| format!("Student {nth}")).collect();
+        ensure!(column(&rows, 0) == names, "{rows:?}");
+        let is_missed = |cells: &Vec<String>| cells[1] == "未达到" && !cells[3].contains("相同");
+        ensure!(rows[0][3].contains("panic"), "{rows:?}");
+        ensure!(rows[1..].iter().all(is_missed), "{rows:?}");
+        match writing_time() {
+            Some(_) => {
+                let figure = Measured::new("200 hand-ins of a minute", taken, "s");
+                write(&bench, "-handins", &[figure])
+            }
+            None => screens::check(&page, bench.kind, "hand-ins in Chinese").await,
+        }
+    })
+    .await
+}
