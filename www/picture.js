@@ -18,7 +18,9 @@
     });
     const tools = ".head-tools, .past-bar, .heal, .dk-head .btn, .dk-head .ib";
     copy.querySelectorAll(tools).forEach((tool) => tool.remove());
-    const rules = [...document.styleSheets].flatMap((sheet) => [...sheet.cssRules]);
+    // A sandboxed frame may not read linked styles.
+    const sheets = [...document.styleSheets].filter((sheet) => !sheet.href || origin !== "null");
+    const rules = sheets.flatMap((sheet) => [...sheet.cssRules]);
     const css = rules.map((rule) => rule.cssText).join("\n");
     const sprite = document.querySelector(".sprite").cloneNode(true);
     const page = document.createElement("div");

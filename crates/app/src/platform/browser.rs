@@ -255,6 +255,13 @@ pub fn mark(name: &str, value: &str) {
     }
 }
 
+/// Fetches the styles that the first picture does not need: the disabled links of `index.html`.
+pub fn enable_styles() {
+    while let Ok(Some(link)) = document().query_selector("link[disabled]") {
+        let _ = link.remove_attribute("disabled");
+    }
+}
+
 /// Applies `theme` to the document.
 pub fn apply_theme(theme: Theme) {
     mark("data-theme", theme.name());

@@ -287,6 +287,7 @@ impl Component for App {
         self.tell_time();
         if !self.has_more && (self.state.frame.is_some() || self.state.phase.is_final()) {
             self.has_more = true;
+            browser::enable_styles();
             fetch_texts("more", self.words.lang, ctx, AppMsg::More);
         }
     }
