@@ -66,7 +66,7 @@ async fn solve(page: &Page, element: &str, lines: &[&str]) -> Result<Solved> {
 }
 
 async fn open(bench: &Bench, page: &Page, query: &str) -> Result<()> {
-    let url = bench.server.url(&format!("/handins.html?{query}"));
+    let url = format!("{}?{query}", crate::lecturers::address(bench, 2));
     Ok(page.session.driver.goto(url).await?)
 }
 

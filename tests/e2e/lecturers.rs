@@ -68,10 +68,15 @@ async fn visit(bench: &Bench, address: &str) -> Result<Page> {
     Ok(page)
 }
 
-/// Opens the `nth` address of the manual.
-async fn visit_snippet(bench: &Bench, nth: usize, course: &Server) -> Result<Page> {
+/// The `nth` address of the manual, counted from 0.
+pub(crate) fn address(bench: &Bench, nth: usize) -> String {
     let address = snippets("text")[nth].trim();
-    let address = address.replace(PLAYGROUND, &bench.server.url("/"));
+    address.replace(PLAYGROUND, &bench.server.url("/"))
+}
+
+/// Opens that address, with the files of `course`.
+async fn visit_snippet(bench: &Bench, nth: usize, course: &Server) -> Result<Page> {
+    let address = address(bench, nth);
     // The cluster behind it is not shared with other tests, and needs only one worker.
     let own = format!("&cluster={}&disks=simulated&welcome=0", bench.cluster("c"));
     visit(
