@@ -1,6 +1,6 @@
 //! Runs the commands for voters, crashes, links, clocks, workloads and branches as the registry
-//! lists them: in simulated and live clusters, and in an embed. Then replays the run, and writes it
-//! as a scenario.
+//! lists them: in simulated and live clusters, in an embed, and by touch. Then replays the run, and
+//! writes it as a scenario.
 
 use anyhow::{Result, ensure};
 use app_logic::{
@@ -16,10 +16,14 @@ use cluster::{
 };
 use mutants::RULE_REGISTRIES;
 use scenario::Scenario;
-use tests::harness::{PATIENCE, Page, beside, by, until};
+use serde_json::{Value, json};
+use tests::harness::{PATIENCE, Page, Selector, beside, by, until};
 use types::{frame::Frame, id::StoreId, permission::PERMISSIONS};
 
-use crate::rows::{at, follower, press};
+use crate::{
+    rows::{at, follower, press},
+    screens::resize,
+};
 
 /// In an order in which each can be done, and none lets the store crash.
 fn commands(store: StoreId) -> Vec<Command> {
@@ -40,14 +44,49 @@ async fn actions(page: &Page) -> Result<usize> {
 
 /// Runs a command from the search.
 async fn run(page: &Page, command: Command) -> Result<()> {
+    press(page, "/").await?;
+    page.click(&search(page, command).await?).await
+}
+
+/// Types a command into the open search, and returns its row.
+async fn search(page: &Page, command: Command) -> Result<Selector> {
     let id = command.id();
     let typed = match command.store() {
         None => id.to_owned(),
         Some(store) => format!("{id} {store}"),
     };
-    press(page, "/").await?;
     page.fill(&by("search-text"), &typed).await?;
-    page.click(&by("search-hit").with("hit", id)).await
+    Ok(by("search-hit").with("hit", id))
+}
+
+/// Touches the middle of an element with a finger, once nothing covers it.
+async fn tap(page: &Page, selector: &Selector) -> Result<()> {
+    const MIDDLE: &str = "const element = document.querySelector(arguments[0]);
+        if (!element) return null;
+        element.scrollIntoView({ block: 'nearest' });
+        const box = element.getBoundingClientRect();
+        const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
+        return element.contains(document.elementFromPoint(x, y)) ? { x, y } : null;";
+    let with = [json!(selector.to_string())];
+    let middle = || page.script::<Option<Value>>(MIDDLE, &with);
+    let point = until(format!("{selector} can be touched"), PATIENCE, middle).await?;
+    let touch = async |kind, points| {
+        let touch = json!({ "type": kind, "touchPoints": points });
+        let browser = page.session.driver.cdp();
+        browser.send_raw("Input.dispatchTouchEvent", touch).await
+    };
+    touch("touchStart", json!([point])).await?;
+    touch("touchEnd", json!([])).await?;
+    Ok(())
+}
+
+async fn is_recorded(page: &Page, command: Command, before: usize) -> Result<()> {
+    until(
+        format!("{} is recorded", command.id()),
+        PATIENCE,
+        || async { Ok((actions(page).await? > before).then_some(())) },
+    )
+    .await
 }
 
 /// Takes a follower out with joint consensus. The command only begins the choice on the stage.
@@ -82,18 +121,15 @@ async fn continues(page: &Page) -> Result<()> {
     Ok(())
 }
 
-async fn runs_each_command(page: &Page) -> Result<()> {
+async fn runs_each_command(page: &Page, is_live: bool) -> Result<()> {
     page.put("key", "1").await?;
     changes_voters(page).await?;
     let store = follower(page).await?;
     page.pause().await?;
     for command in commands(store) {
-        let (id, before) = (command.id(), actions(page).await?);
+        let before = actions(page).await?;
         run(page, command).await?;
-        until(format!("{id} is recorded"), PATIENCE, || async {
-            Ok((actions(page).await? > before).then_some(()))
-        })
-        .await?;
+        is_recorded(page, command, before).await?;
     }
     page.play().await?;
     page.put("key", "2").await?;
@@ -101,7 +137,11 @@ async fn runs_each_command(page: &Page) -> Result<()> {
     let text = scenario::write(&recording, RULE_REGISTRIES);
     ensure!(!text.contains("No line says this"), "{text}");
     ensure!(text.contains("change R1 to"), "{text}");
-    Scenario::read("written", &text)?;
+    let written = Scenario::read("written", &text)?;
+    // Real disks take other times than those of a scenario.
+    if !is_live {
+        scenario::run(&written, RULE_REGISTRIES, |_| ())?;
+    }
     let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
     playback.go(Goal::Time(playback.span().1))?;
     ensure!(playback.is_true(), "the replay is another run");
@@ -110,12 +150,12 @@ async fn runs_each_command(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn each_command_works_in_a_simulated_cluster() -> Result<()> {
-    beside(|bench| async move { runs_each_command(&bench.page("").await?).await }).await
+    beside(|bench| async move { runs_each_command(&bench.page("").await?, false).await }).await
 }
 
 #[tokio::test]
 async fn each_command_works_in_a_live_cluster() -> Result<()> {
-    beside(|bench| async move { runs_each_command(&bench.live_page("").await?).await }).await
+    beside(|bench| async move { runs_each_command(&bench.live_page("").await?, true).await }).await
 }
 
 #[tokio::test]
@@ -126,7 +166,43 @@ async fn each_command_works_in_an_embed_that_allows_what_the_registry_names() ->
         let needed = PERMISSIONS.into_iter().filter(|(_, one)| is_needed(*one));
         let words: Vec<&str> = needed.map(|(word, _)| word).collect();
         let query = format!("&embed=1&allow={}", words.join("+"));
-        runs_each_command(&bench.page(&query).await?).await
+        runs_each_command(&bench.page(&query).await?, false).await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn each_command_works_by_touch_on_a_telephone() -> Result<()> {
+    beside(|bench| async move {
+        let page = &bench.page("").await?;
+        let store = follower(page).await?;
+        page.pause().await?;
+        resize(page, (390, 844)).await?;
+        page.data_is(&by("app"), "layout", "mobile").await?;
+        let run = async |command| {
+            tap(page, &by("search-open")).await?;
+            tap(page, &search(page, command).await?).await
+        };
+        let before = actions(page).await?;
+        run(CHANGE_VOTERS.command()).await?;
+        tap(page, &at(store)).await?;
+        tap(page, &by("voters-apply")).await?;
+        is_recorded(page, CHANGE_VOTERS.command(), before).await?;
+        page.pause().await?;
+        for command in commands(store) {
+            let before = actions(page).await?;
+            run(command).await?;
+            is_recorded(page, command, before).await?;
+        }
+        run(STEP_BACK.command()).await?;
+        page.data_is(&by("past"), "moving", "false").await?;
+        run(CONTINUE.command()).await?;
+        until("a branch is open", PATIENCE, || async {
+            let address = page.session.driver.current_url().await?;
+            Ok(address.as_str().contains("cluster=branch-").then_some(()))
+        })
+        .await?;
+        resize(page, (1440, 900)).await
     })
     .await
 }

@@ -65,7 +65,7 @@ const STILL: &str = "const style = document.createElement('style');
 /// Slow messages, so that there is always one to select.
 const SLOW: &str = "&theme=light&latency_ms_min=60&latency_ms_max=90";
 
-async fn resize(page: &Page, (width, height): (u32, u32)) -> Result<()> {
+pub(crate) async fn resize(page: &Page, (width, height): (u32, u32)) -> Result<()> {
     let metrics = json!({
         "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 720,
     });

@@ -107,7 +107,7 @@ struct Embed {
 
 /// How an exercise begins.
 enum Start {
-    New(Settings),
+    New(Box<Settings>),
     Scenario(Box<Scenario>),
     Recorded(Recording),
 }
@@ -213,7 +213,7 @@ impl Embed {
             return Ok(Start::Recorded(recording));
         }
         match self.recording.as_ref().or(self.scenario.as_ref()) {
-            None => Ok(Start::New(settings.validate()?)),
+            None => Ok(Start::New(Box::new(settings.validate()?))),
             Some(name) => Scenario::named(name)
                 .map(|scene| Start::Scenario(Box::new(scene)))
                 .ok_or_else(|| ExerciseError::NeedsFile(name.clone())),
@@ -244,7 +244,7 @@ impl Start {
             Host::start(Conductor::create(ClusterConfig { settings, workload }))
         };
         match self {
-            Self::New(settings) => Ok((new(settings), None)),
+            Self::New(settings) => Ok((new(*settings), None)),
             Self::Recorded(recording) => {
                 let run = Continuation::new(recording, RULE_REGISTRIES);
                 let run = run.and_then(|run| run.advance(INSTANT_MAX));
