@@ -30,6 +30,7 @@ struct Page {
     is_running: bool,
     real_ms: u64,
     view: Option<LessonView>,
+    refusal: Option<String>,
 }
 
 impl Page {
@@ -49,6 +50,7 @@ impl Page {
             is_running: false,
             real_ms: 0,
             view: None,
+            refusal: None,
         };
         page.carry_out(begin);
         page
@@ -68,7 +70,7 @@ impl Page {
         for reaction in reactions {
             match reaction {
                 Reaction::Show(view) => self.view = Some(*view),
-                Reaction::Refuse(reason) => panic!("{reason}"),
+                Reaction::Refuse(reason) => self.refusal = Some(reason),
                 Reaction::Tell(message) => self.send(*message),
             }
         }
@@ -356,6 +358,8 @@ fn a_step_that_the_script_cannot_reach_is_late_and_can_be_started_again() {
     assert_ne!(text, never);
     let mut page = Page::open_text((file, never), 0);
     page.wait(is_late);
+    let refusal = page.refusal.take().expect("the line is named");
+    assert!(refusal.contains("leads(S2)"), "{refusal}");
     page.press(Press::Go(0));
     assert_eq!(page.view().state, StepState::Preparing);
     page.wait(is_late);
