@@ -68,19 +68,18 @@ pub static ONE_WAY: LinkCommand = LinkCommand {
     })
 };
 
-/// Lets links follow the settings again.
+/// Lets links follow the settings again, in both directions.
 pub static USUAL_LINK: LinkCommand = LinkCommand {
     id: "usual-link",
     allowed_by: Some(Permission::Messages),
     icon: "heal",
     label: "link-usual",
-    ..Definition::new(|state, links| {
-        let mut ways = state.ways(links).into_iter();
-        match ways.any(|way| state.own_plan(way).is_some()) {
-            true => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None))),
-            false => Err(DisabledReason::LinkIsSo),
-        }
-    })
+    ..Definition::new(
+        |state, links| match state.change_links(links, None).is_empty() {
+            true => Err(DisabledReason::LinkIsSo),
+            false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None))),
+        },
+    )
 };
 
 /// Opens the menu of all links of a store.
@@ -158,5 +157,7 @@ mod tests {
         let ways = vec![(S2, S1)];
         assert_eq!(acts(&mut state, one_way.clone()), [Action::Block { ways }]);
         assert_eq!(acts(&mut state, one_way), []);
+        let usual = Msg::Run(USUAL_LINK.on(Links::One(S1, S2)));
+        assert_eq!(acts(&mut state, usual), [Action::Block { ways: vec![] }]);
     }
 }

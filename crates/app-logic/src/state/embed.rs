@@ -277,6 +277,8 @@ pub struct Host {
     /// Whether the cluster is in the situation that the address names, so that requests and
     /// reports make sense.
     pub(crate) is_ready: bool,
+    /// Whether the page around the embed is still to hear that. It does with the first frame.
+    pub(crate) owes_ready: bool,
     /// Whether the goal was reached, or missed; absent before that.
     pub is_reached: Option<bool>,
 }

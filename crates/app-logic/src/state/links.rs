@@ -125,6 +125,19 @@ impl State {
             };
             (plan != self.plan(way)).then_some(action)
         };
-        self.ways(links).into_iter().filter_map(changed).collect()
+        let ways = self.ways(links);
+        let unblock = change.is_none().then(|| self.unblock(&ways)).flatten();
+        ways.into_iter()
+            .filter_map(changed)
+            .chain(unblock)
+            .collect()
+    }
+
+    /// Undoes *One way* on these links; absent if nothing is blocked there, or must stay so.
+    fn unblock(&self, links: &[Way]) -> Option<Action> {
+        let mut ways = self.blocked().to_vec();
+        ways.retain(|&(from, to)| !links.contains(&(from, to)) && !links.contains(&(to, from)));
+        let is_changed = ways.len() < self.blocked().len();
+        Some(Action::Block { ways }).filter(|action| is_changed && self.allows(action))
     }
 }

@@ -273,12 +273,14 @@ impl State {
                 .retain(|told| !matches!(told.what, PageNotice::Waits(_)));
         }
         self.follow_stores();
+        let mut effects = Vec::from_iter(self.report_ready());
         let is_film = !self.setup.is_continued();
         if let Some(run) = self.setup.run.take_if(|_| is_film) {
-            return self.open_run(run);
+            effects.extend(self.open_run(run));
+            return effects;
         }
         let recording = self.setup.options.recording.take_if(|_| is_film);
-        let mut effects = self.rest_for_own_raft();
+        effects.extend(self.rest_for_own_raft());
         effects.extend(self.begin_test());
         effects.extend(self.fetch_named_file());
         if let Some(address) = recording {

@@ -176,8 +176,15 @@ impl State {
     fn get_ready(&mut self) -> Option<Effect> {
         self.host.told.clear();
         let was_ready = std::mem::replace(&mut self.host.is_ready, true);
-        let is_new = self.setup.embed && !was_ready;
-        is_new.then(|| Effect::Tell(self.event("ready", "{}")))
+        self.host.owes_ready |= self.setup.embed && !was_ready;
+        self.report_ready()
+    }
+
+    /// Waits for a frame, because without one the state has no stores.
+    pub(super) fn report_ready(&mut self) -> Option<Effect> {
+        let can = self.host.is_ready && self.frame.is_some();
+        let is_due = can && std::mem::take(&mut self.host.owes_ready);
+        is_due.then(|| Effect::Tell(self.event("ready", "{}")))
     }
 
     /// Pauses virtual time while nobody can see the embed.
@@ -486,6 +493,18 @@ mod tests {
             assert_eq!(state.notices.len(), usize::from(!is_there));
             assert_eq!(runs(effects).last(), Some(&Run::Play));
         }
+    }
+
+    #[test]
+    fn an_embed_is_ready_when_it_knows_its_stores() {
+        let mut state = page(frame(1_000));
+        state.setup.embed = true;
+        let first = state.frame.take();
+        let tells = |effect: &Effect| matches!(effect, Effect::Tell(_));
+        assert!(!state.begin_embed().iter().any(tells));
+        state.frame = first;
+        assert!(state.report_ready().as_ref().is_some_and(tells));
+        assert_eq!(state.report_ready(), None);
     }
 
     #[test]
