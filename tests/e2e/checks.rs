@@ -12,6 +12,7 @@ use types::frame::{Frame, StoreFrame};
 use types::id::StoreId;
 use types::store::{AdminCommand, AdminRequest, Command};
 use types::verdict::{HistoryVerdict, Invariant};
+use types::workload::Workload;
 
 /// An injected bug must be reported within this time.
 const NAMED: Duration = Duration::from_secs(60);
@@ -243,6 +244,33 @@ async fn what_the_pages_client_sees_is_judged_by_the_replay_worker_also_by_a_new
         page.leader().await?;
         ensure!(page.get("key").await?.as_deref() == Some("2"));
         let frame = judged(&page, 1).await?;
+        ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn a_new_replay_worker_goes_on_with_a_long_history() -> Result<()> {
+    beside(|bench| async move {
+        let page = bench.page("").await?;
+        page.leader().await?;
+        let workload = Workload {
+            per_second: 200,
+            clients: 16,
+            keys: 1_000,
+            ..Workload::default()
+        };
+        page.act(Action::Workload(Some(workload))).await?;
+        page.run(Run::Speed(5_000)).await?;
+        // By now the judge was saved, and the conductor has forgotten the first events.
+        let before = |frame: &Frame| (frame.checks.history.judged >= 1_100).then_some(());
+        page.frame_with("the history is long", before).await?;
+        page.end_replay().await?;
+        page.act(Action::Workload(None)).await?;
+        page.put("the last", "write").await?;
+        let done = page.frame().await?.load.done;
+        let frame = judged(&page, done + 1).await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
         Ok(())
     })

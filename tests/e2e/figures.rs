@@ -15,6 +15,7 @@ use tests::harness::{
     Bench, Hosting, Kind, ONE_REGION, Options, Page, Server, Session, alone, beside, by, say,
     target,
 };
+use types::verdict::HistoryVerdict;
 use types::{action::Action, frame::Life, store::Command, workload::Workload};
 
 use crate::own_raft;
@@ -503,6 +504,18 @@ async fn what_a_paused_a_hidden_and_a_large_cluster_cost_is_measured() -> Result
     .await
 }
 
+/// Memory is sampled for so many seconds, because garbage comes and goes.
+const MEMORY_SAMPLES: u64 = 20;
+
+async fn mean_memory(session: &Session) -> f64 {
+    let mut sum = 0.0;
+    for _ in 0..MEMORY_SAMPLES {
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        sum += session.page_memory().unwrap_or_default();
+    }
+    sum / MEMORY_SAMPLES as f64
+}
+
 #[tokio::test]
 async fn ten_minutes_of_a_workload_are_measured() -> Result<()> {
     measure(|bench| async move {
@@ -516,18 +529,21 @@ async fn ten_minutes_of_a_workload_are_measured() -> Result<()> {
             ..Workload::default()
         };
         page.act(Action::Workload(Some(workload))).await?;
-        let memory = || session.page_memory().unwrap_or_default();
         let began = Instant::now();
-        tokio::time::sleep(Duration::from_secs(120)).await;
-        let early = memory();
+        let until = |seconds| Duration::from_secs(seconds).saturating_sub(began.elapsed());
+        tokio::time::sleep(until(110)).await;
+        let early = mean_memory(session).await;
         page.task::<Value>(COUNT_FRAMES, &[]).await?;
         let frames = Work::of(&page, session).await?.frames;
-        tokio::time::sleep(Duration::from_secs(600).saturating_sub(began.elapsed())).await;
-        let done = page.frame().await?.load.done as f64;
+        tokio::time::sleep(until(600 - MEMORY_SAMPLES)).await;
+        let late = mean_memory(session).await;
+        let frame = page.frame().await?;
+        ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
+        let done = frame.load.done as f64;
         let figures = [
             Measured::new("workload, writes in ten minutes", done, "more is better"),
             Measured::new("workload, memory after two minutes", early, "MB"),
-            Measured::new("workload, memory after ten minutes", memory(), "MB"),
+            Measured::new("workload, memory after ten minutes", late, "MB"),
             Measured::new("workload, frames", frames, "per second, more is better"),
         ];
         write(&bench, "-workload", &figures)

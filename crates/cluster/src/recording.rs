@@ -142,10 +142,25 @@ pub struct Segment {
     pub saved: SavedCluster,
     /// In the order in which they came.
     pub inputs: Vec<RecordedInput>,
+    /// So many answers came before `answers`. A replay has compared their hashes already.
+    pub answers_forgotten: usize,
     /// In the order of merging.
     pub answers: Vec<AnswerHash>,
     /// The segment can be replayed up to here.
     pub end: Checkpoint,
+}
+
+impl Segment {
+    /// How many answers had a hash when it was read. It is 0 in a link.
+    pub(crate) const fn answer_count(&self) -> usize {
+        self.answers_forgotten + self.answers.len()
+    }
+
+    /// Keeps what it knows of the first `count` answers only.
+    pub(crate) fn truncate_answers(&mut self, count: usize) {
+        self.answers_forgotten = self.answers_forgotten.min(count);
+        self.answers.truncate(count - self.answers_forgotten);
+    }
 }
 
 /// The recorded run of a cluster, over all reloads.
@@ -332,6 +347,7 @@ struct Builder {
     segment: u32,
     start: Option<(u32, SavedCluster)>,
     inputs: Vec<RecordedInput>,
+    answers_forgotten: usize,
     answers: Vec<AnswerHash>,
     end: Option<Checkpoint>,
 }
@@ -342,6 +358,7 @@ impl From<Segment> for Builder {
             segment: segment.segment,
             start: Some((segment.engine_version, segment.saved)),
             inputs: segment.inputs,
+            answers_forgotten: segment.answers_forgotten,
             answers: segment.answers,
             end: Some(segment.end),
         }
@@ -354,6 +371,7 @@ impl Builder {
             segment,
             start: None,
             inputs: Vec::new(),
+            answers_forgotten: 0,
             answers: Vec::new(),
             end: None,
         }
@@ -425,6 +443,7 @@ impl Builder {
             engine_version,
             saved,
             inputs: self.inputs,
+            answers_forgotten: self.answers_forgotten,
             answers: self.answers,
             end,
         })

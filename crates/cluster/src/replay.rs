@@ -152,7 +152,7 @@ fn check_engine(segment: &Segment) -> Result<(), Divergence> {
 /// The conductor at the beginning of a segment. It records only to compare answers.
 fn first_conductor(segment: &Segment) -> Conductor {
     let mut conductor = Conductor::resume(segment.saved.clone());
-    if segment.answers.is_empty() {
+    if segment.answer_count() == 0 {
         conductor.stop_recording();
     }
     conductor.begin();
@@ -168,6 +168,8 @@ struct Player<'a, N: Node> {
     /// stores.
     answers: SortedMap<StoreId, Box<Output>>,
     late: SortedMap<StoreId, Box<Output>>,
+    /// So many answers come before those that are `recorded` ([`Segment::answers_forgotten`]).
+    forgotten: usize,
     recorded: std::slice::Iter<'a, AnswerHash>,
     /// Whether the recording has hashes of answers. A link has none.
     has_hashes: bool,
@@ -181,8 +183,9 @@ impl<'a, N: Node> Player<'a, N> {
             machines: SortedMap::new(),
             answers: SortedMap::new(),
             late: SortedMap::new(),
+            forgotten: segment.answers_forgotten,
             recorded: segment.answers.iter(),
-            has_hashes: !segment.answers.is_empty(),
+            has_hashes: segment.answer_count() > 0,
         }
     }
 
@@ -265,6 +268,10 @@ impl<'a, N: Node> Player<'a, N> {
         // Without hashes to compare, the recorder keeps what it has for a `Continuation`.
         let answers = self.has_hashes.then(|| self.conductor.take_answers());
         for answer in answers.into_iter().flatten() {
+            if self.forgotten > 0 {
+                self.forgotten -= 1;
+                continue;
+            }
             let recorded = self.recorded.next().copied();
             if recorded != Some(answer) {
                 let segment = self.event().segment;

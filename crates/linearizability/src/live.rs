@@ -16,6 +16,8 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use serde::{Deserialize, Serialize};
+
 use super::Action;
 
 /// At most this many operations of one key can be open.
@@ -28,7 +30,7 @@ const ORDER_KEPT: usize = 12;
 /// The value of a key; `None` if it is absent.
 type Value = Option<Vec<u8>>;
 
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 enum State {
     Is(Value),
     /// The unknown value from before the history.
@@ -38,7 +40,7 @@ enum State {
 }
 
 /// An operation without an answer so far.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 struct Open {
     name: u64,
     /// The answers in it have no meaning yet.
@@ -48,7 +50,7 @@ struct Open {
 }
 
 /// One possible state of a key that explains all answers so far.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Configuration {
     state: State,
     /// The open operations that took effect, as bits by their place.
@@ -58,7 +60,7 @@ struct Configuration {
 }
 
 /// The end of an order that leads to a configuration.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 struct Order {
     newest: VecDeque<u64>,
     earlier: u64,
@@ -77,14 +79,14 @@ impl Order {
 type Configurations = BTreeMap<Configuration, Order>;
 
 /// The open operations and configurations of one key.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 struct Key {
     open: Vec<Option<Open>>,
     configurations: Configurations,
 }
 
 /// An operation whose answer fits no order.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unexplained {
     /// The key.
     pub key: Vec<u8>,
@@ -98,7 +100,7 @@ pub struct Unexplained {
 }
 
 /// The verdict about a live history so far.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LiveVerdict {
     /// All answers so far can be explained.
     Linearizable,
@@ -113,7 +115,7 @@ pub enum LiveVerdict {
 }
 
 /// A history that is still being recorded. Each operation has a unique name.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct LiveHistory {
     is_fresh: bool,
     keys: BTreeMap<Vec<u8>, Key>,

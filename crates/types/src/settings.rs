@@ -95,8 +95,9 @@ settings! {
     scheduler: bool = false, NewCluster, choice::<bool>();
     /// The number of replicas of each region. Those of the first region are on the first stores.
     replicas: u64 = 9, NewCluster, range(1, 9, "");
-    /// See [`StoreOptions::log_gc_entries`].
-    log_gc_entries: u64 = 128_000, Live, range(0, 1_000_000_000, "entries");
+    /// See [`StoreOptions::log_gc_entries`]. TinyKV has 128,000. Here one tab holds all logs, and a
+    /// copy of them for each moment that it can go back to.
+    log_gc_entries: u64 = 1_000, Live, range(0, 1_000_000_000, "entries");
     /// See [`StoreOptions::max_raft_state_bytes`].
     max_raft_state_bytes: u64 = 1_000, Live, range(0, 1_000_000_000, "bytes");
     /// See [`StoreOptions::region_max_bytes`].

@@ -4,7 +4,7 @@
 use std::cell::{Cell, RefCell};
 
 use cluster::{
-    HistoryJudge, Recording, Server,
+    HistoryEvent, HistoryJudge, Recording, Server,
     replay::{Goal, Playback, SeekError, SegmentEnd},
 };
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
@@ -15,7 +15,7 @@ use protocol::{
 };
 use scenario::{Scenario, bug};
 use symptoms::Demo;
-use types::{frame::Frame, id::RegionId, time::VirtualTime, verdict::Violation};
+use types::{codec, frame::Frame, id::RegionId, time::VirtualTime, verdict::Violation};
 use wasm_bindgen::{JsCast, closure::Closure};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::MessageEvent;
@@ -29,11 +29,15 @@ use crate::{
 
 /// The most frames that show the whole of a recording.
 const FILM_FRAMES: u64 = 400;
+/// The judge is saved after so many events, so that the conductor need not keep them.
+const SAVED_AFTER: usize = 2_048;
 /// How often the page hears how far a job is, in real microseconds.
 const REPORT_US: u64 = 200_000;
 
 thread_local! {
     static PANICKED: Cell<bool> = const { Cell::new(false) };
+    /// The events that the judge has taken since it was saved.
+    static UNSAVED: Cell<usize> = const { Cell::new(0) };
     static REPORTED_US: Cell<u64> = const { Cell::new(0) };
 }
 
@@ -113,15 +117,17 @@ fn on_message(
                 (result, _) => done(result),
             }
         }
-        ToReplay::Begin { is_fresh, .. } => *judge = HistoryJudge::new(is_fresh),
-        ToReplay::History(events) => {
-            for event in &events {
-                judge.take(event);
-            }
-            let taken = events.len() as u64;
-            let check = judge.check();
-            port::post_to_conductor(&FromReplay::Judged { taken, check });
+        ToReplay::Begin {
+            is_fresh,
+            judge: saved,
+            ..
+        } => {
+            *judge = match saved {
+                Some(saved) => codec::decode(&saved).expect("this program has encoded it"),
+                None => HistoryJudge::new(is_fresh),
+            };
         }
+        ToReplay::History(events) => port::post_to_conductor(&judged(judge, &events)),
         ToReplay::BusyLoop { ms } => {
             let end = port::real_us() + u64::from(ms) * 1_000;
             while port::real_us() < end {
@@ -129,6 +135,20 @@ fn on_message(
             }
         }
         ToReplay::Panic => panic!("a test asked the replay to panic"),
+    }
+}
+
+fn judged(judge: &mut HistoryJudge, events: &[HistoryEvent]) -> FromReplay {
+    for event in events {
+        judge.take(event);
+    }
+    let unsaved = UNSAVED.get() + events.len();
+    let is_due = unsaved >= SAVED_AFTER;
+    UNSAVED.set(if is_due { 0 } else { unsaved });
+    FromReplay::Judged {
+        taken: events.len() as u64,
+        check: judge.check(),
+        judge: is_due.then(|| codec::encode(judge).into()),
     }
 }
 
@@ -302,7 +322,11 @@ fn work(
             catch_up(playback, is_live).map(|()| ReplayResult::default())
         }
         ReplayJob::Branch { .. } => Ok(ReplayResult::default()),
-        ReplayJob::Follow => catch_up(playback, true).map(|()| ReplayResult::default()),
+        ReplayJob::Follow => {
+            catch_up(playback, true)?;
+            playback.forget_compared_hashes();
+            Ok(ReplayResult::default())
+        }
         ReplayJob::Film
         | ReplayJob::Scene(_)
         | ReplayJob::Scenario(_)

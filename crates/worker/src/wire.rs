@@ -76,6 +76,8 @@ pub enum ToReplay {
     Begin {
         /// Whether the cluster is new, so that its history starts with empty stores.
         is_fresh: bool,
+        /// The judge that an earlier worker has saved. The history goes on after its last event.
+        judge: Option<Bytes>,
         /// How much memory the program may have before it forgets known moments, in bytes.
         memory_max: u32,
     },
@@ -119,6 +121,8 @@ pub enum FromReplay {
         taken: u64,
         /// The result so far.
         check: HistoryCheck,
+        /// From time to time: the encoded judge, which replaces all events that it has checked.
+        judge: Option<Bytes>,
     },
     /// The replay worker panicked.
     Panicked {

@@ -81,7 +81,7 @@ impl<N: Node> Continuation<N> {
         let mut segment = recording.segments.pop().expect("it has a segment");
         check_engine(&segment)?;
         // The recorder keeps the answers instead. The hash of the run still shows a difference.
-        segment.answers.clear();
+        segment.truncate_answers(0);
         let mut conductor = Conductor::resume(segment.saved.clone());
         conductor.watch();
         conductor.record_page_client();

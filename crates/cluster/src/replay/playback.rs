@@ -32,15 +32,16 @@ use crate::{
     sim::{HostConfig, Simulation},
 };
 
-/// How many keyframes are kept. Each takes about a megabyte.
-const KEYFRAMES_MAX: usize = 64;
+/// How many keyframes are kept. Under load each takes about a megabyte. A followed run has all of
+/// them after two minutes, and its memory stops growing.
+const KEYFRAMES_MAX: usize = 24;
 /// The least virtual time between two keyframes, in microseconds.
 const KEYFRAMES_APART_US: u64 = 500_000;
 /// The virtual time between two keyframes on a long way, in microseconds.
 const FAR_APART_US: u64 = 5_000_000;
 /// How far from the shown moment keyframes may be twice as far apart as next to it, in
 /// microseconds.
-const NEAR_US: u64 = 30_000_000;
+const NEAR_US: u64 = 10_000_000;
 
 /// Where to go.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -169,6 +170,17 @@ impl<N: Node> Playback<N> {
             nth += 1;
             nth % 2 == 1
         });
+    }
+
+    /// Forgets the hashes of the segment's answers up to the shown moment. They were compared on
+    /// the way here, and they are most of a recording: 1 MB a minute at 50 writes a second.
+    pub fn forget_compared_hashes(&mut self) {
+        if let Some((place, here)) = &self.here {
+            let segment = &mut self.recording.segments[place.segment];
+            let compared = here.answers.saturating_sub(segment.answers_forgotten);
+            segment.answers.drain(..compared);
+            segment.answers_forgotten += compared;
+        }
     }
 
     /// When the recording begins, and when it ends.
@@ -411,7 +423,7 @@ impl<N: Node> Playback<N> {
         let (place, here) = self.here.as_ref()?;
         let mut segment = self.recording.segments[place.segment].clone();
         segment.inputs.truncate(place.inputs);
-        segment.answers.truncate(here.answers);
+        segment.truncate_answers(here.answers);
         segment.end = Checkpoint {
             seq: place.seq,
             now: here.conductor.now(),
@@ -558,28 +570,34 @@ impl<N: Node> Keyframe<N> {
             conductor: player.conductor.clone(),
             machines: player.machines.clone(),
             late: player.late.clone(),
-            answers: segment.answers.len() - player.recorded.len(),
+            answers: player.answers_passed(segment),
         }
     }
 
     pub(super) fn player<'a>(self, segment: &'a Segment, setup: &'a N::Setup) -> Player<'a, N> {
+        let forgotten = segment.answers_forgotten;
         Player {
             conductor: self.conductor,
             setup,
             machines: self.machines,
             answers: SortedMap::new(),
             late: self.late,
-            recorded: segment.answers[self.answers..].iter(),
-            has_hashes: !segment.answers.is_empty(),
+            forgotten: forgotten.saturating_sub(self.answers),
+            recorded: segment.answers[self.answers.saturating_sub(forgotten)..].iter(),
+            has_hashes: segment.answer_count() > 0,
         }
     }
 }
 
 impl<N: Node> Player<'_, N> {
+    fn answers_passed(&self, segment: &Segment) -> usize {
+        segment.answer_count() - self.forgotten - self.recorded.len()
+    }
+
     /// The moment that was reached. No round may be open.
     pub(super) fn into_keyframe(self, segment: &Segment) -> Keyframe<N> {
         Keyframe {
-            answers: segment.answers.len() - self.recorded.len(),
+            answers: self.answers_passed(segment),
             conductor: self.conductor,
             machines: self.machines,
             late: self.late,
@@ -683,7 +701,7 @@ mod tests {
                 .max()
                 .expect("there are some")
         };
-        assert!(apart(0) <= 30 * SECOND, "{times:?}");
-        assert!(apart(end - 10 * SECOND) <= 2 * SECOND, "{times:?}");
+        assert!(apart(0) <= 80 * SECOND, "{times:?}");
+        assert!(apart(end - 10 * SECOND) <= 3 * SECOND, "{times:?}");
     }
 }

@@ -6,6 +6,7 @@ use std::{
 };
 
 use linearizability::{LiveHistory, LiveVerdict, Unexplained};
+use serde::{Deserialize, Serialize};
 use types::{
     action::OperationId,
     frame::{OPERATIONS_SHOWN, OperationState},
@@ -21,7 +22,7 @@ const REMEMBERED: usize = 1_024;
 
 /// Checks whether a history is linearizable, event by event. Scans are left out, because the
 /// checker handles each key separately.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct HistoryJudge {
     live: LiveHistory,
     /// Operations that may still be answered.
@@ -33,7 +34,7 @@ pub struct HistoryJudge {
     next: u64,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 struct OpenOperation {
     /// The operation's numbers in the checker. It has one for each of its keys.
     numbers: Range<u64>,

@@ -3,6 +3,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use types::{
     action::OperationId,
+    codec,
     event::EventId,
     frame::OperationState,
     id::ClientId,
@@ -286,6 +287,8 @@ fn a_very_late_answer_is_still_judged() {
             clients.returned(get, OperationState::Unknown { since });
         }
         clients.write_other_key();
+        // Another worker goes on with the saved judge.
+        clients.judge = codec::decode(&codec::encode(&clients.judge)).expect("a judge");
         clients.done(get, CommandResult::Get { value: None });
         assert_eq!(clients.judge.check().verdict, HistoryVerdict::Linearizable);
     }

@@ -2,7 +2,7 @@
 
 use cluster::{
     Recording, RuleRegistries, Server,
-    replay::{Goal, Playback, SeekError, SegmentEnd},
+    replay::{Divergence, Goal, Playback, SeekError, SegmentEnd, replay},
     sim::{HostConfig, SimulationConfig},
 };
 use types::{
@@ -285,6 +285,7 @@ fn a_longer_recording_continues_at_the_same_moment() {
             followed = continued.expect("a recording of our own");
             let recording = Recording::decode(recording).expect("a recording of our own");
             followed.go(end).expect("it has an end");
+            followed.forget_compared_hashes();
             let mut anew = Playback::<Server>::new(recording, RuleRegistries::default());
             anew.go(end).expect("it has an end");
             assert_eq!(followed.hashes(), anew.hashes(), "seed {seed}");
@@ -293,6 +294,28 @@ fn a_longer_recording_continues_at_the_same_moment() {
             anew.go(early).expect("it has it");
             assert_eq!(followed.hashes(), anew.hashes(), "seed {seed}");
         }
+    }
+}
+
+#[test]
+fn hashes_after_the_forgotten_ones_are_still_compared() {
+    let mut sim = Sim::new(simulator::random_config(2, seconds(4)));
+    sim.run_ms(4_000);
+    let mut recording = Recording::decode(sim.recording()).expect("a recording of our own");
+    let last = recording.segments[0].answers.last_mut().expect("answers");
+    last.hash ^= 1;
+    let seq = last.seq;
+    let mut playback = Playback::<Server>::new(recording, RuleRegistries::default());
+    for second in [2, 1, 3] {
+        playback.go(Goal::Time(seconds(second))).expect("it has it");
+        playback.forget_compared_hashes();
+        let excerpt = playback.excerpt().expect("a moment is shown");
+        assert_eq!(excerpt.segments[0].answers, []);
+        replay(&excerpt).expect("it is the same run");
+    }
+    match playback.go(Goal::End) {
+        Err(SeekError::Diverged(Divergence::Answer { event, .. })) => assert_eq!(event.seq, seq),
+        other => panic!("{other:?}"),
     }
 }
 

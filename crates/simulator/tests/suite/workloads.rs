@@ -23,8 +23,16 @@ fn ten_minutes_of_fifty_writes_a_second_are_acknowledged() {
     let (mut sim, _) = led(1);
     act(&mut sim, Action::Workload(Some(writers())));
     sim.run_ms(600_000);
-    let done = frame(&mut sim).load.done;
+    let frame = frame(&mut sim);
+    let done = frame.load.done;
     assert!((29_000..31_000).contains(&done), "{done}");
+    // The page holds all logs in memory, so they must not grow with the run.
+    for store in &frame.stores {
+        assert!(
+            store.last.index.since(store.truncated.index) < 2_000,
+            "{store:?}"
+        );
+    }
 }
 
 #[test]

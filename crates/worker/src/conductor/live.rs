@@ -191,7 +191,7 @@ impl Live {
             ToConductor::Run(run) => self.run(run),
             ToConductor::Query { ask, query } => self.ask(ask, query),
             ToConductor::Replay { ask, job } => self.replay.want(ask, job),
-            ToConductor::EndReplay => self.replay.renew("it was ended"),
+            ToConductor::EndReplay => self.replay.end("it was ended"),
             ToConductor::Watch { ask, run } => self.replay.open(ask, run),
             ToConductor::EndWatch => self.replay.end_watch(),
             ToConductor::Delete(cluster) => self.show_storage(Some(cluster)),

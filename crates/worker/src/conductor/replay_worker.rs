@@ -17,8 +17,8 @@ use crate::{
     wire::{FromReplay, JobRecording, ToReplay},
 };
 
-/// At most this many events of the clients' history are kept for the next replay worker. A longer
-/// history is not checked.
+/// At most this many events of the clients' history are kept for the next replay worker. If the
+/// check is further behind, it ends.
 const HISTORY_MAX: usize = 1 << 16;
 /// After this many failures, no replay worker is started to check the history.
 const FAILURES_MAX: u32 = 3;
@@ -50,14 +50,18 @@ pub(super) struct ReplayWorker {
     /// Jobs that wait for the recording. It can only be read between two rounds.
     wanted: VecDeque<(AskId, ReplayJob)>,
     jobs: SortedSet<AskId>,
-    /// The clients' history in this segment.
+    /// The judge that a worker saved last. The next worker goes on with it.
+    judge: Option<Bytes>,
+    /// The clients' history since then, or since the beginning of this segment.
     history: Vec<HistoryEvent>,
     is_fresh: bool,
     /// Whether a part of the history is missing, so that it cannot be checked.
     is_torn: bool,
     failures: u32,
     /// How many events of the history the worker has checked.
-    judged: u64,
+    judged: usize,
+    /// Whether it is checking more of them.
+    is_judging: bool,
     check: HistoryCheck,
 }
 
@@ -125,11 +129,13 @@ impl ReplayWorker {
             follow_us: 0,
             wanted: VecDeque::new(),
             jobs: SortedSet::new(),
+            judge: None,
             history: Vec::new(),
             is_fresh,
             is_torn: false,
             failures: 0,
             judged: 0,
+            is_judging: false,
             check: HistoryCheck::default(),
         }
     }
@@ -137,7 +143,7 @@ impl ReplayWorker {
     /// The result of the linearizability check so far.
     pub(super) fn check(&self) -> HistoryCheck {
         let mut check = self.check.clone();
-        check.behind = (self.history.len() as u64).saturating_sub(self.judged);
+        check.behind = self.history.len().saturating_sub(self.judged) as u64;
         let is_settled = matches!(check.verdict, HistoryVerdict::Broken(_));
         if !is_settled && (self.is_torn || self.failures >= FAILURES_MAX) {
             check.verdict = HistoryVerdict::Unwatched;
@@ -276,51 +282,35 @@ impl ReplayWorker {
         }
     }
 
-    /// Adds events to the clients' history.
+    /// Adds events to the clients' history, and lets the worker check what is new.
+    ///
+    /// It gets more only when it has answered. Each answer wakes the conductor, and a busy one
+    /// would make more messages in that time than it reads. The page's would wait behind them.
     pub(super) fn watch(&mut self, history: History) {
-        if history.events.is_empty() && history.skipped == 0 || self.is_torn {
-            return;
-        }
-        self.is_torn = history.skipped > 0 || self.history.len() > HISTORY_MAX;
+        self.is_torn |= history.skipped > 0 || self.history.len() > HISTORY_MAX;
         if self.is_torn {
             self.history.clear();
             return;
         }
-        let is_there = self.running.is_some();
-        self.history.extend_from_slice(&history.events);
-        if self.failures >= FAILURES_MAX {
+        self.history.extend(history.events);
+        if self.is_judging || self.judged == self.history.len() || self.failures >= FAILURES_MAX {
             return;
         }
-        // A new worker gets the whole history when it starts.
-        let said = if is_there {
-            self.send(&ToReplay::History(history.events))
-        } else {
-            self.start()
-        };
-        if let Err(reason) = said {
+        self.is_judging = true;
+        let events = self.history[self.judged..].to_vec();
+        if let Err(reason) = self.send(&ToReplay::History(events)) {
             self.give_up(&reason);
         }
     }
 
-    /// Ends the worker, and with it its jobs.
+    /// Ends the worker, and with it its jobs. A new one starts when there is work for it.
     pub(super) fn end(&mut self, reason: &str) {
         self.running = None;
         self.recording = Loaded::None;
-        self.judged = 0;
+        (self.judged, self.is_judging) = (0, false);
         for ask in std::mem::take(&mut self.jobs) {
             let reason = reason.to_owned();
             answer_error(ask, ReplayError::Ended { reason });
-        }
-    }
-
-    /// Ends the worker, and starts a new one if there is a history to check.
-    pub(super) fn renew(&mut self, reason: &str) {
-        self.end(reason);
-        if !self.history.is_empty()
-            && self.failures < FAILURES_MAX
-            && let Err(reason) = self.start()
-        {
-            self.give_up(&reason);
         }
     }
 
@@ -349,9 +339,19 @@ impl ReplayWorker {
                 }
             }
             FromReplay::At(now) => port::post_to_parent(&FromConductor::ReplayAt(now)),
-            FromReplay::Judged { taken, check } => {
-                self.judged += taken;
+            FromReplay::Judged {
+                taken,
+                check,
+                judge,
+            } => {
+                self.judged += taken as usize;
+                self.is_judging = false;
                 self.check = check;
+                if judge.is_some() && !self.is_torn {
+                    self.judge = judge;
+                    self.history.drain(..self.judged);
+                    self.judged = 0;
+                }
             }
             FromReplay::Panicked { message } => self.fail(number, &message),
         }
@@ -361,7 +361,7 @@ impl ReplayWorker {
     pub(super) fn fail(&mut self, number: u32, reason: &str) {
         if number == self.number && self.running.is_some() {
             self.failures += 1;
-            self.renew(reason);
+            self.end(reason);
         }
     }
 
@@ -404,7 +404,10 @@ impl ReplayWorker {
             event.prevent_default();
             if let Some(host) = host.upgrade() {
                 let reason = worker_pool::error_message(&event);
-                host.with_live(|live| live.replay.fail(number, &reason));
+                host.with_live(|live| {
+                    live.replay.fail(number, &reason);
+                    live.drive();
+                });
             }
         });
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
@@ -416,12 +419,10 @@ impl ReplayWorker {
         };
         let begin = ToReplay::Begin {
             is_fresh,
+            judge: self.judge.clone(),
             memory_max,
         };
         port::post_to_worker(&worker, &begin);
-        if !self.history.is_empty() {
-            port::post_to_worker(&worker, &ToReplay::History(self.history.clone()));
-        }
         self.running = Some(Running {
             host: self.host.clone(),
             worker,
