@@ -287,7 +287,8 @@ async fn the_replay_worker_comes_to_the_hashes_of_the_live_cluster_and_goes_on_f
         choose_rules(&page, leader.id, "half_commits").await?;
         page.crash(leader.id).await?;
         page.leader().await?;
-        choose_rules(&page, leader.id, "").await.ok();
+        let (store, name) = (leader.id, None);
+        page.act(Action::Rule { store, name }).await?;
         page.start(leader.id).await?;
         page.level().await?;
         page.pause().await?;
