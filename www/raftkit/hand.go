@@ -123,8 +123,8 @@ func takeOver() {
 	h.showLinks()
 }
 
-// obey carries out orders of a person, each in a line.
-func obey(orders string) {
+// executeOrders carries out orders of a person, each in a line.
+func executeOrders(orders string) {
 	for _, order := range strings.Split(orders, "\n") {
 		name, rest, _ := strings.Cut(order, " ")
 		first, text, _ := strings.Cut(rest, " ")
@@ -132,7 +132,7 @@ func obey(orders string) {
 		b, _ := strconv.Atoi(text)
 		switch {
 		case ClusterOf != nil:
-			obeyInStores(order)
+			executeInStores(order)
 		case name == "take-over" && hand == nil:
 			takeOver()
 		case hand == nil:

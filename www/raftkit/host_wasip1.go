@@ -41,10 +41,10 @@ const ordersMax = 4096
 
 // takeOrders reads orders of a person from standard input. They are carried out when the tests go on.
 //
-//go:wasmexport raftkit_obey
+//go:wasmexport raftkit_take_orders
 func takeOrders() {
 	buffer := make([]byte, ordersMax)
 	if size, _ := syscall.Read(0, buffer); size > 0 {
-		go obey(string(buffer[:size]))
+		go executeOrders(string(buffer[:size]))
 	}
 }

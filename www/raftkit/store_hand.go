@@ -85,8 +85,8 @@ func takeOverStores(isAfterTest bool) {
 	}
 }
 
-// obeyInStores carries out an order of a person.
-func obeyInStores(order string) {
+// executeInStores carries out an order of a person.
+func executeInStores(order string) {
 	name, rest, _ := strings.Cut(order, " ")
 	first, second, _ := strings.Cut(rest, " ")
 	a, _ := strconv.Atoi(first)

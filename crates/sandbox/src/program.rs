@@ -104,7 +104,9 @@ impl Program {
             let function: Function = get(name)?.dyn_into()?;
             function.call0(&JsValue::NULL)?;
         }
-        let take_orders = get("raftkit_obey")?.dyn_into().ok();
+        // Files of older kits have the second name.
+        let names = ["raftkit_take_orders", "raftkit_obey"].into_iter();
+        let take_orders = names.flat_map(get).find_map(|it| it.dyn_into().ok());
         self.exports = Some(Exports { step, take_orders });
         Ok(())
     }

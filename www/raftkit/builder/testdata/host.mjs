@@ -164,7 +164,7 @@ try {
     while (left() > 0) exports.raftkit_step(Math.min(left(), 100_000));
     if (order === 'end') throw new Exit(0);
     input = order;
-    exports.raftkit_obey();
+    exports.raftkit_take_orders();
   }
   for (;;) exports.raftkit_step(100_000);
 } catch (error) {
