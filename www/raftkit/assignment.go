@@ -186,7 +186,7 @@ func (s *Server) readNumbers(parts uint8) numbers {
 		term, leads, _ := s.readRole()
 		now[termPart], now[leadsPart] = term, toNumber(leads)
 	}
-	if can(votePart) || can(termPart) && l.votes != nil {
+	if can(votePart) || can(termPart) && (l.votes != nil || l.voteTerm != nil) {
 		now[votePart] = l.voteIn(now[termPart], s.raft)
 	}
 	if can(commitPart) {

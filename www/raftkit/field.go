@@ -16,6 +16,8 @@ type field struct {
 	offsets []uintptr
 	kind    reflect.Kind
 	goType  reflect.Type
+	// pick leads on from the address to an element of an array or a map. It is nil for others.
+	pick func(reflect.Value) reflect.Value
 }
 
 func (f *field) address(of unsafe.Pointer) unsafe.Pointer {
@@ -31,7 +33,7 @@ func (f *field) address(of unsafe.Pointer) unsafe.Pointer {
 	return of
 }
 
-// int reads a number, or -1 if a pointer to it is nil.
+// int reads a number, or -1 if a pointer to it is nil, or if an interface holds none.
 func (f *field) int(of unsafe.Pointer) int {
 	at := f.address(of)
 	if at == nil {
@@ -54,6 +56,10 @@ func (f *field) int(of unsafe.Pointer) int {
 		return int(*(*int8)(at))
 	case reflect.Uint8, reflect.Bool:
 		return int(*(*uint8)(at))
+	case reflect.Interface:
+		if held := f.value(of).Elem(); isInteger(held.Kind()) {
+			return toInt(held)
+		}
 	}
 	return -1
 }
@@ -64,7 +70,11 @@ func (f *field) value(of unsafe.Pointer) reflect.Value {
 	if at == nil {
 		return reflect.Value{}
 	}
-	return reflect.NewAt(f.goType, at).Elem()
+	value := reflect.NewAt(f.goType, at).Elem()
+	if f.pick != nil {
+		return f.pick(value)
+	}
+	return value
 }
 
 func isInteger(kind reflect.Kind) bool { return kind >= reflect.Int && kind <= reflect.Uint64 }
@@ -82,7 +92,11 @@ func fieldsOf(goType reflect.Type) []*field {
 			part := of.Field(i)
 			offsets := append([]uintptr{}, way...)
 			offsets[len(offsets)-1] += part.Offset
-			f := &field{part.Name, path + part.Name, offsets, part.Type.Kind(), part.Type}
+			if implementations[part.Type] != nil {
+				offsets[len(offsets)-1] += unsafe.Sizeof(uintptr(0)) // the type comes first
+			}
+			f := &field{name: part.Name, path: path + part.Name, offsets: offsets,
+				kind: part.Type.Kind(), goType: part.Type}
 			switch inner, isPointer := pointedTo(part.Type); {
 			case part.Type.Kind() == reflect.Struct && part.Type.PkgPath() == "sync/atomic":
 				if f.openAtomic() {
@@ -114,7 +128,33 @@ func (f *field) longName() string {
 	return strings.Join(parts[max(0, len(parts)-2):], "")
 }
 
+// implementations has the type of the pointer in an interface that holds a server's log.
+var implementations = map[reflect.Type]reflect.Type{}
+
+// findImplementations looks into the interfaces of the first server, if its log is nowhere else.
+// A log keeps its type, unlike for example a role.
+func findImplementations(server reflect.Value) {
+	goType := server.Type().Elem()
+	if layouts[goType] != nil || findLog(fieldsOf(goType)) != nil {
+		return
+	}
+	for _, f := range fieldsOf(goType) {
+		if f.kind != reflect.Interface || f.goType.NumMethod() == 0 || !storageName.matches(f.name) {
+			continue
+		}
+		if value := f.value(server.UnsafePointer()); value.IsValid() {
+			held := value.Elem()
+			if held.Kind() == reflect.Pointer && held.Elem().Kind() == reflect.Struct {
+				implementations[f.goType] = held.Type()
+			}
+		}
+	}
+}
+
 func pointedTo(goType reflect.Type) (inner reflect.Type, isPointer bool) {
+	if held := implementations[goType]; held != nil {
+		goType = held
+	}
 	if goType.Kind() == reflect.Pointer {
 		return goType.Elem(), true
 	}
@@ -124,10 +164,10 @@ func pointedTo(goType reflect.Type) (inner reflect.Type, isPointer bool) {
 // openAtomic reads the number in an atomic.Int32 or its likes.
 func (f *field) openAtomic() bool {
 	inner, ok := f.goType.FieldByName("v")
-	if !ok || !isInteger(inner.Type.Kind()) {
+	if !ok || !isInteger(inner.Type.Kind()) && inner.Type.Kind() != reflect.Interface {
 		return false
 	}
-	f.kind = inner.Type.Kind()
+	f.kind, f.goType = inner.Type.Kind(), inner.Type
 	f.offsets[len(f.offsets)-1] += inner.Offset
 	return true
 }
@@ -185,6 +225,25 @@ func (p namePattern) number(all []*field) *field {
 	return nil
 }
 
+// state finds a number of the server. The name in the paper is the best one: leaderCommitIndex can
+// stand before commitIndex. The number may be in an interface, such as an atomic.Value.
+func (p namePattern) state(all []*field, inPaper string) *field {
+	for _, f := range all {
+		if isInteger(f.kind) && strings.EqualFold(f.path, inPaper) {
+			return f
+		}
+	}
+	if f := p.number(all); f != nil {
+		return f
+	}
+	for _, f := range all {
+		if f.kind == reflect.Interface && f.goType.NumMethod() == 0 && p.matches(f.name) {
+			return f
+		}
+	}
+	return nil
+}
+
 const notOfServer = "last|log|snap|incl|prev|time|count|num|chan|grant|recv|receiv|got"
 
 // The names in a server, without underscores.
@@ -208,114 +267,13 @@ var (
 		"term|time|next|match|commit|appl|chan|size|count")
 	endName = pattern("^(last|end|tail)(log)?(ind(ex)?|idx)$|"+
 		"^log(end|last|tail)(ind(ex)?|idx)?$", "snap|incl")
-	logName = pattern("log|entr", "")
+	logName = pattern("log|entr", "apply|applied|pending|queue|buf|cache|tmp|temp")
+	// An interface that can hold the log.
+	storageName = pattern("log|entr|stor", "logger")
+	// A text by which other servers know this one.
+	ownName = pattern("^(my|own|self|server|node|peer)?(me|id|uuid|name)$", "")
 	// The last entry that a leader knows of each follower.
 	matchName = pattern("match|replicated|acked", "")
 	// The terms of all entries, if the commands have a slice of their own.
 	logTermsName = pattern("(log|entr).*term|term.*(log|entr)|^terms$", "last|prev|incl|snap")
 )
-
-// The names in an entry.
-var (
-	entryTermName  = pattern("^(log|entry)?(cur|current)?term(id|num)?$|term$|epoch", "")
-	entryIndexName = pattern("^(log|entry|command|cmd|cur(rent)?)?(ind(ex)?|idx|id|pos)$", "")
-	// An entry can have both, if the service does not get all entries.
-	logIndexName     = pattern("^(log|entry)?(ind(ex)?|idx)$", "")
-	serviceIndexName = pattern("^(command|cmd)(ind(ex)?|idx)$", "")
-)
-
-// An entryType tells how to read the entries of a log.
-type entryType struct {
-	isPointer bool
-	size      uintptr
-	term      *field
-	index     *field // nil if entries do not have one
-	command   *field // nil if it is no interface
-	// serviceIndex is what Start answers. It is nil unless an entry has it beside its index.
-	serviceIndex *field
-}
-
-// at gives the entry with this number in a slice, or nil.
-func (e *entryType) at(slice unsafe.Pointer, i int) unsafe.Pointer {
-	entry := unsafe.Add(slice, uintptr(i)*e.size)
-	if e.isPointer {
-		return *(*unsafe.Pointer)(entry)
-	}
-	return entry
-}
-
-// lastOfTerm gives the last of the entries that have the same term as entry i. A long log is read
-// after each change, so this must be quick. It gives i if the terms are in an unusual place.
-func (e *entryType) lastOfTerm(slice unsafe.Pointer, i, length int) int {
-	isWide := e.term.kind == reflect.Int || e.term.kind == reflect.Int64
-	if !isWide || len(e.term.offsets) != 1 {
-		return i
-	}
-	offset := e.term.offsets[0]
-	term := *(*int64)(unsafe.Add(e.at(slice, i), offset))
-	for next := i + 1; next < length; next++ {
-		entry := unsafe.Add(slice, uintptr(next)*e.size)
-		if e.isPointer {
-			entry = *(*unsafe.Pointer)(entry)
-		}
-		if entry == nil || *(*int64)(unsafe.Add(entry, offset)) != term {
-			return next - 1
-		}
-	}
-	return max(i, length-1)
-}
-
-var entryTypes = map[reflect.Type]*entryType{}
-
-// entryTypeOf gives nil if a type is no entry: it has no term.
-func entryTypeOf(goType reflect.Type) *entryType {
-	entry, isKnown := entryTypes[goType]
-	if isKnown {
-		return entry
-	}
-	if inner, isPointer := pointedTo(goType); inner.Kind() == reflect.Struct {
-		all := fieldsOf(inner)
-		term := entryTermName.number(all)
-		if term == nil {
-			term = onlyNumberBesideCommand(all)
-		}
-		if term != nil {
-			entry = &entryType{isPointer: isPointer, size: goType.Size(), term: term}
-			entry.findIndexes(all)
-			for _, f := range all {
-				if entry.command == nil && f.kind == reflect.Interface {
-					entry.command = f
-				}
-			}
-		}
-	}
-	entryTypes[goType] = entry
-	return entry
-}
-
-func (e *entryType) findIndexes(all []*field) {
-	e.index, e.serviceIndex = logIndexName.number(all), serviceIndexName.number(all)
-	if e.index == nil || e.serviceIndex == nil {
-		e.index, e.serviceIndex = entryIndexName.number(all), nil
-	}
-}
-
-// onlyNumberBesideCommand finds the term of an entry that has a name of its own.
-func onlyNumberBesideCommand(all []*field) (term *field) {
-	hasCommand := false
-	for _, f := range all {
-		switch {
-		case f.kind == reflect.Interface:
-			hasCommand = true
-		case !isInteger(f.kind) || entryIndexName.matches(f.name):
-		case term != nil:
-			return nil
-		default:
-			term = f
-		}
-	}
-	if !hasCommand {
-		return nil
-	}
-	return term
-}

@@ -16,11 +16,16 @@ type layout struct {
 	// Where no number means nobody, one of these tells whether there is a vote. Else they are nil.
 	hasVoted, voteTerm *field
 	notVoted           int // what hasVoted is without a vote
-	role               *field
-	leaders            map[int]bool // for each role that is known: whether it means leader
-	knowsLeader        bool         // one of them does
-	log                *logLayout   // nil if there is none
-	match              *field       // the last entry that a leader knows of each follower, or nil
+	// mayClearVote is true if a number means nobody. Then voteTerm counts only while the votes agree.
+	mayClearVote bool
+	// Where a vote is a text, ownName is that of a server, and ids has the servers by it.
+	ownName     *field
+	ids         map[string]int
+	role        *field
+	leaders     map[int]bool // for each role that is known: whether it means leader
+	knowsLeader bool         // one of them does
+	log         *logLayout   // nil if there is none
+	match       *field       // the last entry that a leader knows of each follower, or nil
 	// What a new server has. Some count from 0, and have -1 if nothing is committed.
 	commitStart, appliedStart int
 	// By how much both fell at the first snapshot, and its index.
@@ -38,35 +43,24 @@ func layoutOf(goType reflect.Type) *layout {
 	every := fieldsOf(goType)
 	all := slices.DeleteFunc(slices.Clone(every), func(f *field) bool { return !f.changesIn(goType) })
 	l = &layout{
-		goType:   goType,
-		term:     termName.number(all),
-		vote:     voteName.number(all),
-		voteTerm: voteTermName.number(all),
-		commit:   commitName.number(all),
-		applied:  appliedName.number(all),
-		leaders:  map[int]bool{},
-		log:      findLog(all),
-		match:    matchField(every),
+		goType:  goType,
+		term:    termName.state(all, "currentTerm"),
+		commit:  commitName.state(all, "commitIndex"),
+		applied: appliedName.state(all, "lastApplied"),
+		leaders: map[int]bool{},
+		log:     findLog(all),
+		match:   matchField(every),
 	}
 	if l.log == nil {
 		l.log = findLog(every)
 	}
 	for _, f := range all {
-		if l.vote == nil && slices.Contains(ownersOf(goType, f.path), VoteField) {
-			l.vote = f
-		}
-		if l.hasVoted == nil && f.kind == reflect.Bool && hasVotedName.matches(f.name) {
-			l.hasVoted = f
-		}
 		isRole := isInteger(f.kind) || f.kind == reflect.String || f.kind == reflect.Bool
 		if l.role == nil && isRole && roleName.matches(f.name) {
 			l.role = f
 		}
-		if f.kind == reflect.Map && f.goType.Key().Kind() == reflect.Int &&
-			isInteger(f.goType.Elem().Kind()) && voteName.is.MatchString(f.name) {
-			l.votes = f
-		}
 	}
+	l.findVote(all, every)
 	layouts[goType] = l
 	l.markAssignments()
 	return l
@@ -87,12 +81,7 @@ func (l *layout) begin(server unsafe.Pointer) {
 	if l.role != nil {
 		l.leaders[l.roleIn(server)] = false
 	}
-	if l.vote == nil || l.vote.int(server) < 0 {
-		l.hasVoted, l.voteTerm = nil, nil
-	}
-	if l.hasVoted != nil {
-		l.notVoted = l.hasVoted.int(server)
-	}
+	l.beginVote(server)
 	line := newLine()
 	line = append(line.key("kit"), '{')
 	for _, one := range l.named() {
@@ -116,7 +105,7 @@ func (l *layout) countFrom(shift int) {
 }
 
 func startOf(f *field, server unsafe.Pointer) int {
-	if f == nil {
+	if f == nil || f.kind == reflect.Interface && !f.value(server).Elem().IsValid() {
 		return 0
 	}
 	return min(0, f.int(server))
@@ -164,25 +153,6 @@ func (l *layout) named() []namedField {
 			namedField{"end", l.log.end, cutPart})
 	}
 	return all
-}
-
-func (l *layout) voteIn(term int, server unsafe.Pointer) int {
-	if l.vote != nil {
-		if l.hasVoted != nil && l.hasVoted.int(server) == l.notVoted ||
-			l.voteTerm != nil && l.voteTerm.int(server) != term {
-			return -1
-		}
-		return l.vote.int(server)
-	}
-	votes := l.votes.value(server)
-	if !votes.IsValid() {
-		return -1
-	}
-	vote := votes.MapIndex(reflect.ValueOf(term).Convert(votes.Type().Key()))
-	if !vote.IsValid() {
-		return -1
-	}
-	return toInt(vote)
 }
 
 func toInt(v reflect.Value) int {

@@ -31,6 +31,8 @@ type logLayout struct {
 	isEnd, isNoEnd int // how often it was the last index, and was not
 	// fromZero is 1 if the indexes in the entries begin at 0.
 	fromZero int
+	// hidesEntries is true if the service does not count the empty entries of new leaders.
+	hidesEntries bool
 	// shift corrects the indexes that the kit reads: without a snapshot, and with one.
 	shift [2]int
 	// errors is how often they were wrong.
@@ -104,7 +106,7 @@ func (l *logLayout) learnSnapshot(server unsafe.Pointer, index int, before *logV
 	}
 	_, length := l.slice(server)
 	isCut := length < before.length
-	if !l.findBase(server, index, isCut) {
+	if !l.findBase(server, index, isCut) && !(isCut && l.beginsAtOwnIndex(server)) {
 		return false
 	}
 	l.isLearned, l.keepsPlaces = true, !isCut
@@ -116,6 +118,16 @@ func (l *logLayout) learnSnapshot(server unsafe.Pointer, index int, before *logV
 		}
 	}
 	return true
+}
+
+// beginsAtOwnIndex tells whether the first place of a log tells the index of its snapshot. Then no
+// base is needed, or the service counts other indexes than the base.
+func (l *logLayout) beginsAtOwnIndex(server unsafe.Pointer) bool {
+	entries, length := l.slice(server)
+	if !l.hasDummy || length == 0 || l.base != nil && !l.hidesEntries {
+		return false
+	}
+	return l.ownIndex(l.entry.at(entries, 0)) > l.fromZero
 }
 
 // findBase looks for a number that has grown by the index of the first snapshot, or by one more.
@@ -184,7 +196,8 @@ func (s *Server) checkLog(command any, index, term int) {
 	}
 	for i := length - 1; i >= 0; i-- {
 		if isThere(i) {
-			if f := l.entry.serviceIndex; f != nil && f.int(l.entry.at(entries, i)) == index {
+			if s.log.start+i > index && s.isIndexOfService(i, index) {
+				l.hidesEntries = true
 				return
 			}
 			if own := l.ownIndex(l.entry.at(entries, i)); l.entry.index != nil && own != index {
@@ -209,6 +222,30 @@ func (s *Server) checkLog(command any, index, term int) {
 		}
 	}
 	// Some append later. Then there is nothing to compare.
+}
+
+// isIndexOfService tells whether the entry in a place has a lower index for the service. Some
+// hide the entries that leaders make themselves, which have no command like those of the test.
+func (s *Server) isIndexOfService(place, index int) bool {
+	l := s.layout.log
+	entries, _ := l.slice(s.raft)
+	if f := l.entry.serviceIndex; f != nil {
+		return f.int(l.entry.at(entries, place)) == index
+	}
+	if l.hidesEntries || !l.hasDummy {
+		return l.hidesEntries // without a dummy, the first entry may only stand in for one
+	}
+	typeAt := func(i int) reflect.Type {
+		if command := l.entry.command.value(l.entry.at(entries, i)); command.IsValid() {
+			return reflect.TypeOf(command.Interface())
+		}
+		return nil
+	}
+	hidden := 0
+	for i := 1; i < place; i++ {
+		hidden += toNumber(typeAt(i) != typeAt(place))
+	}
+	return s.log.start+place-hidden == index
 }
 
 // ownIndex gives the index that an entry has itself, or 0.
@@ -309,7 +346,8 @@ func (l *logLayout) begins(server unsafe.Pointer) (start, first int) {
 		}
 	}
 	start += l.shift[snapshots]
-	if snapshots == 1 {
+	// The base may be an index of the service.
+	if snapshots == 1 && !(l.hidesEntries && l.entry.index != nil) {
 		first = max(0, snapshot+1-start)
 	}
 	return start, first

@@ -26,6 +26,7 @@ func (s *Server) reportSaved() {
 		return
 	}
 	term, _, _ := s.readRole()
+	s.checkVoteTerm(term)
 	line := newLine().number("saved", s.id).number("life", s.life).number("term", term)
 	if l.vote != nil || l.votes != nil {
 		line = line.number("vote", l.voteIn(term, s.raft))

@@ -87,6 +87,18 @@ func Shuffle() {
 	}
 }
 
+// A test makes a text of at least longCommand bytes at so many bytes a microsecond.
+const longCommand, commandBytesPerMicrosecond = 1000, 100
+
+// StartCalled is called before Start. A test needs time to make a long command, and servers whose
+// timers ended with its sleep go on meanwhile. Otherwise each such timer would find the new entry,
+// and send it once more.
+func StartCalled(command any) {
+	if text, ok := command.(string); ok && len(text) >= longCommand {
+		sleep(len(text) / commandBytesPerMicrosecond)
+	}
+}
+
 // GoroutineBegins is called when a goroutine begins. On a busy machine, it can wait for long.
 func GoroutineBegins() {
 	if pause > 0 && randomBelow(800) < shuffle {

@@ -33,11 +33,12 @@ type Server struct {
 	isTouched bool    // an assignment came after the last look at the state
 	hasTaught bool    // its snapshot was the first of all
 
-	log       logView
-	savedLog  logView
-	savedLine line // what it saved last
-	reported  reported
-	changed   changed
+	log        logView
+	savedLog   logView
+	savedLine  line // what it saved last
+	reported   reported
+	voteFields voteFields // at the last look
+	changed    changed
 	// roleChanges closes when the term or the role changes. It is nil if nobody waits for it.
 	roleChanges    chan struct{}
 	hasLateReply   bool // one of its replies waits until it leads again
@@ -113,7 +114,9 @@ func (s *Server) MakeReturned(raft any) {
 	}); ok {
 		s.getState, s.getLockedState = with.RaftkitGetState, with.RaftkitGetLockedState
 	}
+	findImplementations(value)
 	s.layout = layoutOf(value.Type().Elem())
+	s.learnName()
 	s.layout.begin(s.raft)
 	s.report()
 	s.isMain = s.main != nil

@@ -56,6 +56,7 @@ func (s *Server) report() {
 	term, leads, isKnown := s.readRole()
 	now[termPart] = term
 	line = line.number("term", term)
+	s.checkVoteTerm(term)
 	if l.vote != nil || l.votes != nil {
 		now[votePart] = l.voteIn(term, s.raft)
 		line = line.number("vote", now[votePart])

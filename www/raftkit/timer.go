@@ -1,6 +1,9 @@
 package raftkit
 
-import "runtime"
+import (
+	"reflect"
+	"runtime"
+)
 
 var (
 	// handlers are the functions that handle requests, and whether these ask for votes.
@@ -10,6 +13,9 @@ var (
 	// electionTimers are those that the messages of a leader restart.
 	electionTimers = map[string]bool{}
 )
+
+// framesBelowHandler is how many callers a handler has at least: labrpc calls it by reflection.
+const framesBelowHandler = 3
 
 // TimerRestarted is called after a server has restarted a timer, or has written down the time. A
 // refused request for a vote must not restart the election timer, so these moments are shown.
@@ -23,11 +29,19 @@ func TimerRestarted(to any, timer string) {
 		return
 	}
 	s := servers[addressOf(to)]
+	if s == nil {
+		// Several timers of a server can have the same type.
+		var part string
+		s, part = serverWith(to)
+		timer = part + " " + timer
+	}
 	if s == nil || s.layout == nil {
 		return
 	}
-	var stack [16]uintptr
-	for _, pc := range stack[:runtime.Callers(2, stack[:])] {
+	var stack [16 + framesBelowHandler]uintptr
+	// The last frames begin a goroutine. One that a handler has started has its name, too, and can
+	// run while another request is handled.
+	for _, pc := range stack[:max(0, runtime.Callers(2, stack[:])-framesBelowHandler)] {
 		code := codeOf(s.home(), pc)
 		isForVote, isHandler := handlers[code.function]
 		switch {
@@ -41,4 +55,25 @@ func TimerRestarted(to any, timer string) {
 		}
 		return
 	}
+}
+
+// serverWith finds the server with a field that holds this part, or points to it.
+func serverWith(part any) (owner *Server, name string) {
+	goType, address := reflect.TypeOf(part), addressOf(part)
+	for _, s := range running {
+		if s.isKilled || address == nil {
+			continue
+		}
+		server := reflect.NewAt(s.layout.goType, s.raft).Elem()
+		for i := range server.NumField() {
+			field := server.Field(i)
+			if field.Kind() == reflect.Struct {
+				field = field.Addr()
+			}
+			if field.Type() == goType && field.UnsafePointer() == address {
+				return s, s.layout.goType.Field(i).Name
+			}
+		}
+	}
+	return nil, ""
 }

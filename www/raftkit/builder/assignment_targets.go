@@ -27,11 +27,24 @@ func (h *assignmentHooks) addOwners(of types.Type) {
 		case name == "Persister":
 		case ok:
 			h.addFields(inner, name)
+		case types.IsInterface(of):
+			h.addImplementations(of.Underlying().(*types.Interface))
 		default:
 			h.addOwners(of.Underlying())
 		}
 	case *types.Struct:
 		h.addFields(of, "struct")
+	}
+}
+
+// addImplementations adds the student's types that an interface with methods can hold.
+func (h *assignmentHooks) addImplementations(of *types.Interface) {
+	scope := h.types.home.Scope()
+	for _, name := range scope.Names() {
+		named, ok := scope.Lookup(name).(*types.TypeName)
+		if ok && of.NumMethods() > 0 && types.Implements(types.NewPointer(named.Type()), of) {
+			h.addOwners(named.Type())
+		}
 	}
 }
 

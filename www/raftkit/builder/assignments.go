@@ -20,13 +20,15 @@ type assignment struct {
 
 // assignments are all of a student's package.
 type assignments struct {
-	all  []assignment
-	vote string // the field that keeps the vote, or ""
+	all      []assignment
+	vote     string   // the field that keeps the vote, or ""
+	elements []string // of an entry that is no struct
 }
 
 // table is a file of the package raftkit.
 func (a assignments) table() string {
 	text := fmt.Sprintf("package raftkit\n\nfunc init() {\n\tVoteField = %q\n", " "+a.vote+" ")
+	text += fmt.Sprintf("\tEntryElements = %#v\n", a.elements)
 	text += "\tAssignments = []Assignment{\n"
 	for _, one := range a.all {
 		fields := " " + strings.Join(one.fields, " ") + " "
@@ -52,6 +54,7 @@ func hookAssignments(files []*sourceFile, server string) assignments {
 	h.addOwners(h.types.home.Scope().Lookup(server).Type())
 	h.isRead = h.readByGetState(syntax, server)
 	h.isAwaited = h.findAwaited(syntax)
+	h.signals = h.findSignals(files)
 	h.first = findOnlyInMake(syntax)
 	h.pointers = h.findPointers(syntax)
 	for _, f := range files {
@@ -59,7 +62,7 @@ func hookAssignments(files []*sourceFile, server string) assignments {
 			h.hookFile(f)
 		}
 	}
-	return assignments{h.all, h.findVote(syntax)}
+	return assignments{h.all, h.findVote(syntax), h.findEntryElements(syntax)}
 }
 
 type assignmentHooks struct {
@@ -69,6 +72,7 @@ type assignmentHooks struct {
 	isRead map[types.Object]bool // by GetState
 	// isAwaited has the timers and times for which somebody waits.
 	isAwaited map[types.Object]bool
+	signals   *timerSignals
 	first     *onlyInMake
 	// pointers has each variable that points to a number, a flag or a text, with its target.
 	pointers map[types.Object]ast.Expr
@@ -130,6 +134,7 @@ func (h *assignmentHooks) hookFile(f *sourceFile) {
 			if found := h.inStatement(node.Comm); found != nil {
 				f.insert(node.Colon+1, " raftkit.Assigned("+h.add(f, node, found)+"); ")
 			}
+			h.hookSignal(f, node.Comm, node.Colon+1, " %s; ")
 			h.hookStatements(f, node.Body)
 		case *ast.IfStmt:
 			h.hookHead(f, node, node.Cond, node.Body, node.Init)
@@ -153,6 +158,7 @@ func (h *assignmentHooks) hookStatements(f *sourceFile, all []ast.Stmt) {
 			f.insert(statement.End(), "; raftkit.Assigned("+h.add(f, statement, found)+")")
 		}
 		h.hookClue(f, statement)
+		h.hookSignal(f, statement, statement.End(), "; %s")
 	}
 }
 

@@ -85,7 +85,8 @@ func (f *sourceFile) wrapMake(function *ast.FuncDecl) {
 // wrappers are the bodies of the methods that the tests call. CALL is the student's own method.
 // Some give Kill and Snapshot a result.
 var wrappers = map[string]string{
-	"Start": `index, term, leads := CALL
+	"Start": `raftkit.StartCalled(p0)
+	index, term, leads := CALL
 	raftkit.StartReturned(raftkitSelf, p0, int(index), int(term), leads)
 	return index, term, leads`,
 	"GetState": `term, leads := CALL

@@ -1,0 +1,63 @@
+package main
+
+import (
+	"go/ast"
+	"go/types"
+	"regexp"
+	"strings"
+)
+
+var endsWithTerm = regexp.MustCompile(`(?i)term$`)
+
+// findEntryElements names the elements of an entry that is an array, a slice or a map of
+// interfaces. The names are those in the literal that makes one: `[2]any{command, rf.currentTerm}`.
+func (h *assignmentHooks) findEntryElements(syntax []*ast.File) (found []string) {
+	for _, file := range syntax {
+		ast.Inspect(file, func(node ast.Node) bool {
+			literal, ok := node.(*ast.CompositeLit)
+			if !ok || found != nil || !h.isTupleInServer(h.types.TypeOf(literal)) {
+				return found == nil
+			}
+			var names []string
+			for _, element := range literal.Elts {
+				if pair, ok := element.(*ast.KeyValueExpr); ok {
+					element = pair.Key
+				}
+				names = append(names, strings.Trim(types.ExprString(element), `"()`))
+			}
+			for _, name := range names {
+				if endsWithTerm.MatchString(name) {
+					found = names
+				}
+			}
+			return true
+		})
+	}
+	return found
+}
+
+// isTupleInServer tells whether a type holds interfaces, and a server has a list of such values.
+func (h *assignmentHooks) isTupleInServer(of types.Type) bool {
+	if of == nil || elementOf(of) == nil || !types.IsInterface(elementOf(of)) {
+		return false
+	}
+	for field := range h.owners {
+		if element := elementOf(field.Type()); element != nil && types.Identical(element, of) {
+			return true
+		}
+	}
+	return false
+}
+
+// elementOf gives nil unless a type is an array, a slice or a map.
+func elementOf(of types.Type) types.Type {
+	switch of := of.Underlying().(type) {
+	case *types.Array:
+		return of.Elem()
+	case *types.Slice:
+		return of.Elem()
+	case *types.Map:
+		return of.Elem()
+	}
+	return nil
+}

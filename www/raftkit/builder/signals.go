@@ -1,0 +1,262 @@
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"regexp"
+	"strings"
+)
+
+// Many solutions restart the election timer by a signal to the goroutine that waits: they send to a
+// channel, set a flag, or clear a counter of ticks.
+
+var (
+	// Code that begins an election.
+	elects = regexp.MustCompile(`(?i)elect|candidat|campaign`)
+	// Code that waits for some time.
+	sleeps = regexp.MustCompile(`time\.(Sleep|After)\(|<-\s*[\w.]+\.C\b`)
+	// A flag or a counter that stands for a timer.
+	timerName = regexp.MustCompile(
+		`(?i)heart|beat|hb|heard|recei|recv|contact|rpc|reset|time|tick|elaps|idle`)
+)
+
+// timerSignals are the fields of a server that restart its election timer.
+type timerSignals struct {
+	channels map[types.Object]bool
+	// expired has the flags, each with the value that the waiting goroutine gives it.
+	expired  map[types.Object]string
+	counters map[types.Object]bool
+	// senders are the functions that send to a channel among their parameters.
+	senders map[types.Object]bool
+	// goroutines are the go statements. Their code can run while another request is handled.
+	goroutines []span
+}
+
+func (h *assignmentHooks) findSignals(files []*sourceFile) *timerSignals {
+	s := &timerSignals{channels: map[types.Object]bool{}, expired: map[types.Object]string{},
+		counters: map[types.Object]bool{}, senders: map[types.Object]bool{}}
+	if h.types.home.Scope().Lookup("Make") == nil {
+		return s // a TinyKV has no handlers, in which a restart would show
+	}
+	others := map[types.Object]bool{}
+	for _, f := range files {
+		for _, function := range f.functions() {
+			text := f.source(function)
+			isTicker := sleeps.MatchString(text) && elects.MatchString(text)
+			ast.Inspect(function, func(node ast.Node) bool {
+				switch node := node.(type) {
+				case *ast.SelectStmt:
+					h.findChannels(f, function, node, s.channels, others)
+				case *ast.GoStmt:
+					s.goroutines = append(s.goroutines, span{node.Pos(), node.End()})
+				case *ast.SendStmt:
+					if _, isVariable := node.Chan.(*ast.Ident); isVariable {
+						s.senders[h.types.Defs[function.Name]] = true
+					}
+				case *ast.IncDecStmt:
+					s.counters[h.timerField(node.X)] = node.Tok == token.INC
+				case ast.Stmt:
+					if set, ok := node.(*ast.AssignStmt); ok && set.Tok == token.ADD_ASSIGN {
+						s.counters[h.timerField(set.Lhs[0])] = true
+					} else if target, value := storedConstant(node); isTicker && target != nil {
+						s.addFlag(h.timerField(target), value)
+					}
+				}
+				return true
+			})
+		}
+	}
+	for channel := range others {
+		delete(s.channels, channel)
+	}
+	return s
+}
+
+// addFlag notes a value that the waiting goroutine gives to a flag. With both, none means expired.
+func (s *timerSignals) addFlag(flag types.Object, value string) {
+	if old, isKnown := s.expired[flag]; isKnown && old != value {
+		value = ""
+	}
+	s.expired[flag] = value
+}
+
+// findChannels notes the channels that end the wait for an election in a select. It adds those to
+// others for which somebody waits while a timer goes on.
+func (h *assignmentHooks) findChannels(f *sourceFile, in *ast.FuncDecl, wait *ast.SelectStmt,
+	channels, others map[types.Object]bool) {
+	isNew, isElection, hasTimer := false, false, false
+	for _, clause := range wait.Body.List {
+		if from := awaited(clause); from != nil && sleeps.MatchString("<-"+f.source(from)) {
+			hasTimer, isNew = true, isNew || h.isNewTimer(from, in, wait)
+			isElection = isElection || elects.MatchString(f.source(clause))
+		}
+	}
+	for _, clause := range wait.Body.List {
+		channel, ok := awaited(clause).(*ast.SelectorExpr)
+		if !ok || !hasTimer || h.field(channel.Sel) == nil {
+			continue
+		}
+		_, isSignal := clause.(*ast.CommClause).Comm.(*ast.ExprStmt)
+		switch restarts := isSignal && (isNew || resetsTimer(f, clause.(*ast.CommClause))); {
+		case !restarts:
+			others[h.field(channel.Sel)] = true
+		case isElection:
+			channels[h.field(channel.Sel)] = true
+		}
+	}
+}
+
+// awaited gives the channel from which a case of a select receives, or nil.
+func awaited(clause ast.Stmt) ast.Expr {
+	comm := clause.(*ast.CommClause).Comm
+	if plain, ok := comm.(*ast.ExprStmt); ok {
+		if arrow, ok := plain.X.(*ast.UnaryExpr); ok {
+			return arrow.X
+		}
+	}
+	from, _ := received(comm)
+	return from
+}
+
+// isNewTimer tells whether a select has a new timer each time: `time.After(…)`, or `timer.C` of a
+// variable that is declared in the same loop.
+func (h *assignmentHooks) isNewTimer(from ast.Expr, in *ast.FuncDecl, wait *ast.SelectStmt) bool {
+	channel, ok := from.(*ast.SelectorExpr)
+	if !ok {
+		return true
+	}
+	timer, _ := channel.X.(*ast.Ident)
+	var loop *ast.ForStmt
+	ast.Inspect(in, func(node ast.Node) bool {
+		if one, ok := node.(*ast.ForStmt); ok && one.Pos() < wait.Pos() && wait.End() <= one.End() {
+			loop = one
+		}
+		return true
+	})
+	declared := h.types.Uses[timer]
+	return loop != nil && declared != nil && loop.Body.Pos() < declared.Pos() &&
+		declared.Pos() < wait.Pos()
+}
+
+var resets = regexp.MustCompile(`(?i)^[\w.]*reset\w*\(`)
+
+// resetsTimer tells whether a case of a select restarts a timer without a condition.
+func resetsTimer(f *sourceFile, clause *ast.CommClause) bool {
+	for _, statement := range clause.Body {
+		if resets.MatchString(f.source(statement)) {
+			return true
+		}
+	}
+	return false
+}
+
+// timerField gives the field of a server that an expression means, if it is named like a timer.
+func (h *assignmentHooks) timerField(target ast.Expr) types.Object {
+	field, ok := target.(*ast.SelectorExpr)
+	if !ok || !timerName.MatchString(field.Sel.Name) || h.isRead[h.field(field.Sel)] {
+		return nil
+	}
+	return h.field(field.Sel)
+}
+
+var flagValues = map[string]string{"false": "0", "0": "0", "true": "1", "1": "1"}
+
+// storedConstant gives the parts of `rf.heard = true`, also of an atomic store. The value is "0" or
+// "1". The target is nil for all other statements.
+func storedConstant(statement ast.Stmt) (target ast.Expr, value string) {
+	var stored ast.Expr
+	switch statement := statement.(type) {
+	case *ast.AssignStmt:
+		if statement.Tok == token.ASSIGN && len(statement.Lhs) == 1 {
+			target, stored = statement.Lhs[0], statement.Rhs[0]
+		}
+	case *ast.ExprStmt:
+		call, ok := statement.X.(*ast.CallExpr)
+		if !ok || len(call.Args) == 0 {
+			return nil, ""
+		}
+		method, ok := call.Fun.(*ast.SelectorExpr)
+		if !ok || !strings.HasPrefix(method.Sel.Name, "Store") {
+			return nil, ""
+		}
+		target, stored = method.X, call.Args[len(call.Args)-1]
+		if address, ok := call.Args[0].(*ast.UnaryExpr); ok {
+			target = address.X
+		}
+	}
+	if stored != nil {
+		value = flagValues[types.ExprString(stored)]
+	}
+	if value == "" {
+		return nil, ""
+	}
+	return target, value
+}
+
+// signalled gives the field by which a statement restarts the election timer, or nil.
+func (h *assignmentHooks) signalled(statement ast.Stmt) ast.Expr {
+	s := h.signals
+	if target, value := storedConstant(statement); target != nil {
+		field := h.timerField(target)
+		isCounter := s.counters[field] && h.isAwaited[field] && value == "0"
+		isFlag := !s.counters[field] && s.expired[field] != "" && s.expired[field] != value
+		if field != nil && (isCounter || isFlag) {
+			return target
+		}
+	}
+	var channels []ast.Expr
+	switch statement := statement.(type) {
+	case *ast.SendStmt:
+		channels = append(channels, statement.Chan)
+	case *ast.ExprStmt:
+		if call, ok := statement.X.(*ast.CallExpr); ok && s.senders[h.called(call)] {
+			channels = call.Args
+		}
+	case *ast.GoStmt:
+		function, ok := statement.Call.Fun.(*ast.FuncLit)
+		if ok && len(function.Body.List) == 1 && len(statement.Call.Args) == 0 {
+			return h.signalled(function.Body.List[0])
+		}
+		return h.signalled(&ast.ExprStmt{X: statement.Call})
+	}
+	for _, channel := range channels {
+		if field, ok := channel.(*ast.SelectorExpr); ok && s.channels[h.field(field.Sel)] {
+			return channel
+		}
+	}
+	return nil
+}
+
+// called gives the student's function or method that a call means, or nil.
+func (h *assignmentHooks) called(call *ast.CallExpr) types.Object {
+	name, _ := call.Fun.(*ast.Ident)
+	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
+		name = method.Sel
+	}
+	return h.types.Uses[name]
+}
+
+// hookSignal inserts a call if a statement restarts the election timer. The format has a %s for it.
+func (h *assignmentHooks) hookSignal(f *sourceFile, statement ast.Stmt, at token.Pos,
+	format string) {
+	signal := h.signalled(statement)
+	if signal == nil {
+		return
+	}
+	for _, goroutine := range h.signals.goroutines {
+		if goroutine.contains(statement.Pos()) && goroutine.from != statement.Pos() {
+			return
+		}
+	}
+	found := &assignment{to: "nil"}
+	if h.addTarget(signal, found); len(found.fields) == 0 || found.to == "nil" {
+		return
+	}
+	timer := found.fields[0]
+	if h.signals.channels[h.field(signal.(*ast.SelectorExpr).Sel)] {
+		timer = "select" // a leader and a candidate often have a channel each
+	}
+	f.insert(at, fmt.Sprintf(format, fmt.Sprintf("raftkit.TimerRestarted(%s, %q)", found.to, timer)))
+}

@@ -1,0 +1,121 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// Each line with "// restarts" restarts the election timer, and no other one does.
+const signalsText = `package raft
+
+type Raft struct {
+	heard, granted, again, requests, commits chan bool
+	received, isCandidate                    bool
+	heartbeat                                int32
+	elapsed, votes                           int
+	timer                                    *time.Timer
+}
+
+func Make() {}
+
+func (rf *Raft) follow() {
+	for {
+		select {
+		case <-rf.heard:
+		case <-rf.granted:
+		case <-time.After(timeout()):
+			rf.startElection()
+		}
+	}
+}
+
+func (rf *Raft) loop() {
+	for {
+		select {
+		case <-rf.again:
+			rf.timer.Reset(timeout())
+		case <-rf.requests:
+		case <-rf.timer.C:
+			rf.startElection()
+		}
+	}
+}
+
+func (rf *Raft) apply() {
+	select {
+	case <-rf.commits:
+	case <-time.After(10):
+	}
+}
+
+func (rf *Raft) tick() {
+	time.Sleep(10)
+	rf.elapsed++
+	rf.votes++
+	if !rf.received || rf.elapsed > 10 || rf.votes > 2 {
+		rf.isCandidate = true
+	}
+	rf.received = false
+	atomic.StoreInt32(&rf.heartbeat, 0)
+}
+
+func notify(to chan bool) { to <- true }
+func drain(from chan bool) { <-from }
+
+func (rf *Raft) RequestVote() {
+	rf.heard <- true // restarts
+	select {
+	case rf.granted <- true: // restarts
+	default:
+	}
+	notify(rf.again) // restarts
+	drain(rf.again)
+	go func() {
+		rf.heard <- true
+	}() // restarts
+	go func() {
+		rf.mu.Lock()
+		rf.heard <- true
+	}()
+	rf.requests <- true
+	rf.commits <- true
+	rf.received = true // restarts
+	atomic.StoreInt32(&rf.heartbeat, 1) // restarts
+	rf.elapsed = 0 // restarts
+	rf.isCandidate = false
+	rf.votes = 0
+}
+`
+
+func TestChannelsFlagsAndCountersRestartTheElectionTimer(t *testing.T) {
+	file := parseText(t, signalsText)
+	hookAssignments([]*sourceFile{file}, "Raft")
+	edited := parseText(t, file.edited())
+	_, handler, _ := strings.Cut(edited.text, "RequestVote")
+	for _, line := range strings.Split(handler, "\n") {
+		if strings.Contains(line, "TimerRestarted") != strings.Contains(line, "// restarts") {
+			t.Error(line)
+		}
+	}
+}
+
+func TestALiteralNamesTheElementsOfAnEntry(t *testing.T) {
+	for entry, want := range map[string]string{
+		`[2]interface{}{command, rf.term}`:                        "[command rf.term]",
+		`map[string]interface{}{"Term": rf.term, "Cmd": command}`: "[Term Cmd]",
+	} {
+		file := parseText(t, `package raft
+
+type Raft struct{ term int; log []`+entry[:strings.LastIndex(entry, "{")]+` }
+
+func (rf *Raft) Start(command int) {
+	print([]interface{}{rf.term, "starts"})
+	rf.log = append(rf.log, `+entry+`)
+}
+`)
+		if got := fmt.Sprint(hookAssignments([]*sourceFile{file}, "Raft").elements); got != want {
+			t.Errorf("%s, and not %s", got, want)
+		}
+	}
+}

@@ -1,0 +1,207 @@
+//go:build !wasip1
+
+package raftkit
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+// started gives the kit's view of a new server.
+func started(id int, raft any) *Server {
+	s := &Server{id: id}
+	s.MakeReturned(raft)
+	running = nil
+	return s
+}
+
+func expectState(t *testing.T, s *Server, want string) {
+	t.Helper()
+	s.report()
+	if got := string(s.reported.line); !strings.Contains(got, want) {
+		t.Errorf("%s has no %s", got, want)
+	}
+}
+
+func TestEntriesNeedNoNamedFields(t *testing.T) {
+	defer func() { EntryElements = nil }()
+	EntryElements = []string{"command", "rf.currentTerm"}
+	arrays := &struct{ log [][2]any }{}
+	slices := &struct{ log [][]any }{}
+	maps := &struct{ log []map[string]any }{}
+	all := []*Server{started(0, arrays), started(0, slices), started(0, maps)}
+	for i, term := range []int{1, 1, 3} {
+		arrays.log = append(arrays.log, [2]any{7 + i, term})
+		slices.log = append(slices.log, []any{7 + i, term})
+		maps.log = append(maps.log, map[string]any{"command": 7 + i, "rf.currentTerm": term})
+	}
+	for _, s := range all {
+		s.checkLog(9, 3, 3)
+		expectState(t, s, `"last":3,"log":[[1,1],[3,3]]`)
+	}
+}
+
+func TestTheTermOfASnapshotIsNotThatOfAnEntry(t *testing.T) {
+	type message struct {
+		Command                   any
+		SnapshotTerm, CommandTerm int
+	}
+	raft := &struct{ pendingLogs, logs []message }{}
+	s := started(0, raft)
+	raft.logs = []message{{CommandTerm: 2}}
+	expectState(t, s, `"last":1,"log":[[1,2]]`)
+}
+
+func TestTheLogMayBeInAnInterface(t *testing.T) {
+	type ClientEnd struct{}
+	type peer struct {
+		end  *ClientEnd
+		term int
+	}
+	log := &struct {
+		fmt.Stringer
+		entries []testEntry
+	}{}
+	s := started(0, &struct {
+		peers []peer
+		log   fmt.Stringer
+	}{log: log})
+	log.entries = []testEntry{{Epoch: 4}}
+	expectState(t, s, `"last":1,"log":[[1,4]]`)
+}
+
+func TestNumbersMayBeInInterfaces(t *testing.T) {
+	raft := &struct {
+		votedFor    any
+		commitIndex atomic.Value
+	}{}
+	s := started(0, raft)
+	expectState(t, s, `"vote":-1,"commit":0`)
+	raft.votedFor = 2
+	raft.commitIndex.Store(5)
+	expectState(t, s, `"vote":2,"commit":5`)
+}
+
+func TestTheNameInThePaperIsTheBestOne(t *testing.T) {
+	raft := &struct{ leaderCommitIndex, commitIndex int }{}
+	s := started(0, raft)
+	raft.leaderCommitIndex, raft.commitIndex = 9, 5
+	expectState(t, s, `"commit":5`)
+}
+
+func TestAVoteMayBeANameOrAnOption(t *testing.T) {
+	type namedRaft struct{ id, votedFor string }
+	voter := &namedRaft{id: "A"}
+	s := started(0, voter)
+	started(1, &namedRaft{id: "B"})
+	expectState(t, s, `"vote":-1`)
+	voter.votedFor = "B"
+	expectState(t, s, `"vote":1`)
+
+	type option = struct {
+		Value int
+		Valid bool
+	}
+	raft := &struct{ votedFor option }{}
+	s = started(0, raft)
+	expectState(t, s, `"vote":-1`)
+	raft.votedFor = option{0, true}
+	expectState(t, s, `"vote":0`)
+}
+
+func TestAVoteOfAnOlderTermIsNone(t *testing.T) {
+	type termRaft struct{ currentTerm, votedFor, votedForTerm int }
+	raft := &termRaft{votedFor: -1}
+	s := started(0, raft)
+	*raft = termRaft{1, 2, 1}
+	expectState(t, s, `"term":1,"vote":2`)
+	raft.currentTerm = 2
+	expectState(t, s, `"term":2,"vote":-1`)
+
+	// Here only candidates write the field.
+	delete(layouts, reflect.TypeFor[termRaft]())
+	*raft = termRaft{votedFor: -1}
+	s = started(0, raft)
+	*raft = termRaft{1, 0, 1}
+	s.report()
+	*raft = termRaft{2, 2, 1}
+	expectState(t, s, `"term":2,"vote":2`)
+
+	// Here the field is not saved.
+	delete(layouts, reflect.TypeFor[termRaft]())
+	started(0, &termRaft{votedFor: -1})
+	expectState(t, started(0, &termRaft{1, 2, 0}), `"term":1,"vote":2`)
+}
+
+// The service does not get the empty entries, and the commit index counts from the first place.
+func TestASnapshotNeedsNoBaseIfEntriesHaveAnIndex(t *testing.T) {
+	type entry struct{ CommandIndex, LogIndex, Term int }
+	raft := &struct {
+		log                      []entry
+		commitIndex, lastApplied int
+	}{log: make([]entry, 1)}
+	s := started(0, raft)
+	for index := 1; index <= 9; index++ {
+		raft.log = append(raft.log, entry{max(0, index-3), index, 1})
+	}
+	raft.commitIndex, raft.lastApplied = 8, 7
+	s.report()
+	for _, cut := range []int{5, 2} {
+		raft.log = raft.log[cut:]
+		raft.commitIndex, raft.lastApplied = raft.commitIndex-cut, raft.lastApplied-cut
+		s.snapshot = raft.log[0].CommandIndex
+		expectState(t, s, `"commit":8,"applied":7,"last":9`)
+	}
+}
+
+// Only what Start answers tells that the service does not count the first entry of each term.
+func TestHiddenEntriesShiftNothing(t *testing.T) {
+	type entry struct {
+		Index, Term int
+		Command     any
+	}
+	raft := &struct {
+		log           []entry
+		snapshotIndex int
+	}{log: make([]entry, 1)}
+	s := started(0, raft)
+	for term := 1; term <= 3; term++ {
+		raft.log = append(raft.log, entry{2*term - 1, term, nil}, entry{2 * term, term, 10 * term})
+		s.report()
+		s.checkLog(10*term, term, term)
+	}
+	expectState(t, s, `"last":6,"log":[[1,1],[3,2],[5,3]]`)
+	raft.log, raft.snapshotIndex, s.snapshot = raft.log[4:], 2, 2
+	expectState(t, s, `"last":6,"log":[[5,3]]`)
+}
+
+func TestOthersGoOnWhileATestMakesALongCommand(t *testing.T) {
+	began := time.Now()
+	StartCalled(strings.Repeat("x", 100*longCommand))
+	if took := time.Since(began); took < time.Millisecond {
+		t.Errorf("it takes %v", took)
+	}
+}
+
+func TestATimerMayBeAPartOfItsServer(t *testing.T) {
+	type timer struct{ ticks int }
+	raft := &struct {
+		heartbeat timer
+		election  *timer
+	}{election: &timer{}}
+	s := started(0, raft)
+	running = []*Server{s}
+	defer func() { running = nil }()
+	var got []string
+	for _, part := range []*timer{&raft.heartbeat, raft.election, {}} {
+		owner, name := serverWith(part)
+		got = append(got, fmt.Sprint(owner == s, " ", name))
+	}
+	if want := "true heartbeat,true election,false "; strings.Join(got, ",") != want {
+		t.Errorf("%q", got)
+	}
+}

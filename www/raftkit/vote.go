@@ -1,0 +1,114 @@
+package raftkit
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"unsafe"
+)
+
+// findVote looks for the fields of the vote among those that change. A server's name never does.
+func (l *layout) findVote(changing, every []*field) {
+	l.vote, l.voteTerm = voteName.state(changing, "votedFor"), voteTermName.number(changing)
+	for _, f := range every {
+		if l.ownName == nil && f.kind == reflect.String && ownName.matches(f.name) {
+			l.ownName, l.ids = f, map[string]int{}
+		}
+	}
+	for _, f := range changing {
+		// As in `votedFor struct{ Value int; Valid bool }`.
+		isInVote := voteName.matches(strings.TrimSuffix(f.longName(), f.name))
+		isAssigned := slices.Contains(ownersOf(l.goType, f.path), VoteField)
+		isNumber := isInteger(f.kind) && (isAssigned || isInVote && !entryTermName.matches(f.name))
+		isName := f.kind == reflect.String && (isAssigned || voteName.matches(f.name))
+		if l.vote == nil && (isNumber || isName && l.ownName != nil) {
+			l.vote = f
+		}
+		if l.voteTerm == nil && isInVote && isInteger(f.kind) && entryTermName.matches(f.name) {
+			l.voteTerm = f
+		}
+		if l.hasVoted == nil && f.kind == reflect.Bool && (isInVote || hasVotedName.matches(f.name)) {
+			l.hasVoted = f
+		}
+		if f.kind == reflect.Map && f.goType.Key().Kind() == reflect.Int &&
+			isInteger(f.goType.Elem().Kind()) && voteName.is.MatchString(f.name) {
+			l.votes = f
+		}
+	}
+}
+
+// beginVote looks at the first server of all, which has not voted.
+func (l *layout) beginVote(server unsafe.Pointer) {
+	if l.vote == nil {
+		l.hasVoted, l.voteTerm = nil, nil
+	} else if l.mayClearVote = l.readVote(server) < 0; l.mayClearVote {
+		l.hasVoted = nil
+	}
+	if l.hasVoted != nil {
+		l.notVoted = l.hasVoted.int(server)
+	}
+}
+
+// learnName remembers the text that stands in the vote of a server that votes for this one.
+func (s *Server) learnName() {
+	if l := s.layout; l.ownName != nil {
+		if name := l.ownName.value(s.raft); name.IsValid() && name.Len() > 0 {
+			l.ids[name.String()] = s.id
+		}
+	}
+}
+
+// readVote gives the server in the field of the vote, also if that is of an older term.
+func (l *layout) readVote(server unsafe.Pointer) int {
+	if l.vote.kind != reflect.String {
+		return l.vote.int(server)
+	}
+	if name := l.vote.value(server); name.IsValid() {
+		if id, isKnown := l.ids[name.String()]; isKnown {
+			return id
+		}
+	}
+	return -1
+}
+
+// voteFields are the values of the vote and of its term.
+type voteFields struct {
+	vote, term int
+	isRead     bool
+}
+
+// checkVoteTerm gives up the term of the vote if the field means something else, such as the term
+// of a candidate's own election. Then a vote changes, and the field stays in an older term.
+func (s *Server) checkVoteTerm(term int) {
+	l, old := s.layout, s.voteFields
+	if l.voteTerm == nil || !l.mayClearVote {
+		return
+	}
+	now := voteFields{l.readVote(s.raft), l.voteTerm.int(s.raft), true}
+	staysBehind := old.isRead && now.vote != old.vote && now.term == old.term && now.term != term
+	// Nobody votes in term 0. So the vote is restored after a restart, and the field is not.
+	if staysBehind || now.vote >= 0 && now.term <= 0 {
+		l.voteTerm = nil
+	}
+	s.voteFields = now
+}
+
+// voteIn gives the server that has the vote of this term, or -1.
+func (l *layout) voteIn(term int, server unsafe.Pointer) int {
+	if l.vote != nil {
+		if l.hasVoted != nil && l.hasVoted.int(server) == l.notVoted ||
+			l.voteTerm != nil && l.voteTerm.int(server) != term {
+			return -1
+		}
+		return l.readVote(server)
+	}
+	votes := l.votes.value(server)
+	if !votes.IsValid() {
+		return -1
+	}
+	vote := votes.MapIndex(reflect.ValueOf(term).Convert(votes.Type().Key()))
+	if !vote.IsValid() {
+		return -1
+	}
+	return toInt(vote)
+}
