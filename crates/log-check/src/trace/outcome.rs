@@ -140,6 +140,13 @@ impl BrokenRule {
             self.what,
             What::Servers(Broken::LeadsWithoutVotes { .. }, _)
         );
+        let is_of_voter = matches!(
+            self.what,
+            What::Servers(
+                Broken::VotedForOlderLog { .. } | Broken::VotedTwice { .. },
+                _
+            )
+        );
         let is_of_entries = matches!(self.what, What::Servers(Broken::SentNewerEntry { .. }, _));
         let blamed = self.blamed.and_then(|nth| usize::try_from(nth).ok());
         let Some(moment) = blamed.and_then(|nth| self.moments.get_mut(nth)) else {
@@ -147,6 +154,11 @@ impl BrokenRule {
         };
         if is_of_votes && let Some(code) = &mut moment.code {
             sources::count_of_votes(code, files);
+        } else if is_of_voter && let Some(code) = &mut moment.code {
+            match moment.event {
+                Event::Votes { .. } => sources::decision_to_vote(code, files),
+                _ => sources::condition_of(code, files),
+            }
         } else if !self.call.is_empty()
             && let Some(mut maker) = sources::maker_of(&self.call, files)
         {

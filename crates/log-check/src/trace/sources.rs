@@ -69,7 +69,7 @@ pub(super) fn shared_entries(code: &mut Code, files: &[(String, String)]) {
     let body = begin.unwrap_or(0)..end.unwrap_or(u32::MAX);
     let lines = (1_u32..).zip(text.lines());
     let lines = lines.filter(|(line, _)| body.contains(line));
-    let lines = lines.map(|(line, text)| (line, text.split("//").next().unwrap_or(text)));
+    let lines = lines.map(|(line, text)| (line, without_comment(text)));
     let copies = |text: &str| {
         ["copy(", "Clone(", "...)"]
             .iter()
@@ -99,6 +99,47 @@ pub(super) fn count_of_votes(code: &mut Code, files: &[(String, String)]) {
     if let Some((line, _)) = lines.filter(|(_, text)| looks(text)).last() {
         code.line = line;
     }
+}
+
+/// Moves from a vote to the callers of its function, while that function decides nothing: it has no
+/// condition before the line. What a voter forgot to check belongs where it decides.
+pub(super) fn decision_to_vote(code: &mut Code, files: &[(String, String)]) {
+    while !code.callers.is_empty()
+        && let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file)
+    {
+        let begin = functions(text).map(|(line, _)| line);
+        let begin = begin.take_while(|line| *line <= code.line).last();
+        let lines = (1_u32..).zip(text.lines());
+        let mut before = lines.filter(|(line, _)| Some(*line) >= begin && *line <= code.line);
+        let decides = |line: &str| ["if ", "case "].iter().any(|word| has_word(line, word));
+        let caller = code.clone().decided_by();
+        if caller == *code || before.any(|(_, line)| decides(without_comment(line))) {
+            return;
+        }
+        *code = caller;
+        complete(Some(code), files);
+    }
+}
+
+/// Moves from a statement to the `if` that guards nothing else. If the statement must not happen,
+/// this condition is wrong.
+pub(super) fn condition_of(code: &mut Code, files: &[(String, String)]) {
+    let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file) else {
+        return;
+    };
+    let lines = (1_u32..).zip(text.lines().map(|line| without_comment(line).trim()));
+    let lines: Vec<_> = lines.filter(|(_, text)| !text.is_empty()).collect();
+    let guard = lines.windows(3).find_map(|three| match three {
+        [(guard, head), (line, _), (_, "}")] if *line == code.line => {
+            (head.starts_with("if ") && head.ends_with('{')).then_some(*guard)
+        }
+        _ => None,
+    });
+    code.line = guard.unwrap_or(code.line);
+}
+
+fn without_comment(line: &str) -> &str {
+    line.split("//").next().unwrap_or(line)
 }
 
 /// Whether a line has these words, not as the end of a longer name.
@@ -187,6 +228,49 @@ mod tests {
             code.line
         };
         assert_eq!((line(9), line(14)), (7, 14));
+    }
+
+    #[test]
+    fn a_vote_is_marked_where_the_voter_decides() {
+        let text = "func RequestVote() {\n\tif isFree {\n\t\tgrant()\n\t}\n}\n\
+            func grant() {\n\tsetVote()\n}\n\
+            func setVote() {\n\t// if in doubt\n\tvote = 1\n}\n\
+            func mayVote() {\n\tif isFree {\n\t\tvote = 1\n\t}\n}\n";
+        let files = [("raft.go".to_owned(), text.to_owned())];
+        let marked = |line, callers: &[&str]| {
+            let mut code = Code {
+                file: "raft.go".to_owned(),
+                line,
+                function: String::new(),
+                callers: callers.iter().map(|it| (*it).to_owned()).collect(),
+            };
+            decision_to_vote(&mut code, &files);
+            (code.line, code.function)
+        };
+        let handler = (3, "RequestVote".to_owned());
+        assert_eq!(marked(11, &["raft.go:7", "raft.go:3"]), handler);
+        assert_eq!(marked(15, &["raft.go:3"]).0, 15);
+        assert_eq!(marked(11, &[]).0, 11);
+        assert_eq!(marked(11, &["damaged"]).0, 11);
+    }
+
+    #[test]
+    fn a_cleared_vote_is_marked_at_a_condition_that_guards_only_this() {
+        let marked = |before: &str, after: &str| {
+            let text = format!("{before}\n\n\tvote = -1\n{after}\n}}\n");
+            let file = "raft.go".to_owned();
+            let files = [(file.clone(), text)];
+            let mut code = Code {
+                file,
+                line: 3,
+                ..Code::default()
+            };
+            condition_of(&mut code, &files);
+            code.line
+        };
+        assert_eq!(marked("if role == Follower { // again", ""), 1);
+        assert_eq!(marked("if role == Follower {", "\tterm = newer"), 3);
+        assert_eq!(marked("func follow() {", ""), 3);
     }
 
     fn completed(mut code: Code) -> (u32, String) {
