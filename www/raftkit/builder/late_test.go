@@ -21,9 +21,12 @@ func TestEntriesOvertakeASnapshotOnlyIfItHasItsOwnGoroutine(t *testing.T) {
 	})
 	module := filepath.Join(into, "go.mod")
 	copyFile(t, filepath.Join(ourLab, "go.mod"), module, func(_, text string) string { return text })
-	wrong := run(t, buildOnce(t, filepath.Join(into, "mutex")), test, 1, late)
-	if !strings.Contains(wrong.output, " applies ") {
-		t.Errorf("no entry overtakes the snapshot: %s", wrong.output)
+	// Only one of two snapshots waits, and each change of the kit gives a seed another run.
+	wrong := buildOnce(t, filepath.Join(into, "mutex"))
+	for seed := 1; !strings.Contains(run(t, wrong, test, seed, late).output, " applies "); seed++ {
+		if seed == 6 {
+			t.Fatal("no entry overtakes the snapshot")
+		}
 	}
 	if right := run(t, buildOnce(t, labFolder(t, "mutex")), test, 1, late); !right.passed {
 		t.Error(right.output)
