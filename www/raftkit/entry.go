@@ -122,7 +122,7 @@ func onlyNumberBesideCommand(all []*field) (term *field) {
 }
 
 // EntryElements names the elements of an entry that is no struct. The builder takes them from the
-// student's literal: `[2]any{command, rf.currentTerm}`, or the keys of a map.
+// student's literal: "[2]any{command, rf.currentTerm}", or the keys of a map.
 var EntryElements []string
 
 // tupleTypeOf reads entries that are arrays, slices or maps of interfaces. It gives nil for others.

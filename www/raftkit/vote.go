@@ -16,7 +16,7 @@ func (l *layout) findVote(changing, every []*field) {
 		}
 	}
 	for _, f := range changing {
-		// As in `votedFor struct{ Value int; Valid bool }`.
+		// As in "votedFor struct{ Value int; Valid bool }".
 		isInVote := voteName.matches(strings.TrimSuffix(f.longName(), f.name))
 		isAssigned := slices.Contains(ownersOf(l.goType, f.path), VoteField)
 		isNumber := isInteger(f.kind) && (isAssigned || isInVote && !entryTermName.matches(f.name))
