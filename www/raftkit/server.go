@@ -76,7 +76,7 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	appliers[s.applyCh], savers[s.disk] = s, s
 	delete(appliers, nil)
 	delete(savers, nil)
-	ends := reflect.ValueOf(peers)
+	ends := endsIn(reflect.ValueOf(peers), structsMax)
 	for i := range ends.Len() {
 		if link := links[ends.Index(i).Interface()]; link != nil {
 			link.from, link.to, link.owner = me, i, s
@@ -86,6 +86,27 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	line := newLine().number("start", me).number("life", s.life).number("of", ends.Len())
 	line.testLine().write()
 	return s
+}
+
+// endsIn finds the ends of a server's connections. Some give Make a transport that holds them. The
+// slice is empty if there are none within so many structs.
+func endsIn(peers reflect.Value, depth int) reflect.Value {
+	for peers.Kind() == reflect.Pointer || peers.Kind() == reflect.Interface {
+		peers = peers.Elem()
+	}
+	if peers.Kind() == reflect.Slice {
+		return peers
+	}
+	hasFields := depth > 0 && peers.Kind() == reflect.Struct && peers.CanAddr()
+	for i := 0; hasFields && i < peers.NumField(); i++ {
+		// Through its address, a field that is not exported can be read, too.
+		part := reflect.NewAt(peers.Field(i).Type(), peers.Field(i).Addr().UnsafePointer())
+		ends := endsIn(part, depth-1)
+		if end, _ := pointedTo(ends.Type().Elem()); end.Name() == "ClientEnd" {
+			return ends
+		}
+	}
+	return reflect.ValueOf([]any{})
 }
 
 // addressOf gives nil for everything but pointers and channels.

@@ -205,3 +205,17 @@ func TestATimerMayBeAPartOfItsServer(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 }
+
+func TestATransportMayHoldTheEnds(t *testing.T) {
+	type ClientEnd struct{}
+	type transport struct {
+		counts []int
+		inner  any
+	}
+	direct := &struct{ peers []*ClientEnd }{make([]*ClientEnd, 3)}
+	for peers, want := range map[any]int{&transport{[]int{1}, direct}: 3, &transport{}: 0, 5: 0} {
+		if got := endsIn(reflect.ValueOf(peers), structsMax).Len(); got != want {
+			t.Errorf("%v has %d ends", peers, got)
+		}
+	}
+}
