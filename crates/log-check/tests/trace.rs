@@ -523,8 +523,10 @@ fn entries_that_change_before_they_are_sent_are_named() {
     trace.replicate(0, &[1, 2]);
     let args = "\"Term\":1,\"PrevLogIndex\":0,\"Entries\":[[1,1],[1,2]]";
     trace.send((0, 2), "AppendEntries", args);
-    let (title, ..) = trace.story();
+    let (title, _, moments) = trace.story();
     assert_eq!(title, "S0 sends an entry of term 2 as the leader of term 1");
+    // No state has shown this entry yet.
+    assert_eq!(moments, ["S0 sends entries as the leader of term 1"]);
 }
 
 #[test]

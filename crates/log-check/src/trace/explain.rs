@@ -172,8 +172,12 @@ impl Story<'_> {
             }
             Broken::SentNewerEntry { term, of } => {
                 let has = |state: &State<'_>| state.log.iter().any(|(_, has)| *has == of);
-                let had = self.cluster.since(first, has);
-                self.proof(had, Event::HasTerm { term: of }, Field::Log);
+                // The request can leave while the lock is held under which the entry came.
+                let told = self.cluster.steps.get(first).and_then(Step::state);
+                if told.is_some_and(|state| has(&state)) {
+                    let had = self.cluster.since(first, has);
+                    self.proof(had, Event::HasTerm { term: of }, Field::Log);
+                }
                 self.proof(second, Event::Sends { term }, Field::Term);
             }
             _ => self.tell_entries(fault),
