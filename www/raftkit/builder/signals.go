@@ -86,7 +86,7 @@ func (s *timerSignals) addFlag(flag types.Object, value string) {
 // others for which somebody waits while a timer goes on.
 func (h *assignmentHooks) findChannels(f *sourceFile, in *ast.FuncDecl, wait *ast.SelectStmt,
 	channels, others map[types.Object]bool) {
-	isNew, isElection, hasTimer := false, false, false
+	isNew, isElection, hasTimer := false, elects.MatchString(in.Name.Name), false
 	for _, clause := range wait.Body.List {
 		if from := awaited(clause); from != nil && sleeps.MatchString("<-"+f.source(from)) {
 			hasTimer, isNew = true, isNew || h.isNewTimer(from, in, wait)

@@ -19,13 +19,13 @@ type Raft struct {
 
 func Make() {}
 
-func (rf *Raft) follow() {
+func (rf *Raft) waitForElection() {
 	for {
 		select {
 		case <-rf.heard:
 		case <-rf.granted:
 		case <-time.After(timeout()):
-			rf.startElection()
+			rf.runForLeader()
 		}
 	}
 }
