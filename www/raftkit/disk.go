@@ -14,6 +14,9 @@ var (
 	stores = map[any]int{}
 	// logs has the databases without data of clients.
 	logs = map[any]bool{}
+	// regionsWithoutPeer has the regions that a store has saved before it made their peers, by store
+	// and region.
+	regionsWithoutPeer = map[[2]int][]byte{}
 )
 
 // DisksOf is called when a store makes a peer with these databases.
@@ -46,7 +49,7 @@ const (
 // A Row is a change of a database. A deleted row has no value.
 type Row struct{ Key, Value []byte }
 
-// Commits is called when a store writes all these rows at once.
+// Commits is called when one write of a store changes all these rows.
 func Commits(database any, rows []Row) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -58,13 +61,14 @@ func Commits(database any, rows []Row) {
 	slices.SortStableFunc(rows, func(a, b Row) int { return isNew(store, a) - isNew(store, b) })
 	applied := map[*replica]uint64{}
 	data := map[*replica]int{}
+	hasData := !logs[database]
 	for _, row := range rows {
 		if len(row.Value) == 0 {
 			continue
 		}
 		key := row.Key
 		if key[0] != 1 {
-			if r := ownerOf(store, key); r != nil && !logs[database] {
+			if r := ownerOf(store, key); r != nil && hasData {
 				data[r]++
 			}
 			continue
@@ -72,18 +76,30 @@ func Commits(database any, rows []Row) {
 		if len(key) != stateKeyLength {
 			continue
 		}
-		r := replicaOn(store, int(binary.BigEndian.Uint64(key[2:])))
-		switch value := messageOf(row.Value); {
+		region := int(binary.BigEndian.Uint64(key[2:]))
+		// The course reads regions and applied indexes only from the database with the data.
+		isRegion := key[1] == regionPrefix && hasData
+		switch r, value := replicaOn(store, region), messageOf(row.Value); {
+		case r == nil && isRegion && value.number(1) != tombstone:
+			regionsWithoutPeer[[2]int{store, region}] = slices.Clone(value.bytes(2))
 		case r == nil:
-		case key[1] == regionPrefix:
+		case isRegion:
 			r.saveRegion(value.bytes(2), value.number(1))
 		case key[1] == raftPrefix && key[10] == raftState:
 			hard := messageOf(value.bytes(1))
 			r.disk.hasRaft, r.disk.last = true, value.number(2)
 			r.disk.term, r.disk.vote = hard.number(1), hard.number(2)
-		case key[1] == raftPrefix && key[10] == applyState:
+		case key[1] == raftPrefix && key[10] == applyState && hasData:
 			applied[r] = value.number(1)
 		}
+	}
+	tellApplied(database, applied, data)
+}
+
+// tellApplied writes which peers have saved an applied index, or how many keys, in one write.
+func tellApplied(database any, applied map[*replica]uint64, data map[*replica]int) {
+	if len(applied)+len(data) == 0 {
+		return
 	}
 	for _, r := range made {
 		index, hasIndex := applied[r]
@@ -98,7 +114,12 @@ func Commits(database any, rows []Row) {
 			l = l.number("index", int(index))
 		}
 		if r.peer != nil && !r.peer.awaitsSnapshot {
-			l = l.number("commit", int(r.peer.Read().Commit))
+			commit := r.peer.Commit()
+			l = l.number("commit", int(commit))
+			// Before that, a store may have saved data of later entries already.
+			if hasIndex && index == commit {
+				l = l.digest(database, r.disk.region)
+			}
 		}
 		l.number("rows", data[r]).storeLine().write()
 	}
@@ -114,15 +135,7 @@ func isNew(store int, row Row) int {
 }
 
 // replicaOn gives the newest peer that a store has made for a region.
-func replicaOn(store, region int) (newest *replica) {
-	for _, r := range made {
-		if r.store == store && r.region == region && r.life > 0 &&
-			(newest == nil || r.life > newest.life) {
-			newest = r
-		}
-	}
-	return newest
-}
+func replicaOn(store, region int) *replica { return newest[[2]int{store, region}] }
 
 // ownerOf gives the peer on a store with this key, or nil if none or several have it. The key
 // begins with the name of a column family.

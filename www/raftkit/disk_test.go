@@ -101,3 +101,21 @@ func TestARemovedPeerComesBackAsAnotherOne(t *testing.T) {
 		t.Errorf("%d, then %d", first.number, numberOf(21))
 	}
 }
+
+// Some save the new region of a split first, and make its peer afterwards.
+func TestARegionThatWasSavedBeforeItsPeerIsTold(t *testing.T) {
+	data, log := new(int), new(int)
+	DisksOf(4, data, log)
+	PeerMade(30, 4, 31, 1, regionOf(30, "", "m", 2))
+	Commits(data, []Row{{stateKey(regionPrefix, 32, 1), proto(2, regionOf(32, "m", "", 2))}})
+	hostLines = nil
+	PeerMade(32, 4, 33, 1, regionOf(32, "m", "", 2))
+	if told := strings.Join(hostLines, ""); !strings.Contains(told, `"group":32,"region":4`) {
+		t.Errorf("the region is not told: %s", told)
+	}
+	hostLines = nil
+	Commits(log, []Row{{stateKey(regionPrefix, 32, 1), proto(2, regionOf(32, "m", "", 1))}})
+	if len(hostLines) > 0 {
+		t.Errorf("nobody reads a region from the log's database: %v", hostLines)
+	}
+}

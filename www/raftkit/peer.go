@@ -11,6 +11,8 @@ import (
 // course's tests do, because some keep them elsewhere.
 type Peer struct {
 	Read    func() PeerNumbers
+	First   func() uint64 // asks the student's storage, which may wait for a lock or read its disk
+	Commit  func() uint64 // runs no code of the student
 	TermOf  func(index uint64) (uint64, error)
 	Members func() []uint64 // of its configuration
 	Sends   func(nth int) Message
@@ -60,6 +62,7 @@ func (p *Peer) Leave() {
 	// index. That breaks nothing.
 	defer func() { _ = recover() }()
 	now := p.Read()
+	now.First = p.First()
 	now.LastTerm, _ = p.TermOf(now.Last)
 	messages := now.Messages
 	now.Messages, now.Changes = 0, p.changes

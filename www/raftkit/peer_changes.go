@@ -43,7 +43,8 @@ type peerChanges struct {
 // compare finds out what an assignment has changed.
 func (p *Peer) compare(assignment int) {
 	// In the middle of a change, a log may have no answer.
-	defer func() { _ = recover() }()
+	defer func() { isAsking, _ = false, recover() }()
+	isAsking = true // the student's LastIndex may assign, too
 	c := &p.changed
 	old, now := c.now, p.Read()
 	if !c.isKnown {

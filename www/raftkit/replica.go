@@ -24,6 +24,8 @@ var (
 	replicas = map[uint64]*replica{}
 	// made has all of them, in the order of their first starts.
 	made []*replica
+	// newest has the one that started last, by store and region.
+	newest = map[[2]int]*replica{}
 )
 
 // hasStarted has the stores that made a peer.
@@ -61,12 +63,16 @@ func PeerMade(region, store, peer uint64, members int, saved []byte) {
 	r := replicas[peer]
 	lives++
 	r.life, r.isAlive = lives, true
-	r.peer = nil
+	place := [2]int{r.store, r.region}
+	r.peer, newest[place] = nil, r
 	r.begin("start").number("life", r.life).number("of", members).testLine().write()
 	if members > 0 && !hasStarted[r.store] {
 		// It was there before the first start. Later ones are told when they are saved.
 		r.saveRegion(saved, 0)
+	} else if region, ok := regionsWithoutPeer[place]; ok {
+		r.saveRegion(region, 0)
 	}
+	delete(regionsWithoutPeer, place)
 	hasStarted[r.store] = true
 }
 

@@ -202,7 +202,7 @@ func (s *Server) findMain() {
 	}
 }
 
-// isAsking is true while the kit calls a server's GetState.
+// isAsking is true while the kit calls a server's GetState, or reads a peer.
 var isAsking bool
 
 // Skips tells whether the kit itself locks. Then the server's mutex is locked already, or free.

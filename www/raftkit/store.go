@@ -1,6 +1,7 @@
 package raftkit
 
 import (
+	"bytes"
 	"math/rand"
 	"reflect"
 	"runtime/debug"
@@ -121,7 +122,13 @@ func tellLinks(isUp bool) {
 var asking = map[int]bool{}
 
 // A Question is what a client has asked.
-type Question struct{ ask, client int }
+type Question struct {
+	ask, client int
+	written     *writtenKey // nil unless it changes what scans return
+}
+
+// scannedFamily is the column family that the tests use most, and the only one that they scan.
+const scannedFamily = "default"
 
 // StoreAsked is called when a client asks the stores.
 func StoreAsked(call, family string, key []byte, values ...[]byte) Question {
@@ -131,17 +138,21 @@ func StoreAsked(call, family string, key []byte, values ...[]byte) Question {
 		client++
 	}
 	asking[client] = true
+	var written *writtenKey
+	if family == scannedFamily && (call == "Put" || call == "Delete") {
+		written = writeBegins(string(key), string(bytes.Join(values, nil)))
+	}
 	kitLock.Unlock()
 	var all []any
 	for _, value := range values {
 		all = append(all, string(value))
 	}
-	return Question{Asked(client, call, judgedKey(family, key), all...), client}
+	return Question{Asked(client, call, judgedKey(family, key), all...), client, written}
 }
 
 // judgedKey is the name of a key in the history of requests.
 func judgedKey(family string, key []byte) string {
-	if family != "default" {
+	if family != scannedFamily {
 		return family + ":" + string(key)
 	}
 	return string(key)
@@ -151,6 +162,9 @@ func judgedKey(family string, key []byte) string {
 func StoreAnswered(q Question, values ...[]byte) {
 	kitLock.Lock()
 	delete(asking, q.client)
+	if q.written != nil {
+		q.written.writeEnds()
+	}
 	kitLock.Unlock()
 	var all []any
 	for _, value := range values {

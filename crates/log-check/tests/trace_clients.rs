@@ -329,3 +329,17 @@ fn a_request_outlives_servers_that_restart_before_the_first_leader() {
     clients.get(2, "");
     assert!(clients.broken().is_some(), "the data are gone");
 }
+
+#[test]
+fn a_scan_that_lacks_a_value_names_its_key() {
+    let mut clients = Clients::default();
+    clients.write(1, "Put", "a");
+    let scan = clients.ask(2, "Scan", "");
+    clients.answer(scan, "");
+    let broken = clients.broken().expect("a wrong answer");
+    assert_eq!(
+        broken.title(Lang::En),
+        "A scan by client 2 misses what client 1 had put at x before"
+    );
+    assert_eq!(broken.moments.len(), 2);
+}

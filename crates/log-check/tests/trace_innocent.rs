@@ -358,6 +358,20 @@ fn a_snapshot_brings_a_server_forward() {
 }
 
 #[test]
+fn a_message_of_the_students_own_may_be_a_snapshot() {
+    let mut trace = working();
+    (0..3).for_each(|_| trace.replicate(0, &[1, 2]));
+    trace.apply(2, 1, 100);
+    trace.set(2, ("raft.go:520", "Install"), |server| server.snapshot = 3);
+    let mut without = trace.clone();
+    trace.line("\"apply\":2,\"life\":3,\"is\":{\"CommandValid\":false}");
+    trace.apply(2, 4, 103);
+    trace.accuses_nobody();
+    without.apply(2, 4, 103);
+    assert!(without.broken().is_some());
+}
+
+#[test]
 fn a_commit_index_may_count_from_the_snapshot() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);

@@ -143,6 +143,53 @@ fn data_and_the_applied_index_are_saved_together() {
 }
 
 #[test]
+fn data_of_applied_entries_after_a_restart_are_applied_twice() {
+    let applied = wrote("\"index\":7,\"commit\":7,\"rows\":1");
+    let start = "\"group\":0,\"start\":1,\"life\":9,\"of\":3";
+    let found = saved(&[&applied, start, &wrote("\"commit\":7,\"rows\":1")]);
+    let title = "S1 has applied up to entry 7, restarts, and applies some of them again";
+    assert_eq!(found, Some((title.to_owned(), 2)));
+}
+
+#[test]
+fn stores_hold_the_same_data_after_the_same_entries() {
+    let holds = |store: u32, index: u32, sum: u32| {
+        let digest = format!("\"index\":{index},\"commit\":{index},\"keys\":4,\"sum\":{sum}");
+        format!("\"group\":0,\"wrote\":{store},\"life\":1,{digest},\"rows\":1")
+    };
+    let (one, other) = (keys(0, 1, (1, 1), "", ""), keys(0, 2, (1, 1), "", ""));
+    let first = holds(1, 7, 50);
+    assert_eq!(saved(&[&one, &other, &first, &holds(2, 7, 50)]), None);
+    assert_eq!(saved(&[&one, &other, &first, &holds(2, 8, 51)]), None);
+    let split = keys(0, 2, (2, 1), "", "6b");
+    assert_eq!(saved(&[&one, &split, &first, &holds(2, 7, 51)]), None);
+    let title = "S1 and S2 have both applied entry 7, and hold different data".to_owned();
+    let found = saved(&[&one, &other, &first, &holds(2, 7, 51)]);
+    assert_eq!(found, Some((title, 2)));
+}
+
+#[test]
+fn the_data_of_a_snapshot_may_be_ahead_of_its_index() {
+    let differs_at = |index: u64| {
+        let mut trace = region(3);
+        trace.elect(1, &[2, 3]);
+        (0..3).for_each(|_| trace.replicate(1, &[2, 3]));
+        for store in [1, 2] {
+            let wrote = format!("\"group\":0,\"wrote\":{store},\"life\":1,\"rows\":0");
+            trace.line(&keys(0, store, (1, 1), "", ""));
+            if store == 2 {
+                trace.line(&format!("{wrote},\"index\":1"));
+            }
+            let digest = format!("\"commit\":{index},\"keys\":4,\"sum\":{store}");
+            trace.line(&format!("{wrote},\"index\":{index},{digest}"));
+        }
+        trace.broken().is_some()
+    };
+    assert!(!differs_at(2));
+    assert!(differs_at(3));
+}
+
+#[test]
 fn a_removed_peer_applies_nothing() {
     let removed = keys(0, 1, (1, 4), "", "").replace("false", "true");
     let applied = wrote("\"index\":7,\"commit\":7,\"rows\":0");
@@ -189,4 +236,54 @@ fn a_worker_that_stands_still_names_its_line() {
     for trace in [trace, stopped] {
         assert_eq!(trace.outcome().standstill, None);
     }
+}
+
+/// The title and the details of what stands still.
+fn standstill(trace: &Trace) -> Option<String> {
+    let (found, lang) = (trace.outcome().standstill?, symptoms::Lang::En);
+    Some(format!("{}. {}", found.title(lang), found.detail(lang)))
+}
+
+#[test]
+fn clients_that_get_nowhere_name_the_store() {
+    let asks = |store: u32, error: &str| {
+        let mut trace = region(3);
+        trace.elect(1, &[2, 3]);
+        trace.replicate(1, &[2, 3]);
+        trace.wait(4_000).line(&format!(
+            "\"unserved\":{store},\"since\":3000000,\"times\":4,\"error\":\"{error}\""
+        ));
+        trace
+    };
+    let said = |store, error| standstill(&asks(store, error)).expect("an outage");
+    assert!(
+        said(1, "").starts_with("S1 does not answer the clients of region 0. S1 is the newest")
+    );
+    assert!(said(2, "").contains("S1 is the newest leader, but clients still ask S2"));
+    assert!(said(1, "EpochNotMatch").ends_with("Answers with `EpochNotMatch`: 4."));
+    let mut served = asks(1, "");
+    served.line("\"served\":1");
+    assert_eq!(standstill(&served), None);
+}
+
+#[test]
+fn commands_for_an_older_leader_do_not_blame_the_newest_one() {
+    let mut trace = region(5);
+    trace.elect(1, &[2, 3, 4, 5]);
+    trace.replicate(1, &[2, 3, 4, 5]);
+    trace.elect(2, &[3, 4]);
+    trace.replicate(2, &[3, 4]);
+    (0..3).for_each(|_| trace.command(1));
+    trace.wait(5_000).line("\"net\":\"DropFilter\",\"on\":true");
+    assert_eq!(standstill(&trace), None);
+}
+
+#[test]
+fn an_idle_leader_leads_until_its_store_stops() {
+    let mut trace = region(3);
+    trace.elect(1, &[2, 3]);
+    trace.replicate(1, &[2, 3]);
+    trace.wait(5_000).kill(1);
+    trace.wait(500).kill(2);
+    assert_eq!(standstill(&trace), None);
 }

@@ -34,6 +34,7 @@ impl Cause {
         let (en, zh) = match self {
             Self::Rule(broken) => return broken.kind(lang),
             Self::Standstill(standstill) => return standstill.kind(lang),
+            Self::Crash(Crash::Panic { code: None, .. }) => ("The program panics", "程序 panic"),
             Self::Crash(Crash::Panic { .. }) => ("A server panics", "有服务器 panic"),
             Self::Crash(Crash::NoMemory(_)) | Self::MemoryFull => {
                 ("The servers take all memory", "服务器耗尽了内存")

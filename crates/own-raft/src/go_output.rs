@@ -74,6 +74,12 @@ fn is_lock(state: &str) -> bool {
 /// How the line of the function that calls a test begins. Functions inside of it, as
 /// `testing.tRunner.func1.2`, take over a panic and stand above the line that caused it.
 const TEST_RUNNER: &str = "testing.tRunner(";
+/// A function of TinyKV's tester. Its clients are goroutines of their own.
+const TINYKV_TESTER: &str = "/test_raftstore.";
+/// A function of the rest of the course.
+const TINYKV_STORE: &str = "/kv/";
+/// The tester's panics with these words are about a wrong answer, which no late message explains.
+const WRONG_ANSWER: [&str; 2] = ["resp.", "runtime error"];
 /// Go says this when it gets no more memory.
 const NO_MEMORY: &str = "out of memory";
 /// Go adds this to a panic that the test has seen.
@@ -97,8 +103,9 @@ pub(crate) struct GoOutput {
     function: String,
     /// How many goroutines the list has so far. The first one has panicked.
     goroutines: u32,
-    /// Whether the test itself has panicked, outside of the student's code.
-    gives_up: bool,
+    /// Whether the test itself has panicked, outside of the student's code. Absent until a function
+    /// in the stack decides it.
+    gives_up: Option<bool>,
 }
 
 impl GoOutput {
@@ -149,12 +156,13 @@ impl GoOutput {
             return;
         }
         if !line.starts_with('\t') {
+            self.read_tester(line);
             self.function = function(line).to_owned();
             if line.starts_with(TEST_RUNNER) {
                 match (&mut self.crash, self.place) {
                     (Some(Crash::NoEnd(all)), Some(place)) => all[place].is_test = true,
                     (Some(Crash::Panic { code: None, .. }), _) if self.goroutines == 1 => {
-                        self.gives_up = true;
+                        self.gives_up.get_or_insert(true);
                     }
                     _ => {}
                 }
@@ -195,6 +203,22 @@ impl GoOutput {
         }
     }
 
+    /// The tester of a TinyKV gives up if one of its own functions panics.
+    fn read_tester(&mut self, line: &str) {
+        let Some(Crash::Panic { message, code }) = &self.crash else {
+            return;
+        };
+        if self.goroutines != 1 || self.gives_up.is_some() {
+            return;
+        }
+        if line.contains(TINYKV_TESTER) {
+            let is_wrong = WRONG_ANSWER.iter().any(|words| message.contains(words));
+            self.gives_up = Some(code.is_none() && !is_wrong);
+        } else if line.contains(TINYKV_STORE) {
+            self.gives_up = Some(false);
+        }
+    }
+
     /// The student's line, if this is one: `/home/a/raft/raft.go:271 +0x1f`.
     fn code(&self, program: &Program, line: &str) -> Option<Code> {
         let place = line.trim().split(' ').next()?;
@@ -228,7 +252,7 @@ impl GoOutput {
     /// Whether the tester ended the test by a panic. Those of TinyKV do so after a `request
     /// timeout`.
     pub(crate) const fn gives_up(&self) -> bool {
-        self.gives_up
+        matches!(self.gives_up, Some(true))
     }
 
     pub(crate) fn into_crash(mut self) -> Option<Crash> {
@@ -342,8 +366,15 @@ mod tests {
         assert!(!read(&(panic.clone() + student + request + runner)).gives_up());
         let recovered = "testing.tRunner.func1.2({0x1, 0x2})\n\t/go/testing.go:1872\n";
         assert!(!read(&(panic.clone() + recovered + student + request + runner)).gives_up());
-        let other = "\ngoroutine 9 [sleep]:\n";
-        assert!(!read(&(panic + request + other + runner)).gives_up());
+        let (lab, other) = ("raft.one(0xc0)\n", "\ngoroutine 9 [sleep]:\n");
+        assert!(read(&(panic.clone() + lab + runner)).gives_up());
+        assert!(!read(&(panic.clone() + lab + other + runner)).gives_up());
+        // The clients of a TinyKV are goroutines of their own.
+        assert!(read(&(panic.clone() + request)).gives_up());
+        let reader = "tinykv/kv/storage.(*RegionIterator).Seek(0xc0)\n";
+        assert!(!read(&(panic.clone() + reader + request + runner)).gives_up());
+        let wrong = panic.replace("request timeout", "len(resp.Responses) != 1");
+        assert!(!read(&(wrong + request + runner)).gives_up());
     }
 
     #[test]

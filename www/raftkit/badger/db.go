@@ -116,8 +116,7 @@ func (db *DB) IngestExternalFiles(files []*os.File) (int, error) {
 				}
 				parts[i], data = data[used:used+int(size)], data[used+int(size):]
 			}
-			added := &row{key: parts[0], value: parts[1], priority: priorityOf(parts[0])}
-			rows = append(rows, added)
+			rows = append(rows, newRow(parts[0], parts[1], nil, 0))
 		}
 	}
 	raftkit.WriteToDisk(true)
@@ -143,4 +142,9 @@ func (db *DB) RaftkitRows() (rows []raftkit.Row) {
 		rows = append(rows, raftkit.Row{Key: r.key, Value: r.value})
 	}
 	return rows
+}
+
+// RaftkitDigest covers the rows from one key up to another, for the trace.
+func (db *DB) RaftkitDigest(from, to []byte) raftkit.Digest {
+	return db.rows.digestBefore(to).Minus(db.rows.digestBefore(from))
 }

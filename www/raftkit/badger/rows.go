@@ -1,6 +1,10 @@
 package badger
 
-import "bytes"
+import (
+	"bytes"
+	"hash/crc32"
+	"raftkit"
+)
 
 // A row is also a tree: the keys of "before" are lower, and those of "after" are higher. Chance
 // keeps it flat, because nobody has a lower priority than those below him (a treap).
@@ -12,6 +16,43 @@ type row struct {
 	version              uint64
 	priority             uint32
 	before, after        *row
+	checksum             uint32         // of the key and the value
+	digest               raftkit.Digest // of the whole tree
+}
+
+func newRow(key, value, userMeta []byte, version uint64) *row {
+	priority := priorityOf(key)
+	// CRCs are linear, so those of similar rows could cancel each other in a sum.
+	checksum := mixed(crc32.Update(priority, crc32.IEEETable, value))
+	return &row{key: key, value: value, userMeta: userMeta, version: version, priority: priority,
+		checksum: checksum}
+}
+
+// summed brings the digest of a new row up to date.
+func (r *row) summed() *row {
+	r.digest = r.before.total().Plus(r.own()).Plus(r.after.total())
+	return r
+}
+
+func (r *row) own() raftkit.Digest { return raftkit.Digest{Keys: 1, Sum: r.checksum} }
+
+func (r *row) total() raftkit.Digest {
+	if r == nil {
+		return raftkit.Digest{}
+	}
+	return r.digest
+}
+
+// digestBefore covers the rows with lower keys.
+func (r *row) digestBefore(key []byte) (digest raftkit.Digest) {
+	for r != nil {
+		if bytes.Compare(key, r.key) <= 0 {
+			r = r.before
+		} else {
+			digest, r = digest.Plus(r.before.total()).Plus(r.own()), r.after
+		}
+	}
+	return digest
 }
 
 // priorityOf follows from the key, so that equal databases are equal trees.
@@ -20,6 +61,10 @@ func priorityOf(key []byte) uint32 {
 	for _, b := range key {
 		hash = (hash ^ uint32(b)) * 16777619
 	}
+	return mixed(hash)
+}
+
+func mixed(hash uint32) uint32 {
 	hash = (hash ^ hash>>15) * 0x2c1b3c6d
 	return hash ^ hash>>13
 }
@@ -41,16 +86,16 @@ func (r *row) get(key []byte) *row {
 // with gives a tree that has this row, and no other with its key.
 func (r *row) with(added *row) *row {
 	if r == nil {
-		return added
+		return added.summed()
 	}
 	order := bytes.Compare(added.key, r.key)
 	switch {
 	case order == 0:
 		added.before, added.after = r.before, r.after
-		return added
+		return added.summed()
 	case added.priority > r.priority:
 		added.before, added.after = r.split(added.key)
-		return added
+		return added.summed()
 	}
 	changed := *r
 	if order < 0 {
@@ -58,7 +103,7 @@ func (r *row) with(added *row) *row {
 	} else {
 		changed.after = r.after.with(added)
 	}
-	return &changed
+	return changed.summed()
 }
 
 // split gives two trees: the rows before a key that no row has, and those after it.
@@ -69,10 +114,10 @@ func (r *row) split(key []byte) (before, after *row) {
 	changed := *r
 	if bytes.Compare(key, r.key) < 0 {
 		before, changed.before = r.before.split(key)
-		return before, &changed
+		return before, changed.summed()
 	}
 	changed.after, after = r.after.split(key)
-	return &changed, after
+	return changed.summed(), after
 }
 
 func (r *row) without(key []byte) *row {
@@ -93,7 +138,7 @@ func (r *row) remove(key []byte) *row {
 	default:
 		return join(r.before, r.after)
 	}
-	return &changed
+	return changed.summed()
 }
 
 // join makes one tree of two, if all keys of the first one are lower.
@@ -107,11 +152,11 @@ func join(before, after *row) *row {
 	if before.priority > after.priority {
 		changed := *before
 		changed.after = join(before.after, after)
-		return &changed
+		return changed.summed()
 	}
 	changed := *after
 	changed.before = join(before, after.before)
-	return &changed
+	return changed.summed()
 }
 
 // A cursor goes through a tree.

@@ -2,6 +2,7 @@ package badger
 
 import (
 	"math/rand"
+	"raftkit"
 	"slices"
 	"sort"
 	"strconv"
@@ -31,7 +32,7 @@ func TestRowsAreSortedAndOldOnesStay(t *testing.T) {
 			rows = rows.without([]byte(key))
 			delete(known, key)
 		} else {
-			rows = rows.with(&row{key: []byte(key), priority: priorityOf([]byte(key))})
+			rows = rows.with(newRow([]byte(key), []byte(key), nil, 0))
 			known[key] = true
 		}
 		if step%100 > 0 {
@@ -49,6 +50,13 @@ func TestRowsAreSortedAndOldOnesStay(t *testing.T) {
 			t.Fatalf("step %d: a snapshot has changed to %v", step, got)
 		}
 		at := sort.SearchStrings(want, key)
+		var digest raftkit.Digest
+		for _, key := range want[:at] {
+			digest = digest.Plus(newRow([]byte(key), []byte(key), nil, 0).own())
+		}
+		if got := rows.digestBefore([]byte(key)); got != digest {
+			t.Fatalf("before %s: %v, and not %v", key, got, digest)
+		}
 		if got := keysOf(rows, key, false); !slices.Equal(got, want[at:]) {
 			t.Fatalf("from %s on: %v", key, got)
 		}

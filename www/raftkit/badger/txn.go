@@ -86,8 +86,7 @@ func (e *Entry) write(rows *row, version uint64) *row {
 	if e.isDeleted {
 		return rows.without(e.Key)
 	}
-	return rows.with(&row{key: copyOf(e.Key), value: copyOf(e.Value), userMeta: copyOf(e.UserMeta),
-		version: version, priority: priorityOf(e.Key)})
+	return rows.with(newRow(copyOf(e.Key), copyOf(e.Value), copyOf(e.UserMeta), version))
 }
 
 // Commit also changes the keys of the entries, as badger does: who writes the same entries again
@@ -111,16 +110,14 @@ func (txn *Txn) Commit() error {
 		}
 	}
 	db.version++
-	rows := make([]raftkit.Row, 0, len(txn.pending))
 	changed := txn.changes()
 	for key, entry := range txn.pending {
-		rows = append(rows, raftkit.Row{Key: []byte(key), Value: entry.value()})
 		db.commits[key] = db.version
 		db.rows = entry.write(db.rows, db.version)
 		entry.Key = binary.BigEndian.AppendUint64(copyOf(entry.Key), math.MaxUint64-db.version)
 	}
 	raftkit.RowsChange(db, changed)
-	raftkit.Commits(db, rows)
+	raftkit.Commits(db, changed)
 	return nil
 }
 

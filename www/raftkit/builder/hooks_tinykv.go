@@ -163,15 +163,17 @@ const enterRaft = `
 func (r *Raft) raftkitEnter() {
 	p := &r.raftkitPeer
 	if p.Read == nil {
-		p.Read = func() raftkit.PeerNumbers {
-			first := uint64(0)
+		p.First = func() (first uint64) {
 			if r.RaftLog.storage != nil {
 				first, _ = r.RaftLog.storage.FirstIndex()
 			}
+			return first
+		}
+		p.Commit = func() uint64 { return r.RaftLog.committed }
+		p.Read = func() raftkit.PeerNumbers {
 			return raftkit.PeerNumbers{ID: r.id, Term: r.Term, Vote: r.Vote,
 				Leads: r.State == StateLeader, Commit: r.RaftLog.committed,
-				Applied: r.RaftLog.applied, First: first, Last: r.RaftLog.LastIndex(),
-				Messages: len(r.msgs)}
+				Applied: r.RaftLog.applied, Last: r.RaftLog.LastIndex(), Messages: len(r.msgs)}
 		}
 		p.TermOf = func(index uint64) (uint64, error) { return r.RaftLog.Term(index) }
 		p.Members = func() []uint64 { return nodes(r) }
@@ -242,6 +244,7 @@ func (f *sourceFile) hookStores() {
 		case "NodeSimulator.CallCommandOnStore":
 			f.insert(begin, fmt.Sprintf(" raftkit.ClientAsks(); if raftkit.IsDown(%s) { return nil, nil }; ",
 				nameOf(function, 0)))
+			f.hookReplies(function)
 		case "Cluster.StartServer":
 			f.insert(begin, fmt.Sprintf(" defer raftkit.StoreStarts(%s)(); ", nameOf(function, 0)))
 		case "NodeSimulator.StopStore":
@@ -254,7 +257,7 @@ func (f *sourceFile) hookStores() {
 				"FILTER", nameOf(function, 0), -1))
 		case "MockTransport.ClearFilters":
 			f.insert(begin, " raftkit.FiltersCleared(); ")
-		case "Cluster.MustPutCF", "Cluster.MustDeleteCF", "Cluster.GetCF":
+		case "Cluster.MustPutCF", "Cluster.MustDeleteCF", "Cluster.GetCF", "Cluster.Scan":
 			f.hookClient(function)
 		case "MockTransport.Send":
 			f.hookSend(function)
@@ -274,6 +277,10 @@ var clientCalls = map[string]string{
 	value := CALL
 	raftkit.StoreAnswered(q, value)
 	return value`,
+	"[]byte, []byte ([][]byte)": `ends := raftkit.ScanBegins(p0, p1)
+	values := CALL
+	ends(values)
+	return values`,
 }
 
 // hookClient shows what clients ask and get. Some students have changed these methods.
@@ -285,9 +292,39 @@ func (f *sourceFile) hookClient(function *ast.FuncDecl) {
 	}
 }
 
+// hookReplies shows what a store answers when clients get nowhere.
+func (f *sourceFile) hookReplies(function *ast.FuncDecl) {
+	s := f.signature(function)
+	if len(s.types) < 2 || s.types[1] != "*raft_cmdpb.RaftCmdRequest" ||
+		s.results != "(*raft_cmdpb.RaftCmdResponse, *badger.Txn)" {
+		return
+	}
+	f.wrapMethod(function, `response, txn := CALL
+	raftkit.StoreReplied(p0, p1.GetHeader().GetRegionId(), response != nil,
+		response.GetHeader().GetError())
+	return response, txn`)
+}
+
+// omitMessageTexts keeps the transport from printing each message that it drops into an error.
+// Behind a partition, that can take a third of a run.
+func (f *sourceFile) omitMessageTexts(function *ast.FuncDecl) {
+	ast.Inspect(function.Body, func(node ast.Node) bool {
+		call, ok := node.(*ast.CallExpr)
+		if ok && (f.source(call.Fun) == "fmt.Sprintf" || f.source(call.Fun) == "fmt.Errorf") {
+			for _, argument := range call.Args[1:] {
+				if f.source(argument) == nameOf(function, 0) {
+					f.replace(argument, `"of Raft"`)
+				}
+			}
+		}
+		return true
+	})
+}
+
 // hookSend shows each message. If it travels for some time, a copy of it does: real stores send
 // bytes, too.
 func (f *sourceFile) hookSend(function *ast.FuncDecl) {
+	f.omitMessageTexts(function)
 	of := f.signature(function).types[0]
 	f.wrapMethod(function, fmt.Sprintf(`send := func() error { return CALL }
 	if p0.Message == nil {

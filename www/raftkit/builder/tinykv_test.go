@@ -30,6 +30,7 @@ func TestATinyKVRunsItsTests(t *testing.T) {
 		t.Fatal(stores.output)
 	}
 	checkPeers(t, stores)
+	checkDigests(t, stores)
 	t.Run("by hand", func(t *testing.T) { checkStoresByHand(t, filepath.Join(output, storeOutput)) })
 	t.Run("from a test", func(t *testing.T) {
 		checkStoreTesterFallsSilent(t, filepath.Join(output, storeOutput))
@@ -80,6 +81,34 @@ func checkPeers(t *testing.T, tr trace) {
 		t.Errorf("%d links were cut and mended", links)
 	}
 	checkPeerMessages(t, tr)
+}
+
+// checkDigests looks for equal data at equal indexes, and for other data at others.
+func checkDigests(t *testing.T, tr trace) {
+	t.Helper()
+	sums, different := map[int]int{}, map[int]bool{}
+	for _, line := range tr.with("sum") {
+		index, sum := number(t, line, "index"), number(t, line, "sum")
+		if first, ok := sums[index]; ok && first != sum {
+			t.Errorf("other data than %d: %v", first, line)
+		}
+		sums[index], different[sum] = sum, true
+	}
+	if len(different) < 3 {
+		t.Errorf("three keys were written, and the data are %v", sums)
+	}
+}
+
+func TestTheTesterOfATinyKVIsHooked(t *testing.T) {
+	folder := filepath.Join(tinykvFolder(t), "kv", "test_raftstore")
+	files := hooked(t, folder, missing{})
+	for name, hook := range map[string]string{
+		"cluster.go": "raftkit.ScanBegins", "node.go": `is dropped", "of Raft")`,
+	} {
+		if !strings.Contains(files[filepath.Join(folder, name)], hook) {
+			t.Errorf("%s lacks %s", name, hook)
+		}
+	}
 }
 
 // checkPeerMessages looks for requests that were answered, as in the labs.

@@ -72,7 +72,7 @@ pub(super) fn explain<'a>(wrong: &'a Request, others: &[&'a Request]) -> BrokenR
     let found = match (wrong.call, wrong.version) {
         _ if refused.is_some() => refused.map(|(_, put)| (Flaw::RefusedPut, put)),
         (Call::Get, Some(version)) => read_of_version(wrong, version, others),
-        (Call::Get, None) => read(wrong, others),
+        (Call::Get | Call::Scan, None) => read(wrong, others),
         (_, Some(version)) => put(wrong, version, others),
         _ => None,
     };
@@ -86,7 +86,10 @@ pub(super) fn explain<'a>(wrong: &'a Request, others: &[&'a Request]) -> BrokenR
     if let Some(proof) = proof {
         add(proof, proof.answered.is_some());
     }
-    add(wrong, false);
+    // The trace does not tell when a scan began.
+    if wrong.call != Call::Scan {
+        add(wrong, false);
+    }
     add(wrong, true);
     moments.sort_by_key(|(line, _)| *line);
     let moments = moments.into_iter().map(|(_, moment)| moment).collect();
@@ -304,8 +307,10 @@ impl WrongAnswer {
             Call::Put => "Put",
             Call::Append => "Append",
             Call::Delete => "Delete",
+            Call::Scan => "Scan",
         };
         let text = match self.flaw {
+            Flaw::MissesPut if self.call == Call::Scan => SCAN_MISSES,
             Flaw::MissesPut => MISSES_PUT,
             Flaw::MissesAppend => MISSES_APPEND,
             Flaw::MissesRead => MISSES_READ,
@@ -319,12 +324,13 @@ impl WrongAnswer {
         let request = format!("{call}({})", self.key);
         let (client, other) = (self.client.to_string(), self.other.to_string());
         let version = self.version.to_string();
-        text.with(lang, &[&request, &client, &other, &version])
+        text.with(lang, &[&request, &client, &other, &version, &self.key])
     }
 
     /// What all runs of one bug have in common, and what to change.
     pub(super) const fn kind(&self) -> (Text, Text) {
         match self.flaw {
+            Flaw::MissesPut if matches!(self.call, Call::Scan) => (KIND_MISSES, SCAN_AFTER_WRITES),
             Flaw::MissesPut | Flaw::MissesAppend | Flaw::MissesRead => (KIND_MISSES, READ_BY_LOG),
             Flaw::AppendedTwice => (KIND_TWICE, REMEMBER_CLIENTS),
             Flaw::Unwritten => (KIND_UNWRITTEN, ANSWER_OWN),
@@ -344,6 +350,7 @@ impl Exchange {
             (Call::Get, _) if self.text.is_empty() => READS_NOTHING,
             (Call::Get, _) => READS,
             (Call::Delete, _) => DELETES,
+            (Call::Scan, _) => SCAN_LACKS,
             (_, Progress::Refused) => IS_REFUSED,
             (Call::Put, Progress::Asks) => PUTS,
             (Call::Put, _) => HAS_PUT,
@@ -357,6 +364,8 @@ impl Exchange {
 texts! {
     MISSES_PUT: "{0} by client {1} misses what client {2} had put before",
         "客户端 {1} 的 {0} 没有读到客户端 {2} 之前写入的值";
+    SCAN_MISSES: "A scan by client {1} misses what client {2} had put at {4} before",
+        "客户端 {1} 的扫描没有读到客户端 {2} 之前写入 {4} 的值";
     MISSES_APPEND: "{0} by client {1} misses what client {2} had appended before",
         "客户端 {1} 的 {0} 没有读到客户端 {2} 之前追加的内容";
     MISSES_READ: "{0} by client {1} misses what client {2} had read before",
@@ -386,6 +395,11 @@ texts! {
     READ_BY_LOG: "Send each Get through the log. Answer a request only if the entry at its index \
         is this request, and keep all data in each snapshot.",
         "让每个 Get 都经过日志。只有该索引处的条目正是这个请求时才回复，并在每个快照中保存全部数据。";
+    SCAN_AFTER_WRITES: "Before you answer a `Snap`, write all earlier entries and check the epoch \
+        again. Answer with a copy of the region. Answer a request only if the entry has its index \
+        and its term.",
+        "回复 `Snap` 之前，先写入之前的所有条目并再次检查 epoch。回复中使用 Region 的副本。只有条目的索引和\
+        任期都与请求相符时才回复。";
     REMEMBER_CLIENTS: "Remember the newest request of each client, also in each snapshot, and \
         apply it only once.",
         "记住每个客户端最新的请求，也保存在每个快照中，并且只应用一次。";
@@ -401,6 +415,8 @@ texts! {
     ASKS: "Client {0} asks for {1}", "客户端 {0} 请求读取 {1}";
     READS: "Client {0} gets {2} for {1}", "客户端 {0} 读到 {1} 的值：{2}";
     READS_NOTHING: "Client {0} gets nothing for {1}", "客户端 {0} 读到 {1} 没有值";
+    SCAN_LACKS: "Client {0} has scanned a range with {1}, and did not get its value",
+        "客户端 {0} 扫描了包含 {1} 的范围，却没有得到它的值";
     PUTS: "Client {0} puts {2} at {1}", "客户端 {0} 正在向 {1} 写入 {2}";
     HAS_PUT: "Client {0} has put {2} at {1}", "客户端 {0} 已向 {1} 写入 {2}";
     IS_REFUSED: "Client {0} puts {2} at {1}, and gets ErrVersion",

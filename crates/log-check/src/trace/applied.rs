@@ -40,7 +40,8 @@ impl Cluster {
                     service.last = None;
                 }
             }
-            _ => {}
+            Applied::Other => self.servers[id].service.has_unknown = true,
+            Applied::Command { .. } => {}
         }
     }
 
@@ -52,6 +53,9 @@ impl Cluster {
         let old = *service;
         (service.last, service.step) = (Some(index), step);
         service.jump.take_if(|jump| index > *jump);
+        if std::mem::take(&mut service.has_unknown) && !begins_at_one {
+            return;
+        }
         // In a new life, all entries after the snapshot come again.
         let is_new = old.jump.is_none() && old.snapshot == 0 && begins_at_one && !old.is_restored;
         let Some(last) = old.last.or(is_new.then_some(0)) else {

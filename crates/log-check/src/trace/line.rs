@@ -90,6 +90,10 @@ pub enum Line<'a> {
     Still(Still<'a>),
     /// The worker of a store goes on.
     Moves(u32),
+    /// No request to a region has succeeded for a while.
+    Unserved(Unserved<'a>),
+    /// A request to the region succeeds again.
+    Served,
     /// The service of a server asks for a snapshot up to this index.
     Snapshot {
         /// The server.
@@ -171,6 +175,19 @@ pub struct Still<'a> {
     pub causes: Causes<'a>,
 }
 
+/// How most requests to a region of a TinyKV fail.
+#[derive(Debug, Clone)]
+pub struct Unserved<'a> {
+    /// The store that clients ask.
+    pub store: u32,
+    /// Since how many microseconds no request has succeeded.
+    pub since: u64,
+    /// How many requests have failed like this.
+    pub times: u64,
+    /// The store's error; empty if it does not answer.
+    pub error: &'a [u8],
+}
+
 /// What a store of a TinyKV saves about a region.
 #[derive(Debug, Clone)]
 pub struct StoreLine<'a> {
@@ -206,6 +223,9 @@ pub enum Saved<'a> {
         commit: Option<u64>,
         /// How many keys get a value.
         rows: u64,
+        /// How many keys the region holds then, and their checksum. Absent unless all committed
+        /// entries are applied.
+        digest: Option<(u64, u64)>,
     },
 }
 
@@ -440,6 +460,7 @@ fn stored<'a>(fields: &Object<'a>) -> Option<Saved<'a>> {
             index: fields.number("index"),
             commit: fields.number("commit"),
             rows: fields.number("rows")?,
+            digest: fields.number("keys").zip(fields.number("sum")),
         });
     }
     Some(Saved::Region {
@@ -451,9 +472,18 @@ fn stored<'a>(fields: &Object<'a>) -> Option<Saved<'a>> {
     })
 }
 
-/// What the tester does to the network, and what the kit says of itself.
+/// What the tester does to the network, how its clients fail, and what the kit says of itself.
 fn fault<'a>(fields: &Object<'a>) -> Option<Line<'a>> {
-    let line = if let Some(link) = fields.get("link") {
+    let line = if let Some(store) = fields.id("unserved") {
+        Line::Unserved(Unserved {
+            store,
+            since: fields.number("since")?,
+            times: fields.number("times")?,
+            error: fields.text("error"),
+        })
+    } else if fields.get("served").is_some() {
+        Line::Served
+    } else if let Some(link) = fields.get("link") {
         let (from, to) = link.pair()?;
         Line::Link {
             from: from.try_into().ok()?,

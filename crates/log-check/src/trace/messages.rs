@@ -252,7 +252,10 @@ impl Cluster {
             let step = self.steps.push((self.now, sender), state, about, text);
             let server = &mut self.servers[sender];
             if message.kind == Kind::Vote {
-                server.vote_answer = step;
+                // A TinyKV handles further answers before it sends as the leader.
+                if !server.now().is_some_and(Now::is_leader) {
+                    server.vote_answer = step;
+                }
             } else {
                 server.late_answers.push(LateAnswer {
                     from: receiver,

@@ -12,6 +12,7 @@ mod line;
 mod members;
 mod message;
 mod messages;
+mod outages;
 mod outcome;
 mod report;
 mod request;
@@ -29,12 +30,13 @@ use std::collections::BTreeMap;
 
 use self::cluster::Cluster;
 use self::line::is_traced;
+use self::outages::Outages;
 use self::requests::Requests;
 use self::stores::Stores;
 
 pub use self::history::{FieldHistory, LogEntry, ServerField};
 pub use self::line::{
-    Applied, Causes, Disk, Line, Request, Saved, State, Step, Still, StoreLine, Timed,
+    Applied, Causes, Disk, Line, Request, Saved, State, Step, Still, StoreLine, Timed, Unserved,
 };
 pub use self::members::Members;
 pub use self::message::{Fields, Kind, Value};
@@ -56,6 +58,8 @@ pub struct Judge {
     requests: Requests,
     /// Stores of a TinyKV whose workers stand still.
     waiting: BTreeMap<u32, Standstill>,
+    /// Regions of a TinyKV in which clients get nowhere.
+    outages: Outages,
     /// What the stores of a TinyKV have saved.
     stores: Stores,
     /// The first broken rule of an earlier test.
@@ -93,6 +97,8 @@ impl Judge {
             Line::Moves(store) => {
                 self.waiting.remove(&store_of(*store));
             }
+            Line::Unserved(how) => self.outages.take(timed.group, timed.us, how),
+            Line::Served => self.outages.end(timed.group),
             // Stores are cut off for all of their regions.
             Line::Link { .. } | Line::Network { .. } if self.has_regions() => {
                 for region in self.groups.values_mut() {
@@ -120,7 +126,7 @@ impl Judge {
         };
         match &timed.line {
             Line::Store(saved) => self.stores.take((number, timed.us), saved, line, group),
-            Line::Start { server, .. } => self.stores.start((number, *server)),
+            Line::Start { server, .. } => self.stores.start((number, *server), group),
             // A store that could stop does not wait any more.
             Line::Kill { server, .. } => {
                 self.waiting.remove(&store_of(*server));
@@ -140,6 +146,7 @@ impl Judge {
             self.groups.clear();
             self.stores = Stores::default();
             self.waiting.clear();
+            self.outages = Outages::default();
             self.requests = Requests::default();
         } else if text.contains("apply out of order") || text.contains(" applies ") {
             for group in self.groups.values_mut() {
@@ -168,7 +175,8 @@ impl Judge {
     fn newest_standstill(&self) -> Option<Standstill> {
         let waiting = self.waiting.values().min_by_key(|still| still.since_us);
         let groups = || self.groups.values().find_map(Cluster::standstill);
-        waiting.cloned().or_else(groups)
+        let outage = || self.outages.standstill(&self.groups);
+        waiting.cloned().or_else(outage).or_else(groups)
     }
 
     /// How many servers and terms the newest test had.

@@ -10,6 +10,7 @@ use crate::texts::Text;
 
 use super::answers::{Exchange, WrongAnswer};
 use super::message::Kind;
+use super::outages::Outage;
 use super::stores::StoreFault;
 use super::{sources, texts};
 
@@ -405,6 +406,8 @@ pub(super) enum Still {
         state: String,
         calls: String,
     },
+    /// No request to a region succeeds, although its Raft does not stand still.
+    Unserved(Outage),
 }
 
 impl Standstill {

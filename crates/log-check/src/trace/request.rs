@@ -18,6 +18,14 @@ pub enum Call {
     Append,
     /// Removes a key.
     Delete,
+    /// Reads a range, and the value of this key is not among the results.
+    Scan,
+}
+
+impl Call {
+    pub(super) const fn is_read(self) -> bool {
+        matches!(self, Self::Get | Self::Scan)
+    }
 }
 
 /// A client asks.
@@ -94,6 +102,7 @@ pub(super) fn ask<'a>(ask: u64, fields: &Object<'a>) -> Option<Ask<'a>> {
             b"Put" => Call::Put,
             b"Append" => Call::Append,
             b"Delete" => Call::Delete,
+            b"Scan" => Call::Scan,
             _ => return None,
         },
         key: fields.text("key"),
@@ -158,6 +167,6 @@ impl Request {
 
     /// Whether it can have changed the key.
     pub(super) fn can_write(&self) -> bool {
-        self.call != Call::Get && self.outcome != Outcome::Refused
+        !self.call.is_read() && self.outcome != Outcome::Refused
     }
 }

@@ -160,7 +160,7 @@ impl Requests {
     /// The first answer that cannot be right; absent if there is none, or if it is not certain.
     pub(super) fn judge(&self) -> Option<BrokenRule> {
         let judged = self.all.iter().filter(|request| {
-            let is_read = request.call != Call::Get || request.outcome == Outcome::Done;
+            let is_read = !request.call.is_read() || request.outcome == Outcome::Done;
             is_read && !self.unknown.contains(&request.key)
         });
         let judged: Vec<&Request> = judged.collect();
@@ -212,7 +212,7 @@ fn operations(requests: &[&Request]) -> Vec<Operation> {
     let action = |request: &Request| {
         let value = request.text.clone();
         match (request.call, request.version) {
-            (Call::Get, None) => Action::Get { value: Some(value) },
+            (Call::Get, None) | (Call::Scan, _) => Action::Get { value: Some(value) },
             (Call::Get, Some(0)) => Action::Get { value: None },
             (Call::Get, Some(version)) => Action::Get {
                 value: Some(versioned(version, &value)),

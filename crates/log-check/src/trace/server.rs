@@ -147,6 +147,9 @@ pub(super) struct Service {
     pub(super) snapshot: u64,
     /// Whether this life began with an applied index. Then the service may have kept its state.
     pub(super) is_restored: bool,
+    /// Whether it got a message of another kind after its last command. Until 2020, each student
+    /// made up his own message for snapshots.
+    pub(super) has_unknown: bool,
 }
 
 /// One server of a group, with all its lives.

@@ -107,6 +107,15 @@ impl Progress {
         self.accepted = SortedSet::new();
     }
 
+    /// The highest commit index of any server so far.
+    pub(super) const fn highest_commit(&self) -> u64 {
+        self.commit.0
+    }
+
+    pub(super) fn newest_leader(&self) -> Option<usize> {
+        self.leaders.back().map(|leader| leader.server)
+    }
+
     pub(super) fn stops(&mut self, id: usize, us: u64) {
         let leader = self.leaders.back_mut();
         if let Some(leader) = leader.filter(|leader| leader.server == id) {
@@ -199,12 +208,20 @@ impl Cluster {
                 .changing_leaders()
                 .or_else(|| self.stuck_leader(leader))
                 .or_else(|| self.not_applied()),
-            // One that was cut off had its last answer before.
-            None => self.leaderless(leader.map_or(0, |leader| {
-                let answered = self.progress.answered.max(leader.since);
-                leader.until.unwrap_or(answered).min(answered)
-            })),
+            None => self.leaderless(leader.map_or(0, |leader| self.end_of(leader))),
         }
+    }
+
+    /// When a leader stopped to lead. One that was cut off had its last answer before.
+    fn end_of(&self, leader: &Leader) -> u64 {
+        let answered = self.progress.answered.max(leader.since);
+        let state = self.servers[leader.server].state.as_ref();
+        if state.is_some_and(|now| now.members.is_some()) {
+            // The trace of a TinyKV leaves out heartbeats, so it may have had later answers.
+            let cut = self.cut.values().copied().fold(answered, u64::max);
+            return leader.until.unwrap_or(cut);
+        }
+        leader.until.unwrap_or(answered).min(answered)
     }
 
     /// Whether the links of a server to enough others are whole. Both directions are needed.
@@ -250,7 +267,9 @@ impl Cluster {
     fn stuck_leader(&self, leader: &Leader) -> Option<Standstill> {
         let progress = &self.progress;
         let since = leader.since.max(progress.commit.1).max(progress.command.1);
-        let is_stuck = progress.command.0 > progress.commit.0;
+        // The commands may have gone to an older leader.
+        let last = self.servers[leader.server].state.as_ref()?.last;
+        let is_stuck = progress.command.0.min(last.unwrap_or(u64::MAX)) > progress.commit.0;
         if !is_stuck || self.now.saturating_sub(since) < PAUSE {
             return None;
         }

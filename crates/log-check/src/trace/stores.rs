@@ -32,6 +32,10 @@ pub(crate) enum StoreFault {
     DataAfterIndex { index: u64 },
     /// A removed peer goes on to apply.
     RemovedApplies,
+    /// Two stores have applied the same entries, and hold other data: so many keys each.
+    DataDiffer { index: u64, keys: (u64, u64) },
+    /// After a restart, a store saves data of entries that it had saved as applied.
+    AppliedAgain { index: u64 },
 }
 
 impl StoreFault {
@@ -42,6 +46,7 @@ impl StoreFault {
             Self::EpochFell { .. } | Self::IndexFell { .. } => Invariant::Monotonic,
             Self::AppliedEarly { .. } | Self::DataAfterIndex { .. } => Invariant::Order,
             Self::RemovedApplies => Invariant::GoneForGood,
+            Self::DataDiffer { .. } | Self::AppliedAgain { .. } => Invariant::StateMachineSafety,
         }
     }
 
@@ -55,6 +60,8 @@ impl StoreFault {
             Self::IndexFell { .. } => INDEX,
             Self::DataAfterIndex { .. } => LATE_DATA,
             Self::RemovedApplies => REMOVED,
+            Self::DataDiffer { .. } => OTHER_DATA,
+            Self::AppliedAgain { .. } => AGAIN,
         }
     }
 
@@ -68,6 +75,8 @@ impl StoreFault {
             Self::IndexFell { .. } => (KIND_INDEX, APPLY_ONCE),
             Self::DataAfterIndex { .. } => (KIND_LATE_DATA, SAVE_TOGETHER),
             Self::RemovedApplies => (KIND_REMOVED, STOP_REMOVED),
+            Self::DataDiffer { .. } => (KIND_OTHER_DATA, SAME_DATA),
+            Self::AppliedAgain { .. } => (KIND_AGAIN, START_AT_APPLIED),
         }
     }
 
@@ -79,8 +88,9 @@ impl StoreFault {
             Self::EpochFell { from, to } => &[from.0, from.1, to.0, to.1],
             Self::AppliedEarly { index, commit } => &[index, commit],
             Self::IndexFell { from, to } => &[from, to],
-            Self::DataAfterIndex { index } => &[index],
+            Self::DataAfterIndex { index } | Self::AppliedAgain { index } => &[index],
             Self::RemovedApplies => &[],
+            Self::DataDiffer { index, keys } => &[index, keys.0, keys.1],
         };
         numbers.iter().map(ToString::to_string).collect()
     }
@@ -104,10 +114,12 @@ impl StoreFault {
             (Self::AppliedEarly { .. }, _) => SAVES_INDEX,
             (Self::IndexFell { .. }, true) => SAVES_INDEX,
             (Self::IndexFell { .. }, false) => SAVES_OLD_INDEX,
-            (Self::DataAfterIndex { .. }, true) => SAVES_INDEX,
-            (Self::DataAfterIndex { .. }, false) => SAVES_DATA,
+            (Self::DataAfterIndex { .. } | Self::AppliedAgain { .. }, true) => SAVES_INDEX,
+            (Self::DataAfterIndex { .. } | Self::AppliedAgain { .. }, false) => SAVES_DATA,
             (Self::RemovedApplies, true) => IS_REMOVED,
             (Self::RemovedApplies, false) => STILL_SAVES,
+            (Self::DataDiffer { .. }, true) => HOLDS,
+            (Self::DataDiffer { .. }, false) => HOLDS_OTHERS,
         }
     }
 }
@@ -140,11 +152,34 @@ struct SavedPeer {
     applied: Option<(u64, Told)>,
     /// The line that told its removal.
     removed: Option<Told>,
+    /// After a start or a snapshot, its data can be ahead of its index until it reaches this one.
+    /// Applying a write twice does no harm.
+    replays_until: u64,
+    /// Whether it has started again since it saved its applied index.
+    has_restarted: bool,
 }
 
-/// What all stores have on their disks, by region and store.
+/// What the first store held in a region when it had applied an entry.
+#[derive(Debug)]
+struct Data {
+    server: u32,
+    /// The version of the region, which names its range.
+    version: u64,
+    digest: (u64, u64),
+    told: Told,
+}
+
+/// The data of so many applied indexes of a region are remembered.
+const INDEXES_MAX: usize = 512;
+
+/// What all stores have on their disks.
 #[derive(Debug, Default)]
-pub(super) struct Stores(BTreeMap<(u32, u32), SavedPeer>);
+pub(super) struct Stores {
+    /// By region and store.
+    peers: BTreeMap<(u32, u32), SavedPeer>,
+    /// By region and applied index.
+    data: BTreeMap<u32, BTreeMap<u64, Data>>,
+}
 
 impl Region {
     fn overlaps(&self, other: &Self) -> bool {
@@ -162,15 +197,13 @@ impl Region {
 
 impl Stores {
     /// A peer starts. If it was removed before, this is another one.
-    pub(super) fn start(&mut self, (region, server): (u32, u32)) {
-        let place = (region, store_of(server));
-        if self
-            .0
-            .get(&place)
-            .is_some_and(|peer| peer.removed.is_some())
-        {
-            self.0.remove(&place);
+    pub(super) fn start(&mut self, (region, server): (u32, u32), group: &Cluster) {
+        let peer = self.peers.entry((region, store_of(server))).or_default();
+        if peer.removed.is_some() {
+            *peer = SavedPeer::default();
         }
+        peer.replays_until = group.progress.highest_commit();
+        peer.has_restarted = true;
     }
 
     /// Takes in what a store saves. `region` is the group of the line.
@@ -186,7 +219,7 @@ impl Stores {
             us,
             text: text.into(),
         };
-        let peer = self.0.entry(place).or_default();
+        let peer = self.peers.entry(place).or_default();
         if peer.server != line.server {
             // It replaces the peer that the region had here before.
             *peer = SavedPeer {
@@ -216,16 +249,21 @@ impl Stores {
                 let old = peer.region.take();
                 let found = epoch_fell(old, &new).map(|(fault, first)| (fault, first, line.server));
                 let found = found.or_else(|| self.conflict(place, &new));
-                self.0.entry(place).or_default().region = Some(new);
+                self.peers.entry(place).or_default().region = Some(new);
                 found
             }
             Saved::Applied {
                 index,
                 commit,
                 rows,
+                digest,
             } => {
-                let found = peer.applies(index, commit, rows, told);
-                found.map(|(fault, first)| (fault, first, line.server))
+                if commit.is_none() {
+                    peer.replays_until = group.progress.highest_commit();
+                }
+                let found = peer.applies(index, commit, rows, told.clone());
+                let found = found.map(|(fault, first)| (fault, first, line.server));
+                found.or_else(|| self.compare_data(place, index?, digest?, told))
             }
         };
         if let Some((fault, first, server)) = found {
@@ -234,10 +272,37 @@ impl Stores {
         }
     }
 
+    /// Compares the data of a peer with those of the first one that applied the same entries.
+    fn compare_data(
+        &mut self,
+        place: (u32, u32),
+        index: u64,
+        digest: (u64, u64),
+        told: Told,
+    ) -> Option<(StoreFault, Told, u32)> {
+        let peer = self.peers.get(&place)?;
+        let region = peer.region.as_ref().filter(|_| index >= peer.replays_until);
+        let version = region?.version;
+        let known = self.data.entry(place.0).or_default();
+        if known.len() > INDEXES_MAX {
+            known.pop_first();
+        }
+        let first = known.entry(index).or_insert(Data {
+            server: peer.server,
+            version,
+            digest,
+            told,
+        });
+        let keys = (first.digest.0, digest.0);
+        let fault = StoreFault::DataDiffer { index, keys };
+        let differs = first.version == version && first.digest != digest;
+        differs.then(|| (fault, first.told.clone(), first.server))
+    }
+
     /// Compares a region with those that other stores have, and with the others on its store. The
     /// third value is the peer of the first line.
     fn conflict(&self, place: (u32, u32), new: &Region) -> Option<(StoreFault, Told, u32)> {
-        self.0.iter().find_map(|((region, store), peer)| {
+        self.peers.iter().find_map(|((region, store), peer)| {
             let other = peer.region.as_ref()?;
             let differs = new.keys != other.keys || new.members != other.members;
             let fault = match (*region == place.0, *store == place.1) {
@@ -278,9 +343,13 @@ impl SavedPeer {
             // Nobody applies more than is committed. So if all of it counts as applied, these data
             // belong to an entry that does, too.
             let (index, first) = self.applied.as_ref()?;
-            let is_late = rows > 0 && *index >= commit?;
-            return is_late.then(|| (StoreFault::DataAfterIndex { index: *index }, first.clone()));
+            let fault = match self.has_restarted {
+                true => StoreFault::AppliedAgain { index: *index },
+                false => StoreFault::DataAfterIndex { index: *index },
+            };
+            return (rows > 0 && *index >= commit?).then(|| (fault, first.clone()));
         };
+        self.has_restarted = false;
         let before = self.applied.replace((index, told.clone()));
         if let Some(commit) = commit.filter(|commit| *commit < index) {
             return Some((StoreFault::AppliedEarly { index, commit }, told));
@@ -321,6 +390,10 @@ texts! {
     LATE_DATA: "{0} saves that it has applied entry {2}, and saves the data later",
         "{0} 先保存了“已应用条目 {2}”，之后才保存数据";
     REMOVED: "{0} applies entries for a peer that was removed", "{0} 为已移除的 peer 应用了条目";
+    OTHER_DATA: "{0} and {1} have both applied entry {2}, and hold different data",
+        "{0} 和 {1} 都已应用条目 {2}，保存的数据却不同";
+    AGAIN: "{0} has applied up to entry {2}, restarts, and applies some of them again",
+        "{0} 已应用到条目 {2}，重启后又应用了其中一些条目";
 
     KIND_OVERLAP: "Two regions on a store own the same keys", "同一个 store 上有两个 Region 拥有相同的键";
     KIND_DIFFER: "Two stores disagree about a region in the same epoch",
@@ -330,6 +403,9 @@ texts! {
     KIND_INDEX: "A saved applied index falls", "已保存的应用索引倒退";
     KIND_LATE_DATA: "A store saves the applied index before the data", "store 先保存应用索引，后保存数据";
     KIND_REMOVED: "A removed peer still applies entries", "已移除的 peer 仍在应用条目";
+    KIND_OTHER_DATA: "Two stores hold different data after the same entries",
+        "两个 store 应用了相同的条目，数据却不同";
+    KIND_AGAIN: "A store applies entries again after a restart", "store 重启后重复应用条目";
 
     NO_OVERLAP: "Save both regions of a split together. Keep `storeMeta` up to date, and refuse \
         snapshots that overlap another region.",
@@ -339,11 +415,19 @@ texts! {
         "按命令中的顺序取得键和 peer，并在每次变更时增加 epoch。";
     KEEP_EPOCH: "Skip a command whose epoch is older than the region.", "跳过 epoch 比 Region 更旧的命令。";
     APPLY_COMMITTED: "Apply only what `CommittedEntries` has.", "只应用 `CommittedEntries` 中的条目。";
-    APPLY_ONCE: "Apply each entry once, and never save a lower index.", "每个条目只应用一次，不要保存更小的索引。";
+    APPLY_ONCE: "Apply each entry once, and never save a lower index. After a restart, begin after \
+        `Config.Applied`.",
+        "每个条目只应用一次，不要保存更小的索引。重启后从 `Config.Applied` 之后开始。";
+    START_AT_APPLIED: "In `newRaft`, take the applied index from `Config.Applied`.",
+        "在 `newRaft` 中，从 `Config.Applied` 取得应用索引。";
     SAVE_TOGETHER: "Write the applied index and the data in one `WriteBatch`.",
         "把应用索引和数据写入同一个 `WriteBatch`。";
     STOP_REMOVED: "After `destroyPeer`, skip the other entries, and write nothing more.",
         "调用 `destroyPeer` 之后，跳过其余条目，不再写入任何内容。";
+    SAME_DATA: "Apply every committed entry on every store, in order. With a snapshot, wait until \
+        `RegionTaskApply` has replaced the data, and clear only the keys of this region.",
+        "在每个 store 上按顺序应用每个已提交的条目。应用快照时，等待 `RegionTaskApply` 替换完数据，并且只清除\
+        本 Region 的键。";
 
     OWNS_OTHER: "{0} saves region {3}", "{0} 保存 Region {3}";
     OWNS: "{0} saves region {2}", "{0} 保存 Region {2}";
@@ -353,6 +437,9 @@ texts! {
     SAVES_INDEX: "{0} saves that entry {2} is applied", "{0} 保存“已应用条目 {2}”";
     SAVES_OLD_INDEX: "{0} saves that entry {3} is applied", "{0} 保存“已应用条目 {3}”";
     SAVES_DATA: "{0} saves data", "{0} 保存数据";
+    HOLDS: "{0} has applied entry {2}. Keys in the region: {3}", "{0} 已应用条目 {2}。Region 中的键数：{3}";
+    HOLDS_OTHERS: "{0} has applied entry {2}, and has other data. Keys in the region: {4}",
+        "{0} 已应用条目 {2}，数据却不同。Region 中的键数：{4}";
     IS_REMOVED: "{0} saves that the peer is removed", "{0} 保存“该 peer 已移除”";
     STILL_SAVES: "{0} saves an applied index or data", "{0} 保存应用索引或数据";
 }

@@ -180,6 +180,7 @@ pub(super) const fn kind_of_still(still: &Still) -> Text {
         Still::NothingCommitted { .. } => KIND_NOTHING_COMMITTED,
         Still::NotApplied { .. } => KIND_NOT_APPLIED,
         Still::WorkerWaits { .. } => KIND_WORKER_WAITS,
+        Still::Unserved(outage) => outage.kind(),
     }
 }
 
@@ -285,6 +286,7 @@ fn still_store(still: &Still, lang: Lang) -> (String, String) {
             let detail = why_waits(state, calls);
             (say(WORKER_WAITS, &[&name(store)]), say(detail, &[state]))
         }
+        Still::Unserved(outage) => outage.say(lang),
         _ => (String::new(), String::new()),
     }
 }

@@ -37,7 +37,7 @@ func NewPeer(engines *engine_util.Engines, region *metapb.Region, self *metapb.P
 		peers = append(peers, peer.Id)
 	}
 	applied := appliedIndex(engines.Kv, region.Id)
-	node := raft.NewRawNode(self.Id, peers, &peerStorage{engines.Raft}, applied)
+	node := raft.NewRawNode(self.Id, peers, &peerStorage{engines.Raft, engines.Kv}, applied)
 	return &Peer{node: node, region: region, meta: self, engines: engines,
 		waiting: map[uint64]Request{}}
 }
@@ -158,9 +158,12 @@ func appliedIndex(db *badger.DB, region uint64) (index uint64) {
 	return index
 }
 
-type peerStorage struct{ db *badger.DB }
+type peerStorage struct{ db, data *badger.DB }
 
-func (s *peerStorage) FirstIndex() (uint64, error) { return 1, nil }
+// FirstIndex asks the database with the data, as some solutions do.
+func (s *peerStorage) FirstIndex() (uint64, error) {
+	return 1, s.data.View(func(*badger.Txn) error { return nil })
+}
 
 func (s *peerStorage) InitialState() (term, vote uint64, entries []eraftpb.Entry) {
 	txn := s.db.NewTransaction(false)

@@ -96,6 +96,17 @@ func (c *Cluster) Get(key []byte) []byte { return c.GetCF("default", key) }
 
 func (c *Cluster) GetCF(_ string, key []byte) []byte { return []byte(c.Request(string(key))) }
 
+// Scan reads keys of one letter.
+func (c *Cluster) Scan(start, end []byte) [][]byte {
+	var values [][]byte
+	for key := start[0]; key < end[0]; key++ {
+		if value := c.Request(string(key)); value != "" {
+			values = append(values, []byte(value))
+		}
+	}
+	return values
+}
+
 func (c *Cluster) MustGet(key, value []byte) {
 	if got := c.Get(key); string(got) != string(value) {
 		panic(fmt.Sprintf("%s is %q, and not %q", key, got, value))

@@ -2,6 +2,7 @@ package test_raftstore
 
 import (
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -53,8 +54,8 @@ func (t *MockTransport) Send(message *raft_serverpb.RaftMessage) error {
 	defer t.RUnlock()
 	for _, filter := range t.filters {
 		if !filter.Before(message) {
-			log.Infof("message %+v is dropped", message)
-			return errors.New("the message is dropped")
+			log.Infof("a filter drops a message")
+			return fmt.Errorf("message %+v is dropped", message)
 		}
 	}
 	store := t.routers[message.ToPeer.StoreId]

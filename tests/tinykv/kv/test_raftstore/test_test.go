@@ -31,6 +31,9 @@ func TestPersistPartition2B(t *testing.T) {
 		}
 		c.MustGet(key, []byte("a"))
 	}
+	if values := c.Scan([]byte("1"), []byte("4")); len(values) != 3 {
+		t.Fatalf("a scan gives %q", values)
+	}
 }
 
 // TestSnapshotFile2C moves rows from one store to another as the course does: in a file that gets

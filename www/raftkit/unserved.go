@@ -1,0 +1,98 @@
+package raftkit
+
+import (
+	"reflect"
+	"time"
+)
+
+const (
+	// unservedTime is how long no request to a region must succeed before the trace tells it.
+	unservedTime = 3 * time.Second
+	// unservedInterval is how often it is told again.
+	unservedInterval = time.Second
+)
+
+// A failure is a way in which requests to a store fail.
+type failure struct {
+	store int
+	error string // empty without an answer
+	times int
+	// cost is the time that clients have lost by it. A hundred quick redirections say less than one
+	// request without an answer.
+	cost time.Duration
+}
+
+// An outage of a region lasts until a request succeeds.
+type outage struct {
+	since, last, told time.Time
+	failures          []*failure
+}
+
+// outages has that of each region.
+var outages = map[uint64]*outage{}
+
+// StoreReplied is called when a request to a store has ended. "problem" points to the error of the
+// course's protocol, or is nil.
+func StoreReplied(store, region uint64, hasAnswer bool, problem any) {
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	name, o, now := errorName(problem), outages[region], time.Now()
+	if hasAnswer && name == "" {
+		if o != nil && !o.told.IsZero() {
+			newLine().number("group", int(region)).number("served", int(store)).write()
+		}
+		delete(outages, region)
+		return
+	}
+	if o == nil {
+		o = &outage{since: now, last: now}
+		outages[region] = o
+	}
+	worst := o.add(int(store), name, now)
+	if lasts := now.Sub(o.since); lasts >= unservedTime && now.Sub(o.told) >= unservedInterval {
+		o.told = now
+		l := newLine().number("group", int(region)).number("unserved", worst.store)
+		l = l.number("since", int(lasts.Microseconds())).number("times", worst.times)
+		l.text("error", worst.error).write()
+	}
+}
+
+// add counts a request, and gives the failure with the highest cost.
+func (o *outage) add(store int, name string, now time.Time) (worst *failure) {
+	var same *failure
+	for _, f := range o.failures {
+		if f.store == store && f.error == name {
+			same = f
+		}
+	}
+	if same == nil {
+		same = &failure{store: store, error: name}
+		o.failures = append(o.failures, same)
+	}
+	same.times++
+	same.cost, o.last = same.cost+now.Sub(o.last), now
+	worst = same
+	for _, f := range o.failures {
+		if f.cost > worst.cost {
+			worst = f
+		}
+	}
+	return worst
+}
+
+// errorName gives the field of an error that is set, such as "NotLeader", or else its message.
+func errorName(problem any) string {
+	v := reflect.Indirect(reflect.ValueOf(problem))
+	if v.Kind() != reflect.Struct {
+		return ""
+	}
+	for i := range v.NumField() {
+		if field := v.Field(i); field.Kind() == reflect.Pointer && !field.IsNil() {
+			return v.Type().Field(i).Name
+		}
+	}
+	if message := v.FieldByName("Message"); message.Kind() == reflect.String && message.Len() > 0 {
+		return message.String()
+	}
+	return "Error"
+}

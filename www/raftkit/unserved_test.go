@@ -1,0 +1,32 @@
+package raftkit
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+type protocolError struct {
+	Message                  string
+	NotLeader, EpochNotMatch *struct{}
+}
+
+func TestAnOutageNamesTheFailureThatTookMostTime(t *testing.T) {
+	hostLines = nil
+	for range 5 {
+		StoreReplied(1, 6, true, &protocolError{NotLeader: &struct{}{}})
+	}
+	if len(hostLines) > 0 {
+		t.Errorf("a short outage is told: %v", hostLines)
+	}
+	earlier := time.Now().Add(-unservedTime)
+	outages[6].since, outages[6].last = earlier, earlier
+	StoreReplied(2, 6, true, &protocolError{Message: "stale", EpochNotMatch: &struct{}{}})
+	StoreReplied(2, 6, true, (*protocolError)(nil))
+	told := strings.Join(hostLines, "")
+	for _, part := range []string{`"unserved":2`, `"times":1,"error":"EpochNotMatch"`, `"served":2`} {
+		if !strings.Contains(told, part) {
+			t.Errorf("no %s in %s", part, told)
+		}
+	}
+}
