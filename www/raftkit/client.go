@@ -32,6 +32,10 @@ func BeginClients() {
 	}
 }
 
+// queueTime is how long a request waits at most. Some clients ask all servers at once, or ask again
+// after a timeout. Their queue would grow until no answer came in time.
+const queueTime = 250 * time.Millisecond
+
 // waitForTurn lets a client wait until the requests before his have left. The servers go on
 // meanwhile.
 func waitForTurn() {
@@ -41,6 +45,10 @@ func waitForTurn() {
 	now := time.Now()
 	if nextAsk.Before(now) {
 		nextAsk = now
+	}
+	if nextAsk.Sub(now) > queueTime {
+		sleep(ask)
+		return
 	}
 	nextAsk = nextAsk.Add(time.Duration(ask) * time.Microsecond)
 	time.Sleep(nextAsk.Sub(now))

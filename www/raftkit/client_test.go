@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 )
 
 // Since 2025, each answer has an error, and each value a version.
@@ -32,5 +33,14 @@ func TestClientsOfNewEditionsAreTold(t *testing.T) {
 		if got != begin+want {
 			t.Errorf("%s\nand not\n%s%s", got, begin, want)
 		}
+	}
+}
+
+func TestARequestSkipsALongQueue(t *testing.T) {
+	end := time.Now().Add(10 * queueTime)
+	ask, nextAsk = 1, end
+	defer func() { ask, nextAsk = 0, time.Time{} }()
+	if waitForTurn(); nextAsk != end {
+		t.Error("the queue has grown")
 	}
 }

@@ -37,6 +37,9 @@ type savedPeer struct {
 	term, vote, last uint64
 	applied          uint64
 	region           []byte // its newest state, as it was written
+	// hasNewRegion is true from a write of the region until the next one of an applied index. Data
+	// of earlier entries may still follow.
+	hasNewRegion bool
 }
 
 // The second byte and the last one of the course's keys. Between them stands the region.
@@ -61,6 +64,7 @@ func Commits(database any, rows []Row) {
 	slices.SortStableFunc(rows, func(a, b Row) int { return isNew(store, a) - isNew(store, b) })
 	applied := map[*replica]uint64{}
 	data := map[*replica]int{}
+	var removed []*replica
 	hasData := !logs[database]
 	for _, row := range rows {
 		if len(row.Value) == 0 {
@@ -85,6 +89,9 @@ func Commits(database any, rows []Row) {
 		case r == nil:
 		case isRegion:
 			r.saveRegion(value.bytes(2), value.number(1))
+			if r.isRemoved {
+				removed = append(removed, r)
+			}
 		case key[1] == raftPrefix && key[10] == raftState:
 			hard := messageOf(value.bytes(1))
 			r.disk.hasRaft, r.disk.last = true, value.number(2)
@@ -93,25 +100,30 @@ func Commits(database any, rows []Row) {
 			applied[r] = value.number(1)
 		}
 	}
-	tellApplied(database, applied, data)
+	tellApplied(database, applied, data, removed)
 }
 
 // tellApplied writes which peers have saved an applied index, or how many keys, in one write.
-func tellApplied(database any, applied map[*replica]uint64, data map[*replica]int) {
+func tellApplied(database any, applied map[*replica]uint64, data map[*replica]int,
+	removed []*replica) {
 	if len(applied)+len(data) == 0 {
 		return
 	}
+	strays := takeStrays(applied, data)
 	for _, r := range made {
 		index, hasIndex := applied[r]
-		if data[r] == 0 && (!hasIndex || index == r.disk.applied) {
+		// The entry that removes a peer may count as applied in the same write.
+		isLast := slices.Contains(removed, r)
+		if isLast || data[r] == 0 && (!hasIndex || index == r.disk.applied) {
 			continue
-		}
-		if hasIndex {
-			r.disk.applied = index
 		}
 		l := r.begin("wrote").number("life", r.life)
 		if hasIndex {
 			l = l.number("index", int(index))
+			if strays > 0 && !r.disk.hasNewRegion {
+				l = l.number("strays", strays)
+			}
+			r.disk.applied, r.disk.hasNewRegion = index, false
 		}
 		if r.peer != nil && !r.peer.awaitsSnapshot {
 			commit := r.peer.Commit()
@@ -123,6 +135,18 @@ func tellApplied(database any, applied map[*replica]uint64, data map[*replica]in
 		}
 		l.number("rows", data[r]).storeLine().write()
 	}
+}
+
+// takeStrays counts the keys of other regions in a write with the applied index of one peer. Their
+// owners have not written them.
+func takeStrays(applied map[*replica]uint64, data map[*replica]int) (strays int) {
+	for owner, keys := range data {
+		if _, hasIndex := applied[owner]; !hasIndex && len(applied) == 1 {
+			strays += keys
+			delete(data, owner)
+		}
+	}
+	return strays
 }
 
 // isNew is 1 for rows about a region that the store does not have yet.
@@ -166,6 +190,7 @@ func (r *replica) saveRegion(region []byte, state uint64) {
 		return
 	}
 	r.disk.region, r.isRemoved = nil, state == tombstone
+	r.disk.hasNewRegion = true
 	if state != tombstone {
 		r.disk.region = slices.Clone(region)
 	}
@@ -187,16 +212,29 @@ func (r *replica) saveRegion(region []byte, state uint64) {
 
 // storeLine adds the line of the student's store that runs now.
 func (l line) storeLine() line {
-	var stack [32]uintptr
-	frames := runtime.CallersFrames(stack[:runtime.Callers(3, stack[:])])
-	for more := true; more; {
-		var frame runtime.Frame
-		frame, more = frames.Next()
-		if _, name, ok := strings.Cut(frame.Function, "/kv/raftstore."); ok {
-			return l.text("at", place(frame)).text("in", functionName(name))
+	var stack [12]uintptr
+	for _, pc := range stack[:runtime.Callers(3, stack[:])] {
+		if code := storeCodeOf(pc); code.line != "" {
+			return l.text("at", code.line).text("in", code.function)
 		}
 	}
 	return l
+}
+
+// storeLines has the line of each program counter that storeCodeOf was asked for.
+var storeLines = map[uintptr]codeLine{}
+
+// storeCodeOf is empty outside of the student's store.
+func storeCodeOf(pc uintptr) codeLine {
+	code, isKnown := storeLines[pc]
+	if !isKnown {
+		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
+		if _, name, ok := strings.Cut(frame.Function, "/kv/raftstore."); ok {
+			code = codeLine{line: place(frame), function: functionName(name)}
+		}
+		storeLines[pc] = code
+	}
+	return code
 }
 
 // A protoField is a field of a message as protocol buffers write it.

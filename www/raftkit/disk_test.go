@@ -46,9 +46,9 @@ func TestDisksTellWhatIsSavedTogether(t *testing.T) {
 	Commits(disk, []Row{
 		{[]byte("default_x"), []byte("1")},
 		{stateKey(raftPrefix, 7, applyState), proto(1, 6)},
-		{[]byte("default_a"), []byte("1")},
 		{[]byte("default_b"), nil},
 	})
+	Commits(disk, []Row{{[]byte("default_a"), []byte("1")}})
 	Commits(new(bool), []Row{{[]byte("default_x"), []byte("1")}})
 	var told []string
 	for _, line := range hostLines {
@@ -58,7 +58,7 @@ func TestDisksTellWhatIsSavedTogether(t *testing.T) {
 	}
 	want := []string{
 		`"group":1,"region":1`, `"group":1,"region":1`, `"group":7,"region":1`,
-		`"group":1,"wrote":1`, `"group":7,"wrote":1`,
+		`"group":7,"wrote":1`, `"group":1,"wrote":1`,
 	}
 	if len(told) != len(want) {
 		t.Fatalf("%d lines: %v", len(told), told)
@@ -68,8 +68,8 @@ func TestDisksTellWhatIsSavedTogether(t *testing.T) {
 			t.Errorf("%s, and not %s", told[i], begin)
 		}
 	}
-	if !strings.Contains(hostLines[len(hostLines)-1], `"index":6,"rows":1`) {
-		t.Errorf("data and index are apart: %s", hostLines[len(hostLines)-1])
+	if !strings.Contains(hostLines[len(hostLines)-2], `"index":6,"rows":1`) {
+		t.Errorf("data and index are apart: %s", hostLines[len(hostLines)-2])
 	}
 }
 
@@ -117,5 +117,29 @@ func TestARegionThatWasSavedBeforeItsPeerIsTold(t *testing.T) {
 	Commits(log, []Row{{stateKey(regionPrefix, 32, 1), proto(2, regionOf(32, "m", "", 1))}})
 	if len(hostLines) > 0 {
 		t.Errorf("nobody reads a region from the log's database: %v", hostLines)
+	}
+}
+
+func TestKeysOfAnotherRegionAreStraysOnceTheSplitIsSaved(t *testing.T) {
+	data := new(int)
+	DisksOf(5, data, new(int))
+	PeerMade(40, 5, 41, 1, regionOf(40, "", "m", 2))
+	PeerMade(42, 5, 43, 1, regionOf(42, "m", "", 2))
+	Commits(data, []Row{{stateKey(regionPrefix, 42, 1), proto(2, regionOf(42, "m", "", 2))}})
+	applies := func(index int, row Row) string {
+		hostLines = nil
+		Commits(data, []Row{row, {stateKey(raftPrefix, 40, applyState), proto(1, index)}})
+		return strings.Join(hostLines, "")
+	}
+	other := Row{[]byte("default_x"), []byte("1")}
+	if told := applies(8, other); strings.Contains(told, "strays") || len(hostLines) != 1 {
+		t.Errorf("the key may be of an entry before the split: %s", told)
+	}
+	if told := applies(9, other); !strings.Contains(told, `"strays":1`) {
+		t.Errorf("no stray: %s", told)
+	}
+	removal := Row{stateKey(regionPrefix, 40, 1), proto(1, tombstone, 2, regionOf(40, "", "m", 2))}
+	if told := applies(10, removal); strings.Contains(told, "wrote") {
+		t.Errorf("the peer seems to apply after its removal: %s", told)
 	}
 }

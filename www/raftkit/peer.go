@@ -114,12 +114,29 @@ func (p *Peer) tell(now PeerNumbers) {
 	// This function was called by Leave, the hook, and the student's function.
 	var stack [1]uintptr
 	if runtime.Callers(4, stack[:]) > 0 {
-		frame, _ := runtime.CallersFrames(stack[:]).Next()
-		name := afterSlash(frame.Function)
-		peerHome = strings.TrimSuffix(frame.Function, name) + name[:strings.IndexByte(name, '.')+1]
-		full = full.text("at", place(frame)).text("in", functionName(name))
+		code := callerOf(stack[0])
+		peerHome = code.home
+		full = full.text("at", code.line).text("in", code.function)
 	}
 	full.causes(peerHome, &p.changed.by).write()
+}
+
+// A caller is a line that has changed a peer, with the path of its package and a dot.
+type caller struct{ line, function, home string }
+
+// knownCallers has that of each program counter that was asked for.
+var knownCallers = map[uintptr]caller{}
+
+func callerOf(pc uintptr) caller {
+	code, isKnown := knownCallers[pc]
+	if !isKnown {
+		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
+		name := afterSlash(frame.Function)
+		home := strings.TrimSuffix(frame.Function, name) + name[:strings.IndexByte(name, '.')+1]
+		code = caller{place(frame), functionName(name), home}
+		knownCallers[pc] = code
+	}
+	return code
 }
 
 // members writes the numbers of peers. One that nobody has named yet has none.

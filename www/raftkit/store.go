@@ -17,9 +17,8 @@ const (
 	startTime = 50_000
 )
 
-// writeTimes are what a write to a database takes. Each run has one of them: in a quick run,
-// clients send many more requests, and some bugs need a crowd.
-var writeTimes = []int{10_000, 10_000, 10_000, 2_000}
+// writeTime is what a write to a database takes, unless the schedule makes it quicker.
+const writeTime = 10_000
 
 // write is 0 if there are no stores.
 var write int
@@ -33,7 +32,7 @@ const garbage = 200
 func BeginStores() {
 	rand.Seed(int64(random))
 	debug.SetGCPercent(garbage)
-	write = setting("RAFTKIT_WRITE", writeTimes[randomBelow(len(writeTimes))])
+	write = setting("RAFTKIT_WRITE", writeTime)
 	markPeerAssignments()
 }
 

@@ -152,7 +152,7 @@ fn data_of_applied_entries_after_a_restart_are_applied_twice() {
 }
 
 #[test]
-fn stores_hold_the_same_data_after_the_same_entries() {
+fn stores_hold_the_same_epoch_and_data_after_the_same_entries() {
     let holds = |store: u32, index: u32, sum: u32| {
         let digest = format!("\"index\":{index},\"commit\":{index},\"keys\":4,\"sum\":{sum}");
         format!("\"group\":0,\"wrote\":{store},\"life\":1,{digest},\"rows\":1")
@@ -162,7 +162,9 @@ fn stores_hold_the_same_data_after_the_same_entries() {
     assert_eq!(saved(&[&one, &other, &first, &holds(2, 7, 50)]), None);
     assert_eq!(saved(&[&one, &other, &first, &holds(2, 8, 51)]), None);
     let split = keys(0, 2, (2, 1), "", "6b");
-    assert_eq!(saved(&[&one, &split, &first, &holds(2, 7, 51)]), None);
+    let title = "S1 and S2 have both applied entry 7, and have saved different epochs".to_owned();
+    let found = saved(&[&one, &split, &first, &holds(2, 7, 50)]);
+    assert_eq!(found, Some((title, 2)));
     let title = "S1 and S2 have both applied entry 7, and hold different data".to_owned();
     let found = saved(&[&one, &other, &first, &holds(2, 7, 51)]);
     assert_eq!(found, Some((title, 2)));
@@ -187,6 +189,13 @@ fn the_data_of_a_snapshot_may_be_ahead_of_its_index() {
     };
     assert!(!differs_at(2));
     assert!(differs_at(3));
+}
+
+#[test]
+fn a_peer_writes_only_its_own_keys() {
+    let found = saved(&[&wrote("\"index\":7,\"strays\":1,\"commit\":7,\"rows\":0")]);
+    let title = "S1 applies entries of region 0, and writes a key of another region";
+    assert_eq!(found, Some((title.to_owned(), 1)));
 }
 
 #[test]

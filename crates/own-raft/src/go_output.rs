@@ -225,7 +225,9 @@ impl GoOutput {
         let (path, number) = place.rsplit_once(':')?;
         let file = path.rsplit(['/', '\\']).next()?;
         let line = number.parse().ok()?;
-        program.is_own(file).then(|| Code {
+        // The kit has a `client.go`, too.
+        let is_of_kit = path.starts_with("raftkit@") || path.starts_with("raftkit/");
+        (program.is_own(file) && !is_of_kit).then(|| Code {
             file: file.to_owned(),
             line,
             function: self.function.clone(),
@@ -382,6 +384,7 @@ mod tests {
         let output = read(
             "panic: runtime error: index out of range [4] with length 4\n\n\
              goroutine 21 [running]:\n\
+             raftkit.Hook()\n\traftkit@v0.0.0/raft.go:48\n\
              6.5840/raft1.(*Raft).raftkitStart.func2(...)\n\t/home/ann/raft1/raft.go:271\n\
              6.5840/labrpc.(*Server).dispatch(0xc0)\n\t/home/ann/labrpc/labrpc.go:300 +0x1f",
         );

@@ -29,6 +29,9 @@ const LIVE_SECONDS_MAX: u32 = 999;
 const LIVE_TEST: &str = "TestByHand";
 /// So many times of 100, another goroutine goes first at a lock.
 const SHUFFLE_PERCENT: u32 = 10;
+/// In one of four runs of a TinyKV, a write takes only so many microseconds. Then clients send many
+/// more requests, and some bugs need a crowd.
+const QUICK_WRITE_US: u32 = 2_000;
 
 /// How a run differs from one on the lab's own network.
 struct Disturbance {
@@ -80,6 +83,12 @@ impl Schedule {
         self.number.is_multiple_of(2)
     }
 
+    /// Whether the writes of a TinyKV are quick, with delays and without. Such a run costs several
+    /// others, so the first two runs of each test are not.
+    const fn has_quick_writes(self) -> bool {
+        matches!(self.number % 8, 3 | 6)
+    }
+
     /// The world of this run.
     #[must_use]
     pub fn settings(self, program: &Program) -> Settings {
@@ -103,6 +112,9 @@ impl Schedule {
             set("RAFTKIT_PAUSE", pause_us);
             set("RAFTKIT_LATE", late_us);
             set("RAFTKIT_SHUFFLE", SHUFFLE_PERCENT);
+        }
+        if program.is_tinykv() && self.has_quick_writes() {
+            environment.push(("RAFTKIT_WRITE".to_owned(), QUICK_WRITE_US.to_string()));
         }
         let test = program.tests.get(usize::from(self.test));
         let name = test.map_or("", String::as_str);
@@ -165,6 +177,20 @@ fn timeout(seconds_max: u32) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_first_runs_of_a_tinykv_are_cheap() {
+        let program = Program {
+            course: "tinykv".to_owned(),
+            ..Program::default()
+        };
+        let is_quick = |number: &u32| {
+            let (test, number) = (0, *number);
+            let environment = Schedule { test, number }.settings(&program).environment;
+            environment.iter().any(|(name, _)| name == "RAFTKIT_WRITE")
+        };
+        assert_eq!((1..=12).filter(is_quick).collect::<Vec<_>>(), [3, 6, 11]);
+    }
 
     #[test]
     fn half_of_the_runs_have_delays() {

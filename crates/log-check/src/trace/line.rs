@@ -226,6 +226,8 @@ pub enum Saved<'a> {
         /// How many keys the region holds then, and their checksum. Absent unless all committed
         /// entries are applied.
         digest: Option<(u64, u64)>,
+        /// Whether keys of another region on this store get a value, too.
+        has_strays: bool,
     },
 }
 
@@ -461,6 +463,7 @@ fn stored<'a>(fields: &Object<'a>) -> Option<Saved<'a>> {
             commit: fields.number("commit"),
             rows: fields.number("rows")?,
             digest: fields.number("keys").zip(fields.number("sum")),
+            has_strays: fields.get("strays").is_some(),
         });
     }
     Some(Saved::Region {

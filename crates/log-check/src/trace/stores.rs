@@ -36,17 +36,23 @@ pub(crate) enum StoreFault {
     DataDiffer { index: u64, keys: (u64, u64) },
     /// After a restart, a store saves data of entries that it had saved as applied.
     AppliedAgain { index: u64 },
+    /// A peer writes a key that another region owns.
+    StrayKey { region: u32 },
+    /// Two stores have applied the same entries, and have saved these epochs.
+    EpochsDiffer { index: u64, epochs: [(u64, u64); 2] },
 }
 
 impl StoreFault {
     pub(crate) const fn invariant(self) -> Invariant {
         match self {
-            Self::RegionsOverlap { .. } => Invariant::RangesApart,
+            Self::RegionsOverlap { .. } | Self::StrayKey { .. } => Invariant::RangesApart,
             Self::RegionsDiffer { .. } => Invariant::EpochNamesShape,
             Self::EpochFell { .. } | Self::IndexFell { .. } => Invariant::Monotonic,
             Self::AppliedEarly { .. } | Self::DataAfterIndex { .. } => Invariant::Order,
             Self::RemovedApplies => Invariant::GoneForGood,
-            Self::DataDiffer { .. } | Self::AppliedAgain { .. } => Invariant::StateMachineSafety,
+            Self::DataDiffer { .. } | Self::AppliedAgain { .. } | Self::EpochsDiffer { .. } => {
+                Invariant::StateMachineSafety
+            }
         }
     }
 
@@ -62,6 +68,8 @@ impl StoreFault {
             Self::RemovedApplies => REMOVED,
             Self::DataDiffer { .. } => OTHER_DATA,
             Self::AppliedAgain { .. } => AGAIN,
+            Self::StrayKey { .. } => STRAY,
+            Self::EpochsDiffer { .. } => OTHER_EPOCH,
         }
     }
 
@@ -77,6 +85,8 @@ impl StoreFault {
             Self::RemovedApplies => (KIND_REMOVED, STOP_REMOVED),
             Self::DataDiffer { .. } => (KIND_OTHER_DATA, SAME_DATA),
             Self::AppliedAgain { .. } => (KIND_AGAIN, START_AT_APPLIED),
+            Self::StrayKey { .. } => (KIND_STRAY, CHECK_KEY),
+            Self::EpochsDiffer { .. } => (KIND_OTHER_EPOCH, SAME_CHANGES),
         }
     }
 
@@ -91,6 +101,11 @@ impl StoreFault {
             Self::DataAfterIndex { index } | Self::AppliedAgain { index } => &[index],
             Self::RemovedApplies => &[],
             Self::DataDiffer { index, keys } => &[index, keys.0, keys.1],
+            Self::StrayKey { region } => &[region.into()],
+            Self::EpochsDiffer {
+                index,
+                epochs: [a, b],
+            } => &[index, a.0, a.1, b.0, b.1],
         };
         numbers.iter().map(ToString::to_string).collect()
     }
@@ -120,6 +135,9 @@ impl StoreFault {
             (Self::RemovedApplies, false) => STILL_SAVES,
             (Self::DataDiffer { .. }, true) => HOLDS,
             (Self::DataDiffer { .. }, false) => HOLDS_OTHERS,
+            (Self::StrayKey { .. }, _) => SAVES_DATA,
+            (Self::EpochsDiffer { .. }, true) => IS_IN_EPOCH,
+            (Self::EpochsDiffer { .. }, false) => IS_IN_OTHER_EPOCH,
         }
     }
 }
@@ -163,8 +181,7 @@ struct SavedPeer {
 #[derive(Debug)]
 struct Data {
     server: u32,
-    /// The version of the region, which names its range.
-    version: u64,
+    epoch: (u64, u64),
     digest: (u64, u64),
     told: Told,
 }
@@ -252,11 +269,15 @@ impl Stores {
                 self.peers.entry(place).or_default().region = Some(new);
                 found
             }
+            Saved::Applied { has_strays, .. } if has_strays => {
+                Some((StoreFault::StrayKey { region }, told, line.server))
+            }
             Saved::Applied {
                 index,
                 commit,
                 rows,
                 digest,
+                ..
             } => {
                 if commit.is_none() {
                     peer.replays_until = group.progress.highest_commit();
@@ -272,7 +293,7 @@ impl Stores {
         }
     }
 
-    /// Compares the data of a peer with those of the first one that applied the same entries.
+    /// Compares the epoch and the data of a peer with those of the first one that applied the same entries.
     fn compare_data(
         &mut self,
         place: (u32, u32),
@@ -282,21 +303,25 @@ impl Stores {
     ) -> Option<(StoreFault, Told, u32)> {
         let peer = self.peers.get(&place)?;
         let region = peer.region.as_ref().filter(|_| index >= peer.replays_until);
-        let version = region?.version;
+        let epoch = region?.epoch();
         let known = self.data.entry(place.0).or_default();
         if known.len() > INDEXES_MAX {
             known.pop_first();
         }
         let first = known.entry(index).or_insert(Data {
             server: peer.server,
-            version,
+            epoch,
             digest,
             told,
         });
         let keys = (first.digest.0, digest.0);
-        let fault = StoreFault::DataDiffer { index, keys };
-        let differs = first.version == version && first.digest != digest;
-        differs.then(|| (fault, first.told.clone(), first.server))
+        let epochs = [first.epoch, epoch];
+        let fault = match (first.epoch == epoch, first.digest == digest) {
+            (true, true) => return None,
+            (true, false) => StoreFault::DataDiffer { index, keys },
+            (false, _) => StoreFault::EpochsDiffer { index, epochs },
+        };
+        Some((fault, first.told.clone(), first.server))
     }
 
     /// Compares a region with those that other stores have, and with the others on its store. The
@@ -394,6 +419,10 @@ texts! {
         "{0} 和 {1} 都已应用条目 {2}，保存的数据却不同";
     AGAIN: "{0} has applied up to entry {2}, restarts, and applies some of them again",
         "{0} 已应用到条目 {2}，重启后又应用了其中一些条目";
+    OTHER_EPOCH: "{0} and {1} have both applied entry {2}, and have saved different epochs",
+        "{0} 和 {1} 都已应用条目 {2}，保存的 epoch 却不同";
+    STRAY: "{0} applies entries of region {2}, and writes a key of another region",
+        "{0} 应用 Region {2} 的条目时，写入了另一个 Region 的键";
 
     KIND_OVERLAP: "Two regions on a store own the same keys", "同一个 store 上有两个 Region 拥有相同的键";
     KIND_DIFFER: "Two stores disagree about a region in the same epoch",
@@ -406,6 +435,9 @@ texts! {
     KIND_OTHER_DATA: "Two stores hold different data after the same entries",
         "两个 store 应用了相同的条目，数据却不同";
     KIND_AGAIN: "A store applies entries again after a restart", "store 重启后重复应用条目";
+    KIND_OTHER_EPOCH: "Two stores have different epochs after the same entries",
+        "两个 store 应用了相同的条目，epoch 却不同";
+    KIND_STRAY: "A peer writes a key of another region", "peer 写入了另一个 Region 的键";
 
     NO_OVERLAP: "Save both regions of a split together. Keep `storeMeta` up to date, and refuse \
         snapshots that overlap another region.",
@@ -428,6 +460,11 @@ texts! {
         `RegionTaskApply` has replaced the data, and clear only the keys of this region.",
         "在每个 store 上按顺序应用每个已提交的条目。应用快照时，等待 `RegionTaskApply` 替换完数据，并且只清除\
         本 Region 的键。";
+    SAME_CHANGES: "Carry out each split and each change of the members once on every store, and \
+        save the region together with the applied index.",
+        "每次拆分和成员变更都要在每个 store 上恰好执行一次，并把 Region 与应用索引一起保存。";
+    CHECK_KEY: "Check the key again when you apply the entry. A split can come between.",
+        "应用条目时再次检查键，因为其间可能发生了拆分。";
 
     OWNS_OTHER: "{0} saves region {3}", "{0} 保存 Region {3}";
     OWNS: "{0} saves region {2}", "{0} 保存 Region {2}";
@@ -440,6 +477,9 @@ texts! {
     HOLDS: "{0} has applied entry {2}. Keys in the region: {3}", "{0} 已应用条目 {2}。Region 中的键数：{3}";
     HOLDS_OTHERS: "{0} has applied entry {2}, and has other data. Keys in the region: {4}",
         "{0} 已应用条目 {2}，数据却不同。Region 中的键数：{4}";
+    IS_IN_EPOCH: "{0} has applied entry {2}, and has epoch {3}, {4}", "{0} 已应用条目 {2}，epoch 为 {3}、{4}";
+    IS_IN_OTHER_EPOCH: "{0} has applied entry {2}, and has epoch {5}, {6}",
+        "{0} 已应用条目 {2}，epoch 为 {5}、{6}";
     IS_REMOVED: "{0} saves that the peer is removed", "{0} 保存“该 peer 已移除”";
     STILL_SAVES: "{0} saves an applied index or data", "{0} 保存应用索引或数据";
 }
