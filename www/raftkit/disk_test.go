@@ -143,3 +143,13 @@ func TestKeysOfAnotherRegionAreStraysOnceTheSplitIsSaved(t *testing.T) {
 		t.Errorf("the peer seems to apply after its removal: %s", told)
 	}
 }
+
+func TestAVoteThatWasClearedBeforeItsWriteIsNotUnsaved(t *testing.T) {
+	yes := Message{Kind: voteAnswer, To: 3, Term: 7}
+	voter := &replica{disk: savedPeer{hasRaft: true, term: 7}}
+	for vote, want := range map[uint64]bool{0: true, 3: false} {
+		if voter.peer = (&Peer{told: PeerNumbers{Term: 7, Vote: vote}}); yes.isSaved(voter) != want {
+			t.Errorf("with vote %d in memory, saved is not %v", vote, want)
+		}
+	}
+}

@@ -192,7 +192,10 @@ func (m Message) isSaved(by *replica) bool {
 	switch {
 	case !disk.hasRaft || m.Reject:
 	case m.Kind == voteAnswer:
-		return disk.term > m.Term || disk.term == m.Term && disk.vote == m.To
+		// The winner's append may have cleared the vote before both were saved. That breaks nothing
+		// until the peer votes for another.
+		isCleared := by.peer != nil && by.peer.told.Vote != m.To && by.peer.told.Vote == disk.vote
+		return disk.term > m.Term || disk.term == m.Term && (disk.vote == m.To || isCleared)
 	case m.Kind == appendAnswer && by.peer != nil && !by.peer.awaitsSnapshot:
 		return disk.last >= min(m.Index, by.peer.told.Last)
 	}
