@@ -24,7 +24,8 @@ func TestAnOutageNamesTheFailureThatTookMostTime(t *testing.T) {
 	StoreReplied(2, 6, true, &protocolError{Message: "stale", EpochNotMatch: &struct{}{}})
 	StoreReplied(2, 6, true, (*protocolError)(nil))
 	told := strings.Join(hostLines, "")
-	for _, part := range []string{`"unserved":2`, `"times":1,"error":"EpochNotMatch"`, `"served":2`} {
+	parts := []string{`"unserved":2`, `"times":1,"error":"EpochNotMatch"`, `"served":2`}
+	for _, part := range parts {
 		if !strings.Contains(told, part) {
 			t.Errorf("no %s in %s", part, told)
 		}

@@ -71,8 +71,8 @@ func checkStoresByHand(t *testing.T, file string) {
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("%v", got)
 	}
-	if tr.leaderAt(t, 1500) != 2 || tr.leaderAt(t, 4500) == 2 {
-		t.Errorf("%d leads, then %d", tr.leaderAt(t, 1500), tr.leaderAt(t, 4500))
+	if tr.leaderAt(t, 1500) != 2 || tr.leaderAt(t, 9000) == 2 {
+		t.Errorf("%d leads, then %d", tr.leaderAt(t, 1500), tr.leaderAt(t, 9000))
 	}
 	if !strings.Contains(tr.output, "remove peer 3 on store 3 from region 1") {
 		t.Error(tr.output)

@@ -293,7 +293,7 @@ impl Stores {
         }
     }
 
-    /// Compares the epoch and the data of a peer with those of the first one that applied the same entries.
+    /// Compares epoch and data with those of the first peer that applied the same entries.
     fn compare_data(
         &mut self,
         place: (u32, u32),
@@ -477,7 +477,8 @@ texts! {
     HOLDS: "{0} has applied entry {2}. Keys in the region: {3}", "{0} 已应用条目 {2}。Region 中的键数：{3}";
     HOLDS_OTHERS: "{0} has applied entry {2}, and has other data. Keys in the region: {4}",
         "{0} 已应用条目 {2}，数据却不同。Region 中的键数：{4}";
-    IS_IN_EPOCH: "{0} has applied entry {2}, and has epoch {3}, {4}", "{0} 已应用条目 {2}，epoch 为 {3}、{4}";
+    IS_IN_EPOCH: "{0} has applied entry {2}, and has epoch {3}, {4}",
+        "{0} 已应用条目 {2}，epoch 为 {3}、{4}";
     IS_IN_OTHER_EPOCH: "{0} has applied entry {2}, and has epoch {5}, {6}",
         "{0} 已应用条目 {2}，epoch 为 {5}、{6}";
     IS_REMOVED: "{0} saves that the peer is removed", "{0} 保存“该 peer 已移除”";
