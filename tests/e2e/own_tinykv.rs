@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
-use tests::harness::{Bench, PATIENCE, beside, by, root};
+use tests::harness::{Bench, PATIENCE, Page, beside, by, root};
 use tokio::process::Command;
 
 use crate::{
@@ -66,5 +66,22 @@ async fn act_by_hand(bench: &Bench, program: &Path) -> Result<()> {
     page.find(&store.with("life", "crashed")).await?;
     page.click(&by("own-get")).await?;
     says(&page, "own-answer", "green").await?;
+    change_regions(&page).await?;
     check(&page, bench.kind, "live stores").await
+}
+
+/// Store 4 leaves the region and joins it again, and the region splits between two keys.
+async fn change_regions(page: &Page) -> Result<()> {
+    page.fill(&by("own-key"), "shape").await?;
+    page.click(&by("own-put")).await?;
+    let store = || by("store").with("store", "4");
+    page.click(&store()).await?;
+    says(page, "own-rows", "data shape").await?;
+    page.click(&by("do-remove-peer")).await?;
+    page.find(&store().with("role", "none")).await?;
+    page.click(&by("do-add-peer")).await?;
+    page.find(&store().with("role", "follower")).await?;
+    page.click(&by("do-split")).await?;
+    page.click(&by("split-apply")).await?;
+    says(page, "ruler", "shape").await
 }

@@ -42,10 +42,7 @@ type byHand struct {
 	servers []*handServer
 	isCut   map[[2]int]bool
 	shown   map[[2]int]bool // the ways that are open, as the trace says
-	// By the number of a request. Its reply has the same number.
-	postponed map[int]time.Duration
-	held      map[int]chan struct{}
-	isDropped map[int]bool
+	messageOrders
 }
 
 // A handServer is one of the servers in all of its lives.
@@ -65,8 +62,7 @@ func handOver(servers int) *byHand {
 	// A person decides what is late.
 	late, pause = 0, 0
 	return &byHand{servers: make([]*handServer, servers), isCut: map[[2]int]bool{},
-		shown: map[[2]int]bool{}, postponed: map[int]time.Duration{},
-		held: map[int]chan struct{}{}, isDropped: map[int]bool{}}
+		shown: map[[2]int]bool{}, messageOrders: newMessageOrders()}
 }
 
 // ByHand starts servers that a person drives.
@@ -145,8 +141,10 @@ func executeOrders(orders string) {
 		case name == "cut" || name == "mend":
 			hand.isCut[[2]int{a, b}] = name == "cut"
 			hand.showLinks()
-		case name == "hold" || name == "release" || name == "drop" || name == "postpone":
-			hand.handle(name, a, time.Duration(b)*time.Microsecond)
+		case isMessageOrder(name):
+			if calls[a] != nil {
+				hand.handle(name, a, b)
+			}
 		case a < 0 || a >= len(hand.servers):
 		case name == "crash":
 			hand.crash(a)
@@ -256,44 +254,12 @@ func serverFor(id int) (found *Server) {
 	return found
 }
 
-// handle changes the fate of a message that is on its way.
-func (h *byHand) handle(order string, call int, longer time.Duration) {
-	if calls[call] == nil {
-		return
-	}
-	wait := h.held[call]
-	switch {
-	case order == "hold" && wait == nil:
-		h.held[call] = make(chan struct{})
-	case order == "postpone":
-		h.postponed[call] += longer
-	case order == "drop":
-		h.isDropped[call] = true
-		fallthrough
-	case order == "release" && wait != nil:
-		if wait != nil {
-			close(wait)
-			delete(h.held, call)
-		}
-	}
-}
-
 // arrives waits until a message is there. It tells whether that ever happens.
 func (h *byHand) arrives(call int, isReply bool) bool {
 	if h == nil {
 		return true
 	}
-	for {
-		longer, wait := h.postponed[call], h.held[call]
-		delete(h.postponed, call)
-		if wait != nil {
-			<-wait
-		} else if longer > 0 {
-			time.Sleep(longer)
-		} else {
-			break
-		}
-	}
+	h.await(call)
 	r := calls[call]
 	if r == nil {
 		return true

@@ -87,7 +87,11 @@ func keep(in map[Message][]sentMessage, m Message, one sentMessage) {
 // Deliver sends a message from one store to another.
 func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 	one := leaves(m, termOf)
-	deliver := func() error {
+	var deliver func() error
+	deliver = func() error {
+		if storeHand.setAside(m, one, deliver) {
+			return nil
+		}
 		err := errNoPower
 		if hasPower(m.From) && hasPower(m.To) && !storeHand.drops(one.call) {
 			err = send()

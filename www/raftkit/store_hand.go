@@ -1,6 +1,7 @@
 package raftkit
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -39,10 +40,10 @@ const (
 type storesByHand struct {
 	cluster      Cluster
 	isCut        map[[2]int]bool // by the stores that send and receive
-	isDropped    map[int]bool    // by the number of a request
 	isUnreliable bool
 	isAfterTest  bool
 	operations   int // how many there were
+	messageOrders
 }
 
 var (
@@ -69,7 +70,7 @@ func StoresByHand(cluster any) {
 // takeOverStores gives the stores of a tester to a person. Partitions stay, and random losses end.
 func takeOverStores(isAfterTest bool) {
 	h := &storesByHand{cluster: ClusterOf(testCluster), isCut: map[[2]int]bool{},
-		isDropped: map[int]bool{}, isAfterTest: isAfterTest}
+		messageOrders: newMessageOrders(), isAfterTest: isAfterTest}
 	for _, link := range cutLinks {
 		h.isCut[link] = true
 	}
@@ -103,8 +104,8 @@ func executeInStores(order string) {
 		h.isUnreliable = a != 0
 	case name == "cut" || name == "mend":
 		h.setLink(a, b, name == "mend")
-	case name == "drop":
-		h.isDropped[a] = true
+	case isMessageOrder(name):
+		h.handle(name, a, b)
 	case name == "crash":
 		h.crash(a)
 	case name == "restart":
@@ -168,6 +169,22 @@ func (h *storesByHand) drops(call int) bool {
 		return false
 	}
 	delete(h.isDropped, call)
+	return true
+}
+
+// setAside delivers a held or postponed message later, and tells whether it is one. Those behind it
+// overtake it.
+func (h *storesByHand) setAside(m Message, one sentMessage, deliver func() error) bool {
+	if h == nil || !h.detains(one.call) {
+		return false
+	}
+	// Meanwhile an equal message must not be taken for this one.
+	inFlight[m] = slices.DeleteFunc(inFlight[m], func(other sentMessage) bool { return other == one })
+	go func() {
+		h.await(one.call)
+		inFlight[m] = slices.Insert(inFlight[m], 0, one)
+		_ = deliver()
+	}()
 	return true
 }
 

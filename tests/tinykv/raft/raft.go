@@ -204,6 +204,10 @@ func (r *Raft) handleAppendResponse(m pb.Message) {
 	}
 }
 
+func (r *Raft) addNode(id uint64) { r.Prs[id] = &Progress{Next: 1} }
+
+func (r *Raft) removeNode(id uint64) { delete(r.Prs, id) }
+
 func min(a, b uint64) uint64 {
 	if a < b {
 		return a

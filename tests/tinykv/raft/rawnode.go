@@ -33,6 +33,21 @@ func (rn *RawNode) Step(m pb.Message) error { return rn.Raft.Step(m) }
 
 func (rn *RawNode) Propose(data []byte) (index uint64, ok bool) { return rn.Raft.propose(data) }
 
+// SetMembers adds and removes peers until these are the members.
+func (rn *RawNode) SetMembers(members []uint64) {
+	stays := map[uint64]bool{}
+	for _, id := range members {
+		if stays[id] = true; rn.Raft.Prs[id] == nil {
+			rn.Raft.addNode(id)
+		}
+	}
+	for _, id := range nodes(rn.Raft) {
+		if !stays[id] {
+			rn.Raft.removeNode(id)
+		}
+	}
+}
+
 func (rn *RawNode) Ready() Ready {
 	log := rn.Raft.RaftLog
 	ready := Ready{Term: rn.Raft.Term, Vote: rn.Raft.Vote, Last: log.LastIndex(),

@@ -95,11 +95,11 @@ func TestAPersonHandlesMessages(t *testing.T) {
 	fates := map[int]string{}
 	for _, line := range trace.with("is") {
 		rpc, late := number(t, line, "rpc")-first, number(t, line, "us") > (ms+300)*1000
-		if fates[rpc] == "" {
+		if fates[rpc] == "" || fates[rpc] == "held false" {
 			fates[rpc] = fmt.Sprint(line["is"], " ", late)
 		}
 	}
-	want := map[int]string{0: "", 1: "lost false", 2: "there true", 3: "there false"}
+	want := map[int]string{0: "held false", 1: "lost false", 2: "there true", 3: "there false"}
 	for rpc, fate := range want {
 		if fates[rpc] != fate {
 			t.Errorf("message %d: %q, not %q", rpc, fates[rpc], fate)

@@ -59,27 +59,70 @@ func checkStoresByHand(t *testing.T, file string) {
 		ask(2000, "delete", 0, "a", ""), ask(2200, "put", 0, "c", "3"), "@2500=restart 3",
 		ask(3000, "get", 0, "b", ""), ask(3200, "scan", 0, "", ""), ask(3400, "scan", 0, "", "c"),
 		"@3600=cut 2 1\ncut 2 3", ask(3601, "put", 2, "d", "4"),
-		ask(4500, "split", 0, "", ""), ask(4600, "remove", 3, "", ""), "@10000=end")
+		"@9000=end")
 	want := map[int]string{1: "done", 2: "done", 3: "done", 4: "down", 5: "refused not leader",
-		6: "done", 7: "done", 8: "done b=2", 9: "done b=2 c=3", 10: "done b=2", 13: "unknown"}
+		6: "done", 7: "done", 8: "done b=2", 9: "done b=2 c=3", 10: "done b=2"}
 	got := tr.outcomes(t)
-	if !strings.HasPrefix(got[12], "refused no split at c into region ") || got[11] == "done" {
-		t.Errorf("split: %q, put without a quorum: %q", got[12], got[11])
+	if got[11] == "done" {
+		t.Error("a put without a quorum is done")
 	}
 	delete(got, 11)
-	delete(got, 12)
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("%v", got)
 	}
 	if tr.leaderAt(t, 1500) != 2 || tr.leaderAt(t, 9000) == 2 {
 		t.Errorf("%d leads, then %d", tr.leaderAt(t, 1500), tr.leaderAt(t, 9000))
 	}
-	if !strings.Contains(tr.output, "remove peer 3 on store 3 from region 1") {
-		t.Error(tr.output)
-	}
 	// The crashed store has its old rows until it has caught up.
 	if got := fmt.Sprint(tr.data(t, 3, 2500), tr.data(t, 3, 3600)); got != "map[a:1] map[b:2 c:3]" {
 		t.Error(got)
+	}
+}
+
+// Store 3 loses its peer and gets a new one. Then the region splits, and the store starts again.
+func checkRegionsByHand(t *testing.T, file string) {
+	tr := run(t, file, handTest, 1, "RAFTKIT_SERVERS=3", "RAFTKIT_DELAY=2000",
+		ask(500, "put", 0, "a", "1"), ask(900, "remove", 3, "", ""), ask(1800, "put", 0, "b", "2"),
+		ask(2000, "add", 3, "", ""), ask(2500, "split", 0, "", ""), "@3000=crash 3",
+		ask(3600, "put", 0, "c", "3"), "@4000=restart 3", ask(4600, "scan", 0, "", ""), "@5500=end")
+	want := map[int]string{1: "done", 2: "done", 3: "done", 4: "done", 5: "done", 6: "done",
+		7: "done a=1 b=2 c=3"}
+	if got := tr.outcomes(t); !reflect.DeepEqual(got, want) {
+		t.Errorf("%v", got)
+	}
+	var saved []string
+	for _, line := range tr.with("members") {
+		// The second peer of a region on store 3 has the number 19.
+		if number(t, line, "region")%16 == 3 {
+			saved = append(saved, fmt.Sprintf("%v: %s..%s %v", line["region"], fromHex(line["from"]),
+				fromHex(line["to"]), line["members"]))
+		}
+	}
+	regions := "3: .. [1 2 3], 3: .. [1 2], 19: .. [1 2 4], 19: ..b [1 2 4], 3: b.. [6 7 8]"
+	if got := strings.Join(saved, ", "); got != regions {
+		t.Error(got)
+	}
+	if got := fmt.Sprint(tr.data(t, 3, 1900), tr.data(t, 3, 5500)); got != "map[a:1] map[a:1 b:2 c:3]" {
+		t.Error(got)
+	}
+}
+
+// Later messages overtake one that is held or postponed.
+func checkStoreMessagesByHand(t *testing.T, file string) {
+	settings := []string{"RAFTKIT_SERVERS=3", "RAFTKIT_DELAY=20000"}
+	asked := run(t, file, handTest, 1, append(settings, "@800=end")...).with("takes")[0]
+	ms, first := number(t, asked, "us")/1000+1, number(t, asked, "rpc")
+	tr := run(t, file, handTest, 1, append(settings,
+		fmt.Sprintf("@%d=hold %d\npostpone %d 300000", ms, first, first+1),
+		fmt.Sprintf("@%d=release %d", ms+900, first), fmt.Sprintf("@%d=end", ms+1000))...)
+	arrived := map[int]int{}
+	for _, line := range tr.with("is") {
+		if line["is"] == "there" {
+			arrived[number(t, line, "rpc")-first] = (number(t, line, "us")/1000 - ms) / 100
+		}
+	}
+	if arrived[0] != 9 || arrived[1] != 3 || len(arrived) < 6 {
+		t.Errorf("tenths of a second until each message arrives: %v", arrived)
 	}
 }
 

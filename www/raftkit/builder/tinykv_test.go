@@ -32,6 +32,10 @@ func TestATinyKVRunsItsTests(t *testing.T) {
 	checkPeers(t, stores)
 	checkDigests(t, stores)
 	t.Run("by hand", func(t *testing.T) { checkStoresByHand(t, filepath.Join(output, storeOutput)) })
+	t.Run("regions", func(t *testing.T) { checkRegionsByHand(t, filepath.Join(output, storeOutput)) })
+	t.Run("held messages", func(t *testing.T) {
+		checkStoreMessagesByHand(t, filepath.Join(output, storeOutput))
+	})
 	t.Run("from a test", func(t *testing.T) {
 		checkStoreTesterFallsSilent(t, filepath.Join(output, storeOutput))
 	})

@@ -1,4 +1,4 @@
-// Package raftstore has one store with one peer, with the names of the course.
+// Package raftstore has a store and its peers, with the names of the course.
 package raftstore
 
 import (
@@ -16,10 +16,8 @@ import (
 	"tinykv/raft"
 )
 
-const (
-	stateKey  = "raft_state"
-	logPrefix = "raft_log_"
-)
+func stateKey(region uint64) []byte  { return []byte(fmt.Sprintf("raft_state_%d", region)) }
+func logPrefix(region uint64) string { return fmt.Sprintf("raft_log_%d_", region) }
 
 // A Peer belongs to a region.
 type Peer struct {
@@ -32,14 +30,26 @@ type Peer struct {
 }
 
 func NewPeer(engines *engine_util.Engines, region *metapb.Region, self *metapb.Peer) *Peer {
-	var peers []uint64
-	for _, peer := range region.Peers {
-		peers = append(peers, peer.Id)
-	}
 	applied := appliedIndex(engines.Kv, region.Id)
-	node := raft.NewRawNode(self.Id, peers, &peerStorage{engines.Raft, engines.Kv}, applied)
+	storage := &peerStorage{engines.Raft, engines.Kv, region.Id}
+	node := raft.NewRawNode(self.Id, members(region), storage, applied)
 	return &Peer{node: node, region: region, meta: self, engines: engines,
 		waiting: map[uint64]Request{}}
+}
+
+func members(region *metapb.Region) (ids []uint64) {
+	for _, peer := range region.Peers {
+		ids = append(ids, peer.Id)
+	}
+	return ids
+}
+
+// step ignores messages for an earlier peer on this store, and those of removed peers.
+func (p *Peer) step(message *raft_serverpb.RaftMessage) {
+	sender := p.region.PeerOn(message.FromPeer.StoreId)
+	if message.ToPeer.Id == p.meta.Id && sender != nil && sender.Id == message.FromPeer.Id {
+		p.node.Step(*message.Message)
+	}
 }
 
 func (p *Peer) propose(request Request) {
@@ -52,22 +62,22 @@ func (p *Peer) propose(request Request) {
 }
 
 // handleReady saves, sends and applies.
-func (p *Peer) handleReady(transport Transport) error {
+func (p *Peer) handleReady(store *Store) error {
 	ready := p.node.Ready()
 	if err := p.save(ready); err != nil {
 		return err
 	}
 	for i := range ready.Messages {
-		p.send(transport, &ready.Messages[i])
+		p.send(store.transport, &ready.Messages[i])
 	}
 	for _, entry := range ready.Committed {
-		answer, err := p.apply(entry)
-		if err != nil {
+		answer, isDone, err := p.apply(store, entry)
+		if err != nil || store.peerOf(p.region.Id) != p {
 			return err
 		}
 		if request, ok := p.waiting[entry.Index]; ok {
 			delete(p.waiting, entry.Index)
-			if request.Command == string(entry.Data) {
+			if isDone && request.Command == string(entry.Data) {
 				request.Answer <- answer
 			} else {
 				close(request.Answer)
@@ -107,28 +117,33 @@ func (p *Peer) save(ready raft.Ready) error {
 		for _, entry := range ready.Entries {
 			value := make([]byte, 8, 8+len(entry.Data))
 			binary.BigEndian.PutUint64(value, entry.Term)
-			key := fmt.Sprintf("%s%016x", logPrefix, entry.Index)
+			key := fmt.Sprintf("%s%016x", logPrefix(p.region.Id), entry.Index)
 			if err := txn.Set([]byte(key), append(value, entry.Data...)); err != nil {
 				return err
 			}
 		}
-		return txn.Set([]byte(stateKey), []byte(state))
+		return txn.Set(stateKey(p.region.Id), []byte(state))
 	})
 }
 
-// apply carries out `key=value`, or reads a key. Data and index are saved together.
-func (p *Peer) apply(entry eraftpb.Entry) (answer string, err error) {
+// apply carries out `key=value` or a change of the region, or reads a key. Data and index are saved
+// together.
+func (p *Peer) apply(store *Store, entry eraftpb.Entry) (answer string, isDone bool, err error) {
 	parts := strings.SplitN(string(entry.Data), "=", 2)
 	batch := &engine_util.WriteBatch{}
 	state := &raft_serverpb.RaftApplyState{AppliedIndex: entry.Index}
 	if err := batch.SetMeta(meta.ApplyStateKey(p.region.Id), state); err != nil {
-		return "", err
+		return "", false, err
 	}
-	if len(parts) == 2 {
+	if regions := changeIn(entry.Data); regions != nil {
+		return "", true, store.change(p, regions, batch)
+	}
+	isDone = parts[0] == "" || p.region.Has(parts[0])
+	if len(parts) == 2 && isDone {
 		batch.SetCF("default", []byte(parts[0]), []byte(parts[1]))
 	}
 	if err := batch.WriteToDB(p.engines.Kv); err != nil {
-		return "", err
+		return "", false, err
 	}
 	err = p.engines.Kv.View(func(txn *badger.Txn) error {
 		item, err := txn.Get(engine_util.KeyWithCF("default", []byte(parts[0])))
@@ -141,7 +156,7 @@ func (p *Peer) apply(entry eraftpb.Entry) (answer string, err error) {
 		}
 		return err
 	})
-	return answer, err
+	return answer, isDone, err
 }
 
 // appliedIndex reads what apply has saved.
@@ -158,7 +173,10 @@ func appliedIndex(db *badger.DB, region uint64) (index uint64) {
 	return index
 }
 
-type peerStorage struct{ db, data *badger.DB }
+type peerStorage struct {
+	db, data *badger.DB
+	region   uint64
+}
 
 // FirstIndex asks the database with the data, as some solutions do.
 func (s *peerStorage) FirstIndex() (uint64, error) {
@@ -168,7 +186,7 @@ func (s *peerStorage) FirstIndex() (uint64, error) {
 func (s *peerStorage) InitialState() (term, vote uint64, entries []eraftpb.Entry) {
 	txn := s.db.NewTransaction(false)
 	defer txn.Discard()
-	item, err := txn.Get([]byte(stateKey))
+	item, err := txn.Get(stateKey(s.region))
 	if err != nil {
 		return 0, 0, nil
 	}
@@ -177,7 +195,8 @@ func (s *peerStorage) InitialState() (term, vote uint64, entries []eraftpb.Entry
 	fmt.Sscan(string(state), &term, &vote, &last)
 	it := txn.NewIterator(badger.DefaultIteratorOptions)
 	defer it.Close()
-	for it.Seek([]byte(logPrefix)); it.ValidForPrefix([]byte(logPrefix)); it.Next() {
+	prefix := []byte(logPrefix(s.region))
+	for it.Seek(prefix); it.ValidForPrefix(prefix); it.Next() {
 		value, _ := it.Item().ValueCopy(nil)
 		if index := uint64(len(entries) + 1); index <= last {
 			entries = append(entries, eraftpb.Entry{Index: index,

@@ -8,9 +8,6 @@ import (
 	"tinykv/proto/pkg/raft_cmdpb"
 )
 
-// Campaign lets a store start an election.
-type Campaign struct{}
-
 // SendRaftCommand takes a request in the form of the course.
 func (s *Store) SendRaftCommand(request *raft_cmdpb.RaftCmdRequest, cb *message.Callback) error {
 	go func() {
@@ -23,27 +20,36 @@ func (s *Store) SendRaftCommand(request *raft_cmdpb.RaftCmdRequest, cb *message.
 
 func (s *Store) respond(request *raft_cmdpb.RaftCmdRequest,
 	cb *message.Callback) (*raft_cmdpb.Response, error) {
-	if admin := request.AdminRequest; admin != nil && admin.Split != nil {
-		return nil, fmt.Errorf("no split at %s into region %d with peers %v",
-			admin.Split.SplitKey, admin.Split.NewRegionId, admin.Split.NewPeerIds)
-	} else if admin != nil {
+	peer, admin := s.peerOf(request.Header.RegionId), request.AdminRequest
+	asked := Request{Region: request.Header.RegionId, Answer: make(chan string, 1)}
+	switch {
+	case peer == nil:
+		return nil, errors.New("region not found")
+	case admin == nil:
+		asked.Command = command(request.Requests[0])
+	case admin.Split != nil:
+		asked.Command = split(peer.region, admin.Split)
+	default:
 		return nil, fmt.Errorf("no compaction up to %d", admin.CompactLog.CompactIndex)
-	}
-	asked := Request{Answer: make(chan string, 1)}
-	switch one := request.Requests[0]; one.CmdType {
-	case raft_cmdpb.CmdType_Put:
-		asked.Command = string(one.Put.Key) + "=" + string(one.Put.Value)
-	case raft_cmdpb.CmdType_Delete:
-		asked.Command = string(one.Delete.Key) + "="
-	case raft_cmdpb.CmdType_Get:
-		asked.Command = string(one.Get.Key)
 	}
 	s.Receive(asked)
 	value, ok := <-asked.Answer
 	if !ok {
 		return nil, errors.New("not leader")
 	}
-	cb.Txn = s.peer.engines.Kv.NewTransaction(false)
+	cb.Txn = s.engines.Kv.NewTransaction(false)
 	return &raft_cmdpb.Response{Get: &raft_cmdpb.GetResponse{Value: []byte(value)},
-		Snap: &raft_cmdpb.SnapResponse{Region: s.peer.region}}, nil
+		Snap: &raft_cmdpb.SnapResponse{Region: peer.region}}, nil
+}
+
+func command(request *raft_cmdpb.Request) string {
+	switch request.CmdType {
+	case raft_cmdpb.CmdType_Put:
+		return string(request.Put.Key) + "=" + string(request.Put.Value)
+	case raft_cmdpb.CmdType_Delete:
+		return string(request.Delete.Key) + "="
+	case raft_cmdpb.CmdType_Get:
+		return string(request.Get.Key)
+	}
+	return ""
 }

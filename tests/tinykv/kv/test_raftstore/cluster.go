@@ -28,7 +28,7 @@ func NewTestCluster(count int, _ *config.Config) *Cluster {
 	transport := &MockTransport{routers: map[uint64]*raftstore.Store{}}
 	region := &metapb.Region{Id: 1, RegionEpoch: &metapb.RegionEpoch{ConfVer: 1, Version: 1}}
 	simulator := &NodeSimulator{transport, map[uint64]*raftstore.Store{}}
-	scheduler := &MockSchedulerClient{region, transport, uint64(count)}
+	scheduler := &MockSchedulerClient{[]*metapb.Region{region}, transport, uint64(count)}
 	c := &Cluster{simulator, scheduler, region, map[uint64]*engine_util.Engines{}}
 	for id := uint64(1); id <= uint64(count); id++ {
 		region.Peers = append(region.Peers, &metapb.Peer{Id: id, StoreId: id})
@@ -64,8 +64,8 @@ func (c *Cluster) Shutdown() {
 }
 
 func (c *Cluster) StartServer(id uint64) {
-	peer := raftstore.NewPeer(c.engines[id], c.region, c.region.Peers[id-1])
-	c.simulator.RunStore(id, peer)
+	store := raftstore.StartStore(id, c.engines[id], c.region, c.simulator.trans, c.schedulerClient)
+	c.simulator.RunStore(id, store)
 }
 
 func (c *Cluster) StopServer(id uint64)    { c.simulator.StopStore(id) }

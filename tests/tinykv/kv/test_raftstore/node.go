@@ -71,8 +71,7 @@ type NodeSimulator struct {
 	nodes map[uint64]*raftstore.Store
 }
 
-func (c *NodeSimulator) RunStore(id uint64, peer *raftstore.Peer) {
-	store := raftstore.StartStore(peer, c.trans)
+func (c *NodeSimulator) RunStore(id uint64, store *raftstore.Store) {
 	c.trans.Lock()
 	defer c.trans.Unlock()
 	c.trans.routers[id], c.nodes[id] = store, store
@@ -97,7 +96,7 @@ func (c *NodeSimulator) CallCommandOnStore(store uint64, command string,
 	if to == nil {
 		return nil, errNoAnswer
 	}
-	request := raftstore.Request{Command: command, Answer: make(chan string, 1)}
+	request := raftstore.Request{Region: 1, Command: command, Answer: make(chan string, 1)}
 	to.Receive(request)
 	select {
 	case answer, ok := <-request.Answer:

@@ -2,16 +2,14 @@ package test_raftstore
 
 import (
 	"context"
-	"fmt"
 
 	"tinykv/kv/raftstore"
 	"tinykv/proto/pkg/metapb"
 )
 
-// A MockSchedulerClient knows the only region. Its members never change, so it only prints such
-// operators.
+// A MockSchedulerClient knows the newest state of each region. It sends each operator once.
 type MockSchedulerClient struct {
-	region    *metapb.Region
+	regions   []*metapb.Region
 	transport *MockTransport
 	lastID    uint64
 }
@@ -21,26 +19,82 @@ func (m *MockSchedulerClient) AllocID(context.Context) (uint64, error) {
 	return m.lastID, nil
 }
 
-func (m *MockSchedulerClient) GetRegion(context.Context,
-	[]byte) (*metapb.Region, *metapb.Peer, error) {
-	return m.region, nil, nil
+func (m *MockSchedulerClient) GetRegion(_ context.Context,
+	key []byte) (*metapb.Region, *metapb.Peer, error) {
+	for _, region := range m.regions {
+		if region.Has(string(key)) {
+			return region, nil, nil
+		}
+	}
+	return nil, nil, nil
 }
 
-func (m *MockSchedulerClient) GetRegionByID(context.Context,
-	uint64) (*metapb.Region, *metapb.Peer, error) {
-	return m.region, nil, nil
+func (m *MockSchedulerClient) GetRegionByID(_ context.Context,
+	id uint64) (*metapb.Region, *metapb.Peer, error) {
+	for _, region := range m.regions {
+		if region.Id == id {
+			return region, nil, nil
+		}
+	}
+	return nil, nil, nil
+}
+
+// RegionChanged is called by each store that has applied a change.
+func (m *MockSchedulerClient) RegionChanged(region *metapb.Region) {
+	for i, old := range m.regions {
+		if old.Id != region.Id {
+			continue
+		}
+		if region.Changes() > old.Changes() {
+			m.regions[i] = region
+			m.tellMissing(old, region, region)
+			m.tellMissing(region, old, region)
+		}
+		return
+	}
+	m.regions = append(m.regions, region)
+}
+
+// tellMissing sends a region to the stores of "one" that "other" lacks.
+func (m *MockSchedulerClient) tellMissing(one, other, region *metapb.Region) {
+	for _, peer := range one.Peers {
+		if other.PeerOn(peer.StoreId) == nil {
+			m.send(peer.StoreId, raftstore.Membership{Region: region})
+		}
+	}
 }
 
 func (m *MockSchedulerClient) AddPeer(region uint64, peer *metapb.Peer) {
-	fmt.Printf("add peer %d on store %d to region %d\n", peer.Id, peer.StoreId, region)
+	m.changeMembers(region, peer.StoreId, peer)
 }
 
 func (m *MockSchedulerClient) RemovePeer(region uint64, peer *metapb.Peer) {
-	fmt.Printf("remove peer %d on store %d from region %d\n", peer.Id, peer.StoreId, region)
+	m.changeMembers(region, peer.StoreId)
 }
 
-func (m *MockSchedulerClient) TransferLeader(_ uint64, peer *metapb.Peer) {
-	if store := m.transport.routers[peer.StoreId]; store != nil {
-		store.Receive(raftstore.Campaign{})
+// changeMembers replaces the peer on a store. It asks all peers, and only a leader proposes it.
+func (m *MockSchedulerClient) changeMembers(id, store uint64, peers ...*metapb.Peer) {
+	old, _, _ := m.GetRegionByID(context.TODO(), id)
+	region, epoch := *old, *old.RegionEpoch
+	epoch.ConfVer++
+	region.Peers, region.RegionEpoch = peers, &epoch
+	for _, peer := range old.Peers {
+		if peer.StoreId != store {
+			region.Peers = append(region.Peers, peer)
+		}
+	}
+	for _, peer := range old.Peers {
+		m.send(peer.StoreId, raftstore.Request{Region: id, Command: raftstore.Change(&region),
+			Answer: make(chan string, 1)})
+	}
+}
+
+func (m *MockSchedulerClient) TransferLeader(region uint64, peer *metapb.Peer) {
+	m.send(peer.StoreId, raftstore.Campaign{Region: region})
+}
+
+func (m *MockSchedulerClient) send(to uint64, what interface{}) {
+	if store := m.transport.routers[to]; store != nil {
+		store.Receive(what)
 	}
 }

@@ -23,3 +23,16 @@ func varint(to []byte, value uint64) []byte {
 	buffer := make([]byte, binary.MaxVarintLen64)
 	return append(to, buffer[:binary.PutUvarint(buffer, value)]...)
 }
+
+// Fields calls "each" for every field of a message, with its number or its bytes.
+func Fields(data []byte, each func(field int, number uint64, bytes []byte)) {
+	for len(data) > 0 {
+		key, used := binary.Uvarint(data)
+		number, more := binary.Uvarint(data[used:])
+		var bytes []byte
+		if data = data[used+more:]; key&7 == 2 {
+			bytes, data = data[:number], data[number:]
+		}
+		each(int(key>>3), number, bytes)
+	}
+}

@@ -18,3 +18,12 @@ func RaftLogKey(regionID, index uint64) []byte {
 
 func RaftStateKey(regionID uint64) []byte  { return key(regionID, 2) }
 func ApplyStateKey(regionID uint64) []byte { return key(regionID, 3) }
+
+// RegionPrefix begins the key of each region's state.
+var RegionPrefix = []byte{1, 3}
+
+func RegionStateKey(regionID uint64) []byte {
+	state := key(regionID, 1)
+	copy(state, RegionPrefix)
+	return state
+}

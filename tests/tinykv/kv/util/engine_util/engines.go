@@ -21,6 +21,10 @@ func (wb *WriteBatch) SetMeta(key []byte, value interface{ Marshal() ([]byte, er
 	return err
 }
 
+func (wb *WriteBatch) DeleteMeta(key []byte) {
+	wb.entries = append(wb.entries, &badger.Entry{Key: key})
+}
+
 func (wb *WriteBatch) WriteToDB(db *badger.DB) error {
 	if len(wb.entries) == 0 {
 		return nil

@@ -25,6 +25,50 @@ func (r *Region) Marshal() ([]byte, error) {
 	return data, nil
 }
 
+func (r *Region) Unmarshal(data []byte) {
+	wire.Fields(data, func(field int, number uint64, bytes []byte) {
+		switch field {
+		case 1:
+			r.Id = number
+		case 2:
+			r.StartKey = bytes
+		case 3:
+			r.EndKey = bytes
+		case 4:
+			conf, version := pair(bytes)
+			r.RegionEpoch = &RegionEpoch{ConfVer: conf, Version: version}
+		case 5:
+			id, store := pair(bytes)
+			r.Peers = append(r.Peers, &Peer{Id: id, StoreId: store})
+		}
+	})
+}
+
+// pair reads a message with two numbers.
+func pair(data []byte) (first, second uint64) {
+	var numbers [3]uint64
+	wire.Fields(data, func(field int, number uint64, _ []byte) { numbers[field] = number })
+	return numbers[1], numbers[2]
+}
+
+// Has tells whether a key is in the region.
+func (r *Region) Has(key string) bool {
+	return string(r.StartKey) <= key && (len(r.EndKey) == 0 || key < string(r.EndKey))
+}
+
+// PeerOn gives the peer on a store, or nil.
+func (r *Region) PeerOn(store uint64) *Peer {
+	for _, peer := range r.Peers {
+		if peer.StoreId == store {
+			return peer
+		}
+	}
+	return nil
+}
+
+// Changes counts the splits and the changes of the members. Each one raises a part of the epoch.
+func (r *Region) Changes() uint64 { return r.RegionEpoch.ConfVer + r.RegionEpoch.Version }
+
 type Peer struct{ Id, StoreId uint64 }
 
 func (p *Peer) GetId() uint64      { return p.Id }

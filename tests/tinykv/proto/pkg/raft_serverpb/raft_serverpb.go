@@ -36,3 +36,27 @@ type RaftApplyState struct{ AppliedIndex uint64 }
 func (s *RaftApplyState) Marshal() ([]byte, error) {
 	return wire.Number(nil, 1, s.AppliedIndex), nil
 }
+
+// Tombstone is the state of a peer that was removed.
+const Tombstone = 2
+
+type RegionLocalState struct {
+	State  uint64
+	Region *metapb.Region
+}
+
+func (s *RegionLocalState) Marshal() ([]byte, error) {
+	region, err := s.Region.Marshal()
+	return wire.Bytes(wire.Number(nil, 1, s.State), 2, region), err
+}
+
+func (s *RegionLocalState) Unmarshal(data []byte) {
+	s.Region = &metapb.Region{}
+	wire.Fields(data, func(field int, number uint64, bytes []byte) {
+		if field == 1 {
+			s.State = number
+		} else {
+			s.Region.Unmarshal(bytes)
+		}
+	})
+}
