@@ -4,11 +4,12 @@
 //! counts, which have limits, and run at the same time as others.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
+use protocol::watched::FromOwnRaft;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{
@@ -16,7 +17,9 @@ use tests::harness::{
     target,
 };
 use types::verdict::HistoryVerdict;
-use types::{action::Action, frame::Life, store::Command, workload::Workload};
+use types::{
+    action::Action, codec, frame::Life, store::Command, time::VirtualTime, workload::Workload,
+};
 
 use crate::own_raft;
 
@@ -142,6 +145,30 @@ const LONG_TASKS: &str = "
     observer.disconnect();
     const early = (task) => task.startTime > 1000 && task.startTime < 10000;
     return tasks.filter(early).map((task) => task.duration);";
+
+/// Sets `window.opened` to the milliseconds from the choice of a file to the picture of its run.
+const TIME_OPENING: &str = "
+    window.opened = new Promise((resolve) => document.addEventListener('change', async () => {
+        const started = performance.now();
+        while (!document.querySelector('[data-testid=lane]')) await new Promise(requestAnimationFrame);
+        setTimeout(() => resolve(performance.now() - started));
+    }, { capture: true }));";
+
+/// Asks the stage for the moments `a[0]`, each a time and a message. Returns how long each took
+/// until it was drawn.
+const GO_ON_STAGE: &str = "
+    const times = [];
+    for (const [us, message] of a[0]) {
+        const started = performance.now();
+        window.ownRaft.ask(new Uint8Array(message).buffer);
+        while (document.getElementById('clock').dataset.now !== `${us}`) {
+            if (performance.now() > started + 30000) throw new Error(`not at ${us}`);
+            await new Promise(requestAnimationFrame);
+        }
+        await new Promise((resolve) => setTimeout(resolve));
+        times.push(performance.now() - started);
+    }
+    return times;";
 
 /// Milliseconds since navigation.
 #[derive(Debug, Deserialize)]
@@ -434,12 +461,15 @@ async fn looks_back(page: &Page) -> Result<Vec<Measured>> {
         ("any moment", far.collect()),
         ("one step back", back.collect()),
     ] {
-        let mut times: Vec<f64> = page.task(LOOK_BACK, &[json!(goals)]).await?;
-        times.sort_by(f64::total_cmp);
-        let worst = times.len() * 95 / 100;
-        figures.push(Measured::ms(name, times[worst.min(times.len() - 1)]));
+        let times = page.task(LOOK_BACK, &[json!(goals)]).await?;
+        figures.push(Measured::ms(name, percentile_95(times)));
     }
     Ok(figures)
+}
+
+fn percentile_95(mut times: Vec<f64>) -> f64 {
+    times.sort_by(f64::total_cmp);
+    times[(times.len() * 95 / 100).min(times.len() - 1)]
 }
 
 /// Lets the page's client write for some time, and checks that the cluster keeps up.
@@ -571,6 +601,91 @@ async fn the_frames_while_a_students_tests_run_are_measured() -> Result<()> {
             "-own",
             &[per_second(name, frames / SPAN.as_secs_f64())],
         )
+    })
+    .await
+}
+
+/// Saves a run of five servers that lasts so many virtual seconds. It is the busiest test of our
+/// lab, with more rounds: a command every few milliseconds, cuts, and an unreliable network.
+async fn long_run(folder: &Path, seconds: u32) -> Result<PathBuf> {
+    let rounds = format!(
+        "for round, end := 0, time.Now().Add({seconds} * time.Second); time.Now().Before(end); \
+         round++ {{"
+    );
+    let change = ("for round := 0; round < 300; round++ {", rounds.as_str());
+    let program = own_raft::build_changed(folder, "mutex/test_test.go", Some(change)).await?;
+    let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS names no program")?;
+    let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
+    let file = folder.join(format!("{seconds}.run"));
+    let mut command = tokio::process::Command::new(tools);
+    command
+        .arg("check-raft")
+        .arg(program)
+        .arg("--save")
+        .arg(&file);
+    command.args(["--runner", &page, "--test", "TestFigure8Unreliable3C"]);
+    let output = command.args(["--schedule", "1"]).output().await?;
+    ensure!(file.exists(), "{output:?}");
+    Ok(file)
+}
+
+/// Opens a saved run in a new browser. It takes the same way as a run whose schedule has just
+/// ended. Returns the page, and the milliseconds until the run is drawn.
+async fn open_run(bench: &Bench, file: &Path) -> Result<(Page, f64)> {
+    let page = bench.page("&own_raft=1").await?;
+    page.find(&by("own-file")).await?;
+    page.task::<Value>(TIME_OPENING, &[]).await?;
+    own_raft::choose_file(&page, file).await?;
+    let opened = page.task("return await window.opened;", &[]).await?;
+    Ok((page, opened))
+}
+
+/// How long the stage needs for a moment anywhere in a run of so many seconds.
+async fn jumps(page: &Page, seconds: u64) -> Result<f64> {
+    let go = |nth: u64| {
+        let us = nth * 79_190_000 % (seconds * 1_000_000);
+        (
+            us,
+            codec::encode(&FromOwnRaft::Go(VirtualTime::new(us), None)),
+        )
+    };
+    let moments: Vec<_> = (1..=LOOKS).map(go).collect();
+    Ok(percentile_95(
+        page.task(GO_ON_STAGE, &[json!(moments)]).await?,
+    ))
+}
+
+#[tokio::test]
+async fn long_runs_of_a_students_servers_on_the_stage_are_measured() -> Result<()> {
+    measure(|bench| async move {
+        if writing_time().is_none() || bench.kind != Kind::Chromium {
+            return Ok(());
+        }
+        let folder = tempfile::tempdir()?;
+        let minute = long_run(folder.path(), 60).await?;
+        let two_minutes = long_run(folder.path(), 120).await?;
+        let (page, opened) = open_run(&bench, &minute).await?;
+        // The last jump ends far enough from the end to play from there.
+        let any_moment = jumps(&page, 60).await?;
+        page.click(&by("speed-1000")).await?;
+        page.click(&by("transport-play")).await?;
+        page.task::<Value>(COUNT_FRAMES, &[]).await?;
+        let frames = Work::of(&page, &page.session).await?.frames;
+        let memory = page.session.page_memory().unwrap_or_default();
+        page.click(&by("transport-play")).await?;
+        let (long, _) = open_run(&bench, &two_minutes).await?;
+        let figures = [
+            Measured::ms("own run of 60 s, open", opened),
+            Measured::new("own run of 60 s, memory", memory, "MB"),
+            Measured::new(
+                "own run of 60 s, frames",
+                frames,
+                "per second, more is better",
+            ),
+            Measured::ms("own run of 60 s, any moment", any_moment),
+            Measured::ms("own run of 120 s, any moment", jumps(&long, 120).await?),
+        ];
+        write(&bench, "-stage", &figures)
     })
     .await
 }

@@ -44,7 +44,7 @@ const fn limited(name: &'static str, goal: f64, limit: f64) -> Goal {
 }
 
 /// The goals, in the order in which they are printed.
-const GOALS: [Goal; 31] = [
+const GOALS: [Goal; 36] = [
     limited(ALL, 800.0, 790.0),
     limited(UNTIL_STAGE, 400.0, 412.0),
     goal(REQUESTS, 40.0),
@@ -74,6 +74,11 @@ const GOALS: [Goal; 31] = [
     goal("a moment of the last ten seconds", 100.0),
     goal("any moment", 400.0),
     goal("one step back", 50.0),
+    goal("own run of 60 s, open", 1_000.0),
+    goal("own run of 60 s, memory", 150.0),
+    goal("own run of 60 s, frames", 30.0),
+    goal("own run of 60 s, any moment", 100.0),
+    goal("own run of 120 s, any moment", 100.0),
     goal("a log of 10 MB", 1_000.0),
     goal("a log of 100 MB", 10_000.0),
 ];
@@ -123,7 +128,7 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
     let mut figures = steps.run("sizes", |_| sizes(&build::dist()))?;
     // A test run measures no times.
     if !options.check {
-        for more in ["", "-page", "-rest", "-own", "-workload"] {
+        for more in ["", "-page", "-rest", "-own", "-stage", "-workload"] {
             figures.extend(read::<Vec<Figure>>(&format!("chromium{more}"))?);
         }
     }
