@@ -186,6 +186,7 @@ async fn goes_on_from_a_test(stage: &mut Stage, program: &Path, folder: &Path) -
         lines: std::fs::read(&trace)?,
         at: VirtualTime::new(1_234_000),
         server: None,
+        entry: 0,
         schedule: Some((TEST_PLACE, 1)),
     };
     let opened = stage.replay(ToConductor::Watch { ask: 1, run }).await?;

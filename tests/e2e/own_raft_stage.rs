@@ -34,6 +34,7 @@ async fn each_browser_makes_the_frames_of_a_trace_that_native_code_makes() -> Re
             lines: run.result.lines,
             at: VirtualTime::new(2_516_747),
             server: None,
+            entry: 0,
             schedule: None,
         };
         let watch = ToConductor::Watch { ask: 1, run };
@@ -59,6 +60,13 @@ async fn the_lesson_leads_from_a_vote_to_its_reason_and_to_the_wrong_line() -> R
     beside(|bench| async move {
         let page = bench.page("&own_raft=lesson").await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
+        // The stage has the request, and what the voter changes.
+        let facts = "return document.querySelector('#own-evidence').textContent";
+        let facts: String = page.script(facts, &[]).await?;
+        ensure!(
+            facts.contains("LastLogTerm") && facts.contains("votedFor"),
+            "{facts}"
+        );
         says(&page, "own-faults", "test_test.go").await?;
         page.click(&by("own-why").with("topic", "vote")).await?;
         says(&page, "own-answer-why", "although its log is newer").await?;

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use log_check::{
     LoggedRun,
     trace::{
-        FieldHistory, TestActions,
+        Evidence, FieldHistory, TestActions,
         why::{Explanation, Question},
     },
 };
@@ -92,6 +92,8 @@ pub struct Shown {
     pub why: Option<(Question, Explanation)>,
     /// The faults that the test caused.
     pub actions: TestActions,
+    /// What the trace shows of each moment of the cause.
+    pub evidence: Vec<Option<Evidence>>,
     /// What the servers' fields were.
     pub fields: FieldHistory,
     /// What its stores did, if it is a run of a TinyKV.
@@ -131,6 +133,7 @@ impl Shown {
             region: 1,
             why: None,
             actions: TestActions::default(),
+            evidence: Vec::new(),
             fields: FieldHistory::default(),
             stores: Stores::default(),
             lines: Vec::new(),

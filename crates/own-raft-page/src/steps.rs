@@ -19,6 +19,8 @@ pub struct Step {
     pub is_proof: bool,
     /// The user's code behind it.
     pub code: Option<Code>,
+    /// Its place among the moments of the cause; absent if it is none of them.
+    pub moment: Option<usize>,
 }
 
 /// All steps, in the order of time.
@@ -30,15 +32,17 @@ pub fn steps(cause: &Cause, lang: Lang) -> Vec<Step> {
         server: None,
         is_proof: true,
         code: Some(code.clone()),
+        moment: None,
     };
-    let moment = |moment: &Moment| Step {
+    let moment = |(nth, moment): (usize, &Moment)| Step {
         title: moment.title(lang),
         us: Some(moment.us),
         server: moment.store(),
         is_proof: moment.is_proof,
         code: moment.code.clone(),
+        moment: Some(nth),
     };
-    let mut steps: Vec<Step> = cause.moments().iter().map(moment).collect();
+    let mut steps: Vec<Step> = cause.moments().iter().enumerate().map(moment).collect();
     match cause {
         Cause::Standstill(still) => steps.push(Step {
             title: still.kind(lang),
@@ -46,6 +50,7 @@ pub fn steps(cause: &Cause, lang: Lang) -> Vec<Step> {
             server: None,
             is_proof: false,
             code: still.line().cloned(),
+            moment: None,
         }),
         Cause::Crash(Crash::NoEnd(waiting)) => {
             let waits = |one: &Waiting| at(one.title(lang), &one.code);
@@ -98,6 +103,7 @@ mod tests {
             server: Some(3),
             is_proof: true,
             code: Some(code(line)),
+            moment: None,
         }
     }
 

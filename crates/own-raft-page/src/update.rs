@@ -6,11 +6,11 @@ use app_logic::i18n::format::clip;
 use log_check::{
     LoggedRun,
     trace::{
-        FieldHistory, TestActions,
+        FieldHistory, TestActions, evidence,
         why::{self, Question, Topic},
     },
 };
-use own_raft::{Program, Refusal, RunResult, SavedRun, Schedule, UnreadableRun, printed};
+use own_raft::{Cause, Program, Refusal, RunResult, SavedRun, Schedule, UnreadableRun, printed};
 use protocol::watched::{FromOwnRaft, WatchedMoment};
 use symptoms::Lang;
 use types::{id::StoreId, time::VirtualTime};
@@ -205,7 +205,7 @@ impl State {
         if is_whole {
             (shown.fields, shown.output) = (FieldHistory::default(), Vec::new());
             (shown.actions, shown.lines, shown.why) = (TestActions::default(), Vec::new(), None);
-            shown.stores = Stores::default();
+            (shown.stores, shown.evidence) = (Stores::default(), Vec::new());
         }
         shown.actions.extend(lines);
         shown.lines.extend(lines);
@@ -269,6 +269,7 @@ impl State {
             moments,
             at: last.map_or(end, |last| last.at),
             server: last.and_then(|last| last.server),
+            entry: 0,
             schedule: None,
         };
         self.servers = None;
@@ -330,6 +331,12 @@ impl State {
             shown.cause = result.cause.clone().or(shown.cause.take());
             let (lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
             shown.fields = FieldHistory::read(&lines);
+            shown.evidence = evidence(&lines, shown.cause.as_ref().map_or(&[], Cause::moments));
+            let entry = shown
+                .evidence
+                .iter()
+                .rev()
+                .find_map(|one| one.as_ref()?.entry);
             shown.actions.extend(&lines);
             shown.stores = Stores::default();
             shown.stores.extend(&lines);
@@ -351,6 +358,7 @@ impl State {
                 moments: steps::moments(&steps),
                 at: first.map_or(end, |first| first.at),
                 server: first.and_then(|first| first.server),
+                entry: entry.unwrap_or(0),
                 schedule: has_hand.then_some((schedule.test, schedule.number)),
             }));
         }

@@ -207,11 +207,14 @@ pub enum OtherRun {
     /// A run of the user's own servers. A worker of its own shows it, not the conductor.
     Trace {
         /// Its trace.
+        #[serde(with = "serde_bytes")]
         lines: Vec<u8>,
         /// The moment that it is about.
         at: VirtualTime,
         /// The server that did something then.
         server: Option<StoreId>,
+        /// The index of the entry that it is about; 0 for none.
+        entry: u64,
         /// Which run of which test it is: the place of the test, and the number of the schedule.
         /// Without it, nobody can act on the servers.
         schedule: Option<(u16, u32)>,

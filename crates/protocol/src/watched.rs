@@ -9,6 +9,7 @@ pub enum FromOwnRaft {
     /// Shows a run, paused at a moment.
     Watch {
         /// The trace of the run.
+        #[serde(with = "serde_bytes")]
         lines: Vec<u8>,
         /// The moments that explain it, in the order of time.
         moments: Vec<WatchedMoment>,
@@ -16,6 +17,8 @@ pub enum FromOwnRaft {
         at: VirtualTime,
         /// The server that did something then.
         server: Option<StoreId>,
+        /// The index of the entry that the moments are about; 0 for none.
+        entry: u64,
         /// The place of its test, and the number of its schedule; absent if nobody can act on its
         /// servers.
         schedule: Option<(u16, u32)>,

@@ -9,6 +9,7 @@ use types::{
     id::{Incarnation, PeerId, RegionId},
     raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Preset, Role, Term},
     settings::Settings,
+    sorted::SortedSet,
     store::{PeerMeta, Region, RegionEpoch},
     time::{ClockRate, VirtualTime},
     verdict::Checks,
@@ -20,6 +21,9 @@ use crate::{
     run::{MessageWay, Place, TraceRun},
     world::{Group, Server, World},
 };
+
+/// A frame has so many entries on each side of the one that its run is about.
+const AROUND: u64 = 9;
 
 /// A moment of a run: its place among the lines, and its time. There may be time without lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -65,7 +69,7 @@ impl TraceRun {
         let servers = world.groups.get(&group).map(|group| &group.servers);
         let stores = self.stores().iter().map(|id| {
             let server = servers.and_then(|servers| servers.get(*id as usize));
-            let mut frame = draw_server(*id, server.unwrap_or(&Server::default()));
+            let mut frame = draw_server(*id, server.unwrap_or(&Server::default()), self.entry);
             frame.regions = count(world, *id, |server| server.starts > 0);
             frame.leads = count(world, *id, |server| server.is_up && server.leads);
             if frame.life == Life::Starting && frame.regions > 0 {
@@ -79,7 +83,7 @@ impl TraceRun {
             frame
         });
         let messages = world.flying.iter().map(|way| &self.ways[*way]);
-        let messages = messages.filter(|way| self.is_on_its_way(way, at.now));
+        let messages = messages.filter_map(|way| self.flying(way, at));
         let ways = world.blocked.iter();
         let mut frame = Frame {
             event: event(at.place),
@@ -95,7 +99,7 @@ impl TraceRun {
             regions,
             scheduler: None,
             stores: stores.collect(),
-            messages: messages.filter_map(|way| self.message(way)).collect(),
+            messages: messages.collect(),
             lost: self.lost_before(at),
             cut: Vec::new(),
             links: Vec::new(),
@@ -133,6 +137,9 @@ impl TraceRun {
         let lost = self.ended(0, at.place).rev();
         // They are in the order of their lines, and so in the order of time.
         let lost = lost.take_while(|way| way.end.is_some_and(|(_, us)| us >= first));
+        // The losses on one link would lie on top of each other.
+        let mut links = SortedSet::new();
+        let lost = lost.filter(|way| way.loss.is_some() && links.insert((way.from, way.to)));
         let mut lost: Vec<_> = lost.filter_map(|way| self.lost(way)).collect();
         lost.reverse();
         lost
@@ -203,7 +210,7 @@ fn bytes(digits: &[u8]) -> Bytes {
         .collect()
 }
 
-fn draw_server(id: u32, server: &Server) -> StoreFrame {
+fn draw_server(id: u32, server: &Server, entry: u64) -> StoreFrame {
     let role = match () {
         () if server.leads => Role::Leader,
         () if server.is_candidate() => Role::Candidate,
@@ -214,7 +221,7 @@ fn draw_server(id: u32, server: &Server) -> StoreFrame {
         (_, true) => Life::Up,
         (_, false) => Life::Crashed,
     };
-    let entries = entries(server);
+    let entries = entries(server, entry);
     let first = server.first();
     StoreFrame {
         id: store(id),
@@ -257,10 +264,12 @@ fn draw_server(id: u32, server: &Server) -> StoreFrame {
     }
 }
 
-/// The newest entries of a log.
-fn entries(server: &Server) -> Vec<EntryBrief> {
+/// The newest entries of a log, and before them those around the index `about`, unless it is 0.
+fn entries(server: &Server, about: u64) -> Vec<EntryBrief> {
     let newest = server.last.saturating_sub(ENTRIES_SHOWN as u64 - 1);
     let first = newest.max(server.first());
+    let around = about.saturating_sub(AROUND)..about.saturating_add(AROUND).min(first);
+    let around = around.filter(|_| about > 0);
     let term = |at: u64| {
         let runs = server.log.partition_point(|(from, _)| *from <= at);
         server.log[..runs].last().map(|(_, term)| *term)
@@ -274,5 +283,5 @@ fn entries(server: &Server) -> Vec<EntryBrief> {
     };
     // A file may say anything, but only so many are drawn.
     let all = (first..=server.last).take(ENTRIES_SHOWN);
-    all.filter_map(entry).collect()
+    around.chain(all).filter_map(entry).collect()
 }

@@ -3,14 +3,14 @@
 use log_check::trace::{Fields, Kind, Line, Request, Step, store_of};
 use types::{
     event::{EventId, MadeBy},
-    frame::{LostMessage, MessageDetail, MessageFrame},
+    frame::{Held, Holder, LostMessage, MessageDetail, MessageFrame},
     id::StoreId,
     raft::{LogIndex, MessageKind, Term},
     time::VirtualTime,
 };
 
 use crate::{
-    frame::region_id,
+    frame::{At, region_id},
     run::{MessageWay, Place, TraceRun},
 };
 
@@ -63,6 +63,22 @@ impl TraceRun {
             duplicate: false,
             held: None,
         })
+    }
+
+    /// A message in flight, as it is drawn at a moment.
+    pub(crate) fn flying(&self, way: &MessageWay, at: At) -> Option<MessageFrame> {
+        let Some(since) = way.held_since(at.place) else {
+            return self
+                .message(way)
+                .filter(|_| self.is_on_its_way(way, at.now));
+        };
+        // It stays where it was, whenever it arrives.
+        let mut message = self.message(&MessageWay { end: None, ..*way })?;
+        message.held = Some(Held {
+            since: VirtualTime::new(since),
+            by: Holder::Hand,
+        });
+        Some(message)
     }
 
     /// A lost message.

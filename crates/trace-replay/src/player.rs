@@ -77,10 +77,12 @@ impl Player {
                 lines,
                 at,
                 server,
+                entry,
                 schedule,
             } => {
                 self.schedule = schedule.map(|(test, number)| Schedule { test, number });
-                let run = TraceRun::read(lines).map_err(|error| refusal(&error.to_string()))?;
+                let mut run = TraceRun::read(lines).map_err(|error| refusal(&error.to_string()))?;
+                run.entry = entry;
                 self.at = run.after_step(at, server);
                 self.group = run.group_at(self.at.place);
                 Ok(opened(self.run.insert(run), self.at, self.group))

@@ -41,6 +41,8 @@ pub(crate) struct MessageWay {
     pub(crate) sent: (Place, u64),
     /// How long it will take, in microseconds, if somebody watches the run as it happens.
     pub(crate) takes_us: Option<u64>,
+    /// Since when a person held it last, in microseconds, and between which lines.
+    pub(crate) held: Option<(u64, Place, Place)>,
     /// The line at which it arrives or is lost. Absent if the run ended before.
     pub(crate) end: Option<(Place, u64)>,
     /// Present if it is lost.
@@ -83,6 +85,8 @@ pub struct TraceRun {
     newest: World,
     /// The moments after which the timeline shows something else of a server.
     pub(crate) changes: Vec<Place>,
+    /// The index of the entry that the run is about; 0 for none. Frames have the entries around it.
+    pub(crate) entry: u64,
     /// What the other lines tell about the stores of a TinyKV.
     pub(crate) history: StoreHistory,
 }
@@ -234,6 +238,23 @@ impl TraceRun {
 }
 
 impl MessageWay {
+    /// Takes in what a line tells of a message that stays on its way.
+    fn travel(&mut self, step: &Step<'_>, (place, now): (Place, u64)) {
+        match *step {
+            Step::Takes(us) => self.takes_us = Some(safe(us)),
+            Step::Later(us) => self.takes_us = Some(safe(self.takes_us.unwrap_or(0) + safe(us))),
+            Step::Held(true) => self.held = Some((now, place, Place::MAX)),
+            Step::Held(false) => self.held = self.held.map(|(since, from, _)| (since, from, place)),
+            _ => {}
+        }
+    }
+
+    /// Since when a person holds it at a moment, in microseconds; absent if nobody does.
+    pub(crate) fn held_since(&self, at: Place) -> Option<u64> {
+        let (since, from, to) = self.held?;
+        (from < at && at <= to).then_some(since)
+    }
+
     /// Whether it never left, because its link was cut.
     fn is_lost_at_once(&self) -> bool {
         self.end == Some(self.sent)
@@ -302,6 +323,7 @@ impl Reader {
                     to: request.to,
                     sent: here,
                     takes_us: None,
+                    held: None,
                     end: None,
                     loss: None,
                 };
@@ -335,9 +357,8 @@ impl Reader {
         let way = ways[at];
         let (end, loss) = match step {
             Step::There | Step::Back(_) => (here, None),
-            Step::Unsaved => return,
-            Step::Takes(us) => {
-                ways[at].takes_us = Some(safe(*us));
+            Step::Unsaved | Step::Takes(_) | Step::Later(_) | Step::Held(_) => {
+                ways[at].travel(step, here);
                 return;
             }
             Step::Answered => {
@@ -347,6 +368,7 @@ impl Reader {
                     to: way.from,
                     sent: here,
                     takes_us: None,
+                    held: None,
                     end: None,
                     ..way
                 };

@@ -2,7 +2,7 @@
 
 use own_raft::Order;
 use types::{
-    action::{Action, MessageAction, Misuse},
+    action::{Action, Misuse},
     frame::{Frame, Happening, Life},
     raft::Preset,
     time::VirtualTime,
@@ -89,10 +89,6 @@ impl TraceRun {
             _ if !self.has_stores() => None,
             Action::Submit { .. } | Action::Operator { .. } | Action::Admin { .. } => {
                 Some(Order::operation(action).map_err(misuse))
-            }
-            // Messages keep their order, as in a connection.
-            Action::Message { action, .. } if *action != MessageAction::Drop => {
-                Some(Err(Misuse::OwnServers))
             }
             _ => None,
         }

@@ -28,6 +28,7 @@ fn open(player: &mut Player, at: u64, server: Option<u64>) -> ReplayResult {
         lines: RUN.as_bytes().to_vec(),
         at: VirtualTime::new(at),
         server: server.map(StoreId::new),
+        entry: 0,
         schedule: None,
     };
     ask(player, ToConductor::Watch { ask: 1, run })
@@ -150,6 +151,7 @@ fn what_is_no_trace_is_refused_and_odd_numbers_harm_nobody() {
             lines: lines.as_bytes().to_vec(),
             at: VirtualTime::new(5),
             server: Some(StoreId::new(7)),
+            entry: 0,
             schedule: None,
         },
     };
@@ -182,6 +184,7 @@ fn each_region_of_a_tinykv_has_its_peers_and_its_leader() {
         lines: REGIONS.as_bytes().to_vec(),
         at: VirtualTime::new(9),
         server: Some(StoreId::new(1)),
+        entry: 0,
         schedule: None,
     };
     let opened = ask(&mut player, ToConductor::Watch { ask: 1, run });
@@ -216,6 +219,7 @@ fn open_stores(player: &mut Player) -> ReplayResult {
         lines: STORES.as_bytes().to_vec(),
         at: VirtualTime::new(5_000),
         server: None,
+        entry: 0,
         schedule: None,
     };
     ask(player, ToConductor::Watch { ask: 1, run })
@@ -252,4 +256,63 @@ fn a_store_runs_and_crashes_whichever_peers_it_has() {
     };
     assert_eq!(second(12_500), (Life::Up, None));
     assert_eq!(second(13_000), (Life::Crashed, None));
+}
+
+#[test]
+fn a_frame_has_the_entry_in_question_of_a_long_log_and_one_loss_on_each_link() {
+    let lines = r#"{"us":1,"start":0,"life":1,"of":2}
+{"us":2,"id":0,"life":1,"term":2,"leads":true,"last":200,"log":[[1,1],[50,2]]}
+{"us":3,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":2}}
+{"us":4,"rpc":2,"from":0,"to":1,"call":"AppendEntries","args":{"Term":2}}
+{"us":5,"rpc":1,"is":"lost"}
+{"us":6,"rpc":2,"is":"lost"}
+"#;
+    let run = OtherRun::Trace {
+        lines: lines.into(),
+        at: VirtualTime::new(6),
+        server: None,
+        entry: 50,
+        schedule: None,
+    };
+    let opened = ask(&mut Player::default(), ToConductor::Watch { ask: 1, run });
+    let frame = opened.frame.expect("a frame");
+    let term = |index: u64| {
+        let mut entries = frame.stores[0].entries.iter();
+        let entry = entries.find(|entry| entry.index.get() == index);
+        entry.map(|entry| entry.term.get())
+    };
+    assert_eq!(
+        [49, 50, 100, 200].map(term),
+        [Some(1), Some(2), None, Some(2)]
+    );
+    assert_eq!(frame.lost.len(), 1);
+}
+
+#[test]
+fn a_message_is_shown_as_held_until_its_release_and_a_delayed_one_is_due_later() {
+    let lines = r#"{"us":1,"start":0,"life":1,"of":2}
+{"us":1000,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":2}}
+{"us":1000,"rpc":1,"takes":8000}
+{"us":2000,"rpc":1,"later":50000}
+{"us":3000,"rpc":1,"is":"held"}
+{"us":5000,"rpc":1,"is":"released"}
+"#;
+    let run = OtherRun::Trace {
+        lines: lines.into(),
+        at: VirtualTime::new(1),
+        server: None,
+        entry: 0,
+        schedule: None,
+    };
+    let mut player = Player::default();
+    ask(&mut player, ToConductor::Watch { ask: 1, run });
+    let seen = [2_500, 4_000, 6_000].map(|us| {
+        let frame = go(&mut player, Goal::Time(VirtualTime::new(us)));
+        let message = &frame.messages[0];
+        (message.held.map(|held| held.since.get()), message.due.get())
+    });
+    assert_eq!(
+        seen,
+        [(None, 59_000), (Some(3_000), 59_000), (None, 59_000)]
+    );
 }

@@ -544,9 +544,10 @@ impl State {
     #[must_use]
     pub fn geometry(&self) -> Geometry {
         let (width, height) = self.window.stage;
+        let is_bare = self.presenter.on || self.watched.is_some();
         // The bar of the past covers the bottom of the stage.
         let bar = match (&self.past, self.window.small) {
-            _ if self.presenter.on => 0.0,
+            _ if is_bare => 0.0,
             (None, _) => 0.0,
             (Some(_), false) => 46.0,
             (Some(_), true) => 54.0,
@@ -558,7 +559,7 @@ impl State {
             width,
             height,
             small: self.is_stage_small() || self.setup.embed && width < enough,
-            has_tools: !self.presenter.on,
+            has_tools: !is_bare,
         };
         Geometry::new(room, self.ring_order().order(), self.cut())
     }

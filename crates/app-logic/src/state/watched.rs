@@ -1,7 +1,7 @@
 //! A run of the user's own servers on the stage, instead of the cluster.
 
 use protocol::watched::WatchedMoment;
-use types::{id::StoreId, time::VirtualTime};
+use types::{id::StoreId, raft::LogIndex, time::VirtualTime};
 
 use super::{Phase, State};
 
@@ -10,6 +10,8 @@ use super::{Phase, State};
 pub struct WatchedRun {
     /// The moments that explain it.
     pub moments: Vec<WatchedMoment>,
+    /// The index of the entry that they are about; 0 for none.
+    pub(crate) entry: u64,
     /// Whether the user can act on its servers.
     pub(crate) can_act: bool,
     /// Whether the servers are driven by hand already. Then the run goes on after its end.
@@ -30,6 +32,14 @@ impl State {
     pub fn watched_moment(&self) -> Option<&WatchedMoment> {
         let (run, frame) = (self.watched.as_ref()?, self.frame.as_ref()?);
         run.moments.iter().rfind(|moment| moment.at == frame.now)
+    }
+
+    /// The entry that the moments are about, as long as the shown time is near them.
+    #[must_use]
+    pub fn watched_entry(&self) -> Option<LogIndex> {
+        let (run, frame) = (self.watched.as_ref()?, self.frame.as_ref()?);
+        let (begin, end) = run.span();
+        (run.entry > 0 && begin <= frame.now && frame.now <= end).then(|| LogIndex::new(run.entry))
     }
 
     /// Whether a server does now what cannot be right.

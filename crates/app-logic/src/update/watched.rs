@@ -41,12 +41,14 @@ impl State {
                 moments,
                 at,
                 server,
+                entry,
                 schedule,
             } => {
                 let run = OtherRun::Trace {
                     lines,
                     at,
                     server,
+                    entry,
                     schedule,
                 };
                 self.watch(run, at, moments)
@@ -91,15 +93,18 @@ impl State {
         let mut effects = self.close_watched();
         let phase = std::mem::replace(&mut self.phase, Phase::Open);
         let is_live = matches!(run, OtherRun::Servers { .. });
-        let schedule = match &run {
-            OtherRun::Trace { schedule, .. } => *schedule,
-            _ => None,
+        let (schedule, entry) = match &run {
+            OtherRun::Trace {
+                schedule, entry, ..
+            } => (*schedule, *entry),
+            _ => (None, 0),
         };
         self.watched = Some(WatchedRun {
             can_act: is_live || schedule.is_some(),
             is_live,
             command: FIRST_COMMAND.to_owned(),
             moments,
+            entry,
             first,
             phase,
             until: None,
@@ -174,7 +179,7 @@ impl State {
     fn ask_again(&mut self) -> Option<Effect> {
         let now = self.frame.as_ref()?.now;
         let run = self.watched.as_mut()?;
-        (run.is_live, run.until) = (true, None);
+        (run.is_live, run.until, run.entry) = (true, None, 0);
         run.moments.retain(|moment| moment.at <= now);
         let ask = self.ask(Purpose::FilmAgain);
         let job = ReplayJob::Film;
@@ -358,6 +363,7 @@ mod tests {
             moments: Vec::new(),
             at: VirtualTime::new(2_000),
             server: None,
+            entry: 7,
             schedule,
         };
         let asked = does(&mut state, Msg::OwnRaft(OwnRaftMsg::Asked(watch)));
@@ -401,6 +407,18 @@ mod tests {
         hears(&mut state, film(ask, &[], 2_100));
         assert!(state.plays_past());
         assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
+    }
+
+    #[test]
+    fn the_entry_in_question_is_marked_only_around_the_moments() {
+        let mut state = watching(None);
+        Rc::make_mut(state.frame.as_mut().expect("a frame")).now = VirtualTime::new(2_000);
+        assert_eq!(
+            state.watched_entry().map(types::raft::LogIndex::get),
+            Some(7)
+        );
+        state.frame = Some(Rc::new(frame(3_000_000)));
+        assert_eq!(state.watched_entry(), None);
     }
 
     #[test]

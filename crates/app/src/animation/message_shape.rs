@@ -191,7 +191,7 @@ pub(super) fn create(
     }
     let part = |selector: &str| group.query_selector(selector).ok().flatten();
     // The pill keeps clear of the rings around both dials. Its position stays linear in time.
-    let clear = (half.min(16.0) / path.length).min(0.3);
+    let clear = ((half + 5.0) / path.length).min(0.3);
     Some(Drawn {
         trail: part(".grows"),
         carry: part(".carry")?,

@@ -25,6 +25,7 @@ use crate::{
         geometry::{Geometry, LANE, Point},
         message::name,
     },
+    view::context::yes,
 };
 
 /// From this share of its duration on, a timer is drawn as about to expire.
@@ -33,6 +34,8 @@ const HOT: f64 = 0.78;
 const FADE_MS: f64 = 200.0;
 /// At most this many lost messages are marked at once.
 const LOST_MAX: usize = 40;
+/// A message is new for so many virtual microseconds.
+const NEW_US: u64 = 1_000;
 
 /// The path of a message, outside both dials.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -292,12 +295,10 @@ impl Painter {
             };
             let is_picked = !picked.is_empty() && picked == name(id);
             set(&drawn.group, "data-at", &decimals(at(scene.play.from), 4));
+            let is_new = frame.now.since(message.sent) < NEW_US;
+            set(&drawn.group, "data-new", yes(is_new));
             set(&drawn.group, "data-held", variants::holder(message.held));
-            set(
-                &drawn.group,
-                "data-picked",
-                if is_picked { "true" } else { "false" },
-            );
+            set(&drawn.group, "data-picked", yes(is_picked));
             let play = scene.play;
             let mut stops = Vec::new();
             if message.sent > play.from {

@@ -70,6 +70,8 @@ pub fn place(cx: ViewContext<'_>) -> Html {
                 if cx.state.scheduler().is_some() { { ruler::ruler(cx) } }
                 { stage::stage(cx) }
                 { hand(cx) }
+                // The program fills this element, too.
+                <div id="own-evidence"></div>
                 { timeline(cx) }
             }
         </div>

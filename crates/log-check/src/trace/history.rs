@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::line::{Field, Line, State, Timed, command_of};
+use super::line::{Disk, Field, Line, State, Timed, command_of};
 use super::message::Fields;
 use super::outcome::Code;
 
@@ -30,6 +30,15 @@ pub struct LogEntry {
     pub command: Option<String>,
 }
 
+/// A value on the disk of a server that is not the one in its memory.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SavedDifference {
+    /// The name of the field in the student's code.
+    pub name: String,
+    /// The saved value. For a log, it is its last entry.
+    pub value: String,
+}
+
 /// How all fields of all servers change in a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct FieldHistory {
@@ -41,6 +50,10 @@ pub struct FieldHistory {
     /// The commands by the index and the term of their entries. Absent if two leaders of one term
     /// gave it different ones.
     commands: BTreeMap<(u64, u64), Option<String>>,
+    /// What each server saved last.
+    disks: BTreeMap<u32, Disk>,
+    /// Where the disk of each server differs from its memory, each time with its microseconds.
+    differences: BTreeMap<u32, Vec<(u64, Vec<SavedDifference>)>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -70,7 +83,7 @@ impl FieldHistory {
     /// Reads the next lines of the same run.
     pub fn extend(&mut self, lines: &[u8]) {
         for text in lines.split(|byte| *byte == b'\n') {
-            let Some(Timed { us, line, .. }) = Timed::read(text) else {
+            let Some(Timed { us, group, line }) = Timed::read(text) else {
                 continue;
             };
             match line {
@@ -82,6 +95,12 @@ impl FieldHistory {
                 }
                 Line::Kit(fields) if self.names.is_empty() => self.names = names(fields),
                 Line::State(state) => self.take(us, &state),
+                // A TinyKV tells its disk only when a store stops.
+                Line::Saved { server, disk, .. } if group == 0 => {
+                    self.disks.insert(server, disk);
+                    // The state that it saves may be told later.
+                    self.set_differences(server, us, Vec::new());
+                }
                 _ => {}
             }
         }
@@ -127,7 +146,25 @@ impl FieldHistory {
         (first..=log.last).filter_map(entry).collect()
     }
 
+    /// What a server has saved at a moment, where that differs from its memory.
+    #[must_use]
+    pub fn saved(&self, server: u32, us: u64) -> &[SavedDifference] {
+        let all = self.differences.get(&server).map_or(&[][..], Vec::as_slice);
+        let newest = all[..all.partition_point(|(since, _)| *since <= us)].last();
+        newest.map_or(&[], |(_, differences)| differences)
+    }
+
+    fn set_differences(&mut self, server: u32, us: u64, differences: Vec<SavedDifference>) {
+        if self.saved(server, u64::MAX) != differences {
+            let all = self.differences.entry(server).or_default();
+            all.push((us, differences));
+        }
+    }
+
     fn take(&mut self, us: u64, state: &State<'_>) {
+        if let Some(disk) = self.disks.get(&state.server) {
+            self.set_differences(state.server, us, disk.differences(state, &self.names));
+        }
         let logs = self.logs.entry(state.server).or_default();
         let is_known = |last, log: &LogChange| log.last == last && log.terms == state.log;
         if let Some(last) = state.last
@@ -163,8 +200,46 @@ impl FieldHistory {
     }
 }
 
+impl Disk {
+    /// The saved values that are not those of a state.
+    pub(super) fn differences(
+        self,
+        state: &State<'_>,
+        names: &[(Field, String)],
+    ) -> Vec<SavedDifference> {
+        let term = (self.term != state.term).then(|| self.term.to_string());
+        let vote = self
+            .vote
+            .filter(|_| state.vote.is_some() && state.vote != self.vote);
+        let newest = state.log.last().map(|(_, term)| *term);
+        let log = self.last.zip(state.last).and_then(|((index, term), last)| {
+            let is_other = index != last || term > 0 && newest.is_some_and(|it| it != term);
+            is_other.then(|| match (index, term) {
+                (0, _) => "[]".to_owned(),
+                (_, 0) => format!("… {index}"),
+                _ => format!("… {index}: T{term}"),
+            })
+        });
+        let vote = vote.map(|vote| vote.to_string());
+        let all = [(Field::Term, term), (Field::Vote, vote), (Field::Log, log)];
+        let difference = |(field, value): (Field, Option<String>)| {
+            let (value, name) = (value?, field.named(names).to_owned());
+            Some(SavedDifference { name, value })
+        };
+        all.into_iter().filter_map(difference).collect()
+    }
+}
+
+impl Field {
+    /// The student's name of the field, or else that of the trace.
+    pub(super) fn named(self, names: &[(Self, String)]) -> &str {
+        let own = names.iter().find(|(field, _)| *field == self);
+        own.map_or(self.name(), |(_, name)| name)
+    }
+}
+
 /// The student's names. The kit calls the field that tells whether a server leads `role`.
-fn names(fields: Fields<'_>) -> Vec<(Field, String)> {
+pub(super) fn names(fields: Fields<'_>) -> Vec<(Field, String)> {
     let mut names = Vec::new();
     let text = |name| fields.text(name);
     for (field, name) in [

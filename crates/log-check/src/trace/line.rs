@@ -296,6 +296,10 @@ pub enum Step<'a> {
     /// It leaves for the other side, which it will reach after so many microseconds. Only told to
     /// somebody who watches.
     Takes(u64),
+    /// A person delays it by so many microseconds.
+    Later(u64),
+    /// A person holds it, or releases it.
+    Held(bool),
     /// The sender has the answer.
     Back(Fields<'a>),
     /// The request or its answer is lost.
@@ -564,6 +568,9 @@ fn message<'a>(rpc: u64, fields: &Object<'a>) -> Option<Line<'a>> {
         return Some(Line::Progress { rpc, step });
     }
     let step = match fields.text("is") {
+        b"" => Step::Later(fields.number("later")?),
+        b"held" => Step::Held(true),
+        b"released" => Step::Held(false),
         b"there" => Step::There,
         b"answered" => Step::Answered,
         b"unsaved" => Step::Unsaved,
@@ -608,7 +615,7 @@ pub(crate) enum Field {
 }
 
 impl Field {
-    const fn name(self) -> &'static str {
+    pub(super) const fn name(self) -> &'static str {
         match self {
             Self::Term => "term",
             Self::Vote => "vote",

@@ -178,7 +178,7 @@ impl Cluster {
                     }
                 }
             }
-            Step::Takes(_) => {}
+            Step::Takes(_) | Step::Later(_) | Step::Held(_) => {}
             Step::Answered => self.answered(rpc),
             Step::Unsaved => {
                 if let Some(message) = self.messages.get_mut(&rpc) {

@@ -6,6 +6,7 @@
 mod answers;
 mod applied;
 mod cluster;
+mod evidence;
 mod explain;
 mod history;
 mod line;
@@ -34,7 +35,8 @@ use self::outages::Outages;
 use self::requests::Requests;
 use self::stores::Stores;
 
-pub use self::history::{FieldHistory, LogEntry, ServerField};
+pub use self::evidence::{Change, Effect, Evidence, Runs, Subject, TracedMessage, evidence};
+pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
 pub use self::line::{
     Applied, Causes, Disk, Line, Request, Saved, State, Step, Still, StoreLine, Timed, Unserved,
 };

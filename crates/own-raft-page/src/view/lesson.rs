@@ -10,7 +10,7 @@ use crate::{
     state::Shown,
     steps::{self, Step},
     update::Msg,
-    view::{ViewContext, button, faults::faults, run::moment, server},
+    view::{ViewContext, button, evidence, faults::faults, run::moment, server},
 };
 
 /// After so many wrong lines the page offers the answer.
@@ -28,7 +28,8 @@ pub(super) fn lesson(cx: ViewContext<'_>, shown: &Shown, lesson: &Lesson) -> Htm
             step.is_proof.then_some("is-proof"),
             is_now.then_some("is-selected"),
         );
-        html! { <li {class}>{ moment(cx, nth, step, is_now) }</li> }
+        let facts = evidence::of_step(cx, shown, step);
+        html! { <li {class}>{ moment(cx, nth, step, is_now) }{ facts }</li> }
     };
     html! {
         <>

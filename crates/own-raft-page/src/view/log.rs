@@ -23,6 +23,7 @@ pub(super) fn log(cx: ViewContext<'_>, shown: &Shown, log: &LoggedRun) -> Html {
             server: Some(one.server),
             is_proof: true,
             code: None,
+            moment: None,
         };
         let is_now = one.us.is_some() && one.us == shown.stage_us;
         html! {

@@ -2,9 +2,11 @@
 
 mod client;
 mod disk;
+mod evidence;
 mod faults;
 mod lesson;
 mod log;
+mod on_stage;
 mod run;
 mod server;
 mod start;
@@ -115,6 +117,7 @@ pub fn page(cx: ViewContext<'_>) -> Html {
         // Headers in a section are none of the whole page.
         <section class="own-page" data-testid="own-page" data-page={name} key={name}>
             { content }
+            { on_stage::on_stage(cx) }
         </section>
     }
 }

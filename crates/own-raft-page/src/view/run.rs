@@ -11,8 +11,8 @@ use crate::{
     steps::{self, Step},
     update::Msg,
     view::{
-        ViewContext, about_file, button, choose, client::client, disk::disk, faults::faults, place,
-        server, source, tests,
+        ViewContext, about_file, button, choose, client::client, disk::disk, evidence,
+        faults::faults, place, server, source, tests,
     },
 };
 
@@ -35,7 +35,6 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
     let cause = shown.cause.as_ref();
     let steps = cause.map_or_else(Vec::new, |cause| steps::steps(cause, cx.lang()));
     let last = steps.iter().rposition(|step| step.us.is_some());
-    let blamed = cause.and_then(Cause::code);
     let first = cause.and_then(|cause| steps::first(&steps, cause));
     let selected = match shown.stage_us {
         // The stage may be between two steps, or before the first one.
@@ -46,10 +45,7 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
         .stage_us
         .or_else(|| selected.and_then(|nth| steps[nth].us));
     let is_still = matches!(shown.cause, Some(Cause::Standstill(_)));
-    let step = |(nth, step): (usize, &Step)| {
-        let is_open = Some(nth) == selected || step.code.as_ref() == blamed;
-        step_line(cx, build, nth, step, is_open, Some(nth) == selected)
-    };
+    let step = |(nth, step)| step_line(cx, build, shown, (nth, step), Some(nth) == selected);
     let title = shown.cause.as_ref().map(|cause| cause.title(cx.lang()));
     html! {
         <>
@@ -173,11 +169,12 @@ pub(super) fn servers(cx: ViewContext<'_>, build: &Build, servers: &Shown) -> Ht
 fn step_line(
     cx: ViewContext<'_>,
     build: &Build,
-    nth: usize,
-    step: &Step,
-    is_open: bool,
+    shown: &Shown,
+    (nth, step): (usize, &Step),
     is_selected: bool,
 ) -> Html {
+    let is_open = is_selected || step.code.as_ref() == shown.cause.as_ref().and_then(Cause::code);
+    let facts = evidence::of_step(cx, shown, step);
     let class = classes!(
         step.is_proof.then_some("is-proof"),
         is_selected.then_some("is-selected"),
@@ -195,7 +192,7 @@ fn step_line(
         html! { <>{ place(code, words) }{ source(&build.program, code, around) }</> }
     };
     let head = moment(cx, nth, step, is_selected);
-    html! { <li {class}>{ head }{ for step.code.as_ref().map(code) }</li> }
+    html! { <li {class}>{ head }{ facts }{ for step.code.as_ref().map(code) }</li> }
 }
 
 /// The number, the title and the time of a step. A click goes there.

@@ -47,8 +47,8 @@ struct Window {
     /// The distance of a cell from the top of its row, and its height, in pixels.
     cell: (f64, f64),
     terms: SortedMap<u64, Term>,
-    /// The entry of the visible violation, and the store that violated the invariant.
-    broken: Option<(StoreId, u64)>,
+    /// The store that violated the invariant, if one did, and the entry in question.
+    broken: Option<(Option<StoreId>, u64)>,
 }
 
 impl Window {
@@ -60,6 +60,8 @@ impl Window {
             .map(|store| store.last.index.get())
             .max()?;
         let first = (end + 1).saturating_sub(columns).max(1);
+        let entry = cx.state.watched_entry();
+        let first = entry.map_or(first, |it| first.min(it.get().saturating_sub(columns / 2)));
         // The log of a TinyKV region starts after index 5.
         let least = frame
             .stores
@@ -97,7 +99,7 @@ impl Window {
             values,
             lane,
             cell,
-            broken: broken(cx, &terms),
+            broken: broken(cx, &terms).or(entry.map(|index| (None, index.get()))),
             terms,
         })
     }
@@ -144,10 +146,10 @@ fn short(value: &str) -> String {
     begin.chain(['…']).collect()
 }
 
-fn broken(cx: ViewContext<'_>, terms: &SortedMap<u64, Term>) -> Option<(StoreId, u64)> {
+fn broken(cx: ViewContext<'_>, terms: &SortedMap<u64, Term>) -> Option<(Option<StoreId>, u64)> {
     let (index, violation) = (cx.state.broken_index()?, cx.state.visible_violation()?);
     if violation.invariant != Invariant::LogMatching {
-        return Some((violation.store, index.get()));
+        return Some((Some(violation.store), index.get()));
     }
     // It is noticed at an entry that both logs have. They differ before it.
     let differs = |entry: &&EntryBrief| {
@@ -157,7 +159,7 @@ fn broken(cx: ViewContext<'_>, terms: &SortedMap<u64, Term>) -> Option<(StoreId,
     let store = cx.state.store(violation.store)?;
     let last = store.entries.iter().rev().find(differs);
     let index = last.map_or(index, |entry| entry.index);
-    Some((violation.store, index.get()))
+    Some((Some(violation.store), index.get()))
 }
 
 /// The height of a row, in pixels.
@@ -382,7 +384,7 @@ fn cell(window: &Window, store: &StoreFrame, entry: &EntryBrief) -> Html {
         "lm-c",
         term_class(entry.term),
         if committed { "com" } else { "unc" },
-        (contradicts || window.broken == Some((store.id, index))).then_some("bad"),
+        (contradicts || window.broken == Some((Some(store.id), index))).then_some("bad"),
         (!on_disk).then_some("wet"),
     );
     let position = LogPosition {

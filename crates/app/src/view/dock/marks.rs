@@ -23,6 +23,8 @@ use crate::{
 
 /// The y coordinate for marks about no single store, above the lanes.
 const ABOVE: f64 = 25.0;
+/// The width of the disc of a moment, in pixels.
+const DISC: f64 = 18.0;
 
 /// How an event is marked.
 struct Mark {
@@ -42,9 +44,19 @@ pub(super) fn marks(cx: ViewContext<'_>, view: &View<'_>) -> Html {
 /// all be right.
 pub(super) fn moments(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     let moments = cx.state.watched.iter().flat_map(|run| &run.moments);
+    let mut later = (0.0, 0.0);
     let moment = |moment: &WatchedMoment| {
         let y = moment.server.map_or(Some(ABOVE), |server| view.y(server))?;
-        let place = format!("translate({} {})", px(view.x(moment.at)), px(y));
+        // A disc steps back from the right edge, and from the next one in its lane.
+        let x = view.x(moment.at);
+        let x = if x > 0.0 { x } else { x.min(-DISC / 2.0) };
+        let x = if (later.1 - y).abs() < 1.0 {
+            x.min(later.0 - DISC)
+        } else {
+            x
+        };
+        later = (x, y);
+        let place = format!("translate({} {})", px(x), px(y));
         let class = classes!("ln-moment", moment.is_proof.then_some("is-proof"));
         Some(html! {
             <g {class} transform={place} data-testid="timeline-moment">
@@ -52,7 +64,7 @@ pub(super) fn moments(cx: ViewContext<'_>, view: &View<'_>) -> Html {
             </g>
         })
     };
-    let in_sight = moments.filter(|moment| view.shows(moment.at));
+    let in_sight = moments.rev().filter(|moment| view.shows(moment.at));
     in_sight.filter_map(moment).collect()
 }
 

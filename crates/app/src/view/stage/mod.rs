@@ -75,7 +75,9 @@ pub fn stage(cx: ViewContext<'_>) -> Html {
             }
             if is_partitioning { { partition::preview(cx, &geometry) } }
             if is_choosing { { joint::preview(cx) } }
-            if !cx.state.window.small && !cx.state.setup.embed { { header::legend(cx) } }
+            if !cx.state.window.small && !cx.state.setup.embed && cx.state.watched.is_none() {
+                { header::legend(cx) }
+            }
             { past::bar(cx) }
         </main>
     }

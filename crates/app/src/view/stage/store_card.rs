@@ -221,8 +221,12 @@ fn card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
                     { injected_bugs::mark(cx, store) }
                     { disk(cx, store) }
                 </span>
-            } else if cx.state.watched.is_some() && cx.state.scheduler().is_some() {
-                <span class="p-more" aria-hidden="true">{ ruler::chips(cx, id) }</span>
+            } else {
+                <span class="p-more" aria-hidden="true">
+                    if cx.state.scheduler().is_some() { { ruler::chips(cx, id) } }
+                    // *Run your own Raft* fills it.
+                    <span class="p-own"></span>
+                </span>
             }
         </span>
     }

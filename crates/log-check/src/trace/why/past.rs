@@ -274,7 +274,7 @@ fn rpcs<'a>(lines: &[(Timed<'a>, &'a [u8])]) -> Vec<Rpc<'a>> {
                     Step::Answered => rpc.answered = Some(at),
                     Step::Back(fields) => rpc.reply = Some((at, *fields)),
                     Step::Lost => rpc.lost = Some(at),
-                    Step::Unsaved | Step::Takes(_) => {}
+                    Step::Unsaved | Step::Takes(_) | Step::Later(_) | Step::Held(_) => {}
                 }
             }
             _ => {}

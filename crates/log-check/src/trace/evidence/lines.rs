@@ -1,0 +1,251 @@
+//! Searches a trace from a line on, in both directions. Only lines of the right kind are parsed.
+
+use std::ops::Range;
+
+use crate::json::number;
+use crate::trace::line::{Applied, Disk, Line, Request, State, Step, Timed, is_traced};
+use crate::trace::message::Fields;
+
+/// The place of a line in the trace.
+pub(super) type Place = usize;
+
+/// A step of a server is looked for within so many lines. Others write lines in between.
+const STEP_LINES: usize = 64;
+/// A message that arrived longer ago, in microseconds, has not arrived right before.
+const RIGHT_BEFORE_US: u64 = 1_000;
+
+/// The lines of a trace, without what the program printed.
+pub(super) struct Lines<'a>(Vec<&'a [u8]>);
+
+/// The keys and the values at the begin of a line, as they are written.
+fn head(line: &[u8]) -> impl Iterator<Item = &[u8]> {
+    let parts = line.split(|byte| matches!(byte, b'{' | b'"' | b':' | b','));
+    parts.filter(|part| !part.is_empty())
+}
+
+fn time(line: &[u8]) -> u64 {
+    head(line).nth(1).and_then(number).unwrap_or(0)
+}
+
+impl<'a> Lines<'a> {
+    pub(super) fn of(trace: &'a [u8]) -> Self {
+        let lines = trace.split(|byte| *byte == b'\n');
+        Self(lines.filter(|line| is_traced(line)).collect())
+    }
+
+    pub(super) const fn end(&self) -> Place {
+        self.0.len()
+    }
+
+    pub(super) fn us(&self, place: Place) -> u64 {
+        time(self.0[place])
+    }
+
+    /// The lines of an instant.
+    pub(super) fn at(&self, us: u64) -> Range<Place> {
+        let first = self.0.partition_point(|line| time(line) < us);
+        first..self.0.partition_point(|line| time(line) <= us)
+    }
+
+    pub(super) fn line(&self, place: Place) -> Option<Line<'a>> {
+        Timed::read(self.0.get(place)?).map(|timed| timed.line)
+    }
+
+    /// The Raft group of a line, and its first other key with the number after it.
+    fn begin(&self, place: Place) -> (Option<u64>, &'a [u8], Option<u64>) {
+        let mut parts = head(self.0[place]).skip(2);
+        let mut pair = || {
+            (
+                parts.next().unwrap_or_default(),
+                parts.next().and_then(number),
+            )
+        };
+        match pair() {
+            (b"group", group) => {
+                let (key, value) = pair();
+                (group, key, value)
+            }
+            (key, value) => (None, key, value),
+        }
+    }
+
+    /// The key that says which kind of line this is.
+    pub(super) fn key(&self, place: Place) -> &'a [u8] {
+        self.begin(place).1
+    }
+
+    /// The lines that begin with a key and a number, in the group of the line `near`.
+    fn with(
+        &self,
+        places: impl Iterator<Item = Place>,
+        near: Place,
+        (key, value): (&'static [u8], u64),
+    ) -> impl Iterator<Item = (Place, Line<'a>)> {
+        let wanted = (self.begin(near).0, key, Some(value));
+        let places = places.filter(move |place| self.begin(*place) == wanted);
+        places.filter_map(|place| Some((place, self.line(place)?)))
+    }
+
+    /// The names of the student's fields. The kit tells them when the first server starts.
+    pub(super) fn kit(&self) -> Fields<'a> {
+        let place = (0..self.end().min(STEP_LINES)).find(|place| self.key(*place) == b"kit");
+        match place.and_then(|place| self.line(place)) {
+            Some(Line::Kit(fields)) => fields,
+            _ => Fields::of(b"{}"),
+        }
+    }
+
+    /// The server that does what a line tells. For a message, it is the one that gets or sends it.
+    pub(super) fn actor(&self, place: Place) -> Option<u32> {
+        match self.line(place)? {
+            Line::State(State { server, .. })
+            | Line::Request(Request { from: server, .. })
+            | Line::Start { server, .. }
+            | Line::Kill { server, .. }
+            | Line::Applied { server, .. }
+            | Line::Counted { server, .. }
+            | Line::Timer { server, .. } => Some(server),
+            Line::Store(store) => Some(store.server),
+            Line::Progress { rpc, step } => match step {
+                Step::There | Step::Answered => Some(self.request(place, rpc)?.1.to),
+                Step::Back(_) => Some(self.request(place, rpc)?.1.from),
+                _ => None,
+            },
+            _ => None,
+        }
+    }
+
+    /// The newest state of a server before a line.
+    pub(super) fn state_before(&self, place: Place, server: u32) -> Option<State<'a>> {
+        match self
+            .with((0..place).rev(), place, (b"id", server.into()))
+            .next()?
+        {
+            (_, Line::State(state)) => Some(state),
+            _ => None,
+        }
+    }
+
+    /// What a server saved last before a line. A TinyKV tells that only when a store stops.
+    pub(super) fn disk_before(&self, place: Place, server: u32) -> Option<Disk> {
+        match self
+            .with((0..place).rev(), place, (b"saved", server.into()))
+            .next()?
+        {
+            (_, Line::Saved { disk, .. }) if self.begin(place).0.is_none() => Some(disk),
+            _ => None,
+        }
+    }
+
+    /// The commands and snapshots that the service of a server gets in one life.
+    pub(super) fn applied(
+        &self,
+        places: impl Iterator<Item = Place>,
+        server: u32,
+        of_life: u64,
+    ) -> impl Iterator<Item = Applied> {
+        let wanted = (None, &b"apply"[..], Some(u64::from(server)));
+        let places = places.filter(move |place| self.begin(*place) == wanted);
+        let messages = places.map_while(move |place| match self.line(place)? {
+            Line::Applied { life, message, .. } if life == of_life => Some(message),
+            _ => None,
+        });
+        messages.filter(|message| *message != Applied::Other)
+    }
+
+    /// The request with this number before a line, and when it left.
+    pub(super) fn request(&self, place: Place, rpc: u64) -> Option<(u64, Request<'a>)> {
+        let mut lines = self.with((0..place).rev(), place, (b"rpc", rpc));
+        lines.find_map(|(place, line)| match line {
+            Line::Request(request) => Some((self.us(place), request)),
+            _ => None,
+        })
+    }
+
+    /// How far a request came, in these lines.
+    fn steps(
+        &self,
+        places: impl Iterator<Item = Place>,
+        near: Place,
+        rpc: u64,
+    ) -> impl Iterator<Item = (Place, Step<'a>)> {
+        let lines = self.with(places, near, (b"rpc", rpc));
+        lines.map_while(|(place, line)| match line {
+            Line::Progress { step, .. } => Some((place, step)),
+            _ => None,
+        })
+    }
+
+    /// The line at which a request arrived, up to a line.
+    pub(super) fn arrival(&self, place: Place, rpc: u64) -> Option<Place> {
+        let mut steps = self.steps((0..=place).rev(), place, rpc);
+        Some(steps.find(|(_, step)| matches!(step, Step::There))?.0)
+    }
+
+    /// The line at which a request was answered, up to a line.
+    pub(super) fn answered(&self, place: Place, rpc: u64) -> Option<Place> {
+        let mut steps = self.steps((0..=place).rev(), place, rpc);
+        Some(steps.find(|(_, step)| matches!(step, Step::Answered))?.0)
+    }
+
+    /// The answer to a request, from a line on; absent if it is lost.
+    pub(super) fn reply(&self, place: Place, rpc: u64) -> Option<Fields<'a>> {
+        let mut steps = self.steps(place..self.end(), place, rpc);
+        steps.find_map(|(_, step)| match step {
+            Step::Back(reply) => Some(Some(reply)),
+            Step::Lost => Some(None),
+            _ => None,
+        })?
+    }
+
+    /// Whether the answer to a request leaves unsaved, from a line on.
+    pub(super) fn is_unsaved(&self, place: Place, rpc: u64) -> bool {
+        let steps = self.steps(place..self.end(), place, rpc);
+        let mut open = steps.take_while(|(_, step)| !matches!(step, Step::Back(_) | Step::Lost));
+        open.any(|(_, step)| matches!(step, Step::Unsaved))
+    }
+
+    /// The nearest of these lines in which a server does something else than to restart its timer.
+    fn next_of(
+        &self,
+        places: impl Iterator<Item = Place>,
+        near: Place,
+        server: u32,
+    ) -> Option<(Place, Line<'a>)> {
+        let group = self.begin(near).0;
+        let places = places
+            .take(STEP_LINES)
+            .filter(|place| self.begin(*place).0 == group);
+        let mut own = places.filter(|place| self.actor(*place) == Some(server));
+        let place = own.find(|place| self.key(*place) != b"timer")?;
+        Some((place, self.line(place)?))
+    }
+
+    /// The request that a server answers right after a line.
+    pub(super) fn answer_after(&self, place: Place, server: u32) -> Option<u64> {
+        match self.next_of(place + 1..self.end(), place, server)? {
+            (
+                _,
+                Line::Progress {
+                    rpc,
+                    step: Step::Answered,
+                },
+            ) => Some(rpc),
+            _ => None,
+        }
+    }
+
+    /// The line at which a request or an answer reached a server right before a line.
+    pub(super) fn arrival_before(&self, place: Place, server: u32) -> Option<Place> {
+        let (before, line) = self.next_of((0..place).rev(), place, server)?;
+        let is_arrival = matches!(
+            line,
+            Line::Progress {
+                step: Step::There | Step::Back(_),
+                ..
+            }
+        );
+        let is_near = self.us(place).saturating_sub(self.us(before)) < RIGHT_BEFORE_US;
+        (is_arrival && is_near).then_some(before)
+    }
+}
