@@ -177,6 +177,10 @@ impl Component for Page {
                     "main"
                 };
                 let _ = self.root.set_attribute("role", role);
+                if stage.us.is_some() {
+                    // The worker has its own copy by now.
+                    share("trace", &JsValue::NULL);
+                }
                 self.dispatch(ctx, Event::OnStage(stage));
             }
             PageMsg::Translate(lang) => fetch_texts(ctx, &lang),
@@ -290,7 +294,7 @@ impl Page {
                 // The stage runs it when the user acts on its servers.
                 let module = self.pool.as_ref().and_then(Pool::module);
                 let module = module.map_or(JsValue::NULL, JsValue::from);
-                let _ = Reflect::set(&get(&browser::window(), PORT), &"program".into(), &module);
+                share("program", &module);
                 self.look(ctx);
             }
             PoolEvent::Refused(refusal) if is_next => {
@@ -333,7 +337,12 @@ impl Page {
             (Some(Effect::Copy(text)), _) => {
                 browser::run_effects(&BrowserEffect::Copy(text.to_owned()));
             }
-            (Some(Effect::Stage(message)), _) => ask(&message),
+            (Some(Effect::Stage(message)), _) => {
+                if let (FromOwnRaft::Watch { .. }, Some(shown)) = (&message, &self.state.shown) {
+                    share("trace", &Uint8Array::from(shown.lines.as_slice()));
+                }
+                ask(&message);
+            }
             (Some(Effect::Fetch(file)), _) => {
                 let fetched = ctx.link().callback(match file {
                     lesson::FILE => PageMsg::Lesson,
@@ -351,6 +360,11 @@ impl Page {
             (_, None) | (None, _) => {}
         }
     }
+}
+
+/// Leaves a value for the playground, which gives it to the worker that shows runs.
+fn share(name: &str, value: &JsValue) {
+    let _ = Reflect::set(&get(&browser::window(), PORT), &name.into(), value);
 }
 
 /// Asks the playground around for something.

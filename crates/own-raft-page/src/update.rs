@@ -340,7 +340,7 @@ impl State {
             shown.actions.extend(&lines);
             shown.stores = Stores::default();
             shown.stores.extend(&lines);
-            shown.lines.clone_from(&lines);
+            shown.lines = lines;
             let end = VirtualTime::new(result.virtual_ms * 1_000);
             let steps = shown.cause.as_ref().map(|cause| {
                 let steps = steps::steps(cause, Lang::En);
@@ -354,7 +354,7 @@ impl State {
             let has_hand = build.is_some_and(|build| build.program.hand);
             self.servers = None;
             return Some(Effect::Stage(FromOwnRaft::Watch {
-                lines,
+                lines: Vec::new(),
                 moments: steps::moments(&steps),
                 at: first.map_or(end, |first| first.at),
                 server: first.and_then(|first| first.server),

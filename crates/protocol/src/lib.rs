@@ -206,8 +206,7 @@ pub enum OtherRun {
     Scenario(String),
     /// A run of the user's own servers. A worker of its own shows it, not the conductor.
     Trace {
-        /// Its trace.
-        #[serde(with = "serde_bytes")]
+        /// Its trace; empty if the worker has got it as a value of its own.
         lines: Vec<u8>,
         /// The moment that it is about.
         at: VirtualTime,

@@ -8,8 +8,8 @@ use types::{action::Action, id::StoreId, time::VirtualTime};
 pub enum FromOwnRaft {
     /// Shows a run, paused at a moment.
     Watch {
-        /// The trace of the run.
-        #[serde(with = "serde_bytes")]
+        /// The trace of the run; empty if it is in `ownRaft.trace`. Each copy of a long one costs
+        /// megabytes that WebAssembly never gives back.
         lines: Vec<u8>,
         /// The moments that explain it, in the order of time.
         moments: Vec<WatchedMoment>,

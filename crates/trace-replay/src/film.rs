@@ -10,7 +10,7 @@ use crate::{
 };
 
 /// A film has at most so many frames.
-const FRAMES_MAX: usize = 800;
+const FRAMES_MAX: usize = 3_000;
 /// The timeline keeps so many messages. These are the ones around the moment that the run is about.
 const MESSAGES_BEFORE: usize = 1_000;
 const MESSAGES_AFTER: usize = 400;
@@ -44,10 +44,10 @@ impl TraceRun {
                 self.carry_out(line, &mut world);
             }
             carried = place;
-            let mut frame = self.draw(&world, self.moment(place), since, group);
+            let mut frame = self.draw(&world, self.moment(place), group);
             let ended = self.ends.partition_point(|(end, _)| *end < place);
-            if !near.contains(&ended) {
-                (frame.arrived, frame.messages, frame.lost) = Default::default();
+            if near.contains(&ended) {
+                self.draw_messages(&mut frame, &world, self.moment(place), since);
             }
             since = place;
             film.push(frame);

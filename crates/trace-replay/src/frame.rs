@@ -44,7 +44,9 @@ impl TraceRun {
     /// The frame of a moment, with the messages that arrived since another one.
     pub(crate) fn frame(&self, at: At, since: Place, group: u32) -> Frame {
         let world = self.world(at.place);
-        let mut frame = self.draw(&world, at, since, group);
+        let mut frame = self.draw(&world, at, group);
+        self.draw_messages(&mut frame, &world, at, since);
+        self.draw_entries(&mut frame, &world, group);
         // The page moves a message by its times, and these have none.
         for message in &mut frame.messages {
             if message.due.since(message.sent) < QUICK_US {
@@ -56,8 +58,27 @@ impl TraceRun {
         frame
     }
 
-    /// The frame of a known state.
-    pub(crate) fn draw(&self, world: &World, at: At, since: Place, group: u32) -> Frame {
+    /// Adds the messages in flight, the lost ones, and those that arrived since another moment.
+    pub(crate) fn draw_messages(&self, frame: &mut Frame, world: &World, at: At, since: Place) {
+        let ways = world.flying.iter().map(|way| &self.ways[*way]);
+        frame.messages = ways.filter_map(|way| self.flying(way, at)).collect();
+        frame.lost = self.lost_before(at);
+        frame.arrived = self.arrived(since, at.place);
+    }
+
+    fn draw_entries(&self, frame: &mut Frame, world: &World, group: u32) {
+        let servers = world
+            .groups
+            .get(&group)
+            .map_or(&[][..], |group| &group.servers);
+        for (id, store) in self.stores().iter().zip(&mut frame.stores) {
+            let server = servers.get(*id as usize);
+            store.entries = server.map_or_else(Vec::new, |server| entries(server, self.entry));
+        }
+    }
+
+    /// The frame of a known state, without messages and entries.
+    pub(crate) fn draw(&self, world: &World, at: At, group: u32) -> Frame {
         let regions: Vec<RegionFrame> = world
             .groups
             .iter()
@@ -69,7 +90,7 @@ impl TraceRun {
         let servers = world.groups.get(&group).map(|group| &group.servers);
         let stores = self.stores().iter().map(|id| {
             let server = servers.and_then(|servers| servers.get(*id as usize));
-            let mut frame = draw_server(*id, server.unwrap_or(&Server::default()), self.entry);
+            let mut frame = draw_server(*id, server.unwrap_or(&Server::default()));
             frame.regions = count(world, *id, |server| server.starts > 0);
             frame.leads = count(world, *id, |server| server.is_up && server.leads);
             if frame.life == Life::Starting && frame.regions > 0 {
@@ -82,8 +103,7 @@ impl TraceRun {
             }
             frame
         });
-        let messages = world.flying.iter().map(|way| &self.ways[*way]);
-        let messages = messages.filter_map(|way| self.flying(way, at));
+
         let ways = world.blocked.iter();
         let mut frame = Frame {
             event: event(at.place),
@@ -99,8 +119,8 @@ impl TraceRun {
             regions,
             scheduler: None,
             stores: stores.collect(),
-            messages: messages.collect(),
-            lost: self.lost_before(at),
+            messages: Vec::new(),
+            lost: Vec::new(),
             cut: Vec::new(),
             links: Vec::new(),
             blocked: ways.map(|(from, to)| (store(*from), store(*to))).collect(),
@@ -110,7 +130,7 @@ impl TraceRun {
             facts: Vec::new(),
             facts_skipped: 0,
             checks: Checks::default(),
-            arrived: self.arrived(since, at.place),
+            arrived: Vec::new(),
         };
         self.draw_stores(&mut frame, world);
         frame
@@ -210,7 +230,7 @@ fn bytes(digits: &[u8]) -> Bytes {
         .collect()
 }
 
-fn draw_server(id: u32, server: &Server, entry: u64) -> StoreFrame {
+fn draw_server(id: u32, server: &Server) -> StoreFrame {
     let role = match () {
         () if server.leads => Role::Leader,
         () if server.is_candidate() => Role::Candidate,
@@ -221,7 +241,7 @@ fn draw_server(id: u32, server: &Server, entry: u64) -> StoreFrame {
         (_, true) => Life::Up,
         (_, false) => Life::Crashed,
     };
-    let entries = entries(server, entry);
+    let last_term = server.log.last().filter(|(first, _)| *first <= server.last);
     let first = server.first();
     StoreFrame {
         id: store(id),
@@ -242,13 +262,13 @@ fn draw_server(id: u32, server: &Server, entry: u64) -> StoreFrame {
         },
         last: LogPosition {
             index: index(server.last),
-            term: entries.last().map_or(Term::ZERO, |entry| entry.term),
+            term: Term::new(safe(last_term.map_or(0, |(_, term)| *term))),
         },
         durable: index(server.saved.unwrap_or(server.last)),
         commit: index(server.commit),
         applied: index(server.applied),
         flushed: LogIndex::ZERO,
-        entries,
+        entries: Vec::new(),
         timer: None,
         votes: server
             .votes

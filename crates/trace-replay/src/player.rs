@@ -18,10 +18,15 @@ use crate::{
     run::{Place, TraceRun},
 };
 
+/// A run that plays goes on by at most so many microseconds at a time.
+const JUMP_US: u64 = 300_000;
+
 /// Shows one run after the other. With the user's program, he can act on the servers.
 #[derive(Debug, Default)]
 pub struct Player {
     run: Option<TraceRun>,
+    /// The trace of the next run.
+    trace: Vec<u8>,
     /// The shown moment.
     at: At,
     /// The shown Raft group.
@@ -40,6 +45,11 @@ impl Player {
     pub fn take_program(&mut self, program: UserProgram) {
         self.session = None;
         self.program = Some(program);
+    }
+
+    /// The next run has this trace, unless it brings its own.
+    pub fn take_trace(&mut self, trace: Vec<u8>) {
+        self.trace = trace;
     }
 
     /// Answers a message. Most of the conductor's messages mean nothing for such a run.
@@ -72,6 +82,7 @@ impl Player {
     fn watch(&mut self, run: OtherRun) -> Result<ReplayResult, ReplayError> {
         let ended = self.session.take().map(Session::end);
         self.program = ended.or(self.program.take());
+        let trace = std::mem::take(&mut self.trace);
         match run {
             OtherRun::Trace {
                 lines,
@@ -80,6 +91,9 @@ impl Player {
                 entry,
                 schedule,
             } => {
+                // The memory of the last run serves the new one.
+                self.run = None;
+                let lines = if lines.is_empty() { trace } else { lines };
                 self.schedule = schedule.map(|(test, number)| Schedule { test, number });
                 let mut run = TraceRun::read(lines).map_err(|error| refusal(&error.to_string()))?;
                 run.entry = entry;
@@ -207,8 +221,9 @@ impl Player {
             }
         };
         self.at.place = self.at.place.min(run.end());
-        // Only what arrived while time went on is new.
-        let since = match self.at.place >= before.place {
+        // Only what arrived while time went on is new. The page would animate all that a jump skips.
+        let is_jump = !matches!(to, Goal::Event(_)) && self.at.now.since(before.now) > JUMP_US;
+        let since = match self.at.place >= before.place && !is_jump {
             true => before.place,
             false => self.at.place,
         };

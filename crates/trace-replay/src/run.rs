@@ -34,6 +34,8 @@ struct LineAt {
 pub(crate) struct MessageWay {
     /// The line of the request.
     pub(crate) request: Place,
+    /// What the request is for, and its term if that is certain.
+    pub(crate) asks: (Kind, Option<u64>),
     pub(crate) is_answer: bool,
     pub(crate) from: u32,
     pub(crate) to: u32,
@@ -130,15 +132,14 @@ impl TraceRun {
         self.reader.ends.sort_unstable();
         self.ends.append(&mut self.reader.ends);
         let mut world = std::mem::take(&mut self.newest);
-        let mut before = world.roles();
+        let mut before: Vec<_> = world.roles().collect();
         for place in first..self.lines.len() {
             if place.is_multiple_of(KEPT_EVERY) {
                 self.kept.push(world.clone());
             }
             self.carry_out(place, &mut world);
-            let now = world.roles();
-            if now != before {
-                before = now;
+            if !world.roles().eq(before.iter().copied()) {
+                before = world.roles().collect();
                 self.changes.push(place + 1);
             }
         }
@@ -212,9 +213,7 @@ impl TraceRun {
         };
         if let Line::Progress { step, .. } = &line {
             for way in self.ways_at(place) {
-                if let Some(request) = self.request(&self.ways[way]) {
-                    world.progress(group, &self.ways[way], &request, step);
-                }
+                world.progress(group, &self.ways[way], step);
             }
         } else {
             world.take(group, &line, self.reader.ballot);
@@ -310,14 +309,15 @@ impl Reader {
                 }
             }
             Line::Request(request) => {
-                if Kind::of(request.call) == Kind::Vote
-                    && let Some((term, vote)) = self.votes.get(&request.from)
-                    && request.fields.term() == Some(*term)
+                let asks = (Kind::of(request.call), request.fields.term());
+                if let Some((term, vote)) = self.votes.get(&request.from)
+                    && asks == (Kind::Vote, Some(*term))
                 {
                     self.ballot.learn(request.from, *vote);
                 }
                 let way = MessageWay {
                     request: here.0,
+                    asks,
                     is_answer: false,
                     from: request.from,
                     to: request.to,

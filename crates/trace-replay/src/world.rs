@@ -1,6 +1,6 @@
 //! The state of all servers after a part of the trace.
 
-use log_check::trace::{Applied, Kind, Line, Request, Saved, State, Step, StoreLine, store_of};
+use log_check::trace::{Applied, Kind, Line, Saved, State, Step, StoreLine, store_of};
 use types::sorted::{SortedMap, SortedSet};
 
 use crate::{
@@ -128,10 +128,10 @@ pub(crate) struct World {
 impl World {
     /// What the timeline shows of each server: whether it runs, leads or asks for votes, and its
     /// term.
-    pub(crate) fn roles(&self) -> Vec<(bool, bool, bool, u64)> {
+    pub(crate) fn roles(&self) -> impl Iterator<Item = (bool, bool, bool, u64)> {
         let role = |one: &Server| (one.is_up, one.leads, one.is_candidate(), one.term);
         let servers = self.groups.values().flat_map(|group| &group.servers);
-        servers.map(role).collect()
+        servers.map(role)
     }
 
     fn server(&mut self, group: u32, id: u32) -> &mut Server {
@@ -218,24 +218,17 @@ impl World {
         }
     }
 
-    /// A request has come this far. `way` is the message that carried it there.
-    pub(crate) fn progress(
-        &mut self,
-        group: u32,
-        way: &MessageWay,
-        request: &Request<'_>,
-        step: &Step<'_>,
-    ) {
-        let kind = Kind::of(request.call);
-        let term = request.fields.term();
+    /// A request has come this far. `way` is the message that arrives or leaves then.
+    pub(crate) fn progress(&mut self, group: u32, way: &MessageWay, step: &Step<'_>) {
+        let (kind, term) = way.asks;
         match step {
             // Whoever takes entries of a leader follows it.
-            Step::Answered if kind != Kind::Vote => {
-                let server = self.server(group, request.to);
+            Step::Answered if kind != Kind::Vote && way.is_answer => {
+                let server = self.server(group, way.from);
                 if let Some(term) = term.filter(|term| *term == server.term)
                     && !server.leads
                 {
-                    server.follows = Some((store_of(request.from), term));
+                    server.follows = Some((store_of(way.to), term));
                 }
             }
             Step::Back(reply) if kind == Kind::Vote => {

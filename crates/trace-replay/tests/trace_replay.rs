@@ -316,3 +316,16 @@ fn a_message_is_shown_as_held_until_its_release_and_a_delayed_one_is_due_later()
         [(None, 59_000), (Some(3_000), 59_000), (None, 59_000)]
     );
 }
+
+#[test]
+fn a_jump_skips_the_messages_on_its_way_and_a_short_step_has_them() {
+    let mut player = Player::default();
+    let mut arrived = |from, to| {
+        open(&mut player, from, None);
+        go(&mut player, Goal::Time(VirtualTime::new(to)))
+            .arrived
+            .len()
+    };
+    assert!(arrived(600_000, 800_000) > 0);
+    assert_eq!(arrived(100_000, 800_000), 0);
+}

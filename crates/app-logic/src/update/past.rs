@@ -289,8 +289,9 @@ impl State {
         let end = end.unwrap_or(if is_live { next } else { past.live.now });
         let next = next.min(end);
         self.go_to(match self.watched {
-            Some(_) => Goal::Toward(next),
-            None => Goal::Time(next),
+            // At full speed there is no time to show one message after the other.
+            Some(_) if speed < 1_000.0 => Goal::Toward(next),
+            _ => Goal::Time(next),
         })
     }
 

@@ -1,7 +1,6 @@
 //! The way between the playground and *Run your own Raft*, a program of its own on the same page.
 //! `www/own-raft.open.js` makes the object `ownRaft` that both know.
 
-use js_sys::WebAssembly::Module;
 use js_sys::{Array, ArrayBuffer, Function, Reflect, Uint8Array};
 use protocol::watched::FromOwnRaft;
 use types::{
@@ -33,19 +32,17 @@ pub fn open(files: Option<&Array>, is_lesson: bool, send: &Callback<Msg>) {
     });
 }
 
-/// The program with the user's servers, compiled; absent if there is none.
+/// A field of the object `ownRaft`; undefined if there is none.
 #[must_use]
-pub fn program() -> Option<Module> {
-    let page = Reflect::get(&browser::window(), &"ownRaft".into()).ok()?;
-    let program = Reflect::get(&page, &"program".into()).ok()?;
-    program.dyn_into().ok()
+pub fn shared(name: &str) -> JsValue {
+    let page = Reflect::get(&browser::window(), &"ownRaft".into());
+    page.and_then(|page| Reflect::get(&page, &name.into()))
+        .unwrap_or_default()
 }
 
 /// Tells it what the user's servers told: all lines, or only new ones.
 pub fn show_lines(lines: &[u8], is_whole: bool) {
-    let page = Reflect::get(&browser::window(), &"ownRaft".into());
-    let show = page.and_then(|page| Reflect::get(&page, &"showLines".into()));
-    if let Ok(Ok(show)) = show.map(JsCast::dyn_into::<Function>) {
+    if let Ok(show) = shared("showLines").dyn_into::<Function>() {
         let _ = show.call2(&JsValue::NULL, &Uint8Array::from(lines), &is_whole.into());
     }
 }
@@ -53,9 +50,7 @@ pub fn show_lines(lines: &[u8], is_whole: bool) {
 /// Tells it which moment and region of its run the stage shows, and which server is selected there;
 /// no moment if the stage shows no run.
 pub fn show_time(shown: Option<(VirtualTime, RegionId)>, server: Option<StoreId>) {
-    let page = Reflect::get(&browser::window(), &"ownRaft".into());
-    let show = page.and_then(|page| Reflect::get(&page, &"showTime".into()));
-    if let Ok(Ok(show)) = show.map(JsCast::dyn_into::<Function>) {
+    if let Ok(show) = shared("showTime").dyn_into::<Function>() {
         let number = |number: Option<u64>| {
             number.map_or(JsValue::UNDEFINED, |number| (number as f64).into())
         };

@@ -488,11 +488,11 @@ impl App {
             self.link.send(message);
             return;
         }
-        // The worker needs the program as soon as the user acts on its servers.
-        if matches!(message, ToConductor::Watch { .. })
-            && let Some(program) = own_raft::program()
-        {
-            self.watched.send_value(&program);
+        // The worker needs the trace at once, and the program when the user acts on its servers.
+        if matches!(message, ToConductor::Watch { .. }) {
+            for name in ["program", "trace"] {
+                self.watched.send_value(&own_raft::shared(name));
+            }
         }
         self.watched.send(message);
     }

@@ -6,6 +6,9 @@ use super::line::{Disk, Field, Line, State, Timed, command_of};
 use super::message::Fields;
 use super::outcome::Code;
 
+/// At least so many of the newest entries of a log are known. Each can have another term.
+const ENTRIES_MAX: usize = 8;
+
 /// A field of a server at some moment.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerField {
@@ -166,11 +169,12 @@ impl FieldHistory {
             self.set_differences(state.server, us, disk.differences(state, &self.names));
         }
         let logs = self.logs.entry(state.server).or_default();
-        let is_known = |last, log: &LogChange| log.last == last && log.terms == state.log;
+        let terms = &state.log[state.log.len().saturating_sub(ENTRIES_MAX)..];
+        let is_known = |last, log: &LogChange| log.last == last && log.terms == terms;
         if let Some(last) = state.last
             && !logs.last().is_some_and(|log| is_known(last, log))
         {
-            let terms = state.log.clone();
+            let terms = terms.to_vec();
             logs.push(LogChange { us, terms, last });
         }
         let number = |number: Option<u64>| number.map(|number| number.to_string());

@@ -44,18 +44,23 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
     let at = shown
         .stage_us
         .or_else(|| selected.and_then(|nth| steps[nth].us));
-    let is_still = matches!(shown.cause, Some(Cause::Standstill(_)));
+
     let step = |(nth, step)| step_line(cx, build, shown, (nth, step), Some(nth) == selected);
-    let title = shown.cause.as_ref().map(|cause| cause.title(cx.lang()));
+    let (title, class) = match (cause, &shown.result) {
+        (Some(still @ Cause::Standstill(_)), _) => (still.title(cx.lang()), Some("is-still")),
+        (Some(cause), _) => (cause.title(cx.lang()), None),
+        (None, Some(_)) => (cx.t("run-plain"), Some("is-live")),
+        (None, None) => (cx.t("run-again"), None),
+    };
     html! {
         <>
             { way_back(cx, build, shown) }
             { about_file(cx) }
             <div class="own-run">
                 <section class="own-card" aria-label={cx.t("run-label")} data-testid="own-run">
-                    <header class={is_still.then_some("is-still")}>
+                    <header {class}>
                         <p>{ cx.tr("run-of", name) }</p>
-                        <h1 tabindex="-1">{ title.unwrap_or_else(|| cx.t("run-again")) }</h1>
+                        <h1 tabindex="-1">{ title }</h1>
                         { ending(cx, build, shown, last.and_then(|nth| steps[nth].us)) }
                     </header>
                     { next(cx, shown.stage_us.is_some() && last.is_some()) }
@@ -228,7 +233,7 @@ fn ending(cx: ViewContext<'_>, build: &Build, shown: &Shown, last_us: Option<u64
         };
     };
     if result.has_passed {
-        return html! { <p>{ cx.t("run-passes") }</p> };
+        return html! { if shown.cause.is_some() { <p>{ cx.t("run-passes") }</p> } };
     }
     let Some(reason) = result.reason.clone() else {
         return Html::default();

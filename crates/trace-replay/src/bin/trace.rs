@@ -23,6 +23,10 @@ fn main() {
             });
             return;
         }
+        if let Some(trace) = data.dyn_ref::<Uint8Array>() {
+            player.take_trace(trace.to_vec());
+            return;
+        }
         let bytes = data.dyn_ref::<ArrayBuffer>();
         let bytes = bytes.map(|bytes| Uint8Array::new(bytes).to_vec());
         let message = bytes.and_then(|bytes| codec::decode(&bytes).ok());
