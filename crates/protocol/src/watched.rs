@@ -3,6 +3,10 @@
 use serde::{Deserialize, Serialize};
 use types::{action::Action, id::StoreId, time::VirtualTime};
 
+/// A run that plays goes on by at most so many microseconds at a time. More is a jump, and nothing
+/// of what it skips is shown.
+pub const JUMP_US: u64 = 300_000;
+
 /// A message from *Run your own Raft* to the playground.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromOwnRaft {

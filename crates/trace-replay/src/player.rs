@@ -2,7 +2,10 @@
 
 use log_check::trace::Line;
 use own_raft::{Begin, Schedule};
-use protocol::{FromConductor, Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor};
+use protocol::{
+    FromConductor, Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor,
+    watched::JUMP_US,
+};
 use types::{
     action::{Acted, Action, Misuse},
     frame::Frame,
@@ -17,9 +20,6 @@ use crate::{
     message::{event, store},
     run::{Place, TraceRun},
 };
-
-/// A run that plays goes on by at most so many microseconds at a time.
-const JUMP_US: u64 = 300_000;
 
 /// Shows one run after the other. With the user's program, he can act on the servers.
 #[derive(Debug, Default)]

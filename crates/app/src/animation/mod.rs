@@ -122,6 +122,17 @@ impl Scene<'_> {
 
     /// Moves `element`, and shows it only between its stops.
     fn travel(&mut self, element: &Element, stops: &[Stop], transform: impl Fn(f64) -> String) {
+        // An animation would give each message a layer of its own, although nothing moves.
+        if let [.., (_, at, opacity)] = *stops
+            && self.play.from == self.play.to
+        {
+            let style = format!(
+                "transform:{};opacity:{}",
+                transform(at),
+                decimals(opacity, 2)
+            );
+            return set(element, "style", &style);
+        }
         let at: Vec<f64> = stops.iter().map(|stop| stop.0).collect();
         let transforms: Vec<String> = stops.iter().map(|stop| transform(stop.1)).collect();
         let opacities: Vec<String> = stops.iter().map(|stop| decimals(stop.2, 2)).collect();

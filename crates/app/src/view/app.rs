@@ -4,6 +4,7 @@ use js_sys::{Array, ArrayBuffer, Uint8Array};
 use protocol::{
     FromConductor, ToConductor,
     lesson::{FromLesson, ToLesson},
+    watched::JUMP_US,
 };
 use types::{
     frame::{ARRIVED_SHOWN, Frame},
@@ -315,6 +316,10 @@ impl App {
     /// Moves what is drawn to the frame of a moment that was asked for.
     fn move_to_frame(&mut self, ctx: &Context<Self>) {
         if let Some(frame) = self.state.frame.clone() {
+            let before = self.painter.motion.newest().map(|before| before.now);
+            if before.is_some_and(|before| frame.now.since(before) > JUMP_US) {
+                self.painter.motion.reset();
+            }
             self.painter.motion.take(frame, browser::now_ms());
         }
         if !self.state.running() {
