@@ -74,6 +74,9 @@ fn a_saved_vote_is_shown_while_it_is_not_the_one_in_memory() {
     let life = trace.servers[1].life;
     let saved = |vote| format!(r#""saved":1,"life":{life},"term":1,"vote":{vote},"last":0"#);
     trace.line(&saved(-1));
+    trace.set(1, ("raft.go:111", "AppendEntries"), |server| {
+        server.term = 1
+    });
     trace.ask(0, 1, true);
     let unsaved_us = trace.us;
     trace.wait(1).line(&saved(0));

@@ -105,6 +105,10 @@ impl State {
         let actions = match (handling, holder) {
             (Handling::Deliver, Some(Holder::Link)) => return Err(DisabledReason::Clogged),
             (Handling::Deliver, Some(Holder::Hand)) => vec![MessageAction::Release],
+            // A message of the user's own servers cannot arrive early.
+            (Handling::Deliver, None) if self.watched.is_some() => {
+                return Err(DisabledReason::OwnServers);
+            }
             (Handling::Deliver, None) => vec![MessageAction::Hold, MessageAction::Release],
             (Handling::Hold | Handling::Delay(_), Some(Holder::Hand)) => {
                 return Err(DisabledReason::InHand);

@@ -41,7 +41,7 @@ use crate::{
 };
 
 /// The commands that also work on the user's own servers, by their ids.
-const FOR_OWN_SERVERS: [&str; 9] = [
+const FOR_OWN_SERVERS: [&str; 10] = [
     "crash",
     "start",
     "isolate",
@@ -50,6 +50,7 @@ const FOR_OWN_SERVERS: [&str; 9] = [
     "mute",
     "deafen",
     "hold",
+    "deliver",
     "drop",
 ];
 /// The commands that the stores of the user's TinyKV can do, too.

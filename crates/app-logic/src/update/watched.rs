@@ -440,6 +440,23 @@ mod tests {
     }
 
     #[test]
+    fn a_held_message_can_be_released_and_no_other_arrives_early() {
+        let mut state = watching(Some((3, 7)));
+        let mut deliver = |held| {
+            let message = types::frame::MessageFrame {
+                held,
+                ..crate::state::tests::message(1, 100, 2_000)
+            };
+            let command = commands::DELIVER.on(crate::motion::key(&message));
+            Rc::make_mut(state.frame.as_mut().expect("a frame")).messages = vec![message];
+            state.availability(command).err()
+        };
+        assert_eq!(deliver(None), Some(DisabledReason::OwnServers));
+        let (since, by) = (VirtualTime::ZERO, types::frame::Holder::Hand);
+        assert_eq!(deliver(Some(types::frame::Held { since, by })), None);
+    }
+
+    #[test]
     fn a_command_for_the_servers_is_a_number_that_counts_on() {
         let mut state = watching(Some((3, 7)));
         let asked = does(&mut state, Msg::OwnRaft(OwnRaftMsg::SendCommand));

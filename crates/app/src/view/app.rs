@@ -306,8 +306,9 @@ impl App {
         if matches!(event, PageEvent::Msg(Msg::Page(PageMsg::Explain(Some(_))))) {
             self.fetch_terms(ctx);
         }
+        let was_playing = self.state.shows_watched() && self.state.plays_past();
         self.dispatch(event);
-        if is_watched {
+        if is_watched || was_playing && !self.state.plays_past() {
             self.move_to_frame(ctx);
         }
         true
