@@ -150,7 +150,8 @@ const LONG_TASKS: &str = "
 const TIME_OPENING: &str = "
     window.opened = new Promise((resolve) => document.addEventListener('change', async () => {
         const started = performance.now();
-        while (!document.querySelector('[data-testid=lane]')) await new Promise(requestAnimationFrame);
+        const isDrawn = () => document.querySelector('[data-testid=lane]');
+        while (!isDrawn()) await new Promise(requestAnimationFrame);
         setTimeout(() => resolve(performance.now() - started));
     }, { capture: true }));";
 

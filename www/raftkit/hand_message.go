@@ -43,7 +43,9 @@ func (o messageOrders) handle(order string, call, longerUs int) {
 }
 
 // detains tells whether a message is held or postponed.
-func (o messageOrders) detains(call int) bool { return o.held[call] != nil || o.postponed[call] > 0 }
+func (o messageOrders) detains(call int) bool {
+	return o.held[call] != nil || o.postponed[call] > 0
+}
 
 // await returns when a message is neither held nor postponed.
 func (o messageOrders) await(call int) {

@@ -221,7 +221,7 @@ impl Player {
             }
         };
         self.at.place = self.at.place.min(run.end());
-        // Only what arrived while time went on is new. The page would animate all that a jump skips.
+        // Only what arrived while time went on is new. What a jump skips is not shown.
         let is_jump = !matches!(to, Goal::Event(_)) && self.at.now.since(before.now) > JUMP_US;
         let since = match self.at.place >= before.place && !is_jump {
             true => before.place,

@@ -102,8 +102,9 @@ func checkRegionsByHand(t *testing.T, file string) {
 	if got := strings.Join(saved, ", "); got != regions {
 		t.Error(got)
 	}
-	if got := fmt.Sprint(tr.data(t, 3, 1900), tr.data(t, 3, 5500)); got != "map[a:1] map[a:1 b:2 c:3]" {
-		t.Error(got)
+	rows := fmt.Sprint(tr.data(t, 3, 1900), tr.data(t, 3, 5500))
+	if rows != "map[a:1] map[a:1 b:2 c:3]" {
+		t.Error(rows)
 	}
 }
 

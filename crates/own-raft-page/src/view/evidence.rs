@@ -15,6 +15,9 @@ const TERMS: usize = 2;
 /// From this age on, in microseconds, a message says when its request left.
 const LATE_US: u64 = 100_000;
 
+/// The subjects that are in the row of changes.
+const CHANGES: [Subject; 3] = [Subject::Change, Subject::VoteAndLog, Subject::Role];
+
 /// The evidence of a step; absent if the trace has none.
 pub(super) fn find<'a>(shown: &'a Shown, step: &Step) -> Option<&'a Evidence> {
     shown.evidence.get(step.moment?)?.as_ref()
@@ -39,7 +42,7 @@ pub(super) fn of_step(cx: ViewContext<'_>, shown: &Shown, step: &Step) -> Html {
                 { row("fact-gets", &[Subject::Received], message((one, "fact-from"))) }
             }
             if role.is_some() || !evidence.changes.is_empty() {
-                { row("fact-changes", &[Subject::Change, Subject::VoteAndLog, Subject::Role], html! {
+                { row("fact-changes", &CHANGES, html! {
                     <>{ role }{ for evidence.changes.iter().map(change) }</>
                 }) }
             }
