@@ -57,7 +57,7 @@ fn a_lost_entry_is_in_the_old_log_and_is_the_entry_in_question() {
         r#""Term":1,"PrevLogIndex":0,"Entries":[[1,1]]"#,
     );
     trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
-        server.log.truncate(1)
+        server.log.truncate(1);
     });
     trace.answer(rpc, r#""Term":1,"Success":true"#);
     let lost = facts(&trace).pop().expect("a moment");
@@ -75,7 +75,7 @@ fn a_saved_vote_is_shown_while_it_is_not_the_one_in_memory() {
     let saved = |vote| format!(r#""saved":1,"life":{life},"term":1,"vote":{vote},"last":0"#);
     trace.line(&saved(-1));
     trace.set(1, ("raft.go:111", "AppendEntries"), |server| {
-        server.term = 1
+        server.term = 1;
     });
     trace.ask(0, 1, true);
     let unsaved_us = trace.us;
