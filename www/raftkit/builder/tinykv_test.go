@@ -155,7 +155,8 @@ func TestAFolderOfATinyKVIsFound(t *testing.T) {
 // What the page shows must be the student's code, and not the course's.
 func TestOnlyTheStudentsFilesArePacked(t *testing.T) {
 	got := packedFiles(t, filepath.Join(tinykvFolder(t), "kv", "test_raftstore"))
-	want := "test_test.go callback.go keys.go log.go raft.go rawnode.go peer.go router.go store.go"
+	want := "test_test.go callback.go keys.go log.go raft.go rawnode.go " +
+		"peer.go region.go router.go store.go"
 	if got != want {
 		t.Error(got)
 	}
