@@ -113,7 +113,7 @@ func TestATesterFallsSilent(t *testing.T) {
 	const name, ms = "TestFailAgree3B", 1234
 	whole := run(t, file, name, 1)
 	ours := run(t, file, name, 1, fmt.Sprintf("@%d=take-over", ms), "@3000=command -1 7\ncrash 0",
-		"@4000=restart 0", "@5000=command -1 8\n"+cutOff("mend", 2), "@7000=end")
+		"@4000=restart 0", "@5000="+cutOff("mend", 2), "@7000=command -1 8", "@8000=end")
 	before := whole.until(t, ms)
 	if len(before) < 50 || !reflect.DeepEqual(before, ours.until(t, ms)) {
 		t.Errorf("%d lines are not as before", len(before))
