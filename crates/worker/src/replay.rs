@@ -322,11 +322,7 @@ fn work(
             catch_up(playback, is_live).map(|()| ReplayResult::default())
         }
         ReplayJob::Branch { .. } => Ok(ReplayResult::default()),
-        ReplayJob::Follow => {
-            catch_up(playback, true)?;
-            playback.forget_compared_hashes();
-            Ok(ReplayResult::default())
-        }
+        ReplayJob::Follow => follow(playback).map(|()| ReplayResult::default()),
         ReplayJob::Film
         | ReplayJob::Scene(_)
         | ReplayJob::Scenario(_)
@@ -392,6 +388,12 @@ fn catch_up(playback: &mut Playback<Server>, is_live: bool) -> Result<(), Replay
     if is_live {
         go(playback, Goal::End)?;
     }
+    Ok(())
+}
+
+fn follow(playback: &mut Playback<Server>) -> Result<(), ReplayError> {
+    go(playback, Goal::End)?;
+    playback.forget_compared_hashes();
     Ok(())
 }
 
