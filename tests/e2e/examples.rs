@@ -104,17 +104,22 @@ async fn a_slide_of_reveal_js_has_room_for_the_whole_cluster_and_gets_the_keys_o
         let slides = driver.current_url().await?;
         for (key, wanted) in [(PAGE_UP, 0), (PAGE_DOWN, 2), (ARROW_LEFT, 0)] {
             driver.enter_frame(0).await?;
-            // A store is selected by this click, and the focus is in the frame.
-            page.click(&by("store").with("store", "3")).await?;
+            // A click of Firefox's driver sometimes misses in a frame that the deck has scaled.
+            let store = by("store").with("store", "3");
+            page.find(&store).await?;
+            let focus = "window.focus(); document.querySelector(arguments[0]).focus(); return null";
+            let with = [json!(store.to_string())];
+            page.script::<Value>(focus, &with).await?;
             press(&page, key).await?;
             driver.enter_default_frame().await?;
             until(format!("slide {wanted} is shown"), PATIENCE, || async {
                 Ok((page.script::<u64>(slide, &[]).await? == wanted).then_some(()))
             })
             .await?;
-            // The next key gets a new embed.
+            // The next key gets a new embed. A reload could find the other slide in the address,
+            // because the deck writes it there with a delay.
+            driver.goto("about:blank").await?;
             driver.goto(slides.as_str()).await?;
-            driver.refresh().await?;
             page.task::<u64>(STORES, &[json!("raft-playground")])
                 .await?;
         }
