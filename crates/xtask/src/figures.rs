@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use crate::browsers::Browser;
 use crate::steps::Steps;
 use crate::tools::Ready;
-use crate::{build, exec, go_tests, test};
+use crate::{build, engine_tools, exec, go_tests, test};
 
 /// Prints the size of each file after Brotli at its highest level, which is Node's default.
 const COMPRESS: &str = "const { brotliCompressSync } = require('zlib'); \
@@ -156,6 +156,7 @@ fn measure(options: &Figures, steps: &mut Steps) -> Result<()> {
     go_tests::choose(go.as_deref(), &mut command)?;
     command.args(["--", "--include-ignored", "figures::"]);
     command.env("E2E_WRITING_SECONDS", WRITING_SECONDS);
+    command.env("E2E_TOOLS", engine_tools::build(steps)?);
     steps.run("measure", |progress| {
         exec::logged(&mut command, &log, progress)
     })
