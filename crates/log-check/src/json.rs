@@ -38,9 +38,11 @@ fn sign(text: &[u8], from: usize, wanted: u8) -> Option<usize> {
     (text.get(at) == Some(&wanted)).then_some(at + 1)
 }
 
-fn skip_spaces(text: &[u8], from: usize) -> usize {
-    let spaces = text.iter().skip(from).take_while(|byte| **byte == b' ');
-    from + spaces.count()
+fn skip_spaces(text: &[u8], mut at: usize) -> usize {
+    while text.get(at) == Some(&b' ') {
+        at += 1;
+    }
+    at
 }
 
 /// The end of the string that begins at `from`.
@@ -72,12 +74,8 @@ fn value_end(text: &[u8], from: usize) -> Option<usize> {
                 depth = depth.checked_sub(1)?;
                 at += 1;
             }
-            b',' | b':' | b' ' if depth > 0 => at += 1,
-            byte if is_plain(*byte) => {
-                let plain = text[at..].iter().take_while(|byte| is_plain(**byte));
-                at += plain.count();
-            }
-            _ => return None,
+            _ if depth > 0 => at += run(&text[at..], &INSIDE)?,
+            _ => at += run(&text[at..], &PLAIN)?,
         }
         if depth == 0 {
             return Some(at);
@@ -85,9 +83,32 @@ fn value_end(text: &[u8], from: usize) -> Option<usize> {
     }
 }
 
+/// For each byte, whether it is in a set.
+type Bytes = [bool; 256];
+
 /// Numbers, `true`, `false` and `null` consist of these.
-const fn is_plain(byte: u8) -> bool {
-    byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'+' | b'.')
+static PLAIN: Bytes = alphanumeric_or(b"-+.");
+/// These stand between the strings and brackets of a list or an object.
+static INSIDE: Bytes = alphanumeric_or(b"-+.,: ");
+
+const fn alphanumeric_or(mut others: &[u8]) -> Bytes {
+    let mut set = [false; 256];
+    let mut byte = 0;
+    while byte < set.len() {
+        set[byte] = (byte as u8).is_ascii_alphanumeric();
+        byte += 1;
+    }
+    while let [other, rest @ ..] = others {
+        set[*other as usize] = true;
+        others = rest;
+    }
+    set
+}
+
+/// How many bytes of a set the text begins with; absent if none.
+fn run(text: &[u8], set: &Bytes) -> Option<usize> {
+    let other = text.iter().position(|byte| !set[usize::from(*byte)]);
+    Some(other.unwrap_or(text.len())).filter(|length| *length > 0)
 }
 
 impl<'a> Value<'a> {
@@ -138,32 +159,38 @@ impl<'a> Value<'a> {
     /// A list of pairs of numbers goes into `pairs`. Absent if it is anything else.
     pub(crate) fn pairs(self, pairs: &mut Vec<(u64, u64)>) -> Option<()> {
         pairs.clear();
-        let inner = self.0.strip_prefix(b"[")?.strip_suffix(b"]")?;
-        let mut left = inner.trim_ascii();
-        while !left.is_empty() {
-            let pair = left.strip_prefix(b"[")?;
-            let end = pair.iter().position(|byte| *byte == b']')?;
-            let comma = pair[..end].iter().position(|byte| *byte == b',')?;
-            let first = number(pair[..comma].trim_ascii())?;
-            pairs.push((first, number(pair[comma + 1..end].trim_ascii())?));
-            left = pair[end + 1..].trim_ascii_start();
-            if !left.is_empty() {
-                left = left.strip_prefix(b",")?.trim_ascii_start();
+        let text = self.0;
+        let mut at = sign(text, 0, b'[')?;
+        while sign(text, at, b']') != Some(text.len()) {
+            if !pairs.is_empty() {
+                at = sign(text, at, b',')?;
             }
+            let (first, comma) = number_at(text, sign(text, at, b'[')?)?;
+            let (second, end) = number_at(text, sign(text, comma, b',')?)?;
+            pairs.push((first, second));
+            at = sign(text, end, b']')?;
         }
         Some(())
     }
 }
 
+/// The whole number at `from`, which may have spaces before it, and the place after it.
+fn number_at(text: &[u8], from: usize) -> Option<(u64, usize)> {
+    let begin = skip_spaces(text, from);
+    let (mut number, mut at) = (0_u64, begin);
+    while let Some(digit @ b'0'..=b'9') = text.get(at) {
+        number = number
+            .checked_mul(10)?
+            .checked_add(u64::from(digit - b'0'))?;
+        at += 1;
+    }
+    (at > begin).then_some((number, at))
+}
+
 /// A whole number from 0, of nothing but digits.
 pub(crate) fn number(text: &[u8]) -> Option<u64> {
-    if text.is_empty() || text.len() > 20 {
-        return None;
-    }
-    text.iter().try_fold(0_u64, |number, byte| {
-        let digit = byte.is_ascii_digit().then(|| u64::from(byte - b'0'))?;
-        number.checked_mul(10)?.checked_add(digit)
-    })
+    let (number, end) = number_at(text, 0)?;
+    (end == text.len() && text[0] != b' ').then_some(number)
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use own_raft::{
     RUN_MAGIC, SavedRun,
     pool::{Event as PoolEvent, Pool},
 };
-use protocol::watched::FromOwnRaft;
+use protocol::{memory, watched::FromOwnRaft};
 use types::codec;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use web_sys::{Blob, Element, HtmlElement};
@@ -52,6 +52,8 @@ pub enum PageMsg {
     Pool(u32, PoolEvent),
     /// It is time to read the results.
     Look,
+    /// The playground has passed the shown run on to its worker.
+    Sent,
     /// The user did something.
     Msg(Msg),
     /// The user did something with the stores of a TinyKV.
@@ -179,6 +181,10 @@ impl Component for Page {
                 let _ = self.root.set_attribute("role", role);
                 if stage.us.is_some() {
                     // The worker has its own copy by now.
+                    let shared = get(&get(&browser::window(), PORT), "trace");
+                    if let Some(trace) = shared.dyn_ref::<Uint8Array>() {
+                        memory::free(&trace.buffer());
+                    }
                     share("trace", &JsValue::NULL);
                 }
                 self.dispatch(ctx, Event::OnStage(stage));
@@ -192,6 +198,7 @@ impl Component for Page {
                 self.is_looking = false;
                 self.look(ctx);
             }
+            PageMsg::Sent => self.dispatch(ctx, Event::Sent),
             PageMsg::Store(msg) => self.dispatch(ctx, Event::Store(msg)),
             PageMsg::Msg(msg) => self.dispatch(ctx, Event::Msg(msg)),
         }
@@ -340,6 +347,8 @@ impl Page {
             (Some(Effect::Stage(message)), _) => {
                 if let (FromOwnRaft::Watch { .. }, Some(shown)) = (&message, &self.state.shown) {
                     share("trace", &Uint8Array::from(shown.lines.as_slice()));
+                    let sent = ctx.link().callback(|()| PageMsg::Sent);
+                    browser::later(0, move || sent.emit(()));
                 }
                 ask(&message);
             }

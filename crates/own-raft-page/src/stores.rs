@@ -25,7 +25,7 @@ pub struct Stores {
 impl Stores {
     /// Reads the next lines of the run.
     pub fn extend(&mut self, lines: &[u8]) {
-        for line in lines.split(|byte| *byte == b'\n') {
+        for line in log_check::trace::lines(lines) {
             self.history.read(line);
             self.disks.read(line);
         }

@@ -192,6 +192,24 @@ fn a_shorter_run_of_the_shown_bug_is_offered() {
 }
 
 #[test]
+fn a_run_goes_to_the_stage_before_the_page_reads_its_lines() {
+    let mut state = State::default();
+    with(&mut state, search(90, vec![bug(4, 0, &[3])]));
+    state.update(Event::Msg(Msg::Show(run(0, 3))));
+    let effect = state.update(Event::Ran(Box::new(RunResult {
+        lines: b"{\"us\":7,\"kill\":1,\"life\":1}\nhello\n".to_vec(),
+        ..RunResult::of_hanging(run(0, 3), 900)
+    })));
+    assert!(matches!(effect, Some(Effect::Stage(_))));
+    let output = |state: &State| state.shown.as_ref().expect("a run").output.clone();
+    assert_eq!(output(&state), []);
+    for _ in 0..2 {
+        state.update(Event::Sent);
+        assert_eq!(output(&state), [(7, "hello".to_owned())]);
+    }
+}
+
+#[test]
 fn after_a_new_build_each_old_bug_is_gone_or_stays() {
     let mut state = State::default();
     with(

@@ -50,6 +50,8 @@ pub enum Event {
     Searched(Search),
     /// The run that is shown has ended.
     Ran(Box<RunResult>),
+    /// The stage has got the shown run. While its worker reads the trace, the page does too.
+    Sent,
     /// The user chose a file with a run.
     Read(Result<Box<SavedRun>, UnreadableRun>),
     /// The run of the lesson has arrived.
@@ -145,6 +147,30 @@ pub enum Effect {
     },
 }
 
+impl Shown {
+    /// Reads all lines for what stands beside the stage.
+    fn read_lines(&mut self) {
+        (self.fields, self.actions) = (FieldHistory::default(), TestActions::default());
+        (self.stores, self.output) = (Stores::default(), Vec::new());
+        let lines = std::mem::take(&mut self.lines);
+        self.read_more(&lines);
+        self.lines = lines;
+    }
+
+    fn read_more(&mut self, lines: &[u8]) {
+        self.actions.extend(lines);
+        self.fields.extend(lines);
+        self.stores.extend(lines);
+        // New lines may begin between two lines of the trace.
+        let before = self.output.last().map_or(0, |(us, _)| *us);
+        let line = |(us, line): (u64, &[u8])| {
+            let text = clip(&String::from_utf8_lossy(line), LINE_MAX);
+            (us.max(before), text)
+        };
+        self.output.extend(printed(lines).map(line));
+    }
+}
+
 impl State {
     /// Handles an event, and returns what must be done.
     pub fn update(&mut self, event: Event) -> Option<Effect> {
@@ -167,6 +193,11 @@ impl State {
                 }
             }
             Event::Ran(result) => return self.ran(result),
+            Event::Sent => self
+                .shown
+                .as_mut()
+                .filter(|it| it.log.is_none())?
+                .read_lines(),
             Event::Read(run) => return self.read(run),
             Event::Lesson(run) => {
                 let effect = self.read(run);
@@ -203,23 +234,12 @@ impl State {
         };
         shown.is_by_hand = true;
         if is_whole {
-            (shown.fields, shown.output) = (FieldHistory::default(), Vec::new());
-            (shown.actions, shown.lines, shown.why) = (TestActions::default(), Vec::new(), None);
-            (shown.stores, shown.evidence) = (Stores::default(), Vec::new());
+            (shown.lines, shown.why, shown.evidence) = (lines.to_vec(), None, Vec::new());
+            shown.read_lines();
+        } else {
+            shown.lines.extend(lines);
+            shown.read_more(lines);
         }
-        shown.actions.extend(lines);
-        shown.lines.extend(lines);
-        shown.fields.extend(lines);
-        shown.stores.extend(lines);
-        // New lines may begin between two lines of the trace.
-        let before = shown.output.last().map_or(0, |(us, _)| *us);
-        let line = |(us, line): (u64, &[u8])| {
-            (
-                us.max(before),
-                clip(&String::from_utf8_lossy(line), LINE_MAX),
-            )
-        };
-        shown.output.extend(printed(lines).map(line));
     }
 
     /// Shows a run from a file. The tests of a program go on.
@@ -325,21 +345,14 @@ impl State {
     fn ran(&mut self, mut result: Box<RunResult>) -> Option<Effect> {
         let shown = self.shown.as_mut();
         if let Some(shown) = shown.filter(|shown| shown.schedule == result.schedule) {
-            let line =
-                |(us, line): (u64, &[u8])| (us, clip(&String::from_utf8_lossy(line), LINE_MAX));
-            shown.output = result.output().map(line).collect();
             shown.cause = result.cause.clone().or(shown.cause.take());
             let (lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
-            shown.fields = FieldHistory::read(&lines);
             shown.evidence = evidence(&lines, shown.cause.as_ref().map_or(&[], Cause::moments));
             let entry = shown
                 .evidence
                 .iter()
                 .rev()
                 .find_map(|one| one.as_ref()?.entry);
-            shown.actions.extend(&lines);
-            shown.stores = Stores::default();
-            shown.stores.extend(&lines);
             shown.lines = lines;
             let end = VirtualTime::new(result.virtual_ms * 1_000);
             let steps = shown.cause.as_ref().map(|cause| {

@@ -70,10 +70,7 @@ impl<'a> Observer<'a> {
 
     /// Takes in whole lines.
     pub fn read(&mut self, lines: &[u8]) {
-        for line in lines
-            .split(|byte| *byte == b'\n')
-            .filter(|line| !line.is_empty())
-        {
+        for line in log_check::trace::lines(lines).filter(|line| !line.is_empty()) {
             self.hash = codec::chain(self.hash, line);
             self.judge.read(line);
             if let Some((us, rest)) = traced(line) {
@@ -179,9 +176,7 @@ pub(crate) fn traced(line: &[u8]) -> Option<(u64, &[u8])> {
 /// What a program printed, each line with the time of the trace's line before it in microseconds.
 pub fn printed(lines: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
     let mut us = 0;
-    let lines = lines
-        .split(|byte| *byte == b'\n')
-        .filter(|line| !line.is_empty());
+    let lines = log_check::trace::lines(lines).filter(|line| !line.is_empty());
     lines.filter_map(move |line| {
         let Some((now, _)) = traced(line) else {
             return Some((us, line));

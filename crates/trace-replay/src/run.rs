@@ -1,6 +1,6 @@
 //! A run by the lines of its trace, and how to get to any moment of it.
 
-use log_check::trace::{Kind, Line, Request, STORES_MAX, Step, Timed, store_of};
+use log_check::trace::{Kind, Line, Request, STORES_MAX, Step, Timed, lines_with_ends, store_of};
 use own_raft::StoreHistory;
 use types::{
     frame::LossReason,
@@ -27,6 +27,8 @@ struct LineAt {
     begin: usize,
     end: usize,
     us: u64,
+    /// Whether it can change a server or a link. If not, it is never parsed again to find a moment.
+    is_heeded: bool,
 }
 
 /// The way of a request or of its answer.
@@ -113,13 +115,19 @@ impl TraceRun {
         let first = self.lines.len();
         self.reader.first = first;
         let mut begin = self.text.len();
-        for part in text.split_inclusive(|byte| *byte == b'\n') {
+        for part in lines_with_ends(&text) {
             let end = begin + part.len();
             let line = part.strip_suffix(b"\n").unwrap_or(part);
             if let Some(timed) = Timed::read(line) {
                 self.reader.take(&timed, self.lines.len(), &mut self.ways);
                 let us = self.reader.us;
-                self.lines.push(LineAt { begin, end, us });
+                let is_heeded = World::heeds(&timed.line);
+                self.lines.push(LineAt {
+                    begin,
+                    end,
+                    us,
+                    is_heeded,
+                });
             } else {
                 self.history.read(line);
             }
@@ -208,15 +216,19 @@ impl TraceRun {
 
     /// Carries out one line.
     pub(crate) fn carry_out(&self, place: Place, world: &mut World) {
-        let Some(Timed { group, line, .. }) = self.timed(place) else {
-            return;
-        };
-        if let Line::Progress { step, .. } = &line {
-            for way in self.ways_at(place) {
-                world.progress(group, &self.ways[way], step);
+        let is_heeded = self.lines.get(place).is_some_and(|line| line.is_heeded);
+        match is_heeded.then(|| self.timed(place)).flatten() {
+            Some(Timed {
+                group,
+                line: Line::Progress { step, .. },
+                ..
+            }) => {
+                for way in self.ways_at(place) {
+                    world.progress(group, &self.ways[way], &step);
+                }
             }
-        } else {
-            world.take(group, &line, self.reader.ballot);
+            Some(Timed { group, line, .. }) => world.take(group, &line, self.reader.ballot),
+            None => {}
         }
         if let Ok(arrived) = self.ends.binary_search_by_key(&place, |(place, _)| *place) {
             world.flying.remove(&self.ends[arrived].1);

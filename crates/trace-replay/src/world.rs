@@ -143,6 +143,16 @@ impl World {
         &mut servers[store]
     }
 
+    /// Whether [`World::take`] or [`World::progress`] may need a line. Most lines only move a
+    /// message.
+    pub(crate) fn heeds(line: &Line<'_>) -> bool {
+        match line {
+            Line::Request(request) => Kind::of(request.call) == Kind::Vote,
+            Line::Progress { step, .. } => matches!(step, Step::Answered | Step::Back(_)),
+            _ => true,
+        }
+    }
+
     /// Carries out a line.
     pub(crate) fn take(&mut self, group: u32, line: &Line<'_>, ballot: Ballot) {
         match line {

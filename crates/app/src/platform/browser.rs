@@ -445,11 +445,12 @@ pub fn read_if_begins(
             true => JsFuture::from(file.array_buffer()).await.ok(),
             false => None,
         };
-        then(
+        let copy = |buffer: JsValue| {
+            let bytes = Uint8Array::new(&buffer).to_vec();
+            protocol::memory::free(buffer.unchecked_ref());
             bytes
-                .map(|bytes| Uint8Array::new(&bytes).to_vec())
-                .ok_or(file),
-        );
+        };
+        then(bytes.map(copy).ok_or(file));
     });
 }
 

@@ -11,7 +11,7 @@ use types::{
     id::{RegionId, StoreId},
     time::VirtualTime,
 };
-use wasm_bindgen::{JsCast, closure::Closure};
+use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use web_sys::{HtmlElement, KeyboardEvent, PageTransitionEvent};
 use yew::prelude::*;
 
@@ -303,6 +303,10 @@ impl App {
             _ => {}
         }
         let is_watched = matches!(event, PageEvent::Watched(_));
+        if matches!(event, PageEvent::Watched(Err(_))) {
+            // The next run gets a new worker.
+            self.watched.end();
+        }
         if matches!(event, PageEvent::Msg(Msg::Page(PageMsg::Explain(Some(_))))) {
             self.fetch_terms(ctx);
         }
@@ -422,6 +426,8 @@ impl App {
                     let page = self.page.clone();
                     let send = Callback::from(move |msg| page.emit(PageEvent::Msg(msg)));
                     own_raft::open(files.as_ref(), self.state.setup.own_raft_lesson, &send);
+                    // So the worker is ready when a run has ended.
+                    self.watched.send_value(&JsValue::NULL);
                 }
                 Effect::OwnLines { lines, is_whole } => own_raft::show_lines(lines, *is_whole),
                 Effect::Finder(question) => self.finder.ask(question),

@@ -32,8 +32,8 @@ use crate::{
     sim::{HostConfig, Simulation},
 };
 
-/// How many keyframes are kept. Under load each takes about a megabyte. A followed run has all of
-/// them after two minutes, and its memory stops growing.
+/// How many keyframes are kept. Under load each takes up to two megabytes. A followed run has all
+/// of them after two minutes, and its memory stops growing.
 const KEYFRAMES_MAX: usize = 24;
 /// The least virtual time between two keyframes, in microseconds.
 const KEYFRAMES_APART_US: u64 = 500_000;
@@ -42,6 +42,8 @@ const FAR_APART_US: u64 = 5_000_000;
 /// How far from the shown moment keyframes may be twice as far apart as next to it, in
 /// microseconds.
 const NEAR_US: u64 = 10_000_000;
+/// A keyframe without any row takes about as much memory as so many rows.
+const ROWS_OF_THE_REST: u64 = 500;
 
 /// Where to go.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -487,11 +489,8 @@ fn keep<N: Node>(
     let here = keyframe.conductor.now().get();
     keyframes.insert(place, keyframe);
     while keyframes.len() > KEYFRAMES_MAX {
-        let times = keyframes.values();
-        let times: Vec<u64> = times
-            .map(|keyframe| keyframe.conductor.now().get())
-            .collect();
-        let least = least_missed(&times, here).and_then(|nth| keyframes.keys().nth(nth).copied());
+        let costs: Vec<Cost> = keyframes.values().map(Keyframe::cost).collect();
+        let least = least_missed(&costs, here).and_then(|nth| keyframes.keys().nth(nth).copied());
         let Some(least) = least else {
             return;
         };
@@ -499,12 +498,24 @@ fn keep<N: Node>(
     }
 }
 
-/// Which of some keyframes can go, by their times in microseconds: its neighbours are close to each
-/// other, compared with how far they are from `here`. The first and the last one stay.
-fn least_missed(times: &[u64], here: u64) -> Option<usize> {
-    let least = times.windows(3).enumerate().min_by_key(|(_, three)| {
-        let gap = three[2].saturating_sub(three[0]);
-        gap.saturating_mul(1_000) / three[1].abs_diff(here).saturating_add(NEAR_US)
+/// When a keyframe is, and how large.
+#[derive(Debug, Clone, Copy)]
+struct Cost {
+    us: u64,
+    /// On all disks.
+    rows: u64,
+}
+
+/// Which of some keyframes can go: its neighbours are close to each other, compared with how far
+/// they are from `here`. The first and the last one stay.
+///
+/// Large ones go first. Keyframes that are far apart share no entries, so those that stay are from
+/// just after a compaction.
+fn least_missed(keyframes: &[Cost], here: u64) -> Option<usize> {
+    let least = keyframes.windows(3).enumerate().min_by_key(|(_, three)| {
+        let gap = u128::from(three[2].us.saturating_sub(three[0].us));
+        let distance = u128::from(three[1].us.abs_diff(here).saturating_add(NEAR_US));
+        (gap << 32) / (distance * u128::from(three[1].rows + ROWS_OF_THE_REST))
     });
     least.map(|(nth, _)| nth + 1)
 }
@@ -571,6 +582,14 @@ impl<N: Node> Keyframe<N> {
             machines: player.machines.clone(),
             late: player.late.clone(),
             answers: player.answers_passed(segment),
+        }
+    }
+
+    fn cost(&self) -> Cost {
+        let disks = self.machines.values().map(Machine::disk);
+        Cost {
+            us: self.conductor.now().get(),
+            rows: disks.map(|disk| disk.rows().size() as u64).sum(),
         }
     }
 
@@ -671,7 +690,7 @@ impl<N: Node> Player<'_, N> {
 
 #[cfg(test)]
 mod tests {
-    use super::{FAR_APART_US, KEYFRAMES_MAX, least_missed};
+    use super::{Cost, FAR_APART_US, KEYFRAMES_MAX, least_missed};
 
     /// Keeps a moment as [`super::keep`] does.
     fn keep(times: &mut Vec<u64>, now: u64) {
@@ -679,7 +698,8 @@ mod tests {
             times.insert(nth, now);
         }
         while times.len() > KEYFRAMES_MAX {
-            times.remove(least_missed(times, now).expect("there are enough"));
+            let costs: Vec<Cost> = times.iter().map(|&us| Cost { us, rows: 0 }).collect();
+            times.remove(least_missed(&costs, now).expect("there are enough"));
         }
     }
 

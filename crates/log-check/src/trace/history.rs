@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::line::{Disk, Field, Line, State, Timed, command_of};
 use super::message::Fields;
 use super::outcome::Code;
+use super::split::with_keys;
 
 /// At least so many of the newest entries of a log are known. Each can have another term.
 const ENTRIES_MAX: usize = 8;
@@ -85,7 +86,7 @@ impl FieldHistory {
 
     /// Reads the next lines of the same run.
     pub fn extend(&mut self, lines: &[u8]) {
-        for text in lines.split(|byte| *byte == b'\n') {
+        for text in with_keys(lines, &[b"id", b"saved", b"command", b"kit"]) {
             let Some(Timed { us, group, line }) = Timed::read(text) else {
                 continue;
             };
@@ -272,12 +273,12 @@ fn log(terms: &[(u64, u64)], last: u64) -> String {
             false => format!("{first}–{end}: T{term}"),
         }
     };
-    let runs: Vec<String> = terms.iter().enumerate().map(run).collect();
-    let older = runs.len().saturating_sub(TERMS);
+    let older = terms.len().saturating_sub(TERMS);
+    let runs: Vec<String> = terms.iter().enumerate().skip(older).map(run).collect();
     let begin = if older > 0 { "… " } else { "" };
     match runs.is_empty() {
         true => "[]".to_owned(),
-        false => format!("{begin}{}", runs[older..].join(", ")),
+        false => format!("{begin}{}", runs.join(", ")),
     }
 }
 

@@ -41,6 +41,10 @@ impl Kind {
     /// By the name of the function that the request calls.
     #[must_use]
     pub fn of(call: &[u8]) -> Self {
+        // Nearly all requests of nearly all runs have this name, and the search is slow.
+        if call == b"AppendEntries" {
+            return Self::Append;
+        }
         let has = |word| contains(call, word);
         // Some answer by a request of their own.
         let is_answer = ["reply", "resp", "ack", "result"].into_iter().any(has);

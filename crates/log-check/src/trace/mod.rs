@@ -20,6 +20,7 @@ mod request;
 mod requests;
 mod server;
 mod sources;
+mod split;
 mod standstill;
 mod steps;
 mod stores;
@@ -44,6 +45,7 @@ pub use self::members::Members;
 pub use self::message::{Fields, Kind, Value};
 pub use self::outcome::{BrokenRule, Code, Moment, Outcome, STORES_MAX, Standstill, store_of};
 pub use self::request::{Answer, Ask, Call, Text};
+pub use self::split::{lines, lines_with_ends};
 pub use self::test_actions::{Fault, TestAction, TestActions};
 
 pub(crate) use self::report::report;

@@ -4,12 +4,11 @@ use std::collections::BTreeSet;
 
 use super::line::{Line, Timed, code_of};
 use super::outcome::{Code, store_of};
+use super::split::with_keys;
 
 /// A test needs a few microseconds to cut all links of a server. Changes that are at most so far
 /// apart, and come from the same line, are one action.
 const TOGETHER_US: u64 = 1_000;
-/// The key that says what a line is about stands within so many bytes of it.
-const KEY_WITHIN: usize = 48;
 
 /// What a test did to its servers.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,10 +50,7 @@ pub struct TestActions {
 impl TestActions {
     /// Reads the next lines of a run. Most lines are skipped after a look at their first bytes.
     pub fn extend(&mut self, lines: &[u8]) {
-        for text in lines
-            .split(|byte| *byte == b'\n')
-            .filter(|it| is_action(it))
-        {
+        for text in with_keys(lines, &[b"kill", b"start", b"link", b"net"]) {
             let Some(Timed { us, group, line }) = Timed::read(text) else {
                 continue;
             };
@@ -130,12 +126,6 @@ impl Fault {
     pub const fn is_harmful(&self) -> bool {
         matches!(self, Self::Crash(_) | Self::Cut(_) | Self::Unreliable(true))
     }
-}
-
-fn is_action(line: &[u8]) -> bool {
-    let begin = &line[..line.len().min(KEY_WITHIN)];
-    let mut keys = begin.split(|byte| *byte == b'"');
-    keys.any(|key| matches!(key, b"kill" | b"start" | b"link" | b"net"))
 }
 
 #[cfg(test)]

@@ -19,23 +19,6 @@ fn writers() -> Workload {
 }
 
 #[test]
-fn ten_minutes_of_fifty_writes_a_second_are_acknowledged() {
-    let (mut sim, _) = led(1);
-    act(&mut sim, Action::Workload(Some(writers())));
-    sim.run_ms(600_000);
-    let frame = frame(&mut sim);
-    let done = frame.load.done;
-    assert!((29_000..31_000).contains(&done), "{done}");
-    // The page holds all logs in memory, so they must not grow with the run.
-    for store in &frame.stores {
-        assert!(
-            store.last.index.since(store.truncated.index) < 2_000,
-            "{store:?}"
-        );
-    }
-}
-
-#[test]
 fn an_election_is_a_gap_in_the_throughput_and_a_slow_network_raises_the_latency() {
     let (mut sim, leader) = led(2);
     act(&mut sim, Action::Workload(Some(writers())));

@@ -25,6 +25,7 @@ fn main() {
         }
         if let Some(trace) = data.dyn_ref::<Uint8Array>() {
             player.take_trace(trace.to_vec());
+            protocol::memory::free(&trace.buffer());
             return;
         }
         let bytes = data.dyn_ref::<ArrayBuffer>();

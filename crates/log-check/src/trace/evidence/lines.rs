@@ -29,7 +29,7 @@ fn time(line: &[u8]) -> u64 {
 
 impl<'a> Lines<'a> {
     pub(super) fn of(trace: &'a [u8]) -> Self {
-        let lines = trace.split(|byte| *byte == b'\n');
+        let lines = crate::trace::lines(trace);
         Self(lines.filter(|line| is_traced(line)).collect())
     }
 

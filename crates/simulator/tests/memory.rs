@@ -1,0 +1,55 @@
+//! Ten minutes of a workload, with a replay that follows it as in the page. This is a program of
+//! its own, because it counts all allocations.
+
+use std::alloc::System;
+
+use cluster::{
+    Recording, RuleRegistries, Server,
+    replay::{Goal, Playback},
+    sim::{Simulation, SimulationConfig},
+};
+use stats_alloc::{INSTRUMENTED_SYSTEM, StatsAlloc};
+use types::{action::Action, workload::Workload};
+
+#[global_allocator]
+static COUNTING: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
+
+/// The replay catches up after so many seconds.
+const FOLLOW_SECONDS: u64 = 5;
+
+/// The bytes that are allocated now.
+fn allocated() -> usize {
+    let stats = COUNTING.stats();
+    stats.bytes_allocated - stats.bytes_deallocated
+}
+
+#[test]
+fn fifty_writes_a_second_are_acknowledged_and_memory_stops_growing_after_two_minutes() {
+    let mut sim = Simulation::<Server>::new(SimulationConfig::without_faults(1));
+    let writers = Workload {
+        per_second: 50,
+        write_percent: 100,
+        ..Workload::default()
+    };
+    sim.run_ms(2_000);
+    sim.act(Action::Workload(Some(writers))).unwrap();
+    let recording = Recording::decode(&sim.conductor_mut().take_chunk()).unwrap();
+    let mut playback = Playback::<Server>::new(recording, RuleRegistries::default());
+    let (mut early, mut late) = (0, 0);
+    for chunk in 1..=600 / FOLLOW_SECONDS {
+        sim.run_ms(FOLLOW_SECONDS * 1_000);
+        drop((sim.take_observed(), sim.conductor_mut().take_history()));
+        let bytes = sim.conductor_mut().take_chunk();
+        playback = playback.continued(chunk as u32, &bytes).unwrap();
+        playback.go(Goal::End).unwrap();
+        playback.forget_compared_hashes();
+        let most = match chunk * FOLLOW_SECONDS {
+            ..=120 => &mut early,
+            _ => &mut late,
+        };
+        *most = allocated().max(*most);
+    }
+    let done = sim.conductor_mut().frame().load.done;
+    assert!((29_000..31_000).contains(&done), "{done}");
+    assert!(late <= early, "{early} bytes, later {late}");
+}
