@@ -9,10 +9,16 @@
 //! the key holds 1. An answer `get → 2` needs the open put, so only "the key holds 2, `put 2` took
 //! effect" is left.
 //!
+//! A put that its client has given up can take effect at any later time, so it stays open for ever.
+//! Each one would double the configurations. So it is *parked* until an operation can show its
+//! value.
+//!
 //! The value of a key can be unknown at the start. The first answer that reads the key shows it.
 //!
 //! The operation whose answer fits no order is not always the wrong one. An earlier answer can be
 //! wrong.
+
+mod parking;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -20,8 +26,10 @@ use serde::{Deserialize, Serialize};
 
 use super::Action;
 
-/// At most this many operations of one key can be open.
+/// At most this many operations of one key can be open, besides parked puts.
 pub const OPEN_MAX: usize = 12;
+/// At most this many puts of one key are parked.
+const PARKED_MAX: usize = 4_096;
 /// At most this many configurations are examined for one answer.
 const CONFIGURATIONS_MAX: usize = 20_000;
 /// So many of the newest operations of an order are remembered.
@@ -47,6 +55,16 @@ struct Open {
     ask: Action,
     /// Whether the client no longer waits for the answer. It can still arrive.
     is_given_up: bool,
+    /// How many operations of the key were invoked before it.
+    nth: u64,
+}
+
+/// A put or a delete that took effect. It hides any put just before it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+struct Overwrite {
+    name: u64,
+    /// How many operations of the key were invoked by then.
+    invoked: u64,
 }
 
 /// One possible state of a key that explains all answers so far.
@@ -57,6 +75,8 @@ struct Configuration {
     done: u16,
     /// The states that each open read can have found, by its place.
     seen: BTreeMap<usize, BTreeSet<State>>,
+    /// The newest one.
+    overwrite: Option<Overwrite>,
 }
 
 /// The end of an order that leads to a configuration.
@@ -68,11 +88,18 @@ struct Order {
 
 impl Order {
     fn push(&mut self, name: u64) {
-        if self.newest.len() == ORDER_KEPT {
+        while self.newest.len() >= ORDER_KEPT {
             self.newest.pop_front();
             self.earlier += 1;
         }
         self.newest.push_back(name);
+    }
+
+    fn insert_before(&mut self, later: u64, name: u64) {
+        match self.newest.iter().position(|other| *other == later) {
+            Some(at) => self.newest.insert(at, name),
+            None => self.earlier += 1,
+        }
     }
 }
 
@@ -82,7 +109,11 @@ type Configurations = BTreeMap<Configuration, Order>;
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Key {
     open: Vec<Option<Open>>,
+    /// Given-up puts that no answer needs so far. No configuration has them.
+    parked: Vec<Open>,
     configurations: Configurations,
+    /// How many operations were invoked.
+    invoked: u64,
 }
 
 /// An operation whose answer fits no order.
@@ -121,8 +152,8 @@ pub struct LiveHistory {
     keys: BTreeMap<Vec<u8>, Key>,
     /// Keys that are no longer judged.
     lost: BTreeSet<Vec<u8>>,
-    /// The key and the place of each open operation.
-    places: BTreeMap<u64, (Vec<u8>, usize)>,
+    /// The key of each open operation.
+    key_of: BTreeMap<u64, Vec<u8>>,
     judged: u64,
     verdict: LiveVerdict,
 }
@@ -136,7 +167,7 @@ impl LiveHistory {
             is_fresh,
             keys: BTreeMap::new(),
             lost: BTreeSet::new(),
-            places: BTreeMap::new(),
+            key_of: BTreeMap::new(),
             judged: 0,
             verdict: LiveVerdict::Linearizable,
         }
@@ -168,15 +199,8 @@ impl LiveHistory {
             .keys
             .entry(key.to_vec())
             .or_insert_with(|| Key::new(state));
-        let open = Open {
-            name,
-            ask,
-            is_given_up: false,
-        };
-        match known.invoke(open) {
-            Some(place) => {
-                self.places.insert(name, (key.to_vec(), place));
-            }
+        match known.invoke(name, ask) {
+            Some(()) => drop(self.key_of.insert(name, key.to_vec())),
             None => self.lose(key.to_vec()),
         }
     }
@@ -194,11 +218,11 @@ impl LiveHistory {
     /// The client no longer waits for the answer. The operation can take effect at any time, or
     /// never. A late answer still counts if the operation can change the key.
     pub fn give_up(&mut self, name: u64) {
-        if let Some((key, place)) = self.places.get(&name)
+        if let Some(key) = self.key_of.get(&name)
             && let Some(known) = self.keys.get_mut(key)
-            && known.is_at(name, *place)
+            && let Some(place) = known.place_of(name)
         {
-            known.give_up(*place);
+            known.give_up(place);
         }
     }
 
@@ -206,12 +230,17 @@ impl LiveHistory {
         if self.is_over() {
             return;
         }
-        let Some((key, place)) = self.places.remove(&name) else {
+        let Some(key) = self.key_of.remove(&name) else {
             return;
         };
-        let known = self.keys.get_mut(&key);
-        // After `give_up`, another operation can have this place.
-        let Some(known) = known.filter(|known| known.is_at(name, place)) else {
+        let Some(known) = self.keys.get_mut(&key) else {
+            return;
+        };
+        if known.unpark(|put| put.name == name).is_none() {
+            return self.lose(key);
+        }
+        // After `give_up`, the operation may have ended.
+        let Some(place) = known.place_of(name) else {
             return;
         };
         self.judged += 1;
@@ -235,7 +264,7 @@ impl LiveHistory {
 
     fn lose(&mut self, key: Vec<u8>) {
         self.keys.remove(&key);
-        self.places.retain(|_, (other, _)| *other != key);
+        self.key_of.retain(|_, other| *other != key);
         if self.verdict == LiveVerdict::Linearizable {
             self.verdict = LiveVerdict::Undecided { key: key.clone() };
         }
@@ -255,30 +284,42 @@ impl Key {
             state,
             done: 0,
             seen: BTreeMap::new(),
+            overwrite: None,
         };
         Self {
             open: vec![None; OPEN_MAX],
+            parked: Vec::new(),
+            invoked: 0,
             configurations: Configurations::from([(configuration, Order::default())]),
         }
     }
 
-    /// Adds an operation, and returns its place. Returns `None` if [`OPEN_MAX`] are open.
-    fn invoke(&mut self, open: Open) -> Option<usize> {
+    /// Adds an operation. Returns `None` if more than [`OPEN_MAX`] would be open.
+    fn invoke(&mut self, name: u64, ask: Action) -> Option<()> {
+        if builds_on_value(&ask) {
+            self.unpark(|_| true)?;
+        }
         let place = self.open.iter().position(Option::is_none)?;
-        if looks(&open.ask) {
+        if looks(&ask) {
             self.change(|configuration| {
                 configuration
                     .seen
                     .insert(place, BTreeSet::from([configuration.state.clone()]));
             });
         }
-        self.open[place] = Some(open);
-        Some(place)
+        self.open[place] = Some(Open {
+            name,
+            ask,
+            is_given_up: false,
+            nth: self.invoked,
+        });
+        self.invoked += 1;
+        Some(())
     }
 
-    fn is_at(&self, name: u64, place: usize) -> bool {
-        let open = self.open[place].as_ref();
-        open.is_some_and(|open| open.name == name)
+    fn place_of(&self, name: u64) -> Option<usize> {
+        let is_it = |open: &Option<Open>| open.as_ref().is_some_and(|open| open.name == name);
+        self.open.iter().position(is_it)
     }
 
     fn change(&mut self, change: impl Fn(&mut Configuration)) {
@@ -295,6 +336,12 @@ impl Key {
         let Some(open) = self.open[place].clone() else {
             return Judged::Explained;
         };
+        if let Action::Get { value: Some(read) } = answered {
+            let is_read = |put: &Open| matches!(&put.ask, Action::Put { value } if value == read);
+            if self.unpark(is_read).is_none() {
+                return Judged::TooMany;
+            }
+        }
         let mut next = self.configurations.clone();
         let mut looked_at: BTreeSet<Configuration> = BTreeSet::new();
         let mut left = Configurations::new();
@@ -323,7 +370,7 @@ impl Key {
                 else {
                     continue;
                 };
-                if let Some(further) = configuration.with(other, &open.ask) {
+                if let Some(further) = configuration.with(other, open, self.invoked) {
                     let mut order = order.clone();
                     order.push(open.name);
                     next.entry(further).or_insert(order);
@@ -359,6 +406,7 @@ impl Key {
                 self.change(|configuration| configuration.settle(place));
             }
         }
+        self.park();
     }
 
     fn call_off(&mut self, place: usize) -> Judged {
@@ -396,6 +444,11 @@ const fn bit(place: usize) -> u16 {
 /// Whether the answer of an operation depends on the value of the key.
 const fn looks(ask: &Action) -> bool {
     matches!(ask, Action::Get { .. } | Action::CompareAndSet { .. })
+}
+
+/// Whether the effect of an operation depends on the value of the key.
+const fn builds_on_value(ask: &Action) -> bool {
+    matches!(ask, Action::Append { .. } | Action::CompareAndSet { .. })
 }
 
 /// Whether an operation can change the key. A compare-and-set that failed cannot.
@@ -458,14 +511,15 @@ impl Configuration {
             state: tell(&self.state),
             done: self.done,
             seen: seen.collect(),
+            overwrite: self.overwrite,
         }
     }
 
     /// The configuration after the open operation at `place` took effect. Returns `None` if it
-    /// cannot take effect here.
-    fn with(&self, place: usize, ask: &Action) -> Option<Self> {
+    /// cannot take effect here. `invoked` counts the key's operations so far.
+    fn with(&self, place: usize, open: &Open, invoked: u64) -> Option<Self> {
         let mut configuration = self.clone();
-        let state = match ask {
+        let state = match &open.ask {
             Action::Get { .. } => return None,
             Action::Put { value } => State::Is(Some(value.clone())),
             Action::Delete => State::Is(None),
@@ -488,6 +542,10 @@ impl Configuration {
                 State::Is(Some(value.clone()))
             }
         };
+        if !builds_on_value(&open.ask) {
+            let name = open.name;
+            configuration.overwrite = Some(Overwrite { name, invoked });
+        }
         configuration.done |= bit(place);
         for seen in configuration.seen.values_mut() {
             seen.insert(state.clone());

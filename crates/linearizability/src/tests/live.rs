@@ -65,7 +65,9 @@ fn first_broken(
             live.answer(name, &operation.action);
         } else {
             live.invoke(name, &operation.key, asked(&operation.action));
-            if gives_up && operation.returned.is_none() {
+            // The answer of a put counts also after its client has given up.
+            let is_late = name % 2 == 0 && matches!(operation.action, Action::Put { .. });
+            if gives_up && (operation.returned.is_none() || is_late) {
                 live.give_up(name);
             }
         }
@@ -219,4 +221,24 @@ fn twelve_writes_at_once_are_decided_or_given_up_in_little_time() {
     live.invoke(50, b"k", get(None));
     live.answer(50, &get(Some("nobody wrote this")));
     assert_ne!(live.verdict(), &LiveVerdict::Linearizable);
+}
+
+#[test]
+fn hundreds_of_lost_puts_leave_a_key_decided() {
+    let mut live = LiveHistory::new(true);
+    for name in 0..300 {
+        live.invoke(name, b"k", put(&name.to_string()));
+        live.give_up(name);
+    }
+    let mut names = 1_000..;
+    let mut carry_out = |action: Action| {
+        let name = names.next().expect("there is no end");
+        live.invoke(name, b"k", asked(&action));
+        live.answer(name, &action);
+        live.verdict() == &LiveVerdict::Linearizable
+    };
+    assert!(carry_out(put("new")) && carry_out(get(Some("new"))));
+    assert!(carry_out(get(Some("7"))) && carry_out(get(Some("250"))));
+    assert!(!carry_out(get(Some("7"))), "a put takes effect once");
+    assert!(matches!(live.verdict(), LiveVerdict::Broken(_)));
 }

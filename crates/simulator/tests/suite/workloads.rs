@@ -1,9 +1,11 @@
 //! Readers and writers that a person starts.
 
+use cluster::HistoryJudge;
 use types::{
     action::{Action, Misuse},
     frame::FactFrame,
     raft::{RaftFact, Role},
+    verdict::HistoryVerdict,
     view::FactBody,
     workload::{LoadSample, Workload},
 };
@@ -37,6 +39,29 @@ fn an_election_is_a_gap_in_the_throughput_and_a_slow_network_raises_the_latency(
     let slow = frame(&mut sim).load.samples;
     assert!(slowest(&slow[slow.len() - 3..]) > slowest(&calm).map(|us| 2 * us));
     check_replay(&mut sim);
+}
+
+#[test]
+fn the_history_of_a_workload_stays_decided_after_a_minute_without_a_quorum() {
+    let (mut sim, leader) = led(4);
+    let mixed = Workload {
+        write_percent: 80,
+        ..writers()
+    };
+    act(&mut sim, Action::Workload(Some(mixed)));
+    sim.run_ms(2_000);
+    let stores = sim.conductor().stores();
+    let groups = stores.map(|store| vec![store]).collect();
+    act(&mut sim, Action::Partition { groups });
+    sim.run_ms(60_000);
+    crash(&mut sim, leader);
+    act(&mut sim, Action::Heal);
+    sim.run_ms(10_000);
+    let mut judge = HistoryJudge::new(true);
+    let history = sim.conductor_mut().take_history();
+    history.events.iter().for_each(|event| judge.take(event));
+    assert_eq!(judge.check().verdict, HistoryVerdict::Linearizable);
+    assert!(frame(&mut sim).load.done > 400);
 }
 
 #[test]
