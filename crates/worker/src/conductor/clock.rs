@@ -16,6 +16,9 @@ pub(super) const SIMULATED_PERMILLE_MAX: u32 = 1_000_000;
 const GAP_US_MAX: u64 = 250_000;
 /// The same while the page is hidden and the clock is read once a second.
 const HIDDEN_GAP_US_MAX: u64 = 2_000_000;
+/// A cluster catches up with real time if it is at most so far behind, in real microseconds. Under
+/// load it falls behind whenever the page draws or the replay follows it.
+const BEHIND_US_MAX: u64 = 1_000_000;
 
 /// Computes how far virtual time may go.
 #[derive(Debug)]
@@ -58,12 +61,14 @@ impl Clock {
     pub(super) fn set_running(&mut self, running: bool, now: VirtualTime, real_us: u64) {
         self.read(now, real_us);
         self.running = running;
+        self.limit_lead(now, self.gap_us_max);
     }
 
     /// Changes the speed. Values out of range are clamped.
     pub(super) fn set_speed(&mut self, permille: u32, now: VirtualTime, real_us: u64) {
         self.read(now, real_us);
         self.permille = permille.clamp(PERMILLE_MIN, self.permille_max);
+        self.limit_lead(now, self.gap_us_max);
     }
 
     /// Sets whether the page is hidden. The clock is then read less often.
@@ -80,13 +85,18 @@ impl Clock {
     pub(super) fn read(&mut self, now: VirtualTime, real_us: u64) -> VirtualTime {
         let passed = real_us.saturating_sub(self.looked_us).min(self.gap_us_max);
         self.looked_us = real_us;
-        let speed = u64::from(self.permille);
-        let stands = now.get() * 1_000;
         if self.running {
-            self.target = (self.target + passed * speed).min(stands + self.gap_us_max * speed);
+            self.target += passed * u64::from(self.permille);
         }
-        self.target = self.target.max(stands);
+        self.limit_lead(now, BEHIND_US_MAX.max(self.gap_us_max));
         self.target()
+    }
+
+    /// Keeps the target between `now` and so many real microseconds after it.
+    fn limit_lead(&mut self, now: VirtualTime, real_us: u64) {
+        let stands = now.get() * 1_000;
+        let most = stands + real_us * u64::from(self.permille);
+        self.target = self.target.min(most).max(stands);
     }
 
     /// The instant up to which events are due, from the last reading.
@@ -177,7 +187,18 @@ mod tests {
         for second in 3_600..3_700 {
             clock.read(at(0), second * 1_000_000);
         }
-        assert_eq!(clock.read(at(0), 3_700_000_000), at(GAP_US_MAX));
+        assert_eq!(clock.read(at(0), 3_700_000_000), at(BEHIND_US_MAX));
+    }
+
+    #[test]
+    fn a_cluster_that_fell_behind_catches_up_unless_the_user_pauses_it() {
+        let mut clock = Clock::new(at(0), 0, false);
+        for tenth in 1..=8 {
+            clock.read(at(0), tenth * 100_000);
+        }
+        assert_eq!(clock.target(), at(800_000));
+        clock.set_running(false, at(0), 800_000);
+        assert_eq!(clock.target(), at(GAP_US_MAX));
     }
 
     #[test]

@@ -247,6 +247,12 @@ impl Transaction {
         })
     }
 
+    /// Says that no more requests follow. Otherwise the browser first reports the result of each.
+    fn commit(&self) {
+        // If this fails, the transaction has ended already, or commits by itself.
+        drop(idb::Transaction::from(self.inner.clone()).commit());
+    }
+
     /// Aborts the transaction and undoes its changes.
     pub fn abort(&self) {
         let _ = self.inner.abort();
@@ -405,6 +411,7 @@ impl Disk {
             let mut ops = write.ops.iter();
             ops.try_for_each(|op| issue(&transaction, op))
         })?;
+        transaction.commit();
         transaction.end().await
     }
 
