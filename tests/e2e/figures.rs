@@ -13,8 +13,8 @@ use protocol::watched::FromOwnRaft;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{
-    Bench, Hosting, Kind, ONE_REGION, Options, Page, Server, Session, alone, beside, by, say,
-    target,
+    Bench, Hosting, Kind, ONE_REGION, Options, Page, SIMULATED, Server, Session, alone, beside, by,
+    say, target,
 };
 use types::verdict::HistoryVerdict;
 use types::{
@@ -633,7 +633,12 @@ async fn long_run(folder: &Path, seconds: u32) -> Result<PathBuf> {
 /// Opens a saved run in a new browser. It takes the same way as a run whose schedule has just
 /// ended. Returns the page, and the milliseconds until the run is drawn.
 async fn open_run(bench: &Bench, file: &Path) -> Result<(Page, f64)> {
-    let page = bench.page("&own_raft=1").await?;
+    // A browser of other tests still has some of their memory.
+    let (session, _) = measured(bench)
+        .await?
+        .context("only Chromium is measured")?;
+    let page = Page::new(session, &bench.address(&format!("{SIMULATED}&own_raft=1")));
+    page.open().await?;
     page.find(&by("own-file")).await?;
     page.task::<Value>(TIME_OPENING, &[]).await?;
     own_raft::choose_file(&page, file).await?;

@@ -68,13 +68,17 @@ pub fn steps(cause: &Cause, lang: Lang) -> Vec<Step> {
     steps
 }
 
-/// The step that a run opens with: the one to blame, or else the last one whose time is known.
+/// The step that a run opens with: the one that breaks the rule. Without a broken rule it is the
+/// one to blame, or else the last one whose time is known.
 #[must_use]
 pub fn first(steps: &[Step], cause: &Cause) -> Option<usize> {
-    let blamed = cause.code();
-    let is_blamed = |step: &Step| step.us.is_some() && step.code.as_ref() == blamed;
-    let cause = blamed.and_then(|_| steps.iter().position(is_blamed));
-    cause.or_else(|| steps.iter().rposition(|step| step.us.is_some()))
+    let last = |is_it: &dyn Fn(&Step) -> bool| {
+        let mut steps = steps.iter();
+        steps.rposition(|step| step.us.is_some() && is_it(step))
+    };
+    last(&|step| step.is_proof)
+        .or_else(|| last(&|step| step.code.is_some() && step.code.as_ref() == cause.code()))
+        .or_else(|| last(&|_| true))
 }
 
 /// The steps that the timeline can mark.
@@ -101,21 +105,21 @@ mod tests {
             title: String::new(),
             us,
             server: Some(3),
-            is_proof: true,
+            is_proof: false,
             code: Some(code(line)),
             moment: None,
         }
     }
 
     #[test]
-    fn a_run_opens_at_the_step_to_blame_or_at_the_last_one_with_a_time() {
+    fn a_run_opens_where_the_rule_breaks_or_else_at_the_step_to_blame() {
         let panic = |line| {
             Cause::Crash(Crash::Panic {
                 message: String::new(),
                 code: Some(code(line)),
             })
         };
-        let steps = [
+        let mut steps = [
             step(None, 4),
             step(Some(5), 1),
             step(Some(8), 4),
@@ -124,6 +128,8 @@ mod tests {
         assert_eq!(first(&steps, &panic(4)), Some(2));
         assert_eq!(first(&steps, &panic(7)), Some(3));
         assert_eq!(first(&steps[..1], &panic(4)), None);
+        (steps[1].is_proof, steps[3].is_proof) = (true, true);
+        assert_eq!(first(&steps, &panic(4)), Some(3));
         let numbers = moments(&steps).into_iter().map(|moment| moment.number);
         assert_eq!(numbers.collect::<Vec<_>>(), [2, 3, 4]);
     }
