@@ -21,11 +21,11 @@ pub const ONE_REGION: &str = "&scheduler=off&replicas=9";
 /// Lets one worker run the whole cluster, with its disks in memory.
 pub const SIMULATED: &str = "&disks=simulated";
 
-/// So many tests run at once, on two cores. Firefox takes more of the processor, and then drops
-/// keys and clicks.
+/// So many tests run at once, on two cores. More are slower, because each open page draws while it
+/// waits. Firefox takes more of the processor, and then drops keys and clicks.
 static PLACES: LazyLock<Semaphore> = LazyLock::new(|| {
     let is_heavy = matches!(Kind::chosen(), Ok(Kind::Firefox));
-    Semaphore::new(if is_heavy { 2 } else { 4 })
+    Semaphore::new(if is_heavy { 2 } else { 3 })
 });
 /// Shared by most tests, and reserved by those that need all of the machine.
 static MACHINE: RwLock<()> = RwLock::const_new(());
