@@ -11,7 +11,7 @@ use types::{
     event::EventId,
     frame::{ARRIVED_SHOWN, Frame, Life, LostMessage, MessageFrame, StoreFrame},
     id::{RegionId, StoreId},
-    raft::{RaftFact, Role, Term},
+    raft::{MessageKind, RaftFact, Role, Term},
     time::VirtualTime,
     view::{FactBody, RegionChange},
     workload::{LoadSample, SAMPLE_US},
@@ -300,8 +300,27 @@ impl Timeline {
             .into_values()
             .map(|flight| Trace::new(flight, among_all));
         self.traces.extend(new);
-        let surplus = self.traces.len().saturating_sub(TRACES);
-        self.traces.drain(..surplus);
+        self.forget_messages();
+    }
+
+    /// Drops the oldest messages beyond the limit. Under load, appends would push an election out
+    /// within two seconds. So votes and snapshots may keep a quarter of the list.
+    fn forget_messages(&mut self) {
+        let is_rare = |trace: &Trace| {
+            use MessageKind::{RequestVote, RequestVoteResponse, Snapshot};
+            matches!(
+                trace.message.kind,
+                RequestVote | RequestVoteResponse | Snapshot
+            )
+        };
+        let mut rare = self.traces.iter().filter(|trace| is_rare(trace)).count();
+        let mut surplus = self.traces.len().saturating_sub(TRACES);
+        self.traces.retain(|trace| {
+            let stays = surplus == 0 || is_rare(trace) && rare <= TRACES / 4;
+            rare -= usize::from(is_rare(trace));
+            surplus -= usize::from(!stays);
+            stays
+        });
     }
 }
 
@@ -520,6 +539,28 @@ mod tests {
             timeline.traces().iter().map(trace).collect::<Vec<_>>(),
             [(1, Some(20_000), false), (2, Some(12_000), true)]
         );
+    }
+
+    #[test]
+    fn a_vote_stays_when_appends_fill_the_list() {
+        let mut timeline = Timeline::default();
+        timeline.take(&flying(1_000, Vec::new()));
+        for tenth in 1..=10 {
+            let now = tenth * 100_000;
+            let mut next = flying(now, Vec::new());
+            next.arrived = (0..200).map(|nth| message(nth, now - 2, now - 1)).collect();
+            next.arrived
+                .iter_mut()
+                .for_each(|one| one.kind = MessageKind::Append);
+            next.arrived[0].kind = MessageKind::RequestVote;
+            timeline.take(&next);
+        }
+        let oldest = &timeline.traces()[0].message;
+        assert_eq!(
+            (oldest.kind, oldest.sent.get()),
+            (MessageKind::RequestVote, 99_998)
+        );
+        assert_eq!(timeline.traces().len(), TRACES);
     }
 
     #[test]
