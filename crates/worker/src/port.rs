@@ -26,7 +26,7 @@ pub fn scope() -> DedicatedWorkerGlobalScope {
 const COPIED_MAX: usize = 16_384;
 
 /// After so many messages, a worker lets the browser collect garbage.
-const MESSAGES_KEPT: u32 = 2_000;
+const MESSAGES_KEPT: u32 = 600;
 
 /// Posts `message` from the conductor to the page, which gets an `ArrayBuffer`.
 pub fn post_to_parent<T: Serialize>(message: &T) {
