@@ -34,6 +34,10 @@ impl Cause {
         let (en, zh) = match self {
             Self::Rule(broken) => return broken.kind(lang),
             Self::Standstill(standstill) => return standstill.kind(lang),
+            Self::Crash(crash) if crash.wants_network() => (
+                "The program asks for a real network, and there is none here",
+                "程序需要真实网络，而这里没有",
+            ),
             Self::Crash(Crash::Panic { code: None, .. }) => ("The program panics", "程序 panic"),
             Self::Crash(Crash::Panic { .. }) => ("A server panics", "有服务器 panic"),
             Self::Crash(Crash::NoMemory(_)) | Self::MemoryFull => {
@@ -73,6 +77,13 @@ impl Cause {
         match self {
             Self::Rule(broken) => broken.advice(lang),
             Self::Standstill(standstill) => standstill.detail(lang),
+            Self::Crash(crash) if crash.wants_network() => text(
+                lang,
+                "This says nothing about your Raft. Take out what opens a port, for example a \
+                 profiler, and build again.",
+                "这与你的 Raft 是否正确无关。请去掉打开端口的代码（例如性能分析器），然后重新构建。",
+            )
+            .to_owned(),
             Self::Crash(Crash::Panic { message, .. }) => message.clone(),
             Self::Crash(Crash::NoEnd(waiting)) => {
                 let place = |one: &Waiting| format!("{}:{}", one.code.file, one.code.line);
@@ -256,5 +267,15 @@ mod tests {
         }
         let waits = causes()[0].detail(Lang::En);
         assert_eq!(waits, "raft.go:7 applier waits for a lock.");
+    }
+
+    #[test]
+    fn a_port_that_cannot_be_opened_here_accuses_no_server() {
+        let cause = Cause::Crash(Crash::Panic {
+            message: "listen tcp: lookup localhost: no such host".to_owned(),
+            code: Some(Code::default()),
+        });
+        assert!(cause.title(Lang::En).contains("real network"));
+        assert!(cause.detail(Lang::En).contains("nothing about your Raft"));
     }
 }

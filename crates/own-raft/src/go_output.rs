@@ -28,6 +28,17 @@ pub enum Crash {
     NoMemory(Option<Code>),
 }
 
+impl Crash {
+    /// Whether it is a panic about an error of Go's package `net`. No program has sockets here.
+    pub(crate) fn wants_network(&self) -> bool {
+        let Self::Panic { message, .. } = self else {
+            return false;
+        };
+        let mut calls = ["listen tcp", "listen udp", "listen unix", "dial tcp"].iter();
+        calls.any(|call| message.contains(call))
+    }
+}
+
 /// A place at which goroutines wait.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Waiting {
