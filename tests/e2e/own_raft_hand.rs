@@ -6,7 +6,7 @@ use std::process::Stdio;
 
 use anyhow::{Context, Result, bail, ensure};
 use protocol::{FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, ToConductor};
-use tests::harness::{PATIENCE, beside, by};
+use tests::harness::{Dot, PATIENCE, Page, beside, by, until};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     process::{Child, ChildStdin, ChildStdout, Command},
@@ -23,6 +23,7 @@ use types::{
 
 use crate::{
     own_raft::{build, choose_file, says},
+    rows::press,
     screens::check,
 };
 
@@ -228,6 +229,31 @@ async fn servers_are_driven_by_hand_and_the_same_actions_give_the_same_run() -> 
     .await
 }
 
+/// A message stays on its way while time passes, until the user releases it.
+async fn hold_and_release(page: &Page) -> Result<()> {
+    let (held, play) = (by("message").with("held", "hand"), by("transport-play"));
+    page.click(&play).await?;
+    until("a message is on its way", PATIENCE, || async {
+        page.click(&by("past-forward")).await?;
+        page.data_is(&by("past"), "moving", "false").await?;
+        Ok((!page.dots().await?.is_empty()).then_some(()))
+    })
+    .await?;
+    press(page, "n").await?;
+    page.click(&by("menu-hold")).await?;
+    page.find(&held).await?;
+    for running in ["true", "false"] {
+        page.click(&play).await?;
+        page.data_is(&play, "running", running).await?;
+    }
+    page.press_on(&held.clone().inside("pill")).await?;
+    page.click(&by("menu-release")).await?;
+    until("no message is held", PATIENCE, || async {
+        Ok(page.data::<Dot>(&held).await?.is_empty().then_some(()))
+    })
+    .await
+}
+
 #[tokio::test]
 async fn servers_without_a_test_are_on_the_stage_and_can_be_crashed() -> Result<()> {
     beside(|bench| async move {
@@ -246,6 +272,7 @@ async fn servers_without_a_test_are_on_the_stage_and_can_be_crashed() -> Result<
         page.find(&by("store").with("store", "1").with("life", "crashed"))
             .await?;
         check(&page, bench.kind, "live servers").await?;
+        hold_and_release(&page).await?;
         page.click(&by("own-back")).await?;
         page.find(&by("own-title")).await?;
         Ok(())
