@@ -233,9 +233,10 @@ async fn servers_are_driven_by_hand_and_the_same_actions_give_the_same_run() -> 
 async fn hold_and_release(page: &Page) -> Result<()> {
     let (held, play) = (by("message").with("held", "hand"), by("transport-play"));
     page.click(&play).await?;
+    page.data_is(&play, "running", "false").await?;
+    // Heartbeats leave together, so one step too many does no harm.
     until("a message is on its way", PATIENCE, || async {
         page.click(&by("past-forward")).await?;
-        page.data_is(&by("past"), "moving", "false").await?;
         Ok((!page.dots().await?.is_empty()).then_some(()))
     })
     .await?;

@@ -227,7 +227,14 @@ impl TraceRun {
                     world.progress(group, &self.ways[way], &step);
                 }
             }
-            Some(Timed { group, line, .. }) => world.take(group, &line, self.reader.ballot),
+            Some(Timed { group, line, .. }) => {
+                if let (0, Line::Kill { server, .. }) = (group, &line) {
+                    // The trace tells nothing more of the calls of a crashed server.
+                    let is_of_other = |way: &usize| self.ways[*way].caller() != *server;
+                    world.flying.retain(is_of_other);
+                }
+                world.take(group, &line, self.reader.ballot);
+            }
             None => {}
         }
         if let Ok(arrived) = self.ends.binary_search_by_key(&place, |(place, _)| *place) {
@@ -264,6 +271,11 @@ impl MessageWay {
     pub(crate) fn held_since(&self, at: Place) -> Option<u64> {
         let (since, from, to) = self.held?;
         (from < at && at <= to).then_some(since)
+    }
+
+    /// The server that waits for the answer.
+    const fn caller(&self) -> u32 {
+        if self.is_answer { self.to } else { self.from }
     }
 
     /// Whether it never left, because its link was cut.

@@ -65,6 +65,33 @@ fn the_stage_shows_roles_votes_logs_and_links_as_the_trace_tells_them() {
 }
 
 #[test]
+fn the_calls_of_a_crashed_server_do_not_stay_on_the_stage() {
+    let lines = br#"{"us":1,"start":0,"life":1,"of":3}
+{"us":10,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":1}}
+{"us":10,"rpc":2,"from":0,"to":2,"call":"AppendEntries","args":{"Term":1}}
+{"us":10,"rpc":3,"from":1,"to":2,"call":"RequestVote","args":{"Term":2}}
+{"us":20,"rpc":2,"is":"there"}
+{"us":20,"rpc":2,"is":"answered"}
+{"us":30,"kill":0,"life":1}
+"#;
+    let mut player = Player::default();
+    let run = OtherRun::Trace {
+        lines: lines.to_vec(),
+        at: VirtualTime::new(25),
+        server: None,
+        entry: 0,
+        schedule: None,
+    };
+    ask(&mut player, ToConductor::Watch { ask: 1, run });
+    let mut flying = |us| {
+        go(&mut player, Goal::Time(VirtualTime::new(us)))
+            .messages
+            .len()
+    };
+    assert_eq!((flying(25), flying(30)), (3, 1));
+}
+
+#[test]
 fn a_message_that_takes_no_time_is_shown_on_its_way_while_the_clock_stands() {
     let mut player = Player::default();
     open(&mut player, 200_000, None);
