@@ -2,7 +2,7 @@
 //! fetched when the user needs it for the first time.
 
 use js_sys::{ArrayBuffer, Uint8Array};
-use protocol::lesson::FromLesson;
+use protocol::{lesson::FromLesson, memory};
 use serde::{Serialize, de::DeserializeOwned};
 use types::codec;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
@@ -12,7 +12,7 @@ use yew::Callback;
 use crate::{
     platform::{
         browser,
-        worker::{packed, post, spawn},
+        worker::{MESSAGES_KEPT, packed, post, spawn},
     },
     update::Event,
 };
@@ -132,6 +132,7 @@ impl Helper {
         let worker = spawn(self.name)?;
         let (events, read) = (self.events.clone(), self.read);
         let on_message = Closure::<dyn Fn(MessageEvent)>::new(move |message: MessageEvent| {
+            memory::collect_garbage_after(MESSAGES_KEPT);
             let data = message.data();
             let buffer = data.dyn_ref::<ArrayBuffer>();
             let bytes = buffer.map(|buffer| Uint8Array::new(buffer).to_vec());

@@ -20,7 +20,7 @@ const EARLY: &str = "conductor";
 const SCRIPT: &str = "worker.js";
 /// After so many messages, the page lets the browser collect garbage. It draws after each message,
 /// and leaves about a quarter of a megabyte behind.
-const MESSAGES_KEPT: u32 = 30;
+pub(super) const MESSAGES_KEPT: u32 = 30;
 /// The event that makes the page send [`ToConductor::Seen`].
 const SEEN: &str = "visibilitychange";
 
