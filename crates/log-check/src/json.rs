@@ -84,14 +84,14 @@ fn value_end(text: &[u8], from: usize) -> Option<usize> {
 }
 
 /// For each byte, whether it is in a set.
-type Bytes = [bool; 256];
+type ByteSet = [bool; 256];
 
 /// Numbers, `true`, `false` and `null` consist of these.
-static PLAIN: Bytes = alphanumeric_or(b"-+.");
+static PLAIN: ByteSet = alphanumeric_or(b"-+.");
 /// These stand between the strings and brackets of a list or an object.
-static INSIDE: Bytes = alphanumeric_or(b"-+.,: ");
+static INSIDE: ByteSet = alphanumeric_or(b"-+.,: ");
 
-const fn alphanumeric_or(mut others: &[u8]) -> Bytes {
+const fn alphanumeric_or(mut others: &[u8]) -> ByteSet {
     let mut set = [false; 256];
     let mut byte = 0;
     while byte < set.len() {
@@ -106,7 +106,7 @@ const fn alphanumeric_or(mut others: &[u8]) -> Bytes {
 }
 
 /// How many bytes of a set the text begins with; absent if none.
-fn run(text: &[u8], set: &Bytes) -> Option<usize> {
+fn run(text: &[u8], set: &ByteSet) -> Option<usize> {
     let other = text.iter().position(|byte| !set[usize::from(*byte)]);
     Some(other.unwrap_or(text.len())).filter(|length| *length > 0)
 }
