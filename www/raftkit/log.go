@@ -2,6 +2,7 @@ package raftkit
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"unsafe"
 )
@@ -18,11 +19,9 @@ type logLayout struct {
 	baseStart int // before any snapshot
 	// baseAhead is 1 if the base is the index after the snapshot, and 0 if it is that of the snapshot.
 	baseAhead int
-	// numbers are all fields that could be the base, with their first values. They are needed if no
-	// name tells which one it is.
-	numbers      []*field
-	numbersStart []int
-	isLearned    bool // a snapshot has shown what it does to the log
+	// candidates are all numbers that could be the base. They are needed if no name tells it.
+	candidates []baseCandidate
+	isLearned  bool // a snapshot has shown what it does to the log
 	// keepsPlaces is true if a snapshot removes no places from the slice. It may empty them.
 	keepsPlaces bool
 	// end is a number beside the log that may be its last index, or nil. Some keep old entries
@@ -37,6 +36,12 @@ type logLayout struct {
 	shift [2]int
 	// errors is how often they were wrong.
 	errors int
+}
+
+// A baseCandidate is a number of the server with its first value.
+type baseCandidate struct {
+	*field
+	start int
 }
 
 // errorsMax is how often the indexes are corrected. After that, the log is not shown.
@@ -69,8 +74,8 @@ func findLog(all []*field) *logLayout {
 	}
 	log.base = baseName.number(all)
 	for _, f := range all {
-		if isInteger(f.kind) && !baseName.isNot.MatchString(f.name) {
-			log.numbers = append(log.numbers, f)
+		if isInteger(f.kind) && !entryTermName.is.MatchString(f.name) {
+			log.candidates = append(log.candidates, baseCandidate{field: f})
 		}
 	}
 	folder := strings.TrimSuffix(log.field.path, log.field.name)
@@ -94,14 +99,26 @@ func (l *logLayout) begin(server unsafe.Pointer) {
 			l.baseAhead = 1 // the first place was entry 0, and is gone after a snapshot
 		}
 	}
-	for _, f := range l.numbers {
-		l.numbersStart = append(l.numbersStart, f.int(server))
+	for i := range l.candidates {
+		l.candidates[i].start = l.candidates[i].int(server)
 	}
+}
+
+// dropMovedCandidates looks at a server without a snapshot. Its base has not moved yet. A counter
+// that has, such as that of requests, could equal the index of the first snapshot by chance.
+func (l *logLayout) dropMovedCandidates(server unsafe.Pointer) {
+	l.candidates = slices.DeleteFunc(l.candidates, func(c baseCandidate) bool {
+		return c.int(server) != c.start
+	})
 }
 
 // learnSnapshot looks at the first log that begins after a snapshot of this index.
 func (l *logLayout) learnSnapshot(server unsafe.Pointer, index int, before *logView) bool {
-	if l.isLearned || l.isMap || index == 0 {
+	if l.isLearned || l.isMap {
+		return false
+	}
+	if index == 0 {
+		l.dropMovedCandidates(server)
 		return false
 	}
 	_, length := l.slice(server)
@@ -146,8 +163,8 @@ func (l *logLayout) findBase(server unsafe.Pointer, index int, isCut bool) bool 
 		return false // without a good name, it may be any number
 	}
 	for ahead := range 2 {
-		for i, f := range l.numbers {
-			if isBase(f, l.numbersStart[i], ahead) {
+		for _, c := range l.candidates {
+			if isBase(c.field, c.start, ahead) {
 				return true
 			}
 		}
@@ -246,6 +263,21 @@ func (s *Server) isIndexOfService(place, index int) bool {
 		hidden += toNumber(typeAt(i) != typeAt(place))
 	}
 	return s.log.start+place-hidden == index
+}
+
+// learnPlacesCount looks at a log whose empty entries repeat the index of the entry before them. If
+// the commit index is beyond the last index, it counts the places, and so do the messages.
+func (s *Server) learnPlacesCount() {
+	l := s.layout.log
+	places := s.log.length - toNumber(l.hasDummy)
+	if l.entry.index == nil || places <= s.log.last || l.snapshots(s.raft) == 1 {
+		return
+	}
+	if commit := s.readCommit(); commit > s.log.last && commit <= places {
+		l.entry.index, l.fromZero, l.hidesEntries, l.shift = nil, 0, true, [2]int{}
+		newLine().number("shift", places-s.log.last).number("snapshots", 0).write()
+		s.log.read(l, s.raft)
+	}
 }
 
 // ownIndex gives the index that an entry has itself, or 0.

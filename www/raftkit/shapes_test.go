@@ -219,3 +219,34 @@ func TestATransportMayHoldTheEnds(t *testing.T) {
 		}
 	}
 }
+
+// The counter of requests happens to be 5 at the snapshot of entry 5.
+func TestTheBaseDoesNotMoveBeforeTheFirstSnapshot(t *testing.T) {
+	raft := &struct {
+		log                         []testEntry
+		requestID, lastAppliedIndex int
+		commitIndex                 int
+	}{log: make([]testEntry, 1)}
+	s := started(0, raft)
+	raft.log, raft.requestID, raft.commitIndex = make([]testEntry, 8), 5, 7
+	s.delivered = 6
+	s.report()
+	raft.log, raft.lastAppliedIndex, s.snapshot = raft.log[5:], 5, 5
+	s.report()
+	raft.requestID = 6
+	expectState(t, s, `"commit":7,"applied":6,"last":7,"log":[[6,0]]`)
+}
+
+// Empty entries repeat the index of the entry before them, and the commit index counts them, too.
+func TestTheCommitIndexTellsWhetherEmptyEntriesCount(t *testing.T) {
+	type entry struct{ Index, Term int }
+	raft := &struct {
+		log         []entry
+		commitIndex int
+	}{}
+	s := started(0, raft)
+	raft.log, raft.commitIndex = []entry{{1, 1}, {1, 2}, {2, 2}}, 2
+	expectState(t, s, `"last":2`)
+	raft.commitIndex = 3
+	expectState(t, s, `"commit":3,"applied":0,"last":3,"log":[[1,1],[2,2]]`)
+}

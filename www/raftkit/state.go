@@ -48,6 +48,7 @@ func (s *Server) report() {
 	if l.log.isKnown() {
 		s.learnSnapshot()
 		s.log.read(l.log, s.raft)
+		s.learnPlacesCount()
 	}
 	if s.hasTaught {
 		s.learnFalls()
@@ -125,8 +126,13 @@ func (s *Server) readApplied() int {
 
 // learnSnapshot looks at the first snapshot that any server makes.
 func (s *Server) learnSnapshot() {
-	if s.layout.log.learnSnapshot(s.raft, s.snapshot, &s.log) {
-		s.hasTaught = true
+	l := s.layout
+	if !l.log.learnSnapshot(s.raft, s.snapshot, &s.log) {
+		return
+	}
+	s.hasTaught = true
+	if l.applied == l.log.base {
+		l.applied = nil // lastAppliedIndex can be the last one in the snapshot
 	}
 }
 

@@ -19,9 +19,10 @@ func hookNetwork(f *sourceFile) {
 		return true
 	})
 	for _, function := range f.functions() {
-		switch receiver(function) + "." + function.Name.Name {
-		case "ClientEnd.Call":
+		if receiver(function) == "ClientEnd" {
 			f.wrapCall(function)
+		}
+		switch receiver(function) + "." + function.Name.Name {
 		case "Server.dispatch":
 			f.wrapDispatch(function)
 		case "Network.MakeEnd":
@@ -43,30 +44,46 @@ func hookNetwork(f *sourceFile) {
 	}
 }
 
+// wrapCall hooks a method that makes a request: Call, or a student's copy of it with more
+// parameters. The last three are the name of the handler, the arguments and the reply.
 func (f *sourceFile) wrapCall(function *ast.FuncDecl) {
-	s := f.signature(function)
-	f.replace(function.Name, "raftkitCall")
+	s, request := f.signature(function), f.newRequest(function)
+	handler := len(s.types) - 3
+	if request == nil || handler < 0 || s.types[handler] != "string" {
+		return
+	}
+	name := function.Name.Name
+	f.replace(function.Name, "raftkit"+name)
 	f.insert(function.Type.Params.Opening+1, "raftkitID int, ")
+	f.insert(request.End(), fmt.Sprintf("; %s.raftkitID = raftkitID", f.source(request.Lhs[0])))
+	f.after(function, fmt.Sprintf(`func (raftkitSelf %[1]s) %[2]s(%[3]s) %[4]s {
+	raftkit.RequestLeaves(raftkitSelf, %[7]s)
+	call := raftkit.CallBegins(raftkitSelf, %[6]s, %[7]s)
+	ok := raftkitSelf.raftkit%[2]s(call, %[5]s)
+	raftkit.CallEnds(call, ok, %[8]s)
+	return ok
+}`, f.source(function.Recv.List[0].Type), name, s.parameters, s.results, s.arguments,
+		parameter(handler), parameter(handler+1), parameter(handler+2)))
+}
+
+// newRequest finds the statement `req := reqMsg{}`, or gives nil.
+func (f *sourceFile) newRequest(function *ast.FuncDecl) *ast.AssignStmt {
 	for _, statement := range function.Body.List {
 		set, ok := statement.(*ast.AssignStmt)
 		if ok && set.Tok == token.DEFINE && strings.Contains(f.source(set.Rhs[0]), "reqMsg") {
-			f.insert(set.End(), fmt.Sprintf("; %s.raftkitID = raftkitID", f.source(set.Lhs[0])))
-			break
+			return set
 		}
 	}
-	f.after(function, fmt.Sprintf(`func (raftkitSelf %s) Call(%s) %s {
-	raftkit.RequestLeaves(raftkitSelf, p1)
-	call := raftkit.CallBegins(raftkitSelf, p0, p1)
-	ok := raftkitSelf.raftkitCall(call, %s)
-	raftkit.CallEnds(call, ok, p2)
-	return ok
-}`, f.source(function.Recv.List[0].Type), s.parameters, s.results, s.arguments))
+	return nil
 }
 
 func (f *sourceFile) wrapDispatch(function *ast.FuncDecl) {
-	s := f.signature(function)
-	// Since 2026 the request is the second parameter.
-	request := parameter(len(s.types) - 1)
+	s, request := f.signature(function), ""
+	for i, goType := range s.types {
+		if strings.HasSuffix(goType, "reqMsg") {
+			request = parameter(i)
+		}
+	}
 	f.replace(function.Name, "raftkitDispatch")
 	f.after(function, fmt.Sprintf(`func (raftkitSelf %s) dispatch(%s) (raftkitLost %s) {
 	if raftkit.RequestArrives(%s.raftkitID) {

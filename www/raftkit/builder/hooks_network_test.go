@@ -1,0 +1,39 @@
+package main
+
+import (
+	"go/token"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestAStudentMayAddParametersToTheNetwork(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "labrpc.go")
+	code := `package labrpc
+func (e *ClientEnd) CallAs(me int, handler string, args, reply interface{}) bool {
+	req := reqMsg{}
+	return e.send(req)
+}
+func (e *ClientEnd) Forward(handler string, args []byte) ([]byte, bool) {
+	req := reqMsg{}
+	return nil, e.send(req)
+}
+func (rs *Server) dispatch(req reqMsg, to string) replyMsg { return replyMsg{} }
+`
+	if err := os.WriteFile(path, []byte(code), 0666); err != nil {
+		t.Fatal(err)
+	}
+	file, err := parseFile(token.NewFileSet(), path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	hookNetwork(file)
+	got := file.edited()
+	for _, want := range []string{"CallBegins(raftkitSelf, p1, p2)", "CallEnds(call, ok, p3)",
+		"RequestArrives(p0.raftkitID)", ") Forward("} {
+		if !strings.Contains(got, want) {
+			t.Errorf("no %s in %s", want, got)
+		}
+	}
+}
