@@ -47,6 +47,7 @@ func layoutOf(goType reflect.Type) *layout {
 		term:    termName.state(all, "currentTerm"),
 		commit:  commitName.state(all, "commitIndex"),
 		applied: appliedName.state(all, "lastApplied"),
+		role:    findRole(all),
 		leaders: map[int]bool{},
 		log:     findLog(all),
 		match:   matchField(every),
@@ -54,16 +55,24 @@ func layoutOf(goType reflect.Type) *layout {
 	if l.log == nil {
 		l.log = findLog(every)
 	}
-	for _, f := range all {
-		isRole := isInteger(f.kind) || f.kind == reflect.String || f.kind == reflect.Bool
-		if l.role == nil && isRole && roleName.matches(f.name) {
-			l.role = f
-		}
-	}
 	l.findVote(all, every)
 	layouts[goType] = l
 	l.markAssignments()
 	return l
+}
+
+// findRole finds a number, a text or a flag. Without one, each role may be a type in an interface.
+func findRole(all []*field) (role *field) {
+	for _, f := range all {
+		switch {
+		case !roleName.matches(f.name):
+		case isInteger(f.kind) || f.kind == reflect.String || f.kind == reflect.Bool:
+			return f
+		case role == nil && f.kind == reflect.Interface:
+			role = f
+		}
+	}
+	return role
 }
 
 // begin looks at the first server of all. Its log is empty.
@@ -162,16 +171,28 @@ func toInt(v reflect.Value) int {
 	return int(v.Int())
 }
 
-// roleIn gives a number for the role, which may be a text.
+// roleIn gives a number for the role, which may be a text or a type.
 func (l *layout) roleIn(server unsafe.Pointer) int {
-	if l.role.kind != reflect.String {
+	if l.role.kind != reflect.String && l.role.kind != reflect.Interface {
 		return l.role.int(server)
 	}
-	role, hash := l.role.value(server), 0
-	if !role.IsValid() {
-		return hash
+	role := l.role.value(server)
+	if role.Kind() == reflect.Interface {
+		role = role.Elem()
 	}
-	for _, c := range []byte(role.String()) {
+	switch {
+	case !role.IsValid():
+		return -1
+	case role.Kind() == reflect.String:
+		return hashOf(role.String())
+	case isInteger(role.Kind()):
+		return toInt(role)
+	}
+	return hashOf(role.Type().String())
+}
+
+func hashOf(text string) (hash int) {
+	for _, c := range []byte(text) {
 		hash = hash*31 + int(c)
 	}
 	return hash

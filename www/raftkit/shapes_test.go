@@ -250,3 +250,16 @@ func TestTheCommitIndexTellsWhetherEmptyEntriesCount(t *testing.T) {
 	raft.commitIndex = 3
 	expectState(t, s, `"commit":3,"applied":0,"last":3,"log":[[1,1],[2,2]]`)
 }
+
+func TestARoleMayBeAType(t *testing.T) {
+	type follower struct{ ticks int }
+	type leader struct{ ticks int }
+	raft := &struct{ role any }{&follower{}}
+	s := started(0, raft)
+	raft.role = &leader{}
+	s.learnRole(true)
+	raft.role = &leader{ticks: 1}
+	expectState(t, s, `"leads":true`)
+	raft.role = &follower{}
+	expectState(t, s, `"leads":false`)
+}
