@@ -71,6 +71,12 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	if lives++; lives == 1 {
 		unused = make([]byte, unusedSize)
 	}
+	// Kill has no hook if it is the method of an embedded struct.
+	for _, earlier := range running {
+		if earlier.id == me {
+			earlier.kill()
+		}
+	}
 	s := &Server{id: me, life: lives, applyCh: addressOf(applyCh), disk: addressOf(persister),
 		persister: persister}
 	appliers[s.applyCh], savers[s.disk] = s, s

@@ -263,3 +263,13 @@ func TestARoleMayBeAType(t *testing.T) {
 	raft.role = &follower{}
 	expectState(t, s, `"leads":false`)
 }
+
+func TestAStartEndsTheEarlierLife(t *testing.T) {
+	earlier, other := started(1, &plainRaft{}), started(2, &plainRaft{})
+	running = []*Server{earlier, other}
+	defer func() { running = nil }()
+	MakeCalled(nil, 1, nil, nil)
+	if !earlier.isKilled || other.isKilled {
+		t.Errorf("crashed: %t and %t", earlier.isKilled, other.isKilled)
+	}
+}
