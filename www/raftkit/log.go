@@ -127,6 +127,9 @@ func (l *logLayout) learnSnapshot(server unsafe.Pointer, index int, before *logV
 		return false
 	}
 	l.isLearned, l.keepsPlaces = true, !isCut
+	if l.end != nil && l.end.int(server) < before.last {
+		l.isNoEnd++ // it counts from the snapshot
+	}
 	if isCut && length > 0 && l.entry.index == nil && !l.keepsOldEntries() {
 		// The last entry keeps its index.
 		start, _ := l.begins(server)

@@ -273,3 +273,16 @@ func TestAStartEndsTheEarlierLife(t *testing.T) {
 		t.Errorf("crashed: %t and %t", earlier.isKilled, other.isKilled)
 	}
 }
+
+func TestTheLastIndexMayCountFromTheSnapshot(t *testing.T) {
+	raft := &struct {
+		log                         []testEntry
+		lastLogIndex, snapshotIndex int
+	}{log: make([]testEntry, 1)}
+	s := started(0, raft)
+	raft.log, raft.lastLogIndex = make([]testEntry, 8), 7
+	s.report()
+	s.checkLog(nil, 7, 0)
+	raft.log, raft.lastLogIndex, raft.snapshotIndex, s.snapshot = raft.log[5:], 2, 5, 5
+	expectState(t, s, `"last":7,"log":[[6,0]]`)
+}
