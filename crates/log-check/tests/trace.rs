@@ -168,11 +168,11 @@ fn a_late_append_that_cuts_committed_entries_is_named() {
 
 #[test]
 fn entries_of_old_terms_are_not_committed_by_counting() {
-    let mut trace = cluster(3);
+    let mut trace = cluster(5);
     trace.elect(0, &[1, 2]);
     trace.command(0);
     trace.append(0, 1);
-    trace.elect(1, &[2]);
+    trace.elect(1, &[2, 3]);
     trace.append(1, 2);
     trace.commit(1, 1);
     // Another goroutine goes on at once.

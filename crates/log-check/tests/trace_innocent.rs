@@ -228,6 +228,20 @@ fn an_old_answer_to_a_snapshot_may_count() {
 }
 
 #[test]
+fn an_old_answer_to_a_snapshot_may_come_with_one_to_an_append() {
+    let mut trace = working();
+    trace.set(0, ("raft.go:400", "Snapshot"), |server| server.snapshot = 1);
+    let ignored = trace.append_only(0, 1, 2);
+    trace.elect(0, &[1, 2]);
+    trace.answer(ignored, "\"Term\":1,\"Success\":true");
+    let life = trace.servers[0].life;
+    trace.line(&format!(
+        "\"counted\":1,\"of\":1,\"by\":0,\"life\":{life},\"term\":2,\"match\":1"
+    ));
+    trace.accuses_nobody();
+}
+
+#[test]
 fn a_voter_may_enter_a_newer_term_before_its_answer_arrives() {
     let mut trace = cluster(5);
     trace.stand(4);
@@ -417,17 +431,22 @@ fn a_message_of_a_former_leader_may_leave_late() {
 
 #[test]
 fn without_a_field_for_the_commit_index_it_may_pass_entries_of_old_terms() {
-    let mut trace = cluster(3);
+    let mut trace = cluster(5);
     trace.line(r#""kit":{"term":"term","vote":"vote","log":"log"}"#);
     trace.elect(0, &[1, 2]);
     trace.command(0);
     trace.append(0, 1);
-    trace.elect(1, &[2]);
+    trace.elect(1, &[2, 3]);
     trace.command(1);
     trace.append(1, 2);
+    trace.append(1, 0);
     // The leader commits both entries at once, and its service takes one after the other.
     trace.commit(1, 1);
     trace.wait(1).commit(1, 2);
+    trace.accuses_nobody();
+    // The kit learns where a snapshot ends.
+    trace.wait(1).commit(1, 1);
+    trace.wait(1).command(1);
     trace.accuses_nobody();
 }
 
@@ -472,5 +491,49 @@ fn a_server_may_wait_for_the_candidate_that_it_voted_for() {
         "\"timer\":2,\"life\":{life},\"at\":\"raft.go:142\",\"in\":\"RequestVote\""
     ));
     trace.answer(again, "\"Term\":1,\"VoteGranted\":false");
+    trace.accuses_nobody();
+}
+
+#[test]
+fn an_entry_of_an_old_term_may_be_committed_if_every_server_has_it() {
+    let mut trace = cluster(3);
+    trace.elect(0, &[1, 2]);
+    trace.command(0);
+    trace.append(0, 1);
+    trace.elect(1, &[2]);
+    trace.append(1, 2);
+    trace.commit(1, 1);
+    trace.command(1);
+    trace.wait(10).append(1, 2);
+    trace.accuses_nobody();
+}
+
+#[test]
+fn a_pre_vote_is_no_vote_for_oneself() {
+    let mut trace = cluster(3);
+    trace.stand(1);
+    // The handler leaves the work to a loop, so it looks as if S0 had chosen this vote by itself.
+    let request = trace.ask_only(1, 0);
+    trace.set(0, ("raft.go:293", "loop"), |server| {
+        (server.term, server.vote) = (1, 1);
+    });
+    trace.answer(request, "\"Term\":1,\"VoteGranted\":true");
+    for to in [1, 2] {
+        trace.send((0, to), "RequestVote", "\"Term\":1,\"PreVote\":true");
+    }
+    trace.accuses_nobody();
+}
+
+#[test]
+fn a_vote_stays_in_its_term_if_the_request_names_none() {
+    let mut trace = cluster(3);
+    trace.stand(1);
+    let request = trace.send((1, 0), "RequestVote", "\"Epoch\":1");
+    trace.set(0, ("raft.go:187", "RequestVote"), |server| {
+        (server.term, server.vote) = (1, 1);
+    });
+    trace.stand(0);
+    trace.ask_only(0, 2);
+    trace.answer(request, "\"VoteGranted\":true");
     trace.accuses_nobody();
 }

@@ -59,7 +59,7 @@ pub(super) struct Cluster {
     /// Whether the commit index is what it seems to be.
     has_commits: bool,
     /// Whether a field has the commit index. If not, the kit tells what the service has taken, and
-    /// that passes each entry.
+    /// that passes each entry. It is no number that the student could lower.
     has_commit_field: bool,
     /// Whether logs were seen to change outside of requests. Then their states come late.
     has_late_logs: bool,
@@ -211,10 +211,13 @@ impl Cluster {
                 term,
                 follower,
                 of,
+                index,
                 ..
             } => {
                 let (id, follower) = (self.server(server)?, self.server(follower)?);
-                if self.servers[id].hears(life) {
+                // The entries of a snapshot are committed, whoever is counted for them.
+                let snapshot = self.servers[id].now().map_or(0, Now::snapshot);
+                if self.servers[id].hears(life) && !(1..=snapshot).contains(&index) {
                     self.counts_outdated((id, follower), (term, of), text);
                 }
             }
@@ -435,13 +438,22 @@ impl Cluster {
         for finding in new {
             let steps = (finding.places.0.line, finding.places.1.line);
             let broken = match finding.broken {
+                Broken::CommitFell { .. } | Broken::OldTermCommitted { .. }
+                    if !self.has_commit_field =>
+                {
+                    continue;
+                }
                 Broken::CommitFell { from, to }
                     if self.is_snapshot(finding.servers.1, steps.1, to) =>
                 {
                     let (index, commit) = (to, from);
                     Broken::OldSnapshot { index, commit }
                 }
-                Broken::OldTermCommitted { .. } if !self.has_commit_field => continue,
+                Broken::OldTermCommitted { index, of, .. }
+                    if self.is_on_all(finding.servers.1, index, of) =>
+                {
+                    continue;
+                }
                 broken => broken,
             };
             self.fault(broken, steps, finding.servers);
@@ -618,6 +630,15 @@ impl Cluster {
             state.is_some_and(|now| !now.has_entry(index, term))
         };
         late.find(lacks).copied()
+    }
+
+    /// Whether every server that server `id` knows has an entry. Then each later leader has it,
+    /// whatever its term (section 5.4.2 of the paper).
+    fn is_on_all(&self, id: usize, index: u64, term: u64) -> bool {
+        let members = self.servers.iter().enumerate();
+        let members = members.filter(|(one, _)| self.is_member(*one, id));
+        let states = members.filter_map(|(_, server)| server.state.as_ref());
+        states.filter(|now| now.has_entry(index, term)).count() >= self.size_now(id)
     }
 
     /// How many servers have an entry, if it is certain that they are no majority of those that

@@ -64,6 +64,12 @@ fn contains(name: &[u8], word: &str) -> bool {
     name.windows(word.len()).any(is_word)
 }
 
+/// Whether a number with this name is a server, as in `VotedFor`, `VotedTo` or `VoterId`.
+fn names_server(name: &[u8]) -> bool {
+    let words = ["for", "to", "id", "voter", "from"];
+    words.iter().any(|word| contains(name, word))
+}
+
 impl<'a> Fields<'a> {
     pub(crate) const fn of(text: &'a [u8]) -> Self {
         Self(text)
@@ -109,15 +115,20 @@ impl<'a> Fields<'a> {
         found
     }
 
-    /// The term of the sender. Absent unless exactly one field can be it.
+    /// The term of the sender. Absent unless exactly one field can be it. A structure within the
+    /// message counts only if the message has none itself: it may be the sender's last entry.
     #[must_use]
     pub fn term(self) -> Option<u64> {
+        self.term_within(0).or_else(|| self.term_within(DEPTH_MAX))
+    }
+
+    fn term_within(self, depth: u8) -> Option<u64> {
         const OTHERS: [&str; 10] = [
             "last", "prev", "log", "entr", "incl", "snap", "conf", "xterm", "first", "match",
         ];
         let mut found = None;
         let mut count = 0;
-        self.for_each(&mut |name, value| {
+        self.walk(depth, &mut |name, value| {
             let is_term = contains(name, "term") && !OTHERS.iter().any(|word| contains(name, word));
             if let Value::Number(term) = value
                 && is_term
@@ -175,6 +186,16 @@ impl<'a> Fields<'a> {
         has_flag
     }
 
+    /// Whether a flag such as `PreVote` says that the request only asks whether a vote would be
+    /// given.
+    pub(crate) fn is_pre_vote(self) -> bool {
+        let mut is_set = false;
+        self.for_each(&mut |name, value| {
+            is_set |= value == Value::Flag(true) && contains(name, "pre");
+        });
+        is_set
+    }
+
     /// Whether an answer says yes. Absent if no flag says so for certain.
     #[must_use]
     pub fn says_yes(self, kind: Kind) -> Option<bool> {
@@ -194,7 +215,7 @@ impl<'a> Fields<'a> {
                     named.extend(is_named.then_some(flag));
                 }
                 // Some write 1 for yes.
-                Value::Number(number @ 0..=1) if is_named && !contains(name, "for") => {
+                Value::Number(number @ 0..=1) if is_named && !names_server(name) => {
                     named.push(number == 1);
                 }
                 _ => {}
@@ -228,6 +249,8 @@ mod tests {
         assert_eq!(fields(r#"{"CandidateTerm":3,"VoterTerm":4}"#).term(), None);
         let nested = fields(r#"{"Args":{"CurTerm":5,"LastLogTerm":4},"Id":-1}"#);
         assert_eq!(nested.term(), Some(5));
+        let both = fields(r#"{"Term":28,"Latest":{"Index":49,"Term":21}}"#);
+        assert_eq!(both.term(), Some(28));
     }
 
     #[test]
@@ -242,6 +265,7 @@ mod tests {
         assert_eq!(yes(append, Kind::Append), Some(false));
         assert_eq!(yes(r#"{"Term":3}"#, Kind::Append), None);
         assert_eq!(yes(r#"{"Term":1,"Success":1}"#, Kind::Append), Some(true));
+        assert_eq!(yes(r#"{"Term":9,"VotedTo":1}"#, Kind::Vote), None);
     }
 
     #[test]

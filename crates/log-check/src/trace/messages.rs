@@ -37,6 +37,8 @@ pub(super) struct Message {
     candidate: (Option<(u64, u64)>, u32),
     /// The line in which the receiver voted for the sender.
     vote: u32,
+    /// The receiver's term in that line. It may have another one when it answers.
+    vote_term: Option<u64>,
     /// The line in which the receiver restarted its election timer meanwhile.
     restart: u32,
     /// Whether the receiver had an older term when the request came.
@@ -78,7 +80,11 @@ impl Cluster {
         request: &Request<'_>,
         text: &[u8],
     ) {
-        let (kind, fields) = (Kind::of(request.call), request.fields);
+        let fields = request.fields;
+        let kind = match Kind::of(request.call) {
+            Kind::Vote if fields.is_pre_vote() => Kind::Other,
+            kind => kind,
+        };
         let (term, entries) = (fields.term(), fields.entries());
         if kind == Kind::Vote {
             self.names_last(from, fields.last());
@@ -103,6 +109,7 @@ impl Cluster {
             has_flag: fields.has_flag(),
             candidate: (server.log_end, server.term_step),
             vote: 0,
+            vote_term: None,
             restart: 0,
             is_newer: false,
             older: None,
@@ -228,7 +235,8 @@ impl Cluster {
         let Some(answer) = message.answer else {
             return;
         };
-        let (voter, term) = (message.to, message.term.unwrap_or(answer.term));
+        let term = message.term.or(message.vote_term);
+        let (voter, term) = (message.to, term.unwrap_or(answer.term));
         if answer.life == self.servers[voter].life && answer.term == term {
             self.grant(voter, term, message.from, step);
         }
@@ -463,7 +471,7 @@ impl Cluster {
             if !is_asked || message.term.is_some_and(|asked| asked != term) {
                 continue;
             }
-            (message.vote, is_open) = (step, true);
+            (message.vote, message.vote_term, is_open) = (step, Some(term), true);
             message.is_unsaved = is_unsaved;
             let ends = own.zip(message.candidate.0);
             let older = ends.filter(|(own, candidate)| candidate < own);
