@@ -537,3 +537,14 @@ fn a_vote_stays_in_its_term_if_the_request_names_none() {
     trace.answer(request, "\"VoteGranted\":true");
     trace.accuses_nobody();
 }
+
+#[test]
+fn the_tester_may_remember_what_an_earlier_life_has_applied() {
+    let mut trace = working();
+    trace.apply(1, 1, 101);
+    trace.apply(1, 2, 102);
+    trace.restart(1, |_| {});
+    trace.apply(1, 1, 101);
+    trace.print("apply error: server 1 apply out of order, expected index 3, got 1");
+    trace.accuses_nobody();
+}

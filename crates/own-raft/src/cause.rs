@@ -25,6 +25,8 @@ pub enum Cause {
     Standstill(Box<Standstill>),
     /// The test failed, and nothing more is known.
     Failed,
+    /// The program printed more at once than can be kept.
+    OutputFull,
 }
 
 impl Cause {
@@ -57,6 +59,7 @@ impl Cause {
                 "有 goroutine 一直运行，从不让出",
             ),
             Self::Failed => ("The test fails", "测试失败"),
+            Self::OutputFull => ("The program prints too much", "程序输出过多"),
         };
         text(lang, en, zh).to_owned()
     }
@@ -123,6 +126,13 @@ impl Cause {
                      `time.Sleep(150)`：它的单位是纳秒。"
                 ),
             },
+            Self::OutputFull => text(
+                lang,
+                "It printed more than 64 MB at once. This says nothing about your Raft. Turn off \
+                 the debug output, and build again.",
+                "它一次输出了超过 64 MB。这与你的 Raft 是否正确无关。请关闭调试输出，然后重新构建。",
+            )
+            .to_owned(),
             Self::Failed => String::new(),
         }
     }
@@ -171,6 +181,7 @@ impl Cause {
             Self::Hangs => 5,
             Self::Standstill(_) => 6,
             Self::Failed => 7,
+            Self::OutputFull => 8,
         }
     }
 
@@ -247,6 +258,7 @@ mod tests {
             Cause::Flood("Raft.AppendEntries".to_owned()),
             Cause::StackFull(Some(code.clone())),
             Cause::Hangs,
+            Cause::OutputFull,
             Cause::Failed,
         ]
     }

@@ -108,6 +108,7 @@ impl<'a> Observer<'a> {
         }
         let by_end = match end {
             End::MemoryFull => Some(Cause::MemoryFull),
+            End::OutputFull => Some(Cause::OutputFull),
             End::Trap(text) if is_stack_full(text) => {
                 Some(Cause::StackFull(self.program.function_in(text)))
             }
@@ -251,6 +252,7 @@ mod tests {
     fn ends_of_programs_have_causes_of_their_own() {
         let cause = |end| run(2, "", &end).cause;
         assert_eq!(cause(End::MemoryFull), Some(Cause::MemoryFull));
+        assert_eq!(cause(End::OutputFull), Some(Cause::OutputFull));
         let trap = End::Trap("unreachable".to_owned());
         let panic = "panic: oh [recovered, repanicked]\n\ngoroutine 1 [running]:\n";
         let Some(Cause::Crash(Crash::Panic { message, .. })) = run(1, panic, &trap).cause else {

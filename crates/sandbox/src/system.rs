@@ -48,8 +48,10 @@ pub enum End {
     Exit(u32),
     /// Its virtual time was over.
     TimeOver,
-    /// It took too much memory, or printed too much at once.
+    /// It took too much memory.
     MemoryFull,
+    /// It printed too much at once.
+    OutputFull,
     /// It broke a rule of WebAssembly, for example with a recursion without an end. This is the
     /// engine's message, and in the next lines the functions that were called.
     Trap(String),
@@ -135,8 +137,10 @@ impl System {
 
     /// Ends the run if it went too far.
     pub fn check_limits(&mut self, memory: &impl Memory) {
-        if memory.size() > self.memory_max || self.output.len() > OUTPUT_MAX {
+        if memory.size() > self.memory_max {
             self.finish(End::MemoryFull);
+        } else if self.output.len() > OUTPUT_MAX {
+            self.finish(End::OutputFull);
         } else if self.clock.now_ns() > self.time_max_ns {
             self.finish(End::TimeOver);
         }
@@ -357,6 +361,10 @@ mod tests {
         memory.resize(2_000, 0);
         other.check_limits(&memory);
         assert_eq!(other.end(), Some(&End::MemoryFull));
+        let (mut printer, memory) = self::system();
+        printer.output.resize(OUTPUT_MAX + 1, b'\n');
+        printer.check_limits(&memory);
+        assert_eq!(printer.end(), Some(&End::OutputFull));
     }
 
     #[test]

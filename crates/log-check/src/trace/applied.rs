@@ -4,6 +4,7 @@ use crate::finding::Broken;
 
 use super::cluster::Cluster;
 use super::line::Applied;
+use super::server::Now;
 
 /// So many indexes are remembered.
 const COMMANDS_MAX: usize = 200_000;
@@ -82,7 +83,7 @@ impl Cluster {
     /// entries between them, which its service did not get.
     fn left_out(&self, id: usize, next: u64, index: u64) -> Broken {
         let state = self.servers[id].now();
-        let snapshot = state.map_or(0, super::server::Now::snapshot);
+        let snapshot = state.map_or(0, Now::snapshot);
         match snapshot >= next && snapshot < index {
             true => Broken::AppliedBeforeSnapshot { index, snapshot },
             false => Broken::AppliedGap {
@@ -115,6 +116,13 @@ impl Cluster {
         let Some(service) = service.filter(|service| service.last == Some(index)) else {
             return;
         };
+        // The tester's reader of an earlier life can write down its last index after the restart.
+        // What this life has applied twice is known without the tester.
+        let state = self.servers[id].now();
+        let snapshot = state.map_or(0, Now::snapshot).max(service.snapshot);
+        if index < next && next > snapshot.saturating_add(1) {
+            return;
+        }
         let broken = match index > next {
             true => Broken::AppliedGap {
                 index: next,
