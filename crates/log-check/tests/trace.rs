@@ -690,3 +690,17 @@ fn a_vote_that_is_cleared_and_given_under_one_lock_names_what_cleared_it() {
     assert_eq!(title, "S2 votes twice in term 1: for S0, then for S1");
     assert_eq!(line, "raft.go:180 RequestVote");
 }
+
+#[test]
+fn a_snapshot_that_is_overtaken_after_a_restart_is_named_as_such() {
+    let mut trace = cluster(3);
+    trace.elect(0, &[1, 2]);
+    for _ in 0..3 {
+        trace.replicate(0, &[1, 2]);
+    }
+    trace.restart(1, |server| server.snapshot = 2);
+    trace.apply(1, 3, 102);
+    trace.print("server 1 apply out of order, expected index 1, got 3");
+    let title = "S1 applies entry 3 before the snapshot that ends at 2";
+    assert_eq!(trace.story().0, title);
+}

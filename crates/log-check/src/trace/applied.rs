@@ -124,10 +124,7 @@ impl Cluster {
             return;
         }
         let broken = match index > next {
-            true => Broken::AppliedGap {
-                index: next,
-                next: index,
-            },
+            true => self.left_out(id, next, index),
             false => Broken::AppliedAgain {
                 index,
                 last: next.saturating_sub(1),

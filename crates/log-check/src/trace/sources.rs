@@ -41,6 +41,7 @@ pub(super) fn maker_of(call: &str, files: &[(String, String)]) -> Option<Code> {
     let makes = [format!("{request}{{"), format!("new({request})")];
     let mut made = own.flat_map(|(file, text)| {
         let lines = (1_u32..).zip(text.lines());
+        let lines = lines.map(|(line, text)| (line, without_comment(text)));
         let lines = lines.filter(|(_, line)| makes.iter().any(|words| has_word(line, words)));
         lines.map(move |(line, _)| Code {
             file: file.clone(),
@@ -183,6 +184,9 @@ mod tests {
             None
         );
         assert_eq!(maker_of("AppendEntries", &files(&[maker])), None);
+        let earlier = "// args := &AppendArgs{}\n";
+        let made = maker_of("AppendEntries", &files(&[handler, earlier, maker]));
+        assert_eq!(made.map(|code| code.line), Some(5));
         let mut with_test = files(&[handler, maker]);
         with_test.push(("raft_test.go".to_owned(), other.to_owned()));
         assert!(maker_of("AppendEntries", &with_test).is_some());
