@@ -537,6 +537,8 @@ async fn what_a_paused_a_hidden_and_a_large_cluster_cost_is_measured() -> Result
 
 /// Memory is sampled for so many seconds, because garbage comes and goes.
 const MEMORY_SAMPLES: u64 = 20;
+/// Garbage is collected so often in a row: some objects go only after those that name them.
+const COLLECTIONS: usize = 3;
 
 async fn mean_memory(session: &Session) -> f64 {
     let mut sum = 0.0;
@@ -545,6 +547,17 @@ async fn mean_memory(session: &Session) -> f64 {
         sum += session.page_memory().unwrap_or_default();
     }
     sum / MEMORY_SAMPLES as f64
+}
+
+/// The memory that the page cannot give back, in MB. Unlike garbage, a leak would show here.
+async fn kept_memory(session: &Session) -> Result<f64> {
+    let mut least = f64::MAX;
+    for _ in 0..COLLECTIONS {
+        session.collect_garbage().await?;
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        least = least.min(session.page_memory().unwrap_or_default());
+    }
+    Ok(least)
 }
 
 #[tokio::test]
@@ -564,6 +577,7 @@ async fn ten_minutes_of_a_workload_are_measured() -> Result<()> {
         let until = |seconds| Duration::from_secs(seconds).saturating_sub(began.elapsed());
         tokio::time::sleep(until(110)).await;
         let early = mean_memory(session).await;
+        let early_kept = kept_memory(session).await?;
         page.task::<Value>(COUNT_FRAMES, &[]).await?;
         let frames = Work::of(&page, session).await?.frames;
         tokio::time::sleep(until(600 - MEMORY_SAMPLES)).await;
@@ -571,10 +585,13 @@ async fn ten_minutes_of_a_workload_are_measured() -> Result<()> {
         let frame = page.frame().await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
         let done = frame.load.done as f64;
+        let late_kept = kept_memory(session).await?;
         let figures = [
             Measured::new("workload, writes in ten minutes", done, "more is better"),
             Measured::new("workload, memory after two minutes", early, "MB"),
             Measured::new("workload, memory after ten minutes", late, "MB"),
+            Measured::new("workload, kept after two minutes", early_kept, "MB"),
+            Measured::new("workload, kept after ten minutes", late_kept, "MB"),
             Measured::new("workload, frames", frames, "per second, more is better"),
         ];
         write(&bench, "-workload", &figures)

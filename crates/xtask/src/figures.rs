@@ -44,7 +44,7 @@ const fn limited(name: &'static str, goal: f64, limit: f64) -> Goal {
 }
 
 /// The goals, in the order in which they are printed.
-const GOALS: [Goal; 36] = [
+const GOALS: [Goal; 38] = [
     limited(ALL, 800.0, 790.0),
     limited(UNTIL_STAGE, 400.0, 412.0),
     goal(REQUESTS, 40.0),
@@ -69,6 +69,8 @@ const GOALS: [Goal; 36] = [
     goal("workload, writes in ten minutes", 29_000.0),
     goal("workload, memory after two minutes", 120.0),
     goal("workload, memory after ten minutes", 120.0),
+    goal("workload, kept after two minutes", 120.0),
+    goal("workload, kept after ten minutes", 120.0),
     goal("workload, frames", 30.0),
     goal("first look back", 400.0),
     goal("a moment of the last ten seconds", 100.0),

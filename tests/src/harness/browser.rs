@@ -327,6 +327,20 @@ impl Session {
         page_memory_below(self.pid)
     }
 
+    /// Makes Chromium free the garbage of the page and its workers, as if memory were short.
+    ///
+    /// # Errors
+    ///
+    /// If this is another browser, or it does not answer.
+    pub async fn collect_garbage(&self) -> Result<()> {
+        let (cdp, level) = (self.driver.cdp(), json!({ "level": "critical" }));
+        cdp.send_raw("Memory.simulatePressureNotification", level)
+            .await?;
+        cdp.send_raw("HeapProfiler.collectGarbage", json!({}))
+            .await?;
+        Ok(())
+    }
+
     /// Chromium's counters for the shown page since it was opened: layouts, seconds in tasks, ...
     ///
     /// # Errors
