@@ -147,7 +147,8 @@ func TestAWrongFolderIsNamed(t *testing.T) {
 		{one, "run `go run raftkit.go " + filepath.Join(resolved(t, one), "src", "mutex") + "`"},
 		{two, "name the folder with your raft.go, for example `go run raftkit.go "},
 		{filepath.Join(one, "src", "labrpc"), filepath.Join("src", "mutex") + " has one"},
-		{filepath.Join(one, "nowhere"), "there is no folder"},
+		{filepath.Join(one, "src", "raft"), filepath.Join("src", "mutex") + " has a Raft: run"},
+		{filepath.Join(one, "no", "where"), "there is no folder"},
 	} {
 		_, err := findTests(test.named)
 		if err == nil || !strings.Contains(err.Error(), test.want) {

@@ -24,8 +24,14 @@ func findTests(named string) (string, error) {
 		return "", err
 	}
 	// The go command names files by their real path.
+	above := filepath.Dir(folder)
 	folder, err = filepath.EvalSymlinks(folder)
 	if err != nil {
+		// Since 2025, the folder is raft1.
+		if found := raftsBelow(above, 2); len(found) == 1 {
+			return "", fmt.Errorf("there is no folder %s, but %s has a Raft: run `%s %s`",
+				named, shown(found[0]), example, shown(found[0]))
+		}
 		return "", fmt.Errorf("there is no folder %s: name the one with your raft.go, "+
 			"for example `%s %s`", named, example, filepath.FromSlash("./src/raft"))
 	}
