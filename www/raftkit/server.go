@@ -70,6 +70,7 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	defer kitLock.Unlock()
 	if lives++; lives == 1 {
 		unused = make([]byte, unusedSize)
+		watchHolders()
 	}
 	// Kill has no hook if it is the method of an embedded struct.
 	for _, earlier := range running {
@@ -190,6 +191,7 @@ func (s *Server) hookMutexes(value reflect.Value, depth int, seen map[unsafe.Poi
 type MutexHook struct {
 	server      *Server
 	IsHeld      bool
+	holder      holder
 	assignments int // how many of the server's happened under it
 }
 

@@ -4,7 +4,7 @@ use log_check::trace::{BrokenRule, Code, Moment, Standstill};
 use serde::{Deserialize, Serialize};
 use symptoms::Lang;
 
-use crate::go_output::{Crash, Waiting};
+use crate::go_output::{Crash, KEEPS_LOCK, Waiting};
 
 /// What is wrong with a run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -209,6 +209,7 @@ impl Waiting {
     pub fn title(&self, lang: Lang) -> String {
         let (en, zh) = match self.state.as_str() {
             _ if self.wants_lock() => ("waits for a lock", "在等锁"),
+            KEEPS_LOCK => ("takes a lock, and never unlocks it", "加锁后一直没有解锁"),
             "chan send" => (
                 "sends to a channel, and nobody receives",
                 "向 channel 发送，但无人接收",

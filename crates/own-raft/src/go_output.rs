@@ -4,11 +4,14 @@ use log_check::trace::Code;
 use serde::{Deserialize, Serialize};
 
 use crate::Program;
+use crate::holders::Holders;
 
 /// The longest message that is kept, in characters.
 const MESSAGE_MAX: usize = 300;
 /// So many goroutines that wait are kept.
 const WAITING_MAX: usize = 8;
+/// The state of a [`Waiting`] that stands for the line which took a lock. Go has no such state.
+pub(crate) const KEEPS_LOCK: &str = "keeps a lock";
 
 /// How a program of Go fell.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,6 +62,10 @@ impl Waiting {
         is_lock(&self.state)
     }
 
+    fn is_same(&self, other: &Self) -> bool {
+        (&self.code, &self.state) == (&other.code, &other.state)
+    }
+
     /// The order of the list. Whoever sends while others want a lock probably holds it. Many
     /// requests wait for it, too, so a rare place says more. Without a lock, the test says most.
     fn order(&self, has_lock: bool) -> (u8, bool, u32) {
@@ -85,6 +92,8 @@ fn is_lock(state: &str) -> bool {
 /// How the line of the function that calls a test begins. Functions inside of it, as
 /// `testing.tRunner.func1.2`, take over a panic and stand above the line that caused it.
 const TEST_RUNNER: &str = "testing.tRunner(";
+/// How the last function of a goroutine's stack begins. It belongs to another goroutine.
+const CREATOR: &str = "created by ";
 /// A function of TinyKV's tester. Its clients are goroutines of their own.
 const TINYKV_TESTER: &str = "/test_raftstore.";
 /// A function of the rest of the course.
@@ -112,6 +121,9 @@ pub(crate) struct GoOutput {
     place: Option<usize>,
     /// The function in the line before.
     function: String,
+    /// The number that Go gives to this goroutine.
+    id: u64,
+    pub(crate) holders: Holders,
     /// How many goroutines the list has so far. The first one has panicked.
     goroutines: u32,
     /// Whether the test itself has panicked, outside of the student's code. Absent until a function
@@ -163,12 +175,18 @@ impl GoOutput {
             let is_usual = is_lock(state) && !time.contains("minutes");
             self.state = (!is_usual).then(|| state.to_owned());
             self.place = None;
+            let id = rest.split(' ').next().and_then(|id| id.parse().ok());
+            self.id = id.unwrap_or(0);
             self.goroutines += 1;
             return;
         }
         if !line.starts_with('\t') {
             self.read_tester(line);
             self.function = function(line).to_owned();
+            if !line.starts_with(CREATOR) {
+                let holders = self.holders.get(self.id);
+                holders.for_each(|holder| holder.is_in(&self.function));
+            }
             if line.starts_with(TEST_RUNNER) {
                 match (&mut self.crash, self.place) {
                     (Some(Crash::NoEnd(all)), Some(place)) => all[place].is_test = true,
@@ -196,18 +214,20 @@ impl GoOutput {
                 *found = Some(code);
             }
             Some(Crash::NoEnd(all)) => {
-                let same = |one: &Waiting| one.code == code && one.state == state;
-                self.place = all.iter().position(same);
+                let waiting = Waiting {
+                    state,
+                    code,
+                    count: 1,
+                    is_test: false,
+                };
+                let holders = self.holders.get(self.id);
+                holders.for_each(|holder| holder.waits_in(&waiting));
+                self.place = all.iter().position(|one| one.is_same(&waiting));
                 if let Some(place) = self.place {
                     all[place].count += 1;
                 } else if all.len() < WAITING_MAX {
                     self.place = Some(all.len());
-                    all.push(Waiting {
-                        state,
-                        code,
-                        count: 1,
-                        is_test: false,
-                    });
+                    all.push(waiting);
                 }
             }
             _ => {}
@@ -268,7 +288,8 @@ impl GoOutput {
         matches!(self.gives_up, Some(true))
     }
 
-    pub(crate) fn into_crash(mut self) -> Option<Crash> {
+    /// How the program fell, if it did. It ended after `end_us` virtual microseconds.
+    pub(crate) fn into_crash(mut self, end_us: u64) -> Option<Crash> {
         if let Some(Crash::NoEnd(all)) = &mut self.crash {
             let has_lock = all.iter().any(Waiting::wants_lock);
             // Timers of the servers are no reason.
@@ -276,6 +297,13 @@ impl GoOutput {
                 all.retain(|one| one.is_test);
             }
             all.sort_by_key(|one| one.order(has_lock));
+            if has_lock {
+                for one in self.holders.places(end_us).chain(std::mem::take(all)) {
+                    if !all.iter().any(|known| known.is_same(&one)) {
+                        all.push(one);
+                    }
+                }
+            }
         }
         self.crash
     }
@@ -306,7 +334,7 @@ fn says_line_of_test(text: &str) -> bool {
 
 /// The name in a line such as `6.5840/raft1.(*Raft).Snapshot(0xc000, 0x9)`.
 fn function(line: &str) -> &str {
-    let line = line.strip_prefix("created by ").unwrap_or(line);
+    let line = line.strip_prefix(CREATOR).unwrap_or(line);
     let line = line.split(" in goroutine").next().unwrap_or(line);
     let name = line
         .rfind('(')
@@ -399,7 +427,7 @@ mod tests {
              6.5840/raft1.(*Raft).raftkitStart.func2(...)\n\t/home/ann/raft1/raft.go:271\n\
              6.5840/labrpc.(*Server).dispatch(0xc0)\n\t/home/ann/labrpc/labrpc.go:300 +0x1f",
         );
-        let Some(Crash::Panic { message, code }) = output.into_crash() else {
+        let Some(Crash::Panic { message, code }) = output.into_crash(0) else {
             panic!("no panic was found")
         };
         assert!(message.ends_with("[4] with length 4"));
@@ -422,7 +450,7 @@ mod tests {
             + &one("sync.Mutex.Lock", 230)
             + &one("sync.Mutex.Lock", 148)
             + &one("chan send", 402);
-        let Some(Crash::NoEnd(waiting)) = read(&text).into_crash() else {
+        let Some(Crash::NoEnd(waiting)) = read(&text).into_crash(0) else {
             panic!("the test has an end")
         };
         let places: Vec<_> = waiting
@@ -432,7 +460,7 @@ mod tests {
         assert_eq!(places, [(402, 1), (148, 1), (230, 2)]);
         assert!(waiting[1].wants_lock());
         let short = text.replace(", 4 minutes", "");
-        let Some(Crash::NoEnd(waiting)) = read(&short).into_crash() else {
+        let Some(Crash::NoEnd(waiting)) = read(&short).into_crash(0) else {
             panic!("the test has an end")
         };
         assert_eq!(waiting.len(), 1, "a short wait for a lock is usual");
@@ -449,7 +477,7 @@ mod tests {
         let timers = sleeps(12, "runtime.goexit") + &sleeps(12, "runtime.goexit");
         let text = "panic: test timed out after 2m10s\n\n".to_owned() + &timers;
         let output = read(&(text + &sleeps(40, "testing.tRunner")));
-        let Some(Crash::NoEnd(waiting)) = output.into_crash() else {
+        let Some(Crash::NoEnd(waiting)) = output.into_crash(0) else {
             panic!("the test has an end")
         };
         let lines: Vec<_> = waiting.iter().map(|one| one.code.line).collect();
@@ -464,7 +492,7 @@ mod tests {
              runtime.throw({0x2e, 0xd})\n\t/go/src/runtime/panic.go:1229 +0x3\n\
              raft.(*Raft).copyLog(0xc0)\n\t/home/raft/raft.go:52 +0x1",
         );
-        let Some(Crash::NoMemory(Some(code))) = output.into_crash() else {
+        let Some(Crash::NoMemory(Some(code))) = output.into_crash(0) else {
             panic!("no line was found")
         };
         assert_eq!(code.line, 52);

@@ -11,6 +11,7 @@
 mod cause;
 mod flood;
 mod go_output;
+mod holders;
 mod length;
 mod live;
 mod message;

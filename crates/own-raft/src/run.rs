@@ -75,6 +75,7 @@ impl<'a> Observer<'a> {
             self.judge.read(line);
             if let Some((us, rest)) = traced(line) {
                 self.flood.read(us, rest);
+                self.go.holders.read(us, rest);
                 self.actions.extend(line);
             } else {
                 self.go.read(self.program, &String::from_utf8_lossy(line));
@@ -121,8 +122,8 @@ impl<'a> Observer<'a> {
         };
         // After a panic, Go ends the program by a trap. What it printed says more.
         let gives_up = self.go.gives_up();
-        let fell = self.go.into_crash().map(Cause::Crash).or(by_end);
-        let fell = fell.filter(|_| !gives_up);
+        let crash = self.go.into_crash(virtual_ms.saturating_mul(1_000));
+        let fell = crash.map(Cause::Crash).or(by_end).filter(|_| !gives_up);
         let flood = self.flood.call().map(|call| Cause::Flood(call.to_owned()));
         let is_mild = verdict.broken.as_ref().is_some_and(BrokenRule::is_mild);
         let rule = verdict.broken.map(|broken| Cause::Rule(Box::new(broken)));
@@ -246,6 +247,41 @@ mod tests {
         assert_eq!(run(2, failed, &End::Exit(1)).cause, None);
         let panic = run(2, "panic: oh\n\ngoroutine 1 [running]:\n", &End::Exit(2));
         assert!(matches!(panic.cause, Some(Cause::Crash(_))));
+    }
+
+    #[test]
+    fn a_lock_that_stays_closed_is_named_where_it_was_taken_or_where_its_holder_waits() {
+        let program = Program {
+            files: vec![crate::SourceFile {
+                name: "raft.go".to_owned(),
+                text: String::new(),
+            }],
+            ..Program::default()
+        };
+        let waits = |id: u32, state: &str, function: &str, line: u32| {
+            format!(
+                "goroutine {id} [{state}, 2 minutes]:\nraft.(*Raft).{function}(0xc0)\n\
+                \t/raft/raft.go:{line} +0x1\ncreated by raft.(*Raft).vote in goroutine 1\n\n"
+            )
+        };
+        let detail = |holder: &str, end_ms: u64| {
+            let lines = "{\"us\":120000000,\"holds\":2,\"goroutine\":9,\"at\":\"raft.go:40\",\
+                \"in\":\"vote\"}\npanic: test timed out after 2m10s\n";
+            let lines = lines.to_owned() + &waits(7, "sync.Mutex.Lock", "GetState", 12) + holder;
+            let mut observer = Observer::new(&program, Schedule { test: 0, number: 1 }, false);
+            observer.read(lines.as_bytes());
+            let cause = observer.finish(&End::Exit(2), end_ms).cause;
+            cause.expect("a cause").detail(symptoms::Lang::En)
+        };
+        let keeps = "raft.go:40 vote takes a lock, and never unlocks it.";
+        let asks = "raft.go:12 GetState waits for a lock.";
+        assert_eq!(detail("", 140_003), format!("{keeps} {asks}"));
+        assert!(detail(&waits(9, "sleep", "ticker", 70), 130_000).starts_with(keeps));
+        assert_eq!(
+            detail(&waits(9, "sleep", "vote", 44), 130_000),
+            format!("raft.go:44 vote sleeps, again and again. {keeps} {asks}")
+        );
+        assert_eq!(detail("", 300_000), asks, "later looks did not find it");
     }
 
     #[test]

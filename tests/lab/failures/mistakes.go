@@ -17,6 +17,15 @@ func (rf *Raft) applyUnderLock() {
 	applied <- rf.commitIndex
 }
 
+// returnLocked has a way out without Unlock.
+func (rf *Raft) returnLocked() {
+	rf.mu.Lock() // and nobody unlocks
+	if rf.state == leader {
+		return
+	}
+	rf.mu.Unlock()
+}
+
 // readBeyondLog reads an entry that the log does not have.
 func (rf *Raft) readBeyondLog() int {
 	rf.mu.Lock()

@@ -15,6 +15,13 @@ func TestNoEnd3A(t *testing.T)     { withLeader(t, (*Raft).waitForCommit) }
 func TestMemory3B(t *testing.T)    { withLeader(t, (*Raft).copyLog) }
 func TestRecursion3B(t *testing.T) { withLeader(t, func(rf *Raft) { rf.callItself(0) }) }
 
+func TestUnlock3A(t *testing.T) {
+	withLeader(t, func(rf *Raft) {
+		rf.returnLocked()
+		rf.GetState()
+	})
+}
+
 // An old leader comes back with entries of its own. The new one sends it the same again and again.
 func TestStandstill3B(t *testing.T) {
 	cfg := makeConfig(t, 3, true, false)

@@ -126,21 +126,17 @@ func (onlyAtomic) Import(path string) (*types.Package, error) {
 func (h *assignmentHooks) hookFile(f *sourceFile) {
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		switch node := node.(type) {
-		case *ast.BlockStmt:
-			h.hookStatements(f, node.List)
-		case *ast.CaseClause:
-			h.hookStatements(f, node.Body)
 		case *ast.CommClause:
 			if found := h.inStatement(node.Comm); found != nil {
 				f.insert(node.Colon+1, " raftkit.Assigned("+h.add(f, node, found)+"); ")
 			}
 			h.hookSignal(f, node.Comm, node.Colon+1, " %s; ")
-			h.hookStatements(f, node.Body)
 		case *ast.IfStmt:
 			h.hookHead(f, node, node.Cond, node.Body, node.Init)
 		case *ast.ForStmt:
 			h.hookHead(f, node, node.Cond, node.Body, node.Init, node.Post)
 		}
+		h.hookStatements(f, statementsOf(node))
 		return true
 	})
 }

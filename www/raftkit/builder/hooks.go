@@ -135,6 +135,7 @@ func (h *hooks) hookStudent(own goPackage) error {
 		h.hookImports(file)
 		hookApplyChannels(file)
 		hookTurns(file)
+		h.hookLocks(file)
 		hookPersister(file)
 		h.hookFunctions(file, server, functions)
 		h.hookProgram(file)

@@ -116,6 +116,53 @@ func (f *sourceFile) wrapMethod(function *ast.FuncDecl, body string) {
 // locks matches the methods of a mutex, and helpers that only lock or unlock.
 var locks = regexp.MustCompile("(?i)^(r?w?_?un)?r?_?lock$")
 
+var locksForWriting = regexp.MustCompile("(?i)^w?_?lock$")
+
+// hookLocks tells the line of each statement that locks. A helper's caller says more than the
+// helper.
+func (h *hooks) hookLocks(f *sourceFile) {
+	for _, function := range f.functions() {
+		if f.isTest() || locks.MatchString(function.Name.Name) {
+			continue
+		}
+		ast.Inspect(function.Body, func(node ast.Node) bool {
+			for _, statement := range statementsOf(node) {
+				if locksForWriting.MatchString(calledMethod(statement)) {
+					line := fmt.Sprintf("%s:%d", h.shownName(f.path), f.line(statement.Pos()))
+					call := fmt.Sprintf("; raftkit.LockedAt(%q, %q)", line, function.Name.Name)
+					f.insert(statement.End(), call)
+				}
+			}
+			return true
+		})
+	}
+}
+
+// statementsOf gives the statements of a block or a case. Another one can follow each of them.
+func statementsOf(node ast.Node) []ast.Stmt {
+	switch node := node.(type) {
+	case *ast.BlockStmt:
+		return node.List
+	case *ast.CaseClause:
+		return node.Body
+	case *ast.CommClause:
+		return node.Body
+	}
+	return nil
+}
+
+// calledMethod gives the name of the method that a statement calls, or "".
+func calledMethod(statement ast.Stmt) string {
+	if expression, ok := statement.(*ast.ExprStmt); ok {
+		if call, ok := expression.X.(*ast.CallExpr); ok {
+			if method, ok := call.Fun.(*ast.SelectorExpr); ok {
+				return method.Sel.Name
+			}
+		}
+	}
+	return ""
+}
+
 var prints = regexp.MustCompile(`(?i)print|debug|log|trace|dump|info`)
 
 // copyGetState adds copies of GetState that print nothing. The kit calls them: so every solution

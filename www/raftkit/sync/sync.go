@@ -65,7 +65,7 @@ func lock(hook *raftkit.MutexHook, mutex Locker) {
 	if !hook.Skips() {
 		raftkit.Shuffle()
 		mutex.Lock()
-		hook.IsHeld = true
+		hook.Locked()
 	}
 }
 
@@ -75,7 +75,7 @@ func tryLock(hook *raftkit.MutexHook, mutex interface{ TryLock() bool }) bool {
 	}
 	isLocked := mutex.TryLock()
 	if isLocked {
-		hook.IsHeld = true
+		hook.Locked()
 	}
 	return isLocked
 }
