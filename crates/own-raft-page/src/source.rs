@@ -7,6 +7,8 @@ use own_raft::Program;
 const TAB: &str = "    ";
 /// Longer lines are cut, in characters.
 const LINE_MAX: usize = 200;
+/// A quote goes up so many lines at most to show the condition of its line.
+const CONDITION_MAX: usize = 7;
 
 /// A line of the user's code.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -19,13 +21,16 @@ pub struct SourceLine {
     pub is_marked: bool,
 }
 
-/// The line of `code`, with so many lines around it. Empty if the program has no such line.
+/// The line of `code`, with so many lines around it, and then also with its condition if that is
+/// near. Empty if the program has no such line.
 #[must_use]
 pub fn quote(program: &Program, code: &Code, around: u32) -> Vec<SourceLine> {
     let Some(file) = program.files.iter().find(|file| file.name == code.file) else {
         return Vec::new();
     };
-    let range = code.line.saturating_sub(around)..=code.line.saturating_add(around);
+    let first = code.line.saturating_sub(around);
+    let condition = condition(&file.text, code.line).filter(|_| around > 0);
+    let range = first.min(condition.unwrap_or(first))..=code.line.saturating_add(around);
     let numbered = (1..).zip(file.text.lines());
     let near = numbered.skip_while(|(number, _)| !range.contains(number));
     let near = near.take_while(|(number, _)| range.contains(number));
@@ -45,13 +50,26 @@ pub fn quote(program: &Program, code: &Code, around: u32) -> Vec<SourceLine> {
     while lines.last().is_some_and(is_empty) {
         lines.pop();
     }
-    let indentation = |line: &SourceLine| line.text.len() - line.text.trim_start().len();
     let full = lines.iter().filter(|line| !is_empty(line));
-    let shared = full.map(indentation).min().unwrap_or(0);
+    let shared = full.map(|line| indentation(&line.text)).min().unwrap_or(0);
     for line in &mut lines {
         line.text = line.text.get(shared..).unwrap_or_default().to_owned();
     }
     lines
+}
+
+/// The line with the `if` whose block has line `number`.
+fn condition(text: &str, number: u32) -> Option<u32> {
+    let lines = (1..=number).zip(text.lines());
+    let mut lines: Vec<_> = lines.filter(|(_, text)| !text.trim().is_empty()).collect();
+    let depth = indentation(lines.pop()?.1);
+    let mut near = lines.into_iter().rev().take(CONDITION_MAX);
+    let (head, text) = near.find(|(_, text)| indentation(text) < depth)?;
+    text.contains("if ").then_some(head)
+}
+
+fn indentation(line: &str) -> usize {
+    line.len() - line.trim_start().len()
 }
 
 /// The lines of a method, from its head to its last brace. Empty if the program has none.
@@ -96,6 +114,20 @@ mod tests {
         ];
         assert_eq!(texts, expected);
         assert_eq!(quote(&program, &code(4), 0)[0].text, "rf.votedFor = -1");
+    }
+
+    #[test]
+    fn a_quote_goes_up_to_the_condition_of_its_line() {
+        let first = |head: &str, between: usize| {
+            let mut program = program();
+            let steps = "\t\tstep()\n".repeat(between);
+            program.files[0].text = format!("\t{head} {{\n{steps}\t\tvote()\n\t}}\n");
+            let line = u32::try_from(between).expect("few lines") + 2;
+            quote(&program, &code(line), 1)[0].text.clone()
+        };
+        assert_eq!(first("if isFree", 6), "if isFree {");
+        assert_eq!(first("if isFree", 7).trim(), "step()");
+        assert_eq!(first("for", 3).trim(), "step()");
     }
 
     #[test]
