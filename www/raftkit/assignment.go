@@ -169,6 +169,9 @@ func (s *Server) compare(assignment int) {
 	if old >= 0 && s.changed.numbers[votePart] == old && now[votePart] != old {
 		s.changed.by[clearPart].set(assignment)
 	}
+	if now[appliedPart] < s.changed.numbers[appliedPart] && s.layout.appliedFalls <= 0 {
+		s.changed.by[backPart].set(assignment)
+	}
 	for i, n := range now {
 		if n != s.changed.numbers[i] {
 			s.changed.numbers[i] = n
@@ -246,6 +249,8 @@ func (s *Server) assignments(l line, now numbers, isLogNew bool) line {
 			vote := causes[votePart].assignment
 			isSameTerm := now[termPart] == s.reported.numbers[termPart]
 			isNew = isSameTerm && vote != 0 && causes[i].assignment != vote
+		case part(i) == backPart:
+			isNew = causes[i].assignment != causes[appliedPart].assignment
 		}
 		if !isNew {
 			causes[i].assignment = 0

@@ -16,6 +16,8 @@ const (
 	cutPart
 	// clearPart is a vote that went away within its term, before another one came.
 	clearPart
+	// backPart is an applied index that fell, before it rose again.
+	backPart
 	partCount
 )
 
@@ -23,7 +25,7 @@ const (
 const numberParts = int(logPart)
 
 var partNames = [partCount]string{
-	"term", "vote", "leads", "commit", "applied", "log", "cut", "clear",
+	"term", "vote", "leads", "commit", "applied", "log", "cut", "clear", "back",
 }
 
 // numbers are the values of the first parts.
@@ -76,7 +78,7 @@ func (s *Server) report() {
 	stateLine = line
 	s.isTouched = false
 	old := &s.reported
-	if string(line) == string(old.line) {
+	if string(line) == string(old.line) && s.changed.by[backPart].assignment == 0 {
 		s.changed.forget()
 		return
 	}

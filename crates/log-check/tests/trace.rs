@@ -431,6 +431,25 @@ fn a_lower_applied_index_is_to_blame_also_while_an_entry_is_on_its_way() {
 }
 
 #[test]
+fn an_applied_index_that_falls_and_rises_under_one_lock_is_to_blame_where_it_falls() {
+    for is_sent_locked in [false, true] {
+        let mut trace = cluster(3);
+        trace.elect(0, &[1, 2]);
+        trace.replicate(0, &[1, 2]);
+        trace.replicate(0, &[1, 2]);
+        tell_applied(&mut trace, 1, "raft.go:580");
+        trace.apply(0, 1, 100);
+        if is_sent_locked {
+            trace.wait(5).apply(0, 1, 100);
+        }
+        tell_applied(&mut trace, 2, "raft.go:580\",\"back\":\"raft.go:574");
+        trace.apply(0, 1, 100);
+        let (_, line, moments) = trace.story();
+        assert_eq!(line.trim(), "raft.go:574", "{moments:?}");
+    }
+}
+
+#[test]
 fn who_applies_under_a_lock_is_named_by_the_next_state() {
     for is_first_locked in [false, true] {
         let mut trace = cluster(3);

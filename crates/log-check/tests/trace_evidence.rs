@@ -46,6 +46,21 @@ fn each_vote_has_its_request_the_old_value_and_the_answer() {
 }
 
 #[test]
+fn a_vote_that_is_cleared_and_given_under_one_lock_shows_that_a_value_lies_between() {
+    let mut trace = cluster(3);
+    trace.stand(0);
+    trace.stand(2);
+    trace.ask(0, 1, true);
+    let rpc = trace.ask_only(2, 1);
+    trace.line(concat!(
+        r#""id":1,"life":2,"term":1,"vote":2,"leads":false,"commit":0,"last":0,"log":[],"#,
+        r#""in":"RequestVote","by":{"vote":"raft.go:187","clear":"raft.go:170"}"#
+    ));
+    trace.answer(rpc, r#""Term":1,"VoteGranted":true"#);
+    assert_eq!(changes(&facts(&trace)[1]), ["vote 0>… → 2"]);
+}
+
+#[test]
 fn a_lost_entry_is_in_the_old_log_and_is_the_entry_in_question() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);

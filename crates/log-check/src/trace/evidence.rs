@@ -394,7 +394,7 @@ impl<'a> Reader<'a> {
             log(before).filter(|old| evidence.log.as_ref().is_some_and(|it| it != old));
         let fields = [Field::Term, Field::Vote, Field::Commit, Field::Applied];
         let change = |field: Field| {
-            let (from, to) = (number(field, before)?, number(field, now)?);
+            let (from, to) = (number(field, before)?, value_after(field, now)?);
             let name = field.named(self.names).to_owned();
             (from != to).then_some(Change {
                 name,
@@ -462,6 +462,17 @@ fn differs(field: Field, one: &State<'_>, other: &State<'_>) -> bool {
         Field::Log => (one.last, &one.log) != (other.last, &other.log),
         _ => number(field, one) != number(field, other),
     }
+}
+
+/// The new value of a field. If it had another one under the same lock, dots stand for that.
+fn value_after(field: Field, state: &State<'_>) -> Option<String> {
+    let between = match field {
+        Field::Vote => state.causes.assignment(Field::Clear),
+        Field::Applied => state.causes.assignment(Field::Back),
+        _ => None,
+    };
+    let dots = if between.is_some() { "… → " } else { "" };
+    Some(format!("{dots}{}", number(field, state)?))
 }
 
 fn number(field: Field, state: &State<'_>) -> Option<String> {

@@ -9,6 +9,9 @@ use super::server::Now;
 use super::steps::{Handled, Step};
 use super::stores::StoreFault;
 
+/// An entry reaches the service within so many states after its server has counted it as applied.
+const NEAR_STATES: usize = 50;
+
 /// Moments in the order of time, and which of them is to blame.
 struct Story<'a> {
     cluster: &'a Cluster,
@@ -534,12 +537,31 @@ impl Story<'_> {
         if let Some((state, to)) = fell {
             self.add(state, Event::AppliedFalls { to }, Field::Applied, false);
             self.blamed = state;
+        } else if let Broken::AppliedAgain { index, .. } = fault.broken
+            && let Some(state) = self.fell_at_once(number)
+        {
+            let to = index.saturating_sub(1);
+            let event = Event::AppliedFalls { to };
+            let moment = self.cluster.moment(state, event, Field::Back, false);
+            // If the entry left under the same lock, the state comes after it.
+            self.blamed = state.min(number.saturating_sub(1));
+            self.moments.push((self.blamed, moment));
         } else if let Broken::AppliedAgain { last, .. } = fault.broken
             && let Some(code) = self.applied_before_state(fault.steps, last)
             && let Some((_, moment)) = self.moments.last_mut()
         {
             moment.code = Some(code);
         }
+    }
+
+    /// The state near line `number` in which the applied index fell, and rose again under the same
+    /// lock.
+    fn fell_at_once(&self, number: u32) -> Option<u32> {
+        let steps = &self.cluster.steps;
+        let before = steps.states_before(number).take(NEAR_STATES);
+        let mut near = before.chain(steps.state_after(number));
+        let fell = |step: &Step| step.state()?.causes.assignment(Field::Back);
+        near.find_map(|(state, step)| fell(step).map(|_| state))
     }
 
     /// The code that applied an entry under a lock, and told its state later. `last` is the entry
@@ -564,7 +586,7 @@ impl Story<'_> {
     /// What a server applies has no code. The code that last changed its applied index has.
     fn applied(&mut self, number: u32, event: Event) {
         let mut moment = self.cluster.moment(number, event, Field::Applied, true);
-        let states = self.cluster.steps.states_before(number).take(50);
+        let states = self.cluster.steps.states_before(number).take(NEAR_STATES);
         let mut codes =
             states.filter_map(|(_, step)| step.state()?.causes.assignment(Field::Applied));
         moment.code = codes.next();

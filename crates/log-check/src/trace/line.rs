@@ -612,6 +612,8 @@ pub(crate) enum Field {
     Cut,
     /// What cleared a vote within its term, before the next one was given.
     Clear,
+    /// What lowered the applied index, before it rose again.
+    Back,
 }
 
 impl Field {
@@ -625,6 +627,7 @@ impl Field {
             Self::Log => "log",
             Self::Cut => "cut",
             Self::Clear => "clear",
+            Self::Back => "back",
         }
     }
 }

@@ -137,36 +137,33 @@ impl BrokenRule {
         for moment in &mut self.moments {
             sources::complete(moment.code.as_mut(), files);
         }
-        let is_of_votes = matches!(
-            self.what,
-            What::Servers(Broken::LeadsWithoutVotes { .. }, _)
-        );
-        let is_of_voter = matches!(
-            self.what,
-            What::Servers(
-                Broken::VotedForOlderLog { .. } | Broken::VotedTwice { .. },
-                _
-            )
-        );
-        let is_of_entries = matches!(self.what, What::Servers(Broken::SentNewerEntry { .. }, _));
         let blamed = self.blamed.and_then(|nth| usize::try_from(nth).ok());
-        let Some(moment) = blamed.and_then(|nth| self.moments.get_mut(nth)) else {
+        let moment = blamed.and_then(|nth| self.moments.get_mut(nth));
+        let (What::Servers(broken, _), Some(moment)) = (&self.what, moment) else {
             return;
         };
-        if is_of_votes && let Some(code) = &mut moment.code {
-            sources::count_of_votes(code, files);
-        } else if is_of_voter && let Some(code) = &mut moment.code {
-            match moment.event {
-                Event::Votes { .. } => sources::decision_to_vote(code, files),
-                _ => sources::condition_of(code, files),
-            }
-        } else if !self.call.is_empty()
-            && let Some(mut maker) = sources::maker_of(&self.call, files)
-        {
-            if is_of_entries {
-                sources::shared_entries(&mut maker, files);
-            }
+        if let Some(maker) = sources::maker_of(&self.call, files) {
             moment.code = Some(maker);
+        }
+        let Some(code) = &mut moment.code else {
+            return;
+        };
+        match (broken, &moment.event) {
+            (Broken::LeadsWithoutVotes { .. }, _) => {
+                sources::decision(code, files);
+                sources::count_of_votes(code, files);
+            }
+            (Broken::VotedForOlderLog { .. } | Broken::VotedTwice { .. }, Event::Votes { .. })
+            | (_, Event::Commits { .. }) => sources::decision(code, files),
+            (Broken::VotedTwice { .. }, _) => {
+                sources::caller_of_setter(code, files);
+                sources::condition_of(code, files);
+            }
+            (Broken::SentNewerEntry { .. }, _) => sources::shared_entries(code, files),
+            (Broken::AppliedAfterSnapshot { .. } | Broken::AppliedBeforeSnapshot { .. }, _) => {
+                sources::second_sender(code, files);
+            }
+            _ => sources::caller_of_setter(code, files),
         }
     }
 }
@@ -458,6 +455,13 @@ impl Standstill {
 
     /// Names functions that the trace does not name, by the sources: pairs of a name and a text.
     pub fn name_code(&mut self, files: &[(String, String)]) {
+        // A request leaves in a helper of the course. What repeats is where it is made.
+        let refusal = self.moments.iter().find_map(|moment| match moment.event {
+            Event::Refuses { .. } => moment.code.as_ref(),
+            _ => None,
+        });
+        let maker = refusal.and_then(|handler| sources::maker_of(&handler.function, files));
+        self.code = maker.or(self.code.take());
         sources::complete(self.code.as_mut(), files);
         for moment in &mut self.moments {
             sources::complete(moment.code.as_mut(), files);

@@ -29,6 +29,9 @@ pub(super) fn complete(code: Option<&mut Code>, files: &[(String, String)]) {
 /// The place that makes the requests of a kind: `call` is the function that they call. Absent
 /// unless only one function makes them.
 pub(super) fn maker_of(call: &str, files: &[(String, String)]) -> Option<Code> {
+    if call.is_empty() {
+        return None;
+    }
     let own = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
     let mut lines = own.clone().flat_map(|(_, text)| text.lines());
     let request = lines.find_map(|line| {
@@ -61,65 +64,124 @@ pub(super) fn maker_of(call: &str, files: &[(String, String)]) -> Option<Code> {
 /// Moves from the line that makes a request to the one that takes its entries from the log without
 /// a copy. It stays unless the function has exactly one such line, and copies nothing.
 pub(super) fn shared_entries(code: &mut Code, files: &[(String, String)]) {
-    let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file) else {
-        return;
-    };
-    let begins = || functions(text).map(|(line, _)| line);
-    let begin = begins().take_while(|line| *line <= code.line).last();
-    let end = begins().find(|line| *line > code.line);
-    let body = begin.unwrap_or(0)..end.unwrap_or(u32::MAX);
-    let lines = (1_u32..).zip(text.lines());
-    let lines = lines.filter(|(line, _)| body.contains(line));
-    let lines = lines.map(|(line, text)| (line, without_comment(text)));
+    let body = function_around(code, files);
     let copies = |text: &str| {
         ["copy(", "Clone(", "...)"]
             .iter()
             .any(|it| text.contains(it))
     };
-    if lines.clone().any(|(_, text)| copies(text)) {
+    if body.iter().any(|(_, text)| copies(text)) {
         return;
     }
-    let takes_end = |text: &str| text.trim_end().trim_end_matches(',').ends_with(":]");
-    let mut shared = lines.filter(|(_, text)| takes_end(text));
-    if let (Some((line, _)), None) = (shared.next(), shared.next()) {
-        code.line = line;
-    }
+    let takes_end = |text: &str| text.trim_end_matches(',').ends_with(":]");
+    code.line = only_line(&body, takes_end).unwrap_or(code.line);
 }
 
 /// Moves from the line where a server begins to lead to the one that looks whether an answer grants
 /// a vote, if it is before it in the same function.
 pub(super) fn count_of_votes(code: &mut Code, files: &[(String, String)]) {
-    let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file) else {
-        return;
-    };
-    let begin = functions(text).map(|(line, _)| line);
-    let begin = begin.take_while(|line| *line <= code.line).last();
-    let lines = (1_u32..).zip(text.lines());
-    let lines = lines.filter(|(line, _)| Some(*line) >= begin && *line <= code.line);
-    let looks = |line: &str| line.contains("if ") && line.to_lowercase().contains("granted");
-    if let Some((line, _)) = lines.filter(|(_, text)| looks(text)).last() {
-        code.line = line;
+    let looks = |text: &str| text.contains("if ") && text.to_lowercase().contains("granted");
+    let body = function_around(code, files);
+    let mut before = body.iter().filter(|(line, _)| *line <= code.line);
+    if let Some((line, _)) = before.rfind(|(_, text)| looks(text)) {
+        code.line = *line;
     }
 }
 
-/// Moves from a vote to the callers of its function, while that function decides nothing: it has no
-/// condition before the line. What a voter forgot to check belongs where it decides.
-pub(super) fn decision_to_vote(code: &mut Code, files: &[(String, String)]) {
-    while !code.callers.is_empty()
-        && let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file)
-    {
-        let begin = functions(text).map(|(line, _)| line);
-        let begin = begin.take_while(|line| *line <= code.line).last();
-        let lines = (1_u32..).zip(text.lines());
-        let mut before = lines.filter(|(line, _)| Some(*line) >= begin && *line <= code.line);
-        let decides = |line: &str| ["if ", "case "].iter().any(|word| has_word(line, word));
-        let caller = code.clone().decided_by();
-        if caller == *code || before.any(|(_, line)| decides(without_comment(line))) {
+/// Moves from a statement to the callers of its function, while that function has no condition
+/// before it. What a server forgot to check belongs where it decides to vote, to lead or to commit.
+pub(super) fn decision(code: &mut Code, files: &[(String, String)]) {
+    to_callers(code, files, |body, statement| {
+        let mut before = body.iter().filter(|(line, _)| *line <= statement);
+        !before.any(|(_, text)| decides(text))
+    });
+}
+
+/// Moves from an assignment to the callers of its function, while that function has no condition
+/// and no other assignment. A setter is never wrong, and many bugs would share its line.
+pub(super) fn caller_of_setter(code: &mut Code, files: &[(String, String)]) {
+    let assigns = |text: &str| [" = ", "+=", "++"].iter().any(|sign| text.contains(sign));
+    to_callers(code, files, |body, statement| {
+        let mut others = body.iter().filter(|(line, _)| *line != statement);
+        !others.any(|(_, text)| decides(text) || assigns(text))
+    });
+}
+
+/// Moves to the line of the same function that sends to the apply channel, if another function
+/// sends there, too. Two senders can overtake each other.
+pub(super) fn second_sender(code: &mut Code, files: &[(String, String)]) {
+    let sends = |text: &str| {
+        let channel = text.split_once("<-").map(|(before, _)| before.trim_end());
+        let name = channel.and_then(|channel| channel.rsplit([' ', '.', '\t']).next());
+        name.is_some_and(|name| name.to_lowercase().contains("apply"))
+    };
+    let own = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
+    let lines = own.flat_map(|(_, text)| text.lines().map(without_comment));
+    if lines.filter(|text| sends(text)).count() < 2 {
+        return;
+    }
+    let mut place = code.clone();
+    loop {
+        if let Some(line) = only_line(&function_around(&place, files), sends) {
+            *code = Code { line, ..place };
+            return;
+        }
+        let Some(caller) = caller_of(&place, files) else {
+            return;
+        };
+        place = caller;
+    }
+}
+
+/// Moves to the caller as long as a function is only a helper. `is_helper` gets its lines, and the
+/// number of the statement.
+fn to_callers(
+    code: &mut Code,
+    files: &[(String, String)],
+    is_helper: impl Fn(&[(u32, &str)], u32) -> bool,
+) {
+    while let Some(caller) = caller_of(code, files) {
+        let body = function_around(code, files);
+        if body.is_empty() || !is_helper(&body, code.line) {
             return;
         }
         *code = caller;
-        complete(Some(code), files);
     }
+}
+
+fn caller_of(code: &Code, files: &[(String, String)]) -> Option<Code> {
+    let mut caller = Some(code.clone().decided_by()).filter(|caller| caller != code);
+    complete(caller.as_mut(), files);
+    caller
+}
+
+fn decides(line: &str) -> bool {
+    ["if ", "case "].iter().any(|word| has_word(line, word))
+}
+
+/// The numbered lines of the function that a place is in, without comments and indentation. Empty
+/// if the sources do not have it.
+fn function_around<'a>(code: &Code, files: &'a [(String, String)]) -> Vec<(u32, &'a str)> {
+    let file = files.iter().find(|(file, _)| *file == code.file);
+    let text = file.map_or("", |(_, text)| text);
+    let begins = functions(text).map(|(line, _)| line);
+    let Some(begin) = begins.take_while(|line| *line <= code.line).last() else {
+        return Vec::new();
+    };
+    let lines = (1_u32..).zip(text.lines());
+    let lines = lines.skip_while(|(line, _)| *line < begin);
+    let is_end = |text: &str| text.starts_with('}') || text.starts_with("func ");
+    let lines = lines.take_while(|(line, text)| *line == begin || !is_end(text));
+    lines
+        .map(|(line, text)| (line, without_comment(text).trim()))
+        .collect()
+}
+
+/// The number of the line that fits; absent if none does, or several.
+fn only_line(lines: &[(u32, &str)], fits: impl Fn(&str) -> bool) -> Option<u32> {
+    let mut found = lines.iter().filter(|(_, text)| fits(text));
+    let (line, _) = found.next()?;
+    found.next().is_none().then_some(*line)
 }
 
 /// Moves from a statement to the `if` that guards nothing else. If the statement must not happen,
@@ -248,7 +310,7 @@ mod tests {
                 function: String::new(),
                 callers: callers.iter().map(|it| (*it).to_owned()).collect(),
             };
-            decision_to_vote(&mut code, &files);
+            decision(&mut code, &files);
             (code.line, code.function)
         };
         let handler = (3, "RequestVote".to_owned());
@@ -256,6 +318,39 @@ mod tests {
         assert_eq!(marked(15, &["raft.go:3"]).0, 15);
         assert_eq!(marked(11, &[]).0, 11);
         assert_eq!(marked(11, &["damaged"]).0, 11);
+    }
+
+    /// Where a rule moves a line of a file, which was called from these lines.
+    fn moved(rule: fn(&mut Code, &[(String, String)]), text: &str, lines: &[u32]) -> u32 {
+        let callers = lines[1..].iter().map(|line| format!("raft.go:{line}"));
+        let mut code = Code {
+            file: "raft.go".to_owned(),
+            line: lines[0],
+            function: String::new(),
+            callers: callers.collect(),
+        };
+        rule(&mut code, &[("raft.go".to_owned(), text.to_owned())]);
+        code.line
+    }
+
+    #[test]
+    fn a_setter_is_not_to_blame_but_a_helper_that_does_more() {
+        let text = "func Append() {\n\tif isNewer {\n\t\tfollow(term)\n\t}\n}\n\
+            func follow(term int) {\n\tsetTerm(term)\n\trf.role = Follower\n}\n\
+            func setTerm(term int) {\n\trf.term = term\n\trf.persist()\n}\n\
+            var after = 1\n";
+        assert_eq!(moved(caller_of_setter, text, &[11, 7, 3]), 7);
+        assert_eq!(moved(caller_of_setter, text, &[11]), 11);
+    }
+
+    #[test]
+    fn a_snapshot_out_of_order_is_marked_where_it_is_sent_beside_the_applier() {
+        let handler = "func Install() {\n\ttake()\n\tgo func() { rf.applyCh <- snapshot }()\n}\n\
+            func take() {\n\trf.applied = index\n\t<-rf.applySignal\n}\n";
+        let both = format!("{handler}func apply() {{\n\trf.applyCh <- entry\n}}\n");
+        assert_eq!(moved(second_sender, &both, &[6, 2]), 3);
+        assert_eq!(moved(second_sender, &both, &[6]), 6);
+        assert_eq!(moved(second_sender, handler, &[6, 2]), 6);
     }
 
     #[test]

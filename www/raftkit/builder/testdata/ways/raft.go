@@ -171,6 +171,10 @@ func (rf *Raft) changeNumbers() {
 	})
 	rf.locked(func() { atomic.StoreInt32((*int32)(&rf.lastApplied), 7) }) // by: applied
 	rf.locked(func() {
+		rf.lastApplied = 6 // by: back
+		rf.lastApplied++
+	})
+	rf.locked(func() {
 		vote := &rf.votedFor
 		*vote = 4 // by: vote
 	})
