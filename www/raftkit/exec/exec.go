@@ -4,6 +4,7 @@ package exec
 import (
 	"io"
 	"raftkit"
+	"raftkit/net"
 	"strings"
 )
 
@@ -14,8 +15,9 @@ type Cmd struct {
 	args           []string
 }
 
-// A Process is known by the end of a connection that its server has.
-type Process struct{ end string }
+// A Process is known by the ends of the connections that its server has. Its sockets have the name
+// of one of them.
+type Process struct{ ends []string }
 
 // endArgument is the place of the server's first own end. Before it stand the group, the server,
 // how many there are, and the tester's end.
@@ -30,7 +32,7 @@ func (c *Cmd) Start() error {
 	for len(rest) > 0 && strings.HasPrefix(rest[0], "-") {
 		rest = rest[1:]
 	}
-	c.Process = &Process{rest[endArgument]}
+	c.Process = &Process{rest[endArgument:]}
 	go raftkit.Programs[c.program](c.args)
 	return nil
 }
@@ -38,6 +40,9 @@ func (c *Cmd) Start() error {
 func (c *Cmd) Wait() error { return nil }
 
 func (p *Process) Kill() error {
-	raftkit.HaltProcess(p.end)
+	raftkit.HaltProcess(p.ends[0])
+	for _, end := range p.ends {
+		net.Hangup(end)
+	}
 	return nil
 }

@@ -4,6 +4,8 @@ package net
 import (
 	"errors"
 	"net"
+	"slices"
+	"strings"
 	"sync"
 )
 
@@ -17,7 +19,14 @@ var errNoListener = errors.New("nobody listens")
 var (
 	mutex     sync.Mutex
 	listeners = map[string]*listener{}
+	dialed    []connection // a slice, because a map has no order
 )
+
+// A connection is the side of whoever has dialed.
+type connection struct {
+	Conn
+	address string
+}
 
 type listener struct {
 	address string
@@ -44,10 +53,23 @@ func Dial(_, address string) (Conn, error) {
 	here, there := net.Pipe()
 	select {
 	case l.dials <- there:
+		mutex.Lock()
+		defer mutex.Unlock()
+		dialed = append(dialed, connection{here, address})
 		return here, nil
 	case <-l.closed:
 		return nil, errNoListener
 	}
+}
+
+// Hangup closes all connections to addresses with this name in them, as the system does when their
+// process dies. Otherwise a call that has no answer yet would wait forever.
+func Hangup(name string) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	dialed = slices.DeleteFunc(dialed, func(c connection) bool {
+		return strings.Contains(c.address, name) && c.Close() == nil
+	})
 }
 
 func (l *listener) Accept() (Conn, error) {

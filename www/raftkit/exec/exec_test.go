@@ -1,0 +1,41 @@
+package exec
+
+import (
+	"errors"
+	"os"
+	"raftkit"
+	"raftkit/net"
+	"testing"
+	"time"
+)
+
+func TestACallToAKilledProcessEnds(t *testing.T) {
+	raftkit.Programs["server"] = func([]string) {}
+	command := Command("/src/main/server", "--flag", "0", "1", "2", "tester", "first", "own")
+	if err := command.Start(); err != nil {
+		t.Fatal(err)
+	}
+	own, other := connect(t, "/tmp/own-ctl"), connect(t, "/tmp/tester")
+	if err := command.Process.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	if waits(own) || !waits(other) {
+		t.Error("exactly the connections to the process must close")
+	}
+}
+
+func connect(t *testing.T, address string) net.Conn {
+	listener, _ := net.Listen("unix", address)
+	go listener.Accept()
+	conn, err := net.Dial("unix", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return conn
+}
+
+func waits(conn net.Conn) bool {
+	conn.SetReadDeadline(time.Now())
+	_, err := conn.Read(make([]byte, 1))
+	return errors.Is(err, os.ErrDeadlineExceeded)
+}
