@@ -1,7 +1,6 @@
 package raftkit
 
 import (
-	"regexp"
 	"runtime"
 	"strconv"
 	"strings"
@@ -21,8 +20,9 @@ var codeLines = map[uintptr]codeLine{}
 // callersMax is how many bytes the lines of callers have at most.
 const callersMax = 40
 
-// Helpers that only lock or unlock are no place to name.
-var locks = regexp.MustCompile("(?i)^(r?w?_?un)?_?lock$")
+// LockFunctions are the helpers that only lock or unlock, each between spaces. They are no place to
+// name. The builder fills it.
+var LockFunctions string
 
 // home is the path of the student's package, and a dot.
 func (s *Server) home() string { return s.layout.goType.PkgPath() + "." }
@@ -38,7 +38,7 @@ func codeOf(home string, pc uintptr) codeLine {
 		name, isHome := strings.CutPrefix(frame.Function, home)
 		function := functionName(name)
 		original := strings.TrimPrefix(function, "raftkit")
-		if isHome && frame.Line > 0 && !locks.MatchString(original) {
+		if isHome && frame.Line > 0 && !strings.Contains(LockFunctions, " "+original+" ") {
 			code = codeLine{place(frame), original, strings.HasSuffix(frame.File, "_test.go")}
 			switch function {
 			case "Make", "Start", "Kill", "GetState", "Snapshot":

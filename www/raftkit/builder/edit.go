@@ -124,6 +124,19 @@ func functionsOf(syntax *ast.File) []*ast.FuncDecl {
 	return all
 }
 
+// statementsOf gives the statements of a block or a case. Another one can follow each of them.
+func statementsOf(node ast.Node) []ast.Stmt {
+	switch node := node.(type) {
+	case *ast.BlockStmt:
+		return node.List
+	case *ast.CaseClause:
+		return node.Body
+	case *ast.CommClause:
+		return node.Body
+	}
+	return nil
+}
+
 // A signature is that of a function, with names that the kit gives to the parameters.
 type signature struct {
 	types      []string

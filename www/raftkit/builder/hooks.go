@@ -20,9 +20,10 @@ type missing struct {
 type hooks struct {
 	*lab
 	missing
-	copies      map[string]string // from the path of a file to that of its copy
-	assignments assignments
-	notes       []string
+	copies        map[string]string // from the path of a file to that of its copy
+	assignments   assignments
+	lockFunctions lockFunctions
+	notes         []string
 }
 
 // write makes all copies, and writes the packages of the kit.
@@ -131,6 +132,7 @@ func (h *hooks) hookStudent(own goPackage) error {
 			functions[function.Name.Name] = function
 		}
 	}
+	h.lockFunctions = findLockFunctions(functions)
 	for _, file := range files {
 		h.hookImports(file)
 		hookApplyChannels(file)
@@ -187,7 +189,10 @@ func (h *hooks) copyAs(path, text string) error {
 
 // writeKit writes the packages that the hooks call.
 func (h *hooks) writeKit() error {
-	files := map[string]string{"assignments.go": h.assignments.table()}
+	files := map[string]string{
+		"assignments.go": h.assignments.table(),
+		"locks.go":       h.lockFunctions.table(),
+	}
 	for path, text := range kitFiles {
 		files[path] = text
 	}

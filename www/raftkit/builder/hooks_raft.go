@@ -56,7 +56,7 @@ func (h *hooks) hookFunctions(f *sourceFile, server string, all map[string]*ast.
 			}
 			canAsk := !h.missing.locks && !waits(function, all, map[*ast.FuncDecl]bool{})
 			if name == "GetState" && canAsk {
-				f.copyGetState(function)
+				f.copyGetState(function, h.lockFunctions)
 			}
 		}
 	}
@@ -113,62 +113,12 @@ func (f *sourceFile) wrapMethod(function *ast.FuncDecl, body string) {
 		strings.Replace(body, "CALL", call, 1)))
 }
 
-// locks matches the methods of a mutex, and helpers that only lock or unlock.
-var locks = regexp.MustCompile("(?i)^(r?w?_?un)?r?_?lock$")
-
-var locksForWriting = regexp.MustCompile("(?i)^w?_?lock$")
-
-// hookLocks tells the line of each statement that locks. A helper's caller says more than the
-// helper.
-func (h *hooks) hookLocks(f *sourceFile) {
-	for _, function := range f.functions() {
-		if f.isTest() || locks.MatchString(function.Name.Name) {
-			continue
-		}
-		ast.Inspect(function.Body, func(node ast.Node) bool {
-			for _, statement := range statementsOf(node) {
-				if locksForWriting.MatchString(calledMethod(statement)) {
-					line := fmt.Sprintf("%s:%d", h.shownName(f.path), f.line(statement.Pos()))
-					call := fmt.Sprintf("; raftkit.LockedAt(%q, %q)", line, function.Name.Name)
-					f.insert(statement.End(), call)
-				}
-			}
-			return true
-		})
-	}
-}
-
-// statementsOf gives the statements of a block or a case. Another one can follow each of them.
-func statementsOf(node ast.Node) []ast.Stmt {
-	switch node := node.(type) {
-	case *ast.BlockStmt:
-		return node.List
-	case *ast.CaseClause:
-		return node.Body
-	case *ast.CommClause:
-		return node.Body
-	}
-	return nil
-}
-
-// calledMethod gives the name of the method that a statement calls, or "".
-func calledMethod(statement ast.Stmt) string {
-	if expression, ok := statement.(*ast.ExprStmt); ok {
-		if call, ok := expression.X.(*ast.CallExpr); ok {
-			if method, ok := call.Fun.(*ast.SelectorExpr); ok {
-				return method.Sel.Name
-			}
-		}
-	}
-	return ""
-}
-
 var prints = regexp.MustCompile(`(?i)print|debug|log|trace|dump|info`)
 
 // copyGetState adds copies of GetState that print nothing. The kit calls them: so every solution
 // says itself who leads. The first one shows which mutex protects the state. The second one does
 // not lock. It is called while the server holds its mutex, which may remember who holds it.
-func (f *sourceFile) copyGetState(function *ast.FuncDecl) {
+func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 	from := f.offset(function.Recv.Pos())
 	replaced := func(node ast.Node, text string) edit {
 		return edit{f.offset(node.Pos()) - from, f.offset(node.End()) - from, text}
@@ -181,7 +131,7 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl) {
 		switch node := node.(type) {
 		case *ast.AssignStmt:
 			call, ok := node.Rhs[0].(*ast.CallExpr)
-			hasTicket = hasTicket || ok && isLocking(call)
+			hasTicket = hasTicket || ok && locks.has(methodOf(call))
 		case *ast.ExprStmt:
 			call, _ = node.X.(*ast.CallExpr)
 		case *ast.DeferStmt:
@@ -194,7 +144,7 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl) {
 		if !isDeferred && prints.MatchString(f.source(call.Fun)) {
 			quiet = append(quiet, replaced(call.Fun, "raftkit.Nothing"))
 			locked = append(locked, replaced(call.Fun, "raftkit.Nothing"))
-		} else if isLocking(call) {
+		} else if locks.has(methodOf(call)) {
 			// The mutex and the arguments may have variables, which must be used.
 			locked = append(locked, replaced(node, "_ = func() { "+f.source(call)+" }"))
 			return false
@@ -208,11 +158,6 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl) {
 	text := f.text[from:f.offset(function.Body.End())]
 	f.after(function, "func "+applyEdits(text, quiet))
 	f.after(function, "func "+applyEdits(text, locked))
-}
-
-func isLocking(call *ast.CallExpr) bool {
-	method, ok := call.Fun.(*ast.SelectorExpr)
-	return ok && locks.MatchString(method.Sel.Name)
 }
 
 // waits tells whether a function waits for other goroutines, except for a mutex. It also looks at

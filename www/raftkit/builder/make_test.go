@@ -114,12 +114,36 @@ func (rf *Raft) GetState() (int, bool) { `+locking+`; return 0, false }
 func (rf *Raft) lock(name int) int     { return name }
 func (rf *Raft) unlock(ticket int)     {}
 `)
-		file.copyGetState(file.functions()[0])
+		file.copyGetState(file.functions()[0], nil)
 		edited := parseText(t, file.edited())
 		_, err := new(types.Config).Check("raft", edited.set, []*ast.File{edited.syntax}, nil)
 		if err != nil {
 			t.Errorf("%s: %v", locking, err)
 		}
+	}
+}
+
+// The kit calls a copy of GetState under the server's lock. A helper would note that it is open.
+func TestHelpersThatLockAreKnownByTheirBodies(t *testing.T) {
+	file := parseText(t, `package raft
+
+func (rf *Raft) GetState() (int, bool) { rf.doLock(); defer rf.release(); return rf.termLocked() }
+func (rf *Raft) doLock()               { rf.mu.Lock(); rf.isLocked = true }
+func (rf *Raft) release()              { rf.isLocked = false; rf.mu.Unlock() }
+func (rf *Raft) termLocked()           { rf.mu.Lock(); defer rf.mu.Unlock() }
+func (rf *Raft) forgets()              { rf.mu.Lock() }
+`)
+	functions := map[string]*ast.FuncDecl{}
+	for _, function := range file.functions() {
+		functions[function.Name.Name] = function
+	}
+	locks := findLockFunctions(functions)
+	if !locks["doLock"] || locks["release"] || locks.has("termLocked") || locks.has("forgets") {
+		t.Error(locks)
+	}
+	file.copyGetState(functions["GetState"], locks)
+	if !strings.Contains(file.footer, "_ = func() { rf.release() }") {
+		t.Error(file.footer)
 	}
 }
 
