@@ -88,6 +88,12 @@ impl Cause {
             )
             .to_owned(),
             Self::Crash(Crash::Panic { message, .. }) => message.clone(),
+            Self::Crash(Crash::NoEnd(waiting)) if waiting.is_empty() => text(
+                lang,
+                "The test does not wait in any line of yours.",
+                "测试没有停在你的任何一行代码上。",
+            )
+            .to_owned(),
             Self::Crash(Crash::NoEnd(waiting)) => {
                 let place = |one: &Waiting| format!("{}:{}", one.code.file, one.code.line);
                 let all = waiting.iter().take(3);

@@ -51,7 +51,7 @@ pub struct Waiting {
     pub code: Code,
     /// How many goroutines wait here.
     pub count: u32,
-    /// Whether the test itself is one of them.
+    /// Whether the test waits for one of them: it has called this code, or has asked it long ago.
     pub is_test: bool,
 }
 
@@ -92,6 +92,10 @@ fn is_lock(state: &str) -> bool {
 /// How the line of the function that calls a test begins. Functions inside of it, as
 /// `testing.tRunner.func1.2`, take over a panic and stand above the line that caused it.
 const TEST_RUNNER: &str = "testing.tRunner(";
+/// A line of a test, in a stack.
+const TEST_FILE: &str = "_test.go:";
+/// The function of `labrpc` that calls a server. Since 2026, the test calls it like this, too.
+const DISPATCH: &str = "(*Service).dispatch";
 /// How the last function of a goroutine's stack begins. It belongs to another goroutine.
 const CREATOR: &str = "created by ";
 /// A function of TinyKV's tester. Its clients are goroutines of their own.
@@ -121,6 +125,8 @@ pub(crate) struct GoOutput {
     place: Option<usize>,
     /// The function in the line before.
     function: String,
+    /// Whether this goroutine has waited for a minute or more.
+    is_long: bool,
     /// The number that Go gives to this goroutine.
     id: u64,
     pub(crate) holders: Holders,
@@ -172,13 +178,19 @@ impl GoOutput {
             let (state, time) = state.map_or(("", ""), |(state, _)| {
                 state.split_once(", ").unwrap_or((state, ""))
             });
-            let is_usual = is_lock(state) && !time.contains("minutes");
+            self.is_long = time.contains("minutes");
+            let is_usual = is_lock(state) && !self.is_long;
             self.state = (!is_usual).then(|| state.to_owned());
             self.place = None;
             let id = rest.split(' ').next().and_then(|id| id.parse().ok());
             self.id = id.unwrap_or(0);
             self.goroutines += 1;
             return;
+        }
+        let is_asked = self.is_long && line.contains(DISPATCH);
+        if let (Some(Crash::NoEnd(all)), Some(place)) = (&mut self.crash, self.place) {
+            all[place].is_test |=
+                line.starts_with(TEST_RUNNER) || line.contains(TEST_FILE) || is_asked;
         }
         if !line.starts_with('\t') {
             self.read_tester(line);
@@ -187,14 +199,9 @@ impl GoOutput {
                 let holders = self.holders.get(self.id);
                 holders.for_each(|holder| holder.is_in(&self.function));
             }
-            if line.starts_with(TEST_RUNNER) {
-                match (&mut self.crash, self.place) {
-                    (Some(Crash::NoEnd(all)), Some(place)) => all[place].is_test = true,
-                    (Some(Crash::Panic { code: None, .. }), _) if self.goroutines == 1 => {
-                        self.gives_up.get_or_insert(true);
-                    }
-                    _ => {}
-                }
+            let is_of_tester = matches!(self.crash, Some(Crash::Panic { code: None, .. }));
+            if line.starts_with(TEST_RUNNER) && is_of_tester && self.goroutines == 1 {
+                self.gives_up.get_or_insert(true);
             }
             return;
         }
@@ -292,10 +299,9 @@ impl GoOutput {
     pub(crate) fn into_crash(mut self, end_us: u64) -> Option<Crash> {
         if let Some(Crash::NoEnd(all)) = &mut self.crash {
             let has_lock = all.iter().any(Waiting::wants_lock);
-            // Timers of the servers are no reason.
-            if !has_lock && all.iter().any(|one| one.is_test) {
-                all.retain(|one| one.is_test);
-            }
+            // Each server has goroutines that wait for a timer or for work. They are no reason.
+            let has_test = all.iter().any(|one| one.is_test);
+            all.retain(|one| has_lock || one.is_test || !has_test && one.state == "chan send");
             all.sort_by_key(|one| one.order(has_lock));
             if has_lock {
                 for one in self.holders.places(end_us).chain(std::mem::take(all)) {
@@ -309,13 +315,11 @@ impl GoOutput {
     }
 }
 
-/// Whether a function only locks or unlocks, by its name. Who calls it says more.
+/// Whether a function only locks or unlocks, by its name: `rUnlock`, `doLock`. Who calls it says more.
 fn is_lock_helper(function: &str) -> bool {
     let name = function.trim_matches('_').to_ascii_lowercase();
-    matches!(
-        name.as_str(),
-        "lock" | "unlock" | "rlock" | "runlock" | "wlock" | "wunlock"
-    )
+    let before = name.strip_suffix("lock");
+    before.is_some_and(|before| !before.ends_with(['b', 'c']) && !before.contains("with"))
 }
 
 /// Whether a test wrote this by `t.Fatalf` or `t.Errorf`: `config.go:609: failed to …`.
@@ -475,13 +479,21 @@ mod tests {
             )
         };
         let timers = sleeps(12, "runtime.goexit") + &sleeps(12, "runtime.goexit");
-        let text = "panic: test timed out after 2m10s\n\n".to_owned() + &timers;
-        let output = read(&(text + &sleeps(40, "testing.tRunner")));
-        let Some(Crash::NoEnd(waiting)) = output.into_crash(0) else {
-            panic!("the test has an end")
+        let lines = |last: &str| {
+            let output = read(&format!(
+                "panic: test timed out after 2m10s\n\n{timers}{last}"
+            ));
+            let Some(Crash::NoEnd(waiting)) = output.into_crash(0) else {
+                panic!("the test has an end")
+            };
+            waiting.iter().map(|one| one.code.line).collect::<Vec<_>>()
         };
-        let lines: Vec<_> = waiting.iter().map(|one| one.code.line).collect();
-        assert_eq!(lines, [40]);
+        assert_eq!(lines(&sleeps(40, "testing.tRunner")), [40]);
+        let client = sleeps(41, "raft.churn").replace("asm.s", "test_test.go");
+        assert_eq!(lines(&client), [41]);
+        let handler = sleeps(42, "labrpc.(*Service).dispatch");
+        assert_eq!(lines(&handler.replace("sleep", "select, 2 minutes")), [42]);
+        assert!(lines(&handler).is_empty(), "nobody keeps the test waiting");
     }
 
     #[test]

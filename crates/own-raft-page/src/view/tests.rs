@@ -221,7 +221,9 @@ fn why(cx: ViewContext<'_>, build: &Build, cause: &Cause) -> Html {
     let line = |code: &Code, words: String| {
         html! { <>{ place(code, html! { { words } }) }{ source(&build.program, code, 0) }</> }
     };
-    if let Cause::Crash(Crash::NoEnd(waiting)) = cause {
+    if let Cause::Crash(Crash::NoEnd(waiting)) = cause
+        && !waiting.is_empty()
+    {
         let waits = |one: &Waiting| line(&one.code, one.title(cx.lang()));
         return html! { <>{ for waiting.iter().take(WAITING).map(waits) }</> };
     }
