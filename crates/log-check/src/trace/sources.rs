@@ -41,10 +41,17 @@ pub(super) fn maker_of(call: &str, files: &[(String, String)]) -> Option<Code> {
         let of = first.rsplit([' ', '*', '.']).next()?;
         (is_method && !of.is_empty()).then_some(of)
     })?;
-    let makes = [format!("{request}{{"), format!("new({request})")];
+    let makes = [
+        format!("{request}{{"),
+        format!("{request} {{"),
+        format!("new({request})"),
+    ];
     let mut made = own.flat_map(|(file, text)| {
         let lines = (1_u32..).zip(text.lines());
         let lines = lines.map(|(line, text)| (line, without_comment(text)));
+        // The head of a function can end like that, too, and so can the type.
+        let lines =
+            lines.filter(|(_, line)| !line.starts_with("func ") && !line.starts_with("type "));
         let lines = lines.filter(|(_, line)| makes.iter().any(|words| has_word(line, words)));
         lines.map(move |(line, _)| Code {
             file: file.clone(),
@@ -62,7 +69,8 @@ pub(super) fn maker_of(call: &str, files: &[(String, String)]) -> Option<Code> {
 }
 
 /// Moves from the line that makes a request to the one that takes its entries from the log without
-/// a copy. It stays unless the function has exactly one such line, and copies nothing.
+/// a copy. That is the only such line of a function that copies nothing, or else the only line of
+/// all that gives a request such entries.
 pub(super) fn shared_entries(code: &mut Code, files: &[(String, String)]) {
     let body = function_around(code, files);
     let copies = |text: &str| {
@@ -70,11 +78,27 @@ pub(super) fn shared_entries(code: &mut Code, files: &[(String, String)]) {
             .iter()
             .any(|it| text.contains(it))
     };
-    if body.iter().any(|(_, text)| copies(text)) {
+    let takes_end = |text: &str| text.trim_end_matches(',').ends_with(":]");
+    if !body.iter().any(|(_, text)| copies(text))
+        && let Some(line) = only_line(&body, takes_end)
+    {
+        code.line = line;
         return;
     }
-    let takes_end = |text: &str| text.trim_end_matches(',').ends_with(":]");
-    code.line = only_line(&body, takes_end).unwrap_or(code.line);
+    let is_field = |text: &str| text.starts_with("Entries:") || text.contains("rgs.Entries = ");
+    let lines = files.iter().flat_map(|(file, text)| {
+        let lines = (1_u32..).zip(text.lines().map(|line| without_comment(line).trim()));
+        let lines = lines.filter(|(_, text)| is_field(text) && takes_end(text));
+        lines.map(move |(line, _)| (file, line))
+    });
+    if let [(file, line)] = lines.collect::<Vec<_>>()[..] {
+        *code = Code {
+            file: file.clone(),
+            line,
+            ..Code::default()
+        };
+        complete(Some(code), files);
+    }
 }
 
 /// Moves from the line where a server begins to lead to the one that looks whether an answer grants
@@ -331,6 +355,14 @@ mod tests {
         };
         rule(&mut code, &[("raft.go".to_owned(), text.to_owned())]);
         code.line
+    }
+
+    #[test]
+    fn entries_without_a_copy_are_found_in_another_function_if_only_one_takes_them() {
+        let send = "func send() {\n\tcall(args)\n}\n";
+        let fill = "func fill() {\n\targs.Entries = rf.log[next:]\n}\n";
+        assert_eq!(moved(shared_entries, &[send, fill].concat(), &[2]), 5);
+        assert_eq!(moved(shared_entries, &[send, fill, fill].concat(), &[2]), 2);
     }
 
     #[test]
