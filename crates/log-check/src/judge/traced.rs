@@ -42,11 +42,12 @@ impl Group {
                 seen,
             }),
             Some(before) if before.to != to => {
-                let broken = Broken::VotedTwice {
-                    term,
-                    to: before.to,
-                    then: to,
+                // A vote counts when its answer arrives, and a later answer can be quicker.
+                let (to, then) = match before.seen.place <= place {
+                    true => (before.to, to),
+                    false => (to, before.to),
                 };
+                let broken = Broken::VotedTwice { term, to, then };
                 self.together(broken, before.seen, seen);
             }
             Some(_) => {}

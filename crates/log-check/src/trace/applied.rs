@@ -27,16 +27,26 @@ impl Cluster {
                     && last > snapshot
                     && service.step > 0
                 {
-                    let broken = Broken::AppliedBeforeSnapshot {
-                        index: last,
-                        snapshot,
+                    // A snapshot was not overtaken if the server did not have it yet, or if the
+                    // service had it already. It is too old.
+                    let is_known = service.newest_snapshot >= snapshot;
+                    let (broken, second) = if is_known || service.snapshot_then < snapshot {
+                        let (index, commit) = (snapshot, last);
+                        (Broken::OldSnapshot { index, commit }, step)
+                    } else {
+                        let index = last;
+                        (
+                            Broken::AppliedBeforeSnapshot { index, snapshot },
+                            service.step,
+                        )
                     };
-                    let steps = (service.step, service.step);
+                    let steps = (service.step, second);
                     self.overtaken.get_or_insert((broken, steps, id));
                 }
                 service.jump = index;
                 service.step = step;
                 service.snapshot = service.snapshot.max(index.unwrap_or(0));
+                service.newest_snapshot = service.newest_snapshot.max(index.unwrap_or(0));
                 if index.is_none() {
                     service.last = None;
                 }
@@ -50,8 +60,10 @@ impl Cluster {
         let begins_at_one = self.servers[id]
             .now()
             .is_some_and(|now| now.log.is_told() && now.log.first() == 0);
+        let snapshot = self.servers[id].now().map_or(0, Now::snapshot);
         let service = &mut self.servers[id].service;
         let old = *service;
+        service.snapshot_then = snapshot;
         (service.last, service.step) = (Some(index), step);
         service.jump.take_if(|jump| index > *jump);
         if std::mem::take(&mut service.has_unknown) && !begins_at_one {

@@ -204,6 +204,7 @@ impl Cluster {
                 let id = self.server(server)?;
                 let service = &mut self.servers[id].service;
                 service.snapshot = service.snapshot.max(index);
+                service.newest_snapshot = service.newest_snapshot.max(index);
             }
             Line::Counted {
                 server,
@@ -463,8 +464,10 @@ impl Cluster {
     /// Whether a server has its commit index from a snapshot.
     fn is_snapshot(&self, id: usize, step: u32, commit: u64) -> bool {
         let handled = self.steps.get(step).and_then(|step| step.handled);
-        self.servers[id].service.jump == Some(commit)
-            || handled.is_some_and(|handled| handled.kind == Kind::Snapshot)
+        match handled {
+            Some(handled) => handled.kind == Kind::Snapshot,
+            None => self.servers[id].service.jump == Some(commit),
+        }
     }
 
     /// Two lines cannot both be right.

@@ -222,6 +222,7 @@ impl Story<'_> {
                 self.proof(second, Event::Commits { index }, Field::Commit);
             }
             Broken::TermBeginsTwice { term, at } => {
+                self.blamed = 0;
                 for (number, index) in [(first, at.0), (second, at.1)] {
                     let has = |state: &State<'_>| state.log.contains(&(index, term));
                     let number = self.cluster.since(number, has);
@@ -236,8 +237,14 @@ impl Story<'_> {
             }
             Broken::TermFell { from, to } => {
                 self.proof(first, Event::HasOwnTerm { term: from }, Field::Term);
-                let by = self.cause(second);
-                self.proof(second, Event::EntersTerm { term: to, by }, Field::Term);
+                let fell = self.cluster.since(second, |state| state.term == to);
+                let by = self.cause(fell);
+                self.proof(fell, Event::EntersTerm { term: to, by }, Field::Term);
+                self.blamed = fell;
+            }
+            Broken::OldSnapshot { index, commit } if !self.is_state(second) => {
+                self.applied(first, Event::Applies { index: commit });
+                self.delivers_old((first, second), index);
             }
             Broken::CommitFell { from, to }
             | Broken::OldSnapshot {
@@ -327,6 +334,7 @@ impl Story<'_> {
             }
             Broken::AppliedAfterSnapshot { index, snapshot } => {
                 self.applied(first, Event::AppliesSnapshot { index: snapshot });
+                self.blamed = first;
                 self.applied(second, Event::Applies { index });
             }
             Broken::AppliedBeforeSnapshot { index, snapshot } => {
@@ -379,6 +387,45 @@ impl Story<'_> {
         self.proof(taken, event, field);
         self.applied(second, Event::Applies { index });
         self.blamed = taken;
+    }
+
+    fn is_state(&self, number: u32) -> bool {
+        self.cluster
+            .steps
+            .get(number)
+            .and_then(Step::state)
+            .is_some()
+    }
+
+    /// The service gets a snapshot in line `number`, and had a newer entry in line `entry`. Who
+    /// took the snapshot is to blame: between the two, or under the lock that is still held.
+    fn delivers_old(&mut self, (entry, number): (u32, u32), snapshot: u64) {
+        let steps = &self.cluster.steps;
+        let has = |step: &Step| {
+            let state = step.state();
+            state.is_some_and(|state| Now::of(&state, 0, 0).snapshot() >= snapshot)
+        };
+        let taken = match steps.get(self.before(number)).is_some_and(has) {
+            true => Some(self.took_snapshot(number, snapshot)),
+            false => steps
+                .state_after(number)
+                .filter(|(_, step)| has(step))
+                .map(|(after, _)| after),
+        };
+        if let Some(taken) = taken.filter(|taken| *taken > entry) {
+            self.add(
+                taken,
+                Event::TakesSnapshot { index: snapshot },
+                Field::Log,
+                false,
+            );
+            self.blamed = taken;
+        }
+        self.proof(
+            number,
+            Event::AppliesSnapshot { index: snapshot },
+            Field::Applied,
+        );
     }
 
     /// The state line of the same server before another one.

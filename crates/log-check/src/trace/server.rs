@@ -145,6 +145,10 @@ pub(super) struct Service {
     pub(super) step: u32,
     /// The last index of any snapshot that it may have.
     pub(super) snapshot: u64,
+    /// The last index of any snapshot that it got or made in this life.
+    pub(super) newest_snapshot: u64,
+    /// The last index of the server's own snapshot when it applied the last entry.
+    pub(super) snapshot_then: u64,
     /// Whether this life began with an applied index. Then the service may have kept its state.
     pub(super) is_restored: bool,
     /// Whether it got a message of another kind after its last command. Until 2020, each student

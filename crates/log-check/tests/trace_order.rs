@@ -1,0 +1,82 @@
+//! Sentences and lines that depend on what came first.
+
+#[path = "support/trace.rs"]
+mod support;
+
+use support::{Trace, cluster};
+
+/// S0 leads term 1, all servers have three entries, and S0 has applied so many.
+fn applied(count: usize) -> Trace {
+    let mut trace = cluster(3);
+    trace.elect(0, &[1, 2]);
+    for _ in 0..3 {
+        trace.replicate(0, &[1, 2]);
+    }
+    for index in 1..=count {
+        trace.apply(0, index, 100);
+    }
+    trace
+}
+
+const OLD: &str = "S0 goes back to a snapshot that ends at 2, and had committed up to 3";
+const TESTER: &str = "server 0 apply out of order, expected index 3, got 4";
+
+#[test]
+fn a_snapshot_that_is_taken_after_newer_entries_were_applied_is_old_and_not_overtaken() {
+    let mut trace = applied(3);
+    trace.wait(5).apply_snapshot(0, 2);
+    trace.set(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
+    trace.print(TESTER);
+    let (title, line, _) = trace.story();
+    assert_eq!((title.as_str(), line.as_str()), (OLD, "InstallSnapshot"));
+}
+
+#[test]
+fn a_snapshot_that_comes_again_is_old_and_not_overtaken() {
+    let mut trace = applied(0);
+    trace.set(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
+    trace.apply_snapshot(0, 2);
+    trace.apply(0, 3, 100);
+    trace.wait(5).apply_snapshot(0, 2);
+    trace.print(TESTER);
+    assert_eq!(trace.story().0, OLD);
+}
+
+#[test]
+fn an_append_that_lowers_the_commit_index_to_that_of_the_snapshot_takes_no_snapshot() {
+    let mut trace = applied(0);
+    trace.set(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 3);
+    trace.wait(5).apply_snapshot(1, 2);
+    let rpc = trace.append_only(0, 1, 3);
+    trace.set(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 2);
+    trace.answer(rpc, r#""Term":1,"Success":true"#);
+    assert_eq!(trace.story().0, "the commit index of S1 falls from 3 to 2");
+}
+
+#[test]
+fn two_votes_are_told_in_their_order_if_the_second_answer_arrives_first() {
+    let mut trace = cluster(3);
+    trace.stand(0);
+    trace.stand(2);
+    let slow = trace.ask_only(0, 1);
+    trace.set(1, ("raft.go:187", "RequestVote"), |it| {
+        (it.term, it.vote) = (1, 0);
+    });
+    trace.line(&format!(r#""rpc":{slow},"is":"answered""#));
+    trace.ask(2, 1, true);
+    trace.line(&format!(
+        r#""rpc":{slow},"is":"back","reply":{{"Term":1,"VoteGranted":true}}"#
+    ));
+    let title = "S1 votes twice in term 1: for S0, then for S2";
+    assert_eq!(trace.story().0, title);
+}
+
+#[test]
+fn a_term_that_falls_is_marked_where_it_falls_and_not_at_a_change_right_after() {
+    let mut trace = applied(0);
+    trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 5);
+    trace.wait(5);
+    trace.set(1, ("raft.go:643", "AppendEntries"), |it| it.term = 4);
+    trace.set(1, ("raft.go:177", "setVote"), |it| it.vote = 2);
+    assert_eq!(trace.story().1, "raft.go:643 AppendEntries");
+}
