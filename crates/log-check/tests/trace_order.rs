@@ -80,3 +80,17 @@ fn a_term_that_falls_is_marked_where_it_falls_and_not_at_a_change_right_after() 
     trace.set(1, ("raft.go:177", "setVote"), |it| it.vote = 2);
     assert_eq!(trace.story().1, "raft.go:643 AppendEntries");
 }
+
+#[test]
+fn a_term_that_begins_twice_is_marked_where_its_later_beginning_came() {
+    let mut trace = applied(0);
+    trace.set(2, ("raft.go:100", "ticker"), |it| it.term = 3);
+    trace.set(2, ("raft.go:660", "AppendEntries"), |it| it.log.push(2));
+    trace.wait(5);
+    trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 3);
+    trace.set(1, ("raft.go:673", "AppendEntries"), |it| {
+        it.log.extend([1, 2]);
+    });
+    trace.set(1, ("raft.go:177", "setVote"), |it| it.vote = 2);
+    assert_eq!(trace.story().1, "raft.go:673 AppendEntries");
+}

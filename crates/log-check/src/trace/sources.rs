@@ -273,6 +273,8 @@ mod tests {
         let earlier = "// args := &AppendArgs{}\n";
         let made = maker_of("AppendEntries", &files(&[handler, earlier, maker]));
         assert_eq!(made.map(|code| code.line), Some(5));
+        let spaced = maker.replace("Args{", "Args {");
+        assert!(maker_of("AppendEntries", &files(&[handler, &spaced])).is_some());
         let mut with_test = files(&[handler, maker]);
         with_test.push(("raft_test.go".to_owned(), other.to_owned()));
         assert!(maker_of("AppendEntries", &with_test).is_some());
