@@ -315,7 +315,7 @@ impl GoOutput {
     }
 }
 
-/// Whether a function only locks or unlocks, by its name: `rUnlock`, `doLock`. Who calls it says more.
+/// Whether a function only locks or unlocks, as `doLock` does. Who calls it says more.
 fn is_lock_helper(function: &str) -> bool {
     let name = function.trim_matches('_').to_ascii_lowercase();
     let before = name.strip_suffix("lock");
