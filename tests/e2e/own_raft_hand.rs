@@ -269,11 +269,15 @@ async fn servers_without_a_test_are_on_the_stage_and_can_be_crashed() -> Result<
         page.find(&by("own-fields").with("server", "1")).await?;
         page.click(&by("own-command-send")).await?;
         says(&page, "own-fields", "commitIndex 1").await?;
+        // Before the crash, because a message to a crashed server may be lost already.
+        hold_and_release(&page).await?;
+        page.click(&by("transport-play")).await?;
+        page.click(&by("store").with("store", "1")).await?;
+        page.find(&by("own-fields").with("server", "1")).await?;
         page.click(&by("do-crash")).await?;
         page.find(&by("store").with("store", "1").with("life", "crashed"))
             .await?;
         check(&page, bench.kind, "live servers").await?;
-        hold_and_release(&page).await?;
         page.click(&by("own-back")).await?;
         page.find(&by("own-title")).await?;
         Ok(())

@@ -35,6 +35,8 @@ const TEXT: (u32, u32) = (12, 16);
 
 /// Lists the problems of the text on the page.
 const LAYOUT: &str = include_str!("layout.js");
+const THREE_FRAMES: &str = "for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame);
+    return null;";
 /// Runs axe-core on the matching parts of the page: first with all rules, then with those about
 /// colours in the other theme.
 const FAULTS: &str = "
@@ -73,6 +75,18 @@ pub(crate) async fn resize(page: &Page, (width, height): (u32, u32)) -> Result<(
     let order = "Emulation.setDeviceMetricsOverride";
     driver.cdp().send_raw(order, metrics).await?;
     Ok(())
+}
+
+/// The problems of the text, which is at least so many pixels high. The stage learns the size of a
+/// new window only with a later frame, so a problem counts if it is still there then.
+async fn layout_faults(page: &Page, least: u32) -> Result<Vec<String>> {
+    let least = [json!(least)];
+    let found: Vec<String> = page.script(LAYOUT, &least).await?;
+    if found.is_empty() {
+        return Ok(found);
+    }
+    page.task::<Value>(THREE_FRAMES, &[]).await?;
+    page.script(LAYOUT, &least).await
 }
 
 /// Goes through the states of the page. `look` gets the name of each state, and the selector of
@@ -236,7 +250,7 @@ pub(crate) async fn check(page: &Page, kind: Kind, state: &str) -> Result<()> {
     if kind == Kind::Chromium {
         for size in SIZES {
             resize(page, size).await?;
-            let found: Vec<String> = page.script(LAYOUT, &[json!(TEXT.0)]).await?;
+            let found = layout_faults(page, TEXT.0).await?;
             let (width, height) = size;
             faults.extend(found.iter().map(|one| format!("{width}x{height}: {one}")));
         }
@@ -309,7 +323,7 @@ async fn fits(
         } else {
             TEXT.0
         };
-        let found: Vec<String> = page.script(LAYOUT, &[json!(least)]).await?;
+        let found = layout_faults(page, least).await?;
         let (width, height) = size;
         let named = found
             .into_iter()
