@@ -247,7 +247,23 @@ async fn hold_and_release(page: &Page) -> Result<()> {
         page.click(&play).await?;
         page.data_is(&play, "running", running).await?;
     }
-    page.press_on(&held.clone().inside("pill")).await?;
+    // Another message may pass over it just now. Then time must go on.
+    let pill = held.clone().inside("pill");
+    let is_on_top = "const pill = document.querySelector(a[0]);
+        const { x, y, width, height } = pill.getBoundingClientRect();
+        const top = document.elementFromPoint(x + width / 2, y + height / 2);
+        return pill.closest('[data-testid=message]').contains(top);";
+    until("the held message is on top", PATIENCE, || async {
+        let is_on_top: bool = page
+            .task(is_on_top, &[serde_json::json!(pill.to_string())])
+            .await?;
+        if !is_on_top {
+            page.click(&by("past-forward")).await?;
+        }
+        Ok(is_on_top.then_some(()))
+    })
+    .await?;
+    page.press_on(&pill).await?;
     page.click(&by("menu-release")).await?;
     until("no message is held", PATIENCE, || async {
         Ok(page.data::<Dot>(&held).await?.is_empty().then_some(()))
