@@ -21,7 +21,10 @@ const LINE: &str = "rf.votedFor = args.CandidateId";
 /// What `tests/lab/failures` shows: the titles of its cards, and what each one must name.
 const ENDS: [(&str, &str); 8] = [
     ("A server panics", "return rf.log[len(rf.log)+3].Term"),
-    ("A server waits for a lock for ever", "applyUnderLock"),
+    (
+        "A server waits for a lock for ever",
+        "applyUnderLock sends to a channel",
+    ),
     (
         "A server waits for a lock for ever",
         "rf.mu.Lock() // and nobody unlocks",

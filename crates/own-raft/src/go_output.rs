@@ -318,8 +318,15 @@ impl GoOutput {
 /// Whether a function only locks or unlocks, as `doLock` does. Who calls it says more.
 fn is_lock_helper(function: &str) -> bool {
     let name = function.trim_matches('_').to_ascii_lowercase();
-    let before = name.strip_suffix("lock");
-    before.is_some_and(|before| !before.ends_with(['b', 'c']) && !before.contains("with"))
+    let verbs = ["do", "acquire", "release"];
+    let name = verbs
+        .iter()
+        .find_map(|verb| name.strip_prefix(verb))
+        .unwrap_or(&name);
+    matches!(
+        name,
+        "lock" | "unlock" | "rlock" | "runlock" | "wlock" | "wunlock"
+    )
 }
 
 /// Whether a test wrote this by `t.Fatalf` or `t.Errorf`: `config.go:609: failed to …`.
