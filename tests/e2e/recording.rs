@@ -55,7 +55,9 @@ pub(crate) async fn downloaded(folder: &Path) -> Result<PathBuf> {
             let ending = file.extension().and_then(|ending| ending.to_str());
             matches!(ending, Some("crdownload" | "part" | "tmp"))
         };
-        let whole = files.len() == 1 && !partial(&files[0]) && files[0].metadata()?.len() > 0;
+        // The browser can rename a file between two looks.
+        let has_bytes = |file: &PathBuf| file.metadata().is_ok_and(|about| about.len() > 0);
+        let whole = files.len() == 1 && !partial(&files[0]) && has_bytes(&files[0]);
         Ok(whole.then(|| files.swap_remove(0)))
     })
     .await
