@@ -90,8 +90,8 @@ impl Cause {
             Self::Crash(Crash::Panic { message, .. }) => message.clone(),
             Self::Crash(Crash::NoEnd(waiting)) if waiting.is_empty() => text(
                 lang,
-                "The test does not wait in any line of yours.",
-                "测试没有停在你的任何一行代码上。",
+                "It is unknown in which line the test waits.",
+                "无法确定测试停在哪一行。",
             )
             .to_owned(),
             Self::Crash(Crash::NoEnd(waiting)) => {
