@@ -96,6 +96,20 @@ func (s *Server) codeLine(l line) line {
 	return l
 }
 
+// sendingLines adds the line that sends a request, and those that called its function. One of them
+// has usually made the request.
+func (s *Server) sendingLines(l line) line {
+	if s.layout == nil {
+		return l
+	}
+	var stack [16]uintptr
+	via := line{}
+	if callers := callers(s.home(), stack[:runtime.Callers(3, stack[:])]); callers != "" {
+		via = via.text("at", callers)
+	}
+	return s.codeLine(l).object("via", via)
+}
+
 // callers names the lines from which the function of an assignment was called, the nearest first.
 func callers(home string, stack []uintptr) string {
 	all, isCaller := "", false

@@ -115,7 +115,7 @@ func CallBegins(end any, method string, args any) int {
 	r.isForVote = forVote.MatchString(method)
 	calls[lastCall], handlers[method] = r, r.isForVote
 	line := newLine().number("rpc", lastCall).number("from", l.from).number("to", l.to)
-	l.owner.codeLine(line.text("call", method).value("args", args)).write()
+	l.owner.sendingLines(line.text("call", method).value("args", args)).write()
 	return lastCall
 }
 

@@ -43,6 +43,23 @@ fn a_snapshot_that_comes_again_is_old_and_not_overtaken() {
 }
 
 #[test]
+fn an_entry_after_its_snapshot_is_marked_where_the_snapshot_moved_the_applied_index() {
+    let mut trace = applied(1);
+    let sets_applied = |trace: &mut Trace, line: &str| {
+        let life = trace.servers[0].life;
+        trace.line(&format!(
+            r#""id":0,"life":{life},"term":1,"vote":0,"applied":3,"by":{{"applied":"{line}"}}"#
+        ));
+    };
+    sets_applied(&mut trace, "raft.go:520 InstallSnapshot");
+    trace.apply_snapshot(0, 3);
+    sets_applied(&mut trace, "raft.go:700 applier");
+    trace.apply(0, 2, 100);
+    trace.print("server 0 apply out of order, expected index 4, got 2");
+    assert_eq!(trace.story().1, "raft.go:520 InstallSnapshot");
+}
+
+#[test]
 fn an_append_that_lowers_the_commit_index_to_that_of_the_snapshot_takes_no_snapshot() {
     let mut trace = applied(0);
     trace.set(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 3);

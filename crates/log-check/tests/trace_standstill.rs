@@ -62,8 +62,7 @@ fn who_is_cut_off_asks_in_vain_and_says_nothing_of_voters() {
     );
 }
 
-#[test]
-fn a_leader_whose_entries_are_refused_is_named_with_the_index_that_stays() {
+fn refused_leader() -> Trace {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -76,7 +75,22 @@ fn a_leader_whose_entries_are_refused_is_named_with_the_index_that_stays() {
         trace.wait(100);
     }
     trace.kill(0);
-    let (title, detail) = still(&trace);
+    trace
+}
+
+#[test]
+fn a_request_that_is_always_refused_is_marked_where_it_is_made() {
+    let source = "func (rf *Raft) AppendEntries(args *AppendArgs, reply *Reply) {\n}\n\
+        func (rf *Raft) replicate() {\n\targs := AppendArgs{}\n}\n";
+    let mut still = refused_leader().outcome().standstill.expect("a standstill");
+    still.name_code(&[("raft.go".to_owned(), source.to_owned())]);
+    let line = still.line().map(|code| (code.line, code.function.as_str()));
+    assert_eq!(line, Some((4, "replicate")));
+}
+
+#[test]
+fn a_leader_whose_entries_are_refused_is_named_with_the_index_that_stays() {
+    let (title, detail) = still(&refused_leader());
     assert_eq!(title, "S0 leads and commits nothing");
     assert_eq!(
         detail,

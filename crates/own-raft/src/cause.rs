@@ -289,6 +289,12 @@ mod tests {
     }
 
     #[test]
+    fn without_a_list_of_goroutines_no_line_is_acquitted() {
+        let detail = Cause::Crash(Crash::NoEnd(Vec::new())).detail(Lang::En);
+        assert!(detail.contains("unknown"), "{detail}");
+    }
+
+    #[test]
     fn a_port_that_cannot_be_opened_here_accuses_no_server() {
         let cause = Cause::Crash(Crash::Panic {
             message: "listen tcp: lookup localhost: no such host".to_owned(),

@@ -114,6 +114,21 @@ func checkMessages(t *testing.T, trace trace) {
 	}
 }
 
+func TestARequestNamesTheLineThatCalledItsSender(t *testing.T) {
+	folder := labFolder(t, "modules")
+	for _, line := range run(t, buildOnce(t, folder), "TestBasicAgree3B", 1).with("call") {
+		if line["in"] != "askForVote" {
+			continue
+		}
+		via, _ := line["via"].(map[string]interface{})
+		if at, _ := via["at"].(string); !strings.HasPrefix(at, "election.go:") || at == line["at"] {
+			t.Fatalf("no caller in %v", line)
+		}
+		return
+	}
+	t.Fatal("nobody asks for a vote")
+}
+
 func TestTheSameSeedIsTheSameRun(t *testing.T) {
 	file := buildOnce(t, labFolder(t, "mutex"))
 	settings := []string{"RAFTKIT_DELAY=20000", "RAFTKIT_SHUFFLE=10"}

@@ -638,10 +638,7 @@ impl Causes<'_> {
         let by = Object::read(self.by)?;
         let named = by.text(field.name());
         let mut code = code(named)?;
-        let callers = Object::read(self.via).map(|via| via.text(field.name()));
-        let callers = callers.unwrap_or_default().split(|byte| *byte == b' ');
-        let callers = callers.filter(|caller| !caller.is_empty());
-        code.callers = callers.map(text).collect();
+        code.callers = self.callers(field.name());
         if code.function.is_empty() && code.callers.is_empty() {
             // Nobody called it, so it is the function that was running.
             code.function = text(self.function);
@@ -667,7 +664,15 @@ impl Causes<'_> {
     pub(crate) fn place(&self) -> Option<Code> {
         let mut code = code(self.at)?;
         code.function = text(self.function);
+        code.callers = self.callers("at");
         Some(code)
+    }
+
+    fn callers(&self, of: &str) -> Vec<String> {
+        let callers = Object::read(self.via).map(|via| via.text(of));
+        let callers = callers.unwrap_or_default().split(|byte| *byte == b' ');
+        let callers = callers.filter(|caller| !caller.is_empty());
+        callers.map(text).collect()
     }
 }
 

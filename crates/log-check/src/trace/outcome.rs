@@ -142,8 +142,8 @@ impl BrokenRule {
         let (What::Servers(broken, _), Some(moment)) = (&self.what, moment) else {
             return;
         };
-        if let Some(maker) = sources::maker_of(&self.call, files) {
-            moment.code = Some(maker);
+        if !self.call.is_empty() {
+            sources::maker(&mut moment.code, &self.call, files);
         }
         let Some(code) = &mut moment.code else {
             return;
@@ -460,9 +460,10 @@ impl Standstill {
             Event::Refuses { .. } => moment.code.as_ref(),
             _ => None,
         });
-        let maker = refusal.and_then(|handler| sources::maker_of(&handler.function, files));
-        self.code = maker.or(self.code.take());
         sources::complete(self.code.as_mut(), files);
+        if let Some(handler) = refusal {
+            sources::maker(&mut self.code, &handler.function, files);
+        }
         for moment in &mut self.moments {
             sources::complete(moment.code.as_mut(), files);
         }

@@ -26,46 +26,72 @@ pub(super) fn complete(code: Option<&mut Code>, files: &[(String, String)]) {
     }
 }
 
-/// The place that makes the requests of a kind: `call` is the function that they call. Absent
-/// unless only one function makes them.
-pub(super) fn maker_of(call: &str, files: &[(String, String)]) -> Option<Code> {
-    if call.is_empty() {
-        return None;
+/// Moves from the line that sends a request to the one that makes it. `call` is the function that
+/// the request calls. If several functions make such requests, the one among the sender's callers
+/// counts. If none is among them, the place only leaves a helper that does nothing but send.
+pub(super) fn maker(code: &mut Option<Code>, call: &str, files: &[(String, String)]) {
+    let makers = makers_of(call, files);
+    let is_in =
+        |one: &Code, other: &Code| (&one.file, &one.function) == (&other.file, &other.function);
+    if let Some(first) = makers.first()
+        && makers.iter().all(|other| is_in(first, other))
+    {
+        *code = Some(first.clone());
+        return;
     }
+    let Some(code) = code else {
+        return;
+    };
+    let mut stack = std::iter::successors(Some(code.clone()), |place| caller_of(place, files));
+    let made = stack.find_map(|place| {
+        let is_before = |maker: &&Code| is_in(maker, &place) && maker.line <= place.line;
+        makers.iter().rfind(is_before)
+    });
+    match made {
+        Some(made) => code.clone_from(made),
+        None => caller_of_setter(code, files),
+    }
+}
+
+/// The type of the first parameter of a method.
+fn request_type<'a>(line: &'a str, call: &str) -> Option<&'a str> {
+    let (before, parameters) = line.split_once(&format!("{call}("))?;
+    let is_method = !call.is_empty() && before.starts_with("func ") && before.ends_with(' ');
+    let first = parameters.split([',', ')']).next()?;
+    let of = first.rsplit([' ', '*', '.']).next()?;
+    (is_method && !of.is_empty()).then_some(of)
+}
+
+/// All lines that make requests for the function `call`.
+fn makers_of(call: &str, files: &[(String, String)]) -> Vec<Code> {
     let own = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
     let mut lines = own.clone().flat_map(|(_, text)| text.lines());
-    let request = lines.find_map(|line| {
-        let (before, parameters) = line.split_once(&format!("{call}("))?;
-        let is_method = before.starts_with("func ") && before.ends_with(' ');
-        let first = parameters.split([',', ')']).next()?;
-        let of = first.rsplit([' ', '*', '.']).next()?;
-        (is_method && !of.is_empty()).then_some(of)
-    })?;
+    let Some(request) = lines.find_map(|line| request_type(line, call)) else {
+        return Vec::new();
+    };
     let makes = [
         format!("{request}{{"),
         format!("{request} {{"),
         format!("new({request})"),
     ];
-    let mut made = own.flat_map(|(file, text)| {
+    let made = own.flat_map(|(file, text)| {
         let lines = (1_u32..).zip(text.lines());
         let lines = lines.map(|(line, text)| (line, without_comment(text)));
         // The head of a function can end like that, too, and so can the type.
         let lines =
             lines.filter(|(_, line)| !line.starts_with("func ") && !line.starts_with("type "));
         let lines = lines.filter(|(_, line)| makes.iter().any(|words| has_word(line, words)));
-        lines.map(move |(line, _)| Code {
-            file: file.clone(),
-            line,
-            ..Code::default()
+        lines.map(move |(line, _)| {
+            let mut code = Code {
+                file: file.clone(),
+                line,
+                ..Code::default()
+            };
+            complete(Some(&mut code), files);
+            code
         })
     });
-    let mut first = made.next()?;
-    complete(Some(&mut first), files);
-    let is_same = |mut code: Code| {
-        complete(Some(&mut code), files);
-        (&code.file, &code.function) == (&first.file, &first.function)
-    };
-    made.all(is_same).then_some(first)
+    made.collect()
 }
 
 /// Moves from the line that makes a request to the one that takes its entries from the log without
@@ -257,27 +283,51 @@ mod tests {
     const SOURCE: &str = "package raft\n\nfunc (rf *Raft) RequestVote(args *Args) {\n\
         \trf.vote = 1\n}\n\nfunc Make[T any]() {\n}\n";
 
+    const HANDLER: &str = "func (rf *Raft) AppendEntries(args *AppendArgs, reply *Reply) {\n}\n";
+    const MAKER: &str = "func (rf *Raft) send(i int) {\n\targs := &AppendArgs{Term: 1}\n}\n";
+    const OTHER_MAKER: &str = "func other() {\n\tx := new(AppendArgs)\n}\n";
+
+    fn only_maker(files: &[(String, String)]) -> Option<(u32, String)> {
+        let mut code = None;
+        maker(&mut code, "AppendEntries", files);
+        code.map(|code| (code.line, code.function))
+    }
+
     #[test]
     fn the_sources_name_who_makes_a_request() {
-        let handler = "func (rf *Raft) AppendEntries(args *AppendArgs, reply *AppendReply) {\n}\n";
-        let maker = "func (rf *Raft) send(i int) {\n\targs := &AppendArgs{Term: 1}\n}\n";
         let files = |texts: &[&str]| vec![("raft.go".to_owned(), texts.concat())];
-        let made = maker_of("AppendEntries", &files(&[handler, maker])).expect("a function");
-        assert_eq!((made.line, made.function.as_str()), (4, "send"));
-        let other = "func other() {\n\tx := new(AppendArgs)\n}\n";
-        assert_eq!(
-            maker_of("AppendEntries", &files(&[handler, maker, other])),
-            None
-        );
-        assert_eq!(maker_of("AppendEntries", &files(&[maker])), None);
+        let made = |texts: &[&str]| only_maker(&files(texts));
+        assert_eq!(made(&[HANDLER, MAKER]), Some((4, "send".to_owned())));
+        assert_eq!(made(&[HANDLER, MAKER, OTHER_MAKER]), None);
+        assert_eq!(made(&[MAKER]), None);
         let earlier = "// args := &AppendArgs{}\n";
-        let made = maker_of("AppendEntries", &files(&[handler, earlier, maker]));
-        assert_eq!(made.map(|code| code.line), Some(5));
-        let spaced = maker.replace("Args{", "Args {");
-        assert!(maker_of("AppendEntries", &files(&[handler, &spaced])).is_some());
-        let mut with_test = files(&[handler, maker]);
-        with_test.push(("raft_test.go".to_owned(), other.to_owned()));
-        assert!(maker_of("AppendEntries", &with_test).is_some());
+        assert_eq!(made(&[HANDLER, earlier, MAKER]).map(|it| it.0), Some(5));
+        assert!(made(&[HANDLER, &MAKER.replace("Args{", "Args {")]).is_some());
+        let mut with_test = files(&[HANDLER, MAKER]);
+        with_test.push(("raft_test.go".to_owned(), OTHER_MAKER.to_owned()));
+        assert!(only_maker(&with_test).is_some());
+    }
+
+    #[test]
+    fn of_several_makers_the_one_that_called_the_sender_is_marked() {
+        let text = [
+            HANDLER,
+            "func send(args *AppendArgs) bool {\n\treturn peer.Call(args)\n}\n",
+            "func heartbeat() {\n\targs := AppendArgs{}\n\tsend(&args)\n}\n",
+            "func replicate() {\n\targs := AppendArgs{Entries: all}\n\tsend(&args)\n}\n",
+            "func retry() {\n\tif isOpen {\n\t\tsend(last)\n\t}\n}\n",
+        ];
+        let rule = |code: &mut Code, files: &[(String, String)]| {
+            let mut place = Some(code.clone());
+            complete(place.as_mut(), files);
+            maker(&mut place, "AppendEntries", files);
+            *code = place.expect("a place");
+        };
+        let marked = |lines: &[u32]| moved(rule, &text.concat(), lines);
+        assert_eq!(marked(&[4, 8]), 7);
+        assert_eq!(marked(&[4, 12]), 11);
+        assert_eq!(marked(&[4, 16]), 16);
+        assert_eq!(marked(&[4]), 4);
     }
 
     #[test]
