@@ -66,7 +66,7 @@ pub(crate) enum Broken {
     LeadsWithoutVotes { term: u64, votes: u64, size: u64 },
     /// A leader enters a new term and goes on to lead.
     StaysLeader { from: u64, term: u64 },
-    /// A server sends entries as the leader of a term that it does not lead.
+    /// A server sends entries or a heartbeat as the leader of a term that it does not lead.
     SendsWithoutLeading { term: u64 },
     /// A leader sends an entry that is newer than its term.
     SentNewerEntry { term: u64, of: u64 },
@@ -112,6 +112,8 @@ pub(crate) enum Broken {
     CommandsDiffer { index: u64 },
     /// A rule of TinyKV's stores.
     Store(StoreFault),
+    /// A server saved its state in a term, and starts in an older one.
+    TermNotRestored { from: u64, to: u64 },
 }
 
 impl Broken {
@@ -152,6 +154,7 @@ impl Broken {
             Self::OthersCommittedLost { .. } => Invariant::CommittedImmutable,
             Self::TermNotSaved { .. }
             | Self::VoteNotSaved { .. }
+            | Self::TermNotRestored { .. }
             | Self::VoteNotRestored { .. }
             | Self::EntryNotSaved { .. }
             | Self::VoteUnsaved { .. }

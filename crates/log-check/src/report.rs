@@ -309,6 +309,7 @@ const fn traced_texts_of(broken: Broken) -> (Text, Text) {
         Broken::VoteUnsaved { .. } => (texts::VOTE_UNSAVED, texts::CAUSE_NOT_SAVED),
         Broken::EntryUnsaved { .. } => (texts::ENTRY_UNSAVED, texts::CAUSE_NOT_SAVED),
         Broken::TermNotSaved { .. } => (texts::TERM_NOT_SAVED, texts::CAUSE_NOT_SAVED),
+        Broken::TermNotRestored { .. } => (texts::TERM_NOT_RESTORED, texts::CAUSE_NOT_RESTORED),
         Broken::VoteNotRestored { .. } => (texts::VOTE_NOT_RESTORED, texts::CAUSE_NOT_RESTORED),
         Broken::VoteNotSaved { .. } => (texts::VOTE_NOT_SAVED, texts::CAUSE_NOT_SAVED),
         Broken::EntryNotSaved { .. } => (texts::ENTRY_NOT_SAVED, texts::CAUSE_NOT_SAVED),
@@ -397,6 +398,7 @@ fn values_of_trace(broken: Broken, name: impl Fn(usize) -> String) -> Vec<String
         | Broken::SentNewerEntry { term: one, of: two }
         | Broken::OutdatedAnswer { term: one, of: two }
         | Broken::TermNotSaved { from: one, to: two }
+        | Broken::TermNotRestored { from: one, to: two }
         | Broken::EntryNotSaved {
             index: one,
             term: two,

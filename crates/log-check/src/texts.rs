@@ -87,8 +87,8 @@ texts! {
         "{0} 是任期 {2} 的 Leader，却只有 {3} 张选票（共 {4} 个节点）";
     STAYS_LEADER: "{0} leads term {2}, enters term {3}, and goes on to lead",
         "{0} 是任期 {2} 的 Leader，进入任期 {3} 后仍以 Leader 自居";
-    SENDS_WITHOUT_LEADING: "{0} sends entries as the leader of term {2}, which it does not lead",
-        "{0} 以任期 {2} 的 Leader 身份发送日志，但它并不是该任期的 Leader";
+    SENDS_WITHOUT_LEADING: "{0} sends as the leader of term {2}, which it does not lead",
+        "{0} 以任期 {2} 的 Leader 身份发送消息，但它并不是该任期的 Leader";
     SENT_NEWER: "{0} sends an entry of term {3} as the leader of term {2}",
         "{0} 以任期 {2} 的 Leader 身份发送了任期 {3} 的条目";
     FEW_HOLDERS: "{0} commits entry {2}, which only {3} of {4} servers have",
@@ -107,6 +107,8 @@ texts! {
         "{0} 接受任期 {3} 的条目 {2}，没有保存就回复了";
     TERM_NOT_SAVED: "{0} forgets its term in a restart: {2}, then {3}",
         "{0} 重启后忘记了自己的任期：先是 {2}，后是 {3}";
+    TERM_NOT_RESTORED: "{0} saved its state in term {2}, and restarts in term {3}",
+        "{0} 在任期 {2} 保存了状态，重启后却处于任期 {3}";
     VOTE_NOT_SAVED: "{0} voted for {3} in term {2}, and forgets it in a restart",
         "{0} 在任期 {2} 投给了 {3}，重启后却忘记了这一票";
     VOTE_NOT_RESTORED: "{0} voted for {3} in term {2}, saved its state, and restarts without the \
@@ -174,9 +176,9 @@ texts! {
         "旧的回复抬高了 matchIndex，或者 Follower 之后截断了日志。";
     CAUSE_TIMER: "Servers that cannot win then keep the others from asking for votes.",
         "这样，无法当选的节点会阻止其他节点发起选举。";
-    CAUSE_NOT_RESTORED: "The vote is not written with the state, not read back, or cleared in \
-        `Make`.",
-        "投票没有随状态写入、没有读回，或者在 `Make` 中被清除。";
+    CAUSE_NOT_RESTORED: "The field is not written with the state, not read back, or overwritten \
+        at the start.",
+        "该字段没有随状态写入、没有读回，或者在启动时被覆盖。";
     CAUSE_NOT_SAVED: "The state is not saved before the answer leaves.", "在发出回复之前没有保存状态。";
 
     BROKEN: "This log breaks a rule", "这份日志违反了一条规则";

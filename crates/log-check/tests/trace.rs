@@ -530,7 +530,7 @@ fn what_a_deposed_leader_sends_is_named() {
     let (title, _, moments) = trace.story();
     assert_eq!(
         title,
-        "S0 sends entries as the leader of term 2, which it does not lead"
+        "S0 sends as the leader of term 2, which it does not lead"
     );
     assert_eq!(moments[0], "A vote request of S1 deposes S0");
 }
@@ -545,7 +545,7 @@ fn entries_that_change_before_they_are_sent_are_named() {
     let (title, _, moments) = trace.story();
     assert_eq!(title, "S0 sends an entry of term 2 as the leader of term 1");
     // No state has shown this entry yet.
-    assert_eq!(moments, ["S0 sends entries as the leader of term 1"]);
+    assert_eq!(moments, ["S0 sends as the leader of term 1"]);
 }
 
 #[test]

@@ -89,6 +89,30 @@ fn two_votes_are_told_in_their_order_if_the_second_answer_arrives_first() {
 }
 
 #[test]
+fn a_saved_term_that_is_gone_after_a_restart_is_not_hidden_by_the_vote() {
+    let mut trace = applied(0);
+    let life = trace.servers[1].life;
+    trace.line(&format!(r#""saved":1,"life":{life},"term":1,"vote":0"#));
+    trace.restart(1, |it| it.term = 0);
+    let (title, line, _) = trace.story();
+    let expected = "S1 saved its state in term 1, and restarts in term 0";
+    assert_eq!((title.as_str(), line.as_str()), (expected, "Make"));
+}
+
+#[test]
+fn a_server_that_never_led_was_not_deposed() {
+    let mut trace = applied(0);
+    trace.wait(5).append_only(1, 2, 3);
+    trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 2);
+    let (_, _, moments) = trace.story();
+    let expected = [
+        "A vote request of S0 sets the term to 1",
+        "S1 sends as the leader of term 1",
+    ];
+    assert_eq!(moments, expected);
+}
+
+#[test]
 fn a_term_that_falls_is_marked_where_it_falls_and_not_at_a_change_right_after() {
     let mut trace = applied(0);
     trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 5);

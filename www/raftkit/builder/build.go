@@ -136,7 +136,10 @@ func (l *lab) explain(problem string) error {
 	command := exec.Command("go", "test", "-c", "-vet=off", "-o", os.DevNull, ".")
 	command.Dir, command.Env = l.folder, append(os.Environ(), l.mode...)
 	if said, err := command.CombinedOutput(); err != nil {
-		return errors.New(explain(shown(l.folder), string(said)))
+		list := exec.Command("go", "list", "-m")
+		list.Dir, list.Env = command.Dir, command.Env
+		module, _ := list.Output() // empty with GOPATH
+		return errors.New(explain(shown(l.folder), strings.TrimSpace(string(module)), string(said)))
 	}
 	if module := l.foreign(problem); module != "" {
 		return fmt.Errorf("Your code uses %s, which does not compile for WebAssembly: do without it "+

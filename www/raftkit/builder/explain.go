@@ -20,18 +20,23 @@ var (
 const linesMax = 20
 
 // explain turns the output of a failed `go test -c` into a sentence that says what to do.
-func explain(folder, said string) string {
+// "module" is the name of the student's module, or empty.
+func explain(folder, module, said string) string {
 	said = strings.TrimSpace(plainLines(said))
 	if offline.MatchString(said) {
-		module := "a module"
+		needed := "a module"
 		if name := fetched.FindStringSubmatch(said); name != nil {
-			module = "the module " + name[1]
+			needed = "the module " + name[1]
 		}
 		return fmt.Sprintf("The lab needs %s, and Go cannot fetch it: connect to the internet and "+
-			"run this again. It is needed only once.", module)
+			"run this again. It is needed only once.", needed)
 	}
 	for _, pattern := range []*regexp.Regexp{missed, unknown} {
 		if name := pattern.FindStringSubmatch(said); name != nil {
+			if own, isOwn := strings.CutPrefix(name[1], module+"/"); isOwn {
+				return fmt.Sprintf("The folder %s is missing next to go.mod: copy it from the "+
+					"course's code, then run this again.", own)
+			}
 			return fmt.Sprintf("The lab needs the package %s, which go.mod does not name: run "+
 				"`go mod tidy` in its folder, then this again.", name[1])
 		}

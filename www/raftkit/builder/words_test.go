@@ -47,11 +47,13 @@ func TestEachProblemSaysWhatToDo(t *testing.T) {
 			"The lab needs the module github.com/anishathalye/porcupine, and Go cannot fetch it: "},
 		{"a.go:3:8: no required module provides package example.com/x; to add it:\n\tgo get …",
 			"The lab needs the package example.com/x, which go.mod does not name: run `go mod "},
+		{"a.go:3:8: no required module provides package example.com/lab/log; to add it:",
+			"The folder log is missing next to go.mod: "},
 		{"# lab/raft\n./raft.go:3:4: undefined: x\n",
 			"The code in ./raft does not compile yet. Correct this, then run it again:\n" +
 				"./raft/raft.go:3:4: "},
 	} {
-		if got := explain("./raft", test.said); !strings.HasPrefix(got, test.want) {
+		if got := explain("./raft", "example.com/lab", test.said); !strings.HasPrefix(got, test.want) {
 			t.Errorf("%s\nand not\n%s", got, test.want)
 		}
 	}

@@ -162,15 +162,7 @@ impl Story<'_> {
                 self.proof(second, Event::Votes { to }, Field::Vote);
             }
             Broken::SendsWithoutLeading { term } => {
-                let cluster = self.cluster;
-                let entered = cluster.since(first, |state| state.leads == Some(false));
-                self.proof(
-                    entered,
-                    Event::StepsDown {
-                        by: self.cause(entered),
-                    },
-                    Field::Leads,
-                );
+                self.follows(first, term);
                 self.proof(second, Event::Sends { term }, Field::Term);
             }
             Broken::SentNewerEntry { term, of } => {
@@ -184,6 +176,24 @@ impl Story<'_> {
                 self.proof(second, Event::Sends { term }, Field::Term);
             }
             _ => self.tell_entries(fault),
+        }
+    }
+
+    /// Since when a server does not lead. One that has never led in this life was not deposed.
+    fn follows(&mut self, number: u32, term: u64) {
+        let cluster = self.cluster;
+        let deposed = cluster.since(number, |state| state.leads == Some(false));
+        let before = cluster
+            .steps
+            .get(self.before(deposed))
+            .and_then(Step::state);
+        if before.is_some_and(|state| state.leads == Some(true)) {
+            let by = self.cause(deposed);
+            self.proof(deposed, Event::StepsDown { by }, Field::Leads);
+        } else {
+            let entered = cluster.since(number, |state| state.term == term);
+            let by = self.cause(entered);
+            self.proof(entered, Event::EntersTerm { term, by }, Field::Term);
         }
     }
 
@@ -316,12 +326,14 @@ impl Story<'_> {
                 self.says_yes(second);
                 self.blamed = first;
             }
-            Broken::TermNotSaved { from, to } => {
+            Broken::TermNotSaved { from, to } | Broken::TermNotRestored { from, to } => {
                 let by = self.cause(first);
                 self.proof(first, Event::EntersTerm { term: from, by }, Field::Term);
                 self.restart(second);
                 self.proof(second, Event::ComesBack { term: to }, Field::Term);
-                self.blamed = first;
+                if matches!(fault.broken, Broken::TermNotSaved { .. }) {
+                    self.blamed = first;
+                }
             }
             Broken::EntryNotSaved { index, term } => {
                 self.proof(first, Event::HasEntry { index, term }, Field::Log);

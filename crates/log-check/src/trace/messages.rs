@@ -554,7 +554,9 @@ impl Cluster {
         let Some((step, to)) = server.state.as_ref().map(|now| (now.step, now.term)) else {
             return;
         };
-        if let Some((term, candidate, voted)) = owed.vote {
+        if let Some((from, told)) = owed.term.filter(|(term, _)| owed.saved_term >= *term) {
+            self.fault(Broken::TermNotRestored { from, to }, (told, step), (id, id));
+        } else if let Some((term, candidate, voted)) = owed.vote {
             let to = candidate;
             let broken = match owed.is_vote_saved {
                 true => Broken::VoteNotRestored { term, to },

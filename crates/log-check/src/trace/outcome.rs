@@ -159,6 +159,12 @@ impl BrokenRule {
                 sources::caller_of_setter(code, files);
                 sources::condition_of(code, files);
             }
+            (Broken::TermFell { .. } | Broken::CommitFell { .. }, _) => {
+                sources::origin_of_value(code, files);
+            }
+            (Broken::TermNotRestored { .. } | Broken::VoteNotRestored { .. }, _) => {
+                sources::restorer(code, files);
+            }
             (Broken::SentNewerEntry { .. }, _) => sources::shared_entries(code, files),
             (Broken::AppliedAfterSnapshot { .. } | Broken::AppliedBeforeSnapshot { .. }, _) => {
                 sources::second_sender(code, files);

@@ -104,6 +104,8 @@ pub(super) struct Promises {
     pub(super) entry: Option<(u64, u64, u32)>,
     /// Whether it saved its state with this vote.
     pub(super) is_vote_saved: bool,
+    /// The term in which it last saved its state; 0 if that is unknown.
+    pub(super) saved_term: u64,
 }
 
 impl Promises {
@@ -239,6 +241,7 @@ impl Server {
             voters: old.voters,
             owed: Promises {
                 is_vote_saved,
+                saved_term: saved.map_or(0, |(term, _)| term),
                 ..promises.clone()
             },
             promises,

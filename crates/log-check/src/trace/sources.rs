@@ -62,25 +62,40 @@ fn request_type<'a>(line: &'a str, call: &str) -> Option<&'a str> {
     (is_method && !of.is_empty()).then_some(of)
 }
 
+fn makes_struct(line: &str, name: &str) -> bool {
+    // The head of a function can end like that, too, and so can the type.
+    let is_declaration = line.starts_with("func ") || line.starts_with("type ");
+    let makes = [
+        format!("{name}{{"),
+        format!("{name} {{"),
+        format!("new({name})"),
+    ];
+    !is_declaration && line.contains(name) && makes.iter().any(|words| has_word(line, words))
+}
+
+/// All messages of TinyKV are one struct: `MsgType: pb.MessageType_MsgAppend,`.
+fn makes_tinykv_message(line: &str, kind: &str) -> bool {
+    let value = line
+        .split_once("MsgType:")
+        .or(line.split_once("MsgType = "));
+    let value = value.and_then(|(_, after)| after.split([',', '}']).next());
+    let value = value.and_then(|value| value.trim().split_once("MessageType_"));
+    value.is_some_and(|(_, name)| name == kind)
+}
+
 /// All lines that make requests for the function `call`.
 fn makers_of(call: &str, files: &[(String, String)]) -> Vec<Code> {
     let own = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
     let mut lines = own.clone().flat_map(|(_, text)| text.lines());
-    let Some(request) = lines.find_map(|line| request_type(line, call)) else {
-        return Vec::new();
+    let request = lines.find_map(|line| request_type(line, call));
+    let makes = |line: &str| match request {
+        Some(request) => makes_struct(line, request),
+        None => makes_tinykv_message(line, call),
     };
-    let makes = [
-        format!("{request}{{"),
-        format!("{request} {{"),
-        format!("new({request})"),
-    ];
     let made = own.flat_map(|(file, text)| {
         let lines = (1_u32..).zip(text.lines());
         let lines = lines.map(|(line, text)| (line, without_comment(text)));
-        // The head of a function can end like that, too, and so can the type.
-        let lines =
-            lines.filter(|(_, line)| !line.starts_with("func ") && !line.starts_with("type "));
-        let lines = lines.filter(|(_, line)| makes.iter().any(|words| has_word(line, words)));
+        let lines = lines.filter(|(_, line)| makes(line));
         lines.map(move |(line, _)| {
             let mut code = Code {
                 file: file.clone(),
@@ -155,6 +170,35 @@ pub(super) fn caller_of_setter(code: &mut Code, files: &[(String, String)]) {
         let mut others = body.iter().filter(|(line, _)| *line != statement);
         !others.any(|(_, text)| decides(text) || assigns(text))
     });
+}
+
+/// Moves from an assignment to its callers, while the value is only a parameter that they pass on.
+/// `becomeFollower(term)` does as it is told. Who passes an old term is wrong.
+pub(super) fn origin_of_value(code: &mut Code, files: &[(String, String)]) {
+    caller_of_setter(code, files);
+    to_callers(code, files, |body, statement| {
+        let text = body.iter().find(|(line, _)| *line == statement);
+        let value = text.and_then(|(_, text)| text.split_once(" = ").or(text.split_once('(')));
+        let value = value.and_then(|(_, after)| after.split([',', ')']).next());
+        let head = body.first().map_or("", |(_, head)| head);
+        let head = head.strip_prefix("func (").unwrap_or(head);
+        let parameters = head.split_once('(').map_or("", |(_, after)| after);
+        let names = parameters.split(',');
+        let mut names = names.filter_map(|parameter| parameter.split_whitespace().next());
+        names.any(|name| Some(name) == value)
+    });
+}
+
+/// In a TinyKV, moves to the function that restores a Raft. It tells its first state much later.
+pub(super) fn restorer(code: &mut Code, files: &[(String, String)]) {
+    let is_tinykv = |(_, text): &(String, String)| text.contains("func newRaft(c *Config)");
+    if files.iter().any(is_tinykv) {
+        *code = Code {
+            function: "newRaft".to_owned(),
+            ..Code::default()
+        };
+        complete(Some(code), files);
+    }
 }
 
 /// Moves to the line of the same function that sends to the apply channel, if another function
@@ -328,6 +372,39 @@ mod tests {
         assert_eq!(marked(&[4, 12]), 11);
         assert_eq!(marked(&[4, 16]), 16);
         assert_eq!(marked(&[4]), 4);
+    }
+
+    #[test]
+    fn a_message_of_tinykv_is_marked_where_it_gets_its_type() {
+        let text = "func Step() {\n\tif m.MsgType == pb.MessageType_MsgAppend {\n\t}\n}\n\
+            func answer() {\n\tm.MsgType = pb.MessageType_MsgAppendResponse\n}\n\
+            func send() {\n\tm := pb.Message{MsgType: pb.MessageType_MsgAppend, To: to}\n}\n";
+        let mut code = None;
+        maker(
+            &mut code,
+            "MsgAppend",
+            &[("raft.go".to_owned(), text.to_owned())],
+        );
+        assert_eq!(code.map(|code| code.line), Some(9));
+    }
+
+    #[test]
+    fn a_term_that_is_passed_on_is_marked_where_it_is_chosen() {
+        let text = "func (r *Raft) reset(term uint64) {\n\tif r.Term != term {\n\
+            \t\tr.Term = term\n\t}\n}\n\
+            func (r *Raft) follow(term, lead uint64) {\n\tr.reset(term)\n\tr.Lead = lead\n}\n\
+            func (r *Raft) handle(m Message) {\n\tif isLeader {\n\
+            \t\tr.follow(m.Term, m.From)\n\t}\n\tr.Term = m.Term\n}\n";
+        assert_eq!(moved(origin_of_value, text, &[3, 7, 12, 1]), 12);
+        assert_eq!(moved(origin_of_value, text, &[14, 1]), 14);
+    }
+
+    #[test]
+    fn what_a_tinykv_does_not_restore_is_missing_in_new_raft() {
+        let ready = "func ready() {\n\trn.Ready()\n}\n";
+        let tinykv = format!("{ready}func newRaft(c *Config) *Raft {{\n}}\n");
+        assert_eq!(moved(restorer, &tinykv, &[2]), 4);
+        assert_eq!(moved(restorer, ready, &[2]), 2);
     }
 
     #[test]

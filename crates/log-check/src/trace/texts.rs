@@ -41,6 +41,7 @@ pub(super) const fn kind(broken: Broken) -> (Text, Text) {
         Broken::VoteUnsaved { .. } => (VOTE_UNSAVED, SAVE_FIRST),
         Broken::EntryUnsaved { .. } => (ENTRY_UNSAVED, SAVE_FIRST),
         Broken::TermNotSaved { .. } => (TERM_NOT_SAVED, SAVE_AND_RESTORE),
+        Broken::TermNotRestored { .. } => (TERM_NOT_RESTORED, RESTORE_TERM),
         Broken::VoteNotSaved { .. } => (VOTE_NOT_SAVED, SAVE_AND_RESTORE),
         Broken::VoteNotRestored { .. } => (VOTE_NOT_RESTORED, RESTORE_VOTE),
         Broken::EntryNotSaved { .. } => (ENTRY_NOT_SAVED, SAVE_AND_RESTORE),
@@ -298,8 +299,8 @@ texts! {
         "节点当上了 Leader，却在该任期把票投给了别人";
     FEW_VOTES: "A server leads without a majority of the votes", "节点没有获得多数选票就成为 Leader";
     STAYS_LEADER: "A leader goes on to lead in a newer term", "Leader 进入更新的任期后仍以 Leader 自居";
-    SENDS_WITHOUT_LEADING: "A server sends entries in a term that it does not lead",
-        "节点在自己不是 Leader 的任期发送日志";
+    SENDS_WITHOUT_LEADING: "A server sends a leader's message in a term that it does not lead",
+        "节点在自己不是 Leader 的任期发送了 Leader 的消息";
     SENT_NEWER: "A message of an old term has newer entries", "旧任期的消息带有新任期的条目";
     OLDER_LOG: "A server votes for an older log", "节点把票投给了比自己旧的日志";
     LACKS_COMMITTED: "A leader lacks a committed entry", "Leader 缺少已提交的条目";
@@ -321,6 +322,7 @@ texts! {
     VOTE_UNSAVED: "A server answers before it saves its vote", "节点没有保存投票就回复了";
     ENTRY_UNSAVED: "A server answers before it saves new entries", "节点没有保存新条目就回复了";
     TERM_NOT_SAVED: "A server forgets its term in a restart", "节点重启后忘记了任期";
+    TERM_NOT_RESTORED: "A server restarts without the term that it saved", "节点重启后没有恢复任期";
     VOTE_NOT_SAVED: "A server forgets its vote in a restart", "节点重启后忘记了投票";
     VOTE_NOT_RESTORED: "A server restarts without the vote that it saved", "节点重启后没有恢复投票";
     ENTRY_NOT_SAVED: "A server forgets entries in a restart", "节点重启后丢失了日志条目";
@@ -337,11 +339,11 @@ texts! {
     KEEP_VOTE: "Clear the vote only when the term grows.", "只在任期增大时清除投票。";
     STEP_DOWN: "Become a follower whenever a message has a newer term.",
         "只要消息中的任期更新，就转为 Follower。";
-    CHECK_ROLE: "After you take the lock, look again whether you still lead this term.",
-        "重新获得锁之后，再次检查自己是否仍是该任期的 Leader。";
-    COPY_ENTRIES: "While you hold the lock, check that you still lead this term, and copy the \
-        entries into the message.",
-        "持有锁时，先确认自己仍是该任期的 Leader，再把条目复制到消息中。";
+    CHECK_ROLE: "Send only while you lead this term. If you wait for a lock, look again afterwards.",
+        "只在自己是该任期的 Leader 时发送。如果等待过锁，之后要再检查一次。";
+    COPY_ENTRIES: "Check that you still lead this term, and copy the entries into the message. If \
+        you have a lock, do both under it.",
+        "先确认自己仍是该任期的 Leader，再把条目复制到消息中。如果有锁，这两步都要在持有锁时完成。";
     COMPARE_LOGS: "Vote only if the candidate's last term is larger, or equal with a log that is \
         not shorter.",
         "只有候选者最后一条的任期更大，或任期相同且日志不更短时，才投票。";
@@ -368,6 +370,9 @@ texts! {
     APPLY_COMMITTED: "Apply entries only up to the commit index.", "最多应用到提交索引。";
     SAVE_AND_RESTORE: "Save term, vote and log before you answer, and restore them at the start.",
         "回复之前保存任期、投票和日志，并在启动时恢复它们。";
+    RESTORE_TERM: "Write the term with the state, read it back, and do not overwrite it at the \
+        start.",
+        "把任期随状态写入并读回，不要在启动时覆盖它。";
     RESTORE_VOTE: "Write the vote with the state, read it back, and do not clear it at the start.",
         "把投票随状态写入并读回，不要在启动时清除它。";
     SAVE_FIRST: "Save the state before you answer.", "回复之前先保存状态。";
@@ -394,7 +399,7 @@ texts! {
     BRINGS_LEADER: "{0} brings term {1}, and {2} still leads", "{0} 带来任期 {1}，而 {2} 仍以 Leader 自居";
     STEPS_DOWN: "{1} is no leader any more", "{1} 不再是 Leader";
     DEPOSES: "{0} deposes {1}", "{0} 使 {1} 下台";
-    SENDS: "{0} sends entries as the leader of term {1}", "{0} 以任期 {1} 的 Leader 身份发送日志";
+    SENDS: "{0} sends as the leader of term {1}", "{0} 以任期 {1} 的 Leader 身份发送消息";
     HAS_ANSWER: "{0} gets an answer of {1}", "{0} 收到 {1} 的回复";
     HAS_ANSWER_OF: "{0} gets the answer of {1} to a request of term {2}",
         "{0} 收到 {1} 对任期 {2} 请求的回复";
