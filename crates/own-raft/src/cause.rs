@@ -122,16 +122,7 @@ impl Cause {
                 "某处循环从不等待。请查找没有 sleep、锁或 channel 的 `for` 循环。",
             )
             .to_owned(),
-            Self::Flood(call) => match lang {
-                Lang::En => format!(
-                    "{call} leaves more than 20,000 times a second. Look for a loop that sends \
-                     again at once, or for `time.Sleep(150)`: these are nanoseconds."
-                ),
-                Lang::Zh => format!(
-                    "{call} 每秒发送超过 20,000 次。请查找收到回复后立即重发的循环，或 \
-                     `time.Sleep(150)`：它的单位是纳秒。"
-                ),
-            },
+            Self::Flood(call) => flood(call, lang),
             Self::OutputFull => text(
                 lang,
                 "It printed more than 64 MB at once. This says nothing about your Raft. Turn off \
@@ -234,6 +225,28 @@ impl Waiting {
     }
 }
 
+/// What is sent too often, and why that may be. The requests of a TinyKV are named `MsgAppend` and so
+/// on, and its stores never sleep.
+fn flood(call: &str, lang: Lang) -> String {
+    let advice = match call.starts_with("Msg") {
+        true => text(
+            lang,
+            "Look for an answer after which the leader sends again, although nothing is new.",
+            "请查找 Leader 在没有任何新内容时，仍因收到回复而再次发送的地方。",
+        ),
+        false => text(
+            lang,
+            "Look for a loop that sends again at once, or for `time.Sleep(150)`: these are \
+             nanoseconds.",
+            "请查找收到回复后立即重发的循环，或 `time.Sleep(150)`：它的单位是纳秒。",
+        ),
+    };
+    match lang {
+        Lang::En => format!("{call} leaves more than 20,000 times a second. {advice}"),
+        Lang::Zh => format!("{call} 每秒发送超过 20,000 次。{advice}"),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -292,6 +305,12 @@ mod tests {
     fn without_a_list_of_goroutines_no_line_is_acquitted() {
         let detail = Cause::Crash(Crash::NoEnd(Vec::new())).detail(Lang::En);
         assert!(detail.contains("unknown"), "{detail}");
+    }
+
+    #[test]
+    fn a_flood_of_a_tinykv_is_not_blamed_on_a_sleep() {
+        let sleeps = |call: &str| flood(call, Lang::En).contains("Sleep");
+        assert!(sleeps("AppendEntries") && !sleeps("MsgAppend"));
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! Notices servers that send without a pause. `time.Sleep(150)` waits for 150 nanoseconds, and a
-//! run with such a heartbeat would take longer than anybody waits.
+//! run with such a heartbeat would take longer than anybody waits. So would one of a TinyKV in which
+//! each answer causes several new appends.
 
 /// More requests than this in a virtual second are a flood. Servers that send each command at once
 /// stay below 5,000, and five servers with a heartbeat every 10 ms send 400.
@@ -16,7 +17,7 @@ pub(crate) struct FloodGauge {
 impl FloodGauge {
     /// Takes in a line of the trace.
     pub(crate) fn read(&mut self, us: u64, line: &[u8]) {
-        if self.call.is_some() || !line.starts_with(b"\"rpc\":") {
+        if self.call.is_some() || !after_group(line).starts_with(b"\"rpc\":") {
             return;
         }
         let Some(call) = value(line, b"\"call\":\"") else {
@@ -37,6 +38,13 @@ impl FloodGauge {
     }
 }
 
+/// The lines of a TinyKV begin with their region.
+fn after_group(line: &[u8]) -> &[u8] {
+    let rest = line.strip_prefix(b"\"group\":");
+    let rest = rest.and_then(|rest| rest.splitn(2, |byte| *byte == b',').nth(1));
+    rest.unwrap_or(line)
+}
+
 /// The text after `name`, up to the next quote.
 fn value<'a>(line: &'a [u8], name: &[u8]) -> Option<&'a [u8]> {
     let at = line.windows(name.len()).position(|part| part == name)?;
@@ -47,9 +55,8 @@ fn value<'a>(line: &'a [u8], name: &[u8]) -> Option<&'a [u8]> {
 mod tests {
     use super::*;
 
-    fn send(each_us: u64) -> Option<String> {
+    fn send(line: &[u8], each_us: u64) -> Option<String> {
         let mut gauge = FloodGauge::default();
-        let line = b"\"rpc\":7,\"from\":0,\"to\":2,\"call\":\"AppendEntries\",\"args\":{}}";
         for at in (0..3_000_000).step_by(each_us.try_into().expect("small")) {
             gauge.read(at, line);
             gauge.read(at, b"\"rpc\":7,\"is\":\"there\"}");
@@ -59,7 +66,14 @@ mod tests {
 
     #[test]
     fn only_a_heartbeat_without_a_pause_is_a_flood() {
-        assert_eq!(send(25).as_deref(), Some("AppendEntries"));
-        assert_eq!(send(200), None);
+        let line = br#""rpc":7,"from":0,"to":2,"call":"AppendEntries","args":{}}"#;
+        assert_eq!(send(line, 25).as_deref(), Some("AppendEntries"));
+        assert_eq!(send(line, 200), None);
+    }
+
+    #[test]
+    fn the_messages_of_a_region_can_be_a_flood() {
+        let line = br#""group":12,"rpc":7,"from":3,"to":2,"call":"MsgAppend","args":{}}"#;
+        assert_eq!(send(line, 25).as_deref(), Some("MsgAppend"));
     }
 }

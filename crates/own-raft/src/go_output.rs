@@ -265,7 +265,7 @@ impl GoOutput {
         let line = number.parse().ok()?;
         // The kit has a `client.go`, too.
         let is_of_kit = path.starts_with("raftkit@") || path.starts_with("raftkit/");
-        (program.is_own(file) && !is_of_kit).then(|| Code {
+        (program.has_function(file, &self.function) && !is_of_kit).then(|| Code {
             file: file.to_owned(),
             line,
             function: self.function.clone(),
@@ -278,15 +278,16 @@ impl GoOutput {
         self.has_passed && !self.has_failed && self.crash.is_none()
     }
 
-    /// Why the test failed, in the words of the lab or of Go.
-    pub(crate) fn reason(&self) -> Option<String> {
+    /// Why the test failed, in the words of the lab or of Go. The last line counts only if the
+    /// program has ended by itself, as after `log.Fatalf`.
+    pub(crate) fn reason(&self, has_exited: bool) -> Option<String> {
         let of_crash = match &self.crash {
             Some(Crash::Panic { message, .. }) => Some(format!("panic: {message}")),
             _ => None,
         };
         of_crash
             .or_else(|| self.reason.clone())
-            .or_else(|| self.last.clone())
+            .or_else(|| self.last.clone().filter(|_| has_exited))
     }
 
     /// Whether the tester ended the test by a panic. Those of TinyKV do so after a `request
@@ -353,7 +354,10 @@ fn function(line: &str) -> &str {
         .map_or(line, |at| &line[..at]);
     let name = name.rsplit('/').next().unwrap_or(name);
     // Anonymous functions are named after the one around them.
-    let name = name.split(".func").next().unwrap_or(name);
+    let ends = [".func", ".gowrap", ".deferwrap", "-range", "-fm"];
+    let end = ends.iter().filter_map(|end| name.find(end)).min();
+    let name = end.map_or(name, |end| &name[..end]);
+    let name = name.strip_suffix("[...]").unwrap_or(name);
     let name = name.rsplit('.').next().unwrap_or(name);
     // The kit calls the student's function by another name.
     name.strip_prefix("raftkit").unwrap_or(name)
@@ -371,10 +375,11 @@ mod tests {
     fn read(text: &str) -> GoOutput {
         let file = |name: &str| SourceFile {
             name: name.to_owned(),
-            text: String::new(),
+            text: "func (l *Log) last() int {".repeat(usize::from(name == "log.go")),
         };
+        let names = ["raft.go", "log.go", "config.go", "test_test.go"];
         let program = Program {
-            files: ["raft.go", "config.go", "test_test.go"].map(file).into(),
+            files: names.map(file).into(),
             ..Program::default()
         };
         let mut output = GoOutput::default();
@@ -392,7 +397,7 @@ mod tests {
              FAIL",
         );
         assert!(!output.has_passed());
-        let reason = output.reason().expect("a reason");
+        let reason = output.reason(true).expect("a reason");
         assert_eq!(reason, "config.go:609: one(4037) failed to reach agreement");
         assert!(read("--- PASS: TestBackup3B (9.1s)\nPASS").has_passed());
         assert!(read("finished...--- PASS: TestBackup3B (9.1s)\nPASS").has_passed());
@@ -402,9 +407,27 @@ mod tests {
     fn a_tester_that_ends_the_program_is_heard() {
         let output = read("=== RUN TestA\n2024/01/01 apply error: commit index=1 200 != 100\n");
         assert_eq!(
-            output.reason().as_deref(),
+            output.reason(true).as_deref(),
             Some("2024/01/01 apply error: commit index=1 200 != 100")
         );
+    }
+
+    #[test]
+    fn a_file_of_go_is_not_taken_for_one_of_the_student_with_its_name() {
+        let marked = |function: &str| {
+            let output = read(&format!(
+                "panic: oh\n\ngoroutine 9 [running]:\n{function}(0xc0)\n\tlog/log.go:310 +0x5\n\
+                 raft.(*Raft).Step(0xc0)\n\traft/raft.go:9 +0x5\n"
+            ));
+            let Some(Crash::Panic { code, .. }) = output.into_crash(0) else {
+                panic!("no panic was found")
+            };
+            code.expect("a line").line
+        };
+        assert_eq!(marked("log.(*Logger).Panic"), 9);
+        for own in ["last", "last.func1", "last.deferwrap1", "last[...]"] {
+            assert_eq!(marked(&format!("raft.(*Log).{own}")), 310, "{own}");
+        }
     }
 
     #[test]

@@ -72,6 +72,18 @@ impl Program {
         is_there && !file.ends_with("_test.go") && !OF_COURSE.contains(&file)
     }
 
+    /// Whether a function in a stack can be in this file of the student. Go's library has a
+    /// `log.go`, too. A file that declares none can still have functions without a name.
+    pub(crate) fn has_function(&self, file: &str, function: &str) -> bool {
+        let own = self.files.iter().filter(|own| own.name == file);
+        let lines = own.flat_map(|own| own.text.lines());
+        let mut heads = lines
+            .filter(|line| line.trim_start().starts_with("func"))
+            .peekable();
+        let declares = |head: &str| head.split([' ', '(', ')', '[']).any(|it| it == function);
+        self.is_own(file) && (heads.peek().is_none() || heads.any(declares))
+    }
+
     /// The student's newest function in the stack trace of a JavaScript engine. It has the names of
     /// Go in it, such as `raft.__Raft_.persist`.
     #[must_use]

@@ -96,7 +96,8 @@ impl<'a> Observer<'a> {
     #[must_use]
     pub fn finish(self, end: &End, virtual_ms: u64) -> RunResult {
         let has_passed = *end == End::Exit(0) && self.go.has_passed();
-        let reason = (!has_passed).then(|| self.go.reason()).flatten();
+        let has_exited = matches!(end, End::Exit(_)) && !self.is_enough();
+        let reason = self.go.reason(has_exited).filter(|_| !has_passed);
         let mut verdict = self.judge.finish();
         verdict.standstill = verdict.standstill.filter(|_| !has_passed);
         let (broken, standstill) = (&mut verdict.broken, &mut verdict.standstill);
@@ -238,6 +239,13 @@ mod tests {
         assert!(result.has_passed && result.cause.is_none());
         let output: Vec<_> = result.output().map(|(us, line)| (us, line.len())).collect();
         assert_eq!(output, [(0, 13), (1_500, 5), (1_500, 15)]);
+    }
+
+    #[test]
+    fn the_last_line_of_a_program_that_was_ended_is_no_reason() {
+        let reason = |end| run(1, "2024/01/01 00:00:03 apply error\n", &end).reason;
+        assert!(reason(End::Exit(1)).is_some());
+        assert_eq!(reason(End::MemoryFull), None);
     }
 
     #[test]
