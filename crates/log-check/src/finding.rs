@@ -114,13 +114,15 @@ pub(crate) enum Broken {
     Store(StoreFault),
     /// A server saved its state in a term, and starts in an older one.
     TermNotRestored { from: u64, to: u64 },
+    /// A new peer of a TinyKV leads before a snapshot has told it its region.
+    LeadsWithoutRegion { term: u64 },
 }
 
 impl Broken {
     /// The invariant, as the live checker names it.
     pub(crate) const fn invariant(self) -> Invariant {
         match self {
-            Self::TwoLeaders { .. } => Invariant::ElectionSafety,
+            Self::TwoLeaders { .. } | Self::LeadsWithoutRegion { .. } => Invariant::ElectionSafety,
             Self::VotedTwice { .. }
             | Self::VoteForgotten { .. }
             | Self::LeadsOnOthersVotes { .. } => Invariant::OneVotePerTerm,

@@ -309,6 +309,7 @@ const fn traced_texts_of(broken: Broken) -> (Text, Text) {
         Broken::VoteUnsaved { .. } => (texts::VOTE_UNSAVED, texts::CAUSE_NOT_SAVED),
         Broken::EntryUnsaved { .. } => (texts::ENTRY_UNSAVED, texts::CAUSE_NOT_SAVED),
         Broken::TermNotSaved { .. } => (texts::TERM_NOT_SAVED, texts::CAUSE_NOT_SAVED),
+        Broken::LeadsWithoutRegion { .. } => (texts::WITHOUT_REGION, texts::CAUSE_OUTSIDER),
         Broken::TermNotRestored { .. } => (texts::TERM_NOT_RESTORED, texts::CAUSE_NOT_RESTORED),
         Broken::VoteNotRestored { .. } => (texts::VOTE_NOT_RESTORED, texts::CAUSE_NOT_RESTORED),
         Broken::VoteNotSaved { .. } => (texts::VOTE_NOT_SAVED, texts::CAUSE_NOT_SAVED),
@@ -330,7 +331,7 @@ const fn traced_texts_of(broken: Broken) -> (Text, Text) {
 pub(crate) fn values_of(broken: Broken, name: impl Fn(usize) -> String) -> Vec<String> {
     let numbers = |all: &[u64]| all.iter().map(ToString::to_string).collect();
     match broken {
-        Broken::TwoLeaders { term } => numbers(&[term]),
+        Broken::TwoLeaders { term } | Broken::LeadsWithoutRegion { term } => numbers(&[term]),
         Broken::VotedTwice { term, to, then } => vec![term.to_string(), name(to), name(then)],
         Broken::VoteForgotten { term, to } | Broken::LeadsOnOthersVotes { term, to } => {
             vec![term.to_string(), name(to)]

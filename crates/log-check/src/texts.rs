@@ -107,6 +107,8 @@ texts! {
         "{0} 接受任期 {3} 的条目 {2}，没有保存就回复了";
     TERM_NOT_SAVED: "{0} forgets its term in a restart: {2}, then {3}",
         "{0} 重启后忘记了自己的任期：先是 {2}，后是 {3}";
+    WITHOUT_REGION: "{0} is a new peer without a region, and leads term {2}",
+        "{0} 是尚无 Region 的新 peer，却成为任期 {2} 的 Leader";
     TERM_NOT_RESTORED: "{0} saved its state in term {2}, and restarts in term {3}",
         "{0} 在任期 {2} 保存了状态，重启后却处于任期 {3}";
     VOTE_NOT_SAVED: "{0} voted for {3} in term {2}, and forgets it in a restart",
@@ -179,6 +181,9 @@ texts! {
     CAUSE_NOT_RESTORED: "The field is not written with the state, not read back, or overwritten \
         at the start.",
         "该字段没有随状态写入、没有读回，或者在启动时被覆盖。";
+    CAUSE_OUTSIDER: "A new peer has no members until its snapshot comes. Let only members \
+        campaign, and do not add a peer to its own `Prs`.",
+        "新 peer 在收到快照之前没有任何成员。只允许成员发起选举，也不要把 peer 加入它自己的 `Prs`。";
     CAUSE_NOT_SAVED: "The state is not saved before the answer leaves.", "在发出回复之前没有保存状态。";
 
     BROKEN: "This log breaks a rule", "这份日志违反了一条规则";

@@ -113,6 +113,30 @@ fn a_server_that_never_led_was_not_deposed() {
 }
 
 #[test]
+fn only_a_follower_that_had_an_entry_and_lacks_it_has_lost_it() {
+    let mut trace = cluster(5);
+    trace.elect(0, &[1, 2, 3, 4]);
+    trace.replicate(0, &[1, 2, 3, 4]);
+    trace.elect(4, &[0, 1, 2, 3]);
+    trace.elect(0, &[1, 2, 3]);
+    trace.command(0);
+    trace.append(0, 1);
+    trace.append(0, 2);
+    let rpc = trace.append_only(0, 1, 1);
+    trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
+    trace.answer(rpc, r#""Term":3,"Success":true"#);
+    // The old leader has other entries there, and S2 keeps its own.
+    (0..2).for_each(|_| trace.command(4));
+    trace.command(0);
+    trace.append(0, 2);
+    trace.commit(0, 2);
+    let (_, line, moments) = trace.story();
+    assert_eq!((&*line, moments.len()), ("raft.go:94 AppendEntries", 2));
+    let advice = trace.broken().expect("a rule").advice(symptoms::Lang::En);
+    assert!(advice.starts_with("Remove entries only"), "{advice}");
+}
+
+#[test]
 fn a_term_that_falls_is_marked_where_it_falls_and_not_at_a_change_right_after() {
     let mut trace = applied(0);
     trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 5);

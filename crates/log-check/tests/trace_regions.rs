@@ -146,9 +146,47 @@ fn data_and_the_applied_index_are_saved_together() {
 fn data_of_applied_entries_after_a_restart_are_applied_twice() {
     let applied = wrote("\"index\":7,\"commit\":7,\"rows\":1");
     let start = "\"group\":0,\"start\":1,\"life\":9,\"of\":3";
-    let found = saved(&[&applied, start, &wrote("\"commit\":7,\"rows\":1")]);
+    let mut trace = region(3);
+    for line in [&applied, start, &wrote("\"commit\":7,\"rows\":1")] {
+        trace.wait(1).line(line);
+    }
     let title = "S1 has applied up to entry 7, restarts, and applies some of them again";
-    assert_eq!(found, Some((title.to_owned(), 2)));
+    assert_eq!(trace.story().0, title);
+    let mut broken = trace.broken().expect("a broken rule");
+    let source = "func newRaft(c *Config) *Raft {\n}\n".to_owned();
+    broken.name_code(&[("raft.go".to_owned(), source)]);
+    assert_eq!(broken.line().map(|code| &*code.function), Some("newRaft"));
+}
+
+#[test]
+fn a_new_peer_does_not_lead_before_it_has_its_region() {
+    let wins = |members: usize| {
+        let mut trace = region(3);
+        trace.servers[2].life = 9;
+        trace.line(&format!("\"start\":2,\"life\":9,\"of\":{members}"));
+        trace.members = Some(vec![2]);
+        trace.stand(2);
+        trace.win(2);
+        trace
+    };
+    wins(1).accuses_nobody();
+    let title = "S2 is a new peer without a region, and leads term 1";
+    assert_eq!(wins(0).story().0, title);
+}
+
+#[test]
+fn a_candidate_that_needs_a_removed_peer_is_named() {
+    let said = |size: usize| {
+        let mut trace = region(size);
+        trace.elect(1, &[2]);
+        trace.replicate(1, &[2]);
+        trace.line(&keys(0, 1, (1, 2), "", "").replace("false", "true"));
+        (0..9).for_each(|_| trace.wait(500).stand(2));
+        trace.line("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
+        standstill(&trace).expect("nobody leads")
+    };
+    assert!(said(2).starts_with("Nobody leads. S2 needs the vote of S1."));
+    assert!(said(3).starts_with("Nobody leads") && !said(3).contains("needs"));
 }
 
 #[test]
@@ -167,6 +205,10 @@ fn stores_hold_the_same_epoch_and_data_after_the_same_entries() {
     assert_eq!(found, Some((title, 2)));
     let title = "S1 and S2 have both applied entry 7, and hold different data".to_owned();
     let found = saved(&[&one, &other, &first, &holds(2, 7, 51)]);
+    assert_eq!(found, Some((title, 2)));
+    let rest = "\"group\":0,\"wrote\":2,\"life\":1,\"commit\":7,\"rows\":1";
+    let found = saved(&[&one, &other, &first, &holds(2, 7, 51), rest]);
+    let title = "S2 saves that it has applied entry 7, and saves the data later".to_owned();
     assert_eq!(found, Some((title, 2)));
 }
 

@@ -36,7 +36,7 @@ fn a_trace_has_a_report_with_moments_and_code() {
     );
     assert_eq!(
         proof.cause,
-        "Save term, vote and log before you answer, and restore them at the start."
+        "Save term, vote and log before you answer or ask for votes, and restore them at the start."
     );
     let steps = &report.sections[0];
     assert_eq!(steps.title, "Step by step");

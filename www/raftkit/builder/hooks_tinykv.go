@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"go/ast"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 )
@@ -38,12 +39,13 @@ func (h *hooks) writeTinyKV() error {
 		if path == raftTests && h.hasStores() && !h.missing.peers && !h.missing.assignments {
 			h.assignments = hookAssignments(files, "Raft")
 		}
+		hasEntries := keepsEntries(files)
 		for _, file := range files {
 			file.hookDatabases()
 			if h.isOfStudent(one) {
 				hookTurns(file)
 			}
-			h.hookTinyKV(path, file)
+			h.hookTinyKV(path, file, hasEntries)
 		}
 		if one.Dir == h.folder && len(files) > 0 {
 			files[0].footer += "\nfunc init() { raftkit.BeginStores() }\n"
@@ -93,11 +95,11 @@ func (h *hooks) hasStores() bool { return h.pathIn(goPackage{Dir: h.folder}) == 
 
 // hookTinyKV changes a file of the package with this path. In the tests of 2A and 3A, each Raft is
 // alone, so nothing follows from their states.
-func (h *hooks) hookTinyKV(path string, f *sourceFile) {
+func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 	switch path {
 	case raftTests:
 		if h.hasStores() && !h.missing.peers {
-			f.hookRaft()
+			f.hookRaft(hasEntries)
 		}
 	case "log":
 		f.hookLog()
@@ -116,7 +118,7 @@ var changing = map[string]string{
 }
 
 // hookRaft shows the state of a peer whenever one of these functions ends.
-func (f *sourceFile) hookRaft() {
+func (f *sourceFile) hookRaft(hasEntries bool) {
 	for _, function := range f.functions() {
 		name := receiver(function) + "." + function.Name.Name
 		way, ok := changing[name]
@@ -146,7 +148,12 @@ func (f *sourceFile) hookRaft() {
 		}
 		if fields, ok := spec.Type.(*ast.StructType); ok {
 			f.insert(fields.Fields.Opening+1, " raftkitPeer raftkit.Peer; ")
-			f.footer += strings.Replace(enterRaft, "MESSAGE", messageIn("r.msgs[nth]"), 1)
+			terms := ""
+			if hasEntries {
+				terms = termInMemory
+			}
+			parts := strings.NewReplacer("MESSAGE", messageIn("r.msgs[nth]"), "TERMS", terms)
+			f.footer += parts.Replace(enterRaft)
 		}
 		return false
 	})
@@ -158,6 +165,28 @@ func messageIn(name string) string {
 		"From: M.From, To: M.To, Term: M.Term, LogTerm: M.LogTerm, Index: M.Index, "+
 		"Commit: M.Commit, Reject: M.Reject}", "M.", name+".", -1)
 }
+
+// entriesField is how the course declares the entries of a RaftLog.
+var entriesField = regexp.MustCompile(`(?s)type RaftLog struct \{[^}]*\n\s*entries\s+\[\]pb\.Entry`)
+
+// keepsEntries tells whether the log has its entries where the course puts them.
+func keepsEntries(files []*sourceFile) bool {
+	for _, f := range files {
+		if entriesField.MatchString(f.text) {
+			return true
+		}
+	}
+	return false
+}
+
+// termInMemory comes before the student's Term. Some ask their storage first, which has replaced
+// entries until the next Ready is saved.
+const termInMemory = `if all := r.RaftLog.entries; len(all) > 0 {
+				at := index - all[0].Index
+				if at < uint64(len(all)) && all[at].Index == index && all[at].Term > 0 {
+					return all[at].Term, nil
+				}
+			}`
 
 const enterRaft = `
 func (r *Raft) raftkitEnter() {
@@ -175,7 +204,10 @@ func (r *Raft) raftkitEnter() {
 				Leads: r.State == StateLeader, Commit: r.RaftLog.committed,
 				Applied: r.RaftLog.applied, Last: r.RaftLog.LastIndex(), Messages: len(r.msgs)}
 		}
-		p.TermOf = func(index uint64) (uint64, error) { return r.RaftLog.Term(index) }
+		p.TermOf = func(index uint64) (uint64, error) {
+			TERMS
+			return r.RaftLog.Term(index)
+		}
 		p.Members = func() []uint64 { return nodes(r) }
 		p.Sends = func(nth int) raftkit.Message { return MESSAGE }
 	}

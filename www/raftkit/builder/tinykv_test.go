@@ -103,6 +103,18 @@ func checkDigests(t *testing.T, tr trace) {
 	}
 }
 
+// Some solutions ask their storage for a term first, and get that of a replaced entry.
+func TestTermsAreReadInTheEntries(t *testing.T) {
+	module := tinykvFolder(t)
+	files := hooked(t, filepath.Join(module, "kv", "test_raftstore"), missing{})
+	if !strings.Contains(files[filepath.Join(module, "raft", "raft.go")], termInMemory) {
+		t.Error("only the student's Term is asked")
+	}
+	if entriesField.MatchString("type RaftLog struct {\n\tentries map[uint64]pb.Entry\n}") {
+		t.Error("a map is taken for the course's entries")
+	}
+}
+
 func TestTheTesterOfATinyKVIsHooked(t *testing.T) {
 	folder := filepath.Join(tinykvFolder(t), "kv", "test_raftstore")
 	files := hooked(t, folder, missing{})

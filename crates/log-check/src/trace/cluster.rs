@@ -11,7 +11,7 @@ use crate::finding::Broken;
 use crate::judge::Group;
 use crate::place::Place;
 
-use super::line::{Disk, Line, State, Timed};
+use super::line::{Disk, Line, Saved, State, StoreLine, Timed};
 use super::message::Kind;
 use super::messages::Message;
 use super::server::{LateAnswer, Now, Server};
@@ -158,6 +158,7 @@ impl Cluster {
                 let id = self.server(server)?;
                 self.size = self.size.max(usize::try_from(size).ok()?);
                 self.start(id, life, text);
+                self.servers[id].began_outside = size == 0;
             }
             Line::Kill { server, life } => {
                 let id = self.server(server)?;
@@ -231,6 +232,15 @@ impl Cluster {
                 if self.servers[id].hears(life) {
                     self.restarts_timer(id, causes.function_name(), text);
                 }
+            }
+            Line::Store(StoreLine {
+                server,
+                saved: Saved::Region { is_removed, .. },
+                ..
+            }) if is_removed => {
+                let id = self.server(server)?;
+                self.servers[id].is_removed = true;
+                self.progress.stops(id, self.now);
             }
             Line::Kit(fields) => self.has_commit_field = fields.text("commit").is_some(),
             Line::Shift { .. } => self.forget_indexes(),
@@ -343,6 +353,7 @@ impl Cluster {
             self.votes(id, voted, old);
         }
         self.resolve(id);
+        self.leads_without_region(id, old);
         self.committed_by_few(id, old);
         self.progress.state(id, &self.servers[id], self.now);
         if !self.unsettled.contains(&id) {

@@ -135,6 +135,10 @@ impl Story<'_> {
                 self.proof(first, Event::Votes { to: id(to) }, Field::Vote);
                 self.leads(second, term);
             }
+            Broken::LeadsWithoutRegion { term } => {
+                self.proof(first, Event::LogEndsAt { last: 0 }, Field::Log);
+                self.leads(second, term);
+            }
             Broken::TwoLeaders { term } => {
                 self.leads(first, term);
                 self.leads(second, term);
@@ -382,6 +386,9 @@ impl Story<'_> {
             let is_first = true;
             self.proof(first, Event::Saves { fault, is_first }, Field::Log);
         }
+        if matches!(fault, StoreFault::AppliedAgain { .. }) {
+            self.blamed = self.restart(second).unwrap_or(second);
+        }
         let is_first = false;
         self.proof(second, Event::Saves { fault, is_first }, Field::Log);
     }
@@ -544,7 +551,7 @@ impl Story<'_> {
     }
 
     /// The start of a server before a line of the new life.
-    fn restart(&mut self, number: u32) {
+    fn restart(&mut self, number: u32) -> Option<u32> {
         let steps = &self.cluster.steps;
         let server = steps.get(number).map(|step| step.server);
         let is_start = |number: &u32| {
@@ -554,23 +561,26 @@ impl Story<'_> {
             step.is_some_and(|step| matches!(step.line(), Some(Line::Start { .. })))
         };
         let before = number.saturating_sub(1_000)..number;
-        if let Some(start) = before.rev().find(is_start) {
-            self.add(start, Event::Restarts, Field::Term, false);
-        }
+        let start = before.rev().find(is_start)?;
+        self.add(start, Event::Restarts, Field::Term, false);
+        Some(start)
     }
 
     /// Why an entry is on too few servers: one had it before the leader committed it, and lost it.
     fn lost_since(&mut self, fault: &Fault, index: u64) {
         let (commit, leader) = (fault.steps.1, fault.servers.0);
+        let leads = self.cluster.steps.get(commit).and_then(Step::state);
+        let term = leads.map_or(0, |state| state.term);
+        let has = |state: &State<'_>| Now::of(state, 0, 0).has_entry(index, term);
         let servers = self.cluster.servers.iter().enumerate();
         for (_, server) in servers.filter(|(id, _)| *id != leader) {
             let newest = server.state.as_ref().map_or(0, |now| now.step);
             let newest = self.cluster.until(newest, commit);
-            let lacks = |state: &State<'_>| state.last < Some(index);
+            let lacks = |state: &State<'_>| state.last.is_some() && !has(state);
             let cut = self.cluster.since(newest, lacks);
-            let had = self.before(cut);
-            let had = self.cluster.steps.get(had).and_then(Step::state);
-            if cut < commit && had.is_some_and(|state| state.last >= Some(index)) {
+            let state = |number| self.cluster.steps.get(number).and_then(Step::state);
+            let had = state(self.before(cut)).is_some_and(|state| has(&state));
+            if cut < commit && had && state(cut).is_some_and(|state| lacks(&state)) {
                 let by = self.cause(cut);
                 self.proof(cut, Event::Loses { index, by }, Field::Cut);
                 self.blamed = cut;

@@ -1,7 +1,10 @@
 //! Who belongs to a group. In TinyKV members come and go, and each server counts by those that it
 //! knows.
 
+use crate::finding::Broken;
+
 use super::cluster::Cluster;
+use super::server::Now;
 
 /// The members of a group, as one of them knows them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -59,6 +62,17 @@ impl Cluster {
     pub(super) fn size_now(&self, id: usize) -> usize {
         let members = self.servers[id].now().and_then(|now| now.members);
         members.map_or(self.size, |members| members.count)
+    }
+
+    /// A peer that a store made for a message knows no members. It must wait for a snapshot.
+    pub(super) fn leads_without_region(&mut self, id: usize, old: Option<&Now>) {
+        let server = &self.servers[id];
+        let now = server.now().filter(|now| now.is_leader());
+        let empty = old.filter(|old| old.last == Some(0) && !old.is_leader());
+        if let Some((now, empty)) = now.zip(empty).filter(|_| server.began_outside) {
+            let broken = Broken::LeadsWithoutRegion { term: now.term };
+            self.fault(broken, (empty.step, now.step), (id, id));
+        }
     }
 
     /// Remembers the members that a new state tells.

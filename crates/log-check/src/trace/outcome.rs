@@ -108,8 +108,13 @@ impl BrokenRule {
         self.texts().1.plain(lang).to_owned()
     }
 
-    const fn texts(&self) -> (Text, Text) {
+    fn texts(&self) -> (Text, Text) {
+        let is_cut = matches!(self.blamed().map(|it| &it.event), Some(Event::Loses { .. }));
         match &self.what {
+            // The leader has counted right, and a follower has removed what it had accepted.
+            What::Servers(broken @ Broken::CommittedByFew { .. }, _) if is_cut => {
+                (texts::kind(*broken).0, texts::CUT_CONFLICTS)
+            }
             What::Servers(broken, _) => texts::kind(*broken),
             What::Answer(answer) => answer.kind(),
         }
@@ -145,6 +150,14 @@ impl BrokenRule {
         if !self.call.is_empty() {
             sources::maker(&mut moment.code, &self.call, files);
         }
+        let is_not_restored = matches!(
+            broken,
+            Broken::TermNotRestored { .. } | Broken::VoteNotRestored { .. }
+        );
+        if is_not_restored || moment.event == Event::Restarts {
+            moment.code = sources::restorer(files).or(moment.code.take());
+            return;
+        }
         let Some(code) = &mut moment.code else {
             return;
         };
@@ -154,6 +167,7 @@ impl BrokenRule {
                 sources::count_of_votes(code, files);
             }
             (Broken::VotedForOlderLog { .. } | Broken::VotedTwice { .. }, Event::Votes { .. })
+            | (Broken::LeadsWithoutRegion { .. }, _)
             | (_, Event::Commits { .. }) => sources::decision(code, files),
             (Broken::VotedTwice { .. }, _) => {
                 sources::caller_of_setter(code, files);
@@ -161,9 +175,6 @@ impl BrokenRule {
             }
             (Broken::TermFell { .. } | Broken::CommitFell { .. }, _) => {
                 sources::origin_of_value(code, files);
-            }
-            (Broken::TermNotRestored { .. } | Broken::VoteNotRestored { .. }, _) => {
-                sources::restorer(code, files);
             }
             (Broken::SentNewerEntry { .. }, _) => sources::shared_entries(code, files),
             (Broken::AppliedAfterSnapshot { .. } | Broken::AppliedBeforeSnapshot { .. }, _) => {
@@ -411,6 +422,8 @@ pub(super) enum Still {
     },
     /// No request to a region succeeds, although its Raft does not stand still.
     Unserved(Outage),
+    /// A candidate needs the vote of a peer that has left the region.
+    NeedsRemoved { candidate: u32, removed: u32 },
 }
 
 impl Standstill {

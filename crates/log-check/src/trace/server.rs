@@ -168,6 +168,10 @@ pub(super) struct Server {
     pub(super) state: Option<Now>,
     /// Whether the newest life has told a state.
     pub(super) has_spoken: bool,
+    /// Whether this life began without members, as a new peer of a TinyKV does.
+    pub(super) began_outside: bool,
+    /// Whether it has saved that it left its region.
+    pub(super) is_removed: bool,
     /// Requests that it is handling.
     pub(super) open: Vec<u64>,
     /// Whether each state of its current term says that it does not lead.

@@ -189,16 +189,16 @@ pub(super) fn origin_of_value(code: &mut Code, files: &[(String, String)]) {
     });
 }
 
-/// In a TinyKV, moves to the function that restores a Raft. It tells its first state much later.
-pub(super) fn restorer(code: &mut Code, files: &[(String, String)]) {
+/// The function that restores the Raft of a TinyKV, which tells its first state much later. Absent
+/// in the labs.
+pub(super) fn restorer(files: &[(String, String)]) -> Option<Code> {
     let is_tinykv = |(_, text): &(String, String)| text.contains("func newRaft(c *Config)");
-    if files.iter().any(is_tinykv) {
-        *code = Code {
-            function: "newRaft".to_owned(),
-            ..Code::default()
-        };
-        complete(Some(code), files);
-    }
+    let mut code = files.iter().any(is_tinykv).then(|| Code {
+        function: "newRaft".to_owned(),
+        ..Code::default()
+    });
+    complete(code.as_mut(), files);
+    code
 }
 
 /// Moves to the line of the same function that sends to the apply channel, if another function
@@ -403,8 +403,8 @@ mod tests {
     fn what_a_tinykv_does_not_restore_is_missing_in_new_raft() {
         let ready = "func ready() {\n\trn.Ready()\n}\n";
         let tinykv = format!("{ready}func newRaft(c *Config) *Raft {{\n}}\n");
-        assert_eq!(moved(restorer, &tinykv, &[2]), 4);
-        assert_eq!(moved(restorer, ready, &[2]), 2);
+        let line = |text: &str| Some(restorer(&[("raft.go".to_owned(), text.to_owned())])?.line);
+        assert_eq!((line(&tinykv), line(ready)), (Some(4), None));
     }
 
     #[test]

@@ -343,6 +343,22 @@ impl Cluster {
         })
     }
 
+    /// The newest leader has removed itself, and the other one of two members still counts it.
+    fn needs_removed_leader(&self) -> Option<Still> {
+        let leader = self.progress.newest_leader();
+        let leader = leader.filter(|leader| self.servers[*leader].is_removed)?;
+        let candidate = (0..self.servers.len()).find(|id| {
+            let server = &self.servers[*id];
+            let is_left = !server.is_removed && server.now().is_some();
+            let count_each_other = self.is_member(*id, leader) && self.is_member(leader, *id);
+            is_left && count_each_other && self.size_now(*id) == 2
+        })?;
+        Some(Still::NeedsRemoved {
+            candidate: u32::try_from(candidate).ok()?,
+            removed: u32::try_from(leader).ok()?,
+        })
+    }
+
     /// Nobody leads since some time.
     fn leaderless(&self, since: u64) -> Option<Standstill> {
         if self.now.saturating_sub(since) < PAUSE {
@@ -363,6 +379,7 @@ impl Cluster {
             ids(by.filter(|voter| !election.asked.contains_key(voter)))
         };
         let (still, code) = match most {
+            _ if let Some(still) = self.needs_removed_leader() => (still, None),
             _ if self.now.saturating_sub(election.last) >= PAUSE => (Still::NobodyAsks, None),
             Some((candidate, terms_asked)) if !refuses(*candidate).is_empty() => {
                 let still = Still::VotersNeverAsk {

@@ -394,6 +394,13 @@ impl Cluster {
     ) {
         let server = |id: u32| usize::try_from(id).unwrap_or(usize::MAX);
         let (one, other) = (server(one), server(other));
+        if let StoreFault::DataAfterIndex { index: late } = fault {
+            // The data were compared before all of them were written.
+            self.faults.retain(|found| match found.broken {
+                Broken::Store(StoreFault::DataDiffer { index, .. }) => index != late,
+                _ => true,
+            });
+        }
         let earlier = self.steps.push((first_us, one), 0, None, first);
         let later = match first_us == us && first == second {
             true => earlier,
@@ -452,8 +459,9 @@ texts! {
         "每个条目只应用一次，不要保存更小的索引。重启后从 `Config.Applied` 之后开始。";
     START_AT_APPLIED: "In `newRaft`, take the applied index from `Config.Applied`.",
         "在 `newRaft` 中，从 `Config.Applied` 取得应用索引。";
-    SAVE_TOGETHER: "Write the applied index and the data in one `WriteBatch`.",
-        "把应用索引和数据写入同一个 `WriteBatch`。";
+    SAVE_TOGETHER: "Write an applied index in the same `WriteBatch` as the data of its entry, and \
+        never before.",
+        "把应用索引与该条目的数据写入同一个 `WriteBatch`，不要提前写入。";
     STOP_REMOVED: "After `destroyPeer`, skip the other entries, and write nothing more.",
         "调用 `destroyPeer` 之后，跳过其余条目，不再写入任何内容。";
     SAME_DATA: "Apply every committed entry on every store, in order. With a snapshot, wait until \

@@ -16,13 +16,14 @@ pub(super) const fn kind(broken: Broken) -> (Text, Text) {
         Broken::VotedTwice { .. } | Broken::VoteForgotten { .. } => (VOTED_TWICE, KEEP_VOTE),
         Broken::LeadsOnOthersVotes { .. } => (OTHERS_VOTES, COUNT_VOTES),
         Broken::LeadsWithoutVotes { .. } => (FEW_VOTES, COUNT_VOTES),
+        Broken::LeadsWithoutRegion { .. } => (WITHOUT_REGION, texts_of(broken).1),
         Broken::StaysLeader { .. } => (STAYS_LEADER, STEP_DOWN),
         Broken::SendsWithoutLeading { .. } => (SENDS_WITHOUT_LEADING, CHECK_ROLE),
         Broken::SentNewerEntry { .. } => (SENT_NEWER, COPY_ENTRIES),
         Broken::VotedForOlderLog { .. } => (OLDER_LOG, COMPARE_LOGS),
         Broken::LeaderLacksCommitted { .. } => (LACKS_COMMITTED, COMPARE_LOGS),
         Broken::LeaderChangedLog { .. } => (LEADER_CHANGED_LOG, LEADER_APPENDS),
-        Broken::TermBeginsTwice { .. } => (TERM_BEGINS_TWICE, COMPARE_PREVIOUS),
+        Broken::TermBeginsTwice { .. } => (TERM_BEGINS_TWICE, COMPARE_AND_CUT),
         Broken::CommittedTwice { .. } => (COMMITTED_TWICE, COMMIT_PROVED),
         Broken::CommittedReplaced { .. }
         | Broken::CommittedLost { .. }
@@ -33,7 +34,7 @@ pub(super) const fn kind(broken: Broken) -> (Text, Text) {
         }
         Broken::TimerRestarted { .. } => (TIMER_RESTARTED, RESTART_FOR_VOTES),
         Broken::OldTermCommitted { .. } => (OLD_TERM, COUNT_OWN_TERM),
-        Broken::TermFell { .. } => (TERM_FELL, TAKE_LARGER),
+        Broken::TermFell { .. } => (TERM_FELL, DROP_OLD_TERM),
         Broken::OldSnapshot { .. } => (OLD_SNAPSHOT, SKIP_OLD_SNAPSHOT),
         Broken::CommitFell { .. } => (COMMIT_FELL, TAKE_LARGER),
         Broken::CommitBeyondLog { .. } => (BEYOND_LOG, COMMIT_PROVED),
@@ -182,6 +183,7 @@ pub(super) const fn kind_of_still(still: &Still) -> Text {
         Still::NotApplied { .. } => KIND_NOT_APPLIED,
         Still::WorkerWaits { .. } => KIND_WORKER_WAITS,
         Still::Unserved(outage) => outage.kind(),
+        Still::NeedsRemoved { .. } => KIND_NEEDS_REMOVED,
     }
 }
 
@@ -288,6 +290,10 @@ fn still_store(still: &Still, lang: Lang) -> (String, String) {
             (say(WORKER_WAITS, &[&name(store)]), say(detail, &[state]))
         }
         Still::Unserved(outage) => outage.say(lang),
+        Still::NeedsRemoved { candidate, removed } => {
+            let values = [&*name(candidate), &name(removed)];
+            (say(NOBODY_LEADS, &[]), say(NEEDS_REMOVED, &values))
+        }
         _ => (String::new(), String::new()),
     }
 }
@@ -298,6 +304,7 @@ texts! {
     OTHERS_VOTES: "A server leads a term in which it voted for another",
         "节点当上了 Leader，却在该任期把票投给了别人";
     FEW_VOTES: "A server leads without a majority of the votes", "节点没有获得多数选票就成为 Leader";
+    WITHOUT_REGION: "A new peer elects itself", "新 peer 把自己选为 Leader";
     STAYS_LEADER: "A leader goes on to lead in a newer term", "Leader 进入更新的任期后仍以 Leader 自居";
     SENDS_WITHOUT_LEADING: "A server sends a leader's message in a term that it does not lead",
         "节点在自己不是 Leader 的任期发送了 Leader 的消息";
@@ -350,6 +357,9 @@ texts! {
     LEADER_APPENDS: "A leader only appends to its own log.", "Leader 只能向自己的日志追加条目。";
     COMPARE_PREVIOUS: "Take entries only if the index and the term of the entry before them match.",
         "只有前一条的索引和任期都匹配时，才接受条目。";
+    COMPARE_AND_CUT: "Take entries only if the entry before them matches. If one conflicts, remove \
+        it and all that follow.",
+        "只有前一条匹配时才接受条目。如果某个条目冲突，删除它及其后的所有条目。";
     COMMIT_PROVED: "Commit at most the last entry that this message compared.",
         "最多提交到这条消息所比较过的最后一条。";
     CUT_CONFLICTS: "Remove entries only if one of them conflicts with the message.",
@@ -362,14 +372,19 @@ texts! {
     RESTART_FOR_VOTES: "Restart the timer only if you vote for the candidate, hear the leader, or \
         ask for votes yourself.",
         "只有投出选票、收到 Leader 的消息或自己发起选举时，才重置计时器。";
-    COUNT_OWN_TERM: "Count copies only for entries of the leader's own term (figure 8 of the \
-        paper).",
-        "只对 Leader 自己任期的条目计数（论文图 8）。";
-    TAKE_LARGER: "A late message must not overwrite a newer value. Take the larger one.",
-        "迟到的消息不可覆盖较新的值。应取较大者。";
+    COUNT_OWN_TERM: "The entry at the new commit index must have the leader's own term (figure 8 \
+        of the paper).",
+        "新提交索引处的条目必须属于 Leader 自己的任期（论文图 8）。";
+    DROP_OLD_TERM: "A term only grows. Refuse a message of an older term, and do nothing else \
+        with it.",
+        "任期只能增大。对于任期更旧的消息，只需拒绝，不要再做其他处理。";
+    TAKE_LARGER: "Keep the larger commit index. A message can be late or short, and a new leader \
+        can know less.",
+        "保留较大的提交索引。消息可能迟到或不含全部条目，新 Leader 知道的也可能更少。";
     APPLY_COMMITTED: "Apply entries only up to the commit index.", "最多应用到提交索引。";
-    SAVE_AND_RESTORE: "Save term, vote and log before you answer, and restore them at the start.",
-        "回复之前保存任期、投票和日志，并在启动时恢复它们。";
+    SAVE_AND_RESTORE: "Save term, vote and log before you answer or ask for votes, and restore them \
+        at the start.",
+        "回复或请求投票之前保存任期、投票和日志，并在启动时恢复它们。";
     RESTORE_TERM: "Write the term with the state, read it back, and do not overwrite it at the \
         start.",
         "把任期随状态写入并读回，不要在启动时覆盖它。";
@@ -378,7 +393,7 @@ texts! {
     SAVE_FIRST: "Save the state before you answer.", "回复之前先保存状态。";
     APPLY_ONCE: "Apply each entry once and in order, from one place in the code.",
         "在同一处代码中，按顺序把每个条目应用一次。";
-    SKIP_OLD_SNAPSHOT: "Take a snapshot only if it ends after the commit index.",
+    SKIP_OLD_SNAPSHOT: "Install a snapshot only if it ends after the commit index.",
         "只有快照止于提交索引之后时，才接受它。";
     SNAPSHOT_IN_ORDER: "Send snapshots and entries from one goroutine, in their order.",
         "用同一个 goroutine 按顺序发送快照和条目。";
@@ -435,6 +450,7 @@ texts! {
     KIND_VOTERS_NEVER_ASK: "Voters refuse and never ask for votes themselves",
         "节点拒绝投票，自己却从不发起选举";
     KIND_NOBODY_WINS: "Nobody wins an election", "没有节点赢得选举";
+    KIND_NEEDS_REMOVED: "A candidate needs the vote of a removed peer", "候选者需要已移除 peer 的选票";
     KIND_LEADERS_CHANGE: "Leaders change all the time", "Leader 不断更换";
     KIND_LEADER_REFUSED: "Followers refuse the same entries again and again", "Follower 反复拒绝同样的条目";
     KIND_LEADER_UNHEARD: "A leader gets no answers", "Leader 收不到回复";
@@ -457,6 +473,9 @@ texts! {
         "{0} 在 {1} 个任期请求投票。{2} 拒绝投票，自己却从不请求（共 {3} 个）。被拒绝的请求不应重置选举计时器。";
     NOBODY_WINS: "{0} {2|asks|ask} for votes in {1} {1|term|terms}, and nobody gets enough.",
         "{0}（共 {2} 个）在 {1} 个任期请求投票，但都没有获得足够的选票。";
+    NEEDS_REMOVED: "{0} needs the vote of {1}. {1} has left the region, and {0} has not applied \
+        that. A leader should hand over the lead before it is removed.",
+        "{0} 需要 {1} 的选票。{1} 已离开该 Region，而 {0} 尚未应用这一变更。Leader 应先转移领导权，再被移除。";
     LEADERS_CHANGE: "{0} leaders in 5 seconds", "5 秒内有 {0} 个 Leader";
     LEADERS_DETAIL: "Each one is soon followed by the next.", "每个 Leader 很快就被下一个取代。";
     COMMITS_NOTHING: "{0} leads and commits nothing", "{0} 是 Leader，却无法提交";
