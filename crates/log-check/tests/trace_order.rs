@@ -71,6 +71,15 @@ fn an_append_that_lowers_the_commit_index_to_that_of_the_snapshot_takes_no_snaps
 }
 
 #[test]
+fn a_snapshot_that_is_only_delivered_late_is_not_old() {
+    let mut trace = applied(0);
+    trace.set(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
+    trace.wait(5).apply_snapshot(1, 2);
+    trace.set(1, ("raft.go:865", "applier"), |it| it.commit = 2);
+    assert_eq!(trace.story().0, "the commit index of S1 falls from 3 to 2");
+}
+
+#[test]
 fn two_votes_are_told_in_their_order_if_the_second_answer_arrives_first() {
     let mut trace = cluster(3);
     trace.stand(0);
@@ -86,6 +95,8 @@ fn two_votes_are_told_in_their_order_if_the_second_answer_arrives_first() {
     ));
     let title = "S1 votes twice in term 1: for S0, then for S2";
     assert_eq!(trace.story().0, title);
+    let advice = trace.broken().expect("a rule").advice(symptoms::Lang::En);
+    assert!(advice.starts_with("Vote only if"), "{advice}");
 }
 
 #[test]
@@ -130,6 +141,7 @@ fn only_a_follower_that_had_an_entry_and_lacks_it_has_lost_it() {
     trace.command(0);
     trace.append(0, 2);
     trace.commit(0, 2);
+    trace.restart(1, |_| {});
     let (_, line, moments) = trace.story();
     assert_eq!((&*line, moments.len()), ("raft.go:94 AppendEntries", 2));
     let advice = trace.broken().expect("a rule").advice(symptoms::Lang::En);

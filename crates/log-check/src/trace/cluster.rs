@@ -456,7 +456,7 @@ impl Cluster {
                     continue;
                 }
                 Broken::CommitFell { from, to }
-                    if self.is_snapshot(finding.servers.1, steps.1, to) =>
+                    if self.is_snapshot(finding.servers.1, steps, to) =>
                 {
                     let (index, commit) = (to, from);
                     Broken::OldSnapshot { index, commit }
@@ -472,13 +472,19 @@ impl Cluster {
         }
     }
 
-    /// Whether a server has its commit index from a snapshot.
-    fn is_snapshot(&self, id: usize, step: u32, commit: u64) -> bool {
+    /// Whether a server goes back to a snapshot between two states. If nothing but the commit index
+    /// goes back, it may only deliver a snapshot that it took long before.
+    fn is_snapshot(&self, id: usize, (before, step): (u32, u32), commit: u64) -> bool {
         let handled = self.steps.get(step).and_then(|step| step.handled);
-        match handled {
+        let has_snapshot = match handled {
             Some(handled) => handled.kind == Kind::Snapshot,
             None => self.servers[id].service.jump == Some(commit),
-        }
+        };
+        let state = |number| self.steps.get(number)?.state();
+        let goes_back = |(old, new): (State<'_>, State<'_>)| {
+            new.applied < old.applied || (&old.log, old.last) != (&new.log, new.last)
+        };
+        has_snapshot && state(before).zip(state(step)).is_some_and(goes_back)
     }
 
     /// Two lines cannot both be right.

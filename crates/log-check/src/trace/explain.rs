@@ -73,15 +73,12 @@ impl Cluster {
         held.last().unwrap_or(number)
     }
 
-    /// The newest state of a server before line `end`. `newest` is its newest one of all.
-    fn until(&self, newest: u32, end: u32) -> u32 {
-        if newest < end {
-            return newest;
-        }
-        let mut states = self.steps.states_before(newest);
-        states
-            .find(|(number, _)| *number < end)
-            .map_or(0, |(number, _)| number)
+    /// The newest state of a server before line `end`, also if it has restarted since.
+    fn until(&self, server: usize, end: u32) -> u32 {
+        let earlier = (0..end).rev();
+        let mut earlier = earlier.map_while(|number| Some((number, self.steps.get(number)?)));
+        let found = earlier.find(|(_, step)| step.server == server && step.state().is_some());
+        found.map_or(0, |(number, _)| number)
     }
 
     pub(super) fn explain(&self, fault: &Fault) -> BrokenRule {
@@ -572,10 +569,8 @@ impl Story<'_> {
         let leads = self.cluster.steps.get(commit).and_then(Step::state);
         let term = leads.map_or(0, |state| state.term);
         let has = |state: &State<'_>| Now::of(state, 0, 0).has_entry(index, term);
-        let servers = self.cluster.servers.iter().enumerate();
-        for (_, server) in servers.filter(|(id, _)| *id != leader) {
-            let newest = server.state.as_ref().map_or(0, |now| now.step);
-            let newest = self.cluster.until(newest, commit);
+        for server in (0..self.cluster.servers.len()).filter(|id| *id != leader) {
+            let newest = self.cluster.until(server, commit);
             let lacks = |state: &State<'_>| state.last.is_some() && !has(state);
             let cut = self.cluster.since(newest, lacks);
             let state = |number| self.cluster.steps.get(number).and_then(Step::state);

@@ -109,15 +109,19 @@ impl BrokenRule {
     }
 
     fn texts(&self) -> (Text, Text) {
-        let is_cut = matches!(self.blamed().map(|it| &it.event), Some(Event::Loses { .. }));
-        match &self.what {
+        let broken = match &self.what {
+            What::Servers(broken, _) => *broken,
+            What::Answer(answer) => return answer.kind(),
+        };
+        let (kind, usual) = texts::kind(broken);
+        let advice = match (broken, self.blamed().map(|moment| &moment.event)) {
             // The leader has counted right, and a follower has removed what it had accepted.
-            What::Servers(broken @ Broken::CommittedByFew { .. }, _) if is_cut => {
-                (texts::kind(*broken).0, texts::CUT_CONFLICTS)
-            }
-            What::Servers(broken, _) => texts::kind(*broken),
-            What::Answer(answer) => answer.kind(),
-        }
+            (Broken::CommittedByFew { .. }, Some(Event::Loses { .. })) => texts::CUT_CONFLICTS,
+            // Nothing has cleared the first vote.
+            (Broken::VotedTwice { .. }, Some(Event::Votes { .. })) => texts::CHECK_VOTE,
+            _ => usual,
+        };
+        (kind, advice)
     }
 
     /// The line to blame. Runs with the same kind and line show the same bug.

@@ -344,6 +344,8 @@ texts! {
         which you asked.",
         "只有当回复同意投票，且任期仍是发出请求时的任期，才计入选票。";
     KEEP_VOTE: "Clear the vote only when the term grows.", "只在任期增大时清除投票。";
+    CHECK_VOTE: "Vote only if you have not voted in this term, or for the same candidate.",
+        "只有本任期尚未投票，或已投给同一候选者时，才可投票。";
     STEP_DOWN: "Become a follower whenever a message has a newer term.",
         "只要消息中的任期更新，就转为 Follower。";
     CHECK_ROLE: "Send only while you lead this term. If you wait for a lock, look again afterwards.",
