@@ -200,14 +200,21 @@ func (r *replica) saveRegion(region []byte, state uint64) {
 	l = l.number("version", int(epoch.number(2))).number("conf", int(epoch.number(1)))
 	l = l.text("from", hex.EncodeToString(fields.bytes(2)))
 	l = l.text("to", hex.EncodeToString(fields.bytes(3)))
-	var peers []int
-	for _, field := range fields {
+	l.peersOf(fields).boolean("removed", state == tombstone).storeLine().write()
+}
+
+// peersOf adds the ids of a region's peers in their order, and the store of each.
+func (l line) peersOf(region protoFields) line {
+	var ids, stores []int
+	for _, field := range region {
 		if field.number == 5 {
-			peers = append(peers, int(messageOf(field.bytes).number(1)))
+			peer := messageOf(field.bytes)
+			at, _ := slices.BinarySearch(ids, int(peer.number(1)))
+			ids = slices.Insert(ids, at, int(peer.number(1)))
+			stores = slices.Insert(stores, at, int(peer.number(2)))
 		}
 	}
-	slices.Sort(peers)
-	l.numbers("members", peers).boolean("removed", state == tombstone).storeLine().write()
+	return l.numbers("members", ids).numbers("stores", stores)
 }
 
 // storeLine adds the line of the student's store that runs now.

@@ -153,3 +153,13 @@ func TestAVoteThatWasClearedBeforeItsWriteIsNotUnsaved(t *testing.T) {
 		}
 	}
 }
+
+func TestPeersAreToldWithTheirStores(t *testing.T) {
+	peer := func(id, store byte) protoField {
+		return protoField{number: 5, bytes: []byte{1 << 3, id, 2 << 3, store}}
+	}
+	got := string(line{}.peersOf(protoFields{peer(9, 1), peer(7, 3), peer(8, 2)}))
+	if want := `"members":[7,8,9],"stores":[3,2,1],`; got != want {
+		t.Error(got)
+	}
+}

@@ -7,7 +7,7 @@ import (
 )
 
 // A Peer is a Raft of TinyKV, which belongs to a region. The student's struct has it in a field.
-// The functions are set when the first hooked function begins. They ask for entries only as the
+// The functions are set when the first hooked function begins. They can ask for entries as the
 // course's tests do, because some keep them elsewhere.
 type Peer struct {
 	Read    func() PeerNumbers

@@ -115,6 +115,9 @@ fn stores_agree_about_a_region_and_its_epoch_never_falls() {
     assert_eq!(saved(&[&all, &keys(0, 2, (1, 5), "", "6b")]), None);
     let differ = saved(&[&all, &keys(0, 2, (2, 5), "", "6b")]).expect("a broken rule");
     assert_eq!(differ.0, "S1 and S2 disagree about a region in epoch 2, 5");
+    let on = |store, stores| format!("{},\"stores\":{stores}", keys(0, store, (2, 5), "", ""));
+    assert_eq!(saved(&[&on(1, "[1,2,3]"), &on(2, "[1,2,3]")]), None);
+    assert!(saved(&[&on(1, "[1,2,3]"), &on(2, "[3,2,1]")]).is_some());
     let fell = saved(&[&all, &keys(0, 1, (2, 4), "", "")]).expect("a broken rule");
     assert_eq!(fell.0, "the epoch on S1 falls from 2, 5 to 2, 4");
 }
@@ -156,6 +159,16 @@ fn data_of_applied_entries_after_a_restart_are_applied_twice() {
     let source = "func newRaft(c *Config) *Raft {\n}\n".to_owned();
     broken.name_code(&[("raft.go".to_owned(), source)]);
     assert_eq!(broken.line().map(|code| &*code.function), Some("newRaft"));
+}
+
+#[test]
+fn an_entry_was_committed_also_if_the_commit_index_falls_while_it_is_applied() {
+    let mut trace = region(3);
+    trace.elect(1, &[2, 3]);
+    (0..2).for_each(|_| trace.replicate(1, &[2, 3]));
+    trace.line(&wrote("\"index\":2,\"commit\":1,\"rows\":0"));
+    trace.commit(1, 1);
+    assert_eq!(trace.story().0, "the commit index of S1 falls from 2 to 1");
 }
 
 #[test]

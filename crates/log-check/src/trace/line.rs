@@ -212,6 +212,8 @@ pub enum Saved<'a> {
         keys: (&'a [u8], &'a [u8]),
         /// The ids of its peers.
         members: &'a [u8],
+        /// The store of each of them.
+        stores: &'a [u8],
         /// Whether the peer does not belong to it any more.
         is_removed: bool,
     },
@@ -475,6 +477,7 @@ fn stored<'a>(fields: &Object<'a>) -> Option<Saved<'a>> {
         conf: fields.number("conf")?,
         keys: (fields.text("from"), fields.text("to")),
         members: fields.inner("members"),
+        stores: fields.inner("stores"),
         is_removed: fields.flag("removed")?,
     })
 }

@@ -104,9 +104,9 @@ texts! {
     REFUSES: "{0} refuses the clients of region {1}", "{0} 拒绝 Region {1} 的客户端";
 
     NO_ANSWERS: "Requests without an answer: {2}.", "没有得到回复的请求数：{2}。";
-    LEADER_SILENT: "{0} is the newest leader. Requests without an answer: {2}. Call `Done` for \
-        each proposal, when its entry is applied or replaced.",
-        "{0} 是最新的 Leader。没有得到回复的请求数：{2}。条目被应用或被替换时，请对每个 proposal 调用 `Done`。";
+    LEADER_SILENT: "{0} is the newest leader. Requests without an answer: {2}. Propose each \
+        request, and call `Done` when its entry is applied or replaced.",
+        "{0} 是最新的 Leader。没有得到回复的请求数：{2}。请提议每个请求，并在其条目被应用或被替换时调用 `Done`。";
     OTHER_LEADS: "{4} is the newest leader, but clients still ask {0}. Requests without an answer: \
         {2}.",
         "{4} 是最新的 Leader，但客户端仍在请求 {0}。没有得到回复的请求数：{2}。";

@@ -149,6 +149,7 @@ struct Region {
     conf: u64,
     /// The first key, and the one after the last: hexadecimal digits. No end is empty.
     keys: (Box<[u8]>, Box<[u8]>),
+    /// The ids of its peers, and their stores.
     members: Box<[u8]>,
     told: Told,
 }
@@ -254,13 +255,14 @@ impl Stores {
                 conf,
                 keys,
                 members,
+                stores,
                 ..
             } => {
                 let new = Region {
                     version,
                     conf,
                     keys: (keys.0.into(), keys.1.into()),
-                    members: members.into(),
+                    members: [members, stores].concat().into(),
                     told,
                 };
                 let old = peer.region.take();
@@ -282,6 +284,8 @@ impl Stores {
                 if commit.is_none() {
                     peer.replays_until = group.progress.highest_commit();
                 }
+                // If the commit index falls while an entry is applied, that is the fault.
+                let commit = commit.map(|commit| commit.max(group.told_commit(line.server)));
                 let found = peer.applies(index, commit, rows, told.clone());
                 let found = found.map(|(fault, first)| (fault, first, line.server));
                 found.or_else(|| self.compare_data(place, index?, digest?, told))
@@ -385,6 +389,13 @@ impl SavedPeer {
 }
 
 impl Cluster {
+    /// The commit index in the newest state of a peer; 0 without one.
+    fn told_commit(&self, server: u32) -> u64 {
+        let server = usize::try_from(server).ok();
+        let now = server.and_then(|server| self.servers.get(server)?.now());
+        now.and_then(|now| now.commit).unwrap_or(0)
+    }
+
     /// Two lines about what stores have saved cannot both be right.
     fn store_fault(
         &mut self,
