@@ -63,6 +63,7 @@ pub(crate) enum Broken {
 
     // Only a trace of the kit proves these, because its lines are in the order of time.
     /// A server leads a term with too few votes.
+    /// `votes` counts its own, and each that it may have.
     LeadsWithoutVotes { term: u64, votes: u64, size: u64 },
     /// A leader enters a new term and goes on to lead.
     StaysLeader { from: u64, term: u64 },

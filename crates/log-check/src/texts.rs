@@ -83,8 +83,8 @@ texts! {
     DATA_DIFFER: "{0} and {1} have both applied {2} {2|entry|entries}, and their data differ",
         "{0} 和 {1} 应用了相同的 {2} 条日志，数据却不同";
 
-    FEW_VOTES: "{0} leads term {2} with {3} of {4} votes",
-        "{0} 是任期 {2} 的 Leader，却只有 {3} 张选票（共 {4} 个节点）";
+    FEW_VOTES: "{0} leads term {2} with at most {3} of {4} votes",
+        "{0} 是任期 {2} 的 Leader，却最多只有 {3} 张选票（共 {4} 个节点）";
     STAYS_LEADER: "{0} leads term {2}, enters term {3}, and goes on to lead",
         "{0} 是任期 {2} 的 Leader，进入任期 {3} 后仍以 Leader 自居";
     SENDS_WITHOUT_LEADING: "{0} sends as the leader of term {2}, which it does not lead",
@@ -125,8 +125,8 @@ texts! {
         "{0} 在应用止于 {3} 的快照之后又应用了条目 {2}";
     APPLIED_BEFORE_SNAPSHOT: "{0} applies entry {2} before the snapshot that ends at {3}",
         "{0} 在应用止于 {3} 的快照之前就应用了条目 {2}";
-    OLD_SNAPSHOT: "{0} goes back to a snapshot that ends at {2}, and had committed up to {3}",
-        "{0} 退回到止于 {2} 的快照，而它已提交到 {3}";
+    OLD_SNAPSHOT: "{0} goes back to a snapshot that ends at {2}, and had reached entry {3}",
+        "{0} 退回到止于 {2} 的快照，而它已到达条目 {3}";
     COMMANDS_DIFFER: "{0} and {1} apply different commands at index {2}",
         "{0} 和 {1} 在索引 {2} 应用了不同的命令";
 

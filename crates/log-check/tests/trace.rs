@@ -118,7 +118,7 @@ fn old_answers_make_no_leader() {
     trace.append(0, 1);
     is_story(
         &trace,
-        "S0 leads term 2 with 2 of 5 votes",
+        "S0 leads term 2 with at most 2 of 5 votes",
         "raft.go:219 startElection",
         &[
             "S0 gets the answer of S2 to a request of term 1",
@@ -160,7 +160,7 @@ fn a_late_append_that_cuts_committed_entries_is_named() {
         "S2 loses entry 1, which it had committed",
         "raft.go:261 AppendEntries",
         &[
-            "S2 commits up to entry 1",
+            "S2 commits entry 1",
             "A heartbeat of S0 removes entry 1 of S2",
         ],
     );
@@ -206,7 +206,7 @@ fn a_commit_without_a_majority_names_who_lost_the_entry() {
         "raft.go:261 AppendEntries",
         &[
             "An append of S0 removes entry 2 of S1",
-            "S0 commits up to entry 2",
+            "S0 commits entry 2",
         ],
     );
 }
@@ -235,7 +235,7 @@ fn an_answer_of_an_older_term_that_counts_as_a_copy_is_named() {
         "raft.go:350 advanceCommit",
         &[
             "S0 gets the answer of S1 to a request of term 1",
-            "S0 commits up to entry 3",
+            "S0 commits entry 3",
         ],
     );
 }
@@ -339,12 +339,13 @@ fn an_old_snapshot_is_named() {
     let rpc = trace.send((0, 1), "InstallSnapshot", args);
     trace.set(1, ("raft.go:520", "InstallSnapshot"), |server| {
         (server.snapshot, server.commit) = (2, 2);
+        server.log.truncate(2);
     });
     trace.answer(rpc, "\"Term\":1");
     let (title, line, _) = trace.story();
     assert_eq!(
         title,
-        "S1 goes back to a snapshot that ends at 2, and had committed up to 4"
+        "S1 goes back to a snapshot that ends at 2, and had reached entry 4"
     );
     assert_eq!(line, "raft.go:520 InstallSnapshot");
 }

@@ -18,7 +18,7 @@ fn applied(count: usize) -> Trace {
     trace
 }
 
-const OLD: &str = "S0 goes back to a snapshot that ends at 2, and had committed up to 3";
+const OLD: &str = "S0 goes back to a snapshot that ends at 2, and had reached entry 3";
 const TESTER: &str = "server 0 apply out of order, expected index 3, got 4";
 
 #[test]
@@ -57,6 +57,20 @@ fn an_entry_after_its_snapshot_is_marked_where_the_snapshot_moved_the_applied_in
     trace.apply(0, 2, 100);
     trace.print("server 0 apply out of order, expected index 4, got 2");
     assert_eq!(trace.story().1, "raft.go:520 InstallSnapshot");
+}
+
+#[test]
+fn the_first_entry_of_a_life_is_not_applied_twice_if_a_snapshot_overtakes_it() {
+    let mut trace = applied(1);
+    trace.restart(0, |it| it.snapshot = 1);
+    trace.apply_snapshot(0, 3);
+    trace.apply(0, 2, 100);
+    trace.print("server 0 apply out of order, expected index 4, got 2");
+    let title = trace.story().0;
+    assert!(
+        title.contains("snapshot") && !title.contains("twice"),
+        "{title}"
+    );
 }
 
 #[test]

@@ -26,7 +26,7 @@ fn a_leader_needs_a_majority_of_the_members_that_it_knows() {
     };
     with_members(&[1, 2, 3]).accuses_nobody();
     let (title, ..) = with_members(&[1, 2, 3, 4, 5]).story();
-    assert_eq!(title, "S1 leads term 1 with 2 of 5 votes");
+    assert_eq!(title, "S1 leads term 1 with at most 2 of 5 votes");
     // The trace does not tell the votes of the fifth peer on a store.
     with_members(&[1, 2, 3, 4, 69]).accuses_nobody();
 }

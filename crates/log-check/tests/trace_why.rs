@@ -60,7 +60,7 @@ fn a_leader_without_a_majority_shows_the_vote_of_an_older_term() {
     let said = why(&trace, 0, Topic::Role);
     assert_eq!(
         said[0],
-        "S0 leads term 2 with 1 of 3 votes. That is no majority."
+        "S0 leads term 2 with at most 1 of 3 votes. That is no majority."
     );
     let late = "A vote of S1 arrives, but it is one for term 1. Whether it counts is unknown.";
     has(&said, late);

@@ -225,8 +225,8 @@ impl Waiting {
     }
 }
 
-/// What is sent too often, and why that may be. The requests of a TinyKV are named `MsgAppend` and so
-/// on, and its stores never sleep.
+/// What is sent too often, and why that may be. The requests of a TinyKV are named `MsgAppend` and
+/// so on, and its stores never sleep.
 fn flood(call: &str, lang: Lang) -> String {
     let advice = match call.starts_with("Msg") {
         true => text(

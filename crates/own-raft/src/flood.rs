@@ -1,6 +1,6 @@
 //! Notices servers that send without a pause. `time.Sleep(150)` waits for 150 nanoseconds, and a
-//! run with such a heartbeat would take longer than anybody waits. So would one of a TinyKV in which
-//! each answer causes several new appends.
+//! run with such a heartbeat would take longer than anybody waits. So would one of a TinyKV in
+//! which each answer causes several new appends.
 
 /// More requests than this in a virtual second are a flood. Servers that send each command at once
 /// stay below 5,000, and five servers with a heartbeat every 10 ms send 400.

@@ -69,12 +69,6 @@ impl Cluster {
         if std::mem::take(&mut service.has_unknown) && !begins_at_one {
             return;
         }
-        // In a new life, all entries after the snapshot come again.
-        let is_new = old.jump.is_none() && old.snapshot == 0 && begins_at_one && !old.is_restored;
-        let Some(last) = old.last.or(is_new.then_some(0)) else {
-            return;
-        };
-        let next = last.saturating_add(1);
         let steps = (if old.step > 0 { old.step } else { step }, step);
         if let Some(snapshot) = old.jump {
             let broken = match index <= snapshot {
@@ -84,7 +78,15 @@ impl Cluster {
             if index != snapshot.saturating_add(1) && self.overtaken.is_none() {
                 self.overtaken = Some((broken, steps, id));
             }
-        } else if index <= last {
+            return;
+        }
+        // In a new life, all entries after the snapshot come again.
+        let is_new = old.snapshot == 0 && begins_at_one && !old.is_restored;
+        let Some(last) = old.last.or(is_new.then_some(0)) else {
+            return;
+        };
+        let next = last.saturating_add(1);
+        if index <= last {
             self.fault(Broken::AppliedAgain { index, last }, steps, (id, id));
         } else if index > next {
             self.fault(self.left_out(id, next, index), steps, (id, id));

@@ -473,7 +473,7 @@ impl Cluster {
     }
 
     /// Whether a server goes back to a snapshot between two states. If nothing but the commit index
-    /// goes back, it may only deliver a snapshot that it took long before.
+    /// goes back, the snapshot itself does no harm.
     fn is_snapshot(&self, id: usize, (before, step): (u32, u32), commit: u64) -> bool {
         let handled = self.steps.get(step).and_then(|step| step.handled);
         let has_snapshot = match handled {
@@ -481,9 +481,8 @@ impl Cluster {
             None => self.servers[id].service.jump == Some(commit),
         };
         let state = |number| self.steps.get(number)?.state();
-        let goes_back = |(old, new): (State<'_>, State<'_>)| {
-            new.applied < old.applied || (&old.log, old.last) != (&new.log, new.last)
-        };
+        let goes_back =
+            |(old, new): (State<'_>, State<'_>)| new.applied < old.applied || new.last < old.last;
         has_snapshot && state(before).zip(state(step)).is_some_and(goes_back)
     }
 

@@ -340,19 +340,20 @@ texts! {
     OLD_SNAPSHOT: "A server takes an old snapshot", "节点接受了过时的快照";
     COMMANDS_DIFFER: "Two servers apply different commands at one index", "两个节点在同一索引应用了不同的命令";
 
-    COUNT_VOTES: "Count a vote only if the answer grants it, and the term is still the one in \
-        which you asked.",
-        "只有当回复同意投票，且任期仍是发出请求时的任期，才计入选票。";
+    COUNT_VOTES: "Count a vote only if the answer grants it. Count and begin to lead only while \
+        you are the candidate of the term in which you asked.",
+        "只有回复同意时才计票。只有自己仍是发起请求时那个任期的候选者，才可计票并成为 Leader。";
     KEEP_VOTE: "Clear the vote only when the term grows.", "只在任期增大时清除投票。";
     CHECK_VOTE: "Vote only if you have not voted in this term, or for the same candidate.",
         "只有本任期尚未投票，或已投给同一候选者时，才可投票。";
     STEP_DOWN: "Become a follower whenever a message has a newer term.",
         "只要消息中的任期更新，就转为 Follower。";
-    CHECK_ROLE: "Send only while you lead this term. If you wait for a lock, look again afterwards.",
+    CHECK_ROLE: "Send only while you lead this term. If you wait for a lock, look again \
+        afterwards.",
         "只在自己是该任期的 Leader 时发送。如果等待过锁，之后要再检查一次。";
-    COPY_ENTRIES: "Check that you still lead this term, and copy the entries into the message. If \
-        you have a lock, do both under it.",
-        "先确认自己仍是该任期的 Leader，再把条目复制到消息中。如果有锁，这两步都要在持有锁时完成。";
+    COPY_ENTRIES: "Copy the entries into the message while you lead this term. If you have a lock, \
+        do it under the lock.",
+        "在自己仍是该任期的 Leader 时，把条目复制到消息中。如果有锁，请在持有锁时复制。";
     COMPARE_LOGS: "Vote only if the candidate's last term is larger, or equal with a log that is \
         not shorter.",
         "只有候选者最后一条的任期更大，或任期相同且日志不更短时，才投票。";
@@ -384,8 +385,8 @@ texts! {
         can know less.",
         "保留较大的提交索引。消息可能迟到或不含全部条目，新 Leader 知道的也可能更少。";
     APPLY_COMMITTED: "Apply entries only up to the commit index.", "最多应用到提交索引。";
-    SAVE_AND_RESTORE: "Save term, vote and log before you answer or ask for votes, and restore them \
-        at the start.",
+    SAVE_AND_RESTORE: "Save term, vote and log before you answer or ask for votes, and restore \
+        them at the start.",
         "回复或请求投票之前保存任期、投票和日志，并在启动时恢复它们。";
     RESTORE_TERM: "Write the term with the state, read it back, and do not overwrite it at the \
         start.",
@@ -393,8 +394,9 @@ texts! {
     RESTORE_VOTE: "Write the vote with the state, read it back, and do not clear it at the start.",
         "把投票随状态写入并读回，不要在启动时清除它。";
     SAVE_FIRST: "Save the state before you answer.", "回复之前先保存状态。";
-    APPLY_ONCE: "Apply each entry once and in order, from one place in the code.",
-        "在同一处代码中，按顺序把每个条目应用一次。";
+    APPLY_ONCE: "Apply each entry once and in order. Send entries and snapshots from one \
+        goroutine.",
+        "按顺序把每个条目应用一次，并用同一个 goroutine 发送条目和快照。";
     SKIP_OLD_SNAPSHOT: "Install a snapshot only if it ends after the commit index.",
         "只有快照止于提交索引之后时，才接受它。";
     SNAPSHOT_IN_ORDER: "Send snapshots and entries from one goroutine, in their order.",
@@ -435,7 +437,7 @@ texts! {
     HAS_ENTRY: "{0} has entry {1} of term {2}", "{0} 有任期 {2} 的条目 {1}";
     LOSES: "{0} no longer has entry {1}", "{0} 不再拥有条目 {1}";
     REMOVES: "{0} removes entry {1} of {2}", "{0} 删除了 {2} 的条目 {1}";
-    COMMITS: "{0} commits up to entry {1}", "{0} 提交到条目 {1}";
+    COMMITS: "{0} commits entry {1}", "{0} 提交条目 {1}";
     COMMIT_FALLS: "{0} lowers its commit index to {1}", "{0} 把提交索引降到 {1}";
     APPLIED_FALLS: "{0} lowers its applied index to {1}", "{0} 把应用索引降到 {1}";
     APPLIES: "{0} applies entry {1}", "{0} 应用条目 {1}";

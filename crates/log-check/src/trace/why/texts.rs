@@ -87,8 +87,8 @@ texts! {
 
     LEADS_BY_VOTES: "{0} leads because {1} voted for it.", "{0} 是 Leader，因为 {1} 投票给了它。";
     LEADS_ALONE: "{0} leads because it is the only voter.", "{0} 是 Leader，因为它是唯一的投票者。";
-    LEADS_BY_FEW: "{0} leads term {1} with {2} of {3} votes. That is no majority.",
-        "{0} 在任期 {1} 只有 {2} 票（共 {3} 票）就成了 Leader，没有过半。";
+    LEADS_BY_FEW: "{0} leads term {1} with at most {2} of {3} votes. That is no majority.",
+        "{0} 在任期 {1} 最多只有 {2} 票（共 {3} 票）就成了 Leader，没有过半。";
     LEADS_UNKNOWN: "{0} leads term {1}. Which votes it counted is unknown.",
         "{0} 是任期 {1} 的 Leader。它计入了哪些选票，无从得知。";
     LEADS_UNELECTED: "{0} leads term {1} without an election. It had won term {2} or an older one.",
