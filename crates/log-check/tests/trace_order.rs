@@ -94,6 +94,17 @@ fn a_snapshot_that_is_only_delivered_late_is_not_old() {
 }
 
 #[test]
+fn a_refused_candidate_that_is_written_down_later_got_no_vote() {
+    let mut trace = cluster(5);
+    trace.stand(0);
+    trace.ask(0, 2, true);
+    trace.stand(1);
+    trace.ask(1, 0, false);
+    trace.set(0, ("raft.go:177", "setVotedFor"), |it| it.vote = 1);
+    trace.accuses_nobody();
+}
+
+#[test]
 fn two_votes_are_told_in_their_order_if_the_second_answer_arrives_first() {
     let mut trace = cluster(3);
     trace.stand(0);

@@ -281,8 +281,11 @@ impl Cluster {
             self.servers[sender].add_voter(term, receiver);
             self.has_vote(message, yes, text);
         }
-        if message.kind == Kind::Vote && yes == Some(false) && message.restart > 0 {
-            self.refuses_and_waits(message, text);
+        if message.kind == Kind::Vote && yes == Some(false) {
+            self.servers[receiver].refuses(sender, message.term.unwrap_or(own));
+            if message.restart > 0 {
+                self.refuses_and_waits(message, text);
+            }
         }
         if yes == Some(true) && message.is_unsaved {
             self.is_saved(message, text);

@@ -285,6 +285,13 @@ impl Server {
         }
     }
 
+    /// It has refused a candidate. If that one gets into its field later, it is as the leader.
+    pub(super) const fn refuses(&mut self, candidate: usize, term: u64) {
+        if term == self.asked_by.0 {
+            self.asked_by.1 &= !(1 << candidate);
+        }
+    }
+
     pub(super) const fn was_asked_by(&self, candidate: usize, term: u64) -> bool {
         self.asked_by.0 == term && self.asked_by.1 & 1 << candidate != 0
     }
