@@ -73,9 +73,9 @@ pub(crate) enum Broken {
     SentNewerEntry { term: u64, of: u64 },
     /// A leader commits an entry that too few servers have.
     CommittedByFew { index: u64, holders: u64, size: u64 },
-    /// A leader counts an answer to a request of term `of`, and so commits an entry that too few
+    /// A leader gets an answer to a request of term `of`, and then commits an entry that too few
     /// servers have.
-    OldAnswerCounted {
+    CommittedAfterOldAnswer {
         index: u64,
         holders: u64,
         size: u64,
@@ -151,7 +151,7 @@ impl Broken {
             | Self::SendsWithoutLeading { .. } => Invariant::ElectionSafety,
             Self::SentNewerEntry { .. } => Invariant::LogMatching,
             Self::CommittedByFew { .. }
-            | Self::OldAnswerCounted { .. }
+            | Self::CommittedAfterOldAnswer { .. }
             | Self::OutdatedAnswer { .. } => Invariant::CommittedOnQuorum,
             Self::TimerRestarted { .. } => Invariant::Liveness,
             Self::OthersCommittedLost { .. } => Invariant::CommittedImmutable,
@@ -213,7 +213,7 @@ impl Broken {
                 | Self::CommitBeyondLog { .. }
                 | Self::VotedForOlderLog { .. }
                 | Self::CommittedByFew { .. }
-                | Self::OldAnswerCounted { .. }
+                | Self::CommittedAfterOldAnswer { .. }
                 | Self::OthersCommittedLost { .. }
                 | Self::EntryNotSaved { .. }
                 | Self::EntryUnsaved { .. }

@@ -302,7 +302,7 @@ const fn traced_texts_of(broken: Broken) -> (Text, Text) {
         Broken::SendsWithoutLeading { .. } => (texts::SENDS_WITHOUT_LEADING, texts::CAUSE_DEPOSED),
         Broken::SentNewerEntry { .. } => (texts::SENT_NEWER, texts::CAUSE_SLICE),
         Broken::CommittedByFew { .. } => (texts::FEW_HOLDERS, texts::CAUSE_FEW_HOLDERS),
-        Broken::OldAnswerCounted { .. } => (texts::OLD_ANSWER, texts::CAUSE_FEW_HOLDERS),
+        Broken::CommittedAfterOldAnswer { .. } => (texts::OLD_ANSWER, texts::CAUSE_FEW_HOLDERS),
         Broken::OutdatedAnswer { .. } => (texts::OUTDATED_ANSWER, texts::CAUSE_FEW_HOLDERS),
         Broken::TimerRestarted { .. } => (texts::TIMER_RESTARTED, texts::CAUSE_TIMER),
         Broken::OthersCommittedLost { .. } => (texts::OTHERS_LOST, texts::CAUSE_CUT),
@@ -382,7 +382,7 @@ fn values_of_trace(broken: Broken, name: impl Fn(usize) -> String) -> Vec<String
             holders,
             size,
         } => numbers(&[index, holders, size]),
-        Broken::OldAnswerCounted {
+        Broken::CommittedAfterOldAnswer {
             index,
             holders,
             size,

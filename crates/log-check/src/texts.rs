@@ -93,9 +93,9 @@ texts! {
         "{0} 以任期 {2} 的 Leader 身份发送了任期 {3} 的条目";
     FEW_HOLDERS: "{0} commits entry {2}, which only {3} of {4} servers have",
         "{0} 提交了条目 {2}，但 {4} 个节点中只有 {3} 个拥有它";
-    OLD_ANSWER: "{0} counts an answer of term {5}, and commits entry {2}, which only {3} of {4} \
+    OLD_ANSWER: "{0} gets an answer of term {5}, and commits entry {2}, which only {3} of {4} \
         servers have",
-        "{0} 计入了任期 {5} 的旧回复，提交了条目 {2}，但 {4} 个节点中只有 {3} 个拥有它";
+        "{0} 收到任期 {5} 的旧回复后提交了条目 {2}，但 {4} 个节点中只有 {3} 个拥有它";
     OUTDATED_ANSWER: "{0} leads term {2}, and counts an answer of {1} to a request of term {3}",
         "{0} 是任期 {2} 的 Leader，却计入了 {1} 对任期 {3} 请求的回复";
     TIMER_RESTARTED: "{0} refuses to vote for {1} in term {2}, and restarts its election timer",

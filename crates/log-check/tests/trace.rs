@@ -231,7 +231,7 @@ fn an_answer_of_an_older_term_that_counts_as_a_copy_is_named() {
     trace.wait(10);
     is_story(
         &trace,
-        "S0 counts an answer of term 1, and commits entry 3, which only 1 of 5 servers have",
+        "S0 gets an answer of term 1, and commits entry 3, which only 1 of 5 servers have",
         "raft.go:350 advanceCommit",
         &[
             "S0 gets the answer of S1 to a request of term 1",

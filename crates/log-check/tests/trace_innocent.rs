@@ -548,3 +548,67 @@ fn the_tester_may_remember_what_an_earlier_life_has_applied() {
     trace.print("apply error: server 1 apply out of order, expected index 3, got 1");
     trace.accuses_nobody();
 }
+
+#[test]
+fn the_leader_of_an_older_term_may_replace_an_entry_that_a_newer_one_has_committed() {
+    let mut trace = cluster(5);
+    trace.elect(1, &[0, 2, 3, 4]);
+    trace.replicate(1, &[0, 2, 3, 4]);
+    trace.command(1);
+    trace.append(1, 0);
+    trace.elect(4, &[2, 3]);
+    trace.command(4);
+    trace.stand(0);
+    trace.elect(0, &[2, 3]);
+    trace.replicate(0, &[2, 3]);
+    trace.append(4, 1);
+    trace.wait(5).accuses_nobody();
+}
+
+#[test]
+fn a_leader_that_is_written_down_after_its_restart_got_no_vote() {
+    let mut trace = cluster(3);
+    trace.stand(2);
+    trace.ask_only(2, 0);
+    trace.elect(0, &[1]);
+    let lost = trace.ask_only(0, 2);
+    trace.line(&format!(r#""rpc":{lost},"is":"lost""#));
+    trace.restart(0, |_| {});
+    trace.set(2, ("raft.go:240", "AppendEntries"), |it| it.vote = 0);
+    trace.wait(5).accuses_nobody();
+}
+
+#[test]
+fn a_request_that_leaves_late_is_not_judged_by_the_log_of_a_newer_term() {
+    let mut trace = working();
+    trace.command(0);
+    trace.append(0, 1);
+    trace.append(0, 2);
+    trace.stand(2);
+    trace.set(2, ("raft.go:240", "AppendEntries"), |it| {
+        it.term = 3;
+        it.log.truncate(2);
+    });
+    let args = r#""Term":2,"CandidateId":2,"LastLogIndex":3,"LastLogTerm":1"#;
+    let rpc = trace.send((2, 1), "RequestVote", args);
+    trace.set(1, ("raft.go:187", "RequestVote"), |it| {
+        (it.term, it.vote) = (2, 2)
+    });
+    trace.answer(rpc, r#""Term":2,"VoteGranted":true"#);
+    trace.accuses_nobody();
+}
+
+#[test]
+fn a_log_that_only_gets_shorter_has_no_unsaved_entry() {
+    let mut trace = working();
+    trace.command(0);
+    trace.append(0, 1);
+    let life = trace.servers[1].life;
+    trace.line(&format!(
+        r#""saved":1,"life":{life},"term":1,"vote":0,"last":3,"of":1"#
+    ));
+    let rpc = trace.append_only(0, 1, 2);
+    trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(2));
+    trace.answer(rpc, r#""Term":1,"Success":true"#);
+    trace.accuses_nobody();
+}

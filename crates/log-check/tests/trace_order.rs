@@ -196,3 +196,87 @@ fn a_term_that_begins_twice_is_marked_where_its_later_beginning_came() {
     trace.set(1, ("raft.go:177", "setVote"), |it| it.vote = 2);
     assert_eq!(trace.story().1, "raft.go:673 AppendEntries");
 }
+
+#[test]
+fn a_cut_below_the_commit_index_is_named_although_that_server_leads_later() {
+    let mut trace = applied(0);
+    let rpc = trace.append_only(0, 1, 1);
+    trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
+    trace.answer(rpc, r#""Term":1,"Success":true"#);
+    trace.wait(5).stand(1);
+    trace.win(1);
+    assert_eq!(trace.story().1, "raft.go:94 AppendEntries");
+}
+
+#[test]
+fn a_cut_that_was_repaired_explains_no_commit() {
+    let mut trace = cluster(5);
+    trace.elect(0, &[1, 2, 3, 4]);
+    trace.replicate(0, &[1, 2, 3, 4]);
+    trace.command(0);
+    trace.append(0, 1);
+    let rpc = trace.append_only(0, 1, 1);
+    trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
+    trace.answer(rpc, r#""Term":1,"Success":true"#);
+    trace.append(0, 1);
+    trace.commit(0, 2);
+    assert_eq!(trace.story().1, "raft.go:350 advanceCommit");
+}
+
+#[test]
+fn of_two_snapshots_in_the_wrong_order_the_second_is_old_and_its_handler_is_marked() {
+    let mut trace = applied(0);
+    trace.set(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 3);
+    trace.send((0, 1), "InstallSnapshot", r#""Term":1"#);
+    trace.apply_snapshot(1, 3);
+    trace.apply_snapshot(1, 2);
+    trace.apply(1, 4, 100);
+    trace.print("server 1 apply out of order, expected index 3, got 4");
+    let moments = [3, 2].map(|index| format!("S1 applies a snapshot that ends at {index}"));
+    let (title, handler) = (OLD.replace("S0", "S1"), "InstallSnapshot".to_owned());
+    assert_eq!(trace.story(), (title, handler, moments.into()));
+}
+
+#[test]
+fn an_old_snapshot_that_the_tester_accepted_hides_no_other() {
+    let mut trace = applied(3);
+    (1..=3).for_each(|index| trace.apply(1, index, 100));
+    trace.apply_snapshot(1, 2);
+    trace.apply(1, 3, 100);
+    trace.apply_snapshot(0, 2);
+    trace.apply(0, 4, 100);
+    trace.print(TESTER);
+    assert_eq!(trace.story().0, OLD);
+}
+
+#[test]
+fn votes_that_nobody_writes_down_are_told_as_they_left_and_nothing_clears_them() {
+    let mut trace = cluster(3);
+    let granted = r#""Term":1,"VoteGranted":true"#;
+    trace.stand(0);
+    trace.stand(2);
+    let slow = trace.ask_only(0, 1);
+    trace.set(1, ("raft.go:180", "RequestVote"), |it| it.term = 1);
+    trace.line(&format!(r#""rpc":{slow},"is":"answered""#));
+    trace.set(1, ("raft.go:240", "AppendEntries"), |it| it.log.push(1));
+    let quick = trace.wait(5).ask_only(2, 1);
+    trace.answer(quick, granted);
+    trace.line(&format!(
+        r#""rpc":{slow},"is":"back","reply":{{{granted}}}"#
+    ));
+    assert_eq!(trace.story().2, ["S1 votes for S0", "S1 votes for S2"]);
+}
+
+#[test]
+fn a_leader_that_gives_its_vote_away_is_marked_where_it_votes() {
+    let mut trace = cluster(5);
+    trace.set(0, ("raft.go:210", "startElection"), |it| it.term = 1);
+    trace.stand(4);
+    (1..=2).for_each(|voter| trace.ask(0, voter, true));
+    trace.win(0);
+    trace.append(0, 1);
+    trace.ask(4, 0, true);
+    let (_, line, moments) = trace.story();
+    assert_eq!(line, "raft.go:187 RequestVote");
+    assert_eq!(moments, ["S0 leads term 1", "S0 votes for S4"]);
+}

@@ -6,6 +6,8 @@ mod support;
 use support::{Trace, cluster};
 use symptoms::Lang;
 
+const NOBODY_ASKS: &str = "No server that reaches a majority asks for votes.";
+
 fn still(trace: &Trace) -> (String, String) {
     trace.accuses_nobody();
     let still = trace.outcome().standstill.expect("something stands still");
@@ -124,7 +126,7 @@ fn a_leader_that_is_cut_off_leads_nobody() {
     trace.wait(5_000).kill(1);
     let (title, detail) = still(&trace);
     assert_eq!(title, "Nobody leads");
-    assert_eq!(detail, "No server asks for votes.");
+    assert_eq!(detail, NOBODY_ASKS);
 }
 
 #[test]
@@ -134,5 +136,92 @@ fn a_group_without_elections_is_named() {
     trace.wait(100).kill(0);
     trace.wait(5_000).kill(1);
     let (_, detail) = still(&trace);
-    assert_eq!(detail, "No server asks for votes.");
+    assert_eq!(detail, NOBODY_ASKS);
+}
+
+#[test]
+fn a_candidate_with_enough_votes_is_not_said_to_lack_them() {
+    let mut trace = cluster(3);
+    for _ in 0..8 {
+        trace.wait(300).stand(2);
+        trace.ask(2, 1, true);
+    }
+    assert_eq!(still(&trace).0, "S2 wins the election of term 1 in vain");
+}
+
+#[test]
+fn votes_that_come_after_the_next_election_began_win_nothing() {
+    let mut trace = cluster(3);
+    trace.stand(2);
+    for term in 1..8 {
+        let late = trace.ask_only(2, 1);
+        trace.wait(300).stand(2);
+        trace.ask_only(2, 0);
+        trace.answer(late, &format!(r#""Term":{term},"VoteGranted":true"#));
+    }
+    assert!(still(&trace).1.ends_with("nobody gets enough."));
+}
+
+#[test]
+fn a_lone_server_that_asks_makes_no_election() {
+    let mut trace = cluster(3);
+    for other in [1, 2] {
+        trace.line(&format!(r#""link":[0,{other}],"up":false"#));
+    }
+    for _ in 0..8 {
+        trace.wait(300).stand(0);
+        trace.ask_only(0, 1);
+    }
+    assert_eq!(still(&trace).1, NOBODY_ASKS);
+}
+
+#[test]
+fn a_leader_that_commits_nothing_is_told_with_its_own_commit_index() {
+    let mut trace = cluster(3);
+    trace.elect(0, &[1, 2]);
+    trace.replicate(0, &[1, 2]);
+    (0..3).for_each(|id| trace.restart(id, |_| {}));
+    trace.elect(1, &[0, 2]);
+    trace.command(1);
+    for _ in 0..20 {
+        trace.wait(100).append(1, 2);
+    }
+    assert!(still(&trace).1.ends_with("its commit index stays 0."));
+}
+
+#[test]
+fn refusals_of_other_entries_or_of_long_ago_are_not_counted() {
+    let mut trace = cluster(5);
+    trace.elect(0, &[1, 2, 3]);
+    trace.replicate(0, &[1, 2, 3]);
+    trace.command(0);
+    for round in 0..30 {
+        for (follower, previous, rounds) in [(1, 1, 30), (2, 0, 28), (3, 1, 5)] {
+            if round < rounds {
+                let rpc = trace.append_only(0, follower, previous);
+                trace.answer(rpc, r#""Term":1,"Success":false"#);
+            }
+        }
+        trace.wait(100);
+    }
+    let expected = "S1 refuses what it sends, 30 times. The entry before it stays 1.";
+    assert_eq!(still(&trace).1, expected);
+}
+
+#[test]
+fn a_server_that_is_down_is_not_asked_to_apply() {
+    let ends = |is_down: bool| {
+        let mut trace = cluster(3);
+        trace.elect(0, &[1, 2]);
+        trace.replicate(0, &[1, 2]);
+        (0..2).for_each(|id| trace.apply(id, 1, 100));
+        if is_down {
+            trace.kill(2);
+        }
+        trace.wait(3_000).append(0, 1);
+        let still = trace.outcome().standstill;
+        still.map(|still| still.title(Lang::En))
+    };
+    let title = "S2 does not apply what it has committed".to_owned();
+    assert_eq!((ends(false), ends(true)), (Some(title), None));
 }

@@ -217,9 +217,9 @@ impl GoOutput {
         // The first line of the student tells where his goroutine is.
         self.state = None;
         match &mut self.crash {
-            Some(Crash::Panic { code: found, .. } | Crash::NoMemory(found)) if found.is_none() => {
-                *found = Some(code);
-            }
+            Some(Crash::Panic { code: found, .. }) if found.is_none() => *found = Some(code),
+            // Only the first goroutine has asked for memory.
+            Some(Crash::NoMemory(found)) if self.goroutines <= 1 => *found = Some(code),
             Some(Crash::NoEnd(all)) => {
                 let waiting = Waiting {
                     state,
@@ -538,5 +538,15 @@ mod tests {
             panic!("no line was found")
         };
         assert_eq!(code.line, 52);
+    }
+
+    #[test]
+    fn full_memory_in_the_tester_names_no_line_of_another_goroutine() {
+        let output = read(
+            "fatal error: out of memory\n\ngoroutine 7 [running]:\n\
+             runtime.throw({0x2e, 0xd})\n\t/go/src/runtime/panic.go:1229 +0x3\n\n\
+             goroutine 8 [sleep]:\nraft.(*Raft).ticker(0xc0)\n\t/home/raft/raft.go:52 +0x1",
+        );
+        assert_eq!(output.into_crash(0), Some(Crash::NoMemory(None)));
     }
 }

@@ -23,6 +23,8 @@ pub(super) struct Committed {
     to: u64,
     term: u64,
     seen: LogLine,
+    /// The term of the server in that line. They were committed in it, or earlier.
+    seen_in: u64,
 }
 
 /// How far a leader had committed in its term. Later terms have larger commit indexes here.
@@ -46,7 +48,7 @@ impl Group {
             (state.commit, state.last) != (claim.commit, claim.last) || state.log != claim.log
         });
         if let Some(before) = before.filter(|_| is_new && self.is_traced) {
-            self.committed_lost(before, claim, seen);
+            self.committed_lost(term, before, claim, seen);
         }
         if is_new && claim.log.is_told() {
             self.counts.logs += 1;
@@ -54,7 +56,7 @@ impl Group {
                 self.term_begins(run, seen);
             }
             for run in claim.log.runs(claim.commit.unwrap_or(0)) {
-                self.commits(run, seen);
+                self.commits(run, seen, term);
             }
         }
         if claim.leads == Some(true) {
@@ -104,7 +106,7 @@ impl Group {
     }
 
     /// R7: committed entries stay what they are, on every server.
-    fn commits(&mut self, run: TermSpan, seen: LogLine) {
+    fn commits(&mut self, run: TermSpan, seen: LogLine, seen_in: u64) {
         let mut at = self.committed.partition_point(|known| known.to < run.from);
         let mut next = run.from;
         while next <= run.to {
@@ -135,7 +137,7 @@ impl Group {
             });
             if let Some(last) = grows {
                 // This line shows all of them.
-                (last.to, last.seen) = (to, seen);
+                (last.to, last.seen, last.seen_in) = (to, seen, seen_in);
             } else {
                 let (from, term) = (next, run.term);
                 self.committed.insert(
@@ -145,6 +147,7 @@ impl Group {
                         to,
                         term,
                         seen,
+                        seen_in,
                     },
                 );
                 at += 1;
@@ -153,8 +156,9 @@ impl Group {
         }
     }
 
-    /// R7 in a trace: a server never loses an entry that anybody had committed.
-    fn committed_lost(&mut self, before: &State, claim: &Claim<'_>, seen: LogLine) {
+    /// R7 in a trace: a server never loses an entry that anybody had committed in its term, or
+    /// before. The leader of an older term may still replace it (figure 8 of the paper).
+    fn committed_lost(&mut self, term: u64, before: &State, claim: &Claim<'_>, seen: LogLine) {
         let shorter = before.last.zip(claim.last).filter(|(was, is)| is < was);
         let shorter = shorter.map(|(_, last)| last + 1);
         let changed = before.log.conflict(&claim.log);
@@ -164,13 +168,16 @@ impl Group {
         let known = self.committed.iter().find_map(|known| {
             let index = known.from.max(lost);
             let had = before.log.term(index) == Some(known.term);
-            (index <= known.to && had).then_some((index, known.seen))
+            let counts = term >= known.seen_in || before.commit >= Some(index);
+            (index <= known.to && had && counts).then_some((index, known.seen))
         });
         let Some((index, committed)) = known else {
             return;
         };
-        if committed.server == seen.server || before.commit >= Some(index) {
+        if before.commit >= Some(index) {
             self.together(Broken::CommittedLost { index }, before.seen, seen);
+        } else if committed.server == seen.server {
+            self.together(Broken::CommittedLost { index }, committed, seen);
         } else {
             let by = committed.server;
             self.together(Broken::OthersCommittedLost { index, by }, committed, seen);

@@ -23,7 +23,8 @@ impl Cluster {
             Applied::Snapshot { index } => {
                 self.progress.applied(id, index.unwrap_or(0), self.now);
                 let service = &mut self.servers[id].service;
-                if let Some((snapshot, last)) = index.zip(service.last)
+                service.overtaken = None;
+                if let Some((snapshot, last)) = index.zip(service.last.max(service.jump))
                     && last > snapshot
                     && service.step > 0
                 {
@@ -41,7 +42,7 @@ impl Cluster {
                         )
                     };
                     let steps = (service.step, second);
-                    self.overtaken.get_or_insert((broken, steps, id));
+                    service.overtaken = Some((broken, steps));
                 }
                 service.jump = index;
                 service.step = step;
@@ -75,8 +76,11 @@ impl Cluster {
                 true => Broken::AppliedAfterSnapshot { index, snapshot },
                 false => self.left_out(id, snapshot.saturating_add(1), index),
             };
-            if index != snapshot.saturating_add(1) && self.overtaken.is_none() {
-                self.overtaken = Some((broken, steps, id));
+            let overtaken = &mut self.servers[id].service.overtaken;
+            if index == snapshot.saturating_add(1) {
+                *overtaken = None;
+            } else {
+                overtaken.get_or_insert((broken, steps));
             }
             return;
         }
@@ -117,7 +121,9 @@ impl Cluster {
         };
         let server = after("server ");
         let is_meant = |id: usize| server.is_none_or(|server| server == id as u64);
-        if let Some((broken, steps, id)) = self.overtaken.take_if(|(.., id)| is_meant(*id)) {
+        let meant = (0..self.servers.len()).filter(|id| is_meant(*id));
+        let overtaken = meant.filter_map(|id| Some((id, self.servers[id].service.overtaken?)));
+        if let Some((id, (broken, steps))) = overtaken.max_by_key(|(_, (_, steps))| *steps) {
             self.fault(broken, steps, (id, id));
             return;
         }

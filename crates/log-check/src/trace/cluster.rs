@@ -15,7 +15,7 @@ use super::line::{Disk, Line, Saved, State, StoreLine, Timed};
 use super::message::Kind;
 use super::messages::Message;
 use super::server::{LateAnswer, Now, Server};
-use super::steps::Steps;
+use super::steps::{Handled, Steps};
 
 /// A group has at most so many servers. Others are not judged.
 pub(super) const SERVERS_MAX: usize = 64;
@@ -76,9 +76,6 @@ pub(super) struct Cluster {
     pub(super) knows_terms: bool,
     /// The command that was applied first at each index: its hash, the server, and the line.
     pub(super) commands: BTreeMap<u64, (u64, usize, u32)>,
-    /// An entry and a snapshot that were applied in the wrong order. Some services refuse such a
-    /// snapshot, so it counts if the tester says so, too.
-    pub(super) overtaken: Option<(Broken, (u32, u32), usize)>,
     pub(super) progress: super::standstill::Progress,
     /// Links that are cut, and since when: who sends, and who receives.
     pub(super) cut: BTreeMap<(usize, usize), u64>,
@@ -108,7 +105,6 @@ impl Cluster {
             unsaved_vote: None,
             knows_terms: false,
             commands: BTreeMap::new(),
-            overtaken: None,
             progress: super::standstill::Progress::default(),
             cut,
         }
@@ -265,6 +261,7 @@ impl Cluster {
             self.settle(id);
             self.forget_requests(id);
             self.servers[id].begin(life);
+            self.progress.starts(id);
             // An explanation may need it.
             self.steps.push((self.now, id), 0, None, text);
         }
@@ -306,17 +303,7 @@ impl Cluster {
             now.forget_log();
         }
         let old = self.servers[id].now().cloned();
-        if old.is_none() && now.last == Some(0) && now.commit > Some(0) {
-            self.distrust_commits();
-        }
-        if now.is_leader() && now.last.is_some() && now.commit > now.last {
-            self.distrust_commits();
-        }
-        let has_fallen = |old: &Now| now.fell_with_snapshot(old);
-        // With a message, it can be the index of an old snapshot.
-        if handled.is_none() && old.as_ref().is_some_and(has_fallen) {
-            self.distrust_commits();
-        }
+        self.check_commit_field(id, old.as_ref(), &now, handled);
         if now.members.is_some() {
             // A TinyKV tells its indexes itself.
             self.is_proved = [true; 2];
@@ -325,7 +312,7 @@ impl Cluster {
         if let Some(old) = &old {
             self.log_changes(id, old, &now);
         }
-        let voted = self.ballots.read(now.vote, self.servers.len());
+        let voted = self.ballot(now.vote);
         let server = &mut self.servers[id];
         server.owed.settle(&now, voted);
         server
@@ -358,6 +345,23 @@ impl Cluster {
         self.progress.state(id, &self.servers[id], self.now);
         if !self.unsettled.contains(&id) {
             self.unsettled.push(id);
+        }
+    }
+
+    /// Some numbers are a commit index only by their name. They count from the snapshot, or name
+    /// the next entry.
+    fn check_commit_field(&mut self, id: usize, old: Option<&Now>, now: &Now, by: Option<Handled>) {
+        let is_beyond = |state: &Now| state.last.is_some() && state.commit > state.last;
+        let is_append = by.is_some_and(|by| by.kind == Kind::Append);
+        let cuts = is_append && old.is_some_and(|old| now.last < old.last && !is_beyond(old));
+        let server = &mut self.servers[id];
+        server.has_cut_committed = is_beyond(now) && (cuts || server.has_cut_committed);
+        let leads_beyond = now.is_leader() && is_beyond(now) && !server.has_cut_committed;
+        let begins_beyond = old.is_none() && now.last == Some(0) && is_beyond(now);
+        // With a message, it can be the index of an old snapshot.
+        let falls = by.is_none() && old.is_some_and(|old| now.fell_with_snapshot(old));
+        if leads_beyond || begins_beyond || falls {
+            self.distrust_commits();
         }
     }
 
@@ -398,7 +402,9 @@ impl Cluster {
                     message.accepted = accepted.map(|(last, term)| (last, term, now.step));
                     let disk = self.servers[id].disk.filter(|_| now.members.is_none());
                     let disk = disk.and_then(|disk| disk.last);
-                    message.is_unsaved = disk.is_some_and(|disk| Some(disk) != accepted);
+                    // A log that only gets shorter accepts nothing.
+                    let is_new = accepted.is_some_and(|(last, term)| !old.has_entry(last, term));
+                    message.is_unsaved = is_new && disk.is_some_and(|disk| Some(disk) != accepted);
                 }
             }
         }
@@ -585,7 +591,11 @@ impl Cluster {
 
     /// Whom a server voted for in its current term, or before.
     pub(super) fn voted(&self, id: usize) -> Option<usize> {
-        let vote = self.servers[id].now()?.vote;
+        self.ballot(self.servers[id].now()?.vote)
+    }
+
+    /// The server that a value of the vote's field names; absent if it names nobody.
+    pub(super) fn ballot(&self, vote: Option<i64>) -> Option<usize> {
         self.ballots.read(vote, self.servers.len())
     }
 
@@ -619,7 +629,7 @@ impl Cluster {
             let size = self.size_now(id) as u64;
             let (broken, first) = match self.counted_late(id, index, term) {
                 Some(LateAnswer { of, step, .. }) => {
-                    let broken = Broken::OldAnswerCounted {
+                    let broken = Broken::CommittedAfterOldAnswer {
                         index,
                         holders,
                         size,
@@ -640,7 +650,7 @@ impl Cluster {
         }
     }
 
-    /// A late answer that must have counted as a copy of an entry: its sender never had it.
+    /// A late answer that may have counted as a copy of an entry, which its sender lacks.
     fn counted_late(&self, leader: usize, index: u64, term: u64) -> Option<LateAnswer> {
         let late = self.servers[leader].late_answers.iter();
         let mut late = late.filter(|answer| answer.last.is_none_or(|last| last >= index));

@@ -3,7 +3,8 @@
 use crate::finding::Broken;
 
 use super::cluster::{Cluster, Fault};
-use super::line::{Field, Line, Request, State};
+use super::line::{Applied, Field, Line, Request, State};
+use super::message::Kind;
 use super::outcome::{BrokenRule, Cause, Code, Event, Moment};
 use super::server::Now;
 use super::steps::{Handled, Step};
@@ -74,7 +75,7 @@ impl Cluster {
     }
 
     /// The newest state of a server before line `end`, also if it has restarted since.
-    fn until(&self, server: usize, end: u32) -> u32 {
+    fn newest_state(&self, server: usize, end: u32) -> u32 {
         let earlier = (0..end).rev();
         let mut earlier = earlier.map_while(|number| Some((number, self.steps.get(number)?)));
         let found = earlier.find(|(_, step)| step.server == server && step.state().is_some());
@@ -129,8 +130,14 @@ impl Story<'_> {
         match fault.broken {
             Broken::VotedTwice { term, to, then } => self.voted_twice(fault, (term, to, then)),
             Broken::LeadsOnOthersVotes { term, to } => {
-                self.proof(first, Event::Votes { to: id(to) }, Field::Vote);
-                self.leads(second, term);
+                // A candidate that forgets its own vote can give it away as the leader.
+                let state = self.cluster.steps.get(first).and_then(Step::state);
+                let (voted, led) = match state.is_some_and(|state| state.leads == Some(true)) {
+                    true => (second, first),
+                    false => (first, second),
+                };
+                self.proof(voted, Event::Votes { to: id(to) }, Field::Vote);
+                self.leads(led, term);
             }
             Broken::LeadsWithoutRegion { term } => {
                 self.proof(first, Event::LogEndsAt { last: 0 }, Field::Log);
@@ -163,7 +170,7 @@ impl Story<'_> {
                 self.proof(second, Event::Votes { to }, Field::Vote);
             }
             Broken::SendsWithoutLeading { term } => {
-                self.follows(first, term);
+                self.does_not_lead(first, term);
                 self.proof(second, Event::Sends { term }, Field::Term);
             }
             Broken::SentNewerEntry { term, of } => {
@@ -181,7 +188,7 @@ impl Story<'_> {
     }
 
     /// Since when a server does not lead. One that has never led in this life was not deposed.
-    fn follows(&mut self, number: u32, term: u64) {
+    fn does_not_lead(&mut self, number: u32, term: u64) {
         let cluster = self.cluster;
         let deposed = cluster.since(number, |state| state.leads == Some(false));
         let before = cluster
@@ -242,7 +249,9 @@ impl Story<'_> {
                 }
             }
             Broken::CommitBeyondLog { commit, last } => {
-                self.proof(first, Event::LogEndsAt { last }, Field::Log);
+                let ends = |state: &State<'_>| state.last == Some(last);
+                let ended = self.cluster.since(second, ends);
+                self.proof(ended, Event::LogEndsAt { last }, Field::Log);
                 let index = commit;
                 self.proof(second, Event::Commits { index }, Field::Commit);
             }
@@ -273,7 +282,7 @@ impl Story<'_> {
     fn tell_answers(&mut self, fault: &Fault) {
         let (first, second) = fault.steps;
         match fault.broken {
-            Broken::OldAnswerCounted { index, .. } => {
+            Broken::CommittedAfterOldAnswer { index, .. } => {
                 self.answer(first, true);
                 self.proof(second, Event::Commits { index }, Field::Commit);
                 // The answer counts where somebody decides to look for what is committed.
@@ -442,6 +451,11 @@ impl Story<'_> {
             Event::AppliesSnapshot { index: snapshot },
             Field::Applied,
         );
+        // If the snapshot changes no field, its handler lacks a condition.
+        if let Some((_, moment)) = self.moments.last_mut().filter(|_| self.blamed == number) {
+            let server = self.cluster.servers.get(moment.server as usize);
+            moment.code = server.and_then(|server| Code::of_function(&server.snapshot_handler));
+        }
     }
 
     /// The state line of the same server before another one.
@@ -497,7 +511,7 @@ impl Story<'_> {
         let cleared = between.take_while(|(number, _)| *number > first);
         let cleared =
             cleared.take_while(|(_, step)| step.state().is_some_and(|state| is_kept(&state)));
-        if let Some((number, _)) = cleared.last() {
+        if let Some((number, _)) = cleared.last().filter(|(_, step)| self.clears_vote(step)) {
             let by = self.cause(number);
             self.add(number, Event::ClearsVote { by }, Field::Vote, false);
             self.blamed = number;
@@ -517,6 +531,15 @@ impl Story<'_> {
             self.blamed = first;
         }
         self.proof(second, Event::Votes { to: id(then) }, Field::Vote);
+    }
+
+    /// Whether a state changes the vote, and not to the candidate who is asking for it.
+    fn clears_vote(&self, step: &Step) -> bool {
+        let vote = |step: &Step| step.state()?.vote;
+        let before = self.cluster.steps.get(step.before).and_then(vote);
+        let asks = step.handled.filter(|by| by.kind == Kind::Vote);
+        let is_given = asks.is_some_and(|by| self.cluster.ballot(vote(step)) == Some(by.from));
+        before != vote(step) && !is_given
     }
 
     /// Whether a state line tells that one lock covers the end of a vote and the next vote.
@@ -570,12 +593,12 @@ impl Story<'_> {
         let term = leads.map_or(0, |state| state.term);
         let has = |state: &State<'_>| Now::of(state, 0, 0).has_entry(index, term);
         for server in (0..self.cluster.servers.len()).filter(|id| *id != leader) {
-            let newest = self.cluster.until(server, commit);
+            let newest = self.cluster.newest_state(server, commit);
             let lacks = |state: &State<'_>| state.last.is_some() && !has(state);
             let cut = self.cluster.since(newest, lacks);
             let state = |number| self.cluster.steps.get(number).and_then(Step::state);
             let had = state(self.before(cut)).is_some_and(|state| has(&state));
-            if cut < commit && had && state(cut).is_some_and(|state| lacks(&state)) {
+            if cut < commit && had && state(newest).is_some_and(|state| lacks(&state)) {
                 let by = self.cause(cut);
                 self.proof(cut, Event::Loses { index, by }, Field::Cut);
                 self.blamed = cut;
@@ -649,6 +672,13 @@ impl Story<'_> {
 
     /// What a server applies has no code. The code that last changed its applied index has.
     fn applied(&mut self, number: u32, event: Event) {
+        let event = match self.cluster.steps.get(number).and_then(Step::line) {
+            Some(Line::Applied {
+                message: Applied::Snapshot { index: Some(index) },
+                ..
+            }) => Event::AppliesSnapshot { index },
+            _ => event,
+        };
         let mut moment = self.cluster.moment(number, event, Field::Applied, true);
         let states = self.cluster.steps.states_before(number).take(NEAR_STATES);
         let mut codes =

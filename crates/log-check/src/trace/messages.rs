@@ -32,7 +32,7 @@ pub(super) struct Message {
     /// The code that sent it.
     pub(super) code: Option<Code>,
     /// A request with a flag may only ask whether a vote would be given.
-    has_flag: bool,
+    pub(super) has_flag: bool,
     /// The end of the candidate's log, and the line in which it became one.
     candidate: (Option<(u64, u64)>, u32),
     /// The line in which the receiver voted for the sender.
@@ -60,6 +60,8 @@ struct Answer {
     term: u64,
     term_step: u32,
     voted: Option<usize>,
+    /// The line in which it answered; 0 if that was not kept.
+    step: u32,
 }
 
 impl Message {
@@ -96,6 +98,8 @@ impl Cluster {
             .fold(0, u64::saturating_add);
         let previous = fields.previous();
         let before = previous.and_then(|previous| u64::try_from(previous).ok());
+        // A request can leave after its sender has entered a newer term, and has another log.
+        let is_current = term.is_none() || term == server.now().map(|now| now.term);
         let message = Message {
             from,
             to,
@@ -107,7 +111,7 @@ impl Cluster {
             last: before.map(|before| before.saturating_add(count)),
             code: request.causes.place(),
             has_flag: fields.has_flag(),
-            candidate: (server.log_end, server.term_step),
+            candidate: (server.log_end.filter(|_| is_current), server.term_step),
             vote: 0,
             vote_term: None,
             restart: 0,
@@ -183,10 +187,13 @@ impl Cluster {
                     if let Some(term) = message.term.filter(|_| message.kind == Kind::Vote) {
                         server.add_request(term, message.from);
                     }
+                    if message.kind == Kind::Snapshot {
+                        server.snapshot_handler.clone_from(&message.call);
+                    }
                 }
             }
             Step::Takes(_) | Step::Later(_) | Step::Held(_) => {}
-            Step::Answered => self.answered(rpc),
+            Step::Answered => self.answered(rpc, text),
             Step::Unsaved => {
                 if let Some(message) = self.messages.get_mut(&rpc) {
                     message.is_unsaved = true;
@@ -207,21 +214,39 @@ impl Cluster {
         }
     }
 
-    fn answered(&mut self, rpc: u64) {
-        let Some(to) = self.messages.get(&rpc).map(|message| message.to) else {
+    fn answered(&mut self, rpc: u64, text: &[u8]) {
+        let Some(message) = self.messages.get(&rpc) else {
             return;
         };
+        let (to, about) = (message.to, Some(message.handled()));
         let server = &self.servers[to];
+        // What an answer says is known when it arrives. A story needs the moment when it left.
+        let state = server.now().map_or(0, |now| now.step);
+        let step = match message.kind == Kind::Vote || message.is_unsaved {
+            true => self.steps.push((self.now, to), state, about, text),
+            false => 0,
+        };
         let answer = server.now().map(|now| Answer {
             life: server.life,
             term: now.term,
             term_step: server.term_step,
             voted: self.voted(to),
+            step,
         });
         self.servers[to].open.retain(|open| *open != rpc);
         if let Some(message) = self.messages.get_mut(&rpc) {
             message.answer = answer;
         }
+    }
+
+    /// The line in which a request was answered. If that was not kept, it is this line, with which
+    /// the answer arrives.
+    fn answer_step(&mut self, message: &Message, text: &[u8]) -> u32 {
+        let kept = message.answer.map(|answer| answer.step);
+        kept.filter(|step| *step > 0).unwrap_or_else(|| {
+            let about = Some(message.handled());
+            self.steps.push((self.now, message.to), 0, about, text)
+        })
     }
 
     /// The state says for whom a server voted, although nobody heard the answer.
@@ -279,7 +304,7 @@ impl Cluster {
         if message.kind == Kind::Vote && yes != Some(false) {
             let term = message.term.unwrap_or(own);
             self.servers[sender].add_voter(term, receiver);
-            self.has_vote(message, yes, text);
+            self.has_vote(message, yes);
         }
         if message.kind == Kind::Vote && yes == Some(false) {
             self.servers[receiver].refuses(sender, message.term.unwrap_or(own));
@@ -299,8 +324,7 @@ impl Cluster {
         let voted = message.answer.and_then(|answer| answer.voted);
         let may_wait = message.is_newer || voted == Some(message.from);
         if let Some(term) = message.term.filter(|_| !may_wait) {
-            let about = Some(message.handled());
-            let step = self.steps.push((self.now, message.to), 0, about, text);
+            let step = self.answer_step(message, text);
             let broken = Broken::TimerRestarted { term };
             self.fault(broken, (message.restart, step), (message.to, message.from));
         }
@@ -353,13 +377,12 @@ impl Cluster {
             }
             _ => return,
         };
-        let about = Some(message.handled());
-        let step = self.steps.push((self.now, message.to), 0, about, text);
+        let step = self.answer_step(message, text);
         self.fault(broken, (first, step), (message.to, message.to));
     }
 
     /// A candidate has a vote.
-    fn has_vote(&mut self, message: &Message, yes: Option<bool>, text: &[u8]) {
+    fn has_vote(&mut self, message: &Message, yes: Option<bool>) {
         self.knows_grants |= yes == Some(true);
         if message.vote > 0 {
             self.gave_vote(message, message.vote);
@@ -374,10 +397,7 @@ impl Cluster {
             && message.term == Some(answer.term)
         {
             // The voter wrote nothing down.
-            let state = self.servers[message.to].now().map_or(0, |now| now.step);
-            let about = Some(message.handled());
-            let step = self.steps.push((self.now, message.to), state, about, text);
-            self.gave_vote(message, step);
+            self.gave_vote(message, answer.step);
         }
     }
 
@@ -454,7 +474,8 @@ impl Cluster {
         };
         let (term, step, end) = (now.term, now.step, now.log_end());
         let handled = self.steps.get(step).and_then(|step| step.handled);
-        if handled.is_some_and(|by| (by.from, by.kind) == (to, Kind::Append)) {
+        let is_of_leader = |by: Handled| matches!(by.kind, Kind::Append | Kind::Snapshot);
+        if handled.is_some_and(|by| by.from == to && is_of_leader(by)) {
             // Some write down the leader here, and then say yes to its late request.
             self.servers[to].add_voter(term, id);
             return;
@@ -487,7 +508,7 @@ impl Cluster {
         // Some answer later, by a request of their own. A leader in the field is no vote:
         // heartbeats may write it there.
         self.votes_in_known_terms |= is_open && had_term;
-        if !is_open && was_asked && candidate.leads != Some(term) {
+        if !is_open && was_asked && candidate.newest_led < term {
             self.grant(id, term, to, step);
         }
     }
@@ -499,6 +520,7 @@ impl Cluster {
         }
         let server = &mut self.servers[id];
         server.leads = Some(term);
+        server.newest_led = server.newest_led.max(term);
         let others = server.voters(term);
         let voters = u64::from((others | 1 << id).count_ones());
         let (enter, answer) = (server.term_step, server.vote_answer);

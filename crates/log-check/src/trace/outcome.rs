@@ -119,6 +119,7 @@ impl BrokenRule {
             (Broken::CommittedByFew { .. }, Some(Event::Loses { .. })) => texts::CUT_CONFLICTS,
             // Nothing has cleared the first vote.
             (Broken::VotedTwice { .. }, Some(Event::Votes { .. })) => texts::CHECK_VOTE,
+            (Broken::LeadsOnOthersVotes { .. }, Some(Event::Votes { .. })) => texts::VOTE_FOR_SELF,
             _ => usual,
         };
         (kind, advice)
@@ -356,6 +357,15 @@ pub struct Code {
 }
 
 impl Code {
+    /// A function in which something is missing; absent if its name is empty.
+    pub(super) fn of_function(name: &[u8]) -> Option<Self> {
+        let function = String::from_utf8_lossy(name).into_owned();
+        (!function.is_empty()).then(|| Self {
+            function,
+            ..Self::default()
+        })
+    }
+
     /// The line that called the function of this one; this one itself if nobody did.
     pub(super) fn decided_by(mut self) -> Self {
         let caller = self.callers.first().and_then(|caller| {
@@ -385,7 +395,7 @@ pub struct Standstill {
 /// What does not go on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Still {
-    /// Nobody leads, and nobody asks for votes.
+    /// Nobody leads, and nobody who reaches a majority asks for votes.
     NobodyAsks,
     /// One asks for votes again and again. Those who refuse never ask themselves.
     VotersNeverAsk {
@@ -428,6 +438,8 @@ pub(super) enum Still {
     Unserved(Outage),
     /// A candidate needs the vote of a peer that has left the region.
     NeedsRemoved { candidate: u32, removed: u32 },
+    /// A candidate has a majority of the votes, and sends nothing as the leader.
+    WinsInVain { candidate: u32, term: u64 },
 }
 
 impl Standstill {

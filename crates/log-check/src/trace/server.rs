@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::claim::Log;
+use crate::finding::Broken;
 
 use super::line::{Disk, State};
 use super::members::Members;
@@ -156,6 +157,9 @@ pub(super) struct Service {
     /// Whether it got a message of another kind after its last command. Until 2020, each student
     /// made up his own message for snapshots.
     pub(super) has_unknown: bool,
+    /// Its newest snapshot and an entry came in the wrong order, in these lines. Some services
+    /// refuse such a snapshot, so it counts if the tester says so, too.
+    pub(super) overtaken: Option<(Broken, (u32, u32))>,
 }
 
 /// One server of a group, with all its lives.
@@ -178,6 +182,12 @@ pub(super) struct Server {
     pub(super) never_led: bool,
     /// The term that it leads, as its messages show.
     pub(super) leads: Option<u64>,
+    /// The newest term that it has led in any life; 0 if there is none.
+    pub(super) newest_led: u64,
+    /// Whether an append has cut its log below its commit index, and the log is still too short.
+    pub(super) has_cut_committed: bool,
+    /// The function that handled the newest snapshot from a leader; empty if it got none.
+    pub(super) snapshot_handler: Box<[u8]>,
     /// The term that it led when it entered the current one, if it did not step down.
     pub(super) led_before: Option<u64>,
     /// The lines that told its term and its vote.
@@ -241,6 +251,7 @@ impl Server {
             state: old.state,
             disk: old.disk,
             is_prompt: old.is_prompt,
+            newest_led: old.newest_led,
             // Some save that they lead, and go on after a restart.
             voters: old.voters,
             owed: Promises {

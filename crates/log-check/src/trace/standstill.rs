@@ -37,6 +37,7 @@ struct Refusals {
     term: Option<u64>,
     previous: Option<i64>,
     since: u64,
+    last: u64,
     count: u64,
     function: Box<[u8]>,
     code: Option<Code>,
@@ -49,8 +50,10 @@ struct Election {
     asked: BTreeMap<usize, SortedSet<u64>>,
     /// How often a voter refused a candidate.
     refused: BTreeMap<(usize, usize), u64>,
-    /// When somebody last asked.
-    last: u64,
+    /// Who has granted a vote in time, by term and candidate.
+    granted: BTreeMap<(u64, usize), SortedSet<usize>>,
+    /// When each server last asked.
+    last: BTreeMap<usize, u64>,
     /// The function that answers.
     function: Box<[u8]>,
 }
@@ -70,8 +73,10 @@ pub(super) struct Progress {
     commit: (u64, u64),
     /// The highest index of a command, and when it was given.
     command: (u64, u64),
-    /// The last applied index of each server, and when.
+    /// The last applied index of each server in its newest life, and when.
     applied: BTreeMap<usize, (u64, u64)>,
+    /// Servers that are down, and since when.
+    down: BTreeMap<usize, u64>,
 }
 
 impl Progress {
@@ -116,7 +121,14 @@ impl Progress {
         self.leaders.back().map(|leader| leader.server)
     }
 
+    pub(super) fn starts(&mut self, id: usize) {
+        self.down.remove(&id);
+        self.applied.remove(&id);
+        self.election.granted.retain(|(_, won), _| *won != id);
+    }
+
     pub(super) fn stops(&mut self, id: usize, us: u64) {
+        self.down.entry(id).or_insert(us);
         let leader = self.leaders.back_mut();
         if let Some(leader) = leader.filter(|leader| leader.server == id) {
             leader.until.get_or_insert(us);
@@ -124,7 +136,7 @@ impl Progress {
     }
 
     pub(super) fn asks(&mut self, id: usize, term: u64, us: u64) {
-        self.election.last = us;
+        self.election.last.insert(id, us);
         self.election.asked.entry(id).or_default().insert(term);
     }
 
@@ -146,6 +158,13 @@ impl Progress {
                 *self.election.refused.entry((to, from)).or_default() += 1;
                 self.election.function.clone_from(&message.call);
             }
+            let asked = self.election.asked.get(&from);
+            let newest = asked.and_then(|terms| terms.iter().last().copied());
+            let is_vote = yes == Some(true) && !message.has_flag && message.term == newest;
+            if let Some(term) = newest.filter(|_| is_vote) {
+                let voters = self.election.granted.entry((term, from)).or_default();
+                voters.extend([from, to]);
+            }
             return;
         }
         let leader = self
@@ -165,6 +184,7 @@ impl Progress {
             term: message.term,
             previous: message.previous,
             since: us,
+            last: us,
             count: 0,
             function: message.call.clone(),
             code: None,
@@ -174,17 +194,9 @@ impl Progress {
             (refusals.since, refusals.count) = (us, 0);
         }
         refusals.count += 1;
+        refusals.last = us;
         refusals.code.clone_from(&message.code);
     }
-}
-
-/// A function in which something is missing.
-fn function(name: &[u8]) -> Option<Code> {
-    let function = String::from_utf8_lossy(name).into_owned();
-    (!function.is_empty()).then(|| Code {
-        function,
-        ..Code::default()
-    })
 }
 
 fn ids(servers: impl Iterator<Item = usize>) -> Vec<u32> {
@@ -237,6 +249,16 @@ impl Cluster {
         lost.count() * 2 < self.size_now(id)
     }
 
+    fn is_recent(&self, us: u64) -> bool {
+        self.now.saturating_sub(us) < PAUSE
+    }
+
+    /// When the tester stopped a server at the end, or now. Absent if it has been down for longer.
+    fn ran_until(&self, id: usize) -> Option<u64> {
+        let until = self.progress.down.get(&id).copied().unwrap_or(self.now);
+        self.is_recent(until).then_some(until)
+    }
+
     /// Many leaders within a short time.
     fn changing_leaders(&self) -> Option<Standstill> {
         let since = self.now.saturating_sub(5 * PAUSE);
@@ -268,26 +290,29 @@ impl Cluster {
         let progress = &self.progress;
         let since = leader.since.max(progress.commit.1).max(progress.command.1);
         // The commands may have gone to an older leader.
-        let last = self.servers[leader.server].state.as_ref()?.last;
-        let is_stuck = progress.command.0.min(last.unwrap_or(u64::MAX)) > progress.commit.0;
-        if !is_stuck || self.now.saturating_sub(since) < PAUSE {
+        let state = self.servers[leader.server].state.as_ref()?;
+        let is_stuck = progress.command.0.min(state.last.unwrap_or(u64::MAX)) > progress.commit.0;
+        if !is_stuck || self.is_recent(since) {
             return None;
         }
         let id = u32::try_from(leader.server).ok()?;
         let refused = progress
             .refused
             .iter()
-            .filter(|(_, refusals)| refusals.count > 2);
+            .filter(|(_, refusals)| refusals.count > 2 && self.is_recent(refusals.last));
         let most = refused.clone().max_by_key(|(_, refusals)| refusals.count);
         let mut moments = vec![self.lead(leader)];
         let (still, code) = if let Some((_, most)) = most {
+            // One sentence has one index and one count.
+            let refused = refused.filter(|(_, refusals)| refusals.previous == most.previous);
+            let times = refused.clone().map(|(_, refusals)| refusals.count).min()?;
             let by = ids(refused.clone().map(|((_, follower), _)| *follower));
             for ((_, follower), refusals) in refused {
                 moments.push(Moment {
                     us: refusals.since,
                     server: u32::try_from(*follower).unwrap_or(u32::MAX),
                     is_proof: false,
-                    code: function(&refusals.function),
+                    code: Code::of_function(&refusals.function),
                     event: Event::Refuses {
                         from: id,
                         previous: refusals.previous,
@@ -298,17 +323,17 @@ impl Cluster {
                 leader: id,
                 by,
                 previous: most.previous,
-                times: most.count,
+                times,
             };
             (still, most.code.clone())
-        } else if self.now.saturating_sub(progress.answered) >= PAUSE {
+        } else if !self.is_recent(progress.answered) {
             (Still::LeaderUnheard { leader: id }, None)
         } else {
             let by = ids(progress.accepted.iter().copied());
             let still = Still::NothingCommitted {
                 leader: id,
                 by,
-                commit: progress.commit.0,
+                commit: state.commit.unwrap_or(progress.commit.0),
             };
             (still, None)
         };
@@ -328,8 +353,15 @@ impl Cluster {
             // A store that does not go on tells it itself.
             server.now().filter(|now| now.members.is_none())?;
             let (applied, since) = self.progress.applied.get(&id).copied().unwrap_or_default();
+            // After a restart, the tester reads the snapshot itself.
+            let applied = if applied > 0 {
+                applied
+            } else {
+                server.now()?.snapshot()
+            };
             let told = server.now()?.us.max(since);
-            let is_stuck = applied < commit && self.now.saturating_sub(told) >= PAUSE;
+            let waits = self.ran_until(id)?.saturating_sub(told) >= PAUSE;
+            let is_stuck = waits && applied < commit && !server.service.has_unknown;
             is_stuck.then(|| Standstill {
                 since_us: told,
                 still: Still::NotApplied {
@@ -359,9 +391,18 @@ impl Cluster {
         })
     }
 
+    /// The first candidate since the newest leader that got enough votes.
+    fn wins_in_vain(&self) -> Option<Still> {
+        let mut granted = self.progress.election.granted.iter();
+        let wins = |id, votes: usize| votes * 2 > self.size_now(id) && self.ran_until(id).is_some();
+        let (&(term, id), _) = granted.find(|((_, id), voters)| wins(*id, voters.len()))?;
+        let candidate = u32::try_from(id).ok()?;
+        Some(Still::WinsInVain { candidate, term })
+    }
+
     /// Nobody leads since some time.
     fn leaderless(&self, since: u64) -> Option<Standstill> {
-        if self.now.saturating_sub(since) < PAUSE {
+        if self.is_recent(since) {
             return None;
         }
         let election = &self.progress.election;
@@ -378,16 +419,19 @@ impl Cluster {
             let by = by.map(|((voter, _), _)| *voter);
             ids(by.filter(|voter| !election.asked.contains_key(voter)))
         };
+        let mut last = election.last.iter();
+        let is_asked = last.any(|(id, us)| self.reaches_majority(*id) && self.is_recent(*us));
         let (still, code) = match most {
             _ if let Some(still) = self.needs_removed_leader() => (still, None),
-            _ if self.now.saturating_sub(election.last) >= PAUSE => (Still::NobodyAsks, None),
+            _ if let Some(still) = self.wins_in_vain() => (still, None),
+            _ if !is_asked => (Still::NobodyAsks, None),
             Some((candidate, terms_asked)) if !refuses(*candidate).is_empty() => {
                 let still = Still::VotersNeverAsk {
                     candidate: u32::try_from(*candidate).unwrap_or(u32::MAX),
                     times: terms(terms_asked),
                     voters: refuses(*candidate),
                 };
-                (still, function(&election.function))
+                (still, Code::of_function(&election.function))
             }
             _ => {
                 let all = asked.clone().flat_map(|(_, terms)| terms.iter());

@@ -28,10 +28,10 @@ pub(super) const fn kind(broken: Broken) -> (Text, Text) {
         Broken::CommittedReplaced { .. }
         | Broken::CommittedLost { .. }
         | Broken::OthersCommittedLost { .. } => (COMMITTED_LOST, CUT_CONFLICTS),
-        Broken::CommittedByFew { .. } => (FEW_HOLDERS, COUNT_COPIES),
-        Broken::OldAnswerCounted { .. } | Broken::OutdatedAnswer { .. } => {
-            (OLD_ANSWER, COUNT_NEW_ANSWERS)
+        Broken::CommittedByFew { .. } | Broken::CommittedAfterOldAnswer { .. } => {
+            (FEW_HOLDERS, COUNT_COPIES)
         }
+        Broken::OutdatedAnswer { .. } => (OLD_ANSWER, COUNT_NEW_ANSWERS),
         Broken::TimerRestarted { .. } => (TIMER_RESTARTED, RESTART_FOR_VOTES),
         Broken::OldTermCommitted { .. } => (OLD_TERM, COUNT_OWN_TERM),
         Broken::TermFell { .. } => (TERM_FELL, DROP_OLD_TERM),
@@ -176,6 +176,7 @@ pub(super) const fn kind_of_still(still: &Still) -> Text {
         Still::NobodyAsks => KIND_NOBODY_ASKS,
         Still::VotersNeverAsk { .. } => KIND_VOTERS_NEVER_ASK,
         Still::NobodyWins { .. } => KIND_NOBODY_WINS,
+        Still::WinsInVain { .. } => KIND_WINS_IN_VAIN,
         Still::LeadersChange { .. } => KIND_LEADERS_CHANGE,
         Still::LeaderRefused { .. } => KIND_LEADER_REFUSED,
         Still::LeaderUnheard { .. } => KIND_LEADER_UNHEARD,
@@ -268,7 +269,7 @@ pub(super) fn still(still: &Still, lang: Lang) -> (String, String) {
     }
 }
 
-/// The same for what a server has in memory, or on its disk.
+/// The same for what a single server or store does not do.
 fn still_store(still: &Still, lang: Lang) -> (String, String) {
     let say = |text: Text, values: &[&str]| text.with(lang, values);
     match still {
@@ -290,6 +291,10 @@ fn still_store(still: &Still, lang: Lang) -> (String, String) {
             (say(WORKER_WAITS, &[&name(store)]), say(detail, &[state]))
         }
         Still::Unserved(outage) => outage.say(lang),
+        Still::WinsInVain { candidate, term } => {
+            let values = [&*name(candidate), &term.to_string()];
+            (say(WINS_IN_VAIN, &values), say(SENDS_NOTHING, &values))
+        }
         Still::NeedsRemoved { candidate, removed } => {
             let values = [&*name(candidate), &name(removed)];
             (say(NOBODY_LEADS, &[]), say(NEEDS_REMOVED, &values))
@@ -346,11 +351,13 @@ texts! {
     KEEP_VOTE: "Clear the vote only when the term grows.", "只在任期增大时清除投票。";
     CHECK_VOTE: "Vote only if you have not voted in this term, or for the same candidate.",
         "只有本任期尚未投票，或已投给同一候选者时，才可投票。";
+    VOTE_FOR_SELF: "A candidate votes for itself. Write this vote down, and keep it in its term.",
+        "候选者要投票给自己。请记下这一票，并在该任期内保留它。";
     STEP_DOWN: "Become a follower whenever a message has a newer term.",
         "只要消息中的任期更新，就转为 Follower。";
-    CHECK_ROLE: "Send only while you lead this term. If you wait for a lock, look again \
-        afterwards.",
-        "只在自己是该任期的 Leader 时发送。如果等待过锁，之后要再检查一次。";
+    CHECK_ROLE: "Send only while you lead this term. If you wait for a lock or an answer, look \
+        again afterwards.",
+        "只在自己是该任期的 Leader 时发送。如果等待过锁或回复，之后要再检查一次。";
     COPY_ENTRIES: "Copy the entries into the message while you lead this term. If you have a lock, \
         do it under the lock.",
         "在自己仍是该任期的 Leader 时，把条目复制到消息中。如果有锁，请在持有锁时复制。";
@@ -450,7 +457,9 @@ texts! {
     STEPS: "Step by step", "经过";
     STANDSTILL: "Where it stands still", "停在哪里";
     LIST: ", ", "、";
-    KIND_NOBODY_ASKS: "Nobody asks for votes", "没有节点请求投票";
+    KIND_NOBODY_ASKS: "Nobody who could win asks for votes", "有可能当选的节点都不请求投票";
+    KIND_WINS_IN_VAIN: "The winner of an election does not act as the leader",
+        "赢得选举的节点没有行使 Leader 的职责";
     KIND_VOTERS_NEVER_ASK: "Voters refuse and never ask for votes themselves",
         "节点拒绝投票，自己却从不发起选举";
     KIND_NOBODY_WINS: "Nobody wins an election", "没有节点赢得选举";
@@ -471,7 +480,11 @@ texts! {
     KIND_NOT_APPLIED: "Committed entries are not applied", "已提交的条目没有被应用";
 
     NOBODY_LEADS: "Nobody leads", "没有 Leader";
-    NOBODY_ASKS: "No server asks for votes.", "没有节点请求投票。";
+    NOBODY_ASKS: "No server that reaches a majority asks for votes.", "能连通多数节点的节点都没有请求投票。";
+    WINS_IN_VAIN: "{0} wins the election of term {1} in vain", "{0} 赢得了任期 {1} 的选举，却没有结果";
+    SENDS_NOTHING: "{0} has a majority of the votes, and sends no heartbeat with term {1}. Lead as \
+        soon as a majority has voted, and do not wait for the other answers.",
+        "{0} 获得了多数选票，却没有发送带有任期 {1} 的心跳。获得多数选票后应立即成为 Leader，不要等待其余回复。";
     VOTERS_NEVER_ASK: "{0} asks for votes in {1} {1|term|terms}. {2} {3|refuses|refuse}, and never \
         {3|asks|ask}. A refused request must not restart the election timer.",
         "{0} 在 {1} 个任期请求投票。{2} 拒绝投票，自己却从不请求（共 {3} 个）。被拒绝的请求不应重置选举计时器。";
