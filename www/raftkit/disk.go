@@ -124,6 +124,10 @@ func tellApplied(database any, applied map[*replica]uint64, data map[*replica]in
 				l = l.number("strays", strays)
 			}
 			r.disk.applied, r.disk.hasNewRegion = index, false
+			// A store that catches up has no time to tick, and does not stand still.
+			if w := workers[r.store]; w != nil {
+				w.steps++
+			}
 		}
 		if r.peer != nil && !r.peer.awaitsSnapshot {
 			commit := r.peer.Commit()

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 )
 
 // proto writes fields as protocol buffers do: numbers and bytes in turn with the fields' numbers.
@@ -161,5 +162,17 @@ func TestPeersAreToldWithTheirStores(t *testing.T) {
 	got := string(line{}.peersOf(protoFields{peer(9, 1), peer(7, 3), peer(8, 2)}))
 	if want := `"members":[7,8,9],"stores":[3,2,1],`; got != want {
 		t.Error(got)
+	}
+}
+
+func TestAStoreThatAppliesEntriesDoesNotStandStill(t *testing.T) {
+	data := new(int)
+	DisksOf(6, data, new(int))
+	PeerMade(50, 6, 51, 1, regionOf(50, "", "", 1))
+	workers[6] = &worker{since: time.Now().Add(-2 * stillTime)}
+	defer delete(workers, 6)
+	Commits(data, []Row{{stateKey(raftPrefix, 50, applyState), proto(1, 8)}})
+	if lookAtWorkers(); workers[6].isStill {
+		t.Error("it seems to stand still")
 	}
 }

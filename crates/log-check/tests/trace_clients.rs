@@ -186,7 +186,7 @@ fn versions_decide_which_put_happens() {
             clients.put_at(1, "e", 3, "ErrVersion");
             clients.get_at(2, "e", 4);
         }),
-        "Get(x) by client 2 returns what client 1 put, but client 1 got ErrVersion"
+        "Get(x) by client 2 returns what client 1 put, but that put was refused"
     );
     assert_eq!(
         after(&|clients| clients.get_at(2, "b", 2)),
@@ -219,10 +219,10 @@ fn a_put_that_is_refused_must_not_happen() {
     clients.get_at(3, "b", 2);
     is_story(
         &clients.trace,
-        "Get(x) by client 3 returns what client 1 put, but client 1 got ErrVersion",
+        "Get(x) by client 3 returns what client 1 put, but that put was refused",
         "",
         &[
-            "Client 1 puts b at x, and gets ErrVersion",
+            "Client 1 puts b at x, and is refused",
             "Client 3 asks for x",
             "Client 3 gets b for x",
         ],
@@ -339,7 +339,7 @@ fn a_scan_that_lacks_a_value_names_its_key() {
     let broken = clients.broken().expect("a wrong answer");
     assert_eq!(
         broken.title(Lang::En),
-        "A scan by client 2 misses what client 1 had put at x before"
+        "A scan misses what was put at x before"
     );
     assert_eq!(broken.moments.len(), 2);
 }

@@ -351,3 +351,34 @@ fn an_idle_leader_leads_until_its_store_stops() {
     trace.wait(500).kill(2);
     assert_eq!(standstill(&trace), None);
 }
+
+#[test]
+fn a_leader_whose_heartbeats_are_not_told_is_not_said_to_be_unheard() {
+    let mut trace = region(3);
+    trace.elect(1, &[2, 3]);
+    trace.command(1);
+    trace.append(1, 2);
+    trace.wait(2_000).kill(1);
+    let said = standstill(&trace).expect("nothing is committed");
+    assert!(said.ends_with("its commit index stays 0."), "{said}");
+}
+
+#[test]
+fn a_leader_without_messages_or_without_a_number_is_a_leader() {
+    let after = |leads: fn(&mut Trace)| {
+        let mut trace = region(3);
+        trace.elect(1, &[2, 3]);
+        trace.kill(1);
+        leads(trace.wait(100));
+        trace.wait(3_000).kill(3);
+        standstill(&trace)
+    };
+    assert!(after(|_| {}).is_some_and(|said| said.starts_with("Nobody leads")));
+    let alone = after(|trace| {
+        trace.members = Some(vec![2]);
+        trace.stand(2);
+        trace.win(2);
+    });
+    let fifth = after(|trace| trace.line(r#""id":67,"life":9,"term":2,"leads":true"#));
+    assert_eq!((alone, fifth), (None, None));
+}

@@ -364,8 +364,7 @@ impl Exchange {
 texts! {
     MISSES_PUT: "{0} by client {1} misses what client {2} had put before",
         "客户端 {1} 的 {0} 没有读到客户端 {2} 之前写入的值";
-    SCAN_MISSES: "A scan by client {1} misses what client {2} had put at {4} before",
-        "客户端 {1} 的扫描没有读到客户端 {2} 之前写入 {4} 的值";
+    SCAN_MISSES: "A scan misses what was put at {4} before", "扫描没有读到之前写入 {4} 的值";
     MISSES_APPEND: "{0} by client {1} misses what client {2} had appended before",
         "客户端 {1} 的 {0} 没有读到客户端 {2} 之前追加的内容";
     MISSES_READ: "{0} by client {1} misses what client {2} had read before",
@@ -374,8 +373,8 @@ texts! {
         "客户端 {2} 只追加了一次的内容，在客户端 {1} 的 {0} 中出现了两次";
     UNWRITTEN: "{0} by client {1} returns what nobody has written",
         "客户端 {1} 的 {0} 返回了从未写入过的值";
-    REFUSED_PUT: "{0} by client {1} returns what client {2} put, but client {2} got ErrVersion",
-        "客户端 {1} 的 {0} 返回了客户端 {2} 写入的值，而客户端 {2} 得到的回复是 ErrVersion";
+    REFUSED_PUT: "{0} by client {1} returns what client {2} put, but that put was refused",
+        "客户端 {1} 的 {0} 返回了客户端 {2} 写入的值，而那次写入已被拒绝";
     TWO_PUTS: "{0} succeeds twice at version {3}: for client {2} and for client {1}",
         "{0} 在版本 {3} 成功了两次：客户端 {2} 和客户端 {1}";
     PUT_FITS: "{0} by client {1} is refused, though no other put replaced version {3}",
@@ -386,8 +385,8 @@ texts! {
     KIND_MISSES: "A client misses what was written before", "客户端读不到之前写入的内容";
     KIND_TWICE: "A request of a client happens twice", "客户端的一次请求执行了两次";
     KIND_UNWRITTEN: "A client reads what nobody has written", "客户端读到了从未写入过的值";
-    KIND_REFUSED: "A put takes effect, but its client gets ErrVersion",
-        "写入已生效，客户端却得到 ErrVersion";
+    KIND_REFUSED: "A put takes effect, but its client hears that it was refused",
+        "写入已生效，客户端却被告知遭到拒绝";
     KIND_TWO_PUTS: "Two puts succeed at one version", "同一版本有两次写入成功";
     KIND_PUT_FITS: "A put is refused although its version fits", "版本相符的写入被拒绝";
     KIND_NO_ORDER: "The answers to clients fit no order", "给客户端的回复不符合任何顺序";
@@ -419,8 +418,8 @@ texts! {
         "客户端 {0} 扫描了包含 {1} 的范围，却没有得到它的值";
     PUTS: "Client {0} puts {2} at {1}", "客户端 {0} 正在向 {1} 写入 {2}";
     HAS_PUT: "Client {0} has put {2} at {1}", "客户端 {0} 已向 {1} 写入 {2}";
-    IS_REFUSED: "Client {0} puts {2} at {1}, and gets ErrVersion",
-        "客户端 {0} 向 {1} 写入 {2}，得到 ErrVersion";
+    IS_REFUSED: "Client {0} puts {2} at {1}, and is refused",
+        "客户端 {0} 向 {1} 写入 {2}，遭到拒绝";
     APPENDS: "Client {0} appends {2} to {1}", "客户端 {0} 正在向 {1} 追加 {2}";
     HAS_APPENDED: "Client {0} has appended {2} to {1}", "客户端 {0} 已向 {1} 追加 {2}";
     DELETES: "Client {0} deletes {1}", "客户端 {0} 删除 {1}";

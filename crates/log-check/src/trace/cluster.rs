@@ -47,6 +47,8 @@ pub(super) struct Cluster {
     /// How many findings of the rules were looked at.
     taken: usize,
     pub(super) servers: Vec<Server>,
+    /// Whether there are further servers, whose numbers are too high. One of them may lead.
+    pub(super) has_unjudged: bool,
     pub(super) steps: Steps,
     ballots: Ballots,
     pub(super) messages: BTreeMap<u64, Message>,
@@ -89,6 +91,7 @@ impl Cluster {
             rules: Group::traced(0),
             taken: 0,
             servers: Vec::new(),
+            has_unjudged: false,
             steps: Steps::default(),
             ballots: Ballots::default(),
             messages: BTreeMap::new(),
@@ -120,7 +123,9 @@ impl Cluster {
 
     /// The number of a server, if it is judged.
     pub(super) fn server(&mut self, id: u32) -> Option<usize> {
-        let id = usize::try_from(id).ok().filter(|id| *id < SERVERS_MAX)?;
+        let id = usize::try_from(id).ok().filter(|id| *id < SERVERS_MAX);
+        self.has_unjudged |= id.is_none();
+        let id = id?;
         self.grow(id + 1);
         Some(id)
     }
@@ -341,6 +346,7 @@ impl Cluster {
         }
         self.resolve(id);
         self.leads_without_region(id, old);
+        self.leads_alone(id);
         self.committed_by_few(id, old);
         self.progress.state(id, &self.servers[id], self.now);
         if !self.unsettled.contains(&id) {

@@ -75,6 +75,15 @@ impl Cluster {
         }
     }
 
+    /// The only member of a group sends nothing that could prove that it leads.
+    pub(super) fn leads_alone(&mut self, id: usize) {
+        let now = self.servers[id].now().filter(|now| now.is_leader());
+        let is_alone = |members: Members| members.count == 1 && members.has(id);
+        if let Some(now) = now.filter(|now| now.members.is_some_and(is_alone)) {
+            self.prove_leader(id, now.term);
+        }
+    }
+
     /// Remembers the members that a new state tells.
     pub(super) fn learn_members(&mut self, id: usize, is_new_term: bool) {
         let server = &mut self.servers[id];

@@ -59,6 +59,7 @@ impl Outages {
         let group = groups.get(&outage.region)?;
         group.standstill().or_else(|| {
             let leader = group.progress.newest_leader();
+            let leader = leader.filter(|_| !group.has_unjudged);
             let leader = leader.and_then(|id| u32::try_from(id).ok()).map(store_of);
             Some(Standstill {
                 since_us: *since_us,

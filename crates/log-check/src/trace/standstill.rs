@@ -220,6 +220,7 @@ impl Cluster {
                 .changing_leaders()
                 .or_else(|| self.stuck_leader(leader))
                 .or_else(|| self.not_applied()),
+            None if self.has_unjudged => None,
             None => self.leaderless(leader.map_or(0, |leader| self.end_of(leader))),
         }
     }
@@ -326,7 +327,8 @@ impl Cluster {
                 times,
             };
             (still, most.code.clone())
-        } else if !self.is_recent(progress.answered) {
+        } else if state.members.is_none() && !self.is_recent(progress.answered) {
+            // The trace of a TinyKV leaves out the answers to heartbeats.
             (Still::LeaderUnheard { leader: id }, None)
         } else {
             let by = ids(progress.accepted.iter().copied());
