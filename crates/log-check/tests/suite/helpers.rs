@@ -1,14 +1,13 @@
 //! The helpers of `docs/logs.md` do what the page says.
 
-mod support;
-
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use log_check::Verdict;
-use support::{broken, report};
 
-const PAGE: &str = include_str!("../../../docs/logs.md");
+use super::support::{broken, report};
+
+const PAGE: &str = include_str!("../../../../docs/logs.md");
 
 /// The code of a language on the page.
 fn code(language: &str) -> &'static str {

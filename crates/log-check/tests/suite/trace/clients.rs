@@ -1,13 +1,11 @@
 //! What clients of a service above Raft ask and get: wrong answers are named, and nobody is accused
 //! of an answer that can be right.
 
-#[path = "support/trace.rs"]
-mod support;
-
 use log_check::trace::BrokenRule;
-use support::{Trace, cluster, is_story};
 use symptoms::Lang;
 use types::verdict::Invariant;
+
+use super::support::{Server, Trace, cluster, is_story};
 
 /// Clients that write down what they do.
 #[derive(Default)]
@@ -280,7 +278,7 @@ fn a_new_cluster_has_other_data() {
     clients.get(1, "a");
     clients.accuses_nobody();
     for id in 0..3 {
-        clients.trace.servers[id] = support::Server::default();
+        clients.trace.servers[id] = Server::default();
         clients.trace.start(id);
     }
     clients.get(1, "");

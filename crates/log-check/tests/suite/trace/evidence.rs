@@ -1,10 +1,8 @@
 //! The facts of the moments of a broken rule: what a server gets, changes, has saved and sends.
 
-#[path = "support/trace.rs"]
-mod support;
-
 use log_check::trace::{Applied, Effect, Evidence, FieldHistory, Subject, TracedMessage, evidence};
-use support::{Trace, cluster};
+
+use super::support::{Trace, cluster};
 
 fn facts(trace: &Trace) -> Vec<Evidence> {
     let broken = trace.broken().expect("a broken rule");

@@ -1,7 +1,5 @@
 //! Writes the trace of a small cluster by hand, as the kit would.
 
-#![allow(dead_code, reason = "each test target needs its own part of it")]
-
 use log_check::trace::{BrokenRule, Judge, Outcome};
 use symptoms::Lang;
 

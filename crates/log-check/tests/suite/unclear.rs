@@ -1,10 +1,9 @@
 //! Logs that leave a doubt. They neither accuse nor acquit anybody.
 
-mod support;
-
 use log_check::{Report, Verdict};
-use support::{broken, lines, report, report_in};
 use symptoms::Lang;
+
+use super::support::{broken, lines, report, report_in};
 
 /// Two leaders of one term, in the words of a student.
 const FREE_TEXT: &str = "
@@ -134,7 +133,7 @@ fn two_regions_of_tinykv_accuse_nobody() {
         let region = if of_first(line) { 1 } else { 2 };
         line.replace('}', &format!(",\"group\":{region}}}")) + "\n"
     });
-    let named = support::report(&named.collect::<String>());
+    let named = super::support::report(&named.collect::<String>());
     assert_eq!((named.verdict, named.proof), (Verdict::Sound, None));
 }
 

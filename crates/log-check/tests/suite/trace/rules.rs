@@ -1,12 +1,10 @@
 //! Broken rules in traces of small clusters: the sentence, the line to blame, and what led there.
 
-#[path = "support/trace.rs"]
-mod support;
-
 use log_check::trace::{Code, Judge};
-use support::{Trace, cluster, is_story};
 use symptoms::Lang;
 use types::verdict::Invariant;
+
+use super::support::{Trace, cluster, is_story};
 
 /// S0 leads term 1 of five, and its heartbeat clears the vote of S3.
 fn cleared_vote() -> Trace {

@@ -1,10 +1,9 @@
 //! The lines of etcd, TiKV and TinyKV, and the page's example.
 
-mod support;
-
 use log_check::{FILES_MAX, Grade, LogCheck, Verdict};
-use support::{broken, lines, report};
 use symptoms::Lang;
+
+use super::support::{broken, lines, report, report_in};
 
 /// Three servers of etcd, of which one votes twice. This never happened.
 fn etcd() -> String {
@@ -99,7 +98,7 @@ fn events_of_the_state_trace_are_judged() {
 
 #[test]
 fn the_example_of_the_page_shows_what_this_is_for() {
-    let log = include_str!("../data/example.log");
+    let log = include_str!("../../data/example.log");
     let report = report(log);
     let proof = report.proof.expect("a finding");
     assert_eq!(proof.what, "S3 votes twice in term 1: for S3, then for S4");
@@ -111,12 +110,12 @@ fn the_example_of_the_page_shows_what_this_is_for() {
 
 #[test]
 fn damaged_lines_and_any_bytes_are_harmless() {
-    let whole = etcd() + include_str!("../data/example.log");
+    let whole = etcd() + include_str!("../../data/example.log");
     // Halves of lines run into each other, and letters lose some of their bytes.
     for step in [7, 13, 29, 61] {
         let parts = whole.as_bytes().chunks(step);
         let damaged: Vec<u8> = parts.flat_map(|part| &part[1..]).copied().collect();
-        let report = support::report_in(Lang::Zh, &damaged);
+        let report = report_in(Lang::Zh, &damaged);
         assert!(!report.headline.is_empty());
     }
 }

@@ -1,7 +1,5 @@
 //! What the tests have in common.
 
-#![allow(dead_code, reason = "each test target needs its own part of it")]
-
 use log_check::{LogCheck, Place, Report};
 use symptoms::Lang;
 

@@ -1,11 +1,9 @@
 //! *Why?* for a trace: each sentence rests on lines, and what no line proves is called unknown.
 
-#[path = "support/trace.rs"]
-mod support;
-
 use log_check::trace::why::{Question, Topic, explain};
-use support::{Trace, cluster};
 use symptoms::Lang;
+
+use super::support::{Trace, cluster};
 
 /// The summary, and then each reason with its line of code.
 fn why(trace: &Trace, store: u32, topic: Topic) -> Vec<String> {

@@ -1,9 +1,6 @@
 //! Sentences and lines that depend on what came first.
 
-#[path = "support/trace.rs"]
-mod support;
-
-use support::{Trace, cluster};
+use super::support::{Trace, cluster};
 
 /// S0 leads term 1, all servers have three entries, and S0 has applied so many.
 fn applied(count: usize) -> Trace {

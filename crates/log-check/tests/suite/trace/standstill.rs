@@ -1,10 +1,8 @@
 //! What stands still, if no rule is broken.
 
-#[path = "support/trace.rs"]
-mod support;
-
-use support::{Trace, cluster};
 use symptoms::Lang;
+
+use super::support::{Trace, cluster};
 
 const NOBODY_ASKS: &str = "No server that reaches a majority asks for votes.";
 

@@ -1,9 +1,6 @@
 //! Traces of a TinyKV: several regions, and members that come and go.
 
-#[path = "support/trace.rs"]
-mod support;
-
-use support::{Trace, cluster};
+use super::support::{Trace, cluster};
 
 /// A region of so many stores, which begin with 1. All of them say who the members are.
 fn region(size: usize) -> Trace {

@@ -1,9 +1,6 @@
 //! No innocent is accused: everything here may happen to a correct solution.
 
-#[path = "support/trace.rs"]
-mod support;
-
-use support::{Trace, cluster};
+use super::support::{Trace, cluster, judge};
 
 /// S0 leads term 1, and two entries are committed.
 fn working() -> Trace {
@@ -309,7 +306,7 @@ fn each_group_and_each_test_is_judged_alone() {
         line.replacen(',', ",\"group\":1,", 1)
     });
     let mixed: Vec<String> = one.lines().iter().cloned().chain(renamed).collect();
-    assert_eq!(support::judge(&mixed).broken, None);
+    assert_eq!(judge(&mixed).broken, None);
     let next = ["=== RUN   TestReElection2A".to_owned()];
     let tests = one
         .lines()
@@ -317,7 +314,7 @@ fn each_group_and_each_test_is_judged_alone() {
         .chain(&next)
         .chain(other.lines())
         .cloned();
-    assert_eq!(support::judge(&tests.collect::<Vec<_>>()).broken, None);
+    assert_eq!(judge(&tests.collect::<Vec<_>>()).broken, None);
 }
 
 #[test]

@@ -1,16 +1,14 @@
 //! `check-log` judges a trace as it comes, with what the tests print between its lines.
 
-mod support;
-#[path = "support/trace.rs"]
-mod trace;
-
 use log_check::Verdict;
-use support::report;
 use types::verdict::Invariant;
+
+use super::support::cluster;
+use crate::support::report;
 
 #[test]
 fn a_trace_has_a_report_with_moments_and_code() {
-    let mut trace = trace::cluster(3);
+    let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.accuses_nobody();
     let sound = report(&trace.lines().join("\n"));

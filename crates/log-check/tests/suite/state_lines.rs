@@ -3,9 +3,7 @@
 use log_check::LoggedRun;
 use types::codec;
 
-mod support;
-
-use support::{broken, lines, report, what};
+use super::support::{broken, lines, report, what};
 
 /// Two servers that voted for each other, so that they belong to one group for certain.
 const ELECTION: &str = r#"

@@ -1,0 +1,8 @@
+//! Logs and traces, and what is said about them.
+
+mod formats;
+mod helpers;
+mod state_lines;
+mod support;
+mod trace;
+mod unclear;
