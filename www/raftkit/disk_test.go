@@ -167,12 +167,12 @@ func TestPeersAreToldWithTheirStores(t *testing.T) {
 
 func TestAStoreThatAppliesEntriesDoesNotStandStill(t *testing.T) {
 	data := new(int)
-	DisksOf(6, data, new(int))
-	PeerMade(50, 6, 51, 1, regionOf(50, "", "", 1))
-	workers[6] = &worker{since: time.Now().Add(-2 * stillTime)}
-	defer delete(workers, 6)
-	Commits(data, []Row{{stateKey(raftPrefix, 50, applyState), proto(1, 8)}})
-	if lookAtWorkers(); workers[6].isStill {
+	DisksOf(13, data, new(int))
+	PeerMade(130, 13, 131, 1, regionOf(130, "", "", 1))
+	workers[13] = &worker{since: time.Now().Add(-2 * stillTime)}
+	defer delete(workers, 13)
+	Commits(data, []Row{{stateKey(raftPrefix, 130, applyState), proto(1, 8)}})
+	if lookAtWorkers(); workers[13].isStill {
 		t.Error("it seems to stand still")
 	}
 }
