@@ -1,9 +1,10 @@
 //! The steps of a command: progress while a step runs, and a table of times at the end.
 
 use std::io::IsTerminal;
+use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::Result;
+use anyhow::{Result, anyhow};
 use indicatif::{ProgressBar, ProgressStyle};
 
 /// The finished steps of a command, with their times.
@@ -40,22 +41,24 @@ impl Steps {
         result
     }
 
-    /// A list for steps that run at the same time as these. It shows no spinner, because two would
+    /// Runs two rows of steps at the same time. The second one shows no spinner, because two would
     /// overwrite each other.
-    pub(crate) fn beside(&self) -> Self {
-        let terminal = false;
-        Self {
-            terminal,
+    pub(crate) fn both<A, B: Send>(
+        &mut self,
+        first: impl FnOnce(&mut Self) -> A,
+        second: impl FnOnce(&mut Self) -> B + Send,
+    ) -> Result<(A, B)> {
+        let mut beside = Self {
+            terminal: false,
             ..Self::new()
-        }
-    }
-
-    /// Adds steps that ran at the same time.
-    pub(crate) fn add(&mut self, beside: Self) {
-        let name = |name| format!("{name} (meanwhile)");
-        let done = beside.done.into_iter();
-        self.done
-            .extend(done.map(|(step, took, ok)| (name(step), took, ok)));
+        };
+        let (one, other) = thread::scope(|scope| {
+            let other = scope.spawn(|| second(&mut beside));
+            (first(self), other.join())
+        });
+        let meanwhile = |(name, took, ok)| (format!("{name} (meanwhile)"), took, ok);
+        self.done.extend(beside.done.into_iter().map(meanwhile));
+        Ok((one, other.map_err(|_| anyhow!("a thread panicked"))?))
     }
 
     /// Prints the table of times. It prints nothing without steps, and nothing the second time.

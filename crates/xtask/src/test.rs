@@ -5,7 +5,6 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::thread;
 
 use anyhow::{Context, Result, anyhow, bail};
 use clap::{Args, ValueEnum};
@@ -69,7 +68,7 @@ pub(crate) struct Test {
     rest: Vec<String>,
 }
 
-/// The groups of tests, in the order in which they run.
+/// The groups of tests, in the order of the table of results.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 enum Group {
     /// Unit, integration and documentation tests, without a browser.
@@ -144,7 +143,7 @@ struct Prepared {
     /// The folder of Go, with which end-to-end tests build a student's program; absent if it is on
     /// `PATH`.
     go: Option<PathBuf>,
-    /// Whether Firefox gets the page for visitors, which the group before it builds.
+    /// Whether Firefox gets the page for visitors, which the group `page` builds.
     is_compared: bool,
 }
 
@@ -167,36 +166,51 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
         false => None,
     };
     let go = go.as_deref();
-    let mut outcomes = Vec::new();
-    // Native tests leave a core idle while the longest one runs. So the tests in Go run meanwhile,
-    // and the other groups are prepared.
-    let prepared = thread::scope(|scope| {
-        let mut beside = steps.beside();
-        let groups = &groups;
-        let preparing = scope.spawn(move || {
-            let prepared = prepare(options, groups, go, &mut beside);
+    let has = |group| groups.contains(&group);
+    // One group alone leaves a core idle: while its longest test runs, or its largest module is
+    // optimised. So other groups run meanwhile.
+    let (native, (prepared, in_go, page)) = steps.both(
+        |steps| has(Group::Native).then(|| (Group::Native, native(options, go, steps))),
+        |steps| {
+            let prepared = prepare(options, &groups, go, steps);
             // A filter chooses tests in Rust.
-            let is_wanted = groups.contains(&Group::Go) && options.rest.is_empty();
-            let in_go = is_wanted.then(|| in_go(go, &mut beside));
-            (prepared, in_go, beside)
-        });
-        if groups.contains(&Group::Native) {
-            outcomes.push((Group::Native, native(options, go, steps)));
-        }
-        let (prepared, in_go, beside) =
-            preparing.join().map_err(|_| anyhow!("a thread panicked"))?;
-        outcomes.extend(in_go.map(|outcome| (Group::Go, outcome)));
-        steps.add(beside);
-        prepared
-    });
-    for group in groups.range(Group::Node..).copied() {
-        let outcome = match &prepared {
-            Ok(prepared) => prepared.run(group, options, steps),
-            Err(error) => Err(anyhow!("{error:#}")),
-        };
-        outcomes.push((group, outcome));
-    }
+            let is_wanted = has(Group::Go) && options.rest.is_empty();
+            let in_go = is_wanted.then(|| (Group::Go, in_go(go, steps)));
+            let page = run_all(&[Group::Page], &prepared, &groups, options, steps);
+            (prepared, in_go, page)
+        },
+    )?;
+    let run =
+        |these: &[Group], steps: &mut Steps| run_all(these, &prepared, &groups, options, steps);
+    let (in_chromium, in_wasm) = steps.both(
+        |steps| run(&[Group::E2eChromium], steps),
+        |steps| run(&[Group::Node, Group::Chromium, Group::Firefox], steps),
+    )?;
+    let in_firefox = run(&[Group::E2eFirefox], steps);
+    let mut outcomes: Vec<_> = native.into_iter().chain(in_go).collect();
+    outcomes.extend(
+        [page, in_chromium, in_wasm, in_firefox]
+            .into_iter()
+            .flatten(),
+    );
+    outcomes.sort_by_key(|(group, _)| *group);
     conclude(options, outcomes, steps)
+}
+
+/// Runs those of `these` groups that are `chosen`, one after the other.
+fn run_all(
+    these: &[Group],
+    prepared: &Result<Prepared>,
+    chosen: &BTreeSet<Group>,
+    options: &Test,
+    steps: &mut Steps,
+) -> Vec<(Group, Result<Outcome>)> {
+    let run = |group: &Group| match prepared {
+        Ok(prepared) => (*group, prepared.run(*group, options, steps)),
+        Err(error) => (*group, Err(anyhow!("{error:#}"))),
+    };
+    let these = these.iter().filter(|group| chosen.contains(group));
+    these.map(run).collect()
 }
 
 /// Builds the page, and installs what these groups need besides a compiler.

@@ -43,6 +43,16 @@ const CHROMIUM_AWAKE: &[&str] = &[
     "--disable-renderer-backgrounding",
 ];
 
+/// With these flags, Chromium leaves the processors to other tests.
+const CHROMIUM_CALM: &[&str] = &[
+    "--force-prefers-reduced-motion",
+    // A test is over before optimised WebAssembly is worth its compilation.
+    "--js-flags=--liftoff-only",
+    // Each of these keeps a process that no test needs. Together they take a quarter of the time.
+    "--disable-features=BackForwardCache,SpareRendererForSitePerProcess,WebUIOmniboxAimPopup,\
+     WebUIOmniboxPopup",
+];
+
 /// Frames per second of a Firefox that draws less.
 const CALM_FRAMES: u32 = 15;
 
@@ -69,7 +79,7 @@ pub struct Options {
     /// Slow background pages down, like a normal Chromium.
     pub sleepy: bool,
     /// Leave the processors to other tests: fewer frames in Firefox, and in Chromium, which has no
-    /// such setting, reduced motion and no optimised WebAssembly.
+    /// such setting, reduced motion, no optimised WebAssembly, and no processes in reserve.
     pub calm: bool,
 }
 
@@ -466,9 +476,7 @@ fn chromium(options: &Options, profile: &Path) -> Result<Capabilities> {
         arguments.push("--force-dark-mode".to_owned());
     }
     if options.calm {
-        arguments.push("--force-prefers-reduced-motion".to_owned());
-        // A test is over before optimised WebAssembly is worth its compilation.
-        arguments.push("--js-flags=--liftoff-only".to_owned());
+        arguments.extend(CHROMIUM_CALM.iter().map(|flag| (*flag).into()));
     }
     let mut preferences = serde_json::Map::new();
     if options.no_site_data {

@@ -103,15 +103,9 @@ impl Page {
     pub async fn click(&self, selector: &Selector) -> Result<()> {
         let refusal = RefCell::new(String::from("not there"));
         let clicked = until(format!("{selector} can be clicked"), PATIENCE, || async {
-            let all = self
-                .session
-                .driver
-                .find_all(By::Css(selector.0.as_str()))
-                .await?;
-            let Some(element) = all.first() else {
+            let Some((element, _)) = self.open_fold(selector).await? else {
                 return Ok(None);
             };
-            self.open_fold(selector).await?;
             // A driver does not scroll to what is under a bar at the edge of its panel.
             if refusal.borrow().contains("intercepted") {
                 element.scroll_into_view().await.ok();
@@ -157,26 +151,30 @@ impl Page {
     /// If it stays closed.
     pub async fn unfold(&self, selector: &Selector) -> Result<()> {
         until(format!("{selector} is unfolded"), PATIENCE, || async {
-            let was_closed = self.open_fold(selector).await?;
+            let found = self.open_fold(selector).await?;
+            let was_closed = found.is_some_and(|(_, was_closed)| was_closed);
             Ok((!was_closed).then_some(()))
         })
         .await
     }
 
-    /// Opens the folded group that contains an element. Returns whether it was closed.
-    async fn open_fold(&self, selector: &Selector) -> Result<bool> {
-        let all = self.session.driver.find_all(By::Css(selector.0.as_str()));
-        let Some(element) = all.await?.into_iter().next() else {
-            return Ok(false);
-        };
-        let fold = "ancestor::details[not(@open)]/summary";
-        let closed = element.find_all(By::XPath(fold)).await.unwrap_or_default();
-        let Some(summary) = closed.first() else {
-            return Ok(false);
-        };
-        // If the page replaces the element meanwhile, the next try finds the new one.
-        let _ = summary.click().await;
-        Ok(true)
+    /// Opens the folded group that contains an element. Returns the element, and whether the group
+    /// was closed; nothing if there is no such element.
+    async fn open_fold(&self, selector: &Selector) -> Result<Option<(WebElement, bool)>> {
+        let script = "const found = document.querySelector(arguments[0]);
+            const fold = 'ancestor::details[not(@open)]/summary';
+            const first = XPathResult.FIRST_ORDERED_NODE_TYPE;
+            const summary = found && document.evaluate(fold, found, null, first).singleNodeValue;
+            return [found, summary].filter(Boolean);";
+        let driver = &self.session.driver;
+        let found = driver.execute(script, [json!(selector.0)]).await?;
+        let mut found = found.elements().unwrap_or_default().into_iter();
+        let (element, summary) = (found.next(), found.next());
+        if let Some(summary) = &summary {
+            // If the page replaces the element meanwhile, the next try finds the new one.
+            let _ = summary.click().await;
+        }
+        Ok(element.map(|element| (element, summary.is_some())))
     }
 
     /// Opens the menu of an element with the right mouse button. A store may be moving, so that the
