@@ -51,11 +51,11 @@ pub(super) struct Exchange {
     call: Call,
     key: String,
     text: String,
-    state: Progress,
+    state: Phase,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-enum Progress {
+enum Phase {
     Asks,
     Done,
     Refused,
@@ -259,9 +259,9 @@ fn count(text: &[u8], part: &[u8]) -> usize {
 
 fn moment(request: &Request, us: u64, is_answer: bool) -> Moment {
     let state = match request.outcome {
-        Outcome::Refused if is_answer => Progress::Refused,
-        _ if is_answer => Progress::Done,
-        _ => Progress::Asks,
+        Outcome::Refused if is_answer => Phase::Refused,
+        _ if is_answer => Phase::Done,
+        _ => Phase::Asks,
     };
     Moment {
         us,
@@ -346,15 +346,15 @@ impl Exchange {
     /// What a client did: "Client 1 has put 14 at x".
     pub(super) fn title(&self, client: u32, lang: Lang) -> String {
         let text = match (self.call, self.state) {
-            (Call::Get, Progress::Asks) => ASKS,
+            (Call::Get, Phase::Asks) => ASKS,
             (Call::Get, _) if self.text.is_empty() => READS_NOTHING,
             (Call::Get, _) => READS,
             (Call::Delete, _) => DELETES,
             (Call::Scan, _) => SCAN_LACKS,
-            (_, Progress::Refused) => IS_REFUSED,
-            (Call::Put, Progress::Asks) => PUTS,
+            (_, Phase::Refused) => IS_REFUSED,
+            (Call::Put, Phase::Asks) => PUTS,
             (Call::Put, _) => HAS_PUT,
-            (Call::Append, Progress::Asks) => APPENDS,
+            (Call::Append, Phase::Asks) => APPENDS,
             (Call::Append, _) => HAS_APPENDED,
         };
         text.with(lang, &[&client.to_string(), &self.key, &self.text])

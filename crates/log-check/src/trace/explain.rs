@@ -622,7 +622,13 @@ impl Story<'_> {
             is_cause.then_some((state, to))
         });
         if let Some((state, to)) = fell {
-            self.add(state, Event::AppliedFalls { to }, Field::Applied, false);
+            // Some apply as they commit, and have one field for both.
+            let told = self.cluster.steps.get(state).and_then(Step::state);
+            let sets = |field| told.as_ref().and_then(|told| told.causes.assignment(field));
+            match (sets(Field::Applied), sets(Field::Commit)) {
+                (None, Some(_)) => self.add(state, Event::CommitFalls { to }, Field::Commit, false),
+                _ => self.add(state, Event::AppliedFalls { to }, Field::Applied, false),
+            }
             self.blamed = state;
         } else if let Broken::AppliedAgain { index, .. } = fault.broken
             && let Some(state) = self.fell_at_once(number)

@@ -50,12 +50,12 @@ pub(super) struct Message {
     /// Whether the receiver has not saved this vote or entry yet.
     pub(super) is_unsaved: bool,
     /// The life that answered, and its state then.
-    answer: Option<Answer>,
+    answer: Option<Answerer>,
 }
 
 /// A server when it answered.
 #[derive(Debug, Clone, Copy)]
-struct Answer {
+struct Answerer {
     life: u64,
     term: u64,
     term_step: u32,
@@ -226,7 +226,7 @@ impl Cluster {
             true => self.steps.push((self.now, to), state, about, text),
             false => 0,
         };
-        let answer = server.now().map(|now| Answer {
+        let answer = server.now().map(|now| Answerer {
             life: server.life,
             term: now.term,
             term_step: server.term_step,

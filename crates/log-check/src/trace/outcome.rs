@@ -120,6 +120,7 @@ impl BrokenRule {
             // Nothing has cleared the first vote.
             (Broken::VotedTwice { .. }, Some(Event::Votes { .. })) => texts::CHECK_VOTE,
             (Broken::LeadsOnOthersVotes { .. }, Some(Event::Votes { .. })) => texts::VOTE_FOR_SELF,
+            (Broken::AppliedAgain { .. }, Some(Event::CommitFalls { .. })) => texts::TAKE_LARGER,
             _ => usual,
         };
         (kind, advice)

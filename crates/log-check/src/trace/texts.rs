@@ -61,6 +61,8 @@ pub(super) const fn kind(broken: Broken) -> (Text, Text) {
 pub(super) const fn title(broken: Broken, is_one: bool) -> Text {
     match broken {
         Broken::TermBeginsTwice { .. } if is_one => TERM_TWICE_IN_LOG,
+        // The trace has 0 for a negative index, too.
+        Broken::CommitFell { to: 0, .. } => COMMIT_FELL_TO_NONE,
         _ => texts_of(broken).0,
     }
 }
@@ -139,6 +141,7 @@ fn of_entries(event: &Event) -> (Text, String, String) {
         Event::LogEndsAt { last } => (LOG_ENDS_AT, number(last), none()),
         Event::HasTerm { term } => (HAS_TERM, number(term), none()),
         Event::HasEntry { index, term } => (HAS_ENTRY, number(index), number(term)),
+        Event::CommitFalls { to: 0 } => (COMMIT_FALLS_TO_NONE, none(), none()),
         Event::CommitFalls { to } => (COMMIT_FALLS, number(to), none()),
         Event::AppliedFalls { to } => (APPLIED_FALLS, number(to), none()),
         Event::TakesSnapshot { index } => (TAKES_SNAPSHOT, number(index), none()),
@@ -329,6 +332,8 @@ texts! {
     OLD_TERM: "A leader commits an entry of an older term by counting", "Leader 通过计数提交了旧任期的条目";
     TERM_FELL: "A term falls", "任期倒退";
     COMMIT_FELL: "A commit index falls", "提交索引倒退";
+    COMMIT_FELL_TO_NONE: "the commit index of {0} falls from {2} to before the first entry",
+        "{0} 的提交索引从 {2} 倒退到第一个条目之前";
     BEYOND_LOG: "A server commits more than it has", "节点提交的内容超出了自己的日志";
     APPLIED_EARLY: "A server applies an entry before it is committed", "节点应用了尚未提交的条目";
     VOTE_UNSAVED: "A server answers before it saves its vote", "节点没有保存投票就回复了";
@@ -348,19 +353,22 @@ texts! {
     COUNT_VOTES: "Count a vote only if the answer grants it. Count and begin to lead only while \
         you are the candidate of the term in which you asked.",
         "只有回复同意时才计票。只有自己仍是发起请求时那个任期的候选者，才可计票并成为 Leader。";
-    KEEP_VOTE: "Clear the vote only when the term grows.", "只在任期增大时清除投票。";
-    CHECK_VOTE: "Vote only if you have not voted in this term, or for the same candidate.",
-        "只有本任期尚未投票，或已投给同一候选者时，才可投票。";
+    KEEP_VOTE: "Clear the vote only when the term grows. Compare and clear under one lock.",
+        "只在任期增大时清除投票。比较和清除要在同一次加锁内完成。";
+    CHECK_VOTE: "Vote only if you have not voted in this term, or for the same candidate. \
+        Look and vote under one lock.",
+        "只有本任期尚未投票，或已投给同一候选者时，才可投票。检查和投票要在同一次加锁内完成。";
     VOTE_FOR_SELF: "A candidate votes for itself. Write this vote down, and keep it in its term.",
         "候选者要投票给自己。请记下这一票，并在该任期内保留它。";
-    STEP_DOWN: "Become a follower whenever a message has a newer term.",
-        "只要消息中的任期更新，就转为 Follower。";
+    STEP_DOWN: "Become a follower whenever a message has a newer term. Change term and role under \
+        one lock.",
+        "只要消息中的任期更新，就转为 Follower。任期和角色要在同一次加锁内修改。";
     CHECK_ROLE: "Send only while you lead this term. If you wait for a lock or an answer, look \
         again afterwards.",
         "只在自己是该任期的 Leader 时发送。如果等待过锁或回复，之后要再检查一次。";
-    COPY_ENTRIES: "Copy the entries into the message while you lead this term. If you have a lock, \
-        do it under the lock.",
-        "在自己仍是该任期的 Leader 时，把条目复制到消息中。如果有锁，请在持有锁时复制。";
+    COPY_ENTRIES: "A slice shares its memory with the log, so `copy` the entries. Do that only \
+        while you still lead this term.",
+        "切片与日志共用内存，所以要用 `copy` 复制条目，并且只在自己仍是该任期的 Leader 时复制。";
     COMPARE_LOGS: "Vote only if the candidate's last term is larger, or equal with a log that is \
         not shorter.",
         "只有候选者最后一条的任期更大，或任期相同且日志不更短时，才投票。";
@@ -385,9 +393,9 @@ texts! {
     COUNT_OWN_TERM: "The entry at the new commit index must have the leader's own term (figure 8 \
         of the paper).",
         "新提交索引处的条目必须属于 Leader 自己的任期（论文图 8）。";
-    DROP_OLD_TERM: "A term only grows. Refuse a message of an older term, and do nothing else \
-        with it.",
-        "任期只能增大。对于任期更旧的消息，只需拒绝，不要再做其他处理。";
+    DROP_OLD_TERM: "A term only grows. Refuse a message of an older term. Compare and set the term \
+        under one lock.",
+        "任期只能增大。请拒绝任期更旧的消息。比较和设置任期要在同一次加锁内完成。";
     TAKE_LARGER: "Keep the larger commit index. A message can be late or short, and a new leader \
         can know less.",
         "保留较大的提交索引。消息可能迟到或不含全部条目，新 Leader 知道的也可能更少。";
@@ -404,8 +412,9 @@ texts! {
     APPLY_ONCE: "Apply each entry once and in order. Send entries and snapshots from one \
         goroutine.",
         "按顺序把每个条目应用一次，并用同一个 goroutine 发送条目和快照。";
-    SKIP_OLD_SNAPSHOT: "Install a snapshot only if it ends after the commit index.",
-        "只有快照止于提交索引之后时，才接受它。";
+    SKIP_OLD_SNAPSHOT: "Install a snapshot only if it ends after the commit index. Send snapshots \
+        from one goroutine, in their order.",
+        "只有快照止于提交索引之后时，才接受它。请用同一个 goroutine 按顺序发送快照。";
     SNAPSHOT_IN_ORDER: "Send snapshots and entries from one goroutine, in their order.",
         "用同一个 goroutine 按顺序发送快照和条目。";
     APPLY_SNAPSHOT: "After a snapshot, go on with the entry after it.", "应用快照之后，从其后的条目继续。";
@@ -446,6 +455,8 @@ texts! {
     REMOVES: "{0} removes entry {1} of {2}", "{0} 删除了 {2} 的条目 {1}";
     COMMITS: "{0} commits entry {1}", "{0} 提交条目 {1}";
     COMMIT_FALLS: "{0} lowers its commit index to {1}", "{0} 把提交索引降到 {1}";
+    COMMIT_FALLS_TO_NONE: "{0} lowers its commit index to before the first entry",
+        "{0} 把提交索引降到第一个条目之前";
     APPLIED_FALLS: "{0} lowers its applied index to {1}", "{0} 把应用索引降到 {1}";
     APPLIES: "{0} applies entry {1}", "{0} 应用条目 {1}";
     TAKES_SNAPSHOT: "{0} replaces its log by a snapshot that ends at {1}",

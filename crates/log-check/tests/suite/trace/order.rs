@@ -277,3 +277,24 @@ fn a_leader_that_gives_its_vote_away_is_marked_where_it_votes() {
     assert_eq!(line, "raft.go:187 RequestVote");
     assert_eq!(moments, ["S0 leads term 1", "S0 votes for S4"]);
 }
+
+#[test]
+fn one_field_for_commit_and_applied_index_falls_as_the_commit_index_and_maybe_below_0() {
+    let mut trace = applied(0);
+    let life = trace.servers[0].life;
+    for index in [1, 0, 1] {
+        trace.wait(5).line(&format!(
+            "\"id\":0,\"life\":{life},\"term\":1,\"commit\":{index},\"applied\":{index},\
+             \"by\":{{\"commit\":\"raft.go:59{index} AppendEntries\"}}"
+        ));
+        if index == 1 {
+            trace.apply(0, 1, 100);
+        }
+    }
+    let (_, line, moments) = trace.story();
+    assert_eq!(line, "raft.go:590 AppendEntries");
+    assert_eq!(
+        moments[1],
+        "S0 lowers its commit index to before the first entry"
+    );
+}
