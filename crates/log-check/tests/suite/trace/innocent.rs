@@ -589,7 +589,7 @@ fn a_request_that_leaves_late_is_not_judged_by_the_log_of_a_newer_term() {
     let args = r#""Term":2,"CandidateId":2,"LastLogIndex":3,"LastLogTerm":1"#;
     let rpc = trace.send((2, 1), "RequestVote", args);
     trace.set(1, ("raft.go:187", "RequestVote"), |it| {
-        (it.term, it.vote) = (2, 2)
+        (it.term, it.vote) = (2, 2);
     });
     trace.answer(rpc, r#""Term":2,"VoteGranted":true"#);
     trace.accuses_nobody();
