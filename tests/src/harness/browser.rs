@@ -48,7 +48,7 @@ const CHROMIUM_CALM: &[&str] = &[
     "--force-prefers-reduced-motion",
     // A test is over before optimised WebAssembly is worth its compilation.
     "--js-flags=--liftoff-only",
-    // Each of these keeps a process that no test needs. Together they take a quarter of the time.
+    // Each of these keeps a process that no test needs.
     "--disable-features=BackForwardCache,SpareRendererForSitePerProcess,WebUIOmniboxAimPopup,\
      WebUIOmniboxPopup",
 ];

@@ -622,7 +622,7 @@ impl Story<'_> {
             is_cause.then_some((state, to))
         });
         if let Some((state, to)) = fell {
-            // Some apply as they commit, and have one field for both.
+            // Without a field of its own, the applied index falls with the commit index.
             let told = self.cluster.steps.get(state).and_then(Step::state);
             let sets = |field| told.as_ref().and_then(|told| told.causes.assignment(field));
             match (sets(Field::Applied), sets(Field::Commit)) {
