@@ -31,6 +31,13 @@ const SOLVE: &str = "
     const { detail } = await decided;
     return { link: await detail.link(), reached: detail.reached, time: detail.time };";
 
+/// The page stalls after each message to a worker, as on a busy computer.
+const STALL: &str = "
+    const post = Worker.prototype.postMessage;
+    Worker.prototype.postMessage = function (...all) {
+        post.apply(this, all);
+        for (const end = performance.now() + 50; performance.now() < end;);
+    };";
 const AWAIT_READY: &str = "
     window.ready = new Promise((resolve) => addEventListener('ready', resolve, true));";
 const LINK_AFTER_RESET: &str = "
@@ -227,6 +234,7 @@ async fn honest_links_of_all_kinds_are_runs_of_their_exercise() -> Result<()> {
         page.task::<Value>(AWAIT_READY, &[]).await?;
         page.session.driver.enter_frame(0).await?;
         page.click(&by("do-reset")).await?;
+        page.script::<Value>(STALL, &[]).await?;
         page.click(&by("confirm-yes")).await?;
         page.session.driver.enter_default_frame().await?;
         let link = page.task(LINK_AFTER_RESET, &[]).await?;

@@ -110,6 +110,8 @@ pub enum ToConductor {
         settings: Settings,
         /// Whether to take the cluster over from another tab.
         take_over: bool,
+        /// Whether virtual time stands from the start. A [`Run::Pause`] could come too late.
+        is_paused: bool,
         /// A recording, or the bytes of a link. The cluster goes on with that run, from its last
         /// moment, and so does a renewed one. Its stores run in the conductor's worker.
         /// [`FromConductor::Scripted`] tells when that moment is reached.
@@ -139,6 +141,8 @@ pub enum ToConductor {
     Renew {
         /// The settings of the new cluster.
         settings: Settings,
+        /// As in [`ToConductor::Open`].
+        is_paused: bool,
     },
     /// Gives the replay worker a job. It uses only the recording of this cluster and its own
     /// memory. The live run continues meanwhile.

@@ -240,7 +240,10 @@ impl Player {
         }
         self.renewals += 1;
         self.last_answer = self.last_ask;
-        let renew = ToConductor::Renew { settings };
+        let renew = ToConductor::Renew {
+            settings,
+            is_paused: true,
+        };
         let mut out = vec![Reaction::Tell(Box::new(renew))];
         self.prepare(lines, line_numbers, then, &mut out);
         out

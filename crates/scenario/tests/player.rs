@@ -78,7 +78,7 @@ impl Page {
 
     fn send(&mut self, message: ToConductor) {
         match message {
-            ToConductor::Renew { settings } => {
+            ToConductor::Renew { settings, .. } => {
                 self.run = Run::new(settings, RULE_REGISTRIES);
                 (self.script, self.is_running) = (None, true);
                 self.opened();

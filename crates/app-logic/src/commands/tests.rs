@@ -131,7 +131,13 @@ fn nothing_is_taken_away_for_good_before_a_person_was_asked_twice() {
     assert_eq!(acts(&mut state, first), []);
     let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     let settings = state.settings();
-    assert_eq!(effects, [Effect::send(ToConductor::Renew { settings })]);
+    assert_eq!(
+        effects,
+        [Effect::send(ToConductor::Renew {
+            settings,
+            is_paused: false
+        })]
+    );
 }
 
 #[test]

@@ -247,10 +247,14 @@ impl State {
         self.resumed = false;
         self.setup.settings = settings;
         let names_some = !self.setup.asked.is_empty() || std::mem::take(&mut self.setup.is_new);
-        let renew = Effect::send(ToConductor::Renew { settings });
+        self.host.is_ready = false;
+        let is_paused = self.begins_paused();
+        let renew = Effect::send(ToConductor::Renew {
+            settings,
+            is_paused,
+        });
         let address = names_some.then(|| self.update_address()).flatten();
-        let first = [Some(renew), self.pause_first()];
-        first.into_iter().flatten().chain(address).collect()
+        std::iter::once(renew).chain(address).collect()
     }
 
     /// Keeps the cluster as it is, and changes the address to match.

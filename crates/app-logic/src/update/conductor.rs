@@ -196,14 +196,14 @@ impl State {
             Some(OtherRun::Recording(run)) if self.setup.is_continued() => Some(run.clone()),
             _ => None,
         };
-        let open = Effect::send(ToConductor::Open {
+        vec![Effect::send(ToConductor::Open {
             build: BUILD.to_owned(),
             cluster: self.setup.cluster.clone(),
             settings: self.setup.settings,
             take_over,
+            is_paused: self.begins_paused(),
             recording,
-        });
-        std::iter::once(open).chain(self.pause_first()).collect()
+        })]
     }
 
     /// Drops what belongs to removed stores, and selects the leader if no store is selected.
@@ -406,7 +406,7 @@ impl State {
 
     /// Sends an action to the cluster. Open dialogs and menus stay open.
     pub(crate) fn order(&mut self, action: Action, asked: Purpose) -> Vec<Effect> {
-        if self.phase != Phase::Open {
+        if self.phase != Phase::Open || self.awaits_scene() {
             return Vec::new();
         }
         if !self.allows(&action) {

@@ -80,10 +80,15 @@ impl State {
         self.open(false)
     }
 
-    /// Pauses a cluster that opens, because nothing may happen before its scene begins.
-    pub(super) fn pause_first(&self) -> Option<Effect> {
-        let begins_paused = self.host.scene.is_some() || self.setup.options.is_paused;
-        begins_paused.then(|| Effect::send(ToConductor::Run(Run::Pause)))
+    /// Whether a cluster opens paused. Nothing may happen before its scene begins.
+    pub(super) const fn begins_paused(&self) -> bool {
+        self.host.scene.is_some() || self.setup.options.is_paused
+    }
+
+    /// Whether the cluster is still on its way to its scene. A step or an action at this time would
+    /// give the run another start than that of its exercise.
+    pub(super) const fn awaits_scene(&self) -> bool {
+        self.host.scene.is_some() && self.setup.lesson.is_none() && !self.host.is_ready
     }
 
     /// Brings a new cluster to its scene, or begins at once.
@@ -143,6 +148,7 @@ impl State {
     /// Begins as the address says: with this region, speed and goal, paused or not.
     fn begin_as_asked(&mut self) -> Vec<Effect> {
         let options = self.setup.options.clone();
+        let ready = self.get_ready();
         let mut effects = Vec::new();
         if let Some(region) = options.region {
             effects.push(Effect::send(ToConductor::Show(region)));
@@ -168,7 +174,7 @@ impl State {
         if let Some(goal) = options.goal {
             effects.push(Effect::Lesson(Box::new(ToLesson::Goal(goal))));
         }
-        effects.extend(self.get_ready());
+        effects.extend(ready);
         effects
     }
 
@@ -515,7 +521,9 @@ mod tests {
         assert_eq!(state.open(false), [Effect::FetchScene("figure-8")]);
         let text = "settings = { stores = 3 }\nbefore = [\n  \"campaign S1\",\n]\n\n\
             after = [\n  \"crash S1\",\n]\n";
-        assert_eq!(runs(state.take_scene(text)), [Run::Pause]);
+        let opened = state.take_scene(text);
+        assert!(matches!(&opened[..], [Effect::Send(open)]
+            if matches!(**open, ToConductor::Open { is_paused: true, .. })));
         assert_eq!(state.setup.settings.stores, 3);
         let script = ToConductor::Script {
             lines: vec!["campaign S1".to_owned()],

@@ -185,7 +185,10 @@ fn an_older_cluster_is_replaced_only_by_who_was_asked_twice() {
         ..usual()
     };
     let address = "?cluster=default&stores=3&lang=zh-CN".to_owned();
-    let renew = Effect::send(ToConductor::Renew { settings });
+    let renew = Effect::send(ToConductor::Renew {
+        settings,
+        is_paused: false,
+    });
     assert_eq!(effects, [renew, Effect::Address(address)]);
     assert_eq!(state.ignored_settings().len(), 0);
 }

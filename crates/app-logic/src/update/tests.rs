@@ -315,7 +315,7 @@ fn a_new_cluster_starts_beside_the_present_one_unless_that_is_to_go() {
     let effects = msg(&mut state, Msg::Cluster(ClusterMsg::Start));
     assert!(matches!(
         sent(&effects)[..],
-        [ToConductor::Renew { settings }] if settings.stores == 7
+        [ToConductor::Renew { settings, .. }] if settings.stores == 7
     ));
 }
 

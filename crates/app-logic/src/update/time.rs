@@ -146,7 +146,7 @@ impl State {
     }
 
     pub(crate) fn run(&mut self, run: Run) -> Vec<Effect> {
-        if self.phase != Phase::Open {
+        if self.phase != Phase::Open || self.awaits_scene() {
             return Vec::new();
         }
         if let (Some(past), Run::Speed(permille)) = (&mut self.past, run)

@@ -470,8 +470,7 @@ impl Live {
         self.set_timer(real);
     }
 
-    /// Lets messages come first that the page has sent together with the last one. It may pause
-    /// virtual time, so that a scene begins at zero.
+    /// Lets the messages come first that have arrived already.
     pub(super) fn drive_soon(&mut self) {
         self.is_busy = true;
         self.set_timer(port::real_us());

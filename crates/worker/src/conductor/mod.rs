@@ -122,6 +122,16 @@ enum Phase {
     Over,
 }
 
+impl Phase {
+    /// A cluster that begins paused hears that before anything happens in it.
+    fn opening(is_paused: bool) -> Self {
+        Self::Opening(match is_paused {
+            true => vec![ToConductor::Run(Run::Pause)],
+            false => Vec::new(),
+        })
+    }
+}
+
 impl ConductorWorker {
     fn on_page_message(self: &Rc<Self>, message: ToConductor) {
         if matches!(message, ToConductor::Hook(Hook::PanicConductor)) {
@@ -130,16 +140,28 @@ impl ConductorWorker {
         let mut phase = self.phase.borrow_mut();
         match (&mut *phase, message) {
             (Phase::Opening(backlog), message) => backlog.push(message),
-            (Phase::Live(live), ToConductor::Renew { settings }) => {
+            (
+                Phase::Live(live),
+                ToConductor::Renew {
+                    settings,
+                    is_paused,
+                },
+            ) => {
                 let handle = live.handle();
-                *phase = Phase::Opening(Vec::new());
+                *phase = Phase::opening(is_paused);
                 drop(phase);
                 self.renew(handle, settings);
             }
             (Phase::Live(live), message) => live.on_message(message),
-            (Phase::Shut(handle), ToConductor::Renew { settings }) => {
+            (
+                Phase::Shut(handle),
+                ToConductor::Renew {
+                    settings,
+                    is_paused,
+                },
+            ) => {
                 let handle = Rc::clone(handle);
-                *phase = Phase::Opening(Vec::new());
+                *phase = Phase::opening(is_paused);
                 drop(phase);
                 self.renew(handle, settings);
             }
@@ -150,6 +172,7 @@ impl ConductorWorker {
                     cluster,
                     settings,
                     take_over,
+                    is_paused,
                     recording,
                 },
             ) => {
@@ -158,7 +181,7 @@ impl ConductorWorker {
                     port::post_to_parent(&FromConductor::WrongBuild { build });
                     return;
                 }
-                *phase = Phase::Opening(Vec::new());
+                *phase = Phase::opening(is_paused);
                 self.recording.replace(recording.map(Rc::from));
                 let host = Rc::clone(self);
                 spawn_local(async move { host.open(cluster, settings, take_over).await });

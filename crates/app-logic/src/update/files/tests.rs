@@ -1,9 +1,9 @@
 use protocol::{
-    ToConductor,
+    Run, ToConductor,
     lesson::{FromLesson, Text},
     scene::Scene,
 };
-use types::{permission::Permission, settings::Settings};
+use types::{action::Action, id::StoreId, permission::Permission, settings::Settings};
 
 use super::*;
 use crate::{
@@ -77,8 +77,33 @@ fn a_reset_begins_with_the_settings_of_the_file_although_its_script_changed_them
     state.phase = Phase::Open;
     let reset = Msg::Cluster(ClusterMsg::Reset { as_asked: false });
     let settings = exercise().scene.expect("a scene").settings;
-    let renew = Effect::send(ToConductor::Renew { settings });
+    let renew = Effect::send(ToConductor::Renew {
+        settings,
+        is_paused: true,
+    });
     assert_eq!(state.update(Event::Msg(reset), 0.0).first(), Some(&renew));
+}
+
+#[test]
+fn nothing_happens_between_a_reset_and_the_start_of_the_exercise() {
+    let mut state = embed("");
+    hear(&mut state, FromLesson::File(Box::new(exercise())));
+    state.phase = Phase::Open;
+    state.begin_after(Ok(false));
+    let tries = |state: &mut State| {
+        let crash = Action::Crash {
+            store: StoreId::new(1),
+        };
+        [state.run(Run::Step), state.act(crash)].map(|effects| !effects.is_empty())
+    };
+    assert_eq!(tries(&mut state), [true; 2]);
+    state.update(
+        Event::Msg(Msg::Cluster(ClusterMsg::Reset { as_asked: false })),
+        0.0,
+    );
+    assert_eq!(tries(&mut state), [false; 2]);
+    state.begin_after(Ok(false));
+    assert_eq!(tries(&mut state), [true; 2]);
 }
 
 #[test]
