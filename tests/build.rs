@@ -4,6 +4,11 @@
 use std::path::Path;
 
 fn main() {
+    // Each commit has other seeds. The end-to-end tests must not be compiled again for them.
+    if std::env::var("CARGO_CFG_TARGET_ARCH").as_deref() != Ok("wasm32") {
+        println!("cargo::rerun-if-changed=build.rs");
+        return;
+    }
     let path = Path::new("../target/fresh-seeds.txt");
     println!("cargo::rerun-if-changed={}", path.display());
     // Without the file the suites fail, and their message says how to make it.

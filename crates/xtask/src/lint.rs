@@ -40,24 +40,27 @@ pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
 }
 
 /// The calls of cargo, by name. All native calls select the whole workspace, so that they share
-/// compiled crates.
+/// compiled crates. Our only default feature adds the programs of `wasm-bindgen`.
 const CHECKS: [(&str, &str); 5] = [
     ("fmt", "fmt --all --check"),
     (
         "clippy",
-        "clippy --workspace --all-targets --keep-going -- -D warnings",
+        "clippy --workspace --no-default-features --all-targets --keep-going -- -D warnings",
     ),
     // `--all-targets` leaves out what `cargo test` alone does not run.
     (
         "clippy-e2e",
-        "clippy --workspace --test e2e --test shots -- -D warnings",
+        "clippy --workspace --no-default-features --test e2e --test shots -- -D warnings",
     ),
     (
         "clippy-wasm",
         "clippy --target wasm32-unknown-unknown -p worker -p app -p own-raft -p own-raft-page \
          -p sandbox -p tests --all-targets --keep-going -- -D warnings",
     ),
-    ("doc", "doc --workspace --no-deps --document-private-items"),
+    (
+        "doc",
+        "doc --workspace --no-default-features --no-deps --document-private-items",
+    ),
 ];
 
 fn check(name: &str, arguments: &[&str], steps: &mut Steps) -> Result<()> {

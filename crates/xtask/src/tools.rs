@@ -136,6 +136,17 @@ pub(crate) fn prepare(tools: &[Tool], steps: &mut Steps) -> Result<Ready> {
     })
 }
 
+/// Builds all programs of the package `bindgen`. With the whole workspace selected, they share
+/// their libraries with the native tests.
+pub(crate) fn wasm_bindgen_build() -> Command {
+    let mut command = exec::cargo();
+    command.args(["build", "--workspace"]);
+    for program in ["bindgen", "wasm-bindgen", "wasm-bindgen-test-runner"] {
+        command.args(["--bin", program]);
+    }
+    command
+}
+
 pub(crate) fn has_micromamba() -> bool {
     exec::find(MICROMAMBA).is_some()
 }
@@ -310,8 +321,7 @@ impl Ready {
     /// already.
     pub(crate) fn with_wasm_bindgen(mut self, steps: &mut Steps) -> Result<Self> {
         let log = exec::report_dir("logs")?.join("wasm-bindgen.log");
-        let mut command = exec::cargo();
-        command.args(["build", "--package", "bindgen", "--features", "cli"]);
+        let mut command = wasm_bindgen_build();
         steps.run("wasm-bindgen", |progress| {
             exec::logged(&mut command, &log, progress)
         })?;

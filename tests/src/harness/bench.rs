@@ -7,7 +7,7 @@ use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow};
-use futures_util::FutureExt;
+use futures_util::{FutureExt, future::LocalBoxFuture};
 use tokio::sync::{RwLock, Semaphore};
 
 use super::browser::{Kind, Options, Session};
@@ -56,7 +56,11 @@ where
     F: FnOnce(Arc<Bench>) -> Fut,
     Fut: Future<Output = Result<()>>,
 {
-    run(false, body).await
+    run(
+        false,
+        Box::new(|bench| async { body(bench).await }.boxed_local()),
+    )
+    .await
 }
 
 /// Runs a test that needs the whole machine, because it depends on real time.
@@ -69,14 +73,17 @@ where
     F: FnOnce(Arc<Bench>) -> Fut,
     Fut: Future<Output = Result<()>>,
 {
-    run(true, body).await
+    run(
+        true,
+        Box::new(|bench| async { body(bench).await }.boxed_local()),
+    )
+    .await
 }
 
-async fn run<F, Fut>(alone: bool, body: F) -> Result<()>
-where
-    F: FnOnce(Arc<Bench>) -> Fut,
-    Fut: Future<Output = Result<()>>,
-{
+/// A test without its type, so that the code around it is compiled once.
+type Body<'a> = Box<dyn FnOnce(Arc<Bench>) -> LocalBoxFuture<'a, Result<()>> + 'a>;
+
+async fn run(alone: bool, body: Body<'_>) -> Result<()> {
     let waiting = Waiting::new();
     // Tests that share the machine take the lock from their start. So the tests that reserve it run
     // last, and wait only once until the machine is free.
@@ -96,11 +103,7 @@ fn test_path() -> String {
     std::thread::current().name().unwrap_or("main").to_owned()
 }
 
-async fn carry_out<F, Fut>(alone: bool, body: F) -> Result<()>
-where
-    F: FnOnce(Arc<Bench>) -> Fut,
-    Fut: Future<Output = Result<()>>,
-{
+async fn carry_out(alone: bool, body: Body<'_>) -> Result<()> {
     if alone {
         pool::end_all(|session| session.is_calm).await;
     }

@@ -293,11 +293,11 @@ fn cargo(name: &str, command: &mut Command, progress: &Progress) -> Result<()> {
 }
 
 fn bindgen_build(mode: Mode) -> Command {
-    let mut command = exec::cargo();
-    command.args(["build", "--package", BINDGEN]);
-    if matches!(mode, Mode::Tested) {
-        command.args(["--features", "cli"]);
+    if matches!(mode, Mode::Tested | Mode::Release { optimiser: None }) {
+        return tools::wasm_bindgen_build();
     }
+    let mut command = exec::cargo();
+    command.args(["build", "--package", BINDGEN, "--no-default-features"]);
     command
 }
 
