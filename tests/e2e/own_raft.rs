@@ -140,6 +140,12 @@ pub(crate) async fn choose_file(page: &Page, file: &Path) -> Result<()> {
     Ok(())
 }
 
+/// Leaves the processors to other tests. A search would take one of them for minutes.
+pub(crate) async fn stop_search(page: &Page) -> Result<()> {
+    page.find_within(&by("own-stop"), PATIENCE * 4).await?;
+    page.click(&by("own-stop")).await
+}
+
 async fn drop_file(page: &Page, name: &str, bytes: &[u8]) -> Result<()> {
     let _: serde_json::Value = page.task(DROP, &[json!(name), json!(bytes)]).await?;
     Ok(())
@@ -236,6 +242,7 @@ async fn every_end_of_a_run_has_a_card_with_its_line() -> Result<()> {
             Ok((cards.len() >= ENDS.len()).then_some(cards))
         })
         .await?;
+        stop_search(&page).await?;
         for (title, line) in ENDS {
             let is_there = |card: &String| card.starts_with(title) && card.contains(line);
             ensure!(cards.iter().any(is_there), "{title}, {line}: {cards:#?}");
@@ -258,6 +265,7 @@ async fn a_bug_is_named_with_its_line_and_a_new_build_without_it_says_so() -> Re
         page.click(&by("own-raft-open")).await?;
         choose_file(&page, &bad).await?;
         page.find_within(&by("own-watch"), SEARCH).await?;
+        stop_search(&page).await?;
         page.click(&by("own-watch")).await?;
         says(&page, "own-run", LINE).await?;
         // The stage shows the run at the second vote, with the server that gives it.
@@ -272,6 +280,7 @@ async fn a_bug_is_named_with_its_line_and_a_new_build_without_it_says_so() -> Re
         page.find(&by("transport-play").with("running", "true"))
             .await?;
         page.click(&by("own-back")).await?;
+        page.click(&by("own-go-on")).await?;
         says(&page, "own-title", "found").await?;
         check(&page, bench.kind, "the tests").await?;
         choose_file(&page, &good).await?;

@@ -208,7 +208,8 @@ async fn is_named(folder: &Path, mistake: &Mistake) -> Result<()> {
     let mut command = Command::new(tools);
     command.arg("check-raft").arg(&program);
     command.args(["--json", "--runner", &page, "--test", mistake.part]);
-    command.args(["--schedules", &mistake.runs.to_string()]);
+    // Each job compiles the program for itself.
+    command.args(["--schedules", &mistake.runs.to_string(), "--jobs", "1"]);
     let output = command.output().await.context("the tools do not start")?;
     let answer = serde_json::from_slice::<Answer>(&output.stdout);
     let bugs = answer.with_context(|| String::from_utf8_lossy(&output.stderr).into_owned())?;

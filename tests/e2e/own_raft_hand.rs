@@ -22,7 +22,7 @@ use types::{
 };
 
 use crate::{
-    own_raft::{build, choose_file, says},
+    own_raft::{build, choose_file, says, stop_search},
     rows::press,
     screens::check,
 };
@@ -278,7 +278,7 @@ async fn servers_without_a_test_are_on_the_stage_and_can_be_crashed() -> Result<
         let program = build(folder.path(), None).await?;
         let page = bench.page("&own_raft=1").await?;
         choose_file(&page, &program).await?;
-        page.find_within(&by("own-servers"), PATIENCE * 4).await?;
+        stop_search(&page).await?;
         page.click(&by("own-servers")).await?;
         page.find(&by("own-live")).await?;
         page.click(&by("store").with("store", "1")).await?;

@@ -63,7 +63,7 @@ async fn in_node(program: &Path) -> Result<Vec<Ran>> {
         .arg("check-raft")
         .arg(program)
         .args(["--json", "--runner", &page]);
-    command.args(["--schedules", &RUNS.to_string()]);
+    command.args(["--schedules", &RUNS.to_string(), "--jobs", "1"]);
     let output = command.output().await.context("the tools do not start")?;
     let errors = String::from_utf8_lossy(&output.stderr);
     ensure!(

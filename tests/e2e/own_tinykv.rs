@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
-use tests::harness::{Bench, PATIENCE, Page, beside, by, root};
+use tests::harness::{Bench, Page, beside, by, root};
 use tokio::process::Command;
 
 use crate::{
-    own_raft::{choose_file, says},
+    own_raft::{choose_file, says, stop_search},
     screens::check,
 };
 
@@ -40,7 +40,7 @@ async fn build_and_search(program: &Path) -> Result<()> {
     ensure!(output.status.success(), "{errors}");
     let mut check = Command::new(tools);
     check.arg("check-raft").arg(program);
-    check.args(["--schedules", RUNS, "--runner", &page]);
+    check.args(["--schedules", RUNS, "--runner", &page, "--jobs", "1"]);
     let output = check.output().await.context("the tools do not start")?;
     let said = String::from_utf8_lossy(&output.stdout);
     ensure!(output.status.code() == Some(0), "{said}");
@@ -51,7 +51,7 @@ async fn build_and_search(program: &Path) -> Result<()> {
 async fn act_by_hand(bench: &Bench, program: &Path) -> Result<()> {
     let page = bench.page("&own_raft=1").await?;
     choose_file(&page, program).await?;
-    page.find_within(&by("own-servers"), PATIENCE * 4).await?;
+    stop_search(&page).await?;
     page.click(&by("own-servers")).await?;
     page.fill(&by("own-key"), "colour").await?;
     page.fill(&by("own-value"), "green").await?;

@@ -234,6 +234,9 @@ async fn joint(page: &Page, look: &mut impl AsyncFnMut(&str, &str) -> Result<()>
 
 /// Gives the page axe-core, and lets it stand still.
 async fn prepare(page: &Page) -> Result<()> {
+    if page.script("return 'axe' in window", &[]).await? {
+        return Ok(());
+    }
     let file = std::env::var("E2E_AXE").context("E2E_AXE names no axe.min.js")?;
     let axe = std::fs::read_to_string(&file).with_context(|| format!("no {file}"))?;
     let _: Value = page
@@ -243,18 +246,20 @@ async fn prepare(page: &Page) -> Result<()> {
     Ok(())
 }
 
-/// Checks what the page shows now: with axe-core, and in Chromium in windows of all sizes.
+/// Checks what the page shows now: with axe-core, and in windows of all sizes. Firefox has the same
+/// document for axe-core, and cannot have every size.
 pub(crate) async fn check(page: &Page, kind: Kind, state: &str) -> Result<()> {
+    if kind != Kind::Chromium {
+        return Ok(());
+    }
     prepare(page).await?;
     let mut faults: Vec<String> = page.task(FAULTS, &[json!("html")]).await?;
-    if kind == Kind::Chromium {
-        for size in SIZES {
-            resize(page, size).await?;
-            let found = layout_faults(page, TEXT.0).await?;
-            let (width, height) = size;
-            faults.extend(found.iter().map(|one| format!("{width}x{height}: {one}")));
-        }
-        resize(page, SIZES[0]).await?;
+    // The usual size comes last, and stays.
+    for size in SIZES.into_iter().rev() {
+        resize(page, size).await?;
+        let found = layout_faults(page, TEXT.0).await?;
+        let (width, height) = size;
+        faults.extend(found.iter().map(|one| format!("{width}x{height}: {one}")));
     }
     ensure!(faults.is_empty(), "{state}:\n{}", faults.join("\n"));
     Ok(())
@@ -348,34 +353,28 @@ fn none(wrong: BTreeSet<String>) -> Result<()> {
 async fn every_state_has_no_fault_for_axe_and_fits_into_small_windows() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page(SLOW).await?;
+        if bench.kind != Kind::Chromium {
+            // It must reach each state. See `check`.
+            return walk(&page, async |_: &str, _: &str| Ok(())).await;
+        }
         prepare(&page).await?;
         let mut wrong = BTreeSet::new();
-        // Only Chromium can have every window size.
-        let sizes: &[(u32, u32)] = match bench.kind {
-            Kind::Chromium => &[SIZES[2], SIZES[4], SIZES[5]],
-            Kind::Firefox => &[],
-        };
         let mut look = async |state: &str, part: &str| -> Result<()> {
             let found: Vec<String> = page.task(FAULTS, &[json!(part)]).await?;
             wrong.extend(found.into_iter().map(|fault| format!("{state}: {fault}")));
-            if !sizes.is_empty() {
-                fits(&page, state, sizes, &mut wrong).await?;
-            }
-            Ok(())
+            fits(&page, state, &[SIZES[2], SIZES[4], SIZES[5]], &mut wrong).await
         };
         walk(&page, &mut look).await?;
-        if bench.kind == Kind::Chromium {
-            resize(&page, SIZES[5]).await?;
-            for panel in ["timeline", "log", "inspect", "client", "events"] {
-                page.click(&by(&format!("mobile-tab-{panel}"))).await?;
-                let part = if panel == "timeline" {
-                    "html"
-                } else {
-                    ".mo-panel"
-                };
-                let found: Vec<String> = page.task(FAULTS, &[json!(part)]).await?;
-                wrong.extend(found.into_iter().map(|fault| format!("{panel}: {fault}")));
-            }
+        resize(&page, SIZES[5]).await?;
+        for panel in ["timeline", "log", "inspect", "client", "events"] {
+            page.click(&by(&format!("mobile-tab-{panel}"))).await?;
+            let part = if panel == "timeline" {
+                "html"
+            } else {
+                ".mo-panel"
+            };
+            let found: Vec<String> = page.task(FAULTS, &[json!(part)]).await?;
+            wrong.extend(found.into_iter().map(|fault| format!("{panel}: {fault}")));
         }
         none(wrong)
     })

@@ -28,28 +28,44 @@ const SECOND_TRIES_MAX: usize = 3;
 
 /// End-to-end tests of what the page says and computes. Browsers cannot differ in them, so Firefox
 /// does without.
-const ONLY_IN_CHROMIUM: [&str; 22] = [
+const ONLY_IN_CHROMIUM: &[&str] = &[
+    "basics::three_and_nine",
     "checks::",
+    "clusters::a_new_cluster_with_the_name",
     "course::",
+    "element::an_embed_does_only",
+    "embed::an_address_with_hostile",
     "figures::",
     "finder::",
     "forms::",
     "handins::honest_links",
     "handins::many_different_runs",
     "hands::",
+    "lecturers::an_embed_takes_a_lesson",
     "lessons::",
     "links::",
     "minute::",
     "moments::",
     "network::",
+    "own_log::a_log_that",
+    "own_log::the_example",
+    "own_raft::the_cluster_rests",
     "own_raft_bugs::",
+    "own_raft_hand::a_broken_rule",
     "own_tinykv::",
     "past::",
+    "recording::further_seeds",
     "regions::",
     "registry::",
+    "releases::a_page_without",
+    "releases::an_engine_that_is_gone",
     "scenarios::",
+    "screens::axe_finds",
+    "time::a_step",
+    "time::while_paused_every_dot",
     "transfer::",
     "verbs::",
+    "weather::a_url",
     "workloads::",
 ];
 
@@ -355,7 +371,10 @@ impl Prepared {
             command.env("E2E_EXAMPLES", &examples).env("E2E_AXE", &axe);
             self.choose_browser(group, &mut command);
             go_tests::choose(self.go.as_deref(), &mut command)?;
-            command.arg("--").args(options.arguments());
+            // The log then has the seconds of each test.
+            command
+                .args(["--", "--show-output"])
+                .args(options.arguments());
             Ok(command)
         };
         let mut first = command()?;
