@@ -23,7 +23,7 @@ type Iterator struct {
 
 func (txn *Txn) NewIterator(options IteratorOptions) *Iterator {
 	txn.iterators++
-	return &Iterator{txn: txn, rows: txn.rows, cursor: cursor{isReverse: options.Reverse}}
+	return &Iterator{txn: txn, rows: txn.view(), cursor: cursor{isReverse: options.Reverse}}
 }
 
 func (it *Iterator) Close() { it.txn.iterators-- }
@@ -52,7 +52,7 @@ func (it *Iterator) ValidForPrefix(prefix []byte) bool {
 // Item is the same for each row, and nil at the end. So code that keeps it is wrong here, too.
 func (it *Iterator) Item() *Item {
 	if it.txn.canUpdate {
-		it.txn.reads[string(it.item.row.key)] = true
+		it.txn.reads = append(it.txn.reads, string(it.item.row.key))
 	}
 	if !it.Valid() {
 		return nil

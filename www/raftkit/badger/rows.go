@@ -12,20 +12,24 @@ import (
 // A row in a tree never changes. A change makes new rows on the way to it. So a pointer is a
 // snapshot of the whole database.
 type row struct {
+	*content
+	before, after *row
+	digest        raftkit.Digest // of the whole tree
+}
+
+// content is what all copies of a row share.
+type content struct {
 	key, value, userMeta []byte
 	version              uint64
 	priority             uint32
-	before, after        *row
-	checksum             uint32         // of the key and the value
-	digest               raftkit.Digest // of the whole tree
+	checksum             uint32 // of the key and the value
 }
 
 func newRow(key, value, userMeta []byte, version uint64) *row {
 	priority := priorityOf(key)
 	// CRCs are linear, so those of similar rows could cancel each other in a sum.
 	checksum := mixed(crc32.Update(priority, crc32.IEEETable, value))
-	return &row{key: key, value: value, userMeta: userMeta, version: version, priority: priority,
-		checksum: checksum}
+	return &row{content: &content{key, value, userMeta, version, priority, checksum}}
 }
 
 // summed brings the digest of a new row up to date.

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"math"
 	"raftkit"
+	"slices"
 )
 
 type Entry struct {
@@ -20,8 +21,10 @@ type Txn struct {
 	canUpdate bool
 	isDone    bool
 	iterators int
-	reads     map[string]bool   // the keys that must not change until it commits
-	pending   map[string]*Entry // what it writes
+	reads     []string // the keys that must not change until it commits
+	writes    []*Entry // the oldest first
+	// merged is how many writes are in its rows. Most transactions never read what they write.
+	merged int
 }
 
 func (db *DB) NewTransaction(update bool) *Txn {
@@ -29,7 +32,6 @@ func (db *DB) NewTransaction(update bool) *Txn {
 	defer db.mutex.Unlock()
 	txn := &Txn{db: db, rows: db.rows, version: db.version, canUpdate: update}
 	if update {
-		txn.reads, txn.pending = map[string]bool{}, map[string]*Entry{}
 		db.updaters++
 	}
 	return txn
@@ -42,13 +44,22 @@ func (txn *Txn) Get(key []byte) (*Item, error) {
 	if txn.isDone {
 		return nil, ErrDiscardedTxn
 	}
-	if txn.canUpdate && txn.pending[string(key)] == nil {
-		txn.reads[string(key)] = true
+	hasKey := func(entry *Entry) bool { return bytes.Equal(entry.Key, key) }
+	if txn.canUpdate && !slices.ContainsFunc(txn.writes, hasKey) {
+		txn.reads = append(txn.reads, string(key))
 	}
-	if found := txn.rows.get(key); found != nil {
+	if found := txn.view().get(key); found != nil {
 		return &Item{found}, nil
 	}
 	return nil, ErrKeyNotFound
+}
+
+// view gives the rows that it reads now.
+func (txn *Txn) view() *row {
+	for ; txn.merged < len(txn.writes); txn.merged++ {
+		txn.rows = txn.writes[txn.merged].write(txn.rows, txn.version)
+	}
+	return txn.rows
 }
 
 func (txn *Txn) Set(key, value []byte) error {
@@ -76,8 +87,7 @@ func (txn *Txn) SetEntry(entry *Entry) error {
 	case len(entry.Key) == 0:
 		return ErrEmptyKey
 	}
-	txn.pending[string(entry.Key)] = entry
-	txn.rows = entry.write(txn.rows, txn.version)
+	txn.writes = append(txn.writes, entry)
 	return nil
 }
 
@@ -96,63 +106,53 @@ func (txn *Txn) Commit() error {
 		return ErrDiscardedTxn
 	}
 	defer txn.Discard()
-	if len(txn.pending) == 0 {
+	if len(txn.writes) == 0 {
 		return nil
 	}
-	db := txn.db
-	raftkit.WriteToDisk(txn.isNew())
+	db, writes := txn.db, newestOfEachKey(txn.writes)
+	txn.writes = nil
+	raftkit.WriteToDisk(slices.ContainsFunc(writes, db.isChangedBy))
 	raftkit.NeedsPower(db)
 	db.mutex.Lock()
 	defer db.mutex.Unlock()
-	for key := range txn.reads {
+	for _, key := range txn.reads {
 		if db.commits[key] > txn.version {
 			return ErrConflict
 		}
 	}
 	db.version++
-	changed := txn.changes()
-	for key, entry := range txn.pending {
-		db.commits[key] = db.version
+	changed := make([]raftkit.Row, 0, len(writes))
+	for _, entry := range writes {
+		if db.isChangedBy(entry) {
+			changed = append(changed, raftkit.Row{Key: entry.Key, Value: entry.value()})
+		}
+		if db.updaters > 1 {
+			db.commits[string(entry.Key)] = db.version
+		}
 		db.rows = entry.write(db.rows, db.version)
-		entry.Key = binary.BigEndian.AppendUint64(copyOf(entry.Key), math.MaxUint64-db.version)
+		entry.Key = binary.BigEndian.AppendUint64(slices.Clip(entry.Key), math.MaxUint64-db.version)
 	}
 	raftkit.RowsChange(db, changed)
 	raftkit.Commits(db, changed)
 	return nil
 }
 
-// isNew tells whether any row changes.
-func (txn *Txn) isNew() bool {
-	for key, entry := range txn.pending {
-		if entry.changes(txn.db.rows.get([]byte(key))) {
-			return true
-		}
-	}
-	return false
+// newestOfEachKey drops the writes that later ones override, and sorts the others.
+func newestOfEachKey(writes []*Entry) []*Entry {
+	slices.Reverse(writes)
+	slices.SortStableFunc(writes, func(a, b *Entry) int { return bytes.Compare(a.Key, b.Key) })
+	return slices.CompactFunc(writes, func(a, b *Entry) bool { return bytes.Equal(a.Key, b.Key) })
 }
 
-// changes gives the rows that change. Only a deleted one has nil as its value.
-func (txn *Txn) changes() (rows []raftkit.Row) {
-	for key, entry := range txn.pending {
-		if entry.changes(txn.db.rows.get([]byte(key))) {
-			row := raftkit.Row{Key: []byte(key), Value: entry.value()}
-			if row.Value == nil && !entry.isDeleted {
-				row.Value = []byte{}
-			}
-			rows = append(rows, row)
-		}
-	}
-	return rows
-}
-
-func (e *Entry) changes(old *row) bool {
+func (db *DB) isChangedBy(e *Entry) bool {
+	old := db.rows.get(e.Key)
 	return e.isDeleted != (old == nil) || old != nil && !bytes.Equal(old.value, e.Value)
 }
 
-// value is nil for a deleted row.
+// value is nil only for a deleted row.
 func (e *Entry) value() []byte {
-	if e.isDeleted {
-		return nil
+	if e.Value == nil && !e.isDeleted {
+		return []byte{}
 	}
 	return e.Value
 }
