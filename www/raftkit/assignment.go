@@ -2,7 +2,6 @@ package raftkit
 
 import (
 	"reflect"
-	"runtime"
 	"strings"
 	"unsafe"
 )
@@ -39,7 +38,7 @@ type changed struct {
 // A cause is an assignment that changed a part.
 type cause struct {
 	assignment int // plus one; 0 if there is none
-	stack      [12]uintptr
+	stack      *callStack
 }
 
 func (c *changed) forget() {
@@ -50,8 +49,7 @@ func (c *changed) forget() {
 }
 
 func (c *cause) set(assignment int) {
-	*c = cause{assignment: assignment + 1}
-	runtime.Callers(4, c.stack[:]) // the first callers are functions of the kit
+	*c = cause{assignment + 1, stackAbove(3)} // the first callers are functions of the kit
 }
 
 // markAssignments finds out which assignments can change which parts of this type of server.
@@ -261,14 +259,14 @@ func (s *Server) assignments(l line, now numbers, isLogNew bool) line {
 
 // causes adds assignments, and who called their functions.
 func (l line) causes(home string, all *[partCount]cause) line {
-	var by, via line
+	by, via := make(line, 0, 256), make(line, 0, 256)
 	for i := range all {
 		cause := &all[i]
 		if cause.assignment == 0 {
 			continue
 		}
 		by = by.text(partNames[i], Assignments[cause.assignment-1].Line)
-		if callers := callers(home, cause.stack[:]); callers != "" {
+		if callers := cause.stack.via(home); callers != "" {
 			via = via.text(partNames[i], callers)
 		}
 	}

@@ -87,8 +87,7 @@ func (s *Server) codeLine(l line) line {
 	if s.layout == nil {
 		return l
 	}
-	var stack [16]uintptr
-	for _, pc := range stack[:runtime.Callers(3, stack[:])] {
+	for _, pc := range stackAbove(2).pcs {
 		if code := codeOf(s.home(), pc); code.line != "" {
 			return l.text("at", code.line).text("in", code.function)
 		}
@@ -102,9 +101,8 @@ func (s *Server) sendingLines(l line) line {
 	if s.layout == nil {
 		return l
 	}
-	var stack [16]uintptr
 	via := line{}
-	if callers := callers(s.home(), stack[:runtime.Callers(3, stack[:])]); callers != "" {
+	if callers := stackAbove(2).via(s.home()); callers != "" {
 		via = via.text("at", callers)
 	}
 	return s.codeLine(l).object("via", via)
@@ -114,9 +112,6 @@ func (s *Server) sendingLines(l line) line {
 func callers(home string, stack []uintptr) string {
 	all, isCaller := "", false
 	for _, pc := range stack {
-		if pc == 0 {
-			break
-		}
 		code := codeOf(home, pc)
 		if code.line == "" && !isCaller {
 			continue

@@ -7,24 +7,24 @@ func (d Digest) Plus(other Digest) Digest { return Digest{d.Keys + other.Keys, d
 
 func (d Digest) Minus(other Digest) Digest { return Digest{d.Keys - other.Keys, d.Sum - other.Sum} }
 
-// families are the column families of the course. A key begins with its family and "_".
-var families = []string{"default", "lock", "write"}
+// families are the column families of the course, as keys begin with them.
+var families = []string{"default_", "lock_", "write_"}
 
 // digest adds what a database holds in a region, so that the judge can compare stores.
-func (l line) digest(database any, region []byte) line {
+func (l line) digest(database any, peer *savedPeer) line {
 	rows, ok := database.(interface{ RaftkitDigest(from, to []byte) Digest })
-	if !ok || len(region) == 0 {
+	if !ok || len(peer.region) == 0 {
 		return l
 	}
-	fields := messageOf(region)
-	start, end := fields.bytes(2), fields.bytes(3)
+	from, to := make([]byte, 0, 32), make([]byte, 0, 32)
 	var all Digest
 	for _, family := range families {
-		to := append([]byte(family+"_"), end...)
-		if len(end) == 0 {
-			to[len(family)]++
+		from = append(append(from[:0], family...), peer.start...)
+		to = append(append(to[:0], family...), peer.end...)
+		if len(peer.end) == 0 {
+			to[len(to)-1]++
 		}
-		all = all.Plus(rows.RaftkitDigest(append([]byte(family+"_"), start...), to))
+		all = all.Plus(rows.RaftkitDigest(from, to))
 	}
 	return l.number("keys", int(all.Keys)).number("sum", int(all.Sum))
 }

@@ -3,7 +3,6 @@ package raftkit
 import (
 	"bytes"
 	"encoding/binary"
-	"encoding/hex"
 	"runtime"
 	"slices"
 	"strings"
@@ -37,6 +36,7 @@ type savedPeer struct {
 	term, vote, last uint64
 	applied          uint64
 	region           []byte // its newest state, as it was written
+	start, end       []byte // of this region
 	// hasNewRegion is true from a write of the region until the next one of an applied index. Data
 	// of earlier entries may still follow.
 	hasNewRegion bool
@@ -134,10 +134,21 @@ func tellApplied(database any, applied map[*replica]uint64, data map[*replica]in
 			l = l.number("commit", int(commit))
 			// Before that, a store may have saved data of later entries already.
 			if hasIndex && index == commit {
-				l = l.digest(database, r.disk.region)
+				l = l.digest(database, &r.disk)
 			}
 		}
 		l.number("rows", data[r]).storeLine().write()
+	}
+}
+
+// tellShortLog is called after a snapshot is saved. It tells if the saved log ends before the
+// applied index: the course refuses to start such a peer.
+func (r *replica) tellShortLog() {
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	if disk := &r.disk; disk.hasRaft && !r.isRemoved && disk.last < disk.applied {
+		l := r.begin("wrote").number("life", r.life).number("index", int(disk.applied))
+		l.number("last", int(disk.last)).number("rows", 0).write()
 	}
 }
 
@@ -173,9 +184,8 @@ func ownerOf(store int, key []byte) (owner *replica) {
 		if r.store != store || len(r.disk.region) == 0 || r != replicaOn(store, r.region) {
 			continue
 		}
-		region := messageOf(r.disk.region)
-		end := region.bytes(3)
-		if bytes.Compare(key, region.bytes(2)) >= 0 && (len(end) == 0 || bytes.Compare(key, end) < 0) {
+		end := r.disk.end
+		if bytes.Compare(key, r.disk.start) >= 0 && (len(end) == 0 || bytes.Compare(key, end) < 0) {
 			if owner != nil {
 				return nil
 			}
@@ -199,11 +209,11 @@ func (r *replica) saveRegion(region []byte, state uint64) {
 		r.disk.region = slices.Clone(region)
 	}
 	fields := messageOf(region)
+	r.disk.start, r.disk.end = slices.Clone(fields.bytes(2)), slices.Clone(fields.bytes(3))
 	epoch := messageOf(fields.bytes(4))
 	l := r.begin("region").number("life", r.life)
 	l = l.number("version", int(epoch.number(2))).number("conf", int(epoch.number(1)))
-	l = l.text("from", hex.EncodeToString(fields.bytes(2)))
-	l = l.text("to", hex.EncodeToString(fields.bytes(3)))
+	l = l.hex("from", r.disk.start).hex("to", r.disk.end)
 	l.peersOf(fields).boolean("removed", state == tombstone).storeLine().write()
 }
 
@@ -222,9 +232,11 @@ func (l line) peersOf(region protoFields) line {
 }
 
 // storeLine adds the line of the student's store that runs now.
-func (l line) storeLine() line {
-	var stack [12]uintptr
-	for _, pc := range stack[:runtime.Callers(3, stack[:])] {
+func (l line) storeLine() line { return l.storeCode(stackAbove(2)) }
+
+// storeCode adds the newest line of the student's store in a stack.
+func (l line) storeCode(stack *callStack) line {
+	for _, pc := range stack.pcs {
 		if code := storeCodeOf(pc); code.line != "" {
 			return l.text("at", code.line).text("in", code.function)
 		}
@@ -258,7 +270,12 @@ type protoField struct {
 type protoFields []protoField
 
 // messageOf reads a message. It stops at what it does not know.
-func messageOf(data []byte) (all protoFields) {
+func messageOf(data []byte) protoFields {
+	return appendFields(make(protoFields, 0, 4), data)
+}
+
+// appendFields lets its caller keep a few fields on the stack.
+func appendFields(all protoFields, data []byte) protoFields {
 	for len(data) > 0 {
 		key, used := binary.Uvarint(data)
 		if used <= 0 {

@@ -176,3 +176,14 @@ func TestAStoreThatAppliesEntriesDoesNotStandStill(t *testing.T) {
 		t.Error("it seems to stand still")
 	}
 }
+
+func TestALogThatEndsBeforeItsSnapshotIsTold(t *testing.T) {
+	for last, lines := range map[uint64]int{8: 1, 9: 0} {
+		hostLines = nil
+		r := &replica{disk: savedPeer{hasRaft: true, last: last, applied: 9}}
+		(&Peer{replica: r, awaitsSnapshot: true}).Advances()
+		if len(hostLines) != lines {
+			t.Errorf("the log ends at %d: %v", last, hostLines)
+		}
+	}
+}

@@ -16,7 +16,14 @@ const (
 // A line is a line of the trace: a JSON object, in ASCII only. Each field ends with a comma.
 type line []byte
 
-func newLine() line { return append(make(line, 0, 256), '{') }
+// spareLine is the memory of the line that was written last, until the next one takes it.
+var spareLine line
+
+func newLine() line {
+	l := spareLine[:0]
+	spareLine = nil
+	return append(l, '{')
+}
 
 func (l line) key(name string) line {
 	return append(append(append(l, '"'), name...), '"', ':')
@@ -59,9 +66,11 @@ func (l line) object(name string, fields line) line {
 	return append(l, '}', ',')
 }
 
+// write ends a line. Nobody may use it afterwards.
 func (l line) write() {
 	l[len(l)-1] = '}'
 	hostTrace(unsafe.Pointer(&l[0]), int32(len(l)))
+	spareLine = l
 }
 
 func quote(l line, text string) line {

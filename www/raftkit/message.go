@@ -47,12 +47,17 @@ var requests = map[int]requestKind{
 
 // A sentMessage is what the trace needs of a message when it arrives.
 type sentMessage struct {
-	call int // the number of the request, or 0 if it was not told
-	life int // of the sender
+	call      int // the number of the request, or 0 if it was not told
+	life      int // of the sender
+	endsBurst bool
 	// Only by hand: since when it is shown, and whether its request brought no entries.
 	since       time.Time
 	isHeartbeat bool
 }
+
+// A peer needs burstTime microseconds for each burstSize messages between two ticks. Otherwise a
+// flood would stop the clock. After the first burst, the trace has its heartbeats, too.
+const burstSize, burstTime = 500, 2_000
 
 // inFlightMax is how many messages are remembered. Some never arrive.
 const inFlightMax = 10_000
@@ -87,6 +92,9 @@ func keep(in map[Message][]sentMessage, m Message, one sentMessage) {
 // Deliver sends a message from one store to another.
 func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 	one := leaves(m, termOf)
+	if one.endsBurst {
+		sleep(burstTime)
+	}
 	var deliver func() error
 	deliver = func() error {
 		if storeHand.setAside(m, one, deliver) {
@@ -177,9 +185,11 @@ func leaves(m Message, termOf func(nth int) uint64) (one sentMessage) {
 		}
 	case storeHand != nil:
 		one.call, one.since, one.isHeartbeat = m.tell(sender, termOf), time.Now(), m.isEmpty()
-	case !m.isEmpty():
+	case !m.isEmpty() || sender.sent > burstSize:
 		one.call = m.tell(sender, termOf)
 	}
+	sender.sent++
+	one.endsBurst = sender.sent%burstSize == 0
 	keep(inFlight, m, one)
 	return one
 }
@@ -212,7 +222,7 @@ func (m Message) tell(sender *replica, termOf func(nth int) uint64) int {
 	l := newLine().number("group", sender.region).number("rpc", lastCall)
 	l = l.number("from", sender.number).number("to", numberOf(m.To))
 	l = l.text("call", requests[m.Kind].call)
-	fields := line{}.number("Term", int(m.Term))
+	fields := make(line, 0, 128).number("Term", int(m.Term))
 	switch m.Kind {
 	case voteKind:
 		fields = fields.number("LastLogIndex", int(m.Index)).number("LastLogTerm", int(m.LogTerm))
@@ -274,7 +284,7 @@ func (p *Peer) Handles(m Message, messages int) {
 	if requests[m.Kind].call != "" {
 		m.is(one.call, "there")
 	} else if sender := replicas[m.From]; one.call > 0 && sender != nil {
-		reply := line{}.number("Term", int(m.Term))
+		reply := make(line, 0, 64).number("Term", int(m.Term))
 		switch m.Kind {
 		case voteAnswer:
 			reply = reply.boolean("VoteGranted", !m.Reject)

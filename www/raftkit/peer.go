@@ -2,6 +2,7 @@ package raftkit
 
 import (
 	"runtime"
+	"slices"
 	"sort"
 	"strings"
 )
@@ -79,12 +80,18 @@ func (p *Peer) ChangesMembers() { p.changes++ }
 // Ticks is called when time goes on for a peer.
 func (p *Peer) Ticks() {
 	if p.replica != nil && p.life == p.replica.life {
+		p.replica.sent = 0
 		p.replica.works()
 	}
 }
 
 // Advances is called when everything is saved and sent.
-func (p *Peer) Advances() { p.awaitsSnapshot = false }
+func (p *Peer) Advances() {
+	if p.awaitsSnapshot && p.replica != nil {
+		p.replica.tellShortLog()
+	}
+	p.awaitsSnapshot = false
+}
 
 func (p *Peer) tell(now PeerNumbers) {
 	p.told = now
@@ -94,7 +101,7 @@ func (p *Peer) tell(now PeerNumbers) {
 		}
 		p.life, p.replica.peer = p.replica.life, p
 	}
-	l := newLine()[:0].number("term", int(now.Term)).number("vote", numberOf(now.Vote))
+	l := make(line, 0, 256).number("term", int(now.Term)).number("vote", numberOf(now.Vote))
 	l = l.boolean("leads", now.Leads).number("commit", int(now.Commit))
 	l = l.number("applied", int(now.Applied))
 	if !p.awaitsSnapshot {
@@ -105,16 +112,15 @@ func (p *Peer) tell(now PeerNumbers) {
 	if string(l) == string(p.line) {
 		return
 	}
-	p.line = l
+	p.line = append(p.line[:0], l...)
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	p.tellHeartbeat()
 	full := p.replica.begin("id").number("life", p.life)
 	full = append(full, l...)
 	// This function was called by Leave, the hook, and the student's function.
-	var stack [1]uintptr
-	if runtime.Callers(4, stack[:]) > 0 {
-		code := callerOf(stack[0])
+	if pcs := stackAbove(3).pcs; len(pcs) > 0 {
+		code := callerOf(pcs[0])
 		peerHome = code.home
 		full = full.text("at", code.line).text("in", code.function)
 	}
@@ -141,11 +147,11 @@ func callerOf(pc uintptr) caller {
 
 // members writes the numbers of peers. One that nobody has named yet has none.
 func (l line) members(ids []uint64) line {
-	all := make([]int, 0, len(ids))
+	all := make([]int, 0, storesMax)
 	for _, id := range ids {
 		all = append(all, max(0, numberOf(id)))
 	}
-	sort.Ints(all)
+	slices.Sort(all)
 	return l.numbers("peers", all)
 }
 

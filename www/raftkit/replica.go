@@ -17,6 +17,7 @@ type replica struct {
 	isRemoved bool
 	peer      *Peer // its newest Raft, once that has told a state
 	disk      savedPeer
+	sent      int // messages since its last tick
 }
 
 var (
@@ -58,6 +59,10 @@ func PeerMade(region, store, peer uint64, members int, saved []byte) {
 	defer kitLock.Unlock()
 	if r := replicas[peer]; r == nil || r.isRemoved {
 		// Some tests add a peer again with its old id.
+		addReplica(region, store, peer)
+	} else if r.store != int(store) {
+		// TestBasicConfChange3B even does so on another store, while the old peer may still run.
+		newLine().number("group", int(region)).number("shared", int(peer)).write()
 		addReplica(region, store, peer)
 	}
 	r := replicas[peer]

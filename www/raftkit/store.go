@@ -12,6 +12,9 @@ const (
 	// requestTime is what a client needs for a request. Without it, a client that is sent away asks
 	// a thousand times in a millisecond.
 	requestTime = 1_000
+	// staleEpochTime is what a client needs after EpochNotMatch. The course's client then repeats the
+	// same request for five seconds, although it cannot succeed.
+	staleEpochTime = 100_000
 	// startTime is what the start of a store takes at most. Stores that start at the same moment
 	// would tick in the same order forever.
 	startTime = 50_000

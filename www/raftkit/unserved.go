@@ -34,9 +34,20 @@ var outages = map[uint64]*outage{}
 // StoreReplied is called when a request to a store has ended. "problem" points to the error of the
 // course's protocol, or is nil.
 func StoreReplied(store, region uint64, hasAnswer bool, problem any) {
+	name := errorName(problem)
+	trackOutage(store, region, hasAnswer, name)
+	switch {
+	case name == "EpochNotMatch":
+		sleep(staleEpochTime)
+	case name != "" || !hasAnswer:
+		sleep(write)
+	}
+}
+
+func trackOutage(store, region uint64, hasAnswer bool, name string) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	name, o, now := errorName(problem), outages[region], time.Now()
+	o, now := outages[region], time.Now()
 	if hasAnswer && name == "" {
 		if o != nil && !o.told.IsZero() {
 			newLine().number("group", int(region)).number("served", int(store)).write()

@@ -84,11 +84,16 @@ func (l *lab) compileWithHooks(output string) error {
 			without.power = true
 		case strings.Contains(problem, handFile) && !without.hand:
 			without.hand = true
+		case strings.Contains(problem, stackFile) && !without.stackHash:
+			without.stackHash = true
 		case !without.scheduler && (strings.Contains(problem, "proc.go") ||
 			strings.Contains(problem, "preempt.go")):
 			without.scheduler = true
 		case !without.gob && strings.Contains(problem, "encoding/gob"):
 			without.gob = true
+		case l.tinykv != "" && !without.callbacks && (strings.Contains(problem, "callback.go") ||
+			strings.Contains(problem, "router.go")):
+			without.callbacks = true
 		case !without.assignments && strings.Contains(problem, "raftkit."):
 			without.assignments = true
 		case !without.network && strings.Contains(problem, "raftkitID"):

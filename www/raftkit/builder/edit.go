@@ -172,3 +172,17 @@ func (f *sourceFile) signature(function *ast.FuncDecl) signature {
 	}
 	return s
 }
+
+// addField adds a field to the struct with this name, and tells whether the file has one.
+func (f *sourceFile) addField(name, field string) (isThere bool) {
+	ast.Inspect(f.syntax, func(node ast.Node) bool {
+		if spec, ok := node.(*ast.TypeSpec); ok && spec.Name.Name == name {
+			if fields, ok := spec.Type.(*ast.StructType); ok {
+				f.insert(fields.Fields.Opening+1, " "+field+"; ")
+				isThere = true
+			}
+		}
+		return !isThere
+	})
+	return isThere
+}

@@ -13,7 +13,8 @@ import (
 
 // missing says which hooks do not compile with this Go or this code.
 type missing struct {
-	scheduler, gob, assignments, network, locks, peers, clients, power, hand bool
+	scheduler, stackHash, gob                                           bool
+	assignments, network, locks, peers, callbacks, clients, power, hand bool
 }
 
 // hooks makes the changed copies of the lab's files.
@@ -29,6 +30,9 @@ type hooks struct {
 // write makes all copies, and writes the packages of the kit.
 func (h *hooks) write() error {
 	if err := h.writeScheduler(); err != nil {
+		return err
+	}
+	if err := h.writeStackHash(); err != nil {
 		return err
 	}
 	if err := h.writeGob(); err != nil {

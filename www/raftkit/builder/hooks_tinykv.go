@@ -27,6 +27,9 @@ func (h *hooks) writeTinyKV() error {
 	if h.missing.peers {
 		h.notes = append(h.notes, "the state of peers is not shown: a hook does not compile here.")
 	}
+	if h.missing.callbacks {
+		h.notes = append(h.notes, "responses are not checked: your Callback is not that of the course.")
+	}
 	for _, one := range h.packages {
 		path := h.pathIn(one)
 		if path == "" {
@@ -103,8 +106,11 @@ func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 		}
 	case "log":
 		f.hookLog()
-	case "kv/raftstore":
+	case "kv/raftstore", "kv/raftstore/message":
 		f.hookNewPeer()
+		if !h.missing.callbacks {
+			f.hookCallbacks()
+		}
 	case storeTests:
 		f.hookTakeOver()
 		f.hookStores()
@@ -141,22 +147,14 @@ func (f *sourceFile) hookRaft(hasEntries bool) {
 		}
 		f.insert(function.Body.Lbrace+1, text)
 	}
-	ast.Inspect(f.syntax, func(node ast.Node) bool {
-		spec, ok := node.(*ast.TypeSpec)
-		if !ok || spec.Name.Name != "Raft" {
-			return true
+	if f.addField("Raft", "raftkitPeer raftkit.Peer") {
+		terms := ""
+		if hasEntries {
+			terms = termInMemory
 		}
-		if fields, ok := spec.Type.(*ast.StructType); ok {
-			f.insert(fields.Fields.Opening+1, " raftkitPeer raftkit.Peer; ")
-			terms := ""
-			if hasEntries {
-				terms = termInMemory
-			}
-			parts := strings.NewReplacer("MESSAGE", messageIn("r.msgs[nth]"), "TERMS", terms)
-			f.footer += parts.Replace(enterRaft)
-		}
-		return false
-	})
+		parts := strings.NewReplacer("MESSAGE", messageIn("r.msgs[nth]"), "TERMS", terms)
+		f.footer += parts.Replace(enterRaft)
+	}
 }
 
 // messageIn copies what the trace tells of a message.

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -21,6 +23,9 @@ func TestATinyKVRunsItsTests(t *testing.T) {
 	if err := build(module, raft); err != nil {
 		t.Fatal(err)
 	}
+	if program, _ := os.ReadFile(raft); !bytes.Contains(program, []byte(stackFile)) {
+		t.Error("the hash of stacks does not compile with this Go, so all runs are slower")
+	}
 	alone := run(t, raft, "2AA", 1)
 	if !alone.passed || len(alone.lines) > 0 {
 		t.Errorf("%s, with %d lines of trace", alone.output, len(alone.lines))
@@ -39,6 +44,28 @@ func TestATinyKVRunsItsTests(t *testing.T) {
 	t.Run("from a test", func(t *testing.T) {
 		checkStoreTesterFallsSilent(t, filepath.Join(output, storeOutput))
 	})
+}
+
+func TestASecondResponseIsToldWithBothLines(t *testing.T) {
+	module := resolved(t, t.TempDir())
+	if err := os.CopyFS(module, os.DirFS(tinykvFolder(t))); err != nil {
+		t.Fatal(err)
+	}
+	router, output := filepath.Join(module, "kv/raftstore/router.go"), filepath.Join(module, "s.wasm")
+	text, _ := os.ReadFile(router)
+	text = bytes.Replace(text, []byte("\t}()"), []byte("cb.Done(cb.Resp) }()"), 1)
+	if err := os.WriteFile(router, text, 0666); err != nil {
+		t.Fatal(err)
+	}
+	if err := build(filepath.Join(module, "kv"), output); err != nil {
+		t.Fatal(err)
+	}
+	tr := run(t, output, handTest, 1, "RAFTKIT_SERVERS=3", ask(1000, "scan", 0, "", ""), "@2000=end")
+	told := tr.with("responds")
+	if len(told) != 2 || told[0]["at"] != "router.go:15" || told[1]["at"] != "router.go:17" ||
+		told[1]["flaw"] != "second" {
+		t.Error(told)
+	}
 }
 
 // checkPeers looks for complete states: three stores that lead in turn, and start again.

@@ -38,8 +38,12 @@ func (s *Store) respond(request *raft_cmdpb.RaftCmdRequest,
 		return nil, errors.New("not leader")
 	}
 	cb.Txn = s.engines.Kv.NewTransaction(false)
-	return &raft_cmdpb.Response{Get: &raft_cmdpb.GetResponse{Value: []byte(value)},
-		Snap: &raft_cmdpb.SnapResponse{Region: peer.region}}, nil
+	response := &raft_cmdpb.Response{Get: &raft_cmdpb.GetResponse{Value: []byte(value)},
+		Snap: &raft_cmdpb.SnapResponse{Region: peer.region}}
+	if admin == nil {
+		response.CmdType = request.Requests[0].CmdType
+	}
+	return response, nil
 }
 
 func command(request *raft_cmdpb.Request) string {

@@ -10,18 +10,22 @@ import (
 )
 
 type Callback struct {
+	Resp *raft_cmdpb.RaftCmdResponse
 	Txn  *badger.Txn // for a scan
-	done chan *raft_cmdpb.RaftCmdResponse
+	done chan bool
 }
 
-func NewCallback() *Callback { return &Callback{done: make(chan *raft_cmdpb.RaftCmdResponse, 1)} }
+func NewCallback() *Callback { return &Callback{done: make(chan bool, 1)} }
 
-func (cb *Callback) Done(response *raft_cmdpb.RaftCmdResponse) { cb.done <- response }
+func (cb *Callback) Done(response *raft_cmdpb.RaftCmdResponse) {
+	cb.Resp = response
+	cb.done <- true
+}
 
 func (cb *Callback) WaitRespWithTimeout(timeout time.Duration) *raft_cmdpb.RaftCmdResponse {
 	select {
-	case response := <-cb.done:
-		return response
+	case <-cb.done:
+		return cb.Resp
 	case <-time.After(timeout):
 		return nil
 	}

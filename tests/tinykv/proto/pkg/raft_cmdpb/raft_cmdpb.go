@@ -71,8 +71,9 @@ type RaftCmdResponse struct {
 type RaftResponseHeader struct{ Error error }
 
 type Response struct {
-	Get  *GetResponse
-	Snap *SnapResponse
+	CmdType CmdType
+	Get     *GetResponse
+	Snap    *SnapResponse
 }
 
 type GetResponse struct{ Value []byte }

@@ -1,0 +1,43 @@
+package main
+
+import "strings"
+
+// A store of a TinyKV gets each request with a Callback, and responds by its method Done.
+
+// requestSent begins SendRaftCommand.
+const requestSent = " if CALLBACK != nil && len(REQUEST.Requests) == 1 { CALLBACK.Raftkit.Sent(" +
+	"REQUEST.Header.Peer.GetStoreId(), REQUEST.Header.RegionId, int(REQUEST.Requests[0].CmdType)) }; "
+
+// describeResponse also finds a response that a store has put into the callback before Done(nil).
+const describeResponse = `
+func (cb *Callback) raftkitResponse(given *raft_cmdpb.RaftCmdResponse) (r raftkit.Response) {
+	if given == nil {
+		given = cb.Resp
+	}
+	if given != nil {
+		r.HasHeader, r.HasTxn, r.Results = given.Header != nil, cb.Txn != nil, len(given.Responses)
+		r.IsSuccess = !r.HasHeader || given.Header.Error == nil
+		if r.Results > 0 && given.Responses[r.Results-1] != nil {
+			r.Command = int(given.Responses[r.Results-1].CmdType)
+		}
+	}
+	return r
+}
+`
+
+// hookCallbacks shows responses that do not fit their requests.
+func (f *sourceFile) hookCallbacks() {
+	if f.addField("Callback", "Raftkit raftkit.Callback") {
+		f.footer += describeResponse
+	}
+	for _, function := range f.functions() {
+		switch begin, name := function.Body.Lbrace+1, function.Name.Name; {
+		case name == "SendRaftCommand":
+			names := strings.NewReplacer("REQUEST", nameOf(function, 0), "CALLBACK", nameOf(function, 1))
+			f.insert(begin, names.Replace(requestSent))
+		case name == "Done" && receiver(function) == "Callback" && len(receiverNames(function)) > 0:
+			text := " if CB != nil { CB.Raftkit.Done(CB.raftkitResponse(" + nameOf(function, 0) + ")) }; "
+			f.insert(begin, strings.Replace(text, "CB", receiverNames(function)[0].Name, -1))
+		}
+	}
+}

@@ -1,0 +1,30 @@
+package raftkit
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestOnlyWrongResponsesAreTold(t *testing.T) {
+	good := Response{IsSuccess: true, HasHeader: true, HasTxn: true, Results: 1, Command: snapCommand}
+	headless, other, empty, closed := good, good, good, good
+	headless.HasHeader, other.Command, empty.Results, closed.HasTxn = false, 3, 0, false
+	for _, test := range []struct {
+		flaw      string
+		responses []Response
+	}{
+		{"", []Response{good}}, {"", []Response{{}}}, {"second", []Response{{}, good}},
+		{"header", []Response{headless}}, {"txn", []Response{closed}},
+		{"results", []Response{other}}, {"results", []Response{empty}},
+	} {
+		hostLines = nil
+		callback := Callback{replica: &replica{}, command: snapCommand}
+		for _, response := range test.responses {
+			callback.Done(response)
+		}
+		_, flaw, _ := strings.Cut(strings.Join(hostLines, ""), `"flaw":`)
+		if strings.Trim(flaw, `"}`) != test.flaw {
+			t.Errorf("%v: %v", test, hostLines)
+		}
+	}
+}
