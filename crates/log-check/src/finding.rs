@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use types::verdict::Invariant;
 
 use crate::place::Place;
-use crate::trace::StoreFault;
+use crate::trace::{ResponseFlaw, StoreFault};
 
 /// How sure a finding is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -193,6 +193,8 @@ impl Broken {
         match self {
             // The index is wrong for a moment.
             Self::CommitFell { .. } | Self::CommitBeyondLog { .. } => 1,
+            // A client that still waits takes the first response, so the second one blocks nobody.
+            Self::Store(StoreFault::Responds(ResponseFlaw::Second)) => 1,
             Self::TimerRestarted { .. } => 2,
             _ => 0,
         }

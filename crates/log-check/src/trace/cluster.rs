@@ -266,7 +266,7 @@ impl Cluster {
             self.settle(id);
             self.forget_requests(id);
             self.servers[id].begin(life);
-            self.progress.starts(id);
+            self.progress.starts(id, self.now);
             // An explanation may need it.
             self.steps.push((self.now, id), 0, None, text);
         }
@@ -501,7 +501,10 @@ impl Cluster {
     /// Two lines cannot both be right.
     pub(super) fn fault(&mut self, broken: Broken, steps: (u32, u32), servers: (usize, usize)) {
         let kind = std::mem::discriminant(&broken);
-        let is_known = |fault: &Fault| std::mem::discriminant(&fault.broken) == kind;
+        let is_known = |fault: &Fault| {
+            std::mem::discriminant(&fault.broken) == kind
+                && fault.broken.mildness() == broken.mildness()
+        };
         if self.faults.iter().filter(|fault| is_known(fault)).count() >= 4 {
             return;
         }

@@ -3,7 +3,7 @@
 use crate::finding::Broken;
 
 use super::cluster::{Cluster, Fault};
-use super::line::{Applied, Field, Line, Request, State};
+use super::line::{Applied, Field, Line, Request, Response, State};
 use super::message::Kind;
 use super::outcome::{BrokenRule, Cause, Code, Event, Moment};
 use super::server::Now;
@@ -54,6 +54,7 @@ impl Cluster {
             }
             Line::Store(saved) => saved.causes.place(),
             Line::Request(Request { causes, .. })
+            | Line::Response(Response { causes, .. })
             | Line::Counted { causes, .. }
             | Line::Timer { causes, .. } => causes.place(),
             _ => None,
@@ -397,6 +398,13 @@ impl Story<'_> {
         }
         let is_first = false;
         self.proof(second, Event::Saves { fault, is_first }, Field::Log);
+        // The second line of these only shows what an earlier function has left out.
+        if let StoreFault::MembersDiffer { .. } | StoreFault::LogBeforeSnapshot { .. } = fault
+            && let Some((_, moment)) = self.moments.last_mut()
+        {
+            moment.code = Code::of_function(fault.function());
+            self.blamed = if moment.code.is_some() { second } else { first };
+        }
     }
 
     /// An entry is applied although a server has taken a newer snapshot.

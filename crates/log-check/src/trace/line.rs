@@ -1,5 +1,7 @@
 //! The lines of a trace, as values.
 
+use serde::{Deserialize, Serialize};
+
 use crate::json::{Value, number, object};
 
 use super::members::Members;
@@ -86,6 +88,8 @@ pub enum Line<'a> {
     },
     /// A store of a TinyKV writes to its disk.
     Store(StoreLine<'a>),
+    /// A store of a TinyKV responds to a client.
+    Response(Response<'a>),
     /// The worker of a store does nothing since a while.
     Still(Still<'a>),
     /// The worker of a store goes on.
@@ -94,6 +98,8 @@ pub enum Line<'a> {
     Unserved(Unserved<'a>),
     /// A request to the region succeeds again.
     Served,
+    /// Two peers of a region have the same id, so the trace cannot tell their messages apart.
+    SharedId,
     /// The service of a server asks for a snapshot up to this index.
     Snapshot {
         /// The server.
@@ -175,6 +181,32 @@ pub struct Still<'a> {
     pub causes: Causes<'a>,
 }
 
+/// A call of `Callback.Done` in a TinyKV. The trace has only those that prove a mistake.
+#[derive(Debug, Clone)]
+pub struct Response<'a> {
+    /// The number of the peer.
+    pub server: u32,
+    /// Absent for the first of two responses.
+    pub flaw: Option<ResponseFlaw>,
+    /// How many microseconds before its line it happened.
+    pub ago: u64,
+    /// The student's line.
+    pub causes: Causes<'a>,
+}
+
+/// Why a response cannot be right.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ResponseFlaw {
+    /// The request has had one before.
+    Second,
+    /// The client cannot look for an error.
+    NoHeader,
+    /// It has not exactly one result of the command's type.
+    OtherResults,
+    /// The client of a scan has nothing to read from.
+    NoTxn,
+}
+
 /// How most requests to a region of a TinyKV fail.
 #[derive(Debug, Clone)]
 pub struct Unserved<'a> {
@@ -230,6 +262,8 @@ pub enum Saved<'a> {
         digest: Option<(u64, u64)>,
         /// Whether keys of another region on this store get a value, too.
         has_strays: bool,
+        /// The saved last index. Absent unless it lies before a snapshot that was just saved.
+        last: Option<u64>,
     },
 }
 
@@ -470,6 +504,7 @@ fn stored<'a>(fields: &Object<'a>) -> Option<Saved<'a>> {
             rows: fields.number("rows")?,
             digest: fields.number("keys").zip(fields.number("sum")),
             has_strays: fields.get("strays").is_some(),
+            last: fields.number("last"),
         });
     }
     Some(Saved::Region {
@@ -491,8 +526,23 @@ fn fault<'a>(fields: &Object<'a>) -> Option<Line<'a>> {
             times: fields.number("times")?,
             error: fields.text("error"),
         })
+    } else if let Some(server) = fields.id("responds") {
+        Line::Response(Response {
+            server,
+            flaw: match fields.text("flaw") {
+                b"second" => Some(ResponseFlaw::Second),
+                b"header" => Some(ResponseFlaw::NoHeader),
+                b"results" => Some(ResponseFlaw::OtherResults),
+                b"txn" => Some(ResponseFlaw::NoTxn),
+                _ => None,
+            },
+            ago: fields.number("ago").unwrap_or(0),
+            causes: fields.causes(),
+        })
     } else if fields.get("served").is_some() {
         Line::Served
+    } else if fields.get("shared").is_some() {
+        Line::SharedId
     } else if let Some(link) = fields.get("link") {
         let (from, to) = link.pair()?;
         Line::Link {

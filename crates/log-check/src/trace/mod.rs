@@ -9,6 +9,7 @@ mod cluster;
 mod evidence;
 mod explain;
 mod history;
+mod lagging;
 mod line;
 mod members;
 mod message;
@@ -28,7 +29,7 @@ mod test_actions;
 mod texts;
 pub mod why;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use self::cluster::Cluster;
 use self::line::is_traced;
@@ -39,7 +40,8 @@ use self::stores::Stores;
 pub use self::evidence::{Change, Effect, Evidence, Runs, Subject, TracedMessage, evidence};
 pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
 pub use self::line::{
-    Applied, Causes, Disk, Line, Request, Saved, State, Step, Still, StoreLine, Timed, Unserved,
+    Applied, Causes, Disk, Line, Request, Response, ResponseFlaw, Saved, State, Step, Still,
+    StoreLine, Timed, Unserved,
 };
 pub use self::members::Members;
 pub use self::message::{Fields, Kind, Value};
@@ -66,7 +68,9 @@ pub struct Judge {
     outages: Outages,
     /// What the stores of a TinyKV have saved.
     stores: Stores,
-    /// The first broken rule of an earlier test.
+    /// Regions that are no longer judged, see [`Line::SharedId`].
+    ambiguous: BTreeSet<u32>,
+    /// The first broken rule of an earlier test, or of such a region.
     broken: Option<BrokenRule>,
     /// What stood still in a test that failed.
     standstill: Option<Standstill>,
@@ -101,7 +105,12 @@ impl Judge {
             Line::Moves(store) => {
                 self.waiting.remove(&store_of(*store));
             }
-            Line::Unserved(how) => self.outages.take(timed.group, timed.us, how),
+            Line::SharedId if self.groups.contains_key(&timed.group) => {
+                self.broken = self.first_broken();
+                self.groups.remove(&timed.group);
+                self.ambiguous.insert(timed.group);
+            }
+            _ if self.ambiguous.contains(&timed.group) => {}
             Line::Served => self.outages.end(timed.group),
             // Stores are cut off for all of their regions.
             Line::Link { .. } | Line::Network { .. } if self.has_regions() => {
@@ -114,7 +123,10 @@ impl Judge {
     }
 
     fn has_regions(&self) -> bool {
-        self.groups.keys().any(|group| *group > 0)
+        self.groups
+            .keys()
+            .chain(&self.ambiguous)
+            .any(|group| *group > 0)
     }
 
     /// Takes in a line about one group.
@@ -130,6 +142,10 @@ impl Judge {
         };
         match &timed.line {
             Line::Store(saved) => self.stores.take((number, timed.us), saved, line, group),
+            Line::State(state) => self.stores.state((number, timed.us), state, line, group),
+            Line::Response(response) => self.stores.response(timed.us, response, line, group),
+            // The group gets it, too: a region that is silent has no other line with the time.
+            Line::Unserved(how) => self.outages.take(number, timed.us, how),
             Line::Start { server, .. } => self.stores.start((number, *server), group),
             // A store that could stop does not wait any more.
             Line::Kill { server, .. } => {
@@ -150,6 +166,7 @@ impl Judge {
             self.groups.clear();
             self.stores = Stores::default();
             self.waiting.clear();
+            self.ambiguous.clear();
             self.outages = Outages::default();
             self.requests = Requests::default();
         } else if text.contains("apply out of order") || text.contains(" applies ") {

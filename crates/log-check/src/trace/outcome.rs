@@ -9,6 +9,8 @@ use crate::report::values_of;
 use crate::texts::Text;
 
 use super::answers::{Exchange, WrongAnswer};
+use super::lagging::Lagging;
+use super::line::ResponseFlaw;
 use super::message::Kind;
 use super::outages::Outage;
 use super::stores::StoreFault;
@@ -99,7 +101,11 @@ impl BrokenRule {
     /// Whether it may explain less than how the run ended.
     #[must_use]
     pub const fn is_mild(&self) -> bool {
-        matches!(self.what, What::Servers(Broken::TimerRestarted { .. }, _))
+        const TWICE: Broken = Broken::Store(StoreFault::Responds(ResponseFlaw::Second));
+        matches!(
+            self.what,
+            What::Servers(Broken::TimerRestarted { .. } | TWICE, _)
+        )
     }
 
     /// What to change: "Clear the vote only when the term grows."
@@ -121,9 +127,24 @@ impl BrokenRule {
             (Broken::VotedTwice { .. }, Some(Event::Votes { .. })) => texts::CHECK_VOTE,
             (Broken::LeadsOnOthersVotes { .. }, Some(Event::Votes { .. })) => texts::VOTE_FOR_SELF,
             (Broken::AppliedAgain { .. }, Some(Event::CommitFalls { .. })) => texts::TAKE_LARGER,
+            _ if self.blames_saver() => texts::SAVE_READY,
             _ => usual,
         };
         (kind, advice)
+    }
+
+    fn is_unsaved(&self) -> bool {
+        matches!(
+            self.what,
+            What::Servers(Broken::VoteUnsaved { .. } | Broken::EntryUnsaved { .. }, _)
+        )
+    }
+
+    fn blames_saver(&self) -> bool {
+        self.is_unsaved()
+            && self
+                .line()
+                .is_some_and(|code| code.function == sources::SAVER)
     }
 
     /// The line to blame. Runs with the same kind and line show the same bug.
@@ -147,6 +168,15 @@ impl BrokenRule {
     pub fn name_code(&mut self, files: &[(String, String)]) {
         for moment in &mut self.moments {
             sources::complete(moment.code.as_mut(), files);
+        }
+        // The Raft of a TinyKV saves nothing itself. Its store has let the answer leave.
+        if self.is_unsaved()
+            && let Some(saver) = sources::saver(files)
+            && let Some(answer) = self.moments.last_mut()
+        {
+            answer.code = Some(saver);
+            self.blamed = u32::try_from(self.moments.len() - 1).ok();
+            return;
         }
         let blamed = self.blamed.and_then(|nth| usize::try_from(nth).ok());
         let moment = blamed.and_then(|nth| self.moments.get_mut(nth));
@@ -182,6 +212,7 @@ impl BrokenRule {
             (Broken::TermFell { .. } | Broken::CommitFell { .. }, _) => {
                 sources::origin_of_value(code, files);
             }
+            (Broken::Store(fault), _) if !fault.function().is_empty() => {}
             (Broken::SentNewerEntry { .. }, _) => sources::shared_entries(code, files),
             (Broken::AppliedAfterSnapshot { .. } | Broken::AppliedBeforeSnapshot { .. }, _) => {
                 sources::second_sender(code, files);
@@ -441,6 +472,8 @@ pub(super) enum Still {
     NeedsRemoved { candidate: u32, removed: u32 },
     /// A candidate has a majority of the votes, and sends nothing as the leader.
     WinsInVain { candidate: u32, term: u64 },
+    /// Too many followers of a TinyKV lack the next entry.
+    Lagging(Lagging),
 }
 
 impl Standstill {

@@ -201,6 +201,16 @@ pub(super) fn restorer(files: &[(String, String)]) -> Option<Code> {
     code
 }
 
+/// The function in which a TinyKV saves a `Ready`.
+pub(super) const SAVER: &str = "SaveReadyState";
+
+/// Where [`SAVER`] is declared. Absent in the labs.
+pub(super) fn saver(files: &[(String, String)]) -> Option<Code> {
+    let mut code = Code::of_function(SAVER.as_bytes());
+    complete(code.as_mut(), files);
+    code.filter(|code| code.line > 0)
+}
+
 /// Moves to the line of the same function that sends to the apply channel, if another function
 /// sends there, too. Two senders can overtake each other.
 pub(super) fn second_sender(code: &mut Code, files: &[(String, String)]) {

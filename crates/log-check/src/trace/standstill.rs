@@ -61,6 +61,8 @@ struct Election {
 /// How far a group came.
 #[derive(Debug, Default)]
 pub(super) struct Progress {
+    /// When its first server started. A split makes a group at any time.
+    began: Option<u64>,
     leaders: VecDeque<Leader>,
     election: Election,
     /// Refused entries, by leader and follower.
@@ -73,6 +75,8 @@ pub(super) struct Progress {
     commit: (u64, u64),
     /// The highest index of a command, and when it was given.
     command: (u64, u64),
+    /// Since when the newest leader has entries that are not committed.
+    open_since: Option<u64>,
     /// The last applied index of each server in its newest life, and when.
     applied: BTreeMap<usize, (u64, u64)>,
     /// Servers that are down, and since when.
@@ -89,6 +93,9 @@ impl Progress {
             && !(now.is_leader() && now.term == leader.term)
         {
             leader.until.get_or_insert(us);
+        }
+        if self.newest_leader() == Some(id) {
+            self.open_since = (now.last > now.commit).then(|| self.open_since.unwrap_or(us));
         }
         if let Some(commit) = now.commit.filter(|commit| *commit > self.commit.0) {
             self.commit = (commit, us);
@@ -121,7 +128,8 @@ impl Progress {
         self.leaders.back().map(|leader| leader.server)
     }
 
-    pub(super) fn starts(&mut self, id: usize) {
+    pub(super) fn starts(&mut self, id: usize, us: u64) {
+        self.began.get_or_insert(us);
         self.down.remove(&id);
         self.applied.remove(&id);
         self.election.granted.retain(|(_, won), _| *won != id);
@@ -221,7 +229,10 @@ impl Cluster {
                 .or_else(|| self.stuck_leader(leader))
                 .or_else(|| self.not_applied()),
             None if self.has_unjudged => None,
-            None => self.leaderless(leader.map_or(0, |leader| self.end_of(leader))),
+            None => {
+                let began = self.progress.began.unwrap_or(0);
+                self.leaderless(leader.map_or(began, |leader| self.end_of(leader)))
+            }
         }
     }
 
@@ -289,9 +300,13 @@ impl Cluster {
     /// A leader that does not commit what it was given.
     fn stuck_leader(&self, leader: &Leader) -> Option<Standstill> {
         let progress = &self.progress;
-        let since = leader.since.max(progress.commit.1).max(progress.command.1);
-        // The commands may have gone to an older leader.
         let state = self.servers[leader.server].state.as_ref()?;
+        // The clients of a TinyKV repeat their commands until they give up.
+        let given = state
+            .members
+            .map_or(progress.command.1, |_| progress.open_since.unwrap_or(0));
+        let since = leader.since.max(progress.commit.1).max(given);
+        // The commands may have gone to an older leader.
         let is_stuck = progress.command.0.min(state.last.unwrap_or(u64::MAX)) > progress.commit.0;
         if !is_stuck || self.is_recent(since) {
             return None;
@@ -327,6 +342,8 @@ impl Cluster {
                 times,
             };
             (still, most.code.clone())
+        } else if let Some(lagging) = self.lagging(leader.server) {
+            (Still::Lagging(lagging), None)
         } else if state.members.is_none() && !self.is_recent(progress.answered) {
             // The trace of a TinyKV leaves out the answers to heartbeats.
             (Still::LeaderUnheard { leader: id }, None)

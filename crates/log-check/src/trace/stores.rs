@@ -2,145 +2,23 @@
 //!
 //! Each rule names two lines that cannot both be right, whatever else happened.
 
+mod fault;
+
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
-use symptoms::Lang;
-use types::verdict::Invariant;
-
 use crate::finding::Broken;
-use crate::texts::{Text, texts};
 
+use self::fault::MembersSource;
 use super::cluster::Cluster;
-use super::line::{Saved, StoreLine};
+use super::line::{Response, ResponseFlaw, Saved, State, StoreLine};
+use super::members::Members;
 use super::outcome::store_of;
 
-/// A broken rule of a store.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum StoreFault {
-    /// Two regions on one store own the same key. `other` is the region of the first line.
-    RegionsOverlap { region: u32, other: u32 },
-    /// Two stores disagree about the keys or the members of a region in the same epoch.
-    RegionsDiffer { version: u64, conf: u64 },
-    /// An epoch falls on a store: version and configuration version.
-    EpochFell { from: (u64, u64), to: (u64, u64) },
-    /// A store saves that it has applied an entry which is not committed.
-    AppliedEarly { index: u64, commit: u64 },
-    /// The applied index on the disk falls.
-    IndexFell { from: u64, to: u64 },
-    /// An entry counts as applied on the disk, and its data come later.
-    DataAfterIndex { index: u64 },
-    /// A removed peer goes on to apply.
-    RemovedApplies,
-    /// Two stores have applied the same entries, and hold other data: so many keys each.
-    DataDiffer { index: u64, keys: (u64, u64) },
-    /// After a restart, a store saves data of entries that it had saved as applied.
-    AppliedAgain { index: u64 },
-    /// A peer writes a key that another region owns.
-    StrayKey { region: u32 },
-    /// Two stores have applied the same entries, and have saved these epochs.
-    EpochsDiffer { index: u64, epochs: [(u64, u64); 2] },
-}
+pub(crate) use self::fault::StoreFault;
 
-impl StoreFault {
-    pub(crate) const fn invariant(self) -> Invariant {
-        match self {
-            Self::RegionsOverlap { .. } | Self::StrayKey { .. } => Invariant::RangesApart,
-            Self::RegionsDiffer { .. } => Invariant::EpochNamesShape,
-            Self::EpochFell { .. } | Self::IndexFell { .. } => Invariant::Monotonic,
-            Self::AppliedEarly { .. } | Self::DataAfterIndex { .. } => Invariant::Order,
-            Self::RemovedApplies => Invariant::GoneForGood,
-            Self::DataDiffer { .. } | Self::AppliedAgain { .. } | Self::EpochsDiffer { .. } => {
-                Invariant::StateMachineSafety
-            }
-        }
-    }
-
-    /// What happened in a run.
-    pub(crate) const fn title(self) -> Text {
-        match self {
-            Self::RegionsOverlap { .. } => OVERLAP,
-            Self::RegionsDiffer { .. } => DIFFER,
-            Self::EpochFell { .. } => EPOCH,
-            Self::AppliedEarly { .. } => EARLY,
-            Self::IndexFell { .. } => INDEX,
-            Self::DataAfterIndex { .. } => LATE_DATA,
-            Self::RemovedApplies => REMOVED,
-            Self::DataDiffer { .. } => OTHER_DATA,
-            Self::AppliedAgain { .. } => AGAIN,
-            Self::StrayKey { .. } => STRAY,
-            Self::EpochsDiffer { .. } => OTHER_EPOCH,
-        }
-    }
-
-    /// What all runs of one bug have in common, and what to change.
-    pub(super) const fn kind(self) -> (Text, Text) {
-        match self {
-            Self::RegionsOverlap { .. } => (KIND_OVERLAP, NO_OVERLAP),
-            Self::RegionsDiffer { .. } => (KIND_DIFFER, SAME_ON_ALL),
-            Self::EpochFell { .. } => (KIND_EPOCH, KEEP_EPOCH),
-            Self::AppliedEarly { .. } => (KIND_EARLY, APPLY_COMMITTED),
-            Self::IndexFell { .. } => (KIND_INDEX, APPLY_ONCE),
-            Self::DataAfterIndex { .. } => (KIND_LATE_DATA, SAVE_TOGETHER),
-            Self::RemovedApplies => (KIND_REMOVED, STOP_REMOVED),
-            Self::DataDiffer { .. } => (KIND_OTHER_DATA, SAME_DATA),
-            Self::AppliedAgain { .. } => (KIND_AGAIN, START_AT_APPLIED),
-            Self::StrayKey { .. } => (KIND_STRAY, CHECK_KEY),
-            Self::EpochsDiffer { .. } => (KIND_OTHER_EPOCH, SAME_CHANGES),
-        }
-    }
-
-    /// The values of the title, after the two stores.
-    pub(crate) fn values(self) -> Vec<String> {
-        let numbers: &[u64] = match self {
-            Self::RegionsOverlap { region, other } => &[region.into(), other.into()],
-            Self::RegionsDiffer { version, conf } => &[version, conf],
-            Self::EpochFell { from, to } => &[from.0, from.1, to.0, to.1],
-            Self::AppliedEarly { index, commit } => &[index, commit],
-            Self::IndexFell { from, to } => &[from, to],
-            Self::DataAfterIndex { index } | Self::AppliedAgain { index } => &[index],
-            Self::RemovedApplies => &[],
-            Self::DataDiffer { index, keys } => &[index, keys.0, keys.1],
-            Self::StrayKey { region } => &[region.into()],
-            Self::EpochsDiffer {
-                index,
-                epochs: [a, b],
-            } => &[index, a.0, a.1, b.0, b.1],
-        };
-        numbers.iter().map(ToString::to_string).collect()
-    }
-
-    /// What the first or the second of its two lines says.
-    pub(super) fn say(self, store: &str, is_first: bool, lang: Lang) -> String {
-        let mut values = vec![store.to_owned(), String::new()];
-        values.extend(self.values());
-        let values: Vec<&str> = values.iter().map(String::as_str).collect();
-        self.moment(is_first).with(lang, &values)
-    }
-
-    /// The same with {0} for the store.
-    const fn moment(self, is_first: bool) -> Text {
-        match (self, is_first) {
-            (Self::RegionsOverlap { .. }, true) => OWNS_OTHER,
-            (Self::RegionsOverlap { .. }, false) => OWNS,
-            (Self::RegionsDiffer { .. }, _) => SAVES_REGION,
-            (Self::EpochFell { .. }, true) => HAS_EPOCH,
-            (Self::EpochFell { .. }, false) => HAS_OLD_EPOCH,
-            (Self::AppliedEarly { .. }, _) => SAVES_INDEX,
-            (Self::IndexFell { .. }, true) => SAVES_INDEX,
-            (Self::IndexFell { .. }, false) => SAVES_OLD_INDEX,
-            (Self::DataAfterIndex { .. } | Self::AppliedAgain { .. }, true) => SAVES_INDEX,
-            (Self::DataAfterIndex { .. } | Self::AppliedAgain { .. }, false) => SAVES_DATA,
-            (Self::RemovedApplies, true) => IS_REMOVED,
-            (Self::RemovedApplies, false) => STILL_SAVES,
-            (Self::DataDiffer { .. }, true) => HOLDS,
-            (Self::DataDiffer { .. }, false) => HOLDS_OTHERS,
-            (Self::StrayKey { .. }, _) => SAVES_DATA,
-            (Self::EpochsDiffer { .. }, true) => IS_IN_EPOCH,
-            (Self::EpochsDiffer { .. }, false) => IS_IN_OTHER_EPOCH,
-        }
-    }
-}
+/// A Raft may count other members than its saved region for so many microseconds. Some stores apply
+/// entries in another goroutine, which saves a change first.
+const MEMBERS_LAG_MAX: u64 = 2_000_000;
 
 /// A region as a store has saved it.
 #[derive(Debug)]
@@ -151,6 +29,8 @@ struct Region {
     keys: (Box<[u8]>, Box<[u8]>),
     /// The ids of its peers, and their stores.
     members: Box<[u8]>,
+    /// The stores of its peers; absent in traces of older kits.
+    stores: Option<Members>,
     told: Told,
 }
 
@@ -176,6 +56,10 @@ struct SavedPeer {
     replays_until: u64,
     /// Whether it has started again since it saved its applied index.
     has_restarted: bool,
+    /// What is to blame if its Raft has other members than the region.
+    members_source: MembersSource,
+    /// Since when its Raft has other members, in microseconds.
+    differs_since: Option<u64>,
 }
 
 /// What the first store held in a region when it had applied an entry.
@@ -197,6 +81,11 @@ pub(super) struct Stores {
     peers: BTreeMap<(u32, u32), SavedPeer>,
     /// By region and applied index.
     data: BTreeMap<u32, BTreeMap<u64, Data>>,
+    /// The first response to the request whose second one the next line tells.
+    first_response: Option<Told>,
+    /// Whether `Prs` has differed from a region before any change or snapshot. Then the solution
+    /// keeps its members elsewhere: some fill `Prs` only in a leader.
+    has_own_members: bool,
 }
 
 impl Region {
@@ -208,6 +97,17 @@ impl Region {
         !ends_before(self, other) && !ends_before(other, self)
     }
 
+    /// What is wrong with it, whatever other stores have.
+    fn flaw(&self, region: u32) -> Option<StoreFault> {
+        let (start, end) = &self.keys;
+        if !end.is_empty() && end <= start {
+            return Some(StoreFault::EmptyRegion { region });
+        }
+        let stores = self.stores?;
+        let is_shared = (stores.known.count_ones() as usize) < stores.count;
+        is_shared.then_some(StoreFault::PeersShareStore { region })
+    }
+
     const fn epoch(&self) -> (u64, u64) {
         (self.version, self.conf)
     }
@@ -217,11 +117,69 @@ impl Stores {
     /// A peer starts. If it was removed before, this is another one.
     pub(super) fn start(&mut self, (region, server): (u32, u32), group: &Cluster) {
         let peer = self.peers.entry((region, store_of(server))).or_default();
-        if peer.removed.is_some() {
-            *peer = SavedPeer::default();
+        if peer.removed.is_some() || peer.server != server {
+            *peer = SavedPeer {
+                server,
+                ..SavedPeer::default()
+            };
         }
         peer.replays_until = group.progress.highest_commit();
         peer.has_restarted = true;
+        (peer.members_source, peer.differs_since) = (MembersSource::Start, None);
+    }
+
+    /// Compares the members of a Raft with those of its saved region.
+    pub(super) fn state(
+        &mut self,
+        (region, us): (u32, u64),
+        state: &State<'_>,
+        text: &[u8],
+        group: &mut Cluster,
+    ) {
+        let peer = self.peers.get_mut(&(region, store_of(state.server)));
+        let Some(peer) = peer.filter(|peer| peer.server == state.server) else {
+            return;
+        };
+        let fault = peer.compare_members(us, state);
+        let Some(Region {
+            conf, told: saved, ..
+        }) = &peer.region
+        else {
+            return;
+        };
+        let is_unchanged = *conf <= 1 && peer.members_source != MembersSource::Snapshot;
+        // The first change reaches the Raft before the disk, but it leaves somebody there.
+        let may_change = peer.members_source == MembersSource::Change
+            && state.members.is_some_and(|members| members.count > 0);
+        self.has_own_members |= is_unchanged && !may_change && peer.differs_since.is_some();
+        if let Some(fault) = fault.filter(|_| !self.has_own_members) {
+            let first = (&*saved.text, saved.us, state.server);
+            group.store_fault(fault, first, (text, us, state.server));
+        }
+    }
+
+    /// Takes in a wrong response, or the first one of two.
+    pub(super) fn response(
+        &mut self,
+        us: u64,
+        line: &Response<'_>,
+        text: &[u8],
+        group: &mut Cluster,
+    ) {
+        let told = Told {
+            us: us.saturating_sub(line.ago),
+            text: text.into(),
+        };
+        let Some(flaw) = line.flaw else {
+            self.first_response = Some(told);
+            return;
+        };
+        let first = self.first_response.take();
+        let first = first
+            .filter(|_| flaw == ResponseFlaw::Second)
+            .unwrap_or(told);
+        let first = (&*first.text, first.us, line.server);
+        group.store_fault(StoreFault::Responds(flaw), first, (text, us, line.server));
     }
 
     /// Takes in what a store saves. `region` is the group of the line.
@@ -263,38 +221,62 @@ impl Stores {
                     conf,
                     keys: (keys.0.into(), keys.1.into()),
                     members: [members, stores].concat().into(),
+                    stores: Members::read(stores),
                     told,
                 };
-                let old = peer.region.take();
-                let found = epoch_fell(old, &new).map(|(fault, first)| (fault, first, line.server));
+                let found = peer
+                    .leave_region(region, &new)
+                    .map(|(fault, first)| (fault, first, line.server));
                 let found = found.or_else(|| self.conflict(place, &new));
                 self.peers.entry(place).or_default().region = Some(new);
                 found
             }
-            Saved::Applied { has_strays, .. } if has_strays => {
-                Some((StoreFault::StrayKey { region }, told, line.server))
-            }
-            Saved::Applied {
-                index,
-                commit,
-                rows,
-                digest,
-                ..
-            } => {
-                if commit.is_none() {
-                    peer.replays_until = group.progress.highest_commit();
-                }
-                // If the commit index falls while an entry is applied, that is the fault.
-                let commit = commit.map(|commit| commit.max(group.told_commit(line.server)));
-                let found = peer.applies(index, commit, rows, told.clone());
-                let found = found.map(|(fault, first)| (fault, first, line.server));
-                found.or_else(|| self.compare_data(place, index?, digest?, told))
-            }
+            Saved::Applied { .. } => self.take_applied(place, line, told, group),
         };
         if let Some((fault, first, server)) = found {
             let second = (text, us, line.server);
             group.store_fault(fault, (&first.text, first.us, server), second);
         }
+    }
+
+    /// Takes in an applied index or data. The third value is the peer of the first line.
+    fn take_applied(
+        &mut self,
+        place: (u32, u32),
+        line: &StoreLine<'_>,
+        told: Told,
+        group: &Cluster,
+    ) -> Option<(StoreFault, Told, u32)> {
+        let Saved::Applied {
+            index,
+            commit,
+            rows,
+            digest,
+            has_strays,
+            last,
+        } = line.saved
+        else {
+            return None;
+        };
+        if has_strays {
+            return Some((StoreFault::StrayKey { region: place.0 }, told, line.server));
+        }
+        if let Some((index, last)) = index.zip(last) {
+            return Some((
+                StoreFault::LogBeforeSnapshot { index, last },
+                told,
+                line.server,
+            ));
+        }
+        let peer = self.peers.get_mut(&place)?;
+        if commit.is_none() {
+            peer.replays_until = group.progress.highest_commit();
+        }
+        // If the commit index falls while an entry is applied, that is the fault.
+        let commit = commit.map(|commit| commit.max(group.told_commit(line.server)));
+        let found = peer.applies(index, commit, rows, told.clone());
+        let found = found.map(|(fault, first)| (fault, first, line.server));
+        found.or_else(|| self.compare_data(place, index?, digest?, told))
     }
 
     /// Compares epoch and data with those of the first peer that applied the same entries.
@@ -350,13 +332,50 @@ impl Stores {
     }
 }
 
-fn epoch_fell(old: Option<Region>, new: &Region) -> Option<(StoreFault, Told)> {
-    let old = old.filter(|old| new.version < old.version || new.conf < old.conf)?;
-    let (from, to) = (old.epoch(), new.epoch());
-    Some((StoreFault::EpochFell { from, to }, old.told))
-}
-
 impl SavedPeer {
+    /// Forgets the saved region, and compares it with the one that replaces it.
+    fn leave_region(&mut self, id: u32, new: &Region) -> Option<(StoreFault, Told)> {
+        let old = self.region.take();
+        self.differs_since = None;
+        if let Some(fault) = new.flaw(id) {
+            return Some((fault, new.told.clone()));
+        }
+        let old = old?;
+        let (from, to) = (old.epoch(), new.epoch());
+        if new.version < old.version || new.conf < old.conf {
+            return Some((StoreFault::EpochFell { from, to }, old.told));
+        }
+        // A snapshot can skip two changes that undo each other, but not one.
+        let is_one_change = new.version == old.version && new.conf - old.conf == 1;
+        let fault = StoreFault::EpochWithoutChange { conf: new.conf };
+        (is_one_change && new.members == old.members).then_some((fault, old.told))
+    }
+
+    fn compare_members(&mut self, us: u64, state: &State<'_>) -> Option<StoreFault> {
+        // The kit tells no log while a snapshot waits to be saved.
+        if state.last.is_none() {
+            (self.members_source, self.differs_since) = (MembersSource::Snapshot, None);
+            return None;
+        }
+        let region = self.region.as_ref()?;
+        let (counted, saved) = (state.members?.count as u64, region.stores?.count as u64);
+        if counted == saved {
+            (self.members_source, self.differs_since) = (MembersSource::Change, None);
+            return None;
+        }
+        let lag = us.saturating_sub(*self.differs_since.get_or_insert(us));
+        let source = self.members_source;
+        let fault = StoreFault::MembersDiffer {
+            counted,
+            saved,
+            source,
+        };
+        // No lag explains a Raft that has a snapshot and knows nobody.
+        let knows_nobody =
+            counted == 0 && source == MembersSource::Snapshot && state.last > Some(0);
+        (lag > MEMBERS_LAG_MAX || knows_nobody).then_some(fault)
+    }
+
     /// Compares an applied index and data with what was saved before.
     fn applies(
         &mut self,
@@ -418,96 +437,5 @@ impl Cluster {
             false => self.steps.push((us, other), 0, None, second),
         };
         self.fault(Broken::Store(fault), (earlier, later), (one, other));
-    }
-}
-
-texts! {
-    OVERLAP: "{0} keeps regions {2} and {3}, which own the same keys",
-        "{0} 同时保存了 Region {2} 和 {3}，它们拥有相同的键";
-    DIFFER: "{0} and {1} disagree about a region in epoch {2}, {3}",
-        "{0} 和 {1} 对 epoch {2}、{3} 中的 Region 说法不一";
-    EPOCH: "the epoch on {0} falls from {2}, {3} to {4}, {5}", "{0} 上的 epoch 从 {2}、{3} 倒退到 {4}、{5}";
-    EARLY: "{0} applies entry {2}, and has committed only up to {3}", "{0} 应用了条目 {2}，却只提交到 {3}";
-    INDEX: "the applied index that {0} has saved falls from {2} to {3}",
-        "{0} 保存的应用索引从 {2} 倒退到 {3}";
-    LATE_DATA: "{0} saves that it has applied entry {2}, and saves the data later",
-        "{0} 先保存了“已应用条目 {2}”，之后才保存数据";
-    REMOVED: "{0} applies entries for a peer that was removed", "{0} 为已移除的 peer 应用了条目";
-    OTHER_DATA: "{0} and {1} have both applied entry {2}, and hold different data",
-        "{0} 和 {1} 都已应用条目 {2}，保存的数据却不同";
-    AGAIN: "{0} has applied up to entry {2}, restarts, and applies some of them again",
-        "{0} 已应用到条目 {2}，重启后又应用了其中一些条目";
-    OTHER_EPOCH: "{0} and {1} have both applied entry {2}, and have saved different epochs",
-        "{0} 和 {1} 都已应用条目 {2}，保存的 epoch 却不同";
-    STRAY: "{0} applies entries of region {2}, and writes a key of another region",
-        "{0} 应用 Region {2} 的条目时，写入了另一个 Region 的键";
-
-    KIND_OVERLAP: "Two regions on a store own the same keys", "同一个 store 上有两个 Region 拥有相同的键";
-    KIND_DIFFER: "Two stores disagree about a region in the same epoch",
-        "两个 store 对同一 epoch 的 Region 说法不一";
-    KIND_EPOCH: "The epoch of a region falls", "Region 的 epoch 倒退";
-    KIND_EARLY: "A store applies an entry before it is committed", "store 应用了尚未提交的条目";
-    KIND_INDEX: "A saved applied index falls", "已保存的应用索引倒退";
-    KIND_LATE_DATA: "A store saves the applied index before the data", "store 先保存应用索引，后保存数据";
-    KIND_REMOVED: "A removed peer still applies entries", "已移除的 peer 仍在应用条目";
-    KIND_OTHER_DATA: "Two stores hold different data after the same entries",
-        "两个 store 应用了相同的条目，数据却不同";
-    KIND_AGAIN: "A store applies entries again after a restart", "store 重启后重复应用条目";
-    KIND_OTHER_EPOCH: "Two stores have different epochs after the same entries",
-        "两个 store 应用了相同的条目，epoch 却不同";
-    KIND_STRAY: "A peer writes a key of another region", "peer 写入了另一个 Region 的键";
-
-    NO_OVERLAP: "Save both regions of a split together. Keep `storeMeta` up to date, and refuse \
-        snapshots that overlap another region.",
-        "把拆分出的两个 Region 一起保存。保持 `storeMeta` 最新，并拒绝与其他 Region 重叠的快照。";
-    SAME_ON_ALL: "Take keys and peers from the command, in its order. Raise the epoch with each \
-        change.",
-        "按命令中的顺序取得键和 peer，并在每次变更时增加 epoch。";
-    KEEP_EPOCH: "Skip a command whose epoch is older than the region.", "跳过 epoch 比 Region 更旧的命令。";
-    APPLY_COMMITTED: "Apply only what `CommittedEntries` has.", "只应用 `CommittedEntries` 中的条目。";
-    APPLY_ONCE: "Apply each entry once, and never save a lower index. After a restart, begin after \
-        `Config.Applied`.",
-        "每个条目只应用一次，不要保存更小的索引。重启后从 `Config.Applied` 之后开始。";
-    START_AT_APPLIED: "In `newRaft`, take the applied index from `Config.Applied`.",
-        "在 `newRaft` 中，从 `Config.Applied` 取得应用索引。";
-    SAVE_TOGETHER: "Write an applied index in the same `WriteBatch` as the data of its entry, and \
-        never before.",
-        "把应用索引与该条目的数据写入同一个 `WriteBatch`，不要提前写入。";
-    STOP_REMOVED: "After `destroyPeer`, skip the other entries, and write nothing more.",
-        "调用 `destroyPeer` 之后，跳过其余条目，不再写入任何内容。";
-    SAME_DATA: "Apply every committed entry on every store, in order. With a snapshot, wait until \
-        `RegionTaskApply` has replaced the data, and clear only the keys of this region.",
-        "在每个 store 上按顺序应用每个已提交的条目。应用快照时，等待 `RegionTaskApply` 替换完数据，并且只清除\
-        本 Region 的键。";
-    SAME_CHANGES: "Carry out each split and each change of the members once on every store, and \
-        save the region together with the applied index.",
-        "每次拆分和成员变更都要在每个 store 上恰好执行一次，并把 Region 与应用索引一起保存。";
-    CHECK_KEY: "Check the key again when you apply the entry. A split can come between.",
-        "应用条目时再次检查键，因为其间可能发生了拆分。";
-
-    OWNS_OTHER: "{0} saves region {3}", "{0} 保存 Region {3}";
-    OWNS: "{0} saves region {2}", "{0} 保存 Region {2}";
-    SAVES_REGION: "{0} saves the region", "{0} 保存该 Region";
-    HAS_EPOCH: "{0} saves epoch {2}, {3}", "{0} 保存 epoch {2}、{3}";
-    HAS_OLD_EPOCH: "{0} saves epoch {4}, {5}", "{0} 保存 epoch {4}、{5}";
-    SAVES_INDEX: "{0} saves that entry {2} is applied", "{0} 保存“已应用条目 {2}”";
-    SAVES_OLD_INDEX: "{0} saves that entry {3} is applied", "{0} 保存“已应用条目 {3}”";
-    SAVES_DATA: "{0} saves data", "{0} 保存数据";
-    HOLDS: "{0} has applied entry {2}. Keys in the region: {3}", "{0} 已应用条目 {2}。Region 中的键数：{3}";
-    HOLDS_OTHERS: "{0} has applied entry {2}, and has other data. Keys in the region: {4}",
-        "{0} 已应用条目 {2}，数据却不同。Region 中的键数：{4}";
-    IS_IN_EPOCH: "{0} has applied entry {2}, and has epoch {3}, {4}",
-        "{0} 已应用条目 {2}，epoch 为 {3}、{4}";
-    IS_IN_OTHER_EPOCH: "{0} has applied entry {2}, and has epoch {5}, {6}",
-        "{0} 已应用条目 {2}，epoch 为 {5}、{6}";
-    IS_REMOVED: "{0} saves that the peer is removed", "{0} 保存“该 peer 已移除”";
-    STILL_SAVES: "{0} saves an applied index or data", "{0} 保存应用索引或数据";
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn both_languages_have_every_text_and_the_same_values() {
-        crate::texts::check(super::ALL);
     }
 }

@@ -187,6 +187,7 @@ pub(super) const fn kind_of_still(still: &Still) -> Text {
         Still::NotApplied { .. } => KIND_NOT_APPLIED,
         Still::WorkerWaits { .. } => KIND_WORKER_WAITS,
         Still::Unserved(outage) => outage.kind(),
+        Still::Lagging(_) => super::lagging::KIND,
         Still::NeedsRemoved { .. } => KIND_NEEDS_REMOVED,
     }
 }
@@ -294,6 +295,7 @@ fn still_store(still: &Still, lang: Lang) -> (String, String) {
             (say(WORKER_WAITS, &[&name(store)]), say(detail, &[state]))
         }
         Still::Unserved(outage) => outage.say(lang),
+        Still::Lagging(lagging) => lagging.say(lang),
         Still::WinsInVain { candidate, term } => {
             let values = [&*name(candidate), &term.to_string()];
             (say(WINS_IN_VAIN, &values), say(SENDS_NOTHING, &values))
@@ -355,6 +357,10 @@ texts! {
         "只有回复同意时才计票。只有自己仍是发起请求时那个任期的候选者，才可计票并成为 Leader。";
     KEEP_VOTE: "Clear the vote only when the term grows. Compare and clear under one lock.",
         "只在任期增大时清除投票。比较和清除要在同一次加锁内完成。";
+    SAVE_READY: "Send the messages of a `Ready` after you have saved it. It must have each new \
+        vote and entry, and `RaftLocalState` needs the vote and the last index.",
+        "先保存 `Ready`，再发送其中的消息。它必须包含每次新的投票和每个新条目，`RaftLocalState` 中要写入投票和\
+        最后的索引。";
     CHECK_VOTE: "Vote only if you have not voted in this term, or for the same candidate. \
         Look and vote under one lock.",
         "只有本任期尚未投票，或已投给同一候选者时，才可投票。检查和投票要在同一次加锁内完成。";

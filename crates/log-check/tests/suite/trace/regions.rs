@@ -337,6 +337,8 @@ fn commands_for_an_older_leader_do_not_blame_the_newest_one() {
     (0..3).for_each(|_| trace.command(1));
     trace.wait(5_000).line("\"net\":\"DropFilter\",\"on\":true");
     assert_eq!(standstill(&trace), None);
+    trace.command(2);
+    assert_eq!(standstill(&trace), None, "its own entry is new");
 }
 
 #[test]
@@ -378,4 +380,176 @@ fn a_leader_without_messages_or_without_a_number_is_a_leader() {
     });
     let fifth = after(|trace| trace.line(r#""id":67,"life":9,"term":2,"leads":true"#));
     assert_eq!((alone, fifth), (None, None));
+}
+
+/// The only region, as store 1 saves it with peers on these stores.
+fn peers(conf: u32, stores: &str) -> String {
+    let region = keys(0, 1, (1, conf), "", "").replace("[1,2,3]", stores);
+    format!("{region},\"stores\":{stores}")
+}
+
+fn title(lines: &[&str]) -> String {
+    saved(lines).unwrap_or_default().0
+}
+
+#[test]
+fn a_change_that_is_carried_out_twice_is_named() {
+    let first = peers(3, "[1,2,3]");
+    assert_eq!(title(&[&first, &peers(4, "[1,2]")]), "");
+    assert_eq!(title(&[&first, &peers(5, "[1,2,3]")]), "", "a snapshot");
+    assert_eq!(
+        title(&[&first, &peers(4, "[1,2,3]")]),
+        "S1 raises ConfVer to 4, and the peers stay the same"
+    );
+    assert_eq!(
+        title(&[&first, &peers(4, "[1,2,3,3]")]),
+        "S1 saves region 0 with two peers on one store"
+    );
+}
+
+#[test]
+fn a_region_ends_after_its_start() {
+    let ending = |end| title(&[&keys(0, 1, (2, 1), "6b", end)]);
+    assert_eq!([ending(""), ending("6b00")], ["", ""]);
+    assert_eq!(ending("6b"), "S1 saves region 0 with an empty range");
+}
+
+#[test]
+fn a_wrong_response_has_its_line_and_a_second_one_hides_no_worse_fault() {
+    let first = "\"responds\":1,\"ago\":500";
+    let flawed = |flaw| format!("\"responds\":1,\"flaw\":\"{flaw}\"");
+    let second = flawed("second");
+    let twice = "S1 answers one request twice".to_owned();
+    assert_eq!(saved(&[first, &second]), Some((twice, 2)));
+    for (flaw, words) in [
+        ("header", "header"),
+        ("results", "do not fit"),
+        ("txn", "scan"),
+    ] {
+        let worse = flawed(flaw);
+        let mut lines = [first, &second].repeat(5);
+        lines.push(&worse);
+        assert!(title(&lines).contains(words), "{flaw}");
+    }
+}
+
+#[test]
+fn a_raft_counts_the_members_of_its_saved_region() {
+    let state =
+        |log: &str, peers: &str| format!("\"id\":1,\"life\":1,\"term\":1,{log}\"peers\":{peers}");
+    let blamed = |before: &[String], lag_ms| {
+        let mut trace = region(3);
+        trace.line(&(peers(3, "[1,2,3]") + ",\"at\":\"peer.go:7\",\"in\":\"change\""));
+        for line in before {
+            trace.line(line);
+        }
+        for _ in 0..2 {
+            trace.line(&state("\"last\":0,", "[1,2]"));
+            trace.wait(lag_ms);
+        }
+        Some(trace.broken()?.line()?.function.clone())
+    };
+    let (agrees, installs) = ([state("\"last\":0,", "[1,2,3]")], [state("", "[1,2]")]);
+    assert_eq!(blamed(&agrees, 1_000), None);
+    assert_eq!(blamed(&agrees, 3_000).as_deref(), Some("change"));
+    assert_eq!(blamed(&installs, 3_000).as_deref(), Some("handleSnapshot"));
+    assert_eq!(blamed(&[], 3_000).as_deref(), Some("newRaft"));
+    let knows_nobody = [state("", "[]"), state("\"last\":5,", "[]")];
+    assert_eq!(blamed(&knows_nobody, 0).as_deref(), Some("handleSnapshot"));
+}
+
+#[test]
+fn a_raft_may_keep_its_members_outside_of_its_progress() {
+    let is_accused = |first: &[usize], later: &[usize]| {
+        let mut trace = region(3);
+        trace.line(&peers(1, "[1,2,3]"));
+        for members in [first, later, later] {
+            trace.members = Some(members.to_vec());
+            trace.wait(3_000).stand(1);
+        }
+        trace.broken().is_some()
+    };
+    assert!(!is_accused(&[2, 3], &[2, 3]), "without itself");
+    assert!(!is_accused(&[1, 2, 3], &[]), "only as the leader");
+    assert!(is_accused(&[1, 2, 3], &[1, 2]), "a change is not saved");
+}
+
+#[test]
+fn time_passes_in_a_region_that_is_silent() {
+    let mut trace = region(3);
+    trace.elect(1, &[2, 3]);
+    trace.replicate(1, &[2, 3]);
+    trace.kill(1);
+    trace
+        .wait(5_000)
+        .line("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
+    assert!(standstill(&trace).is_some_and(|said| said.starts_with("Nobody leads")));
+}
+
+#[test]
+fn a_leader_whose_clients_ask_again_names_the_followers_that_it_waits_for() {
+    let mut trace = region(3);
+    trace.elect(1, &[2, 3]);
+    trace.replicate(1, &[2, 3]);
+    trace.members = Some(vec![1, 2, 3, 4]);
+    for _ in 0..5 {
+        trace.wait(500).command(1);
+        trace.append(1, 2);
+    }
+    let said = standstill(&trace).expect("nothing is committed");
+    let wanted = "S1 leads, and no majority gets entry 2. The log of S3 ends at entry 1. S4 has \
+        not made its peer.";
+    assert!(said.starts_with(wanted), "{said}");
+    trace.append(1, 3);
+    assert!(standstill(&trace).is_some_and(|said| said.contains("commits nothing")));
+}
+
+#[test]
+fn the_store_is_to_blame_for_a_vote_that_is_not_saved() {
+    let mut trace = region(3);
+    trace.stand(1);
+    let rpc = trace.ask_only(1, 2);
+    trace.line(&format!("\"rpc\":{rpc},\"is\":\"there\""));
+    trace.set(2, ("raft.go:9", "Step"), |it| (it.term, it.vote) = (1, 1));
+    trace.line(&format!("\"rpc\":{rpc},\"is\":\"answered\""));
+    trace.line(&format!("\"rpc\":{rpc},\"is\":\"unsaved\""));
+    trace.line(&format!(
+        "\"rpc\":{rpc},\"is\":\"back\",\"reply\":{{\"Term\":1,\"VoteGranted\":true}}"
+    ));
+    let mut broken = trace.broken().expect("a broken rule");
+    let source = "\nfunc (ps *PeerStorage) SaveReadyState() {\n}".to_owned();
+    broken.name_code(&[("peer_storage.go".to_owned(), source)]);
+    assert_eq!(broken.line().map(|code| code.line), Some(2));
+    assert!(broken.advice(symptoms::Lang::En).contains("`Ready`"));
+}
+
+#[test]
+fn a_snapshot_replaces_the_saved_last_index() {
+    let mut trace = region(3);
+    trace.line(&wrote("\"index\":9,\"last\":6,\"rows\":0"));
+    let title = "after a snapshot, S1 has applied entry 9, and its saved log ends at 6";
+    assert_eq!(trace.story().0, title);
+    let broken = trace.broken().expect("a broken rule");
+    assert_eq!(
+        broken.line().map(|code| &*code.function),
+        Some("ApplySnapshot")
+    );
+}
+
+#[test]
+fn a_region_that_was_just_split_off_needs_no_leader_yet() {
+    let mut trace = region(3);
+    trace.elect(1, &[2, 3]);
+    trace.replicate(1, &[2, 3]);
+    trace
+        .wait(9_000)
+        .line("\"group\":4,\"start\":1,\"life\":9,\"of\":3");
+    assert_eq!(standstill(&trace), None);
+}
+
+#[test]
+fn a_region_is_judged_until_two_of_its_peers_share_an_id() {
+    let (early, shared) = (wrote("\"index\":9,\"commit\":8,\"rows\":0"), "\"shared\":4");
+    assert!(saved(&[&early, shared]).is_some());
+    assert_eq!(saved(&[shared, &early]), None);
 }
