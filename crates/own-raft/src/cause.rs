@@ -49,6 +49,10 @@ impl Cause {
                 ("A server waits for a lock for ever", "有服务器永远在等锁")
             }
             Self::Crash(Crash::NoEnd(_)) => ("The test does not end", "测试无法结束"),
+            Self::Crash(Crash::EpochRefused) => (
+                "A store reports a higher ConfVer with the same peers",
+                "store 报告了更大的 ConfVer，peer 却没有变化",
+            ),
             Self::Flood(_) => (
                 "A server sends requests without a pause",
                 "有服务器不间断地发送请求",
@@ -122,6 +126,11 @@ impl Cause {
                 "某处循环从不等待。请查找没有 sleep、锁或 channel 的 `for` 循环。",
             )
             .to_owned(),
+            Self::Crash(Crash::EpochRefused) => text(
+                lang,
+                "The scheduler repeats its requests. Raise `ConfVer` only if a peer comes or goes.",
+                "调度器会重复发送请求。只有增加或移除了 peer，才增加 `ConfVer`。",
+            ).to_owned(),
             Self::Flood(call) => flood(call, lang),
             Self::OutputFull => text(
                 lang,
@@ -231,8 +240,10 @@ fn flood(call: &str, lang: Lang) -> String {
     let advice = match call.starts_with("Msg") {
         true => text(
             lang,
-            "Look for an answer after which the leader sends again, although nothing is new.",
-            "请查找 Leader 在没有任何新内容时，仍因收到回复而再次发送的地方。",
+            "Clear `msgs` with each `Ready`. Look for an answer after which the leader sends \
+             again, although nothing is new.",
+            "每次 `Ready` 都要清空 `msgs`。请查找 Leader 在没有任何新内容时，\
+             仍因收到回复而再次发送的地方。",
         ),
         false => text(
             lang,
@@ -277,6 +288,7 @@ mod tests {
             Cause::Crash(Crash::NoMemory(Some(code.clone()))),
             Cause::Flood("Raft.AppendEntries".to_owned()),
             Cause::StackFull(Some(code.clone())),
+            Cause::Crash(Crash::EpochRefused),
             Cause::Hangs,
             Cause::OutputFull,
             Cause::Failed,

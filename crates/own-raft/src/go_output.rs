@@ -29,6 +29,8 @@ pub enum Crash {
     NoEnd(Vec<Waiting>),
     /// There was no more memory, and this line of the student asked for some.
     NoMemory(Option<Code>),
+    /// The scheduler of a TinyKV got a new epoch with the old peers, before any store saved it.
+    EpochRefused,
 }
 
 impl Crash {
@@ -102,10 +104,15 @@ const CREATOR: &str = "created by ";
 const TINYKV_TESTER: &str = "/test_raftstore.";
 /// A function of the rest of the course.
 const TINYKV_STORE: &str = "/kv/";
-/// The tester's panics with these words are about a wrong answer, which no late message explains.
-const WRONG_ANSWER: [&str; 2] = ["resp.", "runtime error"];
+/// The tester's panics with this word are about a wrong answer, which no late message explains.
+const WRONG_ANSWER: &str = "resp.";
+/// These functions of the tester always have an answer, so a nil pointer is a missing part of it.
+/// Others read an answer that may not have come in time.
+const ANSWER_READERS: [&str; 2] = ["CF(", "Scan("];
 /// Go says this when it gets no more memory.
-const NO_MEMORY: &str = "out of memory";
+const NO_MEMORY: [&str; 2] = ["out of memory", "cannot allocate memory"];
+/// The scheduler of TinyKV's tests says this if `ConfVer` has risen by one for the same peers.
+const SAME_PEERS: &str = "unmatched version";
 /// Go adds this to a panic that the test has seen.
 const RECOVERED: &str = " [recovered";
 
@@ -149,7 +156,8 @@ impl GoOutput {
             let message = message.split(RECOVERED).next().unwrap_or_default();
             self.crash = Some(match message {
                 _ if message.starts_with("test timed out") => Crash::NoEnd(Vec::new()),
-                _ if message.contains(NO_MEMORY) => Crash::NoMemory(None),
+                _ if NO_MEMORY.iter().any(|words| message.contains(words)) => Crash::NoMemory(None),
+                SAME_PEERS => Crash::EpochRefused,
                 _ => Crash::Panic {
                     message: short(message),
                     code: None,
@@ -162,6 +170,15 @@ impl GoOutput {
             self.has_failed = true;
         } else if !self.has_failed && says_line_of_test(text) {
             self.reason = Some(short(text));
+        } else if let Some(error) = text.strip_prefix("Error:")
+            && let Some(place) = self
+                .last
+                .as_ref()
+                .and_then(|it| it.strip_prefix("Error Trace:"))
+        {
+            // TinyKV asserts with testify, and goes on. Later failures follow from the first one.
+            let reason = format!("{}: {}", place.trim(), error.trim());
+            self.reason.get_or_insert(short(&reason));
         }
         if !text.is_empty() && !matches!(text, "PASS" | "FAIL") && !text.starts_with("=== ") {
             self.last = Some(short(text));
@@ -217,9 +234,12 @@ impl GoOutput {
         // The first line of the student tells where his goroutine is.
         self.state = None;
         match &mut self.crash {
-            Some(Crash::Panic { code: found, .. }) if found.is_none() => *found = Some(code),
-            // Only the first goroutine has asked for memory.
-            Some(Crash::NoMemory(found)) if self.goroutines <= 1 => *found = Some(code),
+            // After a fatal error Go lists all goroutines. Only the first one has caused it.
+            Some(Crash::Panic { code: found, .. } | Crash::NoMemory(found))
+                if self.goroutines <= 1 =>
+            {
+                *found = Some(code)
+            }
             Some(Crash::NoEnd(all)) => {
                 let waiting = Waiting {
                     state,
@@ -250,7 +270,9 @@ impl GoOutput {
             return;
         }
         if line.contains(TINYKV_TESTER) {
-            let is_wrong = WRONG_ANSWER.iter().any(|words| message.contains(words));
+            let reads = ANSWER_READERS.iter().any(|name| line.contains(name));
+            let is_wrong =
+                message.contains(WRONG_ANSWER) || reads && message.contains("runtime error");
             self.gives_up = Some(code.is_none() && !is_wrong);
         } else if line.contains(TINYKV_STORE) {
             self.gives_up = Some(false);
@@ -283,6 +305,7 @@ impl GoOutput {
     pub(crate) fn reason(&self, has_exited: bool) -> Option<String> {
         let of_crash = match &self.crash {
             Some(Crash::Panic { message, .. }) => Some(format!("panic: {message}")),
+            Some(Crash::EpochRefused) => Some(format!("panic: {SAME_PEERS}")),
             _ => None,
         };
         of_crash

@@ -140,6 +140,7 @@ impl<'a> Observer<'a> {
         };
         let is_known = matches!(&stuck, Some(stuck) if stuck.is_certain());
         let fell = fell.filter(|crash| !is_known || !is_of_tester(crash));
+        let mild = mild.filter(|_| !is_known);
         let failed = (!has_passed).then_some(Cause::Failed);
         let cause = rule.or(flood).or(fell).or(mild).or(stuck).or(failed);
         // Late messages can exceed the lab's limits of time. That is no bug.
@@ -290,6 +291,48 @@ mod tests {
             format!("raft.go:44 vote sleeps, again and again. {keeps} {asks}")
         );
         assert_eq!(detail("", 300_000), asks, "later looks did not find it");
+    }
+
+    #[test]
+    fn a_fatal_error_blames_no_goroutine_that_only_waits() {
+        let program = Program {
+            files: vec![crate::SourceFile {
+                name: "raft.go".to_owned(),
+                text: String::new(),
+            }],
+            ..Program::default()
+        };
+        let cause = |message: &str| {
+            let mut observer = Observer::new(&program, Schedule { test: 0, number: 2 }, false);
+            observer.read(message.as_bytes());
+            observer.read(b"goroutine 3 [running]:\ngoroutine 9 [sleep]:\nraft.f()\n\traft.go:7\n");
+            observer.finish(&End::Exit(2), 1).cause.expect("a cause")
+        };
+        assert_eq!(cause("fatal error: oh").code(), None);
+        let full = cause("fatal error: runtime: cannot allocate memory");
+        assert_eq!(full, Cause::Crash(Crash::NoMemory(None)));
+        let refused = cause("panic: unmatched version");
+        assert_eq!(refused, Cause::Crash(Crash::EpochRefused));
+    }
+
+    #[test]
+    fn late_messages_excuse_a_tester_that_reads_an_answer_which_has_not_come() {
+        let cause = |function: &str| {
+            let lines = format!(
+                "panic: runtime error: nil pointer dereference\ngoroutine 8 [running]:\n\
+                 tinykv/kv/test_raftstore.(*Cluster).{function}(0x1)\n"
+            );
+            run(2, &lines, &End::Exit(2)).cause
+        };
+        assert!(cause("TransferLeader").is_none() && cause("raftkitGetCF").is_some());
+    }
+
+    #[test]
+    fn the_first_failed_assertion_is_the_reason() {
+        let failed = |line| format!("\tError Trace:\ta_test.go:{line}\n\tError: \tNot equal\n");
+        let lines = failed(7) + &failed(9) + "--- FAIL: TestA\n";
+        let reason = run(1, &lines, &End::Exit(1)).reason;
+        assert_eq!(reason.as_deref(), Some("a_test.go:7: Not equal"));
     }
 
     #[test]

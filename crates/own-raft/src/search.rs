@@ -90,6 +90,8 @@ pub struct Progress {
 /// A test, as the search sees it.
 #[derive(Debug, Default)]
 struct Test {
+    /// Of tests that had equal time, the one with the lowest turn runs first.
+    turn: usize,
     /// How many schedules it had, without those out of turn.
     count: u32,
     /// How many of its runs are under way.
@@ -119,7 +121,22 @@ impl Search {
     /// showed a bug come first.
     #[must_use]
     pub fn new(program: &Program, earlier: Option<(&Program, &Self)>) -> Self {
-        let tests: Vec<Test> = program.tests.iter().map(|_| Test::default()).collect();
+        let count = program.tests.len();
+        // One round of a TinyKV takes minutes, and only its last tests split regions and change
+        // members. So the round goes from both ends to the middle.
+        let turn = |nth: usize| {
+            if program.is_tinykv() {
+                nth.min(count - 1 - nth)
+            } else {
+                nth
+            }
+        };
+        let tests: Vec<Test> = (0..count)
+            .map(|nth| Test {
+                turn: turn(nth),
+                ..Test::default()
+            })
+            .collect();
         let mut again = VecDeque::new();
         if let Some((before, search)) = earlier {
             let place = |test: u16| {
@@ -216,7 +233,11 @@ impl Search {
             let runs = u64::from(counts[*nth].runs());
             let usual = test.spent_ms / runs.max(1);
             let is_later = test.count > 0;
-            (is_later, test.spent_ms + u64::from(test.running) * usual)
+            (
+                is_later,
+                test.spent_ms + u64::from(test.running) * usual,
+                test.turn,
+            )
         };
         let tests = self.tests.iter().enumerate();
         let due = tests.filter(|(nth, _)| self.progress.is_due(*nth));
@@ -401,6 +422,15 @@ mod tests {
             assert_ne!(schedule.test, 2);
             search.take(result(schedule, Some(panics("x"))), 10);
         }
+    }
+
+    #[test]
+    fn the_first_round_of_a_tinykv_begins_at_both_ends() {
+        let mut program = program(&["A", "B", "C", "D"]);
+        "tinykv".clone_into(&mut program.course);
+        let runs = run(&mut Search::new(&program, None), 4, |_| 10);
+        let order: Vec<u16> = runs.iter().map(|run| run.test).collect();
+        assert_eq!(order, [0, 3, 1, 2]);
     }
 
     #[test]

@@ -14,7 +14,9 @@ use std::time::Instant;
 
 use anyhow::{Context, Result, bail};
 use clap::Args;
-use own_raft::{Bug, Program, Progress, Refusal, RunResult, SavedRun, Schedule, Search, ToRunner};
+use own_raft::{
+    Bug, Cause, Program, Progress, Refusal, RunResult, SavedRun, Schedule, Search, ToRunner,
+};
 use serde::Serialize;
 use symptoms::Lang;
 
@@ -77,6 +79,10 @@ struct Ran {
     test: u16,
     schedule: u32,
     has_passed: bool,
+    /// The title of what is wrong with it; absent for a good run.
+    cause: Option<String>,
+    /// The time that it took on its own clock, in milliseconds.
+    virtual_ms: u64,
     /// The real time that it took, in milliseconds.
     spent_ms: u64,
     /// The hash of all that happened, in hexadecimal digits.
@@ -209,6 +215,8 @@ fn search(options: &CheckRaft) -> Result<u8> {
                         test: result.schedule.test,
                         schedule: result.schedule.number,
                         has_passed: result.has_passed,
+                        cause: result.cause.as_ref().map(|it| it.title(options.lang())),
+                        virtual_ms: result.virtual_ms,
                         spent_ms,
                         hash: format!("{:016x}", result.hash),
                     });
@@ -243,10 +251,7 @@ fn print(
             kind: bug.cause.kind(lang),
             title: bug.cause.title(lang),
             detail: bug.cause.detail(lang),
-            line: bug
-                .cause
-                .code()
-                .map(|code| format!("{}:{}", code.file, code.line)),
+            line: line_of(&bug.cause),
         };
         let answer = Answer {
             tests: &program.tests,
@@ -304,7 +309,16 @@ fn work(
         };
         let spent = u64::try_from(began.elapsed().as_millis())?;
         each(&result, spent);
-        lock(search).take(result, spent);
+        let mut search = lock(search);
+        let bugs = &search.progress().bugs;
+        let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
+        if let Some(cause) = result.cause.as_ref().filter(is_new) {
+            let (number, title) = (schedule.number, cause.title(options.lang()));
+            let line = line_of(cause).unwrap_or_default();
+            // A search takes minutes, so nobody has to wait for its end.
+            eprintln!("{name} #{number}: {title}  {line}");
+        }
+        search.take(result, spent);
     }
 }
 
@@ -317,6 +331,11 @@ impl CheckRaft {
     const fn lang(&self) -> Lang {
         if self.zh { Lang::Zh } else { Lang::En }
     }
+}
+
+fn line_of(cause: &Cause) -> Option<String> {
+    let code = cause.code()?;
+    Some(format!("{}:{}", code.file, code.line))
 }
 
 fn seconds(us: u64) -> String {
