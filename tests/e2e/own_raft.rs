@@ -265,7 +265,6 @@ async fn a_bug_is_named_with_its_line_and_a_new_build_without_it_says_so() -> Re
         page.click(&by("own-raft-open")).await?;
         choose_file(&page, &bad).await?;
         page.find_within(&by("own-watch"), SEARCH).await?;
-        stop_search(&page).await?;
         page.click(&by("own-watch")).await?;
         says(&page, "own-run", LINE).await?;
         // The stage shows the run at the second vote, with the server that gives it.
@@ -280,7 +279,6 @@ async fn a_bug_is_named_with_its_line_and_a_new_build_without_it_says_so() -> Re
         page.find(&by("transport-play").with("running", "true"))
             .await?;
         page.click(&by("own-back")).await?;
-        page.click(&by("own-go-on")).await?;
         says(&page, "own-title", "found").await?;
         check(&page, bench.kind, "the tests").await?;
         choose_file(&page, &good).await?;

@@ -3,8 +3,6 @@
 //! The names of the functions are those of WASI preview 1. The numbers of its structures are from
 //! its specification.
 
-use std::io::Write as _;
-
 use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
@@ -151,8 +149,7 @@ impl System {
     /// `raftkit.trace`: a line of the trace, a JSON object. It gets the time.
     pub fn trace(&mut self, memory: &impl Memory, at: u32, length: u32) {
         let us = self.clock.now_ns() / 1_000;
-        // Writing to memory cannot fail.
-        let _ = write!(self.output, "{{\"us\":{us},");
+        self.output.extend(format!("{{\"us\":{us},").bytes());
         // The object's own bracket is there already.
         memory.read(
             at.wrapping_add(1),

@@ -23,7 +23,8 @@ func TestATinyKVRunsItsTests(t *testing.T) {
 	if err := build(module, raft); err != nil {
 		t.Fatal(err)
 	}
-	if program, _ := os.ReadFile(raft); !bytes.Contains(program, []byte(stackFile)) {
+	program, _ := os.ReadFile(filepath.Join(output, storeOutput))
+	if !bytes.Contains(program, []byte(stackFile)) {
 		t.Error("the hash of stacks does not compile with this Go, so all runs are slower")
 	}
 	alone := run(t, raft, "2AA", 1)
