@@ -238,7 +238,7 @@ impl GoOutput {
             Some(Crash::Panic { code: found, .. } | Crash::NoMemory(found))
                 if self.goroutines <= 1 =>
             {
-                *found = Some(code)
+                *found = Some(code);
             }
             Some(Crash::NoEnd(all)) => {
                 let waiting = Waiting {
