@@ -7,7 +7,7 @@ use types::codec;
 
 use crate::cause::Cause;
 use crate::flood::FloodGauge;
-use crate::go_output::{Crash, GoOutput};
+use crate::go_output::{Crash, GoOutput, Waiting};
 use crate::{Length, Program, Schedule};
 
 /// The beginning of each line of the trace. All other lines are the program's output.
@@ -16,6 +16,8 @@ pub(crate) const TRACE: &[u8] = b"{\"us\":";
 pub const SLICE_US: u32 = 100_000;
 /// So many bytes of all lines are kept on request.
 const LINES_MAX: usize = 64 << 20;
+/// A test still makes progress if a client had an answer within so many virtual milliseconds.
+const PROGRESS_MS: u64 = 60_000;
 
 /// The result of one run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,6 +50,8 @@ pub struct Observer<'a> {
     go: GoOutput,
     flood: FloodGauge,
     actions: TestActions,
+    /// When a client last got an answer, in virtual milliseconds.
+    answered_ms: Option<u64>,
     hash: u64,
     lines: Option<Vec<u8>>,
 }
@@ -63,6 +67,7 @@ impl<'a> Observer<'a> {
             go: GoOutput::default(),
             flood: FloodGauge::default(),
             actions: TestActions::default(),
+            answered_ms: None,
             hash: 0,
             lines: wants_lines.then(Vec::new),
         }
@@ -77,6 +82,9 @@ impl<'a> Observer<'a> {
                 self.flood.read(us, rest);
                 self.go.holders.read(us, rest);
                 self.actions.extend(line);
+                if rest.starts_with(b"\"answer\":") {
+                    self.answered_ms = Some(us / 1_000);
+                }
             } else {
                 self.go.read(self.program, &String::from_utf8_lossy(line));
             }
@@ -125,6 +133,9 @@ impl<'a> Observer<'a> {
         let gives_up = self.go.gives_up();
         let crash = self.go.into_crash(virtual_ms.saturating_mul(1_000));
         let fell = crash.map(Cause::Crash).or(by_end).filter(|_| !gives_up);
+        let is_only_slow = self.schedule.has_delays()
+            && (self.answered_ms).is_some_and(|ms| virtual_ms < ms + PROGRESS_MS);
+        let fell = fell.filter(|cause| !(is_only_slow && is_timeout(cause)));
         let flood = self.flood.call().map(|call| Cause::Flood(call.to_owned()));
         let is_mild = verdict.broken.as_ref().is_some_and(BrokenRule::is_mild);
         let rule = verdict.broken.map(|broken| Cause::Rule(Box::new(broken)));
@@ -190,6 +201,11 @@ pub fn printed(lines: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
     })
 }
 
+/// Whether the test ran out of time without a deadlock.
+fn is_timeout(cause: &Cause) -> bool {
+    matches!(cause, Cause::Crash(Crash::NoEnd(all)) if !all.iter().any(Waiting::wants_lock))
+}
+
 /// Whether this is how Chromium, Node, Safari or Firefox say it.
 fn is_stack_full(message: &str) -> bool {
     message.contains("call stack") || message.contains("recursion")
@@ -226,11 +242,21 @@ mod tests {
     use super::*;
 
     fn run(number: u32, lines: &str, end: &End) -> RunResult {
-        let program = Program::default();
+        run_until(10, number, lines, end)
+    }
+
+    fn run_until(end_ms: u64, number: u32, lines: &str, end: &End) -> RunResult {
+        let program = Program {
+            files: vec![crate::SourceFile {
+                name: "raft.go".to_owned(),
+                text: String::new(),
+            }],
+            ..Program::default()
+        };
         let schedule = Schedule { test: 0, number };
         let mut observer = Observer::new(&program, schedule, true);
         observer.read(lines.as_bytes());
-        observer.finish(end, 10)
+        observer.finish(end, end_ms)
     }
 
     #[test]
@@ -259,14 +285,15 @@ mod tests {
     }
 
     #[test]
+    fn late_messages_excuse_a_test_that_runs_out_of_time_while_its_clients_get_answers() {
+        let lines = "{\"us\":290000000,\"answer\":7}\npanic: test timed out after 5m\n";
+        let cause = |end_ms, number| run_until(end_ms, number, lines, &End::Exit(2)).cause;
+        assert_eq!(cause(300_000, 2), None);
+        assert!(cause(300_000, 1).is_some() && cause(580_000, 2).is_some());
+    }
+
+    #[test]
     fn a_lock_that_stays_closed_is_named_where_it_was_taken_or_where_its_holder_waits() {
-        let program = Program {
-            files: vec![crate::SourceFile {
-                name: "raft.go".to_owned(),
-                text: String::new(),
-            }],
-            ..Program::default()
-        };
         let waits = |id: u32, state: &str, function: &str, line: u32| {
             format!(
                 "goroutine {id} [{state}, 2 minutes]:\nraft.(*Raft).{function}(0xc0)\n\
@@ -277,9 +304,7 @@ mod tests {
             let lines = "{\"us\":120000000,\"holds\":2,\"goroutine\":9,\"at\":\"raft.go:40\",\
                 \"in\":\"vote\"}\npanic: test timed out after 2m10s\n";
             let lines = lines.to_owned() + &waits(7, "sync.Mutex.Lock", "GetState", 12) + holder;
-            let mut observer = Observer::new(&program, Schedule { test: 0, number: 1 }, false);
-            observer.read(lines.as_bytes());
-            let cause = observer.finish(&End::Exit(2), end_ms).cause;
+            let cause = run_until(end_ms, 1, &lines, &End::Exit(2)).cause;
             cause.expect("a cause").detail(symptoms::Lang::En)
         };
         let keeps = "raft.go:40 vote takes a lock, and never unlocks it.";
@@ -295,18 +320,10 @@ mod tests {
 
     #[test]
     fn a_fatal_error_blames_no_goroutine_that_only_waits() {
-        let program = Program {
-            files: vec![crate::SourceFile {
-                name: "raft.go".to_owned(),
-                text: String::new(),
-            }],
-            ..Program::default()
-        };
         let cause = |message: &str| {
-            let mut observer = Observer::new(&program, Schedule { test: 0, number: 2 }, false);
-            observer.read(message.as_bytes());
-            observer.read(b"goroutine 3 [running]:\ngoroutine 9 [sleep]:\nraft.f()\n\traft.go:7\n");
-            observer.finish(&End::Exit(2), 1).cause.expect("a cause")
+            let stacks = "goroutine 3 [running]:\ngoroutine 9 [sleep]:\nraft.f()\n\traft.go:7\n";
+            let cause = run(2, &format!("{message}\n{stacks}"), &End::Exit(2)).cause;
+            cause.expect("a cause")
         };
         assert_eq!(cause("fatal error: oh").code(), None);
         let full = cause("fatal error: runtime: cannot allocate memory");

@@ -22,6 +22,15 @@ const DISTURBANCES: [Disturbance; 5] = [
     Disturbance::delay(100_000),
     Disturbance::busy(5_000),
 ];
+/// The same for a TinyKV. Its messages keep their order, so a late one holds up all behind it.
+/// Longer delays would exceed its election timeout, and correct solutions would fail their tests.
+const DISTURBANCES_TINYKV: [Disturbance; 5] = [
+    Disturbance::busy(5_000),
+    Disturbance::delay(12_000),
+    Disturbance::busy(12_000),
+    Disturbance::delay(2_000),
+    Disturbance::busy(5_000),
+];
 /// A person may go on for so long, in virtual seconds. The limits have equally many digits, because
 /// another length of the arguments would change the run.
 const LIVE_SECONDS_MAX: u32 = 999;
@@ -99,12 +108,16 @@ impl Schedule {
         };
         let mut environment = Vec::new();
         if self.has_delays() {
-            let turn = (self.number / 2).wrapping_sub(1) as usize % DISTURBANCES.len();
+            let all = match program.is_tinykv() {
+                true => &DISTURBANCES_TINYKV,
+                false => &DISTURBANCES,
+            };
+            let turn = (self.number / 2).wrapping_sub(1) as usize % all.len();
             let Disturbance {
                 delay_us,
                 pause_us,
                 late_us,
-            } = DISTURBANCES[turn];
+            } = all[turn];
             let mut set = |name: &str, value: u32| {
                 environment.push((name.to_owned(), value.to_string()));
             };
@@ -178,17 +191,26 @@ fn timeout(seconds_max: u32) -> String {
 mod tests {
     use super::*;
 
-    #[test]
-    fn the_first_runs_of_a_tinykv_are_cheap() {
+    fn setting_of_tinykv(number: u32, wanted: &str) -> Option<u32> {
         let program = Program {
             course: "tinykv".to_owned(),
             ..Program::default()
         };
-        let is_quick = |number: &u32| {
-            let (test, number) = (0, *number);
-            let environment = Schedule { test, number }.settings(&program).environment;
-            environment.iter().any(|(name, _)| name == "RAFTKIT_WRITE")
-        };
+        let environment = Schedule { test: 0, number }.settings(&program).environment;
+        let (_, value) = environment.iter().find(|(name, _)| name == wanted)?;
+        value.parse().ok()
+    }
+
+    #[test]
+    fn the_slowest_round_trip_in_a_tinykv_is_shorter_than_its_election_timeout() {
+        let delays = (1..=20).filter_map(|number| setting_of_tinykv(number, "RAFTKIT_DELAY"));
+        let slowest_us = 12 * delays.max().expect("some runs have delays");
+        assert!(2 * slowest_us < 500_000);
+    }
+
+    #[test]
+    fn the_first_runs_of_a_tinykv_are_cheap() {
+        let is_quick = |number: &u32| setting_of_tinykv(*number, "RAFTKIT_WRITE").is_some();
         assert_eq!((1..=12).filter(is_quick).collect::<Vec<_>>(), [3, 6, 11]);
     }
 
