@@ -8,7 +8,7 @@ use types::action::Action;
 use types::id::StoreId;
 use types::scheduler::OperatorRequest;
 
-use crate::figures::{Measured, write};
+use crate::figures::{Measured, write, writing_time};
 use crate::rows::{MANY, led, store_without_peer};
 
 /// The size of a value in bytes.
@@ -119,6 +119,10 @@ async fn a_new_peer_gets_a_region_in_many_chunks() -> Result<()> {
 #[tokio::test]
 #[ignore = "a measurement"]
 async fn a_new_peer_gets_a_region_of_sixteen_megabytes_and_the_time_is_measured() -> Result<()> {
+    if writing_time().is_none() {
+        // Only `cargo xtask figures` measures times.
+        return Ok(());
+    }
     alone(|bench| async move {
         let values = (16 << 20) / BYTES;
         let fetched = transfer(&bench, values, "").await?;

@@ -48,7 +48,8 @@ const WRITE: &str = r"
         while (!writer.stop || writer.count > 0) {
             settle();
             while (!writer.stop && writer.count < a[0]) await submit();
-            await new Promise((resolve) => setTimeout(resolve, 5));
+            // Each look turns a whole frame into JSON. More of them would starve the stores.
+            await new Promise((resolve) => setTimeout(resolve, 50));
         }
     })().catch((error) => { writer.error = String(error); });
 ";

@@ -13,8 +13,13 @@ use crate::tools::Ready;
 
 const CHROMIUM: Needed = Needed {
     programs: &["chromium", "chromium-browser", "google-chrome"],
-    // The page also speaks Chinese.
-    packages: &["chromium", "fonts-noto-cjk"],
+    // The page also speaks Chinese. Most tests prefer the shell, if there is one. apt accepts a
+    // pattern that matches no package.
+    packages: &[
+        "chromium",
+        "fonts-noto-cjk",
+        "'?exact-name(chromium-headless-shell)'",
+    ],
 };
 const CHROMEDRIVER: Needed = Needed {
     programs: &["chromedriver"],

@@ -62,7 +62,12 @@ pub(crate) fn command(program: impl AsRef<OsStr>) -> Command {
 
 /// The cargo that runs this program, for nested calls.
 pub(crate) fn cargo() -> Command {
-    command(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
+    let mut cargo = command(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    if cfg!(target_os = "linux") && std::env::var_os("MALLOC_CONF").is_none() {
+        // rustc allocates with jemalloc, and is quicker with huge pages.
+        cargo.env("MALLOC_CONF", "thp:always,metadata_thp:always");
+    }
+    cargo
 }
 
 /// The text of a command, for messages.

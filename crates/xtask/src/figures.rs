@@ -156,7 +156,7 @@ fn measure(options: &Figures, steps: &mut Steps) -> Result<()> {
     let mut command = test::e2e("e2e")?;
     chromium.tell(&mut command);
     go_tests::choose(go.as_deref(), &mut command)?;
-    command.args(["--", "--include-ignored", "figures::"]);
+    command.args(["--", "--include-ignored", "figures::", "transfer::"]);
     command.env("E2E_WRITING_SECONDS", WRITING_SECONDS);
     command.env("E2E_TOOLS", engine_tools::build(steps)?);
     steps.run("measure", |progress| {

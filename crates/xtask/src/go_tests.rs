@@ -51,6 +51,8 @@ pub(crate) fn command() -> Command {
     let mut command = exec::command("go");
     // On a busy machine, the usual ten minutes can be too few.
     command.args(["test", "-v", "-timeout=30m", "./..."]);
+    // The compiler is quicker if it collects garbage less often.
+    command.env("GOGC", "400");
     command.current_dir(exec::root().join("www/raftkit"));
     command
 }

@@ -51,6 +51,8 @@ const CHROMIUM_CALM: &[&str] = &[
     // Each of these keeps a process that no test needs.
     "--disable-features=BackForwardCache,SpareRendererForSitePerProcess,WebUIOmniboxAimPopup,\
      WebUIOmniboxPopup",
+    "--enable-features=NetworkServiceInProcess2",
+    "--in-process-gpu",
 ];
 
 /// Frames per second of a Firefox that draws less.
@@ -485,12 +487,21 @@ fn chromium(options: &Options, profile: &Path) -> Result<Capabilities> {
             json!(2),
         );
     }
+    // The headless shell has the same engine, and draws no window around the page. But it has no
+    // preferences, and no tab of it is ever in the background.
+    let shell = program("CHROMIUM_SHELL", &["chromium-headless-shell"]).ok();
+    let (name, binary) = match shell {
+        Some(shell) if options.calm && !options.no_site_data && !options.sleepy => {
+            ("chrome-headless-shell", shell)
+        }
+        _ => ("chrome", Kind::Chromium.browser()?),
+    };
     let mut capabilities = Capabilities::new();
-    capabilities.set("browserName", "chrome")?;
+    capabilities.set("browserName", name)?;
     capabilities.set("goog:loggingPrefs", json!({ "browser": "ALL" }))?;
     capabilities.set(
         "goog:chromeOptions",
-        json!({ "binary": Kind::Chromium.browser()?, "args": arguments, "prefs": preferences }),
+        json!({ "binary": binary, "args": arguments, "prefs": preferences }),
     )?;
     Ok(capabilities)
 }

@@ -157,6 +157,8 @@ impl Drop for Server {
 
 /// Answers the requests on one connection, one after the other.
 async fn converse(stream: TcpStream, shared: &Shared) -> Result<()> {
+    // Otherwise a body waits until the browser has acknowledged its head.
+    stream.set_nodelay(true)?;
     let (reader, mut writer) = stream.into_split();
     let mut reader = BufReader::new(reader);
     loop {

@@ -72,7 +72,8 @@ func (l *lab) open(module string) error {
 	if err := use(); err != nil {
 		return err
 	}
-	l.environment = append(append(os.Environ(), l.mode...),
+	// The compiler and the linker are quicker if they collect garbage less often.
+	l.environment = append(append(os.Environ(), l.mode...), "GOGC=400",
 		"GOOS=wasip1", "GOARCH=wasm", "GOWORK=off", "GOFLAGS="+usableFlags(l.flags))
 	l.environment = append(l.environment, l.leaveModules(l.temp)...)
 	return l.list()
