@@ -116,24 +116,32 @@ pub struct Search {
     progress: Progress,
 }
 
+/// When a test has its first run: lower numbers come first. One round of a TinyKV takes minutes,
+/// and only its last tests split regions and change members. So its short tests begin, and the
+/// others follow from both ends to the middle.
+fn first_turn(program: &Program, nth: usize) -> usize {
+    const SHORT: [&str; 3] = ["TestOne", "TestTransferLeader", "TestBasicConfChange"];
+    if !program.is_tinykv() {
+        nth
+    } else if SHORT
+        .iter()
+        .any(|name| program.tests[nth].starts_with(name))
+    {
+        0
+    } else {
+        1 + nth.min(program.tests.len() - 1 - nth)
+    }
+}
+
 impl Search {
     /// A search through the tests of `program`. With an earlier build and its search, the runs that
     /// showed a bug come first.
     #[must_use]
     pub fn new(program: &Program, earlier: Option<(&Program, &Self)>) -> Self {
         let count = program.tests.len();
-        // One round of a TinyKV takes minutes, and only its last tests split regions and change
-        // members. So the round goes from both ends to the middle.
-        let turn = |nth: usize| {
-            if program.is_tinykv() {
-                nth.min(count - 1 - nth)
-            } else {
-                nth
-            }
-        };
         let tests: Vec<Test> = (0..count)
             .map(|nth| Test {
-                turn: turn(nth),
+                turn: first_turn(program, nth),
                 ..Test::default()
             })
             .collect();
@@ -425,12 +433,12 @@ mod tests {
     }
 
     #[test]
-    fn the_first_round_of_a_tinykv_begins_at_both_ends() {
-        let mut program = program(&["A", "B", "C", "D"]);
+    fn the_first_round_of_a_tinykv_begins_with_short_tests_and_then_at_both_ends() {
+        let mut program = program(&["A", "B", "TestOneSplit3B", "D"]);
         "tinykv".clone_into(&mut program.course);
         let runs = run(&mut Search::new(&program, None), 4, |_| 10);
         let order: Vec<u16> = runs.iter().map(|run| run.test).collect();
-        assert_eq!(order, [0, 3, 1, 2]);
+        assert_eq!(order, [2, 0, 3, 1]);
     }
 
     #[test]
