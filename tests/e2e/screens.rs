@@ -67,9 +67,15 @@ const STILL: &str = "const style = document.createElement('style');
 /// Slow messages, so that there is always one to select.
 const SLOW: &str = "&theme=light&latency_ms_min=60&latency_ms_max=90";
 
-pub(crate) async fn resize(page: &Page, (width, height): (u32, u32)) -> Result<()> {
+pub(crate) async fn resize(page: &Page, size: (u32, u32)) -> Result<()> {
+    emulate(page, size, true).await
+}
+
+/// Lays the page out in this size. That is quicker if the window stays, but then clicks can miss.
+async fn emulate(page: &Page, (width, height): (u32, u32), with_window: bool) -> Result<()> {
     let metrics = json!({
         "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 720,
+        "dontSetVisibleSize": !with_window,
     });
     let driver = &page.session.driver;
     let order = "Emulation.setDeviceMetricsOverride";
@@ -256,7 +262,7 @@ pub(crate) async fn check(page: &Page, kind: Kind, state: &str) -> Result<()> {
     let mut faults: Vec<String> = page.task(FAULTS, &[json!("html")]).await?;
     // The usual size comes last, and stays.
     for size in SIZES.into_iter().rev() {
-        resize(page, size).await?;
+        emulate(page, size, size == SIZES[0]).await?;
         let found = layout_faults(page, TEXT.0).await?;
         let (width, height) = size;
         faults.extend(found.iter().map(|one| format!("{width}x{height}: {one}")));
@@ -319,7 +325,7 @@ async fn fits(
     wrong: &mut BTreeSet<String>,
 ) -> Result<()> {
     for &size in sizes {
-        resize(page, size).await?;
+        emulate(page, size, false).await?;
         let drawn = "await new Promise((done) => setTimeout(done, 60));
             await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));";
         let _: Value = page.task(drawn, &[]).await?;

@@ -187,34 +187,43 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     };
     let go = go.as_deref();
     let has = |group| groups.contains(&group);
-    // One group alone leaves a core idle: while its longest test runs, or its largest module is
-    // optimised. So other groups run meanwhile.
-    let (native, (prepared, in_go, page)) = steps.both(
-        |steps| has(Group::Native).then(|| (Group::Native, native(options, go, steps))),
+    let ((), (in_go, prepared, mut outcomes)) = steps.both(
+        |steps| compile(&groups, steps),
         |steps| {
-            let prepared = prepare(options, &groups, go, steps);
             // A filter chooses tests in Rust.
             let is_wanted = has(Group::Go) && options.rest.is_empty();
             let in_go = is_wanted.then(|| (Group::Go, in_go(go, steps)));
+            let prepared = prepare(options, &groups, go, steps);
             let page = run_all(&[Group::Page], &prepared, &groups, options, steps);
-            (prepared, in_go, page)
+            (in_go, prepared, page)
         },
     )?;
     let run =
         |these: &[Group], steps: &mut Steps| run_all(these, &prepared, &groups, options, steps);
-    let (in_chromium, in_wasm) = steps.both(
-        |steps| run(&[Group::E2eChromium], steps),
-        |steps| run(&[Group::Node, Group::Chromium, Group::Firefox], steps),
+    // The tests of the page often wait. The others use the cores meanwhile.
+    let (of_page, others) = steps.both(
+        |steps| run(&[Group::E2eChromium, Group::E2eFirefox], steps),
+        |steps| {
+            let mut others = run(&[Group::Node, Group::Chromium, Group::Firefox], steps);
+            others.extend(has(Group::Native).then(|| (Group::Native, native(options, go, steps))));
+            others
+        },
     )?;
-    let in_firefox = run(&[Group::E2eFirefox], steps);
-    let mut outcomes: Vec<_> = native.into_iter().chain(in_go).collect();
-    outcomes.extend(
-        [page, in_chromium, in_wasm, in_firefox]
-            .into_iter()
-            .flatten(),
-    );
+    outcomes.extend(in_go.into_iter().chain(of_page).chain(others));
     outcomes.sort_by_key(|(group, _)| *group);
     conclude(options, outcomes, steps)
+}
+
+/// Compiles the native tests ahead. If this fails, their group says why.
+fn compile(groups: &BTreeSet<Group>, steps: &mut Steps) {
+    if groups.contains(&Group::Native) {
+        let mut command = workspace_test();
+        command.args(["--no-run", "--tests"]);
+        if groups.contains(&Group::E2eChromium) {
+            command.args(["--test", "e2e"]);
+        }
+        drop(stage("compile", &mut command, steps));
+    }
 }
 
 /// Runs those of `these` groups that are `chosen`, one after the other.
@@ -243,10 +252,8 @@ fn prepare(
     let has = |wanted: &[Group]| wanted.iter().any(|group| groups.contains(group));
     let page = exec::target_dir().join("page/tested");
     let mut needed = Vec::new();
-    if has(&[Group::E2eChromium, Group::E2eFirefox]) {
-        let files = page::build(Mode::Tested, steps)?;
-        exec::remove(&page)?;
-        files.write(&page)?;
+    let needs_page = has(&[Group::E2eChromium, Group::E2eFirefox]);
+    if needs_page {
         needed.extend([AXE, REVEAL]);
         needed.extend(options.all.then_some(MDBOOK));
     }
@@ -263,13 +270,13 @@ fn prepare(
             browsers.push(browser.prepare(&tools, steps)?);
         }
     }
+    if needs_page {
+        let files = page::build(Mode::Tested, steps)?;
+        exec::remove(&page)?;
+        files.write(&page)?;
+    }
     if has(&[Group::Node, Group::Chromium, Group::Firefox, Group::Page]) {
         tools = tools.with_wasm_bindgen(steps)?;
-    }
-    if has(&[Group::Node]) && !has(&[Group::Native]) {
-        // Node is compared with the hashes that this test leaves.
-        let mut fresh = workspace_test();
-        stage("fresh", fresh.args(["--test", "fresh"]), steps)?;
     }
     Ok(Prepared {
         tools,
@@ -284,6 +291,10 @@ fn prepare(
 fn native(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<Outcome> {
     let mut command = workspace_test();
     go_tests::choose(go, &mut command)?;
+    if cfg!(unix) && exec::find("nice").is_some() {
+        // They run in virtual time, so they can wait for the browsers.
+        command.args(["--config", "target.'cfg(unix)'.runner = 'nice'"]);
+    }
     command.args(["--no-fail-fast", "--"]);
     stage("native", command.args(options.arguments()), steps)
 }
@@ -305,8 +316,12 @@ impl Prepared {
         match group {
             Group::Native => native(options, self.go.as_deref(), steps),
             Group::Go => in_go(self.go.as_deref(), steps),
+            Group::Node => {
+                // Node is compared with the hashes that this test leaves.
+                stage("fresh", workspace_test().args(["--test", "fresh"]), steps)?;
+                self.in_wasm(group, &["disk::"], options, steps)
+            }
             // Chromium has the same engine for WebAssembly as Node.
-            Group::Node => self.in_wasm(group, &["disk::"], options, steps),
             Group::Chromium => self.in_wasm(group, &["fresh::", "golden::"], options, steps),
             Group::Firefox => self.in_wasm(group, &["fresh::"], options, steps),
             Group::E2eChromium | Group::E2eFirefox => self.end_to_end(group, options, steps),

@@ -9,11 +9,13 @@ func withLeader(t *testing.T, act func(*Raft)) {
 	act(cfg.replicas[cfg.checkOneLeader()].raft)
 }
 
-func TestPanic3A(t *testing.T)     { withLeader(t, func(rf *Raft) { rf.readBeyondLog() }) }
-func TestDeadlock3A(t *testing.T)  { withLeader(t, (*Raft).applyUnderLock) }
-func TestNoEnd3A(t *testing.T)     { withLeader(t, (*Raft).waitForCommit) }
-func TestMemory3B(t *testing.T)    { withLeader(t, (*Raft).copyLog) }
-func TestRecursion3B(t *testing.T) { withLeader(t, func(rf *Raft) { rf.callItself(0) }) }
+// Every second test begins with delays, and may then take five minutes. Those that never end have
+// the other places.
+
+func TestDeadlock3A(t *testing.T) { withLeader(t, (*Raft).applyUnderLock) }
+func TestPanic3A(t *testing.T)    { withLeader(t, func(rf *Raft) { rf.readBeyondLog() }) }
+func TestNoEnd3A(t *testing.T)    { withLeader(t, (*Raft).waitForCommit) }
+func TestMemory3B(t *testing.T)   { withLeader(t, (*Raft).copyLog) }
 
 func TestUnlock3A(t *testing.T) {
 	withLeader(t, func(rf *Raft) {
@@ -44,3 +46,5 @@ func TestStandstill3B(t *testing.T) {
 
 // The kit lets time pass in such a loop, so Go's own limit ends the test.
 func TestSpin3C(t *testing.T) { withLeader(t, (*Raft).spin) }
+
+func TestRecursion3B(t *testing.T) { withLeader(t, func(rf *Raft) { rf.callItself(0) }) }

@@ -3,7 +3,7 @@
 use std::future::Future;
 use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow};
@@ -22,11 +22,8 @@ pub const ONE_REGION: &str = "&scheduler=off&replicas=9";
 pub const SIMULATED: &str = "&disks=simulated";
 
 /// So many tests run at once, on two cores. More are slower, because each open page draws while it
-/// waits. Firefox takes more of the processor, and then drops keys and clicks.
-static PLACES: LazyLock<Semaphore> = LazyLock::new(|| {
-    let is_heavy = matches!(Kind::chosen(), Ok(Kind::Firefox));
-    Semaphore::new(if is_heavy { 2 } else { 3 })
-});
+/// waits.
+static PLACES: Semaphore = Semaphore::const_new(2);
 /// Shared by most tests, and reserved by those that need all of the machine.
 static MACHINE: RwLock<()> = RwLock::const_new(());
 /// By this time, all tests are waiting.

@@ -374,6 +374,7 @@ mod tests {
         for folder in SOURCES {
             read(Path::new(folder), &mut text);
         }
+        let literals: BTreeSet<&str> = text.split('"').collect();
         let unused: Vec<_> = keys(EN)
             .into_iter()
             .filter(|key| {
@@ -381,7 +382,7 @@ mod tests {
                     .iter()
                     .any(|of| key.starts_with(of))
             })
-            .filter(|key| !text.contains(&format!("\"{key}\"")))
+            .filter(|key| !literals.contains(key.as_str()))
             .collect();
         assert_eq!(unused, Vec::<String>::new());
     }
