@@ -62,7 +62,10 @@ func PeerMade(region, store, peer uint64, members int, saved []byte) {
 		addReplica(region, store, peer)
 	} else if r.store != int(store) {
 		// TestBasicConfChange3B even does so on another store, while the old peer may still run.
-		newLine().number("group", int(region)).number("shared", int(peer)).write()
+		// A peer with members comes from a split. Then the stores disagree, which the judge must see.
+		if members == 0 {
+			newLine().number("group", int(region)).number("shared", int(peer)).write()
+		}
 		addReplica(region, store, peer)
 	}
 	r := replicas[peer]

@@ -15,3 +15,12 @@ func TestAnIDOnTwoStoresIsTold(t *testing.T) {
 		}
 	}
 }
+
+func TestASplitThatMixesUpIDsIsStillJudged(t *testing.T) {
+	hostLines = nil
+	PeerMade(91, 13, 911, 2, nil)
+	PeerMade(91, 14, 911, 2, nil)
+	if told := strings.Join(hostLines, ""); strings.Contains(told, "shared") {
+		t.Error(told)
+	}
+}
