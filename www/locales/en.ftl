@@ -448,7 +448,7 @@ own-log-title = Check your own log
 own-log-more = State lines, a log of etcd or TiKV, a recording or a scenario
 finder-title = My test fails
 own-raft-title = Run your own Raft
-own-raft-more = The tests of the lab, hundreds of times
+own-raft-more = Tests of 6.824 or TinyKV, many times
 
 # Welcome
 

@@ -33,7 +33,7 @@ func findTests(named string) (string, error) {
 				named, shown(found[0]), example, shown(found[0]))
 		}
 		return "", fmt.Errorf("there is no folder %s: name the one with your raft.go, "+
-			"for example `%s %s`", named, example, filepath.FromSlash("./src/raft"))
+			"for example `%s %s`, or that of your TinyKV", named, example, filepath.FromSlash("./src/raft"))
 	}
 	if strings.HasSuffix(folder, ".go") {
 		folder = filepath.Dir(folder)

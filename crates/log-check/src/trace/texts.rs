@@ -357,10 +357,10 @@ texts! {
         "只有回复同意时才计票。只有自己仍是发起请求时那个任期的候选者，才可计票并成为 Leader。";
     KEEP_VOTE: "Clear the vote only when the term grows. Compare and clear under one lock.",
         "只在任期增大时清除投票。比较和清除要在同一次加锁内完成。";
-    SAVE_READY: "Send the messages of a `Ready` after you have saved it. It must have each new \
-        vote and entry, and `RaftLocalState` needs the vote and the last index.",
-        "先保存 `Ready`，再发送其中的消息。它必须包含每次新的投票和每个新条目，`RaftLocalState` 中要写入投票和\
-        最后的索引。";
+    SAVE_READY: "A restart reads `RaftLocalState`. Write it for each new vote and last index, also \
+        without a new `HardState`. Send the messages of a `Ready` after that.",
+        "重启时读取的是 `RaftLocalState`。每当投票或最后的索引变化都要写入它，即使没有新的 `HardState`。\
+        之后再发送 `Ready` 中的消息。";
     CHECK_VOTE: "Vote only if you have not voted in this term, or for the same candidate. \
         Look and vote under one lock.",
         "只有本任期尚未投票，或已投给同一候选者时，才可投票。检查和投票要在同一次加锁内完成。";

@@ -107,6 +107,7 @@ fn steps(cx: ViewContext<'_>) -> Html {
                 { button(cx, "btn sm", "own-copy", "double", cx.t(copy), Msg::Copy) }
             </div>
             <p>{ prose(&cx.t("start-run-more")) }</p>
+            <p>{ prose(&cx.t("start-run-tinykv")) }</p>
         </>
     };
     let bring = html! {

@@ -204,7 +204,11 @@ fn bug(cx: ViewContext<'_>, build: &Build, nth: usize, bug: &Bug) -> Html {
             <header><h2>{ bug.cause.kind(cx.lang()) }</h2>{ watch }</header>
             { why(cx, build, &bug.cause) }
             if let Some(reason) = &bug.reason {
-                <p class="own-said"><code>{ reason.clone() }</code></p>
+                <p class="own-said">
+                    // The test may have failed because of another bug.
+                    if matches!(bug.cause, Cause::Rule(_)) { { cx.t("bug-later") }{ " " } }
+                    <code>{ reason.clone() }</code>
+                </p>
             }
             <ul>{ for bug.tests.iter().take(shown).map(|of| bug_test(cx, build, bug, of)) }</ul>
             if more > 0 {
@@ -308,10 +312,10 @@ fn all_tests(cx: ViewContext<'_>, build: &Build) -> Html {
                 { cx.tr("all-tests", [("count", program.tests.len().into())]) }{ " " }
                 <span>{ cx.t("all-tests-more") }</span>
             </h2>
+            if program.is_tinykv() { <p class="own-why">{ prose(&cx.t("tinykv-files")) }</p> }
             <div class="own-parts">
                 { for parts(program).iter().map(|one| part(cx, build, one)) }
             </div>
-            if program.is_tinykv() { <p class="own-why">{ prose(&cx.t("tinykv-files")) }</p> }
         </section>
     }
 }
