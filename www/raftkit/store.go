@@ -27,8 +27,8 @@ const writeTime = 10_000
 var write int
 
 // garbage is how many percent the heap may grow before Go collects its garbage. With the usual 100,
-// this takes a third of all time. With 200, stores with 30 MB need up to 90.
-const garbage = 200
+// this takes a third of all time. With 200, crowded runs need more than 100 MB.
+const garbage = 130
 
 // BeginStores is called at the start of a program with the tests of a TinyKV. In modules of an old
 // Go, chance has a fixed start.
