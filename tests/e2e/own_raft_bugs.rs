@@ -244,21 +244,17 @@ async fn are_named(mistakes: &[Mistake]) -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "builds two programs"]
-async fn two_usual_mistakes_are_named_with_their_lines() -> Result<()> {
-    beside(|_| async { are_named(&[OLD_TERM_COMMITTED, APPLIED_AGAIN]).await }).await
-}
-
-#[tokio::test]
 async fn an_answer_that_cannot_be_right_is_named() -> Result<()> {
     beside(|_| async { are_named(&[REQUESTS_HAPPEN_TWICE]).await }).await
 }
 
 #[tokio::test]
-#[ignore = "builds ten programs"]
+#[ignore = "further bugs"]
 async fn the_other_usual_mistakes_are_named_with_their_lines() -> Result<()> {
     beside(|_| async {
         are_named(&[
+            OLD_TERM_COMMITTED,
+            APPLIED_AGAIN,
             VOTE_NOT_SAVED,
             LOGS_NOT_COMPARED,
             NO_STEP_DOWN,

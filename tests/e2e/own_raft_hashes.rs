@@ -13,9 +13,7 @@ use types::codec;
 
 use crate::own_raft::build;
 
-/// So many schedules are compared.
-const RUNS: usize = 50;
-/// They take a minute on a busy machine.
+/// Fifty schedules take a minute on a busy machine.
 const PATIENCE_MAX: Duration = Duration::from_secs(240);
 
 /// The address of the program on the page's host.
@@ -55,7 +53,7 @@ struct Answer {
 }
 
 /// The runs of Node, with crashes in every test.
-async fn in_node(program: &Path) -> Result<Vec<Ran>> {
+async fn in_node(program: &Path, count: usize) -> Result<Vec<Ran>> {
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS names no program")?;
     let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
     let mut command = Command::new(tools);
@@ -63,7 +61,7 @@ async fn in_node(program: &Path) -> Result<Vec<Ran>> {
         .arg("check-raft")
         .arg(program)
         .args(["--json", "--runner", &page]);
-    command.args(["--schedules", &RUNS.to_string(), "--jobs", "1"]);
+    command.args(["--schedules", &count.to_string(), "--jobs", "1"]);
     let output = command.output().await.context("the tools do not start")?;
     let errors = String::from_utf8_lossy(&output.stderr);
     ensure!(
@@ -74,13 +72,22 @@ async fn in_node(program: &Path) -> Result<Vec<Ran>> {
 }
 
 #[tokio::test]
-#[ignore = "50 schedules, in Node and here"]
 async fn equal_schedules_give_equal_runs_here_and_in_node() -> Result<()> {
+    compare(3).await
+}
+
+#[tokio::test]
+#[ignore = "further seeds"]
+async fn fifty_schedules_give_equal_runs_here_and_in_node() -> Result<()> {
+    compare(50).await
+}
+
+async fn compare(count: usize) -> Result<()> {
     beside(|bench| async move {
         let folder = tempfile::tempdir()?;
         let program = build(folder.path(), None).await?;
-        let runs = in_node(&program).await?;
-        ensure!(runs.len() == RUNS);
+        let runs = in_node(&program, count).await?;
+        ensure!(runs.len() == count);
         let hosting = Hosting {
             pages: [(PROGRAM.to_owned(), std::fs::read(&program)?)].into(),
             ..Hosting::default()
@@ -103,7 +110,7 @@ async fn equal_schedules_give_equal_runs_here_and_in_node() -> Result<()> {
             .await?;
         let results = until("all runs have ended", PATIENCE_MAX, || async {
             let all = "return window.answers.length === a[0] ? window.answers : null;";
-            page.task::<Option<Vec<Vec<u8>>>>(all, &[json!(RUNS)]).await
+            page.task::<Option<Vec<Vec<u8>>>>(all, &[json!(count)]).await
         })
         .await?;
         for (run, bytes) in runs.iter().zip(results) {

@@ -53,7 +53,9 @@ pub(crate) async fn downloaded(folder: &Path) -> Result<PathBuf> {
         }
         let partial = |file: &PathBuf| {
             let ending = file.extension().and_then(|ending| ending.to_str());
-            matches!(ending, Some("crdownload" | "part" | "tmp"))
+            // Chromium begins with a hidden file, such as `.org.chromium.Chromium.a1B2c3`.
+            let name = file.file_name().unwrap_or_default().to_string_lossy();
+            name.starts_with('.') || matches!(ending, Some("crdownload" | "part" | "tmp"))
         };
         // The browser can rename a file between two looks.
         let has_bytes = |file: &PathBuf| file.metadata().is_ok_and(|about| about.len() > 0);

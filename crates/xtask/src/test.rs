@@ -219,9 +219,6 @@ fn compile(groups: &BTreeSet<Group>, steps: &mut Steps) {
     if groups.contains(&Group::Native) {
         let mut command = workspace_test();
         command.args(["--no-run", "--tests"]);
-        if groups.contains(&Group::E2eChromium) {
-            command.args(["--test", "e2e"]);
-        }
         drop(stage("compile", &mut command, steps));
     }
 }
