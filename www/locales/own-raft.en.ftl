@@ -52,7 +52,10 @@ tests-bugs = { $count ->
    *[other] { $count } bugs found
 }
 tests-none-yet = No bug so far
-tests-none = No bug in { $count } schedules
+tests-none = { $count ->
+    [one] No bug in 1 schedule
+   *[other] No bug in { $count } schedules
+}
 tests-time = With `go test`, this much testing takes { $time }.
 time-ms = { $count } ms
 time-hours = { $count ->
@@ -104,10 +107,19 @@ project-store = Key/value store
 project-members = Members
 project-regions = Regions
 tinykv-files = Tests of Raft alone (2A, 3A) are in `raft.wasm`, and those of stores (2B, 2C, 3B) in `store.wasm`. The test of power failures is not of the course. It runs when all others pass. Projects 1, 3C and 4 are not searched: their tests run the same way each time.
-part-passes = all { $count } pass
-part-fails = { $count } of { $all } show a bug
+part-passes = { $count ->
+    [one] passes
+   *[other] all { $count } pass
+}
+part-fails = { $count ->
+    [one] 1 of { $all } shows a bug
+   *[other] { $count } of { $all } show a bug
+}
 test-passes = passes
-test-fails = { $count } fail
+test-fails = { $count ->
+    [one] 1 fails
+   *[other] { $count } fail
+}
 test-breaks = { $count ->
     [one] 1 breaks a rule
    *[other] { $count } break a rule
