@@ -34,7 +34,7 @@ impl CheckerAdapter {
         Self { checker }
     }
 
-    /// Checks kept events, in order.
+    /// Checks events that the host has collected, in order.
     ///
     /// # Errors
     ///
@@ -169,7 +169,7 @@ fn of(region: RegionId, changes: &mut Changes) -> &mut DiskChange {
 }
 
 /// Handles a deleted range of rows. If it reaches the end of a region's log, the entries from
-/// `from` on are deleted. Otherwise it is a compaction. Then the truncated position says enough.
+/// `from` on are deleted. Otherwise it is a compaction, which the checker sees in `truncated`.
 fn deleted(from: &RowKey, to: &RowKey, changes: &mut Changes) {
     let (RowKey::RaftLog { region, first }, RowKey::RaftLog { region: end, .. }) = (from, to)
     else {

@@ -64,7 +64,7 @@ pub(crate) struct ClientContext<'a> {
     pub(crate) history: &'a mut History,
     /// Set when an open operation ends: the store that got its last attempt, if there was one.
     pub(crate) ended: Option<Option<StoreId>>,
-    /// Set when an operation of a person's workload is acknowledged: how long it took.
+    /// The latency of an operation that was just acknowledged. Set only for the user's workload.
     pub(crate) latency_us: Option<u64>,
 }
 
@@ -109,7 +109,7 @@ struct Operation {
     scan: Option<Scan>,
     search: LeaderSearch,
     in_flight: Option<RequestId>,
-    /// Whether an error left open if an attempt takes effect.
+    /// Whether a store replied that it does not know if an attempt takes effect.
     is_undetermined: bool,
     /// Whether its deadline has passed while it stays open.
     is_overdue: bool,
@@ -144,7 +144,7 @@ struct Scan {
     found: Vec<(Bytes, Bytes)>,
     /// The part that is not read yet.
     rest: Command,
-    /// Until then the client asks the next region again if it does not answer. To read twice does
+    /// Until this time, the client retries the current region after a timeout. A repeated read does
     /// no harm.
     until: VirtualTime,
 }
@@ -208,19 +208,19 @@ impl Client {
         }
     }
 
-    /// A client of a person's workload. It knows the regions that this client knows.
+    /// Creates a client for the user's workload, with a copy of this client's routes.
     pub(crate) fn for_workload(&self, id: ClientId, generator: OperationGenerator) -> Self {
         Self::with_routes(id, self.routes.clone(), Some(generator))
     }
 
-    /// If it belongs to a person's workload, it starts no more operations.
+    /// If this client belongs to the user's workload, it starts no more operations.
     pub(crate) fn stop_workload(&mut self) {
         if let Some(generator) = self.generator.as_mut().filter(|it| it.is_of_person()) {
             generator.stop();
         }
     }
 
-    /// Whether it belongs to a person's workload, and has no open operation.
+    /// Whether this client belongs to the user's workload and has no open operation.
     pub(crate) fn is_finished(&self) -> bool {
         let generator = self.generator.as_ref();
         generator.is_some_and(OperationGenerator::is_of_person) && self.first_open().is_none()
@@ -258,7 +258,7 @@ impl Client {
         self.operations.values().map(|operation| &operation.frame)
     }
 
-    /// Lets the client send an operation to any store. Before, only one was allowed.
+    /// Lets the client send an operation to any store, not only to the store in `via`.
     pub(crate) fn allow_any_store(&mut self, operation: OperationId) {
         if let Some(operation) = self.operations.get_mut(&operation) {
             operation.frame.via = None;

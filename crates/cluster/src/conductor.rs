@@ -75,7 +75,7 @@ pub struct Conductor {
     event: EventId,
     now: VirtualTime,
     run_hash: u64,
-    /// Facts do not influence the run, except that a planned crash finds its moment by them.
+    /// Facts do not influence the run, except that they can trigger a planned crash.
     #[serde(skip)]
     fact_hash: u64,
     rng: Rng,
@@ -111,10 +111,10 @@ pub struct Conductor {
     spare: BufferPool,
 }
 
-/// The real events that the clock waits for at one store. A host that takes over needs them.
+/// What the host must still do for one store. A host that takes over a run needs this.
 pub(crate) struct Owes {
     pub(crate) incarnation: Incarnation,
-    /// Whether it has a process.
+    /// Whether the store is starting or running.
     pub(crate) is_alive: bool,
     /// Present if its disk must be loaded; true if the whole image is needed.
     pub(crate) load: Option<bool>,
@@ -134,9 +134,9 @@ struct OpenRound {
 #[derive(Debug, Clone, Serialize)]
 struct OwedAnswer {
     incarnation: Incarnation,
-    /// The messages and facts of the answer are named after this event.
+    /// The ids of the answer's messages are derived from this event.
     event: EventId,
-    /// Absent until it arrives.
+    /// Absent until the store answers.
     output: Option<Box<Output>>,
 }
 
@@ -397,7 +397,7 @@ impl Conductor {
         &self.region
     }
 
-    /// The running stores, without those that are late. A replay has the same memory for them.
+    /// The running stores, except late ones. A replay reaches the same state in each of them.
     #[must_use]
     pub fn running(&self) -> Vec<(StoreId, Incarnation)> {
         let running = |slot: &&Slot| slot.life == SlotLife::Up && slot.late.is_none();
@@ -521,7 +521,7 @@ impl Conductor {
         recorder.map(Recorder::take_answers).unwrap_or_default()
     }
 
-    /// For a replay: advances the clock to `now`, where the recorded one was.
+    /// For a replay: advances the clock to the recorded time `now`.
     pub(crate) fn advance_to(&mut self, now: VirtualTime) {
         self.now = self.now.max(now);
     }
@@ -596,7 +596,7 @@ impl Conductor {
         self.slots[&store].clock.at(self.now)
     }
 
-    /// Calls a client with everything that it may use.
+    /// Calls a client with its context. Returns `None` if there is no such client.
     fn with_client<T>(
         &mut self,
         id: ClientId,

@@ -118,7 +118,7 @@ impl Counter {
         }
     }
 
-    /// Counts a write that takes so many microseconds.
+    /// Counts a write of Raft state as slow if its duration, `us` microseconds, is unusually long.
     pub(crate) fn writes(&mut self, write: &DiskWrite, us: u64) {
         if us > self.usual.disk_ms_max * US_PER_MS && holds_raft_state(write) {
             self.fault_counts.slow_writes += 1;

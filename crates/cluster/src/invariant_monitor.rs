@@ -7,7 +7,7 @@
 //! the write, and its end from the event that reports it. When a crashed store restarts, the cycle
 //! of its disk shows which open writes survived. The monitor trusts the disk, even if no answer
 //! mentioned the write. It does not see single keys, because this would need a copy of all data. So
-//! it does not check M10.
+//! it does not check invariant M10 (a disk holds no keys outside its regions).
 
 use std::collections::VecDeque;
 
@@ -23,7 +23,6 @@ use types::{
 
 use crate::checker_adapter::changes;
 
-/// See the module's documentation.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct InvariantMonitor {
     checker: Checker,

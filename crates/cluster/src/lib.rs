@@ -9,6 +9,9 @@
 //!
 //! This crate has no real clocks, no threads and no browser code. A call changes the conductor and
 //! returns.
+//!
+//! A store's *answer* is its output for one call: messages, a disk write, and *facts* (reports such
+//! as "became leader"). `docs/GLOSSARY.md` explains other terms, such as *round* and *segment*.
 
 #![deny(clippy::float_arithmetic)]
 

@@ -65,7 +65,7 @@ pub struct NetworkCounts {
     pub doubled: u64,
     /// Delayed at random, so that later messages can overtake it.
     pub held_back: u64,
-    /// On a link with its own settings, where the usual settings would have had another effect.
+    /// Messages with a different outcome because their link has its own settings.
     pub own_plan: u64,
     /// Sent on a link whose latencies have a long tail.
     pub long_tail: u64,
@@ -90,8 +90,8 @@ struct Fate {
 }
 
 impl Fate {
-    /// Draws equally many random numbers for each message. So a change of one setting does not
-    /// change all later messages.
+    /// Draws the same count of random numbers for every message. So a changed setting does not
+    /// shift the random numbers of later messages.
     fn draw(plan: &LinkPlan, rng: &mut Rng) -> Self {
         let lost = rng.happens(plan.loss_permille);
         let doubled = rng.happens(plan.duplicate_permille);
@@ -105,7 +105,7 @@ impl Fate {
         }
     }
 
-    /// Whether both have the same effect on a message, unless a partition takes it.
+    /// Whether `self` and `other` have the same effect: they are equal, or both lose the message.
     fn is_like(&self, other: &Self) -> bool {
         self.lost && other.lost || self == other
     }
@@ -154,9 +154,9 @@ impl Network {
         self.plans.iter().map(saved).collect()
     }
 
-    /// Gives a link its own settings, or the usual ones. If the link is clogged now, the caller
-    /// passes its messages in flight to [`Network::keep`]. Otherwise the messages of
-    /// [`Network::freed`] continue.
+    /// Gives a link its own settings, or the cluster's if `plan` is `None`. If the link is now
+    /// clogged, pass its messages in flight to [`Network::keep`]. Otherwise schedule the messages
+    /// that [`Network::freed`] returns.
     pub(crate) fn set_plan(&mut self, way: Way, plan: Option<LinkPlan>) {
         match plan {
             Some(plan) => self.plans.insert(way, plan),
@@ -175,7 +175,7 @@ impl Network {
         plan.is_some_and(|plan| plan.clogged)
     }
 
-    /// Heals all partitions and links. The messages of [`Network::freed`] continue.
+    /// Ends the partition, and unblocks and unclogs all links. Call [`Network::freed`] afterwards.
     pub(crate) fn heal(&mut self) {
         self.cut.clear();
         self.blocked.clear();
@@ -184,8 +184,8 @@ impl Network {
         }
     }
 
-    /// The machine of the store `old` continues as the store `new`, with the same links. The
-    /// messages of [`Network::freed`] continue, because no message can wait on a link that is gone.
+    /// Gives the store `new` the links of `old` and its side of a partition. Call
+    /// [`Network::freed`] afterwards, to release the messages that wait on the old links.
     pub(crate) fn rename(&mut self, old: StoreId, new: StoreId) {
         let renamed = |store| if store == old { new } else { store };
         for store in self.cut.iter_mut().flatten() {
@@ -208,8 +208,8 @@ impl Network {
         }
     }
 
-    /// Removes a machine and its links. A partition ends if only one group is left. The messages of
-    /// [`Network::freed`] continue.
+    /// Removes a machine and its links. A partition ends if only one group is left. Call
+    /// [`Network::freed`] afterwards.
     pub(crate) fn remove_store(&mut self, store: StoreId) {
         for group in &mut self.cut {
             group.retain(|other| *other != store);
@@ -223,7 +223,7 @@ impl Network {
         self.plans.retain(|way, _| stays(way));
     }
 
-    /// Whether `a` and `b` are in different groups of the cut.
+    /// Whether `a` and `b` are in different groups of the partition.
     pub(crate) fn is_partitioned(&self, a: StoreId, b: StoreId) -> bool {
         let group = |store| self.cut.iter().position(|group| group.contains(&store));
         !self.cut.is_empty() && group(a) != group(b)
@@ -234,12 +234,12 @@ impl Network {
         self.is_partitioned(a, b) || self.blocked.contains(&(a, b))
     }
 
-    /// Whether the link from `a` to `b` is blocked, whatever partition there is.
+    /// Whether the link from `a` to `b` is blocked. Ignores partitions.
     pub(crate) fn is_blocked(&self, a: StoreId, b: StoreId) -> bool {
         self.blocked.contains(&(a, b))
     }
 
-    /// Takes a message from its sender.
+    /// Decides whether a message is lost, held or duplicated, and when it arrives.
     pub(crate) fn send(
         &mut self,
         message: StoreMessage,

@@ -44,10 +44,10 @@ pub trait Node: Clone + Serialize {
     /// The hash of its whole memory.
     fn state_hash(&self) -> u64;
 
-    /// Lets copies share more of its memory. Its state stays the same.
+    /// Lets clones of this node share more memory. The node's state stays the same.
     fn shrink_copies(&mut self) {}
 
-    /// Passes the progress that each of its leaders records for followers to `judge`, for R15.
+    /// Calls `judge` for each leader on this node, with its followers' progress (invariant R15).
     fn probe_progress(&self, _judge: &mut dyn FnMut(ProgressTold<'_>)) {}
 
     /// Whether nodes with this setup know the injected bug `name`.
@@ -161,7 +161,7 @@ pub fn check_rules<N: Node>(setup: &N::Setup, action: &Action) -> Result<(), Mis
     }
 }
 
-/// A node, its disk, and the writes between them.
+/// A node, its disk, and its pending writes.
 #[derive(Debug, Clone)]
 pub(crate) struct Machine<N> {
     node: Option<N>,
@@ -215,7 +215,7 @@ impl<N: Node> Machine<N> {
         self.writing.len()
     }
 
-    /// The state of its node, of its disk, and of the writes between them.
+    /// The state of the node, of its disk, and of its pending writes.
     pub(crate) fn parts(&self, store: StoreId) -> Vec<Part> {
         vec![
             Part::new(format!("memory of {store}"), &self.node),

@@ -1,4 +1,4 @@
-//! Shows the invariant R15 what leaders know about their followers.
+//! Reads a leader's progress for each follower (`matchIndex`, `nextIndex`), to check invariant R15.
 
 use invariants::{ProgressLimits, ProgressSeen, ProgressTold};
 use raft::{Instrumented, Limits, RawNode, progress::Progress};

@@ -66,8 +66,8 @@ struct View {
     learners: Vec<PeerId>,
     /// The voters during joint consensus.
     joint: Option<JointVoters>,
-    /// A store that has just loaded the newest version of the region. It says next which members
-    /// its peer knows.
+    /// The store that has just started with the newest version of the region. Its next
+    /// `ConfChanged` fact sets `joint`.
     loaded_by: Option<StoreId>,
 }
 
@@ -84,7 +84,7 @@ impl View {
     }
 }
 
-/// One peer.
+/// The state of one peer, as computed from its facts.
 #[derive(Debug, Clone)]
 struct Known {
     frame: StoreFrame,
@@ -102,8 +102,8 @@ impl View {
         is_newest
     }
 
-    /// Learns which configurations count. `is_newest` says whether the fact contains the newest
-    /// version of the region.
+    /// Updates `joint` from a fact. `is_newest` is true if the fact contains the newest version of
+    /// the region.
     fn learn_members(&mut self, store: StoreId, body: &FactBody, is_newest: bool) {
         let members = match body {
             FactBody::RegionChanged { members, .. } if is_newest => &**members,
@@ -242,8 +242,8 @@ impl Projection {
         self.facts.push_back(FactFrame { store, at, fact });
     }
 
-    /// Drops the oldest fact if the list is full. Under load, appends and commits would push an
-    /// election out of it. So rare facts may keep half of the list.
+    /// Drops the oldest fact if the list is full. Rare facts are spared, up to half of the list.
+    /// Otherwise, under load, appends and commits would push out the facts of an election.
     fn make_room_for_fact(&mut self) {
         while self.facts.len() + self.rare_facts.len() == FACTS_SHOWN {
             let oldest = self.facts.pop_front();
@@ -312,7 +312,6 @@ impl Projection {
         drop_old(instants, at);
     }
 
-    /// A message arrived.
     pub(crate) fn arrived(&mut self, message: MessageFrame) {
         self.occurred(Until {
             event: UntilEvent::Received(message.kind),
@@ -330,7 +329,6 @@ impl Projection {
         self.arrived.drain(..).collect()
     }
 
-    /// A message did not arrive.
     pub(crate) fn lost(&mut self, message: MessageFrame, at: VirtualTime, reason: LossReason) {
         if self.lost.len() == LOST_SHOWN {
             self.lost.pop_front();
@@ -367,7 +365,7 @@ impl Projection {
         (self.until, self.is_reached) = (until, false);
     }
 
-    /// Whether this event has happened since the last call.
+    /// Whether the event that the run stops at has happened since the last call.
     pub(crate) fn take_reached(&mut self) -> bool {
         std::mem::take(&mut self.is_reached)
     }
@@ -397,7 +395,8 @@ impl Projection {
         frame
     }
 
-    /// The disk of `store` was wiped. The store comes back with a new id, `replacement`.
+    /// The disk of `store` was wiped. The store restarts as `replacement`, which may be the same
+    /// id.
     pub(crate) fn wiped(&mut self, store: StoreId, replacement: StoreId) {
         let rules = self.rules.get(&store).cloned();
         self.gone(store);

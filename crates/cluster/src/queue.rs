@@ -106,9 +106,9 @@ pub(crate) enum Event {
     },
     /// A client's question for the region of a key reaches the scheduler.
     FindRoute { request: Box<RouteRequest> },
-    /// The answer reaches the client.
+    /// The scheduler's answer to `FindRoute` reaches the client.
     Route { reply: Box<RouteReply> },
-    /// A person's request reaches the scheduler.
+    /// The user's request reaches the scheduler.
     Operator { request: Box<OperatorRequest> },
     /// A store or the scheduler learns that its options changed.
     Options { store: StoreId },

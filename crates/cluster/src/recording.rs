@@ -37,11 +37,11 @@ mod link;
 pub const ENGINE_VERSION: u32 = 13 + cfg!(feature = "next-engine") as u32;
 /// The version of the recording's format.
 pub const RECORDING_VERSION: u16 = 5;
-/// Longer payloads of a chunk are refused.
+/// The largest payload of a chunk that is accepted.
 pub const CHUNK_BYTES_MAX: usize = 256 << 20;
-/// Later instants in a recording are refused. This is after some 35 years.
+/// The latest time that a recording may contain: about 35 years.
 pub const INSTANT_MAX: VirtualTime = VirtualTime::new(1 << 50);
-/// Later disk transactions in a recording are refused.
+/// The highest number of a disk write that a recording may contain.
 pub const CYCLE_MAX: Cycle = Cycle::new(1 << 40);
 
 const MAGIC: [u8; 4] = *b"RPrc";
@@ -129,7 +129,7 @@ pub(crate) enum Record {
     },
     Input(RecordedInput),
     Answer(AnswerHash),
-    /// The last record of a chunk. If the rest of the segment is missing, it ends here.
+    /// The last record of a chunk. If later chunks are missing, the segment ends here.
     Checkpoint(Checkpoint),
 }
 
@@ -142,7 +142,7 @@ pub struct Segment {
     pub saved: SavedCluster,
     /// In the order in which they came.
     pub inputs: Vec<RecordedInput>,
-    /// So many answers came before `answers`. A replay has compared their hashes already.
+    /// How many hashes were dropped from the front of `answers` after a replay compared them.
     pub answers_forgotten: usize,
     /// In the order of merging.
     pub answers: Vec<AnswerHash>,
@@ -151,12 +151,12 @@ pub struct Segment {
 }
 
 impl Segment {
-    /// How many answers had a hash when it was read. It is 0 in a link.
+    /// The number of answer hashes, including forgotten ones. A recording from a URL has none.
     pub(crate) const fn answer_count(&self) -> usize {
         self.answers_forgotten + self.answers.len()
     }
 
-    /// Keeps what it knows of the first `count` answers only.
+    /// Keeps only the first `count` answer hashes. Forgotten ones count, too.
     pub(crate) fn truncate_answers(&mut self, count: usize) {
         self.answers_forgotten = self.answers_forgotten.min(count);
         self.answers.truncate(count - self.answers_forgotten);

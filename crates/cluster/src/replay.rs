@@ -168,10 +168,10 @@ struct Player<'a, N: Node> {
     /// stores.
     answers: SortedMap<StoreId, Box<Output>>,
     late: SortedMap<StoreId, Box<Output>>,
-    /// So many answers come before those that are `recorded` ([`Segment::answers_forgotten`]).
+    /// How many answers to skip before comparing with `recorded` ([`Segment::answers_forgotten`]).
     forgotten: usize,
     recorded: std::slice::Iter<'a, AnswerHash>,
-    /// Whether the recording has hashes of answers. A link has none.
+    /// Whether the recording has hashes of answers. A recording from a URL has none.
     has_hashes: bool,
 }
 
@@ -265,7 +265,8 @@ impl<'a, N: Node> Player<'a, N> {
 
     /// Compares the merged answers with the recording, and carries out the conductor's effects.
     fn after_call(&mut self) -> Result<(), Divergence> {
-        // Without hashes to compare, the recorder keeps what it has for a `Continuation`.
+        // Without hashes to compare, leave the records in the recorder: a `Continuation` needs
+        // them.
         let answers = self.has_hashes.then(|| self.conductor.take_answers());
         for answer in answers.into_iter().flatten() {
             if self.forgotten > 0 {
@@ -305,7 +306,7 @@ impl<'a, N: Node> Player<'a, N> {
         Ok(())
     }
 
-    /// Provides what the clock waits for: writes that were on disk in time. These are not recorded.
+    /// Finishes the writes that the clock waits for. A recording omits writes that were on time.
     fn bring(&mut self, owed: &[Owed]) -> Result<(), Divergence> {
         let event = self.event();
         for &owed in owed {

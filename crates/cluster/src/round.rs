@@ -16,7 +16,8 @@ pub enum Next {
     /// [`Conductor::answer`](crate::Conductor::answer). The last answer closes the round. A round
     /// without deliveries is already closed.
     Round(Round),
-    /// The clock waits for these real events. Report them or that they are late, then ask again.
+    /// The clock waits for these answers, writes or loads. Report each as done or late, then ask
+    /// again.
     Held(Vec<Owed>),
     /// Nothing is due yet. The clock has advanced to the requested time.
     Idle {
@@ -74,8 +75,8 @@ pub enum HostEffect {
         /// load in a segment, because the recording needs it.
         image: bool,
     },
-    /// Refuse all writes of a store, as if its disk were full, or accept them again. Then the
-    /// refused writes are carried out first.
+    /// Refuse all writes of a store, as if its disk were full, or accept them again. Once there is
+    /// space, the refused writes are carried out first.
     Fill { store: StoreId, full: bool },
     /// Flip a bit on the disk of a crashed store. [`raftstore::image::with_flipped_bit`] selects
     /// it.

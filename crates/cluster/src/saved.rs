@@ -17,8 +17,8 @@ use types::{
 
 use crate::{recording::INSTANT_MAX, workload::WorkloadPlan};
 
-/// Everything of a cluster that the next conductor takes over, except for the disks. Messages in
-/// flight are lost with the old one.
+/// The state that the next conductor takes over, except for the disks. Messages in flight are not
+/// saved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedCluster {
     /// The segment that was running.
@@ -84,7 +84,7 @@ pub enum SavedError {
     Inconsistent { reason: String },
 }
 
-/// Explains that data is from another version. `number` names what differs.
+/// The error text for data from another version. `number` is "layout" or "engine".
 pub(crate) fn made_by_other(did: &str, number: &str, found: u32, known: u32) -> String {
     let (age, advice) = match found > known {
         true => ("a newer", "; reload the page to update it"),
@@ -164,8 +164,8 @@ impl SavedCluster {
         Ok(saved)
     }
 
-    /// Whether the number of stores is valid, there is a scheduler if the settings say so, and all
-    /// ids were allocated before. The number of stores in the settings is only the initial one.
+    /// Whether the number of stores is valid, a scheduler exists exactly if it is enabled, and all
+    /// ids are below `next_store`. The number of stores in the settings is only the initial one.
     fn are_ids_sound(&self) -> bool {
         let ids: Vec<StoreId> = self.stores.iter().map(|store| store.id).collect();
         let stores = ids.iter().filter(|id| **id != StoreId::SCHEDULER).count();
@@ -260,7 +260,7 @@ pub(crate) fn is_partition(groups: &[Vec<StoreId>], stores: &[StoreId]) -> bool 
     groups.len() >= 2 && groups.iter().all(|group| !group.is_empty()) && members == stores
 }
 
-/// The newest of `operations`, as many as are saved.
+/// The newest of `operations` that fit the limits on count and size, oldest first.
 pub(crate) fn newest_operations<'a>(
     operations: impl DoubleEndedIterator<Item = &'a OperationFrame>,
 ) -> Vec<OperationFrame> {

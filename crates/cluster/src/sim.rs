@@ -234,8 +234,8 @@ impl<N: Node> Simulation<N> {
         self.host.step(&mut self.conductor);
     }
 
-    /// Makes a store's process hang after each envelope, like an endless loop, or ends this. The
-    /// conductor then treats the store as late.
+    /// While `stuck` is true, the store does not answer, as if in an endless loop. The conductor
+    /// then treats the store as late.
     pub fn set_stuck(&mut self, store: StoreId, stuck: bool) {
         self.host.set_stuck(store, stuck);
     }

@@ -21,7 +21,7 @@ pub(crate) struct Slot {
     pub(crate) life: SlotLife,
     pub(crate) timer: Option<Timer>,
     pub(crate) write: Option<OpenWrite>,
-    /// Present if a round was closed without its answer, until it answers.
+    /// Present from when a round stops waiting for this store until its answer is handled.
     pub(crate) late: Option<Late>,
     /// Whether its disk image was recorded in this segment.
     pub(crate) image_known: bool,
@@ -32,7 +32,7 @@ pub(crate) struct Slot {
     /// part of the state's hash.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stalled_until: Option<VirtualTime>,
-    /// Absent if no crash waits for its moment, and then not part of the state's hash.
+    /// Absent if no crash is planned, and then not part of the state's hash.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) planned_crash: Option<PlannedCrash>,
     /// Whether a crash before the vote was planned when the store got its last request.
@@ -49,7 +49,7 @@ pub(crate) enum SlotLife {
     /// It has not answered its boot request yet.
     Starting(Load),
     Up,
-    /// A person crashed it.
+    /// It was crashed from outside, for example by the user.
     Crashed,
     /// It ended itself.
     Stopped(Stop),
@@ -89,7 +89,7 @@ pub(crate) struct OpenWrite {
 /// The state of a store that did not answer in time.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Late {
-    /// The inputs since then.
+    /// The inputs that arrived since the store became late.
     pub(crate) waiting: Vec<Delivered>,
     /// The event for its answer, as soon as it has answered.
     pub(crate) answer: Option<Key>,
@@ -98,9 +98,9 @@ pub(crate) struct Late {
 /// The state of a paused store.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Pause {
-    /// The inputs since then.
+    /// The inputs that arrived during the pause.
     pub(crate) waiting: Vec<Delivered>,
-    /// The event that ends the pause, as soon as a person has resumed the store.
+    /// The event that ends the pause. Present once the user has resumed the store.
     pub(crate) ends: Option<Key>,
 }
 
@@ -170,7 +170,7 @@ impl Slot {
         for key in [boot, timer, write, answer, pause].into_iter().flatten() {
             queue.remove(key);
         }
-        // A crash that still waits looks for its moment in the next life.
+        // A planned crash that has not happened yet also applies after the restart.
         self.planned_crash = self
             .planned_crash
             .map(|planned| PlannedCrash::new(planned.moment));

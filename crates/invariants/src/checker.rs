@@ -49,7 +49,8 @@ impl Checker {
     }
 
     /// Tells the checker that it sees the run from the beginning, when one region had all keys.
-    /// Only then is M1 checked: otherwise there may be regions that were never reported.
+    /// Only then does it check that the regions cover all keys (M1). Otherwise some regions may
+    /// never have been reported.
     pub fn begin(&mut self) {
         self.regions.begin();
     }
@@ -64,7 +65,7 @@ impl Checker {
     ///
     /// # Errors
     ///
-    /// The [`Violation`] that it shows.
+    /// The [`Violation`], if the observation breaks an invariant.
     pub fn observe(
         &mut self,
         moment: Moment,
@@ -137,7 +138,7 @@ impl Checker {
     ///
     /// # Errors
     ///
-    /// The [`Violation`] that they show.
+    /// The [`Violation`] of M12 or M1.
     pub fn regions_converged(
         &self,
         moment: Moment,

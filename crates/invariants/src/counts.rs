@@ -1,8 +1,8 @@
-//! Counts observations. A run without any proves nothing.
+//! Counts what happened in a run. A run in which nothing happens proves nothing.
 
 use serde::{Deserialize, Serialize};
 
-/// What a checker has seen. Tests require that their runs reach enough of everything.
+/// What a checker has seen. Tests require minimum counts, to show that their runs cover enough.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Counts {
     pub observations: u64,

@@ -47,7 +47,7 @@ pub(crate) struct Group {
     reads: Reads,
     /// The time of the last observation.
     now: VirtualTime,
-    /// The disks of removed peers, when they were removed.
+    /// The log that each removed peer had on disk at its removal.
     removed: SortedMap<PeerId, LogMirror>,
     transfers: SortedMap<PeerId, Transfer>,
     /// Whether a leader was elected in the current joint configuration.

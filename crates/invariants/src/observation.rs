@@ -56,7 +56,7 @@ pub struct DiskChange {
 
 impl DiskChange {
     /// Whether this transaction created the peer `wanted`. An empty peer with the same id may have
-    /// been on disk before, so a region with peers is required, unless `wanted` is empty, too.
+    /// been on disk before. So the written region must list peers, unless `wanted` is empty, too.
     pub(crate) fn makes(&self, wanted: &Replica) -> bool {
         match &self.peer {
             Some(PeerOnDisk::Here { peer, region }) => {
@@ -85,7 +85,7 @@ pub enum PeerOnDisk {
 /// How a transaction changed the keys of a store. The changes happen in the order of the fields.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct DataChange {
-    /// Key ranges that were deleted, without their ends.
+    /// Deleted key ranges. The end of each range is exclusive.
     pub removed: Vec<(DataKey, DataKey)>,
     pub deleted: Vec<DataKey>,
     pub put: Vec<DataKey>,
@@ -120,7 +120,7 @@ pub struct ProgressLimits {
     pub in_flight_appends: u64,
     /// The most bytes of entries. The last append may exceed this.
     pub in_flight_bytes: u64,
-    /// The most bytes of one append, so also by how much `in_flight_bytes` may be exceeded.
+    /// The most bytes of one append. `in_flight_bytes` may be exceeded by this much.
     pub append_bytes: u64,
 }
 

@@ -1,4 +1,4 @@
-//! One peer as it is observed: its memory by its facts, and its disk by the reports of its host.
+//! The checker's model of one peer: its memory from its facts, its disk from its host's reports.
 
 use types::id::{Incarnation, PeerId, StoreId};
 use types::raft::{EntryBrief, HardState, LogIndex, LogPosition, ProgressKind, Role, Term};
@@ -39,8 +39,7 @@ pub(crate) struct Replica {
     /// The votes that it has counted as a candidate.
     pub(crate) votes: Vec<(PeerId, bool)>,
     pub(crate) log: LogMirror,
-    /// The lowest index from which the log in memory was deleted since the disk last had the same
-    /// log.
+    /// The lowest index deleted from the log in memory since that log last equaled the one on disk.
     pub(crate) cut: Option<LogIndex>,
     pub(crate) commit: LogIndex,
     pub(crate) applied: LogIndex,
@@ -127,8 +126,8 @@ impl Replica {
         self.cut = Some(self.cut.map_or(from, |cut| cut.min(from)));
     }
 
-    /// Called after a disk write. If both logs have the same last entry, they are equal (Log
-    /// Matching).
+    /// Called after a disk write. If the logs in memory and on disk have the same last entry, they
+    /// are equal (Log Matching).
     pub(crate) fn written(&mut self) {
         if self.disk.log.last() == self.log.last() {
             self.cut = None;

@@ -27,7 +27,7 @@ impl Spent {
 /// The result for one key.
 pub(crate) enum Judged {
     Ordered(Vec<usize>),
-    /// It has no order. The fields are those of [`Verdict::NotLinearizable`].
+    /// No order explains the key's answers. The fields are those of [`Verdict::NotLinearizable`].
     Broken {
         prefix: Vec<usize>,
         blocked: usize,
@@ -40,9 +40,9 @@ pub(crate) enum Judged {
 /// Judges one key.
 pub(crate) struct Judge<'a> {
     pub(crate) history: &'a History,
-    /// The positions of its operations, in the order of `Operation::rank`.
+    /// The positions of the key's operations in the history, sorted by `Operation::rank`.
     pub(crate) operations: &'a [usize],
-    /// The steps include those of earlier keys.
+    /// The step limit includes the steps spent on earlier keys.
     pub(crate) limits: Budget,
     pub(crate) spent: &'a mut Spent,
 }
@@ -88,8 +88,8 @@ impl Judge<'_> {
         Judged::Open
     }
 
-    /// Finds the first return without an order. It is among the first `broken`, and usually the
-    /// last of them. So the search tries the cut before the last one and bisection in turn.
+    /// Finds the first return that no order explains. It is among the first `broken` returns, and
+    /// usually the last of them. So this alternates between the cut at `broken - 1` and bisection.
     fn narrow(&mut self, returns: &[usize], mut broken: usize, mut best: Partial) -> Judged {
         let mut halves = false;
         while broken - best.returns > 1 {

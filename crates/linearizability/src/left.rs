@@ -1,4 +1,4 @@
-//! The calls that are not placed yet, in several queues for quick answers.
+//! The calls that are not placed in the order yet, in several queues for fast lookups.
 
 use std::collections::BTreeMap;
 
@@ -14,17 +14,17 @@ pub(crate) struct Left {
     all: Queues,
     /// The calls that must come before others, in the order of their returns.
     returns: Queues,
-    /// The calls that must be placed and need one value, in the order of their returns.
+    /// The calls that must be placed and need a specific value, in the order of their returns.
     readers: Queues,
-    /// The same calls, with a queue for each value.
+    /// The calls of `readers`, with a queue for each value.
     readers_of: Queues,
-    /// The calls that need one value, with a queue for each value, in the order of invocations.
+    /// For each value, the calls that need it, in the order of their invocations.
     needing: Queues,
-    /// The calls that need any other value than one, in the order of their invocations.
+    /// The failed compare-and-sets (`Needs::IsNot`), in the order of their invocations.
     refusing: Queues,
     /// The calls that set a value, with a queue for each value, in the order of invocations.
     writers_of: Queues,
-    /// Calls with the same effect share a queue. The most urgent one is first.
+    /// Calls with the same need and effect share a queue, in the order of their returns.
     equivalents: Queues,
     /// The queue of each call in `equivalents`.
     kind: Vec<usize>,
@@ -116,12 +116,12 @@ impl Left {
         ]
     }
 
-    /// The first invocation of a call that is not optional.
+    /// The earliest invoked call that is not optional.
     pub(crate) fn first(&self) -> Option<usize> {
         self.all.first(ONLY)
     }
 
-    /// The first invocation of an optional call.
+    /// The earliest invoked optional call.
     pub(crate) fn first_optional(&self) -> Option<usize> {
         self.all.first(OPTIONAL)
     }
@@ -153,12 +153,12 @@ impl Left {
         self.returns.iter(ONLY)
     }
 
-    /// The first return of a call that must be placed and needs one value.
+    /// Of the calls that must be placed and need a specific value, the first to return.
     pub(crate) fn first_reader(&self) -> Option<usize> {
         self.readers.first(ONLY)
     }
 
-    /// The first return of a call that must be placed and needs this value.
+    /// Of the calls that must be placed and need this value, the first to return.
     pub(crate) fn first_reader_of(&self, name: Name) -> Option<usize> {
         self.readers_of.first(name.number())
     }
@@ -168,17 +168,17 @@ impl Left {
         self.needing.iter(name.number())
     }
 
-    /// The calls that need any other value than one, in the order of their invocations.
+    /// The failed compare-and-sets (`Needs::IsNot`), in the order of their invocations.
     pub(crate) fn refusing(&self) -> impl Iterator<Item = usize> {
         self.refusing.iter(ONLY)
     }
 
-    /// The first invocation of a call that sets this value.
+    /// The earliest invoked call that sets this value.
     pub(crate) fn first_writer_of(&self, name: Name) -> Option<usize> {
         self.writers_of.first(name.number())
     }
 
-    /// The calls with the same effect as this one that are more urgent.
+    /// The calls with the same need and effect as `call` that precede it in the order of returns.
     pub(crate) fn more_urgent(&self, call: usize) -> impl Iterator<Item = usize> {
         let equivalents = self.equivalents.iter(self.kind[call]);
         equivalents.take_while(move |&other| other != call)
@@ -201,7 +201,7 @@ fn refuses(call: &Call) -> bool {
     call.counts() && matches!(call.needs, Needs::IsNot(_))
 }
 
-/// A number for each call, equal for calls with the same effect, and how many numbers there are.
+/// Groups the calls by need and effect. Returns the group of each call, and the number of groups.
 fn kinds(calls: &[Call]) -> (Vec<usize>, usize) {
     let mut numbers = BTreeMap::new();
     let kinds = calls.iter().map(|call| {

@@ -1,8 +1,8 @@
-//! Judges histories of a key-value store: is there one order of all operations that explains
-//! every answer and respects real time (R16)? The method is that of Wing and Gong ("Testing and
-//! verifying concurrent objects", 1993) with the memory of Lowe ("Testing for linearizability",
-//! 2017), as in Porcupine: it searches one key at a time, and never visits the same configuration
-//! (the operations placed so far, and the value of the key) twice.
+//! Judges histories of a key-value store: is there one order of all operations that explains every
+//! answer and respects real time (invariant R16)? The method is that of Wing and Gong ("Testing and
+//! verifying concurrent objects", 1993) with the memoization of Lowe ("Testing for
+//! linearizability", 2017), as in Porcupine: it searches one key at a time, and never visits the
+//! same configuration (the operations placed so far, and the value of the key) twice.
 //!
 //! A [`History`] is a list of [`Operation`]s in any order. [`check`] returns a [`Report`] with a
 //! [`Verdict`]: an order that explains every answer, or the operation that no order explains, or
@@ -43,17 +43,17 @@
 //! effects that are read (`search::moves`). A blind operation that was open during a blind write
 //! can always be placed right before it, so the search need not decide when it happened.
 //!
-//! Four rules make the search smaller. Each has the form *if some order continues from here, then
-//! one of them ...*, so they can be combined:
+//! Four rules make the search smaller. They can be combined, because each has the form *if the
+//! order so far can be completed, then one completion ...*
 //!
 //! * ... first places the reads whose answers fit, the writes that nobody can read, and the writes
 //!   whose readers are all open (`search::forced`);
 //! * ... lets every read find its value before it returns (`search::dead_end`);
-//! * ... takes, of operations with the same effect, the most urgent one (`search::choice`);
+//! * ... takes, of operations with the same effect, the first to return (`search::choice`);
 //! * ... also exists if fewer optional operations were placed so far (`optional`).
 //!
-//! If there is no order, the search also knows a prefix without one: it remembers the latest
-//! return that was a reason to go back.
+//! A failed search remembers the latest return that made it backtrack. The history up to that
+//! return has no order either.
 //!
 //! Recording histories and file formats belong to other crates.
 

@@ -32,7 +32,7 @@ pub const OPEN_MAX: usize = 12;
 const PARKED_MAX: usize = 4_096;
 /// At most this many configurations are examined for one answer.
 const CONFIGURATIONS_MAX: usize = 20_000;
-/// So many of the newest operations of an order are remembered.
+/// How many of the newest operations of an order are remembered.
 const ORDER_KEPT: usize = 12;
 
 /// The value of a key; `None` if it is absent.
@@ -51,7 +51,7 @@ enum State {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Open {
     name: u64,
-    /// The answers in it have no meaning yet.
+    /// The request. Its answer fields have no meaning yet.
     ask: Action,
     /// Whether the client no longer waits for the answer. It can still arrive.
     is_given_up: bool,
@@ -71,11 +71,11 @@ struct Overwrite {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Configuration {
     state: State,
-    /// The open operations that took effect, as bits by their place.
+    /// The open operations that took effect: one bit for each place (index) in `Key::open`.
     done: u16,
-    /// The states that each open read can have found, by its place.
+    /// The states that each open read may have seen, by its index in `Key::open`.
     seen: BTreeMap<usize, BTreeSet<State>>,
-    /// The newest one.
+    /// The latest put or delete that took effect.
     overwrite: Option<Overwrite>,
 }
 
@@ -109,7 +109,7 @@ type Configurations = BTreeMap<Configuration, Order>;
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Key {
     open: Vec<Option<Open>>,
-    /// Given-up puts that no answer needs so far. No configuration has them.
+    /// Given-up puts that no answer needs so far. They have not taken effect in any configuration.
     parked: Vec<Open>,
     configurations: Configurations,
     /// How many operations were invoked.
@@ -126,7 +126,7 @@ pub struct Unexplained {
     /// The end of an order that explains all earlier answers. The operation that took effect last
     /// is the last one.
     pub order: Vec<u64>,
-    /// The number of operations in that order before these.
+    /// How many earlier operations are omitted from `order`.
     pub earlier: u64,
 }
 

@@ -98,7 +98,7 @@ pub enum HistoryError {
 }
 
 impl HistoryError {
-    /// The position of the wrong operation, if it is a single one.
+    /// The position of the invalid operation. `None` if the error concerns the whole list.
     #[must_use]
     pub const fn operation(&self) -> Option<usize> {
         match self {
@@ -110,7 +110,7 @@ impl HistoryError {
     }
 }
 
-/// A possible list of operations: each one returned after its invocation, and the answered
+/// A well-formed list of operations: none returns before its invocation, and the answered
 /// operations of a client do not overlap.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct History {

@@ -18,8 +18,8 @@ struct Node {
 #[derive(Debug)]
 pub(crate) struct OptionalCalls {
     nodes: Vec<Node>,
-    /// The calls in the current order. Each has the set of all calls up to it, if that is
-    /// remembered.
+    /// The optional calls in the current order. Each is paired with the node for the set of calls
+    /// up to it, if `keep` has stored that set.
     used: Vec<(u32, Option<u32>)>,
 }
 

@@ -30,8 +30,8 @@ impl First {
         }
     }
 
-    /// The first of these calls to return that proves that the key no longer holds this value from
-    /// a write before all of them. It is a write, or a read of another value.
+    /// Suppose that `name` was written before all added calls. Any write among them, or a read of
+    /// another value, proves that the value was replaced. Returns the first such call to return.
     fn end(&self, calls: &[Call], name: Name) -> Option<usize> {
         let other = |(read, _): &&(Name, usize)| *read != name;
         let read = self.reads.iter().flatten().find(other);
@@ -42,8 +42,8 @@ impl First {
     }
 }
 
-/// For each call that must be placed and sets a value: the call after which no other can read that
-/// value from it. For example, in `put 1, put 2, get`, the second put ends the first one.
+/// For each write that must be placed: the call after which the written value can no longer be
+/// read. For example, in `put 1, put 2, get`, the second put ends the first one.
 pub(crate) fn ends(calls: &[Call]) -> Vec<Option<usize>> {
     let mut ends = vec![None; calls.len()];
     let mut writes: Vec<(usize, Name)> = Vec::new();

@@ -9,7 +9,7 @@ use crate::value::{Name, Values};
 /// The value that the key must have for the answer of a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Needs {
-    /// The call is blind.
+    /// The call is blind: it does not read the key.
     Anything,
     Is(Name),
     IsNot(Name),
@@ -81,7 +81,7 @@ pub(crate) struct Problem<'a> {
 #[derive(Debug, Default)]
 struct Ended {
     at: u64,
-    /// The call that was invoked earlier.
+    /// The call that was invoked before `at`.
     long: Option<usize>,
     /// The calls that took no time. Their order is unknown.
     short: Vec<usize>,

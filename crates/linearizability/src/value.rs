@@ -22,13 +22,13 @@ impl Name {
 pub(crate) enum Held {
     /// The key is absent.
     Absent,
-    /// The first `length` bytes of the named values from `first` up to `end`, which begin alike.
+    /// The common prefix, `length` bytes long, of the values in `Values::named[first..end]`.
     Start {
         first: usize,
         end: usize,
         length: usize,
     },
-    /// A value that is no named one and cannot become one.
+    /// A value that no operation names, and that appends cannot turn into a named value.
     Other,
 }
 

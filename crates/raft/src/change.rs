@@ -126,10 +126,9 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Leaves a joint configuration with `auto_leave`, once the change that began it is applied. It
-    /// waits while the leader takes no proposals: a new entry during a leadership transfer would
-    /// keep the transferee from ever having the whole log. (etcd drops the proposal and tries
-    /// again.)
+    /// Leaves a joint configuration with `auto_leave`, once the change that began it is applied.
+    /// This waits while the leader accepts no proposals: during a leadership transfer, a new entry
+    /// would keep the transferee from catching up. (etcd drops the proposal and tries again.)
     pub(crate) fn leave_joint_when_due(&mut self) {
         let is_due = self.membership.state().auto_leave
             && self.applied >= self.pending_change

@@ -9,8 +9,8 @@ use crate::log::chain_entry;
 use crate::membership::Membership;
 use crate::node::Ready;
 
-/// The largest term or index that a peer accepts from a message or a disk: 2^52. An id can hold
-/// twice as much, so adding to an accepted number never overflows.
+/// The largest term or index that a peer accepts from a message or a disk: 2^52. Their types hold
+/// numbers about twice as large, so adding to an accepted number never overflows.
 pub const OUTSIDE_MAX: u64 = 1 << 52;
 
 /// Limits on memory and on the size of messages.
@@ -19,14 +19,14 @@ pub struct Limits {
     /// How many appends with entries may be in flight to one follower; at least 1. Above 1, appends
     /// are pipelined.
     pub in_flight_appends: usize,
-    /// A follower gets no further append while so many bytes of entries are in flight to it. The
+    /// A follower gets no further append while this many bytes of entries are in flight to it. The
     /// last append may exceed this limit.
     pub in_flight_bytes: usize,
     /// The most entries in one append; at least 1.
     pub append_entries: usize,
     /// The most bytes of entries in one append. A single larger entry is still sent.
     pub append_bytes: usize,
-    /// A leader refuses proposals that would make its uncommitted entries larger than so many
+    /// A leader refuses proposals that would make its uncommitted entries larger than this, in
     /// bytes. If nothing is uncommitted, it accepts a proposal of any size.
     pub uncommitted_bytes: usize,
     /// The most bytes of committed entries in one Ready. A single larger entry is still handed out.
@@ -79,7 +79,7 @@ pub struct Config {
     /// membership changes in the log. The list is empty for a peer that will start from a snapshot.
     pub voters: Vec<PeerId>,
     /// The shortest election timeout T, in ticks. Each timeout is drawn from [T, 2T-1]. T must be
-    /// larger than `heartbeat_ticks`. With ten times as much, a few lost heartbeats start no
+    /// larger than `heartbeat_ticks`. If T is ten times as large, a few lost heartbeats start no
     /// election.
     pub election_ticks: u32,
     /// Ticks between two heartbeats of a leader; at least 1.
@@ -140,8 +140,8 @@ impl Config {
         Self::dialect(&preset.dialect(), id, voters)
     }
 
-    /// As [`Config::new`], with the choices of a dialect. `fixed_membership`, `own_compaction` and
-    /// `sessions` are not here, because they concern the host.
+    /// As [`Config::new`], with a dialect: the choices in which TinyKV, MIT 6.824 and etcd differ.
+    /// Ignores `fixed_membership`, `own_compaction` and `sessions`, which concern the host.
     #[must_use]
     pub fn dialect(dialect: &Dialect, id: PeerId, voters: Vec<PeerId>) -> Self {
         Self {

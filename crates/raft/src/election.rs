@@ -340,8 +340,8 @@ impl<O: Instrumentation> Peer<O> {
         LogPosition { index, term }
     }
 
-    /// Learns the commit index from a refused vote, but not from a granted one. If it commits a
-    /// membership change, the candidacy ends, although the granted vote might have won it.
+    /// Learns the commit index from a refused vote only. Learning that a membership change is
+    /// committed ends the candidacy, and that would waste a granted vote.
     pub(crate) fn learn_from_refusal(&mut self, from: PeerId, granted: bool, commit: LogPosition) {
         if !granted {
             self.learn_commit(from, commit);

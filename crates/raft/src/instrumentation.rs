@@ -1,4 +1,5 @@
-//! Whether a peer reports facts, and whether its rules can be replaced.
+//! Whether a peer reports facts, and whether its rules can be replaced. A fact records a change and
+//! its reason, for example "became leader".
 //!
 //! This is a type parameter of [`crate::RawNode`], like the hasher of a map.
 //!

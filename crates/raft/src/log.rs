@@ -31,7 +31,7 @@ pub fn chain_entry(before: u64, entry: &Entry) -> u64 {
     codec::chain(codec::chain(before, &head), &entry.data)
 }
 
-/// A batch with at least so many entries is not merged with others.
+/// A batch with at least this many entries is not merged with others.
 const LARGE_BATCH: usize = 1_024;
 
 /// Consecutive entries that share one allocation; never empty.
@@ -413,9 +413,8 @@ impl<O: Instrumentation> Log<O> {
         }
     }
 
-    /// Replaces the log by a snapshot that ends at `last`. The log and the snapshot agree up to
-    /// `equal`, so on disk only entries up to there still count. The others count again once the
-    /// snapshot is written.
+    /// Replaces the log by a snapshot that ends at `last`. The old log agrees with the snapshot up
+    /// to `equal`, so no later index counts as persisted until the snapshot is written.
     pub(crate) fn reset(&mut self, last: LogPosition, prefix_hash: u64, equal: LogIndex) {
         self.batches.clear();
         self.tail.clear();
@@ -428,7 +427,7 @@ impl<O: Instrumentation> Log<O> {
         self.writing = last.index;
     }
 
-    /// Records that entries up to `to` are on disk. Returns whether that is new.
+    /// Records that entries up to `to` are on disk. Returns whether the persisted index rose.
     pub(crate) fn persist(&mut self, to: LogIndex) -> bool {
         let to = to.min(self.last_index());
         let is_news = to > self.persisted;

@@ -44,7 +44,7 @@ pub(crate) struct Peer<O: Instrumentation> {
     pub(crate) pending_change: LogIndex,
     pub(crate) transfer: Option<Transfer>,
     /// The leader sent `TimeoutNow` before this peer had applied all committed membership changes.
-    /// The peer starts its election when it has.
+    /// The peer starts its election once they are applied.
     pub(crate) campaigns_once_applied: bool,
     pub(crate) reads: Reads,
     /// The bytes of uncommitted proposals. May be too high, and is counted again when it reaches
@@ -250,9 +250,9 @@ impl<O: Instrumentation> Peer<O> {
         self.transfer_if_disk_stalls(ticks);
     }
 
-    /// Whether this leader must check that it still has a quorum. With leases it must: its
-    /// heartbeats keep followers from voting. If too few of them can hear it to commit anything,
-    /// they would otherwise stay with this leader for ever.
+    /// Whether this leader must check that it still has a quorum. Leases need the check, because
+    /// heartbeats keep followers from voting. A leader without a quorum could otherwise block
+    /// elections for ever.
     fn needs_quorum_check(&self) -> bool {
         self.config.check_quorum || self.config.lease.is_some()
     }
@@ -439,8 +439,8 @@ impl<O: Instrumentation> Peer<O> {
                     result: AppendResult::Stale,
                 }
             }
-            // This leader may be elected again and then count its rounds of heartbeats from 1.
-            // Round 0 cannot confirm any of those.
+            // The sender may be elected again, and then numbers its heartbeat rounds from 1. Answer
+            // with round 0, so that a late response confirms none of the new rounds.
             MessageBody::Heartbeat { .. } => self.heartbeat_response(0),
             MessageBody::PreVoteResponse { .. }
             | MessageBody::RequestVoteResponse { .. }
@@ -495,7 +495,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Handles that Ready `number` and all earlier ones are on disk.
+    /// Records that Ready `number` and all earlier ones are on disk.
     pub(crate) fn persisted(&mut self, number: u64) {
         let mut to = LogIndex::ZERO;
         while let Some(write) = self.writes.finish(number) {

@@ -29,19 +29,19 @@ pub enum ProgressState {
     },
 }
 
-/// The longest time between two repetitions, in heartbeat responses.
+/// The longest wait between two retransmissions, counted in heartbeat responses.
 const LONGEST_PATIENCE: u32 = 8;
 
 /// Decides when a leader sends something again that a follower seems to lack.
 ///
-/// On a slow link, heartbeats overtake entries, so perhaps nothing is lost. Repetitions would then
-/// fill the link. So this works like the retransmission timer of TCP (RFC 6298): each repetition
-/// doubles the patience, and an answer without a repetition sets it anew.
+/// On a slow link, heartbeats overtake entries, so perhaps nothing is lost. Retransmissions would
+/// then fill the link. So each one doubles the wait (`patience`), as in TCP (RFC 6298). Progress
+/// without a retransmission sets the wait from the measured delay.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 struct RepairTimer {
     /// Heartbeat responses since something was sent again, or the follower last made progress.
     waited: u32,
-    /// After how many of them something is sent again.
+    /// The leader retransmits when `waited` reaches this value.
     patience: u32,
     /// Whether something was sent again since the follower last made progress.
     is_repeated: bool,
@@ -79,8 +79,8 @@ impl RepairTimer {
     }
 }
 
-/// For how many heartbeats a leader waits until a forced snapshot is possible. It needs a new
-/// committed entry, and the group may be unable to commit without this follower.
+/// For how many heartbeats a leader waits until a forced snapshot is possible. The snapshot needs a
+/// new committed entry, and the group may be unable to commit without this follower.
 const FORCED_SNAPSHOT_HEARTBEATS: u8 = 30;
 
 /// A leader's view of one follower. `matched` and `next` are matchIndex and nextIndex of the
@@ -101,12 +101,12 @@ pub struct Progress {
     /// One empty append may be sent although the window is full. If the appends in flight were
     /// lost, the follower refuses it, and the leader sends them again.
     may_send_empty: bool,
-    /// When something is sent again that may be lost.
+    /// Decides when to retransmit an append that may be lost.
     repair: RepairTimer,
     /// Whether the follower has answered since the leader last checked its quorum.
     recently_active: bool,
-    /// For how many more heartbeats a forced snapshot may be impossible. Zero if the follower
-    /// really needs the snapshot.
+    /// For how many more heartbeats the leader waits for a forced snapshot to become possible. Zero
+    /// if the snapshot is not forced.
     forced_heartbeats_left: u8,
     /// The last index and the commit index that were sent before the newest heartbeat.
     sent_before_heartbeat: Option<(LogIndex, LogIndex)>,
@@ -260,8 +260,8 @@ impl Progress {
             ProgressState::Probe { .. } => self.replicate_from(index),
             ProgressState::Snapshot { last } => {
                 // Appends can continue once the follower reaches the start of the leader's log,
-                // even if it got there with an older snapshot (etcd). A forced snapshot must arrive
-                // itself.
+                // even if it got there with an older snapshot (etcd). If the snapshot is forced,
+                // they continue only after the follower acknowledges that snapshot's last index.
                 let awaited = last.unwrap_or(unsent);
                 let is_forced = self.forced_heartbeats_left > 0;
                 let enough = if is_forced {
@@ -349,9 +349,9 @@ impl Progress {
         self.next = last.max(self.matched).next();
     }
 
-    /// The snapshot arrived, was lost, or cannot be made. The leader probes the follower after its
-    /// next heartbeat response. By then it has acknowledged a snapshot that arrived, and a lost one
-    /// is not sent again at once.
+    /// The snapshot arrived, was lost, or cannot be made. The leader waits for the next heartbeat
+    /// response before it probes. So the follower has time to acknowledge the snapshot, and a lost
+    /// snapshot is not sent again at once.
     pub(crate) fn end_snapshot(&mut self, arrived: bool) {
         if let ProgressState::Snapshot { last } = self.state {
             let after = last
@@ -392,8 +392,8 @@ impl Progress {
         }
     }
 
-    /// The follower answered a heartbeat. A probe may be repeated. If the window is full, one empty
-    /// append may pass it.
+    /// The follower answered a heartbeat, so the leader may repeat a probe. If the window of
+    /// appends in flight is full, the leader may still send one empty append.
     pub(crate) fn heartbeat_answered(&mut self, limits: &Limits) {
         match &mut self.state {
             ProgressState::Probe { waiting } => *waiting = false,
@@ -411,7 +411,7 @@ impl Progress {
         matches!(self.state, ProgressState::Probe { .. })
     }
 
-    /// Whether the next probe repeats one.
+    /// Whether the next append repeats an earlier probe.
     pub(crate) const fn is_probe_repeated(&self) -> bool {
         self.is_probed() && self.is_repeated
     }

@@ -48,7 +48,7 @@ pub enum VoteResult {
     Open,
 }
 
-/// The result of an election with so many voters and votes.
+/// The result of an election, given the numbers of voters, granted votes and refused votes.
 #[must_use]
 pub const fn vote_result(voters: usize, yes: usize, no: usize) -> VoteResult {
     if yes >= majority(voters) {
@@ -75,7 +75,7 @@ pub const fn joint_vote_result(incoming: VoteResult, outgoing: VoteResult) -> Vo
 pub struct Half {
     /// Voters whose log matches the leader's up to the index.
     pub have: Vec<PeerId>,
-    /// Voters of which the leader does not know this.
+    /// Voters that are not known to have the entry.
     pub lack: Vec<PeerId>,
     /// How many are a majority.
     pub needed: usize,

@@ -20,8 +20,8 @@ use crate::rules::{
 /// The most bytes of entries in a probe. On a slow link, larger ones would delay everything else,
 /// and the follower may refuse them.
 const PROBE_BYTES: usize = 4 << 10;
-/// As many, if the probe is repeated: that happens with each heartbeat response until it is
-/// answered, and over a slow link the first one may take longer.
+/// The most bytes of entries in a repeated probe. Heartbeat responses trigger repetitions, and on a
+/// slow link the first probe may still be in flight.
 const REPEATED_PROBE_BYTES: usize = 256;
 
 impl<O: Instrumentation> Peer<O> {

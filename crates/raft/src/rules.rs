@@ -1,8 +1,8 @@
 //! The decisions of Raft as small pure functions. Each one names the section of the paper or of the
 //! thesis that asks for it.
 //!
-//! A peer can use a [`Rules`] table with one rule replaced, if its [`crate::Instrumentation`] says
-//! so. In this way the crate `mutants` injects bugs.
+//! A peer's [`crate::Instrumentation`] can supply a [`Rules`] table with one rule replaced. In this
+//! way the crate `mutants` injects bugs.
 //!
 //! "Paper" is the extended version of "In Search of an Understandable Consensus Algorithm".
 //! "Thesis" is "Consensus: Bridging Theory and Practice". A pitfall such as X2 is a mistake that

@@ -139,8 +139,9 @@ pub(crate) enum Contradiction {
     },
 }
 
-/// Joins the runs to the log after `truncated`. If a run overlaps the next one, a new leader has
-/// replaced its end. For example, the runs 6–10 and 8–9 are the log 6, 7, 8, 9.
+/// Joins the runs (the entries of each log row) into the log after `truncated`. If a run overlaps
+/// the next one, a new leader has replaced its end. For example, the runs 6–10 and 8–9 are the log
+/// 6, 7, 8, 9.
 ///
 /// # Errors
 ///

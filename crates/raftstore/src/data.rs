@@ -36,9 +36,9 @@ pub(crate) struct Data {
 #[derive(Debug, Default)]
 pub(crate) struct Portion {
     pub(crate) rows: Vec<RowOp>,
-    /// The last pair.
+    /// The column family and key of the last pair in `rows`.
     pub(crate) end: Option<(ColumnFamily, Bytes)>,
-    /// Whether there are no pairs after it.
+    /// Whether the region has no pairs after `end`.
     pub(crate) is_last: bool,
 }
 

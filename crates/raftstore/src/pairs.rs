@@ -1,4 +1,4 @@
-//! An ordered map of keys and values that knows its sums.
+//! An ordered map of key-value pairs that keeps three sums: their number, bytes and hashes.
 //!
 //! The pairs are in blocks, and each block has its own sums. So a map can be split, measured and
 //! added up without a look at every pair. Copies share their blocks until one of them changes. The

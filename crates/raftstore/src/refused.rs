@@ -1,4 +1,4 @@
-//! Counts messages that were refused.
+//! The reasons why a store refuses an input.
 
 use raft::StepError;
 use serde::{Deserialize, Serialize};

@@ -9,7 +9,6 @@ use crate::rules::Rules;
 pub struct RuleRegistry<R: 'static = Rules>(fn(&str) -> Option<&'static R>);
 
 impl<R> RuleRegistry<R> {
-    /// Creates a registry from a function.
     #[must_use]
     pub const fn new(find: fn(&str) -> Option<&'static R>) -> Self {
         Self(find)

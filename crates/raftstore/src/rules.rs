@@ -84,7 +84,6 @@ pub struct Rules {
     pub resumes_after: fn(LogIndex, LogIndex) -> LogIndex,
 }
 
-/// The correct rules.
 pub static CORRECT: Rules = Rules {
     raft: &raft::CORRECT,
     recheck,

@@ -36,7 +36,7 @@ pub(crate) struct Collected {
     number: u64,
     /// Whether term or vote changed. If only the commit index changed, no write is necessary.
     vote: bool,
-    /// They replace the log from the first of their indexes on.
+    /// New entries. They replace the log from the first one's index on.
     entries: Vec<Entry>,
     /// Messages that may be sent after the write is durable.
     messages: Vec<Message>,
@@ -49,7 +49,7 @@ pub(crate) struct Collected {
     rows: Vec<RowOp>,
 }
 
-/// The peer's part of the open write.
+/// The peer's part of the open write: the disk write that has started but is not durable yet.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct InFlight {
     /// Whether this is the first write of the peer. Until it is durable, the peer sends nothing.
@@ -71,11 +71,11 @@ pub(crate) struct PeerStorage {
     #[serde(skip)]
     rules: &'static Rules,
     region: RegionId,
-    /// After the last Ready.
+    /// The hard state after the last Ready. It may not be on disk yet.
     hard_state: HardState,
     /// The last log entry after the last Ready.
     last: LogPosition,
-    /// As in the last flush.
+    /// The applied index of the last flush, and the last compaction, which may not be on disk yet.
     apply: ApplyState,
     /// The commit index in the last row of the Raft state.
     written_commit: LogIndex,
@@ -303,7 +303,6 @@ impl PeerStorage {
         Ok((storage, entries))
     }
 
-    /// Replaces the rules.
     pub(crate) const fn set_rules(&mut self, rules: &'static Rules) {
         self.rules = rules;
     }
@@ -317,7 +316,7 @@ impl PeerStorage {
         self.last.index
     }
 
-    /// The apply state of the last flush.
+    /// The applied index of the last flush, and the last compaction.
     pub(crate) const fn apply_state(&self) -> ApplyState {
         self.apply
     }
@@ -401,7 +400,7 @@ impl PeerStorage {
         self.collected.rows.extend(rows);
     }
 
-    /// Whether such rows wait for the next write.
+    /// Whether rows from `add_rows` wait for the next write.
     pub(crate) fn has_rows(&self) -> bool {
         !self.collected.rows.is_empty()
     }
@@ -417,9 +416,9 @@ impl PeerStorage {
         self.is_compacted
     }
 
-    /// The operations for everything that is collected. `flush` is the applied index with its data,
-    /// if it is written, too. Both are in one write, so that on the disk, applied is never above
-    /// commit. Returns `None` if there is nothing to write.
+    /// The row operations for everything that is collected, or `None` if there is nothing to write.
+    /// `flush` adds the applied index and its data. They share one write with the Raft state, so
+    /// the applied index on disk never exceeds the commit index.
     pub(crate) fn write(
         &mut self,
         flush: Option<(LogIndex, Vec<RowOp>)>,

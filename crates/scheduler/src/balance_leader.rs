@@ -19,8 +19,8 @@ pub struct Transfer {
 }
 
 /// Plans the next transfer, or returns `None` if no transfer improves the balance. It first tries
-/// to move a leader away from the store with the most leaders, then to the store with the fewest,
-/// and then goes on with the second stores of both ends.
+/// to move a leader away from the store with the most leaders, then to the store with the fewest.
+/// It continues with the second most, the second fewest, and so on.
 #[must_use]
 pub fn plan(
     ctx: &PlanContext<'_>,

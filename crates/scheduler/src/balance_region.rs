@@ -67,9 +67,9 @@ pub fn plan(
     })
 }
 
-/// Picks a random region of a store. It prefers regions in which the store's peer is pending, then
-/// those that it follows, then those that it leads. Regions with a wrong number of replicas are
-/// left to repair.
+/// Picks a random region of a store. It prefers regions where the store's peer needs a snapshot,
+/// then where it is a follower, then where it is the leader. It skips regions with a wrong number
+/// of replicas: `repair` handles those.
 fn pick<'a>(
     ctx: &PlanContext<'a>,
     operators: &Operators,

@@ -25,8 +25,8 @@ use crate::{
 
 impl Scheduler {
     /// Starts the scheduler and fills `output`. With an empty image, it knows only
-    /// `config.first_region`, and its first write has cycle 1. `_event` exists because stores have
-    /// it; the scheduler reports no facts that could name it.
+    /// `config.first_region`, and its first write has cycle 1. `event` is unused: stores name it as
+    /// the cause of their facts, but the scheduler reports no facts.
     ///
     /// # Errors
     ///

@@ -12,7 +12,7 @@ use crate::refused::Refused;
 /// The most peers of a region.
 pub const PEERS_MAX: usize = 64;
 
-/// Refuses a heartbeat that no leader can send. `id_max` is the largest valid id.
+/// Refuses a heartbeat that a correct leader would never send. `id_max` is the largest valid id.
 pub fn check(heartbeat: &RegionHeartbeat, from: StoreId, id_max: u64) -> Result<(), Refused> {
     let RegionHeartbeat {
         region,

@@ -7,8 +7,8 @@ use crate::rules::Rules;
 
 /// How many ids are reserved at a time (TinyKV: `allocStep`).
 pub const BLOCK: u64 = 1_000;
-/// The largest id that is accepted from others: half of all valid ids. So no message can use them
-/// up.
+/// The largest id that a message may introduce. It is half of the id range, so a message with a
+/// huge id cannot exhaust the counter.
 pub const SEEN_MAX: u64 = MAX_SAFE / 2;
 
 /// The counter for ids. It hands out only ids that are reserved on disk. After a crash, it
@@ -18,7 +18,7 @@ pub struct Ids {
     next: u64,
     /// The first id that is not reserved on disk.
     reserved_to: u64,
-    /// The same, after the current write is done.
+    /// The value that `reserved_to` gets when the current write is durable.
     written_to: u64,
 }
 
@@ -63,7 +63,7 @@ impl Ids {
         Some(std::mem::replace(&mut self.next, end))
     }
 
-    /// Skips all ids up to one that is already in use.
+    /// Moves the counter past `id`, which is already in use.
     pub fn observe(&mut self, id: u64) {
         self.next = self.next.max(id.saturating_add(1).min(SEEN_MAX + 1));
     }

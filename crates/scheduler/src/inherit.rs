@@ -1,5 +1,5 @@
-//! Splits during an operator. The new region has a copy of each replica, also of one that the
-//! operator has only just added. So it needs an operator of its own.
+//! Handles a region (the parent) that splits while an operator runs. The new region (the child)
+//! copies every replica, even one that the operator has just added. So it needs its own operator.
 
 use types::{scheduler::OperatorStep, store::PeerMeta};
 
@@ -19,8 +19,8 @@ pub fn added_peer(steps: &[OperatorStep], child: &RegionInfo) -> Option<PeerMeta
     })
 }
 
-/// The steps that finish the parent's operator in `child`. `None` if the split came before the new
-/// replica, or if nothing is left to do.
+/// The steps that finish the parent's operator in `child`. `None` if the parent split before the
+/// replica was added, or if nothing is left to do.
 #[must_use]
 pub fn steps(
     ctx: &PlanContext<'_>,

@@ -10,9 +10,9 @@
 //! * [`ids`] hands out ids. An id is used only after it was reserved on disk.
 //! * [`rules`] holds the decisions that an injected bug can replace.
 //!
-//! Each step names the epoch for which it was made, and the region's own log decides. So a
-//! scheduler that is cut off or restarted does no harm. It learns everything again from heartbeats.
-//! Only its ids must never repeat.
+//! Each step names the epoch for which it was made, and changes to a region go through its Raft
+//! log. So a scheduler that is cut off or restarted does no harm. It learns everything again from
+//! heartbeats. Only its ids must never repeat.
 //!
 //! ```
 //! use raftstore::image::MemoryDisk;

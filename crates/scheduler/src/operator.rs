@@ -33,8 +33,8 @@ pub struct Operator {
     leader_step_us: u64,
     /// When the operator is cancelled, unless its current step is done by then.
     deadline: StoreTime,
-    /// After a split, the new region has reported, but this one has not yet reported its smaller
-    /// range. Until then, the region is not in the map, which must not end the operator.
+    /// Whether the region was split and only the new region has reported so far. The operator's
+    /// region is then missing from the map, but the operator must keep running.
     awaits_split_report: bool,
 }
 
@@ -80,7 +80,7 @@ impl Operator {
         operator
     }
 
-    /// Replaces `other`. The region's leader may have received its current step.
+    /// Remembers the current step of the replaced operator `other`: the leader may still run it.
     #[must_use]
     pub fn replacing(mut self, other: Self) -> Self {
         let last = other.left().first().cloned();
@@ -89,10 +89,10 @@ impl Operator {
         self
     }
 
-    /// Starts the next step. Leadership transfers and splits have less time than other steps.
-    /// During a transfer, the leader accepts no writes, and the two leaders may be unable to reach
-    /// each other. A split may be impossible, for example with fewer than two keys, and should not
-    /// happen unexpectedly later.
+    /// Sets the deadline of the next step. Two kinds of steps get less time:
+    ///
+    /// - A leadership transfer blocks writes, and the leader may be unable to reach the target.
+    /// - A split may be impossible now (fewer than two keys), and should not happen much later.
     fn start_step(&mut self, now: StoreTime) {
         self.deadline = match self.left().first() {
             Some(OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. }) => {

@@ -73,8 +73,8 @@ impl Operators {
         self.running.insert(region, operator);
     }
 
-    /// After a split, the new region has reported before the old one. So the old one is not in the
-    /// map for a while, and its operator must wait.
+    /// Keeps the operator of `region` running while the region is missing from the map. This
+    /// happens after a split, if the new region reports first.
     pub fn await_split_report(&mut self, region: RegionId) {
         if let Some(operator) = self.running.get_mut(&region) {
             operator.set_awaits_split_report(true);
@@ -126,8 +126,8 @@ impl Operators {
                 };
                 info.leader_store().map(|store| (store, message))
             }
-            // The patrol ends it, because it must also remove a replica that the operator added.
-            // See [`Operators::expired`].
+            // The patrol ends a timed-out operator, and also removes the replica that it added. See
+            // [`Operators::expired`].
             NextAction::End(OperatorEnd::TimedOut) => None,
             NextAction::End(end) => {
                 self.end(info.id(), end);

@@ -1,4 +1,4 @@
-//! The patrol: repair and balancing, and when they run.
+//! The patrol is the scheduler's periodic work: it cancels stuck operators, repairs and balances.
 
 use serde::Serialize;
 use types::{
@@ -74,10 +74,9 @@ impl PatrolTimers {
     }
 }
 
-/// Whether the region is better off without `peer`, which may never have any data. That is so if it
-/// is a learner, or if fewer votes are needed without it. Example: with four voters, a quorum is
-/// three; without the fourth, it is two. But a third voter does no harm, because a quorum of two
-/// voters is also two.
+/// Whether to remove `peer`, which may never get any data: true if it is a learner, or if the
+/// quorum is smaller without it. Removing one of four voters lowers the quorum from three to two.
+/// Removing one of three leaves it at two.
 fn is_harmful(info: &RegionInfo, peer: PeerMeta) -> bool {
     info.is_learner(peer.id) || info.voters().count().is_multiple_of(2)
 }
@@ -146,8 +145,8 @@ impl Scheduler {
     }
 
     /// Called after a split of `parent` created `child`. If an operator was moving a replica of the
-    /// parent, the child has copies of the old and of the new one. So it gets an operator that
-    /// finishes the move. If the parent's operator was cancelled, the child's copy is removed.
+    /// parent, the child has both the old and the new replica, and gets an operator that finishes
+    /// the move. If the move was cancelled, the child's surplus new replica is marked as unwanted.
     pub(crate) fn inherit(&mut self, parent: RegionId, child: &RegionInfo, output: &mut Output) {
         let Some((steps, reason, is_given_up)) = self.operators.latest_steps(parent) else {
             return;
@@ -165,9 +164,9 @@ impl Scheduler {
         usize::try_from(self.options.max_replicas).unwrap_or(usize::MAX)
     }
 
-    /// Removes the replica that a cancelled operator has added. The leader may add it even after
-    /// the operator was cancelled, so this is checked at each heartbeat. It waits while the region
-    /// has another operator.
+    /// Removes the replica that a cancelled operator has added, if `is_harmful` is true for it. The
+    /// leader may add the replica after the cancellation, so this runs at each heartbeat. It does
+    /// nothing while the region has another operator.
     pub(crate) fn remove_added_replica(&mut self, info: &RegionInfo, output: &mut Output) {
         let region = info.id();
         let unwanted = self.unwanted.get(&region).copied();

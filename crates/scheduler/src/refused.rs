@@ -1,4 +1,4 @@
-//! Counts messages that were refused.
+//! The reasons why the scheduler refuses an input.
 
 use serde::{Deserialize, Serialize};
 
@@ -45,7 +45,7 @@ pub enum Refused {
     /// A request of a user that cannot be carried out.
     #[error("a request that cannot be carried out")]
     Impossible,
-    /// A disk write was reported as done, but it was not open.
+    /// A disk write was reported as durable, but it is not the write in progress.
     #[error("the completion of a write that is not open")]
     UnknownCycle,
     /// The registry has no rules with this name. The scheduler keeps its current ones.

@@ -57,7 +57,7 @@ impl RegionInfo {
         self.leader.map(|leader| leader.store)
     }
 
-    /// See [`RegionInfo::pending`].
+    /// Whether `peer` needs a snapshot.
     #[must_use]
     pub fn is_pending(&self, peer: PeerId) -> bool {
         self.pending.contains(&peer)
@@ -85,7 +85,7 @@ impl RegionInfo {
         self.leader.is_some() && self.pending.is_empty() && self.learners.is_empty()
     }
 
-    /// Whether both would have the same row on disk.
+    /// Whether `self` and `other` agree in all fields that require a disk write when they change.
     pub(crate) fn has_same_row(&self, other: &Self) -> bool {
         self.region == other.region
             && self.leader == other.leader

@@ -1,4 +1,4 @@
-//! Seeded random numbers. TinyKV's scheduler makes the same choices at random.
+//! Seeded random numbers, for the choices that TinyKV's scheduler makes at random.
 
 use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256StarStar;

@@ -47,20 +47,20 @@ pub enum HeartbeatVerdict {
         /// The later epoch that is known.
         newer: RegionEpoch,
     },
-    /// Another peer has led the region since.
+    /// A leader of a later term has already reported this region.
     Deposed {
         by: Term,
     },
 }
 
-/// Whether to accept a region's heartbeat (TinyKV 3C). Otherwise a leader that was cut off could
-/// restore the old map (pitfall X21).
+/// Whether to accept a region's heartbeat (TinyKV 3C). Without this check, a leader that was cut
+/// off could overwrite the map of regions with outdated data (pitfall X21).
 ///
 /// - For a known region, neither number of the epoch may be lower than before.
 /// - A new region must not be older than any region that it overlaps.
 /// - A known region that now overlaps others must have at least their `version`, which rises with
 ///   each split.
-/// - With the same epoch, the later term decides. PD does this since TiKV 3.0, TinyKV does not.
+/// - The term must not be lower than before. PD checks terms since TiKV 3.0, TinyKV does not.
 #[must_use]
 pub fn check_heartbeat(check: &HeartbeatCheck<'_>) -> HeartbeatVerdict {
     let is_older = |than: RegionEpoch| {
@@ -116,11 +116,11 @@ pub fn is_worth_moving(check: &MoveCheck) -> MoveVerdict {
     }
 }
 
-/// The smallest difference in leaders for which one is moved.
+/// Two stores must differ by at least this many leaders before a leadership is moved.
 pub const LEADER_MARGIN: u64 = 10;
 
-/// Whether to move a leadership between stores with so many leaders. They must differ by at least
-/// [`LEADER_MARGIN`] (TinyKV: twice a tolerance of five).
+/// Whether to move a leadership from a store with `source` leaders to one with `target` leaders.
+/// The source must have at least [`LEADER_MARGIN`] more (TinyKV: twice a tolerance of five).
 #[must_use]
 pub fn is_worth_leading(source: u64, target: u64) -> bool {
     source.saturating_sub(target) >= LEADER_MARGIN
@@ -136,17 +136,15 @@ pub struct ChangeCheck {
     pub own: u64,
 }
 
-/// Whether the region's members were changed during an operator, but not by its steps. Then it is
-/// cancelled, because its steps were planned for other members (TinyKV:
-/// `OperatorController.Dispatch`).
+/// Whether something other than the operator changed the region's members. The operator is then
+/// cancelled, because it was planned for the old members (TinyKV: `OperatorController.Dispatch`).
 #[must_use]
 pub fn is_overtaken(check: &ChangeCheck) -> bool {
     check.now.saturating_sub(check.made_at) > check.own
 }
 
-/// Whether the ids from `next` on, `count` of them, may be handed out. `reserved_to` is the first
-/// id that is not reserved on disk. After a crash, the scheduler would hand out unreserved ids
-/// again.
+/// Whether `count` ids starting at `next` may be handed out. All must be reserved on disk (below
+/// `reserved_to`), or the scheduler would hand them out again after a crash.
 #[must_use]
 pub fn may_hand_out(next: u64, count: u64, reserved_to: u64) -> bool {
     next.checked_add(count)

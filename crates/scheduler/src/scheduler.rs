@@ -47,7 +47,7 @@ pub struct Scheduler {
     pub(crate) id: StoreId,
     pub(crate) incarnation: Incarnation,
     pub(crate) options: SchedulerOptions,
-    /// The name of its rules, if they are not the correct ones.
+    /// The name of the injected bug; absent for the correct rules.
     pub(crate) rules: Option<String>,
     #[serde(skip)]
     pub(crate) table: &'static Rules,
@@ -60,11 +60,10 @@ pub struct Scheduler {
     pub(crate) cluster: Cluster,
     pub(crate) ids: Ids,
     pub(crate) operators: Operators,
-    /// Replicas that a cancelled operator may have added. They are removed as soon as a region
-    /// reports them.
+    /// Replicas that a cancelled operator may have added. When a region reports such a replica,
+    /// `remove_added_replica` decides whether to remove it.
     pub(crate) unwanted: SortedMap<RegionId, PeerMeta>,
-    /// For each region that a split may create, the region that is split. Kept until the new region
-    /// reports.
+    /// Maps the new region of each requested split to its parent, until the new region reports.
     pub(crate) split_parents: SortedMap<RegionId, RegionId>,
     pub(crate) rng: Rng,
     pub(crate) timers: PatrolTimers,
@@ -224,8 +223,8 @@ impl Scheduler {
         }
     }
 
-    /// Tells a peer that it was removed. The scheduler must know a later membership than the peer,
-    /// and that one must not include the peer. So a peer that is just joining is not affected.
+    /// Tells a peer that it was removed, if the scheduler knows a newer membership without the
+    /// peer. A peer that is just joining is therefore not affected.
     fn notify_if_removed(
         &self,
         region: RegionId,
@@ -417,8 +416,8 @@ impl Scheduler {
         output.wake_at = self.wake_at();
     }
 
-    /// The next disk write, if none is open. It has all changes since the last one, so the rows on
-    /// disk always belong together.
+    /// The next disk write, unless one is in progress. It has all changes since the last write, so
+    /// the rows on disk are always consistent.
     fn next_write(&mut self, first: Vec<RowOp>) -> Option<DiskWrite> {
         if self.written != self.durable {
             return None;

@@ -36,8 +36,8 @@ impl PlanContext<'_> {
         Some(StoreTime::new(at.min(MAX_SAFE)))
     }
 
-    /// Whether a peer can become the region's leader: it is a voter, it is not pending, and its
-    /// store is reachable and stays.
+    /// Whether a peer can become the region's leader: it is a voter, it needs no snapshot, and its
+    /// store is reachable and not being taken offline.
     #[must_use]
     pub fn can_lead(&self, info: &RegionInfo, peer: PeerMeta) -> bool {
         let votes = info.region.peer(peer.id) == Some(peer) && !info.is_learner(peer.id);
@@ -59,8 +59,8 @@ pub fn add_peer(options: &SchedulerOptions, peer: PeerMeta) -> Vec<OperatorStep>
     }
 }
 
-/// The steps that remove the peer on store `from`. If it leads, a follower becomes leader first, or
-/// the peer `or` if no follower can. `None` if there is no such peer, or no other leader.
+/// The steps that remove the peer on store `from`. A leader first transfers its leadership to a
+/// suitable follower; `or` is the fallback. `None` if `from` has no peer, or no successor is found.
 #[must_use]
 pub fn remove_peer(
     ctx: &PlanContext<'_>,

@@ -1,4 +1,4 @@
-//! The stores: the last heartbeat and the content of each.
+//! The scheduler's record of each store: its state, its load and its last heartbeat.
 
 use serde::Serialize;
 use types::{
@@ -86,7 +86,7 @@ impl Stores {
         self.0.get_mut(&id)
     }
 
-    /// Shortens the silence of every store by this time.
+    /// Moves every store's `heard_at` forward by `us`, so that this time does not count as silence.
     pub(crate) fn subtract_silence(&mut self, us: u64) {
         for store in self.0.values_mut() {
             let heard_at = store.heard_at.get().saturating_add(us).min(MAX_SAFE);

@@ -55,9 +55,9 @@ kinds! {
     DelayMessage: "message delayed";
     /// A single message arrives twice.
     DoubleMessage: "message doubled";
-    /// A store crashes during a round.
+    /// A store crashes during a simulation round, while the cluster waits for the stores' outputs.
     CrashInRound: "crash in a round";
-    /// A store answers after its round was closed.
+    /// A store delivers its output after the simulation round has stopped waiting for it.
     LateAnswer: "late answer";
     /// A disk write takes so long that the virtual clock no longer waits for it.
     LateDisk: "late disk";

@@ -1,5 +1,5 @@
-//! Runs with new seeds, which must be the same natively and in WebAssembly. The seeds come from the
-//! commit, so each commit tries new ones and can be repeated.
+//! Runs with new seeds. Their hashes must be equal natively and in WebAssembly. The seeds come from
+//! the Git commit, so each commit tries new ones, reproducibly.
 
 use std::fmt::Write as _;
 

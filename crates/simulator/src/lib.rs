@@ -2,11 +2,11 @@
 //! shrinks failing runs.
 //!
 //! * [`random_config`] and [`draw_plan`] make a run from a seed. [`run_hash`] is its hash.
-//! * [`group`] is a Raft group without stores.
+//! * [`group`] is a *raw group*: Raft peers alone, without the store layer and its regions.
 //! * [`soak`] runs many seeds and counts rare events. [`mod@shrink`] makes a failing run smaller.
 //! * [`golden`], [`fresh`] and [`cost`] are runs that are the same on every platform.
 //!
-//! This crate has no clocks, threads or files. The page does not use it.
+//! This crate has no clocks, threads or files. The web app does not use it.
 
 #![deny(clippy::float_arithmetic)]
 

@@ -22,7 +22,7 @@ pub struct FaultTiming {
     /// From the beginning of one fault to the beginning of the next.
     pub interval_ms: (u64, u64),
     pub duration_ms: (u64, u64),
-    /// At most so much is added to the latency of the network and of disks.
+    /// The most latency that a fault adds to the network or to disks.
     pub extra_latency_ms: u64,
     /// How far the speed of a clock may be off, in thousandths; at most 500.
     pub drift_permille: u64,
@@ -43,8 +43,8 @@ impl FaultTiming {
 const THREE_GROUPS_PERMILLE: u64 = 300;
 
 /// Draws faults of these kinds, in order of time. They begin before `until`, and each is undone,
-/// some after `until`. Only corrupt and wiped disks stay so, and never those of a quorum. The plan
-/// does not depend on what happens in the run.
+/// some after `until`. Only corrupt and wiped disks are permanent, and a quorum always keeps its
+/// disks. The plan does not depend on what happens in the run.
 #[must_use]
 pub fn draw_plan(
     seed: u64,
@@ -83,11 +83,11 @@ fn most_lost_stores(settings: &Settings) -> u64 {
 
 struct Planner<'a> {
     rng: Rng,
-    /// A separate random stream: without third groups, the rest of a seed's plan stays the same.
+    /// A separate random stream, so that three-way partitions do not change the rest of the plan.
     third_group: Rng,
     settings: &'a Settings,
     timing: FaultTiming,
-    /// The plan keeps each store down until then.
+    /// For each store, the time until which the plan keeps it down.
     down_until: Vec<VirtualTime>,
     /// How many more disks may be corrupted or wiped, so that a quorum keeps its disks.
     disks_to_lose: u64,
@@ -376,7 +376,7 @@ mod tests {
         let mut without_disk = BTreeSet::new();
         for (_, script_step) in plan {
             let ScriptStep::Act(action) = script_step else {
-                // The host starts it again.
+                // After a `CrashAt`, the host restarts the store.
                 continue;
             };
             match action {

@@ -30,7 +30,8 @@ pub fn random_config(seed: u64, until: VirtualTime) -> SimulationConfig {
         disk_ms_min,
         disk_ms_max: disk_ms_min + rng.below(20),
         client_timeout_ms: rng.between(500, 3_000),
-        // As in TinyKV. The golden hashes cover it, so it does not follow the page's default.
+        // As in TinyKV. Fixed here, because the golden hashes must not follow the web app's
+        // default.
         log_gc_entries: 128_000,
         ..Settings::default()
     };

@@ -63,7 +63,7 @@ pub struct Shrunk {
 const STORES_MIN: u64 = 3;
 /// How many other seeds are tried for the smallest run so far.
 const SEEDS: u64 = 24;
-/// The random removal of steps ends after so many failed tries in a row.
+/// The random removal of steps ends after this many failed tries in a row.
 const FAILED_TRIES: u32 = 60;
 
 /// Makes `start` smaller. `fails` runs a candidate. It returns the number of events until the run
@@ -292,7 +292,7 @@ fn is_among(step: &Step, stores: u64) -> bool {
 mod tests {
     use super::*;
 
-    /// A run with so many steps. Those in `matter` are `Heal`, the others change a setting.
+    /// A run with `steps` steps. Those in `matter` are `Heal`, the others change a setting.
     fn run(steps: usize, matter: &[usize]) -> Reproduction {
         let step = |nth: usize| Step {
             pause_us: Some(8 * US_PER_MS),

@@ -61,22 +61,21 @@ pub enum Action {
     /// store is down. There is no reply: facts show the result.
     Admin {
         store: StoreId,
-        /// What to do.
         request: AdminRequest,
     },
     /// Sends a request to the scheduler. It is lost if the scheduler is down.
     Operator {
-        /// What is wanted.
+        /// For example, to move a replica or to split a region.
         request: OperatorRequest,
     },
-    /// Gives one directed link its own latency, loss and bandwidth, or the usual ones again. A
-    /// clogged link keeps its messages. Later it delivers them in order.
+    /// Sets the latency, loss and bandwidth of one directed link, or resets them. A clogged link
+    /// queues its messages, and delivers them in order when it is unclogged.
     Link {
         /// The sender.
         from: StoreId,
         /// The receiver.
         to: StoreId,
-        /// Absent for the values of the settings.
+        /// Absent to follow the cluster's settings again.
         plan: Option<LinkPlan>,
     },
     /// Holds, releases, drops, delays or duplicates a message in flight.
@@ -84,7 +83,6 @@ pub enum Action {
         id: MadeBy,
         /// Whether this is about the second copy of a duplicated message.
         duplicate: bool,
-        /// What to do with it.
         action: MessageAction,
     },
     /// Pauses a store's process until it is resumed or crashed. Messages for it wait. Its disk
@@ -95,7 +93,7 @@ pub enum Action {
     /// Changes how fast a store's clock runs.
     Drift { store: StoreId, rate: ClockRate },
     /// Fills a store's disk, or frees space again. While it is full, writes fail and are tried
-    /// again. Messages that wait for them are not sent.
+    /// again. Messages that wait for these writes are not sent.
     FillDisk { store: StoreId, full: bool },
     /// Flips a bit in a row on the disk of a crashed store. The store finds this when it starts,
     /// and stays down until its disk is wiped.
@@ -124,20 +122,21 @@ pub enum Action {
     /// Stalls a store's disk for [`DISK_STALL_MS`], as slow hardware does. Until then no write
     /// becomes durable, and messages that wait for one are not sent.
     StallDisk { store: StoreId },
-    /// Crashes a store the next time that it gets to a moment. This replaces an earlier plan.
+    /// Crashes a store the next time it reaches `moment`. This replaces its earlier planned crash.
     CrashAt {
         store: StoreId,
-        /// Absent to call the crash off.
+        /// Absent to cancel the planned crash.
         moment: Option<CrashMoment>,
     },
-    /// Starts readers and writers in place of earlier ones, or stops them. They end with a reload.
+    /// Starts clients that read and write, replacing the running workload. `None` stops them. With
+    /// real disks, reloading the page also stops them.
     Workload(Option<Workload>),
 }
 
-/// A moment at which a store has done one half of a step.
+/// A point in the middle of a store's work at which a crash can be planned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CrashMoment {
-    /// It has voted in memory, for another store or for itself. The write is lost.
+    /// The store has voted, for itself or another store, but the vote is not on its disk yet.
     BeforeVote,
     /// New entries are on its disk. It has not acknowledged them, and does not know them to be
     /// committed.
@@ -150,7 +149,7 @@ pub enum CrashMoment {
 pub const DISK_STALL_MS: u64 = 3_000;
 
 impl Action {
-    /// The store that it is about; absent if it is about none or about several.
+    /// The store that this action targets; absent unless it targets exactly one.
     #[must_use]
     pub const fn store(&self) -> Option<StoreId> {
         match self {
@@ -171,7 +170,7 @@ impl Action {
         }
     }
 
-    /// The word of `allow` that permits it.
+    /// The permission that this action needs.
     #[must_use]
     pub const fn permission(&self) -> Permission {
         match self {
@@ -200,7 +199,7 @@ impl Action {
         }
     }
 
-    /// The store that may send nothing after it, because its process or its disk has stopped.
+    /// The store that may fall silent because this action stops its process or its disk.
     #[must_use]
     pub const fn silences(&self) -> Option<StoreId> {
         match self {
@@ -264,25 +263,20 @@ pub enum Acted {
 pub enum Misuse {
     #[error("there is no {store}")]
     NoSuchStore { store: StoreId },
-    /// The store is not running.
     #[error("{store} is not running; start it first")]
     NotRunning { store: StoreId },
-    /// The store runs already.
     #[error("{store} is running already")]
     AlreadyRunning { store: StoreId },
     /// The action needs a crashed store.
     #[error("{store} is running; crash it first")]
     NotDown { store: StoreId },
-    /// The store is paused already.
     #[error("{store} is paused already")]
     AlreadyPaused { store: StoreId },
-    /// The store is not paused.
     #[error("{store} is not paused")]
     NotPaused { store: StoreId },
-    /// See [`ClockRate::is_valid`].
+    /// The clock rate is out of range: see [`ClockRate::is_valid`].
     #[error("a clock runs at half to twice the true speed, in parts of 1 to 1000000")]
     BadRate,
-    /// There is no scheduler in this cluster.
     #[error("this cluster has no scheduler")]
     NoScheduler,
     #[error("no id of a store is left")]
@@ -296,7 +290,6 @@ pub enum Misuse {
     /// There are fewer than two groups, or a store is not in exactly one of them.
     #[error("a cut needs at least two groups that hold every store exactly once")]
     BadGroups,
-    /// The key or value is too long.
     #[error("{bytes} bytes are too long for a key or a value; the limit is {limit}")]
     TooLong { bytes: u64, limit: u64 },
     /// The batch is empty, or has too many changes.
@@ -307,7 +300,6 @@ pub enum Misuse {
     BatchTooLong { bytes: u64, limit: u64 },
     #[error("a key needs at least one byte")]
     EmptyKey,
-    /// A store has no link to itself.
     #[error("{store} has no link to itself")]
     NoSuchLink { store: StoreId },
     /// The message is not in flight.
@@ -324,7 +316,6 @@ pub enum Misuse {
     MessageDoubled { id: MadeBy },
     #[error("a message can be delayed by 1 to {limit} ms, not {ms}")]
     BadDelay { ms: u64, limit: u64 },
-    /// The setting is not usable.
     #[error(transparent)]
     Setting(#[from] SettingError),
     /// The cluster has the setting `fixed_membership`.
@@ -336,10 +327,10 @@ pub enum Misuse {
         /// The setting.
         name: String,
     },
-    /// Only our own stores can do it, not the user's servers.
+    /// The cluster runs the user's own Raft implementation, which does not support this action.
     #[error("your own servers cannot do that")]
     OwnServers,
-    /// The program with the user's servers has ended.
+    /// The run of the user's own Raft implementation has ended.
     #[error("this run has ended; go back, or begin again")]
     RunEnded,
     #[error("{name} of a workload is {min} to {max}")]

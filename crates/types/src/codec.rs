@@ -20,7 +20,7 @@ pub enum DecodeError {
     TrailingBytes {
         /// The expected type.
         what: String,
-        /// Their number.
+        /// The number of extra bytes.
         left: usize,
     },
 }
@@ -148,7 +148,7 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, DecodeError> {
 ///
 /// # Errors
 ///
-/// The same.
+/// `DecodeError` if the bytes are not exactly one `T`.
 pub fn decode_borrowed<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, DecodeError> {
     let what = || {
         std::any::type_name::<T>()
@@ -179,7 +179,7 @@ pub fn hash(bytes: &[u8]) -> u64 {
     xxhash_rust::xxh3::xxh3_64(bytes)
 }
 
-/// The hash of `bytes` and of everything hashed before, whose hash is `before`.
+/// Extends the running hash `before` with `bytes`.
 #[must_use]
 pub fn chain(before: u64, bytes: &[u8]) -> u64 {
     xxhash_rust::xxh3::xxh3_64_with_seed(bytes, before)

@@ -23,7 +23,7 @@ pub const DISK_VERSION: u32 = 4;
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, VariantArray,
 )]
 pub enum Table {
-    /// The store's id and its last cycle.
+    /// The store's id and the number of its last transaction.
     Meta,
     /// Log entries, many in a row. Key: region, and index of the first entry.
     RaftLog,
@@ -105,9 +105,9 @@ pub enum RowKey {
 pub enum SchedulerKey {
     /// The last reserved id.
     Ids,
-    /// A store that has reported.
+    /// A store that the scheduler knows.
     Store { store: StoreId },
-    /// A region that has reported.
+    /// A region that the scheduler knows.
     Region { region: RegionId },
 }
 
@@ -143,7 +143,6 @@ pub enum FieldValue {
     Text(String),
 }
 
-/// A row's value.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowValue {
     /// The value of the row, as it is stored.

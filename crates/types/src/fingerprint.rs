@@ -27,7 +27,7 @@ pub fn of<T: Serialize + ?Sized>(value: &T) -> u64 {
     chain(0, value)
 }
 
-/// The hash of a value and of everything hashed before, whose hash is `before`.
+/// Extends the running hash `before` with `value`.
 ///
 /// # Panics
 ///

@@ -57,9 +57,9 @@ pub struct Frame {
     pub load: LoadFrame,
     /// The facts since the previous frame, oldest first; at most [`FACTS_SHOWN`].
     pub facts: Vec<FactFrame>,
-    /// The number of further facts since the previous frame.
+    /// The number of facts since the previous frame that did not fit into `facts`.
     pub facts_skipped: u64,
-    /// The verdicts so far. The driver of the run adds the one about the clients' history.
+    /// The checkers' verdicts so far. The conductor's caller fills in `history`.
     pub checks: Checks,
     /// The newest messages that arrived since the previous frame, in that order; at most
     /// [`ARRIVED_SHOWN`]. Many are in flight for less time than there is between two frames.
@@ -73,7 +73,7 @@ pub const OPERATIONS_SHOWN: usize = 64;
 pub const FACTS_SHOWN: usize = 256;
 pub const ENTRIES_SHOWN: usize = 32;
 
-/// How virtual time passes. The driver of the run fills this in, because it knows the real time.
+/// How fast virtual time passes. The conductor has no real clock, so its caller fills this in.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Pace {
     /// False while it is paused.
@@ -84,7 +84,7 @@ pub struct Pace {
     pub reached_permille: u32,
     /// Real milliseconds since the conductor started.
     pub real_ms: u64,
-    /// Present while virtual time must wait for this.
+    /// The real event that virtual time is waiting for, if any.
     pub held_by: Option<Owed>,
 }
 
@@ -126,16 +126,15 @@ pub struct RegionFrame {
     pub term: Term,
     /// The size of its keys and values in bytes, from the leader's last heartbeat to the scheduler.
     pub size: Option<u64>,
-    /// From the same heartbeat.
+    /// The learners in the leader's last heartbeat to the scheduler.
     pub learners: Vec<PeerId>,
-    /// Present while two configurations count.
+    /// Present during joint consensus.
     pub joint: Option<JointVoters>,
 }
 
 /// A store, and its peer of the shown region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreFrame {
-    /// Which store.
     pub id: StoreId,
     /// While the store is down, the fields below show its last known state.
     pub life: Life,
@@ -182,7 +181,7 @@ pub struct StoreFrame {
     /// While its disk is full, the open write fails and is tried again.
     pub disk_full: bool,
     pub clock_rate: ClockRate,
-    /// Present while a crash waits for this moment.
+    /// The moment of the store's planned crash, if it has one.
     pub crashes_at: Option<CrashMoment>,
 }
 

@@ -65,13 +65,12 @@ macro_rules! number {
                 Self(self.0.saturating_sub(1))
             }
 
-            /// This number and `more`.
             #[must_use]
             pub const fn plus(self, more: u64) -> Self {
                 Self::new(self.0 + more)
             }
 
-            /// How far this number lies beyond `other`; zero when it does not.
+            /// `self - other`, or zero if `other` is larger.
             #[must_use]
             pub const fn since(self, other: Self) -> u64 {
                 self.0.saturating_sub(other.0)

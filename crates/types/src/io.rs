@@ -100,7 +100,6 @@ pub enum Input {
     FromScheduler(FromScheduler),
     /// For the scheduler.
     ToScheduler {
-        /// Which store.
         from: StoreId,
         message: ToScheduler,
     },
@@ -118,8 +117,8 @@ pub enum Input {
 /// the host can send everything at once.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Output {
-    /// The next disk transaction. There is no further one until it is durable. It is shared,
-    /// because the host keeps it until then, and the conductor gets it, too.
+    /// The next disk transaction. The store starts no other until this one is durable. The host and
+    /// the conductor share it.
     pub write: Option<Arc<DiskWrite>>,
     /// Messages to other stores.
     pub messages: Vec<StoreMessage>,

@@ -11,7 +11,7 @@ use crate::{
     store::{PeerMeta, Region},
 };
 
-/// The voters of a region while two configurations count, as stores in order.
+/// The stores of a region's old and new voters during joint consensus, sorted by id.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JointVoters {
     pub old: Vec<StoreId>,
@@ -35,7 +35,7 @@ impl JointVoters {
 }
 
 impl Frame {
-    /// The steps after which exactly the peers on these stores have a vote in a region. They are
+    /// The steps that give `region` a voter on each store in `voters`, and on no other. They are
     /// meant for [`ChangeJointly`](crate::store::AdminCommand::ChangeJointly).
     #[must_use]
     pub fn steps_to(&self, region: RegionId, voters: &[StoreId]) -> Vec<OperatorStep> {
@@ -64,9 +64,9 @@ impl Frame {
         voters.iter().filter_map(add).chain(remove).collect()
     }
 
-    /// An id that no later peer of the region may fall below, because stores refuse lower ids than
-    /// those of removed peers. Frames do not name removed peers, but each change of members adds
-    /// to the epoch.
+    /// New peers of the region get ids above this one, because a store refuses an id below that of
+    /// a removed peer. Frames do not list removed peers, so their ids are estimated from
+    /// `conf_ver`, which grows with each membership change.
     fn last_id(&self, region: &Region) -> u64 {
         let used = self.regions.iter().flat_map(|one| {
             let peers = one.region.peers.iter().map(|peer| peer.id.get());

@@ -3,6 +3,10 @@
 //! There is no behaviour here. A type guarantees its invariants: for example, an id is always below
 //! 2^53. Building or decoding it fails otherwise, so other code need not check again.
 //!
+//! A *store* is a server. A *region* is a range of keys with its own Raft group, and a *peer* is
+//! one replica of a region. The *conductor* is the event loop that drives a cluster in virtual
+//! time. Its *host* (web workers, the simulator or a replay) runs the stores and their disks.
+//!
 //! * [`id`], [`time`], [`event`]: ids, instants, and the events of a run.
 //! * [`raft`]: entries, messages and facts of one Raft group.
 //! * [`store`]: regions, epochs, commands, and messages between stores; [`scheduler`]: messages

@@ -1,4 +1,4 @@
-//! The groups of actions that an embed or an exercise can allow.
+//! The groups of actions that an embedded playground or an exercise can allow.
 
 use serde::{Deserialize, Serialize};
 
@@ -33,7 +33,7 @@ pub enum Permission {
     Bugs,
 }
 
-/// All permissions by their names, which are words of scenarios where there is one.
+/// All permissions with their names in `allow`. Where possible, a name is a scenario keyword.
 pub const PERMISSIONS: [(&str, Permission); 13] = [
     ("crash", Permission::Crash),
     ("restart", Permission::Restart),
@@ -50,7 +50,7 @@ pub const PERMISSIONS: [(&str, Permission); 13] = [
     ("bugs", Permission::Bugs),
 ];
 
-/// All words of `allow`, for a message about a wrong one.
+/// The valid names in `allow`, for error messages.
 pub const WORDS: &str = "none, crash, restart, pause, partition, client, campaign, transfer, \
     messages, regions, disks, stores, settings, bugs";
 

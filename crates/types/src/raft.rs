@@ -166,7 +166,6 @@ pub struct Dialect {
 }
 
 impl Preset {
-    /// Every preset.
     pub const ALL: [Self; 3] = [Self::TinyKv, Self::Mit6824, Self::Etcd];
 
     #[must_use]

@@ -15,7 +15,7 @@ use crate::{
 pub struct SchedulerOptions {
     /// The number of replicas that each region should have.
     pub max_replicas: u64,
-    /// Whether it moves replicas until all stores have a similar amount of data.
+    /// Whether the scheduler moves replicas until all stores have a similar amount of data.
     pub balance_region: bool,
     /// Whether it moves leaders until all stores lead a similar number of regions.
     pub balance_leader: bool,
@@ -31,9 +31,10 @@ pub struct SchedulerOptions {
     pub store_down_us: u64,
     /// The time between two checks of all regions.
     pub patrol_us: u64,
-    /// The time limit for an operator that only transfers leadership.
+    /// The time limit for a leadership transfer or a split, as one step of an operator.
     pub leader_operator_us: u64,
-    /// The time limit for all other operators.
+    /// The time limit for a whole operator (the steps that change one region), unless it only
+    /// transfers leadership.
     pub region_operator_us: u64,
 }
 
@@ -62,7 +63,7 @@ pub struct RegionHeartbeat {
     /// The region, as the leader has applied it.
     pub region: Region,
     pub leader: PeerMeta,
-    /// The leader's term. If two peers claim to be leader, the one with the higher term is.
+    /// The leader's term. If two peers claim to lead, the scheduler believes the higher term.
     pub term: Term,
     /// Peers that need a snapshot, because the leader has compacted entries that they lack.
     pub pending: Vec<PeerId>,
@@ -270,14 +271,14 @@ pub enum StoreState {
     Offline,
 }
 
-/// A store's health, from the time since its last heartbeat.
+/// A store's health, from the time since its last message to the scheduler.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum StoreHealth {
-    /// At most [`SchedulerOptions::disconnected_us`].
+    /// Silent for less than [`SchedulerOptions::disconnected_us`].
     Connected,
-    /// At most [`SchedulerOptions::store_down_us`].
+    /// Silent for longer, but less than [`SchedulerOptions::store_down_us`].
     Disconnected,
-    /// Longer. Its replicas are replaced.
+    /// Silent for at least `store_down_us`. Repair replaces its replicas.
     Down,
 }
 
@@ -354,8 +355,8 @@ pub struct KnownStore {
     pub store: StoreId,
     pub state: StoreState,
     pub health: StoreHealth,
-    /// The time of its last heartbeat. Without one, the time when the scheduler started or first
-    /// heard of it.
+    /// When the store's last message arrived. Without one, when the scheduler started or first
+    /// learned of the store.
     pub heard_at: StoreTime,
     pub status: StoreStatus,
     /// Its last heartbeat.
@@ -388,7 +389,7 @@ pub struct SchedulerView {
     pub options: SchedulerOptions,
     /// The name of the injected bug; absent for the correct rules.
     pub rules: Option<String>,
-    /// Whether enough regions have sent a heartbeat. Before that it creates no operators by itself.
+    /// Whether repair and balancing may run: enough regions have reported, or enough time passed.
     pub is_prepared: bool,
     /// The next new id.
     pub next_id: u64,

@@ -95,14 +95,14 @@ settings! {
     scheduler: bool = false, NewCluster, choice::<bool>();
     /// The number of replicas of each region. Those of the first region are on the first stores.
     replicas: u64 = 9, NewCluster, range(1, 9, "");
-    /// See [`StoreOptions::log_gc_entries`]. TinyKV has 128,000. Here one tab holds all logs, and a
-    /// copy of them for each moment that it can go back to.
+    /// The leader proposes to compact the log above this many applied entries; zero for never.
+    /// TinyKV has 128,000, but here one browser tab holds all logs, and copies for rewinding.
     log_gc_entries: u64 = 1_000, Live, range(0, 1_000_000_000, "entries");
-    /// See [`StoreOptions::max_raft_state_bytes`].
+    /// With `own_compaction`, a peer compacts its log above this size; zero for never.
     max_raft_state_bytes: u64 = 1_000, Live, range(0, 1_000_000_000, "bytes");
-    /// See [`StoreOptions::region_max_bytes`].
+    /// A region is split when its keys and values exceed this size; zero for never.
     region_max_bytes: u64 = 150_994_944, Live, range(0, 1_000_000_000, "bytes");
-    /// See [`StoreOptions::region_split_bytes`].
+    /// The size of the first part after a split.
     region_split_bytes: u64 = 100_663_296, Live, range(1, 1_000_000_000, "bytes");
     /// Ticks between two checks of a region's size.
     split_check_ticks: u64 = 2, Live, range(1, 100_000, "ticks");
@@ -110,7 +110,7 @@ settings! {
     region_heartbeat_ticks: u64 = 2, Live, range(1, 100_000, "ticks");
     /// Ticks between two heartbeats of a store to the scheduler.
     store_heartbeat_ticks: u64 = 10, Live, range(1, 100_000, "ticks");
-    /// See [`StoreOptions::hibernate_above`].
+    /// On a store with more peers than this, idle regions stop their timers; zero for never.
     hibernate_above: u64 = 64, Live, range(0, 1_000_000, "");
     /// How reads are served.
     read_mode: ReadMode = ReadMode::Log, NewCluster, choice::<ReadMode>();
@@ -119,31 +119,32 @@ settings! {
     /// Whether clients number their operations, so that each is carried out at most once. By
     /// default only in MIT 6.824.
     sessions: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// [`Dialect::no_op_on_election`].
+    /// Whether a new leader appends an empty entry.
     no_op_on_election: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// [`Dialect::heartbeat_as_append`].
+    /// Whether a heartbeat is an empty append, as in the paper, instead of its own message type.
     heartbeat_as_append: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// [`Dialect::pre_vote`].
+    /// Whether a peer asks if it could win an election before it increases its term.
     pre_vote: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// [`Dialect::check_quorum`].
+    /// Whether a leader steps down if it cannot reach a quorum, and a peer refuses votes while it
+    /// hears from its leader.
     check_quorum: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// [`Dialect::step_down_on_removal`].
+    /// Whether a leader steps down when it is no longer a voter.
     step_down_on_removal: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// [`Dialect::fixed_membership`].
+    /// Whether membership changes are refused.
     fixed_membership: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// [`Dialect::own_compaction`].
+    /// Whether each peer decides when to compact its log. Otherwise the leader decides for all.
     own_compaction: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// See [`SchedulerOptions::balance_region`].
+    /// Whether the scheduler moves replicas until all stores have a similar amount of data.
     balance_region: bool = false, Live, choice::<bool>();
-    /// See [`SchedulerOptions::balance_leader`].
+    /// Whether the scheduler moves leaders until all stores lead a similar number of regions.
     balance_leader: bool = false, Live, choice::<bool>();
-    /// See [`SchedulerOptions::repair`].
+    /// Whether the scheduler replaces lost replicas, adds missing ones, and removes surplus ones.
     repair: bool = false, Live, choice::<bool>();
-    /// See [`SchedulerOptions::via_learner`].
+    /// Whether the scheduler adds a replica as a learner, and promotes it when it has caught up.
     via_learner: bool = false, Live, choice::<bool>();
-    /// See [`SchedulerOptions::store_down_us`]. In milliseconds.
+    /// The scheduler considers a store down after this many milliseconds without a message from it.
     store_down_ms: u64 = 1_800_000, Live, range(1_000, 86_400_000, "ms");
-    /// [`Dialect::empty_log_at_start`].
+    /// Whether a cluster starts with term 0 and an empty log, instead of TinyKV's term and index 5.
     empty_log_at_start: Override = Override::Preset, NewCluster, choice::<Override>();
 }
 
@@ -179,13 +180,11 @@ impl SettingSpec {
         self.domain.unit
     }
 
-    /// The smallest value.
     #[must_use]
     pub const fn min(&self) -> u64 {
         self.domain.min
     }
 
-    /// The largest value.
     #[must_use]
     pub const fn max(&self) -> u64 {
         self.domain.max
@@ -267,10 +266,8 @@ impl SettingSpec {
 /// Why a setting is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum SettingError {
-    /// No such setting.
     #[error("there is no setting {name:?}")]
     Unknown { name: String },
-    /// Not a whole number.
     #[error("{name}: {text:?} is not a whole number")]
     NotANumber {
         /// The setting.
@@ -286,7 +283,6 @@ pub enum SettingError {
         /// The valid names.
         choices: String,
     },
-    /// Outside of its range.
     #[error("{name}: {value} is outside of {min} to {max}")]
     OutOfRange {
         /// The setting.
@@ -350,7 +346,7 @@ impl Settings {
         Ok(self)
     }
 
-    /// The choices of the preset, except those that have their own setting.
+    /// The preset's variant of Raft, with the overrides from these settings.
     #[must_use]
     pub fn dialect(&self) -> Dialect {
         let preset = self.preset.dialect();

@@ -18,8 +18,8 @@ pub struct PeerMeta {
     pub store: StoreId,
 }
 
-/// The version of a region. A request must have exactly the store's version, so a newer one is
-/// refused, too.
+/// Counts the changes of a region. A store refuses a client's request if its `version` is older or
+/// newer than the store's own.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
@@ -307,7 +307,6 @@ pub enum CommandResult {
 /// The id of a request. A retry of the same command is a new request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct RequestId {
-    /// Who asks.
     pub client: ClientId,
     /// Counts the client's requests.
     pub seq: u64,
@@ -387,7 +386,8 @@ pub enum AdminCommand {
     /// Carries out a step as if it came from the scheduler. A new peer gets the id in the step.
     /// Bare Raft groups without stores ignore this, and all commands below.
     Step(OperatorStep),
-    /// Changes several peers at once, with joint consensus. Other steps are ignored.
+    /// Changes several peers at once, with joint consensus. Steps that do not change the membership
+    /// are ignored.
     ChangeJointly(Vec<OperatorStep>),
     /// Splits the region.
     Split {
@@ -444,7 +444,7 @@ pub enum ReplyError {
         /// The leader, if this peer knows it.
         leader: Option<PeerMeta>,
     },
-    /// The region has another epoch than the request.
+    /// The region's epoch has another `version` than the request's.
     #[error("epoch mismatch; the region is now {current:?}")]
     EpochNotMatch {
         /// The regions that now cover the range.
@@ -532,7 +532,7 @@ pub enum HibernateMessage {
     Agree {
         /// The leader's term.
         term: Term,
-        /// The last entry of both.
+        /// The last entry, which is the same in the leader's and the follower's log.
         last: LogPosition,
     },
     /// The receiver must restart its timers.
@@ -540,7 +540,7 @@ pub enum HibernateMessage {
 }
 
 /// Messages to transfer a snapshot. The receiver asks for one chunk after the other. The sender
-/// only answers, and sends each copy of a chunk once.
+/// only answers, and resends a chunk only if the receiver reports it as lost.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TransferMessage {
     /// Asks for a chunk.

@@ -76,13 +76,13 @@ impl StoreClock {
         self.rate
     }
 
-    /// The latest instant in its fields, to validate saved clocks.
+    /// The larger of its two stored instants, in microseconds. Used to validate saved clocks.
     #[must_use]
     pub fn latest(&self) -> u64 {
         self.since.get().max(self.stood.get())
     }
 
-    /// The time that it shows at `now`. This must not be before the last change of its rate.
+    /// The clock's reading at `now`, which must not be before the last change of rate.
     #[must_use]
     pub fn at(&self, now: VirtualTime) -> StoreTime {
         let passed = now.get().saturating_sub(self.since.get());

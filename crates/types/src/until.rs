@@ -36,11 +36,10 @@ pub enum UntilEvent {
     Members,
     /// A region is split.
     Split,
-    /// A peer reaches this term as the first one of its region. If a store is chosen, only its peer
-    /// counts.
+    /// The first peer of a region reaches this term. If a store is chosen, only its peer counts.
     Term(Term),
-    /// A peer learns, as the first one of its region, that the entry at this index is committed. If
-    /// a store is chosen, only its peer counts.
+    /// The first peer of a region learns that this index is committed. If a store is chosen, only
+    /// its peer counts.
     Index(LogIndex),
     /// A store sends such a message. It may get lost.
     Sent(MessageKind),
@@ -48,7 +47,7 @@ pub enum UntilEvent {
     Received(MessageKind),
     /// An operation of the page's client ends. Its store is the one that was asked last.
     Operation,
-    /// An invariant is violated. Each run pauses there anyway, and replays judge no invariants.
+    /// An invariant is violated. A live run always pauses there; a replay checks no invariants.
     Violation,
 }
 
@@ -58,8 +57,8 @@ pub enum Occurrence<'a> {
     /// A store reported a fact.
     Fact {
         fact: &'a FactFrame,
-        /// The highest term and commit index before it: of the peers in its region, or only of that
-        /// on the chosen store.
+        /// The highest term and commit index in the region before this fact. If a store is chosen,
+        /// only its peer counts.
         before: (Term, LogIndex),
     },
     /// An event that no fact reports. It may belong to no store or region.
@@ -179,8 +178,8 @@ mod tests {
         })
     }
 
-    /// The first and the last place where `until` is met: what a run pauses at, and what a look
-    /// back finds.
+    /// The first and the last position where `until` is met. A run pauses at the first, and a
+    /// backward search finds the last.
     fn both_ways(until: Until, run: &[Occurrence<'_>]) -> (Option<usize>, Option<usize>) {
         let is_met = |one: &Occurrence<'_>| until.is_met(one);
         (run.iter().position(is_met), run.iter().rposition(is_met))

@@ -108,7 +108,7 @@ impl Invariant {
     pub const ALL: [Self; Self::VARIANTS.len()] =
         *Self::VARIANTS.first_chunk().expect("all of them");
 
-    /// The number, if the invariant is about several regions.
+    /// The number after M; absent for the invariants R1 to R17.
     const fn of_regions(self) -> Option<u8> {
         match self {
             Self::KeysTiled => Some(1),
@@ -201,7 +201,7 @@ pub struct Violation {
     /// The store that violated it.
     pub store: StoreId,
     pub region: RegionId,
-    /// The term in question; the store's own term if there is no other.
+    /// The term that the violation concerns; by default the store's own term.
     pub term: Term,
     /// The index in question; zero if there is none.
     pub index: LogIndex,
@@ -237,7 +237,7 @@ impl fmt::Display for TraceStep {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Seen {
-    /// It started with this term and this last entry.
+    /// The store started with this term and this last entry.
     Started(Term, LogPosition),
     /// Its process ended.
     Down,
@@ -381,7 +381,7 @@ impl Violation {
 pub struct HistoryCheck {
     /// The number of judged operations.
     pub judged: u64,
-    /// The number of events of operations that are not judged yet.
+    /// The number of history events that still wait to be checked.
     pub behind: u64,
     pub verdict: HistoryVerdict,
 }
@@ -389,7 +389,7 @@ pub struct HistoryCheck {
 /// The verdict about a history.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum HistoryVerdict {
-    /// An order explains all answers so far.
+    /// Some sequential order of the operations explains all answers so far.
     #[default]
     Linearizable,
     /// This key could not be judged, because too many operations were open at once or the search
@@ -405,7 +405,7 @@ pub enum HistoryVerdict {
     Unwatched,
 }
 
-/// An operation that no order explains.
+/// An operation with an answer that no sequential order of the operations explains.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unplaced {
     /// The key's column family.
@@ -414,7 +414,7 @@ pub struct Unplaced {
     pub operation: Placed,
     /// The end of an order that explains all earlier answers; at most [`PREFIX_SHOWN`] operations.
     pub prefix: Vec<Placed>,
-    /// The number of operations in that order before these.
+    /// The number of operations in that order before `prefix`.
     pub earlier: u64,
 }
 

@@ -41,7 +41,7 @@ pub enum FactBody {
     Started {
         incarnation: Incarnation,
         peer: PeerId,
-        /// It has no peers if this one still waits for its first snapshot.
+        /// Its list of peers is empty while `peer` waits for its first snapshot.
         region: Box<Region>,
         hard_state: HardState,
         /// The last entry that was compacted.
@@ -83,7 +83,7 @@ pub enum FactBody {
     PeerRemoved {
         peer: PeerId,
     },
-    /// The peer uses other rules from now on. A peer that starts with the correct rules does not
+    /// A bug was injected into the peer, or removed. A peer that starts without a bug does not
     /// report this.
     RulesChanged {
         /// The name of the injected bug; absent for the correct rules.
@@ -95,8 +95,8 @@ pub enum FactBody {
 }
 
 impl FactBody {
-    /// Whether *Why?* can explain it: a campaign, a won election, an answer to a candidate, refused
-    /// entries, or a destroyed peer.
+    /// Whether the page's *Why?* feature can explain this fact: a campaign, a won election, an
+    /// answer to a candidate, refused entries, or a destroyed peer.
     #[must_use]
     pub const fn has_reasons(&self) -> bool {
         match self {
@@ -127,7 +127,7 @@ pub enum RegionChange {
 pub struct StoreView {
     pub store: StoreId,
     pub incarnation: Incarnation,
-    /// Its clock at its last envelope.
+    /// The time on the store's clock when it last handled inputs.
     pub now: StoreTime,
     /// The last write that it started.
     pub written: Cycle,
@@ -160,7 +160,7 @@ pub struct PeerView {
     pub is_hibernating: bool,
     /// Ticks since the election timer was reset, and the election timeout in ticks.
     pub election: (u32, u32),
-    /// Ticks since the last heartbeat, and the ticks between two.
+    /// Ticks since the last heartbeat, and the heartbeat interval in ticks.
     pub heartbeat: (u32, u32),
     /// For a leader: its knowledge of each peer.
     pub progress: Vec<ProgressView>,

@@ -13,11 +13,11 @@ pub struct Workload {
     pub write_percent: u32,
     /// The keys are `k000`, `k001` and so on. All are equally likely.
     pub keys: u32,
-    /// The size of a value. It is longer if its writer and its event need more room.
+    /// The size that values are padded to. A value starts with `client@event`, which can be longer.
     pub value_bytes: u32,
 }
 
-/// A number of a [`Workload`].
+/// A field of [`Workload`], with its valid values.
 #[derive(Debug, Clone, Copy)]
 pub struct WorkloadParameter {
     /// Its name in scenarios.
@@ -27,7 +27,7 @@ pub struct WorkloadParameter {
     pub choices: &'static [u32],
 }
 
-/// All numbers of a [`Workload`].
+/// One entry for each field of [`Workload`].
 pub static WORKLOAD_PARAMETERS: [WorkloadParameter; 5] = [
     WorkloadParameter {
         name: "per_second",
@@ -82,7 +82,7 @@ impl WorkloadParameter {
 }
 
 impl Workload {
-    /// The first number that is out of range.
+    /// The first parameter that is out of range.
     #[must_use]
     pub fn invalid_parameter(self) -> Option<&'static WorkloadParameter> {
         WORKLOAD_PARAMETERS.iter().find(|parameter| {
@@ -100,11 +100,11 @@ pub const SAMPLES_SHOWN: usize = 32;
 /// What the clients of a workload achieved in a short time.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoadSample {
-    /// It begins at so many times [`SAMPLE_US`].
+    /// The sample begins at virtual time `number` * [`SAMPLE_US`].
     pub number: u64,
-    /// The operations that were acknowledged in it.
+    /// The number of operations acknowledged during the sample.
     pub done: u32,
-    /// The mean time from their start to their answer, in microseconds; 0 without any.
+    /// Their mean latency in microseconds; 0 if there were none.
     pub latency_us: u64,
 }
 

@@ -8,7 +8,7 @@ use types::{
 
 use super::{Client, ClientContext, has_session};
 
-/// If stores name one leader after the other, the client tries so many of them without a pause.
+/// For this many refusals of an operation, the client follows a leader hint without a pause.
 const HINTS_AT_ONCE: u32 = 3;
 
 /// Why an attempt failed.
@@ -126,7 +126,7 @@ impl Client {
     }
 }
 
-/// Whether the command itself is the reason. Then every store would refuse it.
+/// Whether the command itself caused the refusal. Then every store would refuse it.
 const fn is_final(command: &Command, refusal: &Refusal) -> bool {
     match refusal {
         Refusal::Error(ReplyError::ValueTooLong { .. }) => true,

@@ -40,8 +40,8 @@ impl Route {
         self.leader.unwrap_or(self.next_store)
     }
 
-    /// Takes over the store to ask from an older region that this one overlaps, if the store has a
-    /// peer of this region. The leader is taken over only if it is the same region.
+    /// Keeps asking the same store as for `before`, an older overlapping region, if that store has
+    /// a peer of this region. Keeps the known leader only if the region id is the same.
     fn inherit(&mut self, before: &Self) {
         let stays = |store: &StoreId| self.region.peer_on(*store).is_some();
         let leader = before.leader.filter(stays);
@@ -97,9 +97,9 @@ impl Routes {
         true
     }
 
-    /// Takes the regions of an `EpochNotMatch` error. Only a peer that believes to be the leader of
-    /// the region `asked` returns it. If its regions are outdated, it has lost the leadership or
-    /// lags behind, so the client asks the next store.
+    /// Learns the regions in an `EpochNotMatch` error. Its sender `from` believes that it leads the
+    /// region `asked`. If it reports an outdated region, it was deposed or lags behind, so the
+    /// client asks the next store.
     pub(crate) fn on_epoch_not_match(
         &mut self,
         asked: RegionId,

@@ -38,9 +38,9 @@ impl LeaderSearch {
         !self.open.is_empty() || !self.named.is_empty()
     }
 
-    /// The leader that most stores name, and their number. Only stores that also name themselves
-    /// count. For example, S1 was partitioned and S2 is the new leader: S1 names S1, but S2 and S3
-    /// name S2.
+    /// The leader that most stores name, and how many name it. A leader counts only if it also
+    /// names itself. For example, S1 was partitioned and S2 is the new leader: S1 names S1, but S2
+    /// and S3 name S2.
     fn best(&self) -> Option<(usize, StoreId)> {
         let named = |leader| self.named.values().filter(move |one| **one == Some(leader));
         let leads = self.named.iter();
@@ -50,7 +50,7 @@ impl LeaderSearch {
             .max()
     }
 
-    /// Whether the open answers cannot change the result.
+    /// Whether all stores have answered, or a majority agrees on the leader.
     fn is_decided(&self) -> bool {
         let all = self.open.len() + self.named.len();
         let has_majority = |(count, _): (usize, StoreId)| count > all / 2;
@@ -131,7 +131,7 @@ impl Client {
         ctx.queue.push(due, Event::Request { store, request });
     }
 
-    /// Takes the answer to a question. It is always an error.
+    /// Handles a store's reply in a leader search. Such a reply is always an error.
     pub(super) fn on_search_answer(
         &mut self,
         from: StoreId,

@@ -476,7 +476,7 @@ fn after_a_split_the_client_asks_the_same_store_at_once_for_the_new_region_of_it
         let mut bench = Bench::new();
         bench.put(None);
         let (first, request) = bench.next_request().expect("sent");
-        // No store named store 2 as the leader. It is the next one.
+        // No store named store 2 as the leader. The client just tries the stores in turn.
         bench.answer(first, request, Err(not_leader(None)));
         let (mut store, mut request) = bench.next_request().expect("sent");
         for version in 1..10 {

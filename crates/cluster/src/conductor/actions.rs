@@ -331,7 +331,7 @@ fn check_batch(batch: &[Change]) -> Result<(), Misuse> {
     Ok(())
 }
 
-/// Whether leases depend on the setting. Stores have promised them for a number of ticks.
+/// Whether leases are in use and their duration depends on the setting `name`.
 fn is_under_lease(settings: &Settings, name: &str) -> bool {
     let is_timing = ["tick_ms", "heartbeat_ticks", "election_ticks"].contains(&name);
     is_timing && settings.read_mode == ReadMode::Lease

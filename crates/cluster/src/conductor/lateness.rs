@@ -120,8 +120,8 @@ impl Conductor {
         slot.life = SlotLife::Starting(Load::Due { boot, loaded: true });
     }
 
-    /// For a replay: whether `store` waits for its disk, and `image` says whether there is an
-    /// image.
+    /// For a replay: whether `store` waits for its disk to load. The first load in a segment also
+    /// needs a disk image; `image` is true if the caller has one.
     pub(crate) fn wants_load(&self, store: StoreId, image: bool) -> bool {
         self.slots.get(&store).is_some_and(|slot| {
             matches!(

@@ -52,7 +52,7 @@ impl Conductor {
         }
     }
 
-    /// The inputs that waited for a paused store. If the store is late, they keep waiting.
+    /// Ends a pause and returns the inputs that waited. If the store is late, they keep waiting.
     pub(super) fn end_pause(&mut self, store: StoreId) -> Vec<Delivered> {
         let slot = self.slot(store);
         let mut waiting = slot
@@ -77,7 +77,7 @@ impl Conductor {
         }
     }
 
-    /// Fills a disk or frees space. After that, a failed write is tried again.
+    /// Fills a disk or frees space. Once there is space, a failed write is tried again.
     pub(super) fn fill_disk(&mut self, store: StoreId, full: bool) {
         self.slot(store).is_full = full;
         self.effects.push(HostEffect::Fill { store, full });
@@ -95,8 +95,8 @@ impl Conductor {
         after_ms(self.now, self.rng.between(min, max))
     }
 
-    /// Wipes a disk and starts the store again. It keeps its group in a partition and its clock,
-    /// and a full disk stays full.
+    /// Wipes a disk and restarts the store. The store keeps its clock and its side of a partition.
+    /// A full disk stays full.
     pub(super) fn wipe(&mut self, store: StoreId, identity: Identity) -> StoreId {
         let replacement = match identity {
             Identity::Kept => store,
@@ -169,8 +169,8 @@ impl Conductor {
     }
 }
 
-/// When a wake comes: at the whole millisecond after the instant that the store names, and never at
-/// the instant at which it says so. One that asks for the past must not stop the clock.
+/// When a timer for the store's time `at` fires, rounded up to a whole millisecond. This is at
+/// least 1 ms after `now`, so that timers set in the past cannot stall virtual time.
 pub(super) fn wake_due(clock: &StoreClock, now: VirtualTime, at: StoreTime) -> VirtualTime {
     let soonest = whole_ms(now.plus(US_PER_MS));
     whole_ms(clock.shows(at)).max(soonest)

@@ -122,7 +122,7 @@ impl Conductor {
         operation.expect("the client is there")
     }
 
-    /// Lets the client send an operation to any store. Before, only one was allowed.
+    /// Lets the client send an operation to any store, not only to the store in `via`.
     pub fn allow_any_store(&mut self, client: ClientId, operation: OperationId) {
         let input = ClientInput::AllowAnyStore { client, operation };
         self.record(ExternalInput::Client(input));

@@ -33,8 +33,8 @@ fn hash_without_facts(output: &mut Output) -> u64 {
 }
 
 impl Conductor {
-    /// Carries out an answer. Its messages and facts are named after `event`. If the process has
-    /// ended since, its messages are still sent, but it starts no write and no timer.
+    /// Carries out an answer. The ids of its messages are derived from `event`. If the process has
+    /// ended since, the messages are still sent, but no write and no timer starts.
     pub(super) fn merge(
         &mut self,
         store: StoreId,
@@ -52,7 +52,7 @@ impl Conductor {
         let slot = self.slots.get(&store);
         let clock = slot.map(|slot| slot.clock).unwrap_or_default();
         let lives = slot.is_some_and(|slot| slot.incarnation == incarnation && slot.is_alive());
-        // The monitor has already seen the end of the process. Nothing may follow that.
+        // If the process has ended, the monitor knows that and must see no more of its answers.
         if lives && let Some(invariant_monitor) = &mut self.invariant_monitor {
             let at = self.now;
             invariant_monitor.answered(Moment { at, event }, store, &output);

@@ -156,7 +156,7 @@ impl Conductor {
         }
     }
 
-    /// A copy that leaves now and takes as long as `flight` was to take.
+    /// A duplicate of `flight` that is sent now, with the same latency.
     fn second_copy(&self, flight: &Flight) -> Flight {
         let mut copy = flight.clone();
         let takes = flight.frame.due.since(flight.frame.sent);

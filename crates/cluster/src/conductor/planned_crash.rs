@@ -1,4 +1,4 @@
-//! Crashes a store the next time that it gets to a moment that a person has chosen.
+//! Crashes a store at a moment that the user has chosen, for example right after an append.
 //!
 //! The conductor sees the moment in the store's answer or in its write. So the crash comes at the
 //! same event on every host and in every replay.
@@ -18,13 +18,13 @@ use crate::{
     slot::SlotLife,
 };
 
-/// A crash that waits for its moment.
+/// A crash that happens the next time the store reaches `moment`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(crate) struct PlannedCrash {
     pub(crate) moment: CrashMoment,
-    /// The last entry that the store has appended since, unless it knows that it is committed.
+    /// The last entry of the append that is being watched. Cleared when that entry is committed.
     uncommitted: Option<(RegionId, LogIndex)>,
-    /// Whether the open write leads to the moment.
+    /// Whether the store crashes when its open write becomes durable.
     is_writing: bool,
 }
 
@@ -62,7 +62,7 @@ impl PlannedCrash {
     }
 }
 
-/// Whether a store votes in this answer, for another one or for itself.
+/// Whether a store votes in this answer, for another store or for itself.
 #[must_use]
 pub fn has_voted(output: &Output) -> bool {
     output.facts.iter().any(|Fact { body, .. }| {
@@ -83,15 +83,15 @@ pub fn has_voted(output: &Output) -> bool {
 }
 
 impl Conductor {
-    /// Whether the store crashes if it votes in the answer that it owes now; see [`has_voted`]. The
-    /// host must then keep the write of this answer from the disk.
+    /// Whether the store crashes if it votes in its pending answer; see [`has_voted`]. The write of
+    /// that answer must then not reach the disk.
     #[must_use]
     pub fn crashes_at_vote(&self, store: StoreId) -> bool {
         let slot = self.slots.get(&store);
         slot.is_some_and(|slot| slot.crashes_at_vote)
     }
 
-    /// Follows a store on its way to the moment. Returns whether it is there with this answer.
+    /// Updates the store's planned crash with this answer. Returns whether the store crashes now.
     pub(super) fn reaches_crash_moment(&mut self, store: StoreId, output: &Output) -> bool {
         let slot = self.slot(store);
         if let Some(planned) = &mut slot.planned_crash {
@@ -100,7 +100,7 @@ impl Conductor {
         slot.crashes_at_vote && has_voted(output)
     }
 
-    /// Whether the write that has just become durable leads to the moment.
+    /// Whether the write that has just become durable triggers the planned crash.
     pub(super) fn write_reaches_crash_moment(&self, store: StoreId) -> bool {
         let planned = self.slots[&store].planned_crash;
         planned.is_some_and(|planned| planned.is_writing)

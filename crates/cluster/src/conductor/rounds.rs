@@ -98,8 +98,8 @@ impl Conductor {
             .collect()
     }
 
-    /// Takes the events up to `last`, which are all due at one instant. If one of them needs a real
-    /// event that has not happened yet, the clock waits.
+    /// Takes the events up to `last`, which are all due at one instant. If one of them needs a disk
+    /// load or write that the host has not finished, the clock waits.
     fn take(&mut self, last: Key) -> Next {
         let held = self.held_by(last);
         self.now = self.now.max(last.due);
@@ -125,7 +125,7 @@ impl Conductor {
         })
     }
 
-    /// The real events that the events up to `last` wait for.
+    /// The disk loads and writes that the host must finish before the events up to `last` can run.
     fn held_by(&self, last: Key) -> Vec<Owed> {
         let events = self.queue.up_to(last);
         events.filter_map(|event| self.missing_for(event)).collect()
@@ -377,7 +377,7 @@ impl Conductor {
         let mut deliveries = self.spare.deliveries();
         for (store, parcel) in parcels {
             let slot = self.slot(store);
-            // Only now can the host learn of it before the store writes.
+            // Decide this before the store runs, so that the host can still withhold its write.
             let moment = slot.planned_crash.map(|planned| planned.moment);
             slot.crashes_at_vote = moment == Some(CrashMoment::BeforeVote);
             let incarnation = slot.incarnation;

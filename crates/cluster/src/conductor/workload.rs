@@ -1,4 +1,4 @@
-//! Starts and stops the workload of a person.
+//! Starts and stops the user's workload.
 
 use types::{id::ClientId, workload::Workload};
 
@@ -13,7 +13,7 @@ impl Conductor {
         let Some(workload) = workload else {
             return;
         };
-        // Each workload has new ids, because timers and answers for the old ones may still come.
+        // Use new client ids, because timers and answers for the old clients may still arrive.
         let last = self.clients.keys().copied().max().unwrap_or(PAGE_CLIENT);
         self.clients.retain(|_, client| !client.is_finished());
         for nth in 1..=u64::from(workload.clients) {

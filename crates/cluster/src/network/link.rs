@@ -3,10 +3,10 @@
 //! Several connections share a link, as between two processes of etcd or TiKV. Entries, chunks of
 //! snapshots and short messages each have a lane. A lane keeps its messages in order:
 //!
-//! * A short message takes its bytes at once, between the packets of a long one. So a heartbeat
+//! * A short message is sent at once, between the packets of a long one. So a heartbeat
 //!   does not wait for a value of a megabyte.
 //! * An append waits for the appends before it.
-//! * Chunks get what the others leave.
+//! * Chunks get the remaining bandwidth.
 
 use serde::Serialize;
 use types::{
@@ -29,7 +29,7 @@ const HELD_BACK: (u64, u64) = (2, 5);
 /// How long messages may queue up for a link with limited bandwidth, in milliseconds. Further ones
 /// are lost, as when a buffer overflows.
 const BACKLOG_MS_MAX: u64 = 10_000;
-/// How many messages a clogged link keeps. Those beyond are lost.
+/// How many messages a clogged link holds. Further messages are lost.
 pub(super) const WAITING_MAX: usize = 1_024;
 /// The size of a message without entries or a snapshot, in bytes.
 const MESSAGE_BYTES: u64 = 24;
@@ -38,13 +38,13 @@ const PACKET_BYTES: u64 = 40;
 /// The size of an entry without its data, in bytes.
 const ENTRY_BYTES: u64 = 32;
 
-/// While a longer message is being sent, heartbeats take at most one of so many bytes.
+/// While entries or chunks are being sent, heartbeats get `1 / HEARTBEAT_SHARE` of the bandwidth.
 const HEARTBEAT_SHARE: u64 = 8;
-/// But each region may always send so many in the minimum election timeout.
+/// Despite that share, each region may send this many heartbeats per minimum election timeout.
 const HEARTBEATS_LEFT: u64 = 2;
 
-/// The latency at each 5 % of all messages, in thousandths of the range. It is linear in between.
-/// For example, 90 % of all messages take at most 30 % of the range.
+/// Every fifth percentile of the latency, in thousandths of its range; linear in between. For
+/// example, 90 % of all messages take at most 30 % of the range.
 const LONG_TAIL: [u64; 21] = [
     0, 5, 10, 15, 20, 25, 31, 37, 44, 52, 60, 70, 82, 96, 114, 138, 170, 217, 300, 500, 1_000,
 ];
@@ -56,7 +56,7 @@ const DRAW: u64 = 1_000_000;
 pub(super) enum LaneKind {
     /// Heartbeats, votes and short answers, while a longer message is being sent.
     Short,
-    /// All other messages of the groups.
+    /// Appends, and all messages that use neither of the other lanes.
     Words,
     /// Answers to requests for chunks of snapshots.
     Chunks,
@@ -101,7 +101,7 @@ pub(crate) const fn is_short(kind: MessageKind) -> bool {
 /// One of the lanes of a link.
 #[derive(Debug, Clone, Default, Serialize)]
 struct Lane {
-    /// When the last message arrives that was not reordered.
+    /// The arrival time of the lane's last message, not counting reordered ones.
     last_due: VirtualTime,
     /// When everything so far has been sent, if the bandwidth is limited.
     free_at: VirtualTime,
@@ -118,7 +118,7 @@ struct HeartbeatRound {
 }
 
 impl HeartbeatRound {
-    /// Whether a heartbeat is part of this round or begins the next one.
+    /// Whether a heartbeat may be sent now. Starts the next round if it is due.
     fn admits(&mut self, now: VirtualTime, settings: &Settings) -> bool {
         if now >= self.next {
             (self.since, self.lasts) = (now, 0);
@@ -126,7 +126,8 @@ impl HeartbeatRound {
         now.since(self.since) < settings.tick_ms * settings.heartbeat_ticks * US_PER_MS
     }
 
-    /// Adds a heartbeat, and puts the next round off if they take too much of the link.
+    /// Adds a heartbeat that takes `lasts` microseconds to send. Postpones the next round if
+    /// heartbeats use too much bandwidth.
     fn add(&mut self, lasts: u64, is_busy: bool, settings: &Settings) {
         self.lasts += lasts;
         let tick = settings.tick_ms * US_PER_MS;
@@ -175,8 +176,8 @@ impl Link {
         self.words.free_at > now || self.chunks.free_at > now
     }
 
-    /// When a message has left its sender. `None` if too much waits before it, or if it is a
-    /// heartbeat that would take too much of the link.
+    /// Reserves bandwidth for a message and returns when its last byte is sent. `None` if the
+    /// message is dropped: the backlog is too long, or heartbeats exceed their share.
     pub(super) fn send_at(
         &mut self,
         message: &StoreMessage,
@@ -235,7 +236,7 @@ impl Link {
         bytes_of(&message.body) - shared
     }
 
-    /// When a message arrives that would be due at `due`, but must not overtake others of its lane.
+    /// The arrival time of a message: `due`, or later if it would overtake another in its lane.
     pub(super) fn in_place(
         &mut self,
         lane: LaneKind,
@@ -256,7 +257,7 @@ impl Link {
         due
     }
 
-    /// Holds a message. If it was held before, that time counts, too.
+    /// Holds a message. If the message is already held, it keeps its `since` time.
     pub(super) fn keep(&mut self, mut flight: Flight, now: VirtualTime) {
         let since = flight.frame.held.map_or(now, |held| held.since);
         let by = Holder::Link;
@@ -310,7 +311,7 @@ impl Link {
     }
 }
 
-/// How long a link needs for so many bytes, in microseconds. Zero without a limit.
+/// How long a link needs to send `bytes`, in microseconds. Zero without a bandwidth limit.
 fn time_of(bytes: u64, plan: &LinkPlan) -> u64 {
     match plan.bytes_per_ms {
         0 => 0,

@@ -272,7 +272,7 @@ fn a_limit_spaces_messages_by_their_bytes() {
     // 64 bytes of message, 32 of entry, 104 of data: 200 in all, or 20 ms.
     let mut lab = Lab::new(exact(|plan| plan.bytes_per_ms = 10));
     let due = [0, 0, 5, 100].map(|at| lab.due_ms(append(1, 2, 104), at));
-    // Those that wait share the 40 bytes of a packet.
+    // Queued messages share a packet, and so save its 40 bytes of overhead.
     assert_eq!(due, [30, 46, 62, 130]);
     assert_eq!(lab.network.counts.queued, 4);
     assert_eq!(
@@ -306,7 +306,7 @@ fn a_heartbeat_takes_its_share_of_a_link_while_something_longer_is_sent() {
     assert_eq!(lab.due_ms(append(1, 2, 64_000 - 96), 0), 1_010);
     assert_eq!(lab.due_ms(message(1, 2), 100), 111);
     assert_eq!(lab.due_ms(message(1, 2), 100), 111);
-    // The next append waits for the time that they took.
+    // The two heartbeats delay the next append.
     assert_eq!(lab.due_ms(empty_append(), 100), 1_012);
     assert_eq!(lab.due_ms(message(1, 2), 1_100), 1_111);
     let mut lab = Lab::new(exact(|plan| plan.bytes_per_ms = 64));
@@ -330,7 +330,7 @@ fn heartbeats_of_many_regions_leave_most_of_a_slow_link_to_others() {
             }
         }
     }
-    // Each region has one in 300 ms. With all of them, the link would be busy for 2 s.
+    // Each region gets a heartbeat through every 300 ms. Sending all heartbeats would take 2 s.
     for arrived in arrived {
         assert_eq!(arrived.len(), 10);
         assert!(arrived.is_sorted_by(|before, after| after - before <= 300));
@@ -344,7 +344,7 @@ fn what_queued_up_leaves_as_fast_as_the_link_is_by_now() {
     let way = (StoreId::new(1), StoreId::new(2));
     let settings = Settings::default();
     for (limit, expected) in [(0, [60, 60, 60]), (20, [70, 80, 90]), (10, [0; 3])] {
-        // Each of them takes 20 ms, and the second and the third wait.
+        // Each append takes 20 ms, so the second and the third wait.
         let mut lab = Lab::new(exact(|plan| plan.bytes_per_ms = 10));
         let mut flights: Vec<Flight> = Vec::new();
         for at in [50, 50, 50] {
@@ -443,7 +443,7 @@ fn an_append_takes_its_bytes_from_the_chunks_that_it_passes() {
     assert_eq!(lab.due_ms(empty_append(), 50), 61);
     assert_eq!(lab.due_ms(empty_append(), 60), 71);
     assert_eq!(lab.due_ms(empty_append(), 150), 161);
-    // The next chunk waits 3 ms longer because of them.
+    // The appends delay the next chunk by 3 ms.
     assert_eq!(lab.due_ms(chunk(6_400), 150), 412);
 }
 

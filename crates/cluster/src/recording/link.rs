@@ -1,6 +1,6 @@
-//! A recording that is short enough for a link. It has the settings, the seed and the external
-//! inputs, compressed, but no hashes of answers. The hash of the run at its end shows whether a
-//! replay is correct.
+//! A recording that is short enough for a link (a URL). It has the settings, the seed and the
+//! external inputs, compressed, but no hashes of answers. The hash of the run at its end shows
+//! whether a replay is correct.
 
 use std::borrow::Cow;
 
@@ -62,8 +62,8 @@ impl Recording {
         Self::decode(&Self::unpack(bytes, CHUNK_BYTES_MAX)?)
     }
 
-    /// The chunks in the bytes of a link, if they have at most `limit` bytes. Other bytes stay as
-    /// they are.
+    /// Decompresses a link into chunks of at most `limit` bytes in total. Bytes that are not a link
+    /// are returned unchanged.
     pub fn unpack(bytes: &[u8], limit: usize) -> Result<Cow<'_, [u8]>, RecordingError> {
         let Some(packed) = bytes.strip_prefix(&MAGIC) else {
             return Ok(Cow::Borrowed(bytes));
@@ -73,7 +73,7 @@ impl Recording {
         Ok(Cow::Owned(unpacked))
     }
 
-    /// The version of the engine that made these chunks, also if this one cannot decode them.
+    /// The version of the engine that made these chunks, even if this build cannot decode them.
     #[must_use]
     pub fn engine_of(chunks: &[u8]) -> Option<u32> {
         let records = chunks.get(HEADER_BYTES..);

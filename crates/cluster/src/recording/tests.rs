@@ -79,7 +79,7 @@ fn an_invalid_cluster_is_refused() {
     ));
 }
 
-/// Released pages read it there, and they cannot be changed any more.
+/// Released pages expect the version at this place, and they cannot be changed any more.
 #[test]
 fn the_engine_version_keeps_its_place_in_recordings_and_links() {
     let start = Record::Start {

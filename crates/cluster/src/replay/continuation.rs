@@ -80,7 +80,7 @@ impl<N: Node> Continuation<N> {
     pub fn new(mut recording: Recording, setup: N::Setup) -> Result<Self, Divergence> {
         let mut segment = recording.segments.pop().expect("it has a segment");
         check_engine(&segment)?;
-        // The recorder keeps the answers instead. The hash of the run still shows a difference.
+        // Comparing answers would empty the new recorder. The run hash still reveals a difference.
         segment.truncate_answers(0);
         let mut conductor = Conductor::resume(segment.saved.clone());
         conductor.watch();
@@ -115,7 +115,7 @@ impl<N: Node> Continuation<N> {
         Ok(self)
     }
 
-    /// The instant that was reached, and the last one.
+    /// The time that the replay has reached, and the time at which the recording ends.
     #[must_use]
     pub fn progress(&self) -> (VirtualTime, VirtualTime) {
         (self.here.conductor.now(), self.segment.end.now)
@@ -137,7 +137,7 @@ impl<N: Node> Continuation<N> {
         self.here.conductor.frame()
     }
 
-    /// The run, for the host that goes on with it. Call it at the end.
+    /// Hands the run over to the next host. Call this when the replay has reached the end.
     #[must_use]
     pub fn finish(self) -> Continued<N> {
         let Keyframe {
@@ -152,7 +152,7 @@ impl<N: Node> Continuation<N> {
             let (node, disk, mut writes) = machine.into_parts();
             let late = late.remove(&store);
             if let Some(write) = late.as_ref().and_then(|late| late.write.as_ref()) {
-                // It comes with the answer.
+                // The next host gets this write with the late answer, and must not get it twice.
                 writes.retain(|known| known.cycle != write.cycle);
             }
             let process = match (owes.load, node) {

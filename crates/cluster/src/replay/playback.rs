@@ -32,17 +32,16 @@ use crate::{
     sim::{HostConfig, Simulation},
 };
 
-/// How many keyframes are kept. Under load each takes up to two megabytes. A followed run has all
-/// of them after two minutes, and its memory stops growing.
+/// How many keyframes are kept. Under load each takes up to two megabytes. A playback that follows
+/// a live run reaches this limit after two minutes.
 const KEYFRAMES_MAX: usize = 24;
 /// The least virtual time between two keyframes, in microseconds.
 const KEYFRAMES_APART_US: u64 = 500_000;
-/// The virtual time between two keyframes on a long way, in microseconds.
+/// The virtual time between two keyframes while the goal is far away, in microseconds.
 const FAR_APART_US: u64 = 5_000_000;
-/// How far from the shown moment keyframes may be twice as far apart as next to it, in
-/// microseconds.
+/// At this distance from the shown moment, the gaps between keyframes may double. In microseconds.
 const NEAR_US: u64 = 10_000_000;
-/// A keyframe without any row takes about as much memory as so many rows.
+/// The memory that a keyframe needs besides its disks, as an equivalent number of disk rows.
 const ROWS_OF_THE_REST: u64 = 500;
 
 /// Where to go.
@@ -59,15 +58,15 @@ pub enum Goal {
     },
     /// One round of events back.
     Back,
-    /// One round of events on.
+    /// One round of events forward.
     Forward,
     /// To the end of the recording.
     End,
-    /// To the last moment before this one at which something happened, or to the next one.
+    /// To the previous or next event that matches `until`.
     Search {
-        /// What happened.
+        /// The event to look for.
         until: Until,
-        /// Whether it is the next one.
+        /// True to search forwards, false to search backwards.
         is_later: bool,
     },
 }
@@ -78,7 +77,7 @@ pub enum SeekError {
     /// The recording ends before, or has no such segment.
     #[error("the recording has no event {event}")]
     NoSuchEvent { event: EventId },
-    /// What [`Goal::Search`] looks for did not happen there.
+    /// [`Goal::Search`] found no matching event in that direction.
     #[error("the recording has no such moment")]
     NotFound { until: Until, is_later: bool },
     /// The recording cannot be replayed.
@@ -216,7 +215,7 @@ impl<N: Node> Playback<N> {
         actions.collect()
     }
 
-    /// The last segment that has begun by `now`; the first one before that.
+    /// The last segment that has begun by `now`, or the first segment if none has.
     fn segment_at(&self, now: VirtualTime) -> usize {
         let segments = self.recording.segments.iter();
         let begun = segments.take_while(|segment| segment.saved.now <= now);
@@ -297,12 +296,12 @@ impl<N: Node> Playback<N> {
         let mut player = keyframe.player(segment, &self.setup);
         let begin = player.conductor.now();
         let far_apart = FAR_APART_US.max(until.way(segment, &player) / KEYFRAMES_MAX as u64);
-        // The start is known already.
+        // The time of the last keyframe. The starting point may already have one.
         let mut kept = self.keyframes.contains_key(&place).then_some(begin);
         while !until.is_reached(&player.conductor) {
             let now = player.conductor.now();
             let apart = match until {
-                // This goal is not for looking around, so few keyframes are needed.
+                // The user is not browsing near this goal, so few keyframes are needed.
                 Target::End => far_apart,
                 _ => (until.way(segment, &player) / 4).clamp(KEYFRAMES_APART_US, far_apart),
             };
@@ -468,8 +467,8 @@ impl<N: Node> Playback<N> {
     }
 
     /// A simulation that continues from here, on a host without late answers. The later actions,
-    /// delays and crashes of the recorded run do not happen in it. Of stores that are down, pending
-    /// writes are lost.
+    /// delays and crashes of the recorded run do not happen in it. Stores that are down lose their
+    /// pending writes.
     #[must_use]
     pub fn fork(&self) -> Option<Simulation<N>> {
         let here = self.shown()?.clone();
@@ -480,7 +479,7 @@ impl<N: Node> Playback<N> {
     }
 }
 
-/// Keeps a keyframe. Beyond the limit, the least useful one goes.
+/// Adds a keyframe. If there are too many, drops the least useful one.
 fn keep<N: Node>(
     keyframes: &mut BTreeMap<Place, Keyframe<N>>,
     place: Place,
@@ -498,19 +497,19 @@ fn keep<N: Node>(
     }
 }
 
-/// When a keyframe is, and how large.
+/// The time and the size of a keyframe.
 #[derive(Debug, Clone, Copy)]
 struct Cost {
     us: u64,
-    /// On all disks.
+    /// The number of rows on all disks.
     rows: u64,
 }
 
-/// Which of some keyframes can go: its neighbours are close to each other, compared with how far
-/// they are from `here`. The first and the last one stay.
+/// The index of the keyframe to drop: the one that leaves the smallest gap, relative to its
+/// distance from `here`. The first and the last keyframe stay.
 ///
-/// Large ones go first. Keyframes that are far apart share no entries, so those that stay are from
-/// just after a compaction.
+/// Large keyframes are dropped sooner, because keyframes that are far apart share no entries.
+/// This favours the small ones from just after a compaction.
 fn least_missed(keyframes: &[Cost], here: u64) -> Option<usize> {
     let least = keyframes.windows(3).enumerate().min_by_key(|(_, three)| {
         let gap = u128::from(three[2].us.saturating_sub(three[0].us));

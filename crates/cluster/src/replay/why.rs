@@ -199,7 +199,7 @@ impl Causes {
         links.push(crash);
     }
 
-    /// What last kept others from hearing a leader, before the position `to`.
+    /// The last action or crash before the position `to` that may have silenced `leader`.
     fn silence_of(&self, leader: RoleChange, to: usize) -> Option<usize> {
         let cuts = |action: &Action| may_cut_off(action, leader.store);
         let crash = self.planned_crash_in(leader.nth, to, leader.store);
@@ -273,8 +273,8 @@ impl Causes {
         links.extend(refusals.map(|(nth, _)| nth).rev().take(2));
     }
 
-    /// The campaign that led to a role, and the user's action against the leader before. Returns
-    /// the position of the campaign.
+    /// Adds the campaign that led to a role, and the action or crash that silenced the previous
+    /// leader. Returns the position of the campaign.
     fn campaign_of(&self, now: RoleChange, links: &mut Vec<usize>) -> usize {
         let campaigns = |change: &RoleChange| {
             change.store == now.store
@@ -461,8 +461,8 @@ impl Causes {
     }
 }
 
-/// Whether this is a fact of the store that `event` caused, or that waited for `event`, and whether
-/// it can be explained.
+/// Whether `happening` is a fact of `store` that can be explained. The fact must be caused by
+/// `event`, or have waited for it.
 fn is_report(happening: &Happening, store: StoreId, event: EventId) -> bool {
     let Happening::Fact(fact) = happening else {
         return false;

@@ -21,10 +21,10 @@ pub(super) struct EntryHistory {
     topic: WhyTopic,
     /// Absent until a leader has appended the operation to its log.
     entry: Option<LogPosition>,
-    /// This leader.
+    /// The leader that appended the entry.
     proposer: Option<StoreId>,
     links: Vec<Happening>,
-    /// The stores whose commit of the entry is among the links.
+    /// The stores for which `links` already has a commit of the entry.
     committed: SortedSet<StoreId>,
     /// The last won election. It explains the empty entry that the new leader appends.
     won: Option<Box<FactFrame>>,

@@ -34,8 +34,8 @@ pub struct HostConfig {
     pub seed: u64,
     /// Answers that arrive after the conductor has closed their round, in thousandths.
     pub late_answers_permille: u64,
-    /// Writes that take so long that the clock no longer waits for them, in thousandths. Only those
-    /// count for which it already waits.
+    /// Writes that take so long that the clock stops waiting, in thousandths of the writes that it
+    /// waits for.
     pub late_disks_permille: u64,
     /// Disks that load so slowly that the clock no longer waits for them, in thousandths.
     pub late_loads_permille: u64,
@@ -88,14 +88,14 @@ pub struct HostCounts {
     pub late_loads: u64,
     /// Crashes at random or at a [`CrashPoint`] while the round waited for the store's answer.
     pub crashes_unanswered: u64,
-    /// The same while the round already had the store's answer.
+    /// Crashes at random or at a crash point while the round did not wait for the store's answer.
     pub crashes_answered: u64,
     /// Crashes that lost a write of log entries.
     pub entries_lost: u64,
     /// Crashes by an action that mattered: they hit a leader, or lost a write of entries, a vote or
     /// a snapshot.
     pub effective_crashes: u64,
-    /// Random crashes that mattered in the same way.
+    /// Random crashes that hit a leader, or lost a write of entries, a vote or a snapshot.
     pub effective_crashes_in_round: u64,
     /// Messages that stores received.
     pub messages: u64,
@@ -119,7 +119,7 @@ pub struct HostCounts {
     pub requests_done: u64,
 }
 
-/// An event that is late.
+/// An answer, write, load or restart that the host has delayed.
 #[derive(Debug, Clone, Serialize)]
 struct LateEvent {
     /// It happens when [`SimulatedHost::steps`] reaches this number.
@@ -206,7 +206,7 @@ pub(super) struct SimulatedHost<N: Node> {
     counts: HostCounts,
     /// Stores that believe that they lead a region.
     leading: SortedSet<StoreId>,
-    /// Why stores crash now. This only decides which count grows.
+    /// The cause of the crash in progress. It only selects the counter in `counts`.
     crash_cause: CrashCause,
 }
 
@@ -427,7 +427,7 @@ impl<N: Node> SimulatedHost<N> {
         self.late.retain(|late| late.store != store);
     }
 
-    /// Makes a store's process hang after each envelope, or ends this.
+    /// While `stuck` is true, the host withholds the store's answers.
     pub(super) fn set_stuck(&mut self, store: StoreId, stuck: bool) {
         if stuck {
             self.stuck.insert(store);
@@ -436,7 +436,6 @@ impl<N: Node> SimulatedHost<N> {
         }
     }
 
-    /// Crashes all stores.
     pub(super) fn crash_all(&mut self, conductor: &Conductor) {
         let stores: Vec<StoreId> = self.machines.keys().copied().collect();
         for store in stores {
@@ -659,8 +658,8 @@ impl<N: Node> SimulatedHost<N> {
         output
     }
 
-    /// The clock waits for these real events. Each happens now, or the host reports that it is
-    /// late.
+    /// Handles the writes, loads and answers that the clock waits for. Each finishes now, or the
+    /// host reports it as late.
     fn resolve_owed(&mut self, conductor: &mut Conductor, owed: &[Owed]) {
         for owed in owed {
             match *owed {

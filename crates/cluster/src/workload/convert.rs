@@ -74,7 +74,7 @@ impl History {
     ///
     /// # Errors
     ///
-    /// [`HistoryFault`] if a verdict would be worthless.
+    /// [`HistoryFault`] if the history is incomplete or contradicts itself.
     pub fn convert(&self) -> Result<Converted, HistoryFault> {
         if self.skipped > 0 {
             let events = self.skipped;
@@ -225,8 +225,8 @@ fn action(command: &Command, answer: Option<&CommandResult>) -> Result<Action, M
         (Command::Get { .. }, Some(CommandResult::Get { value })) => Action::Get {
             value: bytes(value),
         },
-        // A failed compare-and-set returns the value that it found. So it is the same as a get, and
-        // this says more than only that the value was not the expected one.
+        // A failed compare-and-set returns the value that it found. Treating it as a get lets the
+        // checker verify that value, too.
         (
             Command::CompareAndSet { expected, .. },
             Some(CommandResult::CompareAndSet {

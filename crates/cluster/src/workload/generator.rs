@@ -15,8 +15,8 @@ use types::{
 use super::{ClientLoop, KeyChoice, WorkloadPlan};
 use crate::rng::Rng;
 
-/// So many operations of a client in a person's workload may be open. With more, the check of
-/// linearizability could not decide.
+/// The most open operations per client in the user's workload. With more, the linearizability
+/// checker could not reach a verdict.
 const OPEN_MAX: u32 = 3;
 /// The highest limit of a scan, in pairs.
 const SCAN_PAIRS_MAX: u64 = 8;
@@ -69,10 +69,10 @@ impl KeyTable {
 pub(crate) struct OperationGenerator {
     plan: WorkloadPlan,
     rng: Rng,
-    /// The last known values of keys in the default column family. Its compare-and-sets expect
-    /// them.
+    /// The last known values of keys in the default column family. The client uses them as the
+    /// expected values of compare-and-sets.
     seen: BTreeMap<Bytes, Option<Bytes>>,
-    /// Puts fill their values up to this size. Present only in a person's workload.
+    /// Puts pad their values to this size. Present only in the user's workload.
     #[serde(skip_serializing_if = "Option::is_none")]
     value_bytes: Option<u32>,
     /// Not part of the state, because it follows from the plan.
@@ -97,13 +97,13 @@ impl OperationGenerator {
         }
     }
 
-    /// The generator of one client in a person's workload, which must be valid.
+    /// The generator of one client in the user's workload. `workload` must be valid.
     pub(crate) fn of_workload(workload: Workload, seed: u64, segment: u32, id: ClientId) -> Self {
         let plan = WorkloadPlan {
             clients: workload.clients,
             keys: workload.keys,
             client_loop: ClientLoop::Open { open_max: OPEN_MAX },
-            // Pauses from 1 ms up to this have the mean that gives the rate.
+            // Pauses are uniform from 1 ms to this, so all clients together average `per_second`.
             think_ms_max: 2_000 * workload.clients / workload.per_second - 1,
             put_permille: 10 * workload.write_percent,
             delete_permille: 0,

@@ -30,7 +30,7 @@ pub struct HistoryJudge {
     /// The last answered operations, in the order of their answers. The numbers are those of
     /// [`OpenOperation::numbers`].
     answered: VecDeque<(Range<u64>, Placed)>,
-    /// The next number.
+    /// The next unused operation number in the checker.
     next: u64,
 }
 
@@ -98,8 +98,8 @@ impl HistoryJudge {
         self.open.insert((client, operation), open);
     }
 
-    /// Drops operations that the client itself has forgotten, because they are much older than
-    /// `newest`. It ignores their answers. For the checker, they stay open.
+    /// Drops operations that the client has forgotten, because they are much older than `newest`.
+    /// The client ignores their answers. For the checker, they stay open.
     fn forget_old(&mut self, client: ClientId, newest: OperationId) {
         let shown = OPERATIONS_SHOWN as u64;
         let oldest = OperationId::new(newest.get().saturating_sub(shown));

@@ -1,4 +1,4 @@
-//! Counts what the clients of a person's workload achieve. It never influences the run.
+//! Measures throughput and latency of the user's workload. This never influences the run.
 
 use std::collections::VecDeque;
 
@@ -40,7 +40,8 @@ impl LoadMeter {
         }
     }
 
-    /// Completes the samples before `now`. While a workload runs, also those without an answer.
+    /// Closes the samples that have ended by `now`. A sample with no acknowledged operation is kept
+    /// only while a workload runs.
     fn advance(&mut self, now: VirtualTime) {
         let current = now.get() / SAMPLE_US;
         while self.open.number < current && (self.running.is_some() || self.open.done > 0) {

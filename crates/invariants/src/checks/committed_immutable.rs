@@ -79,7 +79,7 @@ pub(crate) fn durable(replica: &Replica, ledger: &Ledger) -> Option<LogPosition>
     held(disk.log.last_index().min(ledger.commit())).or_else(|| held(disk.hard_state.commit))
 }
 
-/// Checks a disk write. `before` is the result of [`durable`] before it.
+/// Checks that a disk write kept `before`, the entry that [`durable`] returned before the write.
 pub(crate) fn kept(replica: &Replica, before: Option<LogPosition>) -> CheckResult {
     match before {
         Some(at) if !replica.disk.log.holds(at) => {

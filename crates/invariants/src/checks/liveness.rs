@@ -84,8 +84,8 @@ fn equal_log(replica: &Replica, leader: &Replica, ledger: &Ledger) -> CheckResul
     Ok(())
 }
 
-/// An entry that waits can be a membership change. Until it is applied, it is not known which peers
-/// the group needs.
+/// An uncommitted entry can be a membership change. Until it is applied, it is not known which
+/// peers the group needs.
 fn is_committed_to_its_end(leader: &Replica) -> CheckResult {
     let last = leader.log.last();
     if last.index == leader.commit {

@@ -53,7 +53,7 @@ pub(crate) struct AppliedConfig {
 pub(crate) struct Change {
     /// No peer has reported this change before.
     pub(crate) is_new: bool,
-    /// It starts a joint configuration.
+    /// The change enters a joint configuration.
     pub(crate) enters_joint: bool,
 }
 
@@ -75,7 +75,7 @@ impl AppliedConfig {
         }
     }
 
-    /// The members that this peer counts with.
+    /// The members that this peer uses to count quorums.
     pub(crate) fn membership(&self) -> Option<&ConfState> {
         self.membership.as_ref()
     }
@@ -127,7 +127,7 @@ impl Memberships {
         Some(membership)
     }
 
-    /// The members at `index`, and all later ones.
+    /// The membership at `index`, and all later memberships.
     fn since(&self, index: LogIndex) -> impl Iterator<Item = &ConfState> {
         let later = (Bound::Excluded(index), Bound::Unbounded);
         let later = self.in_force.range(later).map(|(_, later)| later);
@@ -178,8 +178,8 @@ impl Memberships {
         Ok(change)
     }
 
-    /// The entry that led to the members `now`: the oldest committed one that is not applied yet.
-    /// If other peers have shown that this one had other results, or none, the next one is tried.
+    /// The entry that led to the members `now`: the oldest committed change that is not applied
+    /// yet. Skips changes that are known to lead to other members, unless all of them do.
     fn entry_of(&self, replica: &Replica, now: &ConfState) -> Option<LogIndex> {
         let committed = replica.applied_config.entries.iter().copied();
         let mut committed = committed
@@ -286,9 +286,9 @@ pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
     }
 }
 
-/// A peer may be removed only if some membership, from its last applied one on, does not include
-/// it. Its own log may also have a change that no other peer has reported yet. That one may be its
-/// removal.
+/// A peer may be removed only if its last applied membership, or a later one, excludes it.
+/// Exceptions: the peer is empty, or its log has a change that no peer has reported yet, which may
+/// be its removal.
 pub(crate) fn removed(replica: &Replica, memberships: &Memberships) -> CheckResult {
     let (peer, applied) = (
         replica.peer,

@@ -2,8 +2,8 @@
 //! one append. While a follower waits for a snapshot, it gets no entries (etcd: `Progress`).
 //!
 //! Leaders report their views only after an event. So a follower counts as waiting for a snapshot
-//! if two reports in a row say so, with no other news in between. An append without entries is
-//! allowed, because it may be a heartbeat.
+//! if two reports in a row show that state, with no `Progressed` fact in between. An append without
+//! entries is allowed, because it may be a heartbeat.
 
 use types::id::PeerId;
 use types::raft::{LogIndex, Message, MessageBody, ProgressKind};
@@ -30,7 +30,7 @@ pub(crate) fn check_progress(replica: &mut Replica, told: &ProgressTold<'_>) -> 
     Ok(())
 }
 
-/// The leader has reported news about a follower, so the earlier view is outdated.
+/// The leader has reported a follower's progress (`Progressed`), so the earlier view is outdated.
 pub(crate) fn learned(
     replica: &mut Replica,
     peer: PeerId,

@@ -19,7 +19,7 @@ use crate::violation::{CheckResult, Fault, Invariant};
 pub(crate) struct Disks<'a> {
     pub(crate) replicas: &'a SortedMap<StoreId, Replica>,
     pub(crate) store_of_peer: &'a SortedMap<PeerId, StoreId>,
-    /// The disks of removed peers, when they were removed.
+    /// The log that each removed peer had on disk at its removal.
     pub(crate) removed: &'a SortedMap<PeerId, LogMirror>,
 }
 

@@ -58,8 +58,8 @@ impl Reads {
         self.leases.remove(&store);
     }
 
-    /// When a leader is elected, no lease of an earlier leader may still last. The checker assumes
-    /// that all clocks are equal; leases are shorter than allowed by the possible drift.
+    /// When a leader is elected, all leases of earlier leaders must have ended. The checker ignores
+    /// clock drift, because leases are already shortened to allow for it.
     pub(crate) fn elected(&self, leader: &Replica, term: Term, now: VirtualTime) -> CheckResult {
         let holds = |(old, until): (Term, VirtualTime)| old < term && now < until;
         let other = self
@@ -128,7 +128,7 @@ pub(crate) fn evidence(
     }
 }
 
-/// A quorum must have answered the round. The leader counts itself.
+/// A quorum, counting the leader, must have answered heartbeat round `needed` or a later one.
 fn round(leader: &Replica, needed: u64, answered: &[(PeerId, u64)]) -> Option<String> {
     let has = |peer: PeerId| {
         peer == leader.peer

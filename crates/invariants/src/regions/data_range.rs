@@ -1,5 +1,5 @@
-//! M10: a disk holds no keys outside the ranges of its regions. After a split, a snapshot or a
-//! removal, the other keys are deleted, and no keys of another region with them.
+//! M10: a disk holds no keys outside the ranges of its regions. A split, a snapshot or a removal
+//! must delete the keys that no region covers any more, and no keys of another region.
 
 use std::collections::BTreeSet;
 

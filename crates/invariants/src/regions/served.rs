@@ -1,9 +1,9 @@
 //! M3 and M5: a region executes a command only if it has the command's keys (M3), and if its
 //! `version` is the one that the client named (M5).
 //!
-//! This is checked when a store answers. The region may have changed in the same event, so all of
-//! its shapes in this event are allowed. Repeated operations of a session are not checked, because
-//! they may have been executed before a split.
+//! This is checked when a store answers. The region may have changed in the same event, so every
+//! shape (range and epoch) that it had in this event is allowed. Repeated operations of a session
+//! are not checked, because they may have been executed before a split.
 
 use bytes::Bytes;
 use types::event::EventId;

@@ -39,7 +39,7 @@ impl Key {
         })
     }
 
-    /// Opens these parked puts again. Returns `None` if there is no place for one.
+    /// Reopens the parked puts that `is_wanted` selects. Returns `None` if `open` has no room.
     pub(super) fn unpark(&mut self, is_wanted: impl Fn(&Open) -> bool) -> Option<()> {
         while let Some(at) = self.parked.iter().position(&is_wanted) {
             let place = self.open.iter().position(Option::is_none)?;
@@ -51,7 +51,7 @@ impl Key {
     }
 
     /// Adds the configurations in which the put took effect and was overwritten. The newest
-    /// overwrite is enough: every read that is still open was open then, if it was at an older one.
+    /// overwrite is enough: an open read that overlaps an older one also overlaps the newest.
     fn add_overwritten(&mut self, place: usize, put: &Open) {
         let Action::Put { value } = &put.ask else {
             return;

@@ -82,8 +82,8 @@ impl Search<'_> {
         }
     }
 
-    /// Whether another open call has the same effect and is more urgent. In every order the two can
-    /// change places, so only the more urgent one is tried.
+    /// Whether another open call has the same effect and is earlier in the order of returns. The
+    /// two can swap places in any order, so the search tries only the earlier one.
     fn has_more_urgent_equivalent(&self, number: usize) -> bool {
         let call = self.call(number);
         let barrier = self.barrier();

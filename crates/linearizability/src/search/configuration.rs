@@ -10,17 +10,17 @@ const KIND_CALL: u64 = 1;
 const KIND_ABSENT: u64 = 2;
 const KIND_START: u64 = 3;
 const KIND_OTHER: u64 = 4;
-/// Added if a later call must still read the last effect.
+/// Added to the hash if a later call must still read the last effect.
 const AWAITED: u128 = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835;
 
-/// The random number of a call.
+/// A pseudo-random number for a call. The sum of such numbers is the hash of a set of calls.
 pub(super) fn number(call: usize) -> u128 {
     hash([KIND_CALL, call as u64, 0])
 }
 
 impl Search<'_> {
-    /// Whether the search is here for the first time. A visit with fewer optional calls counts,
-    /// too, because every order that continues from here also continues from there.
+    /// Records this configuration, and returns whether it is new. An earlier visit with a subset of
+    /// the placed optional calls counts, too: it allowed every order that continues from here.
     pub(super) fn is_new(&mut self) -> bool {
         let configuration = self.configuration();
         if self.knows(configuration, None) {
@@ -32,13 +32,13 @@ impl Search<'_> {
         true
     }
 
-    /// Whether the search has been here with fewer optional calls than `set`, which is in use now.
+    /// Whether this configuration was visited with a subset of the placed optional calls, `set`.
     pub(super) fn is_outdone(&self, set: Set) -> bool {
         self.knows(self.configuration(), Some(set))
     }
 
-    /// Whether the search knows this configuration with a set of optional calls that are all in use
-    /// now. The set `except` does not count.
+    /// Whether this configuration was visited with a set of optional calls that are all placed now.
+    /// The set `except` does not count.
     fn knows(&self, configuration: u128, except: Option<Set>) -> bool {
         let is_in_use = |call: usize| {
             self.step();

@@ -5,7 +5,7 @@ use crate::search::Search;
 use crate::search::moves::{Move, ValueSegment, View};
 use crate::value::{Held, Name};
 
-/// Whether a remaining call can read the value of the key, or one that appends make of it.
+/// Whether a remaining call can read the value of the key, as it is or after appends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Visibility {
     Readable,

@@ -108,8 +108,8 @@ impl Search<'_> {
         }
     }
 
-    /// A blind write that can be placed now together with all its possible readers. No order is
-    /// lost by that, because these calls then block no other call.
+    /// A blind write that can be placed now together with all its possible readers. Placing them at
+    /// once rules out no solution, because they then block no other call.
     fn write_with_readers(&self) -> Option<usize> {
         let barrier = self.barrier();
         let open = self.left.iter();

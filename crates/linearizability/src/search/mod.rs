@@ -69,8 +69,8 @@ pub(crate) enum Way {
     Wide,
 }
 
-/// The steps for the first strategy: this many, and some for each call. Then the other one is
-/// tried with [`STEPS_GROW`] times as many, and so on.
+/// The first strategy gets this many steps, plus `STEPS_PER_CALL` for each call. Then the
+/// strategies alternate, each time with [`STEPS_GROW`] times as many steps.
 const STEPS_FIRST: u64 = 1_000_000;
 const STEPS_PER_CALL: u64 = 100;
 const STEPS_GROW: u64 = 4;
@@ -133,12 +133,12 @@ struct Search<'a> {
     optional: OptionalCalls,
     /// A random number for each call.
     numbers: Vec<u128>,
-    /// The sum of the numbers of all other placed calls. It identifies their set.
+    /// The sum of `numbers` over the placed calls that are not optional: a hash of their set.
     sum: u128,
-    /// The number of these calls.
+    /// How many placed calls are not optional.
     done: usize,
     best: Best,
-    /// The latest return that was a reason to give up a configuration.
+    /// The latest return that made the search backtrack.
     blamed: Cell<usize>,
     steps: Cell<u64>,
     steps_max: u64,
@@ -192,7 +192,7 @@ impl<'a> Search<'a> {
         &self.problem.calls[call]
     }
 
-    /// The instant of the first return that is left. Calls that were invoked later must wait.
+    /// The earliest return time of the remaining calls. Calls invoked later cannot be placed yet.
     fn barrier(&self) -> u64 {
         let first = self.left.first_return();
         first.map_or(NEVER, |call| self.call(call).until)
@@ -218,8 +218,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Whether a remaining call that was invoked up to this instant could read this value, or one
-    /// that appends make of it.
+    /// Whether a remaining call invoked up to `until` could read `held`, as it is or after appends.
     fn may_be_read(&self, held: Held, until: u64) -> bool {
         let values = &self.problem.values;
         let is_near = |call: usize| self.call(call).from <= until;

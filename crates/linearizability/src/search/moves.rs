@@ -21,10 +21,10 @@ pub(super) struct ValueSegment {
     pub(super) start: usize,
     /// Blind calls that were invoked up to this instant can also be placed right before that write.
     pub(super) reach: Option<u64>,
-    /// The sum of the numbers of those calls that are not placed yet.
+    /// The sum of `Search::numbers` over the unplaced blind calls that can go before that write.
     pub(super) covered: u128,
-    /// Whether a later call must still read the last effect, because otherwise it would have been
-    /// hidden.
+    /// Whether a later call must still read the last effect. `Move::Hide` covers the orders in
+    /// which no call reads it.
     pub(super) awaited: bool,
 }
 
@@ -74,7 +74,7 @@ impl Search<'_> {
                 View::Hidden => View::Hidden,
                 View::Clear(segment) => View::Clear(ValueSegment {
                     covered: segment.covered.wrapping_sub(self.numbers[call]),
-                    // If this was a choice, it must allow a later call to read the value.
+                    // An unforced `Hide` is only useful if a later call reads the value.
                     awaited: segment.awaited || !forced,
                     ..segment
                 }),

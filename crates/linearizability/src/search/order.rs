@@ -9,7 +9,7 @@ use crate::search::{Partial, Search};
 pub(super) struct Best {
     returns: usize,
     frames: Vec<Frame>,
-    /// The search still has this many of the first moves.
+    /// The length of the common prefix of `frames` and the search's current moves.
     same: usize,
 }
 

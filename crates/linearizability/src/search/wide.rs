@@ -16,7 +16,7 @@ struct Node {
     play: Move,
 }
 
-/// A configuration from which the search has not continued yet. They are processed in this order.
+/// A configuration that the search has yet to expand. The smallest `Plan` is expanded first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Plan {
     done: usize,

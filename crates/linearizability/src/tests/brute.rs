@@ -9,8 +9,8 @@ use crate::problem::Problem;
 use crate::search::{Found, Way, search_in};
 use crate::{Action, Budget, History, Operation, Verdict, check};
 
-/// Whether the first operation must come before the second because one client sent both. If both
-/// took no time at the same instant, their order is unknown.
+/// The sort key for the operations of one client. Two that took no time at the same instant have
+/// equal keys: their order is unknown.
 fn rank(operation: &Operation) -> (u64, Option<u64>) {
     (operation.invoked, operation.returned)
 }
@@ -163,7 +163,7 @@ fn agrees(operations: &[Operation], linearizable: bool) {
     }
 }
 
-/// Compares so many right and so many wrong histories, with seeds after `seed`.
+/// Compares `count` right and `count` wrong histories with brute force, using seeds after `seed`.
 fn agrees_on(count: u32, mut seed: u64) {
     let (mut right, mut wrong, mut open, mut ties) = (0, 0, 0, 0);
     while right < count || wrong < count {

@@ -24,7 +24,7 @@ fn surround(plant: &[Operation], seed: u64) -> (Vec<Operation>, usize) {
     let mut now = 0;
     let mut first = 0;
     let before = random_history.tell(&mut random);
-    // The operations after it do not depend on the value before it.
+    // This delete makes the later operations independent of the key's earlier value.
     let mut after = vec![delete(OURS, 0, 1)];
     for mut operation in random_history.tell(&mut random) {
         operation.invoked += 2;

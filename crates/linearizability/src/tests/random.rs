@@ -35,7 +35,7 @@ pub(super) struct RandomHistory {
     pub(super) keys: usize,
     /// How many values puts choose from; more make histories easier.
     pub(super) values: usize,
-    /// In percent.
+    /// The chance that an operation gets no answer, in percent.
     pub(super) lost: usize,
     /// The longest time between two events.
     pub(super) pause_max: usize,

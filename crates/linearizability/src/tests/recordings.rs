@@ -126,12 +126,12 @@ pub(super) fn lab(random: &mut Random, client: usize, asked: usize) -> (usize, A
     (random.below(10), action)
 }
 
-/// The same on one key.
+/// Like `lab`, on one key.
 pub(super) fn lab_key(random: &mut Random, client: usize, asked: usize) -> (usize, Action) {
     (0, lab(random, client, asked).1)
 }
 
-/// The same without puts.
+/// Like `lab_key`, without puts.
 pub(super) fn lab_appends(random: &mut Random, client: usize, asked: usize) -> (usize, Action) {
     let value = format!("x {client} {asked} y").into_bytes();
     let action = match random.below(2) {

@@ -170,8 +170,8 @@ fn of_what_one_client_did_in_no_time_at_one_instant_no_order_is_known() {
     };
     assert!(fine(&[read.clone(), write.clone()]));
     assert!(fine(&[write.clone(), read.clone()]));
-    // A longer operation comes before them if it ended at that instant, and after them if it began
-    // then.
+    // A longer operation comes before the instantaneous ones if it ended at their instant, and
+    // after them if it began then.
     let before = [put(1, "b", 0, 5), read.clone()];
     assert!(!fine(&before) && fine(&[&before[..], std::slice::from_ref(&write)].concat()));
     let after = [get(1, None, 5, 9), write, read];

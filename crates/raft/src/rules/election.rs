@@ -55,14 +55,15 @@ pub fn may_campaign(check: &CampaignCheck) -> bool {
 pub struct VoteLeaseCheck {
     /// Whether the leader itself asked the candidate to take over.
     pub transfer: bool,
-    /// Whether leaders step down without a quorum. Only then does the protection of a lost leader
-    /// end.
+    /// Whether leaders step down without a quorum. If they do not, ignoring vote requests could
+    /// protect a leader that can no longer commit.
     pub check_quorum: bool,
     pub knows_leader: bool,
     /// Whether the leader was heard within the shortest election timeout, in ticks. True for a
     /// leader itself.
     pub is_leader_fresh: bool,
-    /// Whether a leader may still hold a lease because of this peer, by its own clock.
+    /// Whether this peer's promise not to vote still holds, by its own clock. A leader's lease
+    /// relies on that promise.
     pub is_lease_granted: bool,
 }
 

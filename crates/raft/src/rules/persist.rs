@@ -76,8 +76,8 @@ pub fn may_apply(commit: LogIndex, durable: LogIndex) -> LogIndex {
 }
 
 /// The last entry that counts as handed out to be applied. `given` is the last one in the Ready.
-/// The commit index may be higher, because a Ready has a limited size; if it were used, entries
-/// would never be applied (pitfall X9).
+/// The commit index may be higher, because a Ready has a limited size. Returning the commit index
+/// would skip the entries in between (pitfall X9).
 #[must_use]
 pub fn handed_over(given: LogIndex, _commit: LogIndex) -> LogIndex {
     given

@@ -22,7 +22,7 @@ pub struct LeaseCheck {
     pub now_us: u64,
     /// When the lease ends. `None` until a quorum has answered a round of heartbeats.
     pub until_us: Option<u64>,
-    /// How much longer than that the voters wait, if their clocks are as fast as the leader's.
+    /// How long after `until_us` the voters still refuse to vote, if no clock drifts.
     pub margin_us: u64,
     /// Whether the leader started a leadership transfer in this term. The transferee may be elected
     /// before the lease ends.

@@ -48,7 +48,7 @@ pub enum Finding {
         index: LogIndex,
         term: Term,
     },
-    /// Two disks have the same entry, but another one before it (paper, figure 3: log matching).
+    /// Two logs share an entry, but differ at an earlier index (paper, figure 3: log matching).
     #[error("{region}: {one} and {other} agree at {agree} and differ before, at {index}")]
     PrefixesDiffer {
         region: RegionId,

@@ -18,8 +18,8 @@ use types::{
 
 pub use finding::Finding;
 
-/// A write whose success a client knows. If there are several writes to a key, name only the last
-/// one. Leave the key out if another client may have written it later.
+/// A write that was acknowledged to a client. If a key has several writes, list only the last one.
+/// Leave the key out if another client may have written it later.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Acknowledged {
     #[serde(default)]
@@ -52,7 +52,7 @@ pub struct StoreSummary {
     pub store: StoreId,
     /// The number of all rows.
     pub rows: u64,
-    /// The last write.
+    /// The number of the last disk write.
     pub cycle: Cycle,
     /// The number of keys.
     pub pairs: u64,

@@ -1,4 +1,5 @@
-//! Applies committed entries in order, up to a barrier.
+//! Applies committed entries in order. After a barrier (a split, a membership change or a
+//! snapshot), later entries wait until the barrier is on disk.
 
 use types::{
     io::Stop,
@@ -47,7 +48,8 @@ impl Peer {
         Ok(())
     }
 
-    /// Tells Raft the applied index, and reports it. A barrier is reported where it is applied.
+    /// Tells Raft the applied index, and reports it as a fact. The code that applies a barrier must
+    /// call this itself.
     pub(super) fn report_applied(&mut self, ctx: &mut PeerContext<'_>) {
         self.raft.applied(self.applied);
         self.report_data_hash(self.applied, ctx);
@@ -176,8 +178,8 @@ impl Peer {
         self.compact_agreed();
     }
 
-    /// Compacts what the group has agreed on. Entries that a follower needs after a snapshot stay
-    /// until it has them or is lost.
+    /// Compacts the log up to `compact_index`. Entries that a follower needs after a snapshot may
+    /// stay until that follower catches up or stops answering.
     pub(super) fn compact_agreed(&mut self) {
         let index = self.droppable(self.compact_index, KEPT_BYTES);
         let log = self.raft.log();

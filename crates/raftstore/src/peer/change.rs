@@ -42,7 +42,7 @@ impl Peer {
         }
         self.heard_at.retain(|peer, _| conf_state.contains(*peer));
         if !(self.rules.raises_conf_ver)(conf_state != old) {
-            // The facts must come now. After a barrier, it would be unclear which entry they are
+            // Report the facts now. After a later barrier, it would be unclear which entry they are
             // about.
             self.report_applied(ctx);
             self.report_raft_facts(ctx);

@@ -17,10 +17,9 @@ use types::{
 
 use super::{Effect, Peer, PeerContext};
 
-/// How long a region must be idle before its leader asks, in shortest election timeouts.
+/// The leader proposes hibernation after its region was idle this many shortest election timeouts.
 const IDLE_TIMEOUTS: u64 = 2;
-/// A hibernating leader's heartbeats to the scheduler have an interval that is so many times
-/// longer.
+/// Hibernation multiplies the interval of a leader's heartbeats to the scheduler by this factor.
 const REPORT_INTERVAL_FACTOR: u64 = 64;
 
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
@@ -30,7 +29,7 @@ pub(crate) enum HibernateState {
     Awake,
     /// The timers of this leader run. It has asked its followers to hibernate.
     Asking {
-        /// The tick of the last question.
+        /// The tick at which the leader last asked.
         at: u64,
         /// The followers that agreed.
         agreed: SortedSet<PeerId>,
@@ -46,7 +45,7 @@ pub(crate) enum HibernateState {
 pub(super) struct IdleSince {
     term: Term,
     last: LogPosition,
-    /// A tick.
+    /// The tick at which the region became idle.
     since: u64,
 }
 
@@ -59,7 +58,7 @@ impl Peer {
         )
     }
 
-    /// The store of a hibernating follower's leader. If it is silent, the follower wakes up.
+    /// The store of a hibernating follower's leader. If that store is silent, the follower wakes.
     pub(crate) const fn hibernates_with(&self) -> Option<StoreId> {
         match self.hibernate_state {
             HibernateState::Following(store) => Some(store),
@@ -248,7 +247,8 @@ impl Peer {
             && self.sending.is_idle()
     }
 
-    /// Whether all followers have the leader's whole log.
+    /// Whether all followers have the leader's whole log, and no leadership transfer or joint
+    /// configuration is in progress.
     fn is_replicated(&self) -> bool {
         let last = self.raft.log().last_index();
         let is_stable =

@@ -11,13 +11,13 @@ use types::{
 
 use super::{Effect, Peer, PeerContext};
 
-/// The log of MIT 6.824 may grow to this many times its limit while a follower needs it after a
-/// snapshot.
+/// In the dialect of MIT 6.824, the log may grow to this many times its size limit while a follower
+/// needs the entries after a snapshot.
 const PUT_OFF: u64 = 4;
-/// If the log has no limit, so many bytes are kept for such a follower.
+/// In the other dialects, compaction may keep this many bytes of entries for such a follower.
 pub(super) const KEPT_BYTES: u64 = 64 << 10;
-/// After so many minimum election timeouts without a leader, a peer asks whether it was removed.
-/// One that waits for its first snapshot is destroyed instead.
+/// After this many minimum election timeouts without a leader, a peer asks whether it was removed.
+/// A peer that still waits for its first snapshot is destroyed instead.
 const ISOLATED_AFTER: u64 = 4;
 
 /// When each task is due next, in ticks of the store's clock.
@@ -28,10 +28,11 @@ pub(crate) struct Duties {
     report: u64,
     /// Whether the peer was leader at the last check.
     led: bool,
-    /// The tick of the last contact with the group, or of the last question; zero before. For a
-    /// voter, only messages of the leader count, because removed peers can still campaign.
+    /// The tick at which the peer last heard from its group or asked whether it was removed; at
+    /// first zero. A voter counts only the leader's messages, because removed peers can still
+    /// campaign.
     heard: u64,
-    /// Whether it asked the scheduler if it was removed, and has had no contact since.
+    /// Whether the peer asked the scheduler if it was removed, and has had no contact since.
     asked: bool,
 }
 
@@ -102,16 +103,16 @@ impl Peer {
         }
     }
 
-    /// Whether this peer may have been removed. It cannot rule this out while it is leader, or has
-    /// asked and had no contact since.
+    /// Whether this peer may have been removed without knowing it. True for a leader, and for a
+    /// peer that asked the scheduler about its removal and has had no contact with its group since.
     pub(crate) fn is_in_doubt(&self) -> bool {
         self.raft.role() == Role::Leader || self.duties.asked
     }
 
     /// A peer that has no leader for long asks whether it was removed, like TiKV's check for stale
     /// peers. It always asks the scheduler, because all members that it knows may have left the
-    /// region. A voter also campaigns, so other members tell it. A learner asks the members for a
-    /// PreVote instead.
+    /// region. A voter also learns of its removal from the replies to its vote requests. A learner
+    /// never campaigns, so it sends a PreVote to get such a reply.
     ///
     /// A peer that waits for its first snapshot is destroyed. Its tombstone keeps its term and
     /// vote, and the next message of its group creates it again.
@@ -141,8 +142,8 @@ impl Peer {
         }
     }
 
-    /// Sends a PreVote to `members`. One that knows a newer configuration without this peer tells
-    /// it that it was removed.
+    /// Sends a PreVote to `members`. If a member knows a newer configuration without this peer, it
+    /// replies with a tombstone message.
     pub(crate) fn ask_whether_removed(&self, members: &[PeerMeta], ctx: &mut PeerContext<'_>) {
         for to in members.iter().copied().filter(|to| to.id != self.name.id) {
             let message = Message {
@@ -161,9 +162,9 @@ impl Peer {
 
     /// How far the log may be compacted if it is applied up to `to`.
     ///
-    /// A follower that fetches a long snapshot over a slow link must find the entries after it.
-    /// Otherwise it needs the next snapshot at once, and never catches up. But if these entries are
-    /// longer than `bytes` and than the region's data, another snapshot is cheaper.
+    /// A follower that fetches a large snapshot over a slow link still needs the entries after it.
+    /// Without them it needs the next snapshot at once, and never catches up. But another snapshot
+    /// is cheaper if these entries exceed both `bytes` and the size of the region's data.
     pub(super) fn droppable(&self, to: LogIndex, bytes: u64) -> LogIndex {
         let needed = self.log_needed_behind().filter(|needed| *needed < to);
         let is_short = |needed: &LogIndex| {
@@ -174,8 +175,8 @@ impl Peer {
         needed.filter(is_short).unwrap_or(to)
     }
 
-    /// MIT 6.824: each server compacts its own log when it is too long. It may become a few times
-    /// as long while a follower needs it after a snapshot.
+    /// MIT 6.824: each server compacts its own log at a size limit. The log may exceed the limit
+    /// while a follower needs the entries after a snapshot.
     fn compact_own(&mut self, ctx: &PeerContext<'_>) {
         let limit = ctx.options.max_raft_state_bytes;
         let log = self.raft.log();

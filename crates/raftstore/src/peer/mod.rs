@@ -4,7 +4,7 @@
 //! * [`propose`], [`read`]: accept commands; [`apply`]: applies them when they are committed.
 //! * [`change`], [`split`], [`snapshot`]: change the region itself. These are barriers: their rows
 //!   must be on disk before the region continues.
-//! * [`housekeeping`]: periodic work of a leader.
+//! * [`housekeeping`]: periodic work of a peer.
 //! * [`mod@hibernate`]: idle regions.
 
 mod apply;
@@ -64,13 +64,13 @@ pub(crate) struct PeerContext<'a> {
     pub(crate) waited_for: Option<EventId>,
     /// The time on the store's clock.
     pub(crate) now: StoreTime,
-    /// The same in whole ticks.
+    /// `now` in whole ticks.
     pub(crate) ticks: u64,
     pub(crate) clock: TickCounter,
     pub(crate) options: StoreOptions,
     /// Whether the store has so many peers that idle ones hibernate.
     pub(crate) is_crowded: bool,
-    /// The store carries them out after the call.
+    /// Changes that the store handles after the peer returns.
     pub(crate) effects: Vec<Effect>,
 }
 
@@ -118,8 +118,8 @@ pub(crate) struct Child {
     pub(crate) conf_state: ConfState,
     pub(crate) data: Data,
     pub(crate) sessions: Sessions,
-    /// Whether its peer on this store campaigns at once. As in TinyKV, this is so if the old
-    /// region's leader is here.
+    /// Whether the new peer on this store campaigns at once. As in TinyKV, it does if this store
+    /// leads the old region.
     pub(crate) campaigns: bool,
 }
 
@@ -226,7 +226,6 @@ impl Peer {
         }
     }
 
-    /// Replaces the rules.
     pub(crate) fn set_rules(&mut self, rules: &'static Rules) {
         self.rules = rules;
         self.raft.set_rules(rules.raft);
@@ -276,14 +275,14 @@ impl Peer {
         LogPosition { index, term }
     }
 
-    /// Remembers the store of a sender, so that it can get an answer.
+    /// Remembers the store of a sender, so that this peer can reply.
     pub(crate) fn remember_peer(&mut self, peer: PeerMeta) {
         if self.region.peer(peer.id).is_none() {
             self.other_peers.insert(peer.id, peer);
         }
     }
 
-    /// The peer with its store.
+    /// Looks up the store of `peer`, among the members and the remembered senders.
     fn address(&self, peer: PeerId) -> Option<PeerMeta> {
         let known = || self.other_peers.get(&peer).copied();
         self.region.peer(peer).or_else(known)

@@ -16,7 +16,7 @@ use types::{
 use super::{Effect, Peer, PeerContext};
 use crate::{apply, refused::Refused};
 
-/// If a client repeats a command with more bytes, the command is not appended to the log again.
+/// A command above this size is *long*: a retry in a session does not append a second copy.
 const LONG_BYTES: usize = 4 << 10;
 
 impl Peer {
@@ -87,7 +87,7 @@ impl Peer {
     /// appends no empty entry by itself. Only a new request could commit the split, but all new
     /// requests are refused because of their epoch.
     fn append_no_op(&mut self) {
-        // It fails during a transfer of the leadership. Then the next leader does it.
+        // This fails during a leadership transfer. Then the next leader appends the entry.
         self.raft.propose_no_op().ok();
     }
 
@@ -164,8 +164,8 @@ impl Peer {
     /// `check_conf_change`). Otherwise the change could commit, for example with the vote of the
     /// peer that it removes, and leave a region that cannot elect a leader.
     ///
-    /// New peers do not count on either side. Nobody can have heard from them, and a region with a
-    /// dead peer needs a new one.
+    /// New peers count neither as voters nor as healthy. The leader cannot have heard from them
+    /// yet, and a region must be able to replace a dead peer.
     fn keeps_quorum(&self, change: &ConfChange, ctx: &PeerContext<'_>) -> bool {
         let members = self.raft.conf_state();
         let mut voters = members.voters.clone();
@@ -194,7 +194,7 @@ impl Peer {
                 })
     }
 
-    /// Whether a step would change nothing, because the members are already as it wants.
+    /// Whether the membership already has the result of `step`.
     fn is_in_effect(&self, step: &OperatorStep) -> bool {
         let members = self.raft.conf_state();
         match *step {

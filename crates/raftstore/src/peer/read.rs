@@ -14,7 +14,7 @@ use crate::apply;
 /// Reads without a reply.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Reads {
-    /// The last id.
+    /// The id of the newest read.
     last: u64,
     /// Reads that Raft has not confirmed yet.
     asked: SortedMap<ReadId, Request>,

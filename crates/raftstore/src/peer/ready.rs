@@ -93,8 +93,8 @@ impl Peer {
         self.apply(&std::mem::take(&mut ready.committed), ctx)
     }
 
-    /// Sends the messages of a Ready that writes nothing. They only wait for an open write that has
-    /// earlier Readys.
+    /// Sends the messages of a Ready that writes nothing. They wait only if the write in progress
+    /// contains earlier Readys or creates the peer.
     fn send_after_open_write(
         &mut self,
         number: u64,
@@ -245,9 +245,9 @@ impl Peer {
     }
 }
 
-/// Whether a message may create the peer that it is for (TinyKV: `IsInitialMsg`). This is a vote
-/// request, or a heartbeat to a follower without a known match. An append may be such a heartbeat,
-/// too. Only its sender knows this, and then adds the region's range to the message.
+/// Whether a message may create its receiver (TinyKV: `IsInitialMsg`). A vote request may, and so
+/// may a heartbeat to a follower without a known match. Only the sender knows whether an append
+/// serves as such a heartbeat. It marks these appends by adding the region's range.
 pub(crate) const fn can_create(body: &MessageBody) -> bool {
     match body {
         MessageBody::PreVote { .. }

@@ -84,7 +84,7 @@ pub struct SnapshotOrigin {
 /// The last operation of a client in a region, and its result.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Session {
-    /// The client numbers its operations.
+    /// The sequence number that the client gave the operation.
     pub seq: u64,
     pub result: CommandResult,
 }

@@ -72,8 +72,8 @@ pub fn carries_sessions(_by: Carrier) -> bool {
     true
 }
 
-/// The position of the entry that is applied next, among `count` that were committed together. Of
-/// these, `nth` are applied. If two goroutines apply entries, a later one can be first (X28).
+/// The position of the next entry to apply, among `count` that were committed together. `nth` of
+/// them are already applied. Applying from two goroutines can break this order (X28).
 #[must_use]
 pub fn next_to_apply(nth: usize, _count: usize) -> usize {
     nth

@@ -21,8 +21,8 @@ pub fn is_deleted_with_peer(_row: OwnRow) -> bool {
     true
 }
 
-/// Whether the pairs of a snapshot replace the region's data. `pairs` is their number. If only the
-/// applied index changed, the data would be too old for it (S0-2).
+/// Whether the pairs of a snapshot replace the region's data. `pairs` is their number. Otherwise
+/// the applied index would advance while the data stays old (S0-2).
 #[must_use]
 pub fn installs_pairs(_pairs: u64) -> bool {
     true
@@ -48,8 +48,8 @@ pub fn may_compact(check: &CompactionCheck) -> bool {
     to.index > check.truncated && to.index < applied && check.own_term == Some(to.term)
 }
 
-/// Whether a log with so many bytes must be compacted (MIT 6.824: `maxraftstate`). A limit of 0
-/// means no limit. This is checked after all committed entries are applied (S1-5).
+/// Whether a log of size `bytes` must be compacted (MIT 6.824: `maxraftstate`). A limit of 0 means
+/// no limit. This is checked after all committed entries are applied (S1-5).
 #[must_use]
 pub fn is_too_long(bytes: u64, limit: u64) -> bool {
     limit > 0 && bytes >= limit

@@ -13,9 +13,9 @@ pub fn is_current(made_for: RegionEpoch, own: RegionEpoch) -> bool {
     made_for.conf_ver == own.conf_ver
 }
 
-/// Whether a membership change is proposed. It is not if the members are already as it wants. The
-/// scheduler repeats a step until a heartbeat shows the result, and this may take long. Otherwise
-/// each repetition would add an entry to the log (S3-12).
+/// Whether to propose a membership change: only if it is not in effect yet. The scheduler repeats a
+/// step until a heartbeat shows the result, and this may take long. Without this check, each
+/// repetition would add an entry to the log (S3-12).
 #[must_use]
 pub fn needs_proposal(is_in_effect: bool) -> bool {
     !is_in_effect
@@ -81,7 +81,7 @@ pub fn updates_range_map(_is_first: bool) -> bool {
     true
 }
 
-/// The commit that a store reports if a candidate asks a removed peer for its vote.
+/// The last committed position, which a store reports if a candidate asks a removed peer to vote.
 ///
 /// For example, S1 and S2 are the members, and S1 removes S2. The change is committed, and S2 is
 /// gone. But S1 crashes before its disk has the commit index. So after its restart, S1 still needs

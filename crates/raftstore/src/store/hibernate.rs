@@ -24,8 +24,8 @@ pub(super) struct HibernatingRegions {
     store_of: SortedMap<RegionId, StoreId>,
     /// The tick of the last message from each of these stores.
     heard_at: SortedMap<StoreId, u64>,
-    /// Followers that woke up because these stores were silent. Their messages to the leaders may
-    /// be lost, so they are repeated when the store sends something again.
+    /// Followers that woke up because their leader's store was silent, by that store. Their
+    /// `WakeUp` messages may be lost, so they send them again when that store is next heard.
     silent: SortedMap<StoreId, Vec<RegionId>>,
     /// The leaders here that send heartbeats. The epoch shows when their members have changed.
     sending_heartbeats: SortedMap<RegionId, RegionEpoch>,
@@ -135,8 +135,7 @@ impl Store {
         message: &HibernateMessage,
         output: &mut Output,
     ) -> Result<(), Stop> {
-        // If the follower hibernates now, this message counts as the last one of its leader's
-        // store.
+        // If the follower hibernates now, the silence of its leader's store is measured from here.
         self.hibernating.heard_at.insert(from.store, self.ticks());
         self.with_hibernating(region, output, |peer, ctx| {
             peer.remember_peer(from);

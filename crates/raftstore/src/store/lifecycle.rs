@@ -156,8 +156,8 @@ impl Store {
     }
 
     /// Destroys a removed peer and leaves its tombstone. `without` is the region after the removal;
-    /// it has no peers if the members are unknown. `reported` is the commit that others named,
-    /// which can be later than the peer's own.
+    /// it has no peers if the members are unknown. `reported` is the committed position from
+    /// another peer's tombstone message, and can be later than this peer's own.
     pub(crate) fn destroy_peer(
         &mut self,
         id: RegionId,

@@ -359,7 +359,7 @@ impl Store {
         Ok(())
     }
 
-    /// Calls a peer after it was woken up and got the present time. Then carries out its effects.
+    /// Tells a peer the time, wakes it and runs `step` on it. Then handles the peer's effects.
     pub(crate) fn with_peer(
         &mut self,
         region: RegionId,
@@ -372,8 +372,8 @@ impl Store {
         })
     }
 
-    /// Like [`Store::with_peer`], but a hibernating peer stays so, unless its region is no longer
-    /// idle after the call.
+    /// Like [`Store::with_peer`], but wakes a hibernating peer only if its region is no longer idle
+    /// after `step`.
     fn with_hibernating(
         &mut self,
         region: RegionId,

@@ -22,7 +22,7 @@ use crate::{
 /// The most vote requests that are kept for peers that a split will create.
 const PENDING_VOTES_MAX: usize = 1_024;
 
-/// Whether a part of `epoch` is older than in `other` (TinyKV: `IsEpochStale`).
+/// Whether `version` or `conf_ver` is lower in `epoch` than in `other` (TinyKV: `IsEpochStale`).
 pub(crate) const fn is_stale(epoch: RegionEpoch, other: RegionEpoch) -> bool {
     epoch.version < other.version || epoch.conf_ver < other.conf_ver
 }
@@ -68,7 +68,7 @@ impl Store {
         Ok(true)
     }
 
-    /// The checks if the region has a peer here. An outdated peer is destroyed.
+    /// Checks a message for a region that has a peer on this store. Destroys an outdated peer.
     fn check_present(
         &mut self,
         message: &StoreMessage,
@@ -111,7 +111,8 @@ impl Store {
         Ok(true)
     }
 
-    /// The checks if the region has no peer here. Returns whether the message has created one.
+    /// Checks a message for a region that has no peer on this store. Returns whether the message
+    /// created the peer.
     fn check_absent(
         &mut self,
         message: &StoreMessage,
@@ -260,9 +261,9 @@ fn send_commit_to_candidate(
     output.messages.push(answer(message, epoch, refusal));
 }
 
-/// Tells a removed peer that it was removed, if it asks for a vote or believes that it is the
-/// leader. TinyKV only answers vote requests. So a leader that was partitioned and removed
-/// continues to lead there, and accepts commands that can never be committed.
+/// Tells a removed peer of its removal, if it asks for a vote or acts as leader. TinyKV only
+/// answers vote requests. So in TinyKV, a leader that was partitioned and removed keeps accepting
+/// commands that can never be committed.
 fn send_tombstone(
     message: &StoreMessage,
     epoch: RegionEpoch,

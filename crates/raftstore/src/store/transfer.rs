@@ -67,8 +67,8 @@ impl Store {
         Ok(())
     }
 
-    /// All chunks of a peer's snapshot have arrived. Checks them, and whether its range is still
-    /// free. Then Raft decides.
+    /// All chunks of a peer's snapshot have arrived. Checks that they are intact and that no other
+    /// region here overlaps the snapshot. Then Raft decides whether to install it.
     pub(super) fn arrived(&mut self, region: RegionId, output: &mut Output) -> Result<(), Stop> {
         let Some(peer) = self.peers.get(&region) else {
             return Ok(());
@@ -120,7 +120,7 @@ impl Store {
         if has_room {
             Ok(head)
         } else {
-            // Usually the parent here has not applied its split yet.
+            // Usually this store has not yet applied the split that created the region.
             Err(Refused::Overlap)
         }
     }

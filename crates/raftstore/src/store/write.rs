@@ -1,4 +1,4 @@
-//! The open disk write of the store: what it contains, and what follows when it ends.
+//! The store's open (started, not yet durable) disk write: its content, and what follows it.
 
 use types::{
     disk::{DiskWrite, RowKey},
@@ -10,13 +10,13 @@ use types::{
 use super::Store;
 use crate::{peer::Peer, refused::Refused, rows::Content, storage};
 
-/// *Dirty* data is applied, but not on the disk yet. With so many dirty keys, it is written even
-/// while Raft waits for the disk. With more than twice as many, writes get `ServerIsBusy`.
+/// *Dirty* data is applied, but not on the disk yet. From this many dirty keys on, it is written
+/// even while Raft waits for the disk. Above twice as many, client writes get `ServerIsBusy`.
 pub const FLUSH_KEYS: u64 = 4_096;
 /// The same limit in bytes.
 pub const FLUSH_BYTES: u64 = 4 << 20;
 
-/// Up to so many dirty keys and bytes are added to any write, because it hardly takes longer.
+/// Up to this many dirty keys and bytes join any disk write, because they hardly slow it down.
 const SMALL_KEYS: u64 = 64;
 const SMALL_BYTES: u64 = 16 << 10;
 /// How long such a small amount waits for another write, in microseconds. Each write is expensive,
@@ -60,7 +60,7 @@ impl Store {
         self.flush_at.filter(|_| self.written == self.durable)
     }
 
-    /// Decides whether to write now. Returns whether the write includes the dirty data:
+    /// Returns `None` to postpone the write. Otherwise, whether the write includes the dirty data:
     ///
     /// | Dirty data | Messages wait for the write | No messages wait |
     /// | --- | --- | --- |
@@ -68,7 +68,7 @@ impl Store {
     /// | more | no | yes |
     /// | much ([`FLUSH_KEYS`]) | yes | yes |
     ///
-    /// If other rows must be written, little data does not wait either.
+    /// If other rows must be written, a small amount of dirty data joins them without the delay.
     fn plan_write(&mut self) -> Option<bool> {
         let (mut is_urgent, mut has_rows) = (false, !self.orphan_ops.is_empty());
         for peer in self.unwritten.iter().filter_map(|id| self.peers.get(id)) {

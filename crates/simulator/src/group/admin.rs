@@ -6,7 +6,7 @@ use super::GroupNode;
 
 impl GroupNode {
     pub(super) fn admin(&mut self, command: &AdminCommand) {
-        // A refused request has no effect. Facts show which requests had one.
+        // A refused request has no effect. The reported facts show which requests took effect.
         match command {
             AdminCommand::TransferLeader { to } => drop(self.raft.transfer_leader(*to)),
             AdminCommand::ChangePeers { change } => drop(self.raft.propose_conf_change(change)),
@@ -20,8 +20,8 @@ impl GroupNode {
         }
     }
 
-    /// Compacts the log, except for the last `keep` applied entries. The next disk write deletes
-    /// them there, too, and writes the state machine that replaces them.
+    /// Compacts the log, except for the last `keep` applied entries. The next write deletes the
+    /// compacted entries from the disk, and saves the state machine that replaces them.
     fn compact(&mut self, keep: u64) {
         let applied = self.state.index();
         let to = LogIndex::new(applied.get().saturating_sub(keep));

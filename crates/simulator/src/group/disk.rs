@@ -39,7 +39,7 @@ pub(super) struct Batch {
     pub(super) flushes: Option<LogIndex>,
 }
 
-/// Where the log on the disk log_start.
+/// Where the log on disk starts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize)]
 pub(super) struct LogStart {
     pub(super) truncated: LogPosition,

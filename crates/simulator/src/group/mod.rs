@@ -65,16 +65,16 @@ pub struct GroupNode {
     /// The id of the next read. Its upper half is the incarnation, so a restarted peer uses other
     /// ids.
     next_read: u64,
-    /// The tick at which each snapshot was sent that is not acknowledged yet.
+    /// For each follower with an unacknowledged snapshot, the tick at which it was sent.
     snapshots_sent: BTreeMap<PeerId, u64>,
     /// From the last `Ready`.
     hard_state: HardState,
-    /// Where the log on disk log_start after the next write of the state machine.
+    /// Where the log on disk starts after the next write of the state machine.
     log_start: LogStart,
     written: Cycle,
     open_batch: Option<Batch>,
     next_batch: Batch,
-    /// The error of the first message that no correct peer sends.
+    /// The error for the first received message that a correct peer would never send.
     illegal_message: Option<String>,
 }
 
@@ -192,7 +192,7 @@ impl GroupNode {
         &self.state.data
     }
 
-    /// The error of the first message that no correct peer sends.
+    /// The error for the first received message that a correct peer would never send.
     #[must_use]
     pub fn illegal_message(&self) -> Option<&str> {
         self.illegal_message.as_deref()

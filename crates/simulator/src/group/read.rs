@@ -23,7 +23,7 @@ pub(super) struct PendingRead {
     index: Option<LogIndex>,
 }
 
-/// After so many attempts, the get is refused.
+/// After this many attempts, the get is refused.
 const TIMES_MAX: u32 = 4;
 
 impl GroupNode {

@@ -18,9 +18,9 @@ pub struct GroupSetup {
     /// How many stores are members at first: those with the lowest ids. The peers on the others can
     /// be added later. `None` makes all of them members.
     pub first_voters: Option<u64>,
-    /// Where the log of the first members log_start. If members change, this must be after (0, 0),
-    /// for example (5, 5) as in TinyKV. Then a peer that is added later needs a snapshot, which
-    /// tells it the members.
+    /// Where the log of the first members starts. If members change, this must be after (0, 0), for
+    /// example (5, 5) as in TinyKV. Then a peer that is added later needs a snapshot, which tells
+    /// it the members.
     pub log_start: LogPosition,
     /// Present if leases confirm reads.
     pub lease: Option<Lease>,
@@ -29,7 +29,7 @@ pub struct GroupSetup {
     pub rules: &'static Rules,
 }
 
-/// How the host uses Raft. All values are correct, and random ones test more orders of events.
+/// How the host uses Raft. Raft must work with any values; random ones test more orders of events.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct HostOptions {
     /// Whether gets use [`raft::RawNode::read_index`], also on followers. Otherwise they go through
@@ -62,7 +62,7 @@ impl Default for GroupSetup {
 }
 
 impl GroupSetup {
-    /// Where the log of a new region log_start in TinyKV.
+    /// Where the log of a new region starts in TinyKV.
     pub const TINYKV_LOG_START: LogPosition = LogPosition {
         index: LogIndex::new(5),
         term: Term::new(5),

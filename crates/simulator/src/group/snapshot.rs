@@ -6,14 +6,14 @@ use types::{event::EventId, id::PeerId, io::Output, raft::Snapshot, view::FactBo
 
 use super::{GroupNode, disk::Batch, state::State};
 
-/// A snapshot counts as lost after so many minimum election timeouts.
+/// A snapshot counts as lost after this many minimum election timeouts.
 const LOST_AFTER: u64 = 2;
 
 // The leader.
 
 impl GroupNode {
-    /// Provides the snapshots that Raft asks for. One that is not ready is reported as failed, or
-    /// ignored. Raft asks again in both cases.
+    /// Provides the snapshots that Raft asks for. At random, a snapshot is "not ready": the host
+    /// reports a failure or ignores the request. Raft asks again in both cases.
     pub(super) fn provide_snapshots(&mut self, wanted: &[PeerId]) {
         for &to in wanted {
             if self.rng.happens(self.host_options.not_ready_permille) {
@@ -50,7 +50,7 @@ impl GroupNode {
         Some(since + LOST_AFTER * self.election_ticks)
     }
 
-    /// Adds the state machine to random writes.
+    /// Decides at random whether this write also saves the state machine.
     pub(super) fn maybe_flush(&mut self, batch: &mut Batch) {
         let by_chance = self.rng.happens(self.host_options.flush_permille);
         batch.flush |= by_chance && batch.snapshot.is_none();
@@ -73,8 +73,8 @@ impl GroupNode {
         self.next_batch.snapshot = Some(state);
     }
 
-    /// Whether a snapshot is not on disk yet. Until then the log does not continue the state
-    /// machine in memory.
+    /// Whether a received snapshot is not on disk yet. Until it is, the log starts at the snapshot,
+    /// but the state machine in memory is still the old one.
     pub(super) fn has_pending_snapshot(&self) -> bool {
         let has_one = |batch: &Batch| batch.snapshot.is_some();
         has_one(&self.next_batch) || self.open_batch.as_ref().is_some_and(has_one)

@@ -77,7 +77,7 @@ fn state(node: &GroupNode, incarnation: u64) -> String {
     )
 }
 
-/// Where each term begins in a log, the newest first. The last one is the entry before the log.
+/// Where each term begins in a log, the newest first. The list ends with the last compacted entry.
 fn terms(log: &Log<Instrumented>) -> Vec<LogPosition> {
     let (truncated, mut last) = (log.truncated(), log.last());
     let mut begins = Vec::new();

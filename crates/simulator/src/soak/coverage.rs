@@ -6,13 +6,13 @@ use super::{Profile, Totals};
 
 /// Shorter soaks have no thresholds.
 pub const SEEDS_JUDGED: u64 = 1_000;
-/// The median run of each kind has acknowledged at least so many operations.
+/// The median run of each kind must acknowledge at least this many operations.
 pub const ACKNOWLEDGED_MIN: u64 = 300;
 /// Each kind of run has a leader for at least this share of virtual time, in thousandths.
 pub const LEADER_PERMILLE_MIN: u64 = 500;
-/// In [`SEEDS_JUDGED`] seeds, each kind of fault has changed something at least so often.
+/// Each kind of fault must take effect at least this often per [`SEEDS_JUDGED`] seeds.
 pub const FAULT_MIN: u64 = 100;
-/// At most this share of seeds is excused, in thousandths.
+/// At most this share of seeds, in thousandths, may be excused because faults destroyed a quorum.
 pub const EXCUSED_PERMILLE_MAX: u64 = 20;
 
 /// A threshold that was missed.

@@ -19,7 +19,6 @@ pub enum ExpectedUnavailable {
 }
 
 impl ExpectedUnavailable {
-    /// All reasons.
     pub const ALL: [Self; 4] = [
         Self::QuorumLost,
         Self::DisksFull,
@@ -48,9 +47,9 @@ impl fmt::Display for ExpectedUnavailable {
 /// The condition of a store after the faults. All voters on a store share it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Condition {
-    /// It runs, its disk works, and its messages reach the core.
+    /// The store runs, its disk works, and its messages reach the healed stores.
     Available,
-    /// It is down, or its messages do not reach the core.
+    /// The store is down, or its messages do not reach the healed stores.
     Unreachable,
     /// It runs, but its disk is full.
     DiskFull,

@@ -1,4 +1,4 @@
-//! The clients' history, for R16.
+//! The clients' history, for the linearizability check (R16).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,7 +34,7 @@ pub(super) struct Endings {
     pub(super) acknowledged: BTreeMap<OperationKind, u64>,
     /// Operations whose client gave up before an answer came.
     pub(super) unknown: u64,
-    /// How many of them were answered later.
+    /// How many of the `unknown` operations were answered later.
     pub(super) late: u64,
 }
 
@@ -141,7 +141,8 @@ pub(super) mod tests {
         }
     }
 
-    /// Client 2 writes "a" and gives up at 20 ms. With `late`, it gets an answer then.
+    /// Client 2 writes "a" and gives up at 20 ms. If `late` is set, the answer arrives at `late`
+    /// ms.
     fn client_history(late: Option<u64>) -> ClientHistory {
         let (client, operation) = (ClientId::new(2), OperationId::new(1));
         let key = Bytes::from_static(b"k");

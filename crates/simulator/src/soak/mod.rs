@@ -1,9 +1,9 @@
-//! Soaks: a seed and a profile determine a run, and all checks judge it.
+//! Soak tests run many seeds. A seed and a profile determine a run, and all checks judge it.
 //!
-//! A *store run* is a cluster with clients. It begins with a phase of faults. Then a quorum is
-//! healed, and must converge and accept new writes. A *multi-raft run* also has a scheduler and
-//! many regions, which split and move all the time. A *raft run* is a [`crate::group::trial`] of a
-//! raw Raft group.
+//! A *store run* is a cluster with clients. It begins with a phase of faults. Then at least a
+//! quorum of stores, the *core*, is *healed*: its faults end. The core must converge and accept new
+//! writes. A *multi-raft run* also has a scheduler and many regions, which split and move all the
+//! time. A *raft run* is a [`crate::group::trial`] of a raw Raft group.
 //!
 //! * [`run`] gives a [`SeedReport`], and [`Totals`] adds them up.
 //! * [`coverage`] names the thresholds that a long soak has missed.
@@ -50,7 +50,6 @@ pub struct InjectedBug {
     pub rule_registries: RuleRegistries,
 }
 
-/// An injected bug of raft.
 #[derive(Debug, Clone, Copy)]
 pub struct InjectedRaftBug {
     /// The dialect in which the bug shows. Stores use it, too.
@@ -76,11 +75,11 @@ impl InjectedBug {
     }
 }
 
-/// With an injected bug, a raw group exchanges so many messages before it is healed.
+/// With an injected bug, a raw group exchanges this many messages before it is healed.
 const HUNT_MESSAGES: u64 = 4_000;
 
-/// Runs one seed. An injected bug is active from the beginning to the end. Then only the runs take
-/// place that can contain it.
+/// Runs one seed. An injected bug is active from the beginning to the end. Runs that cannot contain
+/// the bug are skipped.
 #[must_use]
 pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport {
     let mut report = SeedReport::new(seed);
@@ -112,7 +111,7 @@ pub fn end_hashes(seed: u64) -> (u64, u64) {
     store::end_hashes(seed)
 }
 
-/// The state of a store run after so many events: one line for the run, and one for each peer.
+/// The state of a store run after `event` events: one line for the run, and one for each peer.
 /// Empty for raw groups, which cannot be shown.
 #[must_use]
 pub fn seek(seed: u64, profile: Profile, bug: Option<InjectedBug>, event: u64) -> Vec<String> {

@@ -46,7 +46,7 @@ enum Scope {
 }
 
 events! {
-    /// The new leader is another store than the last one.
+    /// Leadership moved to a different store.
     LeaderChange: "leader changes", Everywhere;
     /// A follower deleted entries that conflicted with the leader's log.
     Truncation: "truncations", Everywhere;
@@ -66,7 +66,7 @@ events! {
     CorruptRow: "corrupt rows found at a start", Clients;
     /// A machine with a wiped disk came back as a new store.
     WipedReturn: "wiped machines that came back", Clients;
-    /// The core was smaller than the cluster. The core are the stores that are healed.
+    /// Only some of the stores (the core) were healed.
     LeanCore: "cores smaller than the cluster", Clients;
     BareQuorum: "cores that were a bare quorum", Stores;
     SnapshotInstall: "snapshot installs", Groups;
@@ -92,7 +92,7 @@ events! {
     PeerRemoved: "peers removed", Regions;
     Membership: "membership changes", Regions;
     Compaction: "logs compacted", Regions;
-    /// An operator of the scheduler finished all its steps.
+    /// The scheduler finished an operator: a sequence of steps that changes a region.
     OperatorFinished: "operators of the scheduler finished", Regions;
 }
 

@@ -13,7 +13,7 @@ use cluster::{ClientFeature, OperationKind, WorkloadPlan};
 pub struct Activity {
     /// Virtual time, in microseconds.
     pub virtual_us: u64,
-    /// The part of it in which the first region had a leader.
+    /// The part of `virtual_us` in which the first region had a leader.
     pub leader_us: u64,
     /// Acknowledged operations of clients.
     pub acknowledged: u64,
@@ -25,10 +25,10 @@ pub struct SeedReport {
     pub seed: u64,
     /// Handled events.
     pub events: u64,
-    /// For each of its runs.
+    /// One entry for each run of the seed.
     pub activity: BTreeMap<Profile, Activity>,
-    /// How often clients used each feature: acknowledged operations for a kind of operation, and
-    /// runs for every other feature.
+    /// How often clients used each feature. A kind of operation counts once per acknowledged
+    /// operation; any other feature counts once per run.
     pub clients: BTreeMap<ClientFeature, u64>,
     /// How often each kind of fault changed something.
     pub faults: BTreeMap<FaultKind, u64>,

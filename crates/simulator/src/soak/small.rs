@@ -14,7 +14,7 @@ pub struct Small {
     pub before: Failure,
     /// The failure of the small run, which is of the same kind.
     pub after: Failure,
-    /// The number of events until each of the two failures.
+    /// The number of events until the failure: in the original run, and in the small run.
     pub events: (u64, u64),
     /// How many runs were tried.
     pub tries: u32,
@@ -73,7 +73,7 @@ impl Small {
         })
     }
 
-    /// Runs it again, with the injected bug or with the correct rules.
+    /// Repeats the small run, with the injected bug or with the correct rules.
     ///
     /// # Errors
     ///

@@ -28,8 +28,8 @@ impl Range {
         self.len() == 0
     }
 
-    /// The share of machine `nth` of `of`, counted from 0. The shares are disjoint, complete and in
-    /// order, and their lengths differ by at most one.
+    /// Splits the range into `of` shares, and returns share `nth`, counted from 0. The shares are
+    /// disjoint, complete and in order, and their lengths differ by at most one.
     ///
     /// # Panics
     ///
@@ -79,7 +79,7 @@ pub enum MergeError {
 pub struct ActivityTotals {
     /// Virtual time, in microseconds.
     pub virtual_us: u64,
-    /// The part of it with a leader.
+    /// The part of `virtual_us` with a leader.
     pub leader_us: u64,
     /// The number of runs, by how many operations they acknowledged.
     pub acknowledged: BTreeMap<u64, u64>,
@@ -98,7 +98,7 @@ impl ActivityTotals {
         add_all(&mut self.acknowledged, other.acknowledged);
     }
 
-    /// The acknowledged operations of the median run; the lower one of two.
+    /// The median number of acknowledged operations per run. Of two middle values, the lower one.
     #[must_use]
     pub fn median_acknowledged(&self) -> u64 {
         let mut all = 0;
@@ -132,8 +132,8 @@ pub struct Totals {
     pub events: u64,
     /// Acknowledged operations of clients.
     pub operations: u64,
-    /// How often the clients of stores used each feature, by its name: acknowledged operations for
-    /// a kind of operation, and seeds for every other feature.
+    /// How often the clients of stores used each feature, by its name. A kind of operation counts
+    /// once per acknowledged operation; any other feature counts once per run.
     pub clients: BTreeMap<String, u64>,
     /// How often each kind of fault changed something, by its name.
     pub faults: BTreeMap<String, u64>,
@@ -141,7 +141,7 @@ pub struct Totals {
     pub violations: u64,
     /// Histories for which the checker found no verdict.
     pub unknown: u64,
-    /// The seeds of these histories, in order.
+    /// The seeds of the `unknown` histories, in order.
     pub unknown_seeds: Vec<u64>,
     /// How often each rare event happened, by its name.
     pub rare: BTreeMap<String, u64>,
@@ -157,7 +157,7 @@ pub struct Totals {
     pub failures: Vec<Failure>,
     /// The seeds, in order. Adjacent ranges are joined.
     pub ranges: Vec<Range>,
-    /// The seeds of the whole soak, of which these may be a part.
+    /// The seeds of the whole soak. `ranges` may cover only a part of them.
     pub whole: Vec<Range>,
     /// The name of the injected bug.
     pub rule: Option<String>,
@@ -207,7 +207,7 @@ impl Totals {
         }
     }
 
-    /// Adds a seed of its range.
+    /// Adds the report of one seed, which must lie in `ranges`.
     pub fn add(&mut self, report: &SeedReport) {
         self.seeds += 1;
         self.events += report.events;
@@ -301,7 +301,7 @@ impl Totals {
         Ok(())
     }
 
-    /// The seeds of the whole soak that are not here, in order.
+    /// The seeds in `whole` that are not in `ranges`, in order.
     #[must_use]
     pub fn missing(&self) -> Vec<Range> {
         let mut missing = Vec::new();

@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use super::{ConfState, EntryBrief, LogIndex, LogPosition, ReadId, Role, Term};
 use crate::id::PeerId;
 
-/// During joint consensus: how many voters did their part, and how many there are.
+/// During joint consensus: (voters that agreed, all voters) for the old and the new configuration.
+/// A voter agrees by granting its vote or by storing an entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JointCount {
     pub old: (u32, u32),
@@ -13,7 +14,7 @@ pub struct JointCount {
 }
 
 impl JointCount {
-    /// Counts the voters that `did` accepts; absent unless `members` are a joint configuration.
+    /// Counts the voters for which `did` is true; absent outside joint consensus.
     #[must_use]
     pub fn of(members: &ConfState, did: &dyn Fn(PeerId) -> bool) -> Option<Self> {
         let count = |voters: &[PeerId]| {
@@ -61,9 +62,9 @@ pub enum RaftFact {
         yes: u32,
         /// The number of refused votes so far.
         no: u32,
-        /// The size of a majority. During joint consensus, that of the larger one.
+        /// The size of a majority. During joint consensus, the majority of the larger voter set.
         needed: u32,
-        /// The granted votes of both sets of voters; absent unless two configurations count.
+        /// The granted votes among the old and the new voters; absent outside joint consensus.
         joint: Option<JointCount>,
         pre_vote: bool,
     },
@@ -256,8 +257,8 @@ pub enum VoteVerdict {
     /// Not answered: this peer heard from its leader within the shortest election timeout, and the
     /// request is not part of a leadership transfer.
     LeaderLives {
-        /// Absent if this peer has just started. Then it refuses votes for the same time, because
-        /// it may have promised that to a leader.
+        /// Absent if this peer has just started. It then refuses votes for the shortest election
+        /// timeout, because a leader's lease may still rely on it.
         leader: Option<PeerId>,
     },
 }
@@ -271,7 +272,7 @@ pub enum CommitEvidence {
         matched: Vec<(PeerId, LogIndex)>,
         /// The term of the entry.
         term: Term,
-        /// How many of both sets of voters store it; absent unless two configurations count.
+        /// How many old and new voters store the entry; absent outside joint consensus.
         joint: Option<JointCount>,
     },
     /// The leader sent its commit index, and the log matches the leader's up to `matched`.

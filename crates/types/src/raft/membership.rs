@@ -88,7 +88,7 @@ pub struct ConfChange {
     pub transition: Transition,
     /// An empty list ends a joint phase.
     pub changes: Vec<SingleChange>,
-    /// Bytes of the host. The Raft core does not read them.
+    /// Data of the application that uses the Raft core. The core does not read it.
     pub context: Bytes,
 }
 

@@ -46,14 +46,14 @@ pub enum MessageBody {
         /// The last entry of the sender.
         last: LogPosition,
         /// The last entry that the sender knows to be committed. If the receiver has this entry, it
-        /// can commit it, too (raft-rs: `maybe_commit_by_vote`). For example, after a leader
-        /// removed itself, it may be the only one that knows that this is committed.
+        /// can commit it, too (raft-rs: `maybe_commit_by_vote`). For example, a leader that removed
+        /// itself may be the only peer that knows that the removal is committed.
         commit: LogPosition,
     },
     /// Answers [`MessageBody::PreVote`].
     PreVoteResponse {
         granted: bool,
-        /// See [`MessageBody::PreVote`].
+        /// The sender's last committed entry, as in [`MessageBody::PreVote`].
         commit: LogPosition,
     },
     /// Asks for a vote (paper, section 5.2).
@@ -63,13 +63,13 @@ pub enum MessageBody {
         /// Whether the leader transfers its leadership to the candidate. Then the receiver ignores
         /// the leader's lease (thesis, section 4.2.3).
         transfer: bool,
-        /// See [`MessageBody::PreVote`].
+        /// The sender's last committed entry, as in [`MessageBody::PreVote`].
         commit: LogPosition,
     },
     /// Answers [`MessageBody::RequestVote`].
     RequestVoteResponse {
         granted: bool,
-        /// See [`MessageBody::PreVote`].
+        /// The sender's last committed entry, as in [`MessageBody::PreVote`].
         commit: LogPosition,
     },
     /// Replicates entries (paper, section 5.3).
@@ -155,7 +155,7 @@ impl MessageBody {
     }
 }
 
-/// The kinds of [`MessageBody`].
+/// The kinds of [`MessageBody`], followed by those of the messages outside the Raft core.
 #[derive(
     Debug,
     Clone,
@@ -172,52 +172,36 @@ impl MessageBody {
 )]
 #[strum(serialize_all = "kebab-case", const_into_str)]
 pub enum MessageKind {
-    /// See [`MessageBody::PreVote`].
     PreVote,
-    /// See [`MessageBody::PreVoteResponse`].
     PreVoteResponse,
-    /// See [`MessageBody::RequestVote`].
     RequestVote,
-    /// See [`MessageBody::RequestVoteResponse`].
     RequestVoteResponse,
-    /// See [`MessageBody::Append`].
     Append,
-    /// See [`MessageBody::AppendResponse`].
     AppendResponse,
-    /// See [`MessageBody::Heartbeat`].
     Heartbeat,
-    /// See [`MessageBody::HeartbeatResponse`].
     HeartbeatResponse,
-    /// See [`MessageBody::Snapshot`].
     Snapshot,
-    /// See [`MessageBody::TimeoutNow`].
     TimeoutNow,
-    /// See [`MessageBody::TransferLeader`].
     TransferLeader,
-    /// See [`MessageBody::ReadIndex`].
     ReadIndex,
-    /// See [`MessageBody::ReadIndexResponse`].
     ReadIndexResponse,
-    /// Not from the Raft core: see
-    /// [`PeerMessage::Tombstone`](crate::store::PeerMessage::Tombstone).
+    /// Tells a peer that it was removed from its group.
     Tombstone,
-    /// See [`TransferMessage::Want`](crate::store::TransferMessage::Want).
+    /// Asks for a chunk of a snapshot.
     ChunkRequest,
-    /// See [`TransferMessage::Chunk`](crate::store::TransferMessage::Chunk).
+    /// Carries a chunk of a snapshot.
     Chunk,
-    /// See [`TransferMessage::Sent`](crate::store::TransferMessage::Sent) and
-    /// [`TransferMessage::Gone`](crate::store::TransferMessage::Gone).
+    /// The requested chunk was already sent, or the sender does not have the snapshot.
     ChunkRefused,
-    /// See [`HibernateMessage::Ask`](crate::store::HibernateMessage::Ask).
+    /// The leader of an idle region asks a follower to stop its timers.
     HibernateRequest,
-    /// See [`HibernateMessage::Agree`](crate::store::HibernateMessage::Agree).
+    /// The follower agrees to stop its timers.
     HibernateResponse,
-    /// See [`HibernateMessage::WakeUp`](crate::store::HibernateMessage::WakeUp).
+    /// Tells a hibernating peer to restart its timers.
     WakeUp,
 }
 
 impl MessageKind {
-    /// Every kind.
     pub const ALL: [Self; Self::VARIANTS.len()] =
         *Self::VARIANTS.first_chunk().expect("all of them");
 

@@ -15,7 +15,7 @@ pub enum Override {
 }
 
 impl Override {
-    /// The resulting value if the preset has the value `preset`.
+    /// Whether the setting is on, given the preset's value for it.
     #[must_use]
     pub const fn or(self, preset: bool) -> bool {
         match self {

@@ -31,8 +31,8 @@ struct Asking {
 }
 
 impl Asking {
-    /// The tick at which the request is repeated: after half of the minimum election timeout, and
-    /// then once in each. This tells the sender that the receiver still waits.
+    /// The tick at which the request is repeated: first after half a minimum election timeout, then
+    /// once per timeout. This tells the sender that the receiver still waits.
     fn due(&self, election_ticks: u64) -> u64 {
         let wait = election_ticks / if self.is_repeated { 1 } else { 2 };
         self.since.map_or(0, |since| since + wait.max(1))
@@ -129,14 +129,14 @@ impl Receiving {
         self.last == last && self.head == bare
     }
 
-    /// Whether a message of another snapshot takes its place: of a later term, or of the same term
-    /// and a later index.
+    /// Whether the snapshot in `message` replaces this one. It does if the message has a later
+    /// term, or the same term and a later last index.
     fn is_superseded(&self, last: LogPosition, message: &Message) -> bool {
         let own = (self.origin.message.term, self.last.index);
         (message.term, last.index) > own
     }
 
-    /// What the page shows of it.
+    /// The progress of the transfer, for the page.
     pub(crate) fn state(&self) -> SnapshotState {
         SnapshotState::Receiving {
             last: self.last,
@@ -214,8 +214,8 @@ impl Peer {
         match message {
             TransferMessage::Want { .. } => {}
             TransferMessage::Sent { nth, lost } => {
-                // The sender sent this answer after that copy. So if the chunk is not here, the
-                // copy is lost.
+                // `Sent` travels after the copy of the chunk that it names. If the chunk is still
+                // missing, that copy was lost.
                 if (*nth, *lost) == (receiving.got, receiving.asking.lost) {
                     receiving.asking = Asking {
                         lost: lost + 1,

@@ -18,24 +18,25 @@ use crate::{
     snapshot::{Chunk, Chunks, Head, Packer},
 };
 
-/// At most so many bytes of a snapshot are made at once, because all other work of the store waits
-/// meanwhile.
+/// About this many bytes of a snapshot are encoded in one step at most, because all other work of
+/// the store waits meanwhile.
 const MADE_AT_ONCE: u64 = 128 << 10;
-/// At most so many chunks are made at once.
+/// The limit for one step, in chunks.
 const CHUNKS_AT_ONCE: u64 = 4;
-/// The pause after that for other work of the store, in microseconds.
+/// The pause between two steps, in microseconds. The store does other work meanwhile.
 const PAUSE_US: u64 = 1_000;
-/// After so many minimum election timeouts without a request, a snapshot counts as lost and is
+/// After this many minimum election timeouts without a request, a snapshot counts as lost and is
 /// offered again. A receiver sends one request in each timeout, however slow the link is.
 const LOST_AFTER: u64 = 2;
-/// A snapshot is kept for so many minimum election timeouts without a request, and the log for a
-/// follower without a message. A receiver that returns within this time continues where it was.
+/// How long a leader keeps a snapshot, or the entries after it, for a silent follower, in minimum
+/// election timeouts. A follower that returns within this time continues where it stopped.
 const KEPT_FOR: u64 = 4;
 
 /// A snapshot that can be fetched.
 #[derive(Debug, Clone, Serialize)]
 struct Kept {
-    /// As raft sends it, with the head in it.
+    /// The snapshot for Raft's message. Its data is the encoded `head`, which describes the
+    /// payload.
     snapshot: Snapshot,
     head: Head,
     epoch: RegionEpoch,
@@ -58,17 +59,17 @@ struct SentCopy {
 }
 
 impl Kept {
-    /// Whether a receiver may still return for it. An offer alone does not count: the log must not
-    /// wait for followers that refuse the snapshot.
+    /// Whether the snapshot was recently made or had a chunk requested. An offer alone does not
+    /// count: compaction must not wait for followers that refuse the snapshot.
     fn is_in_use(&self, ctx: &PeerContext<'_>) -> bool {
         !is_silent(self.used, KEPT_FOR, ctx)
     }
 
     /// Answers a request for a chunk. `None` if the receiver needs no answer.
     ///
-    /// Each copy is sent once. Over a slow link it may travel for many times as long as a receiver
-    /// waits before it asks again, and further copies would only delay what comes after them. So
-    /// would an answer to each repeated request: each answer waits twice as long as the last one.
+    /// A chunk is sent again only if the receiver reports it lost. On a slow link, the receiver may
+    /// repeat its request many times while the chunk travels, and more copies would fill the link.
+    /// For the same reason, only repetitions 1, 2, 4, 8… get the short answer `Sent`.
     fn answer(&mut self, to: PeerId, copy: (u32, u32)) -> Option<TransferMessage> {
         let (nth, lost) = copy;
         if let Some(sent) = self.sent.get_mut(&to).filter(|sent| sent.copy == copy) {
@@ -152,7 +153,7 @@ impl Sending {
         }
     }
 
-    /// What the page shows of it.
+    /// The sender's state, for the page.
     pub(crate) fn state(&self) -> SnapshotState {
         if !self.wanted.is_empty() {
             return SnapshotState::Generating;
@@ -222,8 +223,8 @@ impl Peer {
         waiting.map(Progress::next).max().unwrap_or_default()
     }
 
-    /// The newest snapshot, if it is still valid. After a change of the region it is not: the
-    /// receiver may have another region at keys that this one has lost.
+    /// The last index of the newest snapshot, if it is still valid. A change of the region makes it
+    /// invalid: after a split, its range may overlap another region on the receiver's store.
     fn find_snapshot(&self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
         let (last, kept) = self.sending.kept.last_key_value()?;
         let is_current = kept.is_in_use(ctx)
@@ -319,9 +320,9 @@ impl Peer {
         }
     }
 
-    /// Drops a snapshot if its only receiver has nothing of it, because the first chunk was lost.
-    /// The receiver then gets a newer one, and needs fewer entries after it. So regions that wait
-    /// for a slow link bring their latest state when it is their turn.
+    /// Drops an outdated snapshot if its only receiver lost the first chunk. No progress is wasted,
+    /// and the receiver gets a newer snapshot, so it needs fewer entries afterwards. This helps
+    /// when many regions queue for a slow link.
     fn drop_outdated(&mut self, to: PeerId, last: LogPosition, (nth, lost): (u32, u32)) {
         let Sending { kept, open, .. } = &mut self.sending;
         let fetches = |transfer: &Transfer| transfer.last == last.index;
@@ -364,7 +365,7 @@ impl Peer {
             let follower = raft.progress().find(|follower| follower.id() == *to);
             let is_open = follower.is_some_and(waits_for_arrival);
             if !is_open {
-                // It has arrived, so the follower sends no more requests.
+                // The snapshot has arrived, so the follower sends no more requests.
                 arrived.push(transfer.last);
                 catching_up.insert(*to, ctx.ticks);
                 return false;
@@ -414,7 +415,7 @@ impl Peer {
     }
 }
 
-/// Whether so many minimum election timeouts have passed since a tick.
+/// Whether `timeouts` minimum election timeouts have passed since the tick `since`.
 fn is_silent(since: u64, timeouts: u64, ctx: &PeerContext<'_>) -> bool {
     ctx.ticks.saturating_sub(since) >= timeouts * u64::from(ctx.options.election_ticks)
 }

@@ -1,5 +1,6 @@
-//! A trial runs a raw group with one seed, one dialect and one table of rules under all faults. The
-//! checker judges R1 to R15 after each step. Then the group is healed and must converge (R17).
+//! A trial runs a raw group under random faults, with one seed, one dialect (variant of Raft) and
+//! one table of rules. The checker judges R1 to R15 after each step. Then the group is *healed*:
+//! all faults end, and it must converge (R17).
 
 mod plan;
 mod reproduce;
@@ -38,16 +39,16 @@ pub use reproduce::{FixedTrial, fixed_trial_of, lines, run_again, shrink_trial};
 pub struct Trial {
     pub seed: u64,
     pub preset: Preset,
-    /// The rules that the peers decide by.
+    /// The Raft rules of all peers: the correct ones, or a set with an injected bug.
     pub rules: &'static Rules,
-    /// The group is healed after so many messages.
+    /// The faults end after this many delivered messages.
     pub messages: u64,
     /// Whether the trial fails if a peer receives a message that no correct peer sends. With an
     /// injected bug this is off: the receiver drops the message, and the trial continues until an
     /// invariant is violated.
     pub strict: bool,
-    /// Whether clocks run at half to double speed, as on the page. Reads then rest on leases that
-    /// are short enough for this.
+    /// Whether clocks run at half to double speed, as in the web app. Reads then use leases that
+    /// are short enough for this drift.
     pub has_wide_drift: bool,
 }
 
@@ -193,7 +194,7 @@ struct TrialRun {
     done: Vec<(VirtualTime, Option<ScriptStep>)>,
     /// When the healing began.
     healed_at: Option<VirtualTime>,
-    /// How often each kind of fault changed something until then.
+    /// How often each kind of fault changed something before the healing.
     effective_faults: BTreeMap<FaultKind, u64>,
     /// Present if the states of peers are written. Then no invariant is checked.
     state_lines: Option<StateLines>,
@@ -272,7 +273,7 @@ impl TrialRun {
         }
     }
 
-    /// Faults, steps and commands until enough messages were delivered.
+    /// Runs faults, operator steps and client commands until enough messages were delivered.
     fn run_faults(&mut self) -> Result<(), Reason> {
         let (mut step_at, mut submit_at) = (VirtualTime::ZERO, VirtualTime::ZERO);
         let end = VirtualTime::new(self.plan.longest_ms * US_PER_MS);

@@ -21,17 +21,17 @@ use cluster::{
     sim::{HostConfig, ScriptStep, SimulationConfig},
 };
 
-/// The script has faults for so long, in virtual time.
+/// How long the script injects faults, in virtual time.
 const FAULTS_MS: u64 = 60_000;
-/// The group is healed at the latest after this virtual time. A group that lost its quorum for long
-/// exchanges too few messages while the script has faults.
+/// The group is healed after this virtual time at the latest. It exceeds `FAULTS_MS`, because a
+/// group that long lacks a quorum needs more time to exchange enough messages.
 const LONGEST_MS: u64 = 10 * FAULTS_MS;
 
-/// A drawn trial.
+/// The random choices of a trial, drawn from its seed.
 pub(super) struct TrialPlan {
     pub(super) config: SimulationConfig,
     pub(super) setup: GroupSetup,
-    /// The steps to choose from. One that is in the list several times is more likely.
+    /// The steps to choose from. A step that is listed several times is more likely.
     pub(super) step_kinds: Vec<StepKind>,
     pub(super) step_pause_ms: (u64, u64),
     pub(super) submit_pause_ms: (u64, u64),
@@ -58,8 +58,8 @@ pub(super) enum StepKind {
     CutFromLeader,
 }
 
-/// Each step, how likely a seed has it, in thousandths, and how often it is then in the list. MIT
-/// 6.824 has a fixed membership.
+/// Each row has a step, the chance that a seed enables it (in thousandths), and its weight in
+/// `step_kinds`. MIT 6.824 has a fixed membership.
 const STEPS: [(StepKind, u64, u64); 8] = [
     (StepKind::Change, 800, 5),
     (StepKind::Transfer, 700, 3),

@@ -93,8 +93,8 @@ pub fn run_again(trial: &Trial, fixed: &FixedTrial) -> Result<Outcome, Failure> 
     result.map_err(|reason| trial_run.failure(reason))
 }
 
-/// Makes a trial that violates an invariant smaller, with at most `budget` tries. If its rules are
-/// broken, the small trial passes with the correct ones. `None` if there is no such trial.
+/// Shrinks a trial that violates an invariant, with at most `budget` tries. If the trial has an
+/// injected bug, the result must pass without the bug. `None` if no such trial is found.
 #[must_use]
 pub fn shrink_trial(trial: &Trial, budget: u32) -> Option<(FixedTrial, Shrunk, Failure)> {
     let (fixed, failure) = fixed_trial_of(trial)?;

@@ -15,13 +15,13 @@ use super::{Reason, TrialRun};
 
 /// How long a healed group may take to converge, in minimum election timeouts.
 const CONVERGE_TIMEOUTS: u64 = 120;
-/// The same for a group without faults that has only a bare quorum.
+/// Like `CONVERGE_TIMEOUTS`, for a bare quorum: just enough voters run to form a majority.
 const BARE_QUORUM_TIMEOUTS: u64 = 40;
 /// How often the group must converge with a bare quorum.
 const BARE_QUORUM_ROUNDS: u32 = 3;
-/// The operator looks at the group this often.
+/// How often the simulated operator polls the group.
 const LOOK_MS: u64 = 20;
-/// It acts after so many looks.
+/// The operator acts once in this many polls.
 const ACT_LOOKS: u64 = 10;
 
 const FINAL_KEY: Bytes = Bytes::from_static(b"fresh");
@@ -48,8 +48,8 @@ impl TrialRun {
 
     /// Waits until the group has converged, and has applied `value` if there is one.
     ///
-    /// Some groups apply only two entries at a time. So the time begins again whenever the slowest
-    /// member applies more of the entries that are there now.
+    /// Some groups apply only a few entries at a time. So the timeout restarts whenever the slowest
+    /// member makes progress on the entries that existed when the wait began.
     fn converge(&mut self, value: Option<&Bytes>, timeouts: u64) -> Result<(), Reason> {
         let patience = timeouts * self.timeout_us();
         let mut end = self.now().plus(patience);
@@ -92,8 +92,8 @@ impl TrialRun {
     }
 
     /// Leaves a bare quorum in which only one store has the newest write. First the write reaches
-    /// only some followers. Then the leader and all but one of these crash. The last one must win
-    /// the election.
+    /// only some followers. Then the leader and all but one of those followers crash. The survivor
+    /// must win the election.
     fn converge_with_quorum(&mut self) -> Result<(), Reason> {
         let Some((leader, raft)) = self.leader() else {
             return Ok(());
@@ -147,8 +147,8 @@ impl TrialRun {
     /// Helps the group to converge. This ends a joint configuration that does not end by itself,
     /// stops removed peers (which TinyKV would destroy), starts all members, and writes `value`.
     fn operate(&mut self, value: Option<&Bytes>) {
-        // This is repeated, because without an entry of its own, each new leader needs another
-        // write to commit the entries that it found.
+        // The write is repeated: a new leader that appends no no-op entry needs a write to commit
+        // the entries of earlier terms.
         if let Some(value) = value.cloned() {
             let command = Command::put(FINAL_KEY, value);
             self.act(Action::Submit { command, via: None });

@@ -169,7 +169,7 @@ impl TrialRun {
         }
     }
 
-    /// Blocks only these links, for so many minimum election timeouts.
+    /// Blocks only these links, for `timeouts` minimum election timeouts.
     fn block(&mut self, ways: Vec<(StoreId, StoreId)>, timeouts: u64) {
         self.act(Action::Block { ways });
         let settings = self.sim.conductor().settings();
@@ -190,7 +190,7 @@ impl TrialRun {
         self.admin(store, AdminCommand::ChangePeers { change });
     }
 
-    /// One to three steps that leave at least two voters.
+    /// A random membership change of one to three peers that leaves at least two voters.
     fn draw_change(&mut self, conf_state: &ConfState) -> ConfChange {
         let transition = match self.rng.below(10) {
             0..=4 => Transition::Auto,

@@ -13,7 +13,7 @@ use crate::shrink::{Reproduction, Step, list_steps};
 use cluster::sim::ScriptStep;
 
 impl Plan {
-    /// The same cluster with these faults. Its clients start nothing new after them.
+    /// The same cluster with the faults of `run`. Clients start no operation after its last step.
     pub(in super::super) fn with_faults(&self, run: &Reproduction) -> Self {
         let mut plan = self.clone();
         let settings = &mut plan.config.cluster.settings;
@@ -22,7 +22,7 @@ impl Plan {
         if is_smaller {
             settings.replicas = settings.replicas.min((run.stores - 1) / 2 * 2 + 1);
         }
-        // Without a drawn core, all stores are healed that keep their disks.
+        // If the cluster shrank or has no core, heal all stores that keep their disks.
         if is_smaller || plan.core.is_empty() {
             plan.lost_disks = lost_disks(
                 run.steps
@@ -59,8 +59,8 @@ impl Plan {
 }
 
 impl SoakRun {
-    /// The faults so far, as a list. The last step is a pause until the healing. Before the
-    /// healing, it ends one millisecond from now.
+    /// The faults so far, as a list. The last step is a pause until the healing. If the healing has
+    /// not begun, the pause ends one millisecond from now.
     pub(super) fn reproduction(&self) -> Reproduction {
         let (end, until) = match self.effective_faults {
             Some(_) => (self.plan.until, self.plan.until),

@@ -13,7 +13,7 @@ use super::{Reason, SoakRun};
 use crate::FaultKind;
 use cluster::rng::Rng;
 
-/// From one disturbed message to the next.
+/// The shortest and the longest time between two message faults.
 const PAUSE_MS: (u64, u64) = (40, 400);
 /// How long a message is held or delayed.
 const LASTS_MS: (u64, u64) = (1, 1_500);
@@ -51,8 +51,8 @@ impl MessageFaults {
 }
 
 impl SoakRun {
-    /// Runs until the faults end. Besides the planned faults it disturbs single messages, and with
-    /// many regions a simulated operator changes them.
+    /// Runs until the faults end. Besides the planned faults, it disturbs single messages. In a
+    /// multi-raft run, a simulated operator also changes the regions.
     pub(super) fn run_faults(&mut self) -> Result<(), Reason> {
         if let Some(steps) = self.plan.fixed_steps.take() {
             return self.follow(steps);

@@ -43,8 +43,8 @@ use text::in_words;
 pub(super) use plan::Plan;
 pub(super) use shrink::{run_again, shrink};
 
-/// The limit for checking a history. Few need a hundredth of it. The hardest ones have many unknown
-/// outcomes on one key.
+/// The limit for checking a history. Few histories need even 1% of it. The hardest ones have many
+/// unknown outcomes on one key.
 const BUDGET: Budget = Budget {
     steps: 1_000_000_000,
     remembered: 1 << 21,
@@ -105,7 +105,7 @@ pub(super) fn end_hashes(seed: u64) -> (u64, u64) {
 /// How a run without a violation ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum End {
-    /// The core converged and accepted new writes.
+    /// The core (the healed stores) converged and accepted new writes.
     Converged,
     /// The core could not converge, for this reason.
     Excused(ExpectedUnavailable),
@@ -141,7 +141,7 @@ impl SoakRun {
         Self::with_rule_registries(plan, RuleRegistries::default())
     }
 
-    /// The stores and the scheduler can look up these injected bugs, but do not have them yet.
+    /// A run in which the stores and the scheduler can look up injected bugs. None is active yet.
     fn with_rule_registries(plan: Plan, rule_registries: RuleRegistries) -> Self {
         let mut sim = Simulation::<Server>::with_setup(plan.config.clone(), rule_registries);
         sim.conductor_mut().stop_recording();
@@ -179,8 +179,8 @@ impl SoakRun {
         soak_run
     }
 
-    /// From now on, every store that knows the bug has it, or the scheduler. A wiped store that
-    /// returns with a new id has the correct rules.
+    /// Activates the bug on all stores and on the scheduler, if their rule registry lists it. A
+    /// wiped store that returns with a new id has the correct rules.
     fn inject_bug(&mut self, bug: &InjectedBug) {
         let mut machines = Vec::new();
         if bug.rule_registries.stores.knows(bug.name) {

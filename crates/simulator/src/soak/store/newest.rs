@@ -1,6 +1,6 @@
 //! The newest members of each region, and whether they can still elect a leader.
 //!
-//! The judge knows more than any living store: it also reads the disks of stores that are dead or
+//! This check knows more than any running store: it also reads the disks of stores that are down or
 //! cut off, and the tombstones of removed peers. A leader can apply a change, answer, and be lost
 //! before any other peer learns that the change is committed.
 
@@ -26,9 +26,9 @@ use super::{
 #[derive(Debug, Clone)]
 pub(super) struct Newest {
     pub(super) region: Region,
-    /// The stores that must hold a peer of it. Unavailable stores need not.
+    /// The available stores that must hold a peer of the region.
     pub(super) homes: Vec<StoreId>,
-    /// Why it cannot converge, if so.
+    /// Why the region cannot converge. `None` if it can.
     pub(super) expected_unavailable: Option<ExpectedUnavailable>,
 }
 
@@ -78,9 +78,9 @@ impl SoakRun {
         all.into_iter().map(newest).collect()
     }
 
-    /// A region needs a quorum in two configurations. Candidates count their votes by the one that
-    /// the core knows, and the newest one must commit. An unavailable region can make others
-    /// unavailable, so this repeats until no more are found.
+    /// A region needs a quorum in two configurations: the one that the healed stores know, to elect
+    /// a leader, and the newest one, to commit. An unavailable region can make others unavailable,
+    /// so this repeats until no more are found.
     fn unavailable(&self, in_core: &Memberships, newest: &Memberships) -> Unavailable {
         let mut unavailable = Unavailable::new();
         loop {
@@ -97,8 +97,8 @@ impl SoakRun {
     }
 
     /// The condition of a store for a region that has a peer there. If an unavailable region was
-    /// split, its peer on this store may never learn of the split. Then it keeps the keys, and the
-    /// store refuses every other region that holds them now.
+    /// split, its peer on this store may never learn of the split. That peer keeps its old range,
+    /// so the store refuses every region that overlaps this range.
     pub(super) fn condition_for(
         &self,
         store: StoreId,
@@ -128,14 +128,14 @@ impl SoakRun {
             let (key, value) = (key.clone(), value.clone());
             match rows::decode(&Row { key, value }) {
                 Ok(Content::RegionState(state)) => Some(*state),
-                // A fault may have corrupted it.
+                // A fault may have corrupted the row.
                 _ => None,
             }
         })
     }
 
-    /// The members of all regions that the scheduler knows. It cannot tell the two halves of a
-    /// joint configuration.
+    /// The members of all regions that the scheduler knows. The scheduler does not distinguish the
+    /// incoming and outgoing voters of a joint configuration.
     pub(super) fn memberships_of_scheduler(&self) -> Vec<Membership> {
         let node = self.sim.node(StoreId::SCHEDULER);
         let scheduler = node.and_then(|node| node.scheduler());
@@ -154,8 +154,8 @@ impl SoakRun {
         regions.collect()
     }
 
-    /// Why these members cannot elect a leader or commit, if so. In a joint configuration, each
-    /// half needs a quorum of available stores.
+    /// Why these members cannot elect a leader or commit; `None` if they can. In a joint
+    /// configuration, each half needs a quorum of available stores.
     pub(super) fn expected_unavailable_of(
         &self,
         Membership { region, members }: &Membership,
@@ -176,8 +176,8 @@ impl SoakRun {
     }
 }
 
-/// Keeps the newer state of a region. A state without peers is that of a store that does not know
-/// them yet.
+/// Keeps the newer state of a region. Ignores a state without peers: its store does not know the
+/// members yet.
 fn keep_newer(all: &mut Memberships, region: &Region, members: &ConfState) {
     let age = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
     let known = all.get(&region.id);

@@ -13,8 +13,8 @@ use types::{
 use super::SoakRun;
 use cluster::rng::Rng;
 
-/// The operator chooses the ids of new peers this far above the next id of the scheduler, and above
-/// its own last one. So both never use the same id, and a newer peer always has a larger one.
+/// The operator gives a new peer an id this far above both the scheduler's next id and its own last
+/// id. So its ids keep growing, and never collide with the scheduler's.
 const IDS_ABOVE: u64 = 100_000;
 
 /// A command of the operator to a region.
@@ -39,7 +39,7 @@ pub(super) enum RegionCommand {
     Service,
     /// Switches the scheduler's balancing on or off.
     Balance,
-    /// Cancels the region's operator.
+    /// Cancels the steps that the scheduler is running on the region (also called an operator).
     Cancel,
 }
 
@@ -111,7 +111,7 @@ impl Operator {
     }
 }
 
-/// A region as its leader has it.
+/// A leader's store, and its view of its region.
 #[derive(Debug, Clone)]
 pub(super) struct Led {
     pub(super) store: StoreId,

@@ -23,15 +23,15 @@ use cluster::{
 
 /// How likely a kind of fault is among those of a seed, in thousandths (swarm testing).
 const SWARM_PERMILLE: u64 = 600;
-/// The same for each kind of fault that the host causes by itself.
+/// Like `SWARM_PERMILLE`, for each kind of fault that the host causes by itself.
 const HOST_PERMILLE: u64 = 250;
-/// How likely all stores are healed that keep their disks, in thousandths.
+/// The chance, in thousandths, of healing every store that keeps its disk.
 const WHOLE_PERMILLE: u64 = 400;
 
 /// Sorts before every key of the clients.
 const LONG_KEY: &str = "a long value";
 
-/// A drawn store run.
+/// The random choices of a store run, drawn from its seed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(in super::super) struct Plan {
     /// [`Profile::Store`] for one region, [`Profile::MultiRaft`] for many.
@@ -47,7 +47,7 @@ pub(in super::super) struct Plan {
     pub(super) lost_disks: Vec<StoreId>,
     /// The stores that are healed at the end: at least a quorum.
     pub(super) core: Vec<StoreId>,
-    /// The lasting fault of the other stores.
+    /// The fault that the stores outside `core` have until the end.
     pub(super) lasting_fault: LastingFault,
     pub(super) clients: WorkloadPlan,
     /// A fixed list of faults, instead of random ones.
@@ -141,7 +141,7 @@ impl Plan {
         }
     }
 
-    /// The run of a seed, in the dialect in which the injected bug of Raft shows.
+    /// The plan of a seed. With an injected Raft bug, it uses the dialect in which the bug shows.
     pub(in super::super) fn of(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> Self {
         let mut plan = Self::draw(seed, profile);
         if let Some(raft) = bug.and_then(|bug| bug.raft) {

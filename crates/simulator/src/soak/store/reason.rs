@@ -41,7 +41,7 @@ pub(super) enum Reason {
         /// The region that holds the key at the end.
         region: Option<RegionId>,
         what: String,
-        /// The operations that lead there.
+        /// The operations that lead to the failure.
         trace: Vec<String>,
     },
     /// A healed region did not converge (R17). Without a region, the cluster as a whole did not.
@@ -56,7 +56,7 @@ pub(super) enum Reason {
 }
 
 impl Reason {
-    /// Whether both are the same kind of failure.
+    /// Whether `self` and `other` are the same kind of failure, ignoring place and time.
     pub(super) fn is_same_kind(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Violation(one), Self::Violation(other)) => one.invariant == other.invariant,
@@ -118,7 +118,7 @@ impl SoakRun {
         }
     }
 
-    /// The newest leader of a region, as far as there is one.
+    /// The store, term and commit index of the region's newest leader, if it has one.
     fn leader_location(&self, region: Option<RegionId>) -> Location {
         let leader = region.and_then(|region| self.leader_of(region));
         Location {

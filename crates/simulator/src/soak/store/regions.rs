@@ -1,8 +1,8 @@
 //! The healing phase with many regions. Every region that can still work must converge.
 //!
-//! The regions must cover all keys. Each needs a leader, equal logs, and must accept a new write.
-//! No peer may be left on a store that its region has left. The scheduler must know all regions,
-//! every key must be readable, and the disks must pass the audit.
+//! The regions must cover all keys. Each needs a leader and equal logs, and must accept a new
+//! write. No removed peer may remain on its store. The scheduler must know all regions, every key
+//! must be readable, and the disks must pass the audit.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -100,7 +100,7 @@ impl SoakRun {
         }
     }
 
-    /// The newest leader of a region in the core.
+    /// The region's leader with the highest term among the healed stores.
     pub(super) fn leader_of(&self, region: RegionId) -> Option<(StoreId, Lead)> {
         let led = self.plan.core.iter().filter_map(|store| {
             let mut groups = self.groups_on(*store);
@@ -118,7 +118,7 @@ impl SoakRun {
         holder.map(|newest| newest.region.id)
     }
 
-    /// The state of each peer of the core, ordered by region.
+    /// The state of each peer on the healed stores, ordered by region.
     pub(super) fn peers_in_words(&self) -> Vec<String> {
         let mut peers = Vec::new();
         for store in &self.plan.core {
@@ -259,7 +259,7 @@ impl SoakRun {
         Ok(())
     }
 
-    /// Audits the disks of the core, each one alone and all together.
+    /// Checks the disks of the healed stores for consistency, each one alone and all together.
     fn audit(&self) -> Result<(), Reason> {
         let disks = self.plan.core.iter();
         let image = |store: &StoreId| Some((*store, self.sim.disk(*store)?.image()));

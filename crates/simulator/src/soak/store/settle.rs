@@ -1,4 +1,5 @@
-//! The healing phase: a quorum of stores is healed, must converge, and must accept new writes.
+//! The healing phase: faults end for at least a quorum of stores, the *core*. The core must
+//! converge and accept new writes.
 
 use std::collections::BTreeSet;
 
@@ -27,9 +28,9 @@ use cluster::SavedLife;
 /// How long the core may take to converge, in minimum election timeouts. In this time clients give
 /// up requests that hang, some elections may fail, and long logs are sent again.
 const CONVERGE_TIMEOUTS: u64 = 120;
-/// The soak looks at the cluster this often.
+/// How often the soak polls the cluster.
 const LOOK_MS: u64 = 20;
-/// It tries another write after so many looks.
+/// The final write is retried at most once in this many polls.
 const WRITE_LOOKS: u64 = 25;
 
 const FINAL_KEY: &[u8] = b"fresh";
@@ -241,8 +242,8 @@ impl SoakRun {
         stores.map(|store| self.condition(store)).collect()
     }
 
-    /// The condition of a store after the faults. If a store of the core lacks a peer for another
-    /// reason, that explains nothing.
+    /// The condition of a store after the faults. A store that is missing or stopped without a
+    /// fault as the cause can count as available, so that a bug does not excuse the run.
     pub(super) fn condition(&self, id: StoreId) -> Condition {
         let saved = self.sim.conductor().saved().stores;
         let Some(store) = saved.iter().find(|store| store.id == id) else {

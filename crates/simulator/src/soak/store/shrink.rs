@@ -18,8 +18,8 @@ use super::{
 use crate::shrink::{Reproduction, Step, shrink as fewer_steps};
 use cluster::{ClientLoop, KeyChoice, sim::HostConfig};
 
-/// The budget is spent in so many parts. After each part the cluster is simplified, and the last
-/// one is left for removing useless steps.
+/// The budget is spent in this many parts. After each part the cluster is simplified. The last part
+/// is reserved for removing useless steps.
 const PARTS: u32 = 4;
 
 /// See [`crate::soak::shrink`].
@@ -68,9 +68,9 @@ struct ClusterSearch {
     bug: Option<InjectedBug>,
     /// A smaller run must fail in this way.
     reason: Reason,
-    /// Of the smallest run so far.
+    /// The number of events in the smallest failing run so far.
     events: u64,
-    /// When that run fails, if this is before the healing.
+    /// When the smallest run fails. `None` if it fails after the healing began.
     broken_at: Option<VirtualTime>,
     tries: u32,
     budget: u32,

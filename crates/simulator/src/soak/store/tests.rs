@@ -83,7 +83,7 @@ impl SoakRun {
         self.observe().expect("nothing is broken");
     }
 
-    /// How many stores may be lost before the quorum is.
+    /// How many stores can be lost without losing the quorum.
     fn spare(&self) -> usize {
         (self.plan.core.len() - 1) / 2
     }
