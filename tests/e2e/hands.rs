@@ -97,7 +97,7 @@ async fn an_append_that_is_dropped_by_hand_never_arrives_and_all_others_do() -> 
 }
 
 #[tokio::test]
-async fn a_message_is_found_held_and_let_go_by_keys() -> Result<()> {
+async fn a_message_is_found_delayed_held_and_let_go_by_keys() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page(SLOW).await?;
         page.leader().await?;
@@ -105,6 +105,13 @@ async fn a_message_is_found_held_and_let_go_by_keys() -> Result<()> {
         page.submit(Command::get("any"), None).await?;
         step_until(&page, "something is on its way", |frame| {
             (!frame.messages.is_empty()).then_some(())
+        })
+        .await?;
+        press(&page, "n").await?;
+        page.click(&by("menu-delay-2000")).await?;
+        page.frame_with("one is two seconds late", |frame| {
+            let is_late = |one: &MessageFrame| one.due > one.sent.plus(2_000_000);
+            frame.messages.iter().any(is_late).then_some(())
         })
         .await?;
         press(&page, "n").await?;
@@ -117,6 +124,8 @@ async fn a_message_is_found_held_and_let_go_by_keys() -> Result<()> {
         let drawn = || by("message").with("name", &held.to_string());
         page.data_is(&drawn(), "held", "hand").await?;
         page.press_on(&drawn().inside("pill")).await?;
+        // The disabled command says why.
+        page.find(&by("menu-delay")).await?;
         page.click(&by("menu-release")).await?;
         page.frame_with("it is let go", |frame| {
             let mut messages = frame.messages.iter();

@@ -1,18 +1,20 @@
 //! One long test: a cluster is split, disturbed, changed and reopened, and keeps every key.
 
 use anyhow::{Context, Result, ensure};
+use app_logic::commands::MOVE_PEER;
 use tests::harness::{Page, beside, by};
 use types::frame::Life;
 use types::id::StoreId;
 
+use crate::registry;
 use crate::rows::{
-    KEY, MANY, On, at, field, holds_key, members, number, region_row, says_peer, settled, show,
-    split, store_without_peer, truncated_at,
+    KEY, MANY, On, field, holds_key, members, number, region_row, says_peer, settled, show, split,
+    store_without_peer, truncated_at,
 };
 
-/// Moves the peer of a store to another one, with the list in its menu.
+/// Moves the peer of a store to another one, with the list in its menu. The search leads there.
 async fn move_peer(page: &Page, from: StoreId, to: StoreId) -> Result<()> {
-    page.open_menu(&at(from), &from.to_string()).await?;
+    registry::run(page, MOVE_PEER.on(from)).await?;
     let choose = "const list = document.querySelector(arguments[0]);
         if (!list) return false;
         list.value = arguments[1];

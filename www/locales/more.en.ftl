@@ -52,6 +52,7 @@ split-apply = Split
 # What a click or a replay brings up
 region-add = Add a peer
 region-remove = Remove the peer
+region-move-from = Move the peer away…
 region-move = Move the peer to
 region-snapshot = Send a snapshot
 region-voters-change = Change the voters (joint consensus)
@@ -154,7 +155,7 @@ action-repair-off = Stop replacing lost replicas
 action-deliver = Deliver now
 action-release = Release
 action-hold = Hold
-action-delay = Delay by
+action-delay = Delay
 action-double = Duplicate
 action-drop = Drop
 why-in-the-past = the past cannot be changed; “Continue from here” makes a cluster of this moment

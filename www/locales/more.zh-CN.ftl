@@ -52,6 +52,7 @@ split-apply = 分裂
 # What a click or a replay brings up
 region-add = 添加 Peer
 region-remove = 移除 Peer
+region-move-from = 迁走 Peer…
 region-move = 把 Peer 迁移到
 region-snapshot = 发送快照
 region-voters-change = 更改投票成员（联合共识）

@@ -1,6 +1,6 @@
 //! Commands about links between stores: one direction, both, or all links of a store.
 
-use types::action::Action;
+use types::{action::Action, id::StoreId};
 
 use super::{Definition, DisabledReason, Permission, StoreCommand};
 use crate::{
@@ -89,18 +89,21 @@ pub static LINK_MENU: StoreCommand = StoreCommand {
     icon: "settings",
     label: "action-links",
     ..Definition::new(|state, store| {
-        let (x, y) = match state.overlay {
-            Some(Overlay::StoreMenu(_, x, y)) => (x, y),
-            _ => {
-                let place = state.geometry().place(store);
-                place.map_or((0.0, 0.0), |place| (place.at.x, place.at.y))
-            }
-        };
+        let (x, y) = state.menu_position(store);
         Ok(Msg::Open(Overlay::LinkMenu(Links::Of(store), x, y)))
     })
 };
 
 impl State {
+    /// Where a menu about a store opens: in place of the open one, or else near the store.
+    pub(super) fn menu_position(&self, store: StoreId) -> (f64, f64) {
+        if let Some(Overlay::StoreMenu(_, x, y)) = self.overlay {
+            return (x, y);
+        }
+        let place = self.geometry().place(store);
+        place.map_or((0.0, 0.0), |place| (place.at.x, place.at.y))
+    }
+
     fn with_change(&self, links: Links, change: LinkChange) -> Result<Msg, DisabledReason> {
         match self.are_so(links, change) {
             true => Err(DisabledReason::LinkIsSo),

@@ -15,6 +15,9 @@ use crate::{
 /// A command about a message in flight.
 pub type MessageCommand = Definition<MessageKey>;
 
+/// The commands in the menu of a message.
+pub static ON_MESSAGE: &[&MessageCommand] = &[&DELIVER, &HOLD, &DELAY, &DUPLICATE, &DROP];
+
 /// The delays that the message menu offers, in milliseconds.
 pub const DELAYS_MS: [u64; 3] = [100, 500, 2_000];
 
@@ -58,6 +61,15 @@ pub static HOLD: MessageCommand = MessageCommand {
     ..Definition::new(|state, message| state.handling(message, Handling::Hold))
 };
 
+/// Delays a message by the shortest of [`DELAYS_MS`]. Its menu entry offers all of them.
+pub static DELAY: MessageCommand = MessageCommand {
+    id: "delay",
+    allowed_by: Some(Permission::Messages),
+    icon: "hourglass",
+    label: "action-delay",
+    ..Definition::new(|state, message| state.handling(message, Handling::Delay(DELAYS_MS[0])))
+};
+
 /// Sends a second copy of a message.
 pub static DUPLICATE: MessageCommand = MessageCommand {
     id: "double",
@@ -80,11 +92,7 @@ pub static DROP: MessageCommand = MessageCommand {
 
 impl State {
     /// The message that `handling` sends to [`State::update`].
-    ///
-    /// # Errors
-    ///
-    /// Why it is disabled now.
-    pub fn handling(&self, message: MessageKey, handling: Handling) -> Result<Msg, DisabledReason> {
+    fn handling(&self, message: MessageKey, handling: Handling) -> Result<Msg, DisabledReason> {
         self.message_actions(message, handling)?;
         Ok(Msg::Message(MessageMsg::Handle(message, handling)))
     }

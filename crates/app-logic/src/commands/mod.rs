@@ -41,7 +41,7 @@ use crate::{
 };
 
 /// The commands that also work on the user's own servers, by their ids.
-const FOR_OWN_SERVERS: [&str; 10] = [
+const FOR_OWN_SERVERS: [&str; 11] = [
     "crash",
     "start",
     "isolate",
@@ -50,11 +50,19 @@ const FOR_OWN_SERVERS: [&str; 10] = [
     "mute",
     "deafen",
     "hold",
+    "delay",
     "deliver",
     "drop",
 ];
 /// The commands that the stores of the user's TinyKV can do, too.
-const FOR_OWN_STORES: [&str; 5] = ["split", "compact", "lead", "add-peer", "remove-peer"];
+const FOR_OWN_STORES: [&str; 6] = [
+    "split",
+    "compact",
+    "lead",
+    "add-peer",
+    "move-peer",
+    "remove-peer",
+];
 
 /// A command about a `T`: nothing, a store, or a message in flight.
 pub struct Definition<T = ()> {
@@ -110,7 +118,7 @@ pub static STORE_GROUPS: [&Group; 5] = [&CRASH_LATER, &LINKS, &DISK, &CLOCK, &RE
 /// Every command about a store.
 fn about_stores() -> impl Iterator<Item = &'static StoreCommand> {
     let groups = STORE_GROUPS.iter().map(|group| group.commands);
-    let all = [COMMON, WITH_PEER, WITHOUT_PEER, store::IN_NO_MENU];
+    let all = [COMMON, WITH_PEER, WITHOUT_PEER, store::WITH_CHOICE];
     all.into_iter().chain(groups).flatten().copied()
 }
 

@@ -134,6 +134,21 @@ pub static ADD_PEER: StoreCommand = StoreCommand {
     })
 };
 
+/// Opens the menu of a store, which lists the stores to which its peer can move.
+pub static MOVE_PEER: StoreCommand = StoreCommand {
+    id: "move-peer",
+    allowed_by: Some(Permission::Regions),
+    icon: "move",
+    label: "region-move-from",
+    ..Definition::new(|state, from| {
+        let others = state.stores().into_iter().filter(|to| *to != from);
+        let moves = others.map(|to| state.move_peer(from, to));
+        moves.fold(Err(DisabledReason::OnlyPeer), Result::or)?;
+        let (x, y) = state.menu_position(from);
+        Ok(Msg::Open(Overlay::StoreMenu(from, x, y)))
+    })
+};
+
 /// Removes the peer on a store.
 pub static REMOVE_PEER: StoreCommand = StoreCommand {
     id: "remove-peer",

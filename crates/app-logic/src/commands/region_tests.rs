@@ -142,6 +142,22 @@ fn the_scheduler_is_asked_where_it_runs() {
 }
 
 #[test]
+fn a_peer_can_move_only_while_a_store_can_take_it() {
+    let mut frame = two_regions();
+    let moves =
+        |frame: &Frame, from| page(frame.clone()).availability(commands::MOVE_PEER.on(from));
+    assert!(matches!(
+        moves(&frame, S2),
+        Ok(Msg::Open(Overlay::StoreMenu(S2, ..)))
+    ));
+    assert!(moves(&frame, S4).is_err());
+    for store in &mut frame.stores[3..] {
+        store.life = Life::Crashed;
+    }
+    assert!(moves(&frame, S2).is_err());
+}
+
+#[test]
 fn an_empty_key_splits_in_halves_and_one_outside_of_the_region_does_not() {
     let state = page(two_regions());
     let region = RegionId::new(2);

@@ -22,8 +22,8 @@ pub type StoreCommand = Definition<StoreId>;
 /// The commands that come first.
 pub static COMMON: &[&StoreCommand] = &[&PAUSE, &CRASH, &START, &ISOLATE];
 
-/// The menu itself has the list of bugs.
-pub(super) static IN_NO_MENU: &[&StoreCommand] = &[&INJECT_BUG];
+/// The commands that lead to a choice. A store's menu shows the choice itself.
+pub(super) static WITH_CHOICE: &[&StoreCommand] = &[&super::MOVE_PEER, &INJECT_BUG];
 
 /// The commands that crash a store at a moment that matters.
 pub static CRASH_LATER: Group = Group {

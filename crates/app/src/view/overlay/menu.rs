@@ -106,11 +106,6 @@ pub fn item(
     action: Option<Msg>,
     why: &str,
 ) -> Html {
-    if let Some(Msg::Act(action)) = &action
-        && !cx.state.allows(action)
-    {
-        return Html::default();
-    }
     let closed = action.is_none();
     let send = cx.send.clone();
     let click = Callback::from(move |_: MouseEvent| {

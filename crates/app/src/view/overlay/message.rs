@@ -7,15 +7,15 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
-    commands::{self, DELAYS_MS, Handling, MessageCommand},
+    commands::{self, DELAY, DELAYS_MS, Handling, MessageCommand},
     i18n::{format::seconds, variants},
     motion::{MessageKey, progress},
     platform::measure,
     state::{decimals::decimals, geometry::LANE},
-    update::Msg,
+    update::{MessageMsg, Msg},
     view::{
         command_buttons,
-        context::{ViewContext, term_pill, yes},
+        context::{ViewContext, term_pill},
         explanation,
         overlay::menu,
         why,
@@ -31,7 +31,13 @@ pub fn menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
         return Html::default();
     };
     let name = cx.t(variants::message_key(message.kind));
-    let entry = |command: &'static MessageCommand| command_buttons::entry(cx, command.on(picked));
+    let entry = |definition: &&'static MessageCommand| {
+        let command = definition.on(picked);
+        match definition.id == DELAY.id && cx.state.availability(command).is_ok() {
+            true => delays(cx, picked),
+            false => command_buttons::entry(cx, command),
+        }
+    };
     let content = html! {
         <>
             <div class="mn-head">
@@ -51,11 +57,7 @@ pub fn menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
                     ("due", seconds(message.due.get()).into()),
                 ]) }
             </p>
-            { entry(&commands::DELIVER) }
-            { entry(&commands::HOLD) }
-            { delays(cx, picked) }
-            { entry(&commands::DUPLICATE) }
-            { entry(&commands::DROP) }
+            { for commands::ON_MESSAGE.iter().map(entry) }
         </>
     };
     menu::at(place(cx, message), name, content)
@@ -99,16 +101,16 @@ fn detail(cx: ViewContext<'_>, detail: MessageDetail) -> Html {
 /// The choice of a delay.
 fn delays(cx: ViewContext<'_>, picked: MessageKey) -> Html {
     let choice = |ms: u64| {
-        let msg = cx.state.handling(picked, Handling::Delay(ms));
-        let closed = msg.is_err();
-        let click = cx.on(msg.unwrap_or(Msg::Close));
+        let click = cx.on(Msg::Message(MessageMsg::Handle(
+            picked,
+            Handling::Delay(ms),
+        )));
         html! {
-            <button type="button" data-testid={format!("menu-delay-{ms}")}
-                aria-disabled={yes(closed)} onclick={click}>
+            <button type="button" data-testid={format!("menu-delay-{ms}")} onclick={click}>
                 { format!("{} s", decimals(ms as f64 / 1e3, 3)) }
             </button>
         }
     };
     let seg = html! { <span class="seg">{ for DELAYS_MS.into_iter().map(choice) }</span> };
-    menu::item_with("hourglass", cx.t("action-delay"), seg)
+    menu::item_with(DELAY.icon, cx.t(DELAY.label), seg)
 }

@@ -3,7 +3,6 @@
 use types::{
     frame::{RegionFrame, StoreFrame},
     id::{RegionId, StoreId},
-    permission::Permission,
 };
 use yew::prelude::*;
 
@@ -79,26 +78,20 @@ pub fn on_store(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
                 { cx.tr("region-here", [("region", region.id.to_string().into())]) }
             </p>
             { command_buttons::entries(cx, &command_buttons::on_peer(region, id)) }
-            if is_member && cx.state.setup.options.allows(Permission::Regions) {
-                { move_to(cx, id) }
-            }
+            if is_member { { move_to(cx, id) } }
         </>
     }
 }
 
 /// The list of stores to which a store's peer can move.
 fn move_to(cx: ViewContext<'_>, from: StoreId) -> Html {
-    let stores = cx.state.stores().into_iter().filter(|to| *to != from);
-    let (goals, refused): (Vec<_>, Vec<_>) = stores
-        .map(|to| (to, cx.state.move_peer(from, to)))
-        .partition(|(_, action)| action.is_ok());
-    let words = cx.t("region-move");
-    if goals.is_empty() {
-        let why = refused.into_iter().filter_map(|(_, action)| action.err());
-        let why = why.last();
-        let why = why.map(|why| cx.t(why.key())).unwrap_or_default();
-        return item(cx, "menu-move-peer", "move", words, "", None, &why);
+    let command = commands::MOVE_PEER.on(from);
+    if cx.state.availability(command).is_err() {
+        return command_buttons::entry(cx, command);
     }
+    let goal = |to| Some((to, cx.state.move_peer(from, to).ok()?));
+    let goals: Vec<_> = cx.state.stores().into_iter().filter_map(goal).collect();
+    let words = cx.t("region-move");
     let option = |(to, _): &(StoreId, _)| {
         html! { <option value={to.get().to_string()}>{ to.to_string() }</option> }
     };
@@ -106,7 +99,7 @@ fn move_to(cx: ViewContext<'_>, from: StoreId) -> Html {
     let chosen = cx.chosen(move |text| {
         let is_chosen = |(to, _): &&(StoreId, _)| to.get().to_string() == text;
         match goals.iter().find(is_chosen) {
-            Some((_, Ok(action))) => Msg::Act(action.clone()),
+            Some((_, action)) => Msg::Act(action.clone()),
             _ => Msg::Close,
         }
     });
@@ -116,7 +109,7 @@ fn move_to(cx: ViewContext<'_>, from: StoreId) -> Html {
             { options }
         </Select>
     };
-    item_with("move", words, list)
+    item_with(commands::MOVE_PEER.icon, words, list)
 }
 
 /// The form that asks for the key of a split.
