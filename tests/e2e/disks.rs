@@ -22,7 +22,7 @@ use crate::rows::stored;
 use crate::writer::{Writer, everything};
 
 /// The number of acknowledged writes between two crashes.
-const BETWEEN_KILLS: usize = 3;
+const BETWEEN_CRASHES: usize = 3;
 
 /// A row as the inspector shows it.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -296,14 +296,14 @@ async fn crash_while_writing(least: usize, in_transactions: usize) -> Result<()>
         while crashes.len() < least
             || (hits(&crashes) < in_transactions && crashes.len() < 4 * least)
         {
-            writer.progress(BETWEEN_KILLS).await?;
+            writer.progress(BETWEEN_CRASHES).await?;
             let number = crashes.len();
             let crash = crash_one(&page, number % 4 == 0, number).await?;
             crashes.push(crash);
             page.start(crash.0).await?;
             page.life(crash.0, &Life::Up).await?;
         }
-        writer.progress(BETWEEN_KILLS).await?;
+        writer.progress(BETWEEN_CRASHES).await?;
         let acknowledged = writer.stop().await?;
         let open = hits(&crashes);
         say(&format!(

@@ -110,7 +110,8 @@ async fn compare(count: usize) -> Result<()> {
             .await?;
         let results = until("all runs have ended", PATIENCE_MAX, || async {
             let all = "return window.answers.length === a[0] ? window.answers : null;";
-            page.task::<Option<Vec<Vec<u8>>>>(all, &[json!(count)]).await
+            page.task::<Option<Vec<Vec<u8>>>>(all, &[json!(count)])
+                .await
         })
         .await?;
         for (run, bytes) in runs.iter().zip(results) {

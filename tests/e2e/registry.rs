@@ -43,7 +43,7 @@ async fn actions(page: &Page) -> Result<usize> {
 }
 
 /// Runs a command from the search.
-async fn run(page: &Page, command: Command) -> Result<()> {
+pub(crate) async fn run(page: &Page, command: Command) -> Result<()> {
     press(page, "/").await?;
     page.click(&search(page, command).await?).await
 }
@@ -144,7 +144,7 @@ async fn runs_each_command(page: &Page, is_live: bool) -> Result<()> {
     }
     let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
     playback.go(Goal::Time(playback.span().1))?;
-    ensure!(playback.is_true(), "the replay is another run");
+    ensure!(playback.matches_recording(), "the replay is another run");
     continues(page).await
 }
 

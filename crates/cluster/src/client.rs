@@ -40,7 +40,7 @@ use self::{
     search::{LeaderSearch, answered_recently, may_have_moved},
 };
 use crate::{
-    network::draw_client_way,
+    network::draw_client_latency,
     queue::{Event, Key, Queue, after_ms},
     rng::Rng,
     workload::{History, HistoryEvent, OperationGenerator},
@@ -215,7 +215,7 @@ impl Client {
 
     /// If this client belongs to the user's workload, it starts no more operations.
     pub(crate) fn stop_workload(&mut self) {
-        if let Some(generator) = self.generator.as_mut().filter(|it| it.is_of_person()) {
+        if let Some(generator) = self.generator.as_mut().filter(|it| it.is_user_workload()) {
             generator.stop();
         }
     }
@@ -223,7 +223,7 @@ impl Client {
     /// Whether this client belongs to the user's workload and has no open operation.
     pub(crate) fn is_finished(&self) -> bool {
         let generator = self.generator.as_ref();
-        generator.is_some_and(OperationGenerator::is_of_person) && self.first_open().is_none()
+        generator.is_some_and(OperationGenerator::is_user_workload) && self.first_open().is_none()
     }
 
     /// Adds its operations to the history from now on. Clients of a workload always do so.
@@ -357,8 +357,8 @@ impl Client {
             self.unanswered.retain(|_, operation| *operation != id);
         }
         self.unanswered.insert(request.id, id);
-        let way = draw_client_way(ctx.settings, ctx.rng);
-        let due = after_ms(ctx.now, way);
+        let latency = draw_client_latency(ctx.settings, ctx.rng);
+        let due = after_ms(ctx.now, latency);
         let request = Box::new(request);
         ctx.queue.push(due, Event::Request { store, request });
     }
@@ -575,7 +575,7 @@ impl Client {
             seq: ctx.unique_number(self.requests),
         };
         let request = RouteRequest { id, key };
-        let due = after_ms(ctx.now, draw_client_way(ctx.settings, ctx.rng));
+        let due = after_ms(ctx.now, draw_client_latency(ctx.settings, ctx.rng));
         let request = Box::new(request);
         ctx.queue.push(due, Event::FindRoute { request });
     }
@@ -636,7 +636,7 @@ impl Client {
         {
             generator.learn(&operation.frame.command, result);
             let latency_us = ctx.now.since(operation.frame.submitted);
-            ctx.latency_us = generator.is_of_person().then_some(latency_us);
+            ctx.latency_us = generator.is_user_workload().then_some(latency_us);
         }
         if self.is_recorded && operation.frame.sendings > 0 {
             ctx.history.push(HistoryEvent::Returned {

@@ -78,7 +78,7 @@ impl Counter {
     }
 
     /// Counts a message that was lost at a partition or on a blocked link.
-    pub(crate) fn closed(&mut self, by_cut: bool) {
+    pub(crate) fn blocked(&mut self, by_cut: bool) {
         if by_cut {
             self.fault_counts.cut += 1;
         } else {

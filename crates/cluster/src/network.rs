@@ -5,7 +5,7 @@
 //! A link keeps its messages in order, like a TCP connection. Exceptions are reordered messages and
 //! duplicates. Chunks of snapshots have a lane of their own, and short messages do not wait for
 //! long ones. A message goes to a store, also if the store has restarted meanwhile. Messages of
-//! clients have the latency of the settings. They are never lost, duplicated, cut off or limited.
+//! clients have the latency of the settings. No fault affects them, and only tests can lose them.
 
 mod link;
 
@@ -26,7 +26,7 @@ use crate::{
     queue::{Flight, MessageName, after_ms},
     rng::Rng,
 };
-use link::{Link, WAITING_MAX, draw_latency, draw_way};
+use link::{Link, WAITING_MAX, draw_delay, draw_latency};
 pub(crate) use link::{is_chunk_answer, is_short};
 
 /// A directed link: sender and receiver.
@@ -95,8 +95,8 @@ impl Fate {
     fn draw(plan: &LinkPlan, rng: &mut Rng) -> Self {
         let lost = rng.happens(plan.loss_permille);
         let doubled = rng.happens(plan.duplicate_permille);
-        let (first_ms, held_back) = draw_way(plan, rng);
-        let (second_ms, _) = draw_way(plan, rng);
+        let (first_ms, held_back) = draw_delay(plan, rng);
+        let (second_ms, _) = draw_delay(plan, rng);
         Self {
             lost,
             first_ms,
@@ -280,7 +280,7 @@ impl Network {
         };
         frame.due = after_ms(left, first_ms);
         if !held_back {
-            frame.due = link.in_place(lane, frame.kind, frame.due);
+            frame.due = link.due_in_order(lane, frame.kind, frame.due);
         }
         let copy = second_ms.map(|second_ms| {
             let frame = MessageFrame {
@@ -414,7 +414,7 @@ impl Network {
 }
 
 /// The latency between a client and a store, in milliseconds.
-pub(crate) fn draw_client_way(settings: &Settings, rng: &mut Rng) -> u64 {
+pub(crate) fn draw_client_latency(settings: &Settings, rng: &mut Rng) -> u64 {
     let (min, max) = (settings.latency_ms_min, settings.latency_ms_max);
     draw_latency(min, max, settings.latency_shape, rng)
 }

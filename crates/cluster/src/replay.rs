@@ -218,7 +218,7 @@ impl<'a, N: Node> Player<'a, N> {
             } else {
                 match self.conductor.next(now) {
                     Next::Round(round) => self.hand_out(&round)?,
-                    Next::Held(owed) => self.bring(&owed)?,
+                    Next::Held(owed) => self.finish_writes(&owed)?,
                     Next::Idle { .. } => return Err(self.passed_by(seq, open)),
                 }
             }
@@ -307,7 +307,7 @@ impl<'a, N: Node> Player<'a, N> {
     }
 
     /// Finishes the writes that the clock waits for. A recording omits writes that were on time.
-    fn bring(&mut self, owed: &[Owed]) -> Result<(), Divergence> {
+    fn finish_writes(&mut self, owed: &[Owed]) -> Result<(), Divergence> {
         let event = self.event();
         for &owed in owed {
             match owed {
@@ -380,7 +380,7 @@ impl<'a, N: Node> Player<'a, N> {
         loop {
             match self.conductor.step_one() {
                 Next::Round(round) => return self.hand_out(&round),
-                Next::Held(owed) => self.bring(&owed)?,
+                Next::Held(owed) => self.finish_writes(&owed)?,
                 Next::Idle { .. } => return Err(self.wrong("a step with nothing to take")),
             }
         }

@@ -63,7 +63,6 @@ pub struct SavedStore {
 pub enum SavedLife {
     /// It was running or starting, so it starts again.
     Up,
-    /// The user crashed it.
     Crashed,
     /// It stopped itself.
     Stopped(Stop),

@@ -11,7 +11,7 @@ use crate::group::Group;
 use crate::observation::{Moment, Observation};
 use crate::regions::views::PeerSeen;
 use crate::regions::{Regions, views};
-use crate::violation::{Fault, Violation};
+use crate::violation::{FailedCheck, Violation};
 
 /// The input of [`Checker::converged`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -100,9 +100,9 @@ impl Checker {
         }
         let group = self.groups.entry(region).or_default();
         let judgement = self.regions.observe(moment.event, store, observation);
-        judgement.map_err(|fault| violation(region, group, moment, store, fault))?;
+        judgement.map_err(|failure| violation(region, group, moment, store, failure))?;
         let judgement = group.observe(moment, store, observation);
-        judgement.map_err(|fault| violation(region, group, moment, store, fault))?;
+        judgement.map_err(|failure| violation(region, group, moment, store, failure))?;
         let Observation::Fact(fact) = observation else {
             return Ok(());
         };
@@ -144,8 +144,8 @@ impl Checker {
         moment: Moment,
         peers: &[PeerSeen],
     ) -> Result<(), Box<Violation>> {
-        if let Some((peer, fault)) = views::find_removed_peer(peers) {
-            return Err(self.without_group(moment, (peer.store, peer.region), fault));
+        if let Some((peer, failure)) = views::find_removed_peer(peers) {
+            return Err(self.without_group(moment, (peer.store, peer.region), failure));
         }
         let mut newest: SortedMap<RegionId, &PeerSeen> = SortedMap::new();
         for seen in peers {
@@ -157,7 +157,9 @@ impl Checker {
         }
         match views::find_gap(newest.values().map(|seen| &seen.shape)) {
             None => Ok(()),
-            Some(fault) => Err(self.without_group(moment, (StoreId::ZERO, RegionId::ZERO), fault)),
+            Some(failure) => {
+                Err(self.without_group(moment, (StoreId::ZERO, RegionId::ZERO), failure))
+            }
         }
     }
 
@@ -166,11 +168,11 @@ impl Checker {
         &self,
         moment: Moment,
         (store, region): (StoreId, RegionId),
-        fault: Fault,
+        failure: FailedCheck,
     ) -> Box<Violation> {
         let nothing = Group::default();
         let group = self.groups.get(&region).unwrap_or(&nothing);
-        violation(region, group, moment, store, fault)
+        violation(region, group, moment, store, failure)
     }
 
     fn observe_store(
@@ -180,7 +182,7 @@ impl Checker {
         observation: Observation<'_>,
     ) -> Result<(), Box<Violation>> {
         let judgement = self.regions.observe(moment.event, store, observation);
-        judgement.map_err(|fault| self.without_group(moment, (store, RegionId::ZERO), fault))
+        judgement.map_err(|failure| self.without_group(moment, (store, RegionId::ZERO), failure))
     }
 
     /// Checks that a group has recovered (R17) and has left its joint configuration (R13). Call it
@@ -199,7 +201,7 @@ impl Checker {
         };
         let store = input.stores.first().copied().unwrap_or_default();
         let judgement = group.converged(input.stores, input.written);
-        judgement.map_err(|fault| violation(input.region, group, moment, store, fault))
+        judgement.map_err(|failure| violation(input.region, group, moment, store, failure))
     }
 
     /// The sum over all groups.
@@ -217,7 +219,7 @@ impl Checker {
         self.booted.remove(&store);
         for (region, group) in self.groups.iter_mut() {
             let judgement = group.observe(moment, store, Observation::Down);
-            judgement.map_err(|fault| violation(*region, group, moment, store, fault))?;
+            judgement.map_err(|failure| violation(*region, group, moment, store, failure))?;
         }
         Ok(())
     }
@@ -228,16 +230,16 @@ fn violation(
     group: &Group,
     moment: Moment,
     store: StoreId,
-    fault: Fault,
+    failure: FailedCheck,
 ) -> Box<Violation> {
     Box::new(Violation {
-        invariant: fault.invariant,
+        invariant: failure.invariant,
         store,
         region,
-        term: fault.term,
-        index: fault.index,
+        term: failure.term,
+        index: failure.index,
         moment,
-        message: fault.message,
+        message: failure.message,
         trace: group.trace().steps(),
     })
 }

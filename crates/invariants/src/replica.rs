@@ -6,7 +6,7 @@ use types::sorted::SortedMap;
 
 use crate::checks::membership::AppliedConfig;
 use crate::mirror::LogMirror;
-use crate::violation::{Fault, Invariant, fault};
+use crate::violation::{FailedCheck, Invariant, failure};
 
 /// What a store has on disk for one group.
 #[derive(Debug, Clone, Default)]
@@ -167,13 +167,13 @@ impl Replica {
     }
 
     /// A failed check of this peer, in its current term.
-    pub(crate) fn fault(
+    pub(crate) fn failure(
         &self,
         invariant: Invariant,
         index: LogIndex,
         message: impl Into<String>,
-    ) -> Fault {
-        fault(invariant, self.term, index, message)
+    ) -> FailedCheck {
+        failure(invariant, self.term, index, message)
     }
 }
 

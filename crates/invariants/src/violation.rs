@@ -6,22 +6,22 @@ pub use types::verdict::{Invariant, Violation};
 
 /// A failed check. The checker adds the store and the time, and makes a [`Violation`] of it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Fault {
+pub(crate) struct FailedCheck {
     pub(crate) invariant: Invariant,
     pub(crate) term: Term,
     pub(crate) index: LogIndex,
     pub(crate) message: String,
 }
 
-pub(crate) type CheckResult = Result<(), Fault>;
+pub(crate) type CheckResult = Result<(), FailedCheck>;
 
-pub(crate) fn fault(
+pub(crate) fn failure(
     invariant: Invariant,
     term: Term,
     index: LogIndex,
     message: impl Into<String>,
-) -> Fault {
-    Fault {
+) -> FailedCheck {
+    FailedCheck {
         invariant,
         term,
         index,

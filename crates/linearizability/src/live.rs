@@ -211,8 +211,8 @@ impl LiveHistory {
     }
 
     /// Removes an operation that certainly had no effect and never will.
-    pub fn call_off(&mut self, name: u64) {
-        self.judge(name, Key::call_off);
+    pub fn cancel(&mut self, name: u64) {
+        self.judge(name, Key::cancel);
     }
 
     /// The client no longer waits for the answer. The operation can take effect at any time, or
@@ -409,7 +409,7 @@ impl Key {
         self.park();
     }
 
-    fn call_off(&mut self, place: usize) -> Judged {
+    fn cancel(&mut self, place: usize) -> Judged {
         let configurations = self.configurations.clone().into_iter();
         let innocent =
             configurations.filter(|(configuration, _)| configuration.done & bit(place) == 0);

@@ -148,7 +148,7 @@ impl<'a> Values<'a> {
     }
 
     /// Whether there is any append.
-    pub(crate) fn grow(&self) -> bool {
+    pub(crate) fn has_appends(&self) -> bool {
         !self.pieces.is_empty()
     }
 
@@ -165,7 +165,7 @@ impl<'a> Values<'a> {
     /// Whether appends alone can give the key another named value.
     pub(crate) fn may_grow(&self, held: Held) -> bool {
         match held {
-            Held::Absent => self.grow() && !self.named.is_empty(),
+            Held::Absent => self.has_appends() && !self.named.is_empty(),
             Held::Start { first, end, length } => {
                 end - first > 1 || self.named[first].len() > length
             }

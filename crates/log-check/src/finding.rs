@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use types::verdict::Invariant;
 
 use crate::place::Place;
-use crate::trace::{ResponseFlaw, StoreFault};
+use crate::trace::{ResponseFlaw, StoreViolation};
 
 /// How sure a finding is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -112,7 +112,7 @@ pub(crate) enum Broken {
     /// Two commands are applied at one index.
     CommandsDiffer { index: u64 },
     /// A rule of TinyKV's stores.
-    Store(StoreFault),
+    Store(StoreViolation),
     /// A server saved its state in a term, and starts in an older one.
     TermNotRestored { from: u64, to: u64 },
     /// A new peer of a TinyKV leads before a snapshot has told it its region.
@@ -194,7 +194,7 @@ impl Broken {
             // The index is wrong for a moment.
             Self::CommitFell { .. } | Self::CommitBeyondLog { .. } => 1,
             // A client that still waits takes the first response, so the second one blocks nobody.
-            Self::Store(StoreFault::Responds(ResponseFlaw::Second)) => 1,
+            Self::Store(StoreViolation::Responds(ResponseFlaw::Second)) => 1,
             Self::TimerRestarted { .. } => 2,
             _ => 0,
         }

@@ -11,7 +11,6 @@
 //!
 //! Deliberately absent: files, threads, regular expressions.
 
-#![deny(missing_docs)]
 #![deny(clippy::float_arithmetic)]
 
 mod answer;
@@ -32,7 +31,7 @@ pub mod trace;
 use types::sorted::SortedMap;
 
 use self::claim::Claim;
-use self::place::Lines;
+use self::place::LineSplitter;
 use self::run::Runs;
 use self::state_line::Json;
 
@@ -73,7 +72,7 @@ pub struct LogCheck {
     files: Vec<File>,
     /// How many files came after [`FILES_MAX`].
     left_out: usize,
-    lines: Lines,
+    lines: LineSplitter,
     runs: Runs,
     counts: LineCounts,
     /// Fields of state lines that have no meaning here: perhaps misspelt.
@@ -101,7 +100,7 @@ impl LogCheck {
             self.left_out += 1;
             return false;
         }
-        self.lines = Lines::of(number);
+        self.lines = LineSplitter::of(number);
         self.files.push(File {
             name: name.to_owned(),
             is_cut: false,

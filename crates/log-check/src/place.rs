@@ -18,14 +18,14 @@ pub struct Place {
 
 /// Cuts the slices of a file into lines.
 #[derive(Debug, Default)]
-pub(crate) struct Lines {
+pub(crate) struct LineSplitter {
     /// The line that is not finished. Its length counts the bytes that came so far.
     place: Place,
     /// The beginning of that line.
     rest: Vec<u8>,
 }
 
-impl Lines {
+impl LineSplitter {
     pub(crate) fn of(file: u16) -> Self {
         let place = Place {
             file,
@@ -99,7 +99,7 @@ mod tests {
     fn the_same_lines_come_out_of_any_slices() {
         let text = b"one\r\n\ntwo three\nfour";
         let lines = |size: usize| {
-            let (mut lines, mut found) = (Lines::of(0), Vec::new());
+            let (mut lines, mut found) = (LineSplitter::of(0), Vec::new());
             for slice in text.chunks(size) {
                 lines.read(slice, |place, line| found.push((place, line.to_vec())));
             }

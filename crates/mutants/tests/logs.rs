@@ -1,7 +1,7 @@
 //! Our own runs as anybody's log. Lines of correct rules accuse nobody, whatever is left out or
 //! mixed, and those of an injected bug lead to the rule that it breaks.
 //!
-//! `LOG_SEEDS=n cargo test -p mutants --test logs` runs another number of seeds, and `LAB_SEED=n`
+//! `LOG_SEEDS=n cargo test -p mutants --test logs` runs another number of seeds, and `BUG_SEED=n`
 //! starts at another one.
 
 // A test may ask its environment; the crate itself may not.
@@ -116,7 +116,7 @@ fn at_once(one: &str, other: &str, seed: u64) -> String {
 }
 
 fn judge_correct_rules(first: u64, seeds: u64) {
-    let (first, seeds) = (number("LAB_SEED", first), number("LOG_SEEDS", seeds));
+    let (first, seeds) = (number("BUG_SEED", first), number("LOG_SEEDS", seeds));
     let todo = (first..first + seeds).collect();
     let failures = on_two_threads(todo, |seed: u64| {
         let presets = Preset::ALL;

@@ -3,7 +3,7 @@
 //! The usual tests begin with seeds that are known to be quick. The further ones take theirs from
 //! the commit, so each commit tries new ones and can be repeated.
 //!
-//! `LAB=name cargo test -p mutants --test mutation -- --nocapture` tries one bug. `LAB_SEED=n`
+//! `BUG=name cargo test -p mutants --test mutation -- --nocapture` tries one bug. `BUG_SEED=n`
 //! starts at another seed.
 
 // A test may ask its environment; the crate itself may not.
@@ -48,7 +48,7 @@ fn known_seed(bug: &InjectedBug) -> u64 {
 
 /// The seed that a person wants to start with.
 fn wanted_seed() -> Option<u64> {
-    std::env::var("LAB_SEED").ok()?.parse().ok()
+    std::env::var("BUG_SEED").ok()?.parse().ok()
 }
 
 /// The beginning of the commit's hash.
@@ -90,7 +90,7 @@ fn hunt(broken: &InjectedBug, first: u64) -> Result<(), String> {
 
 /// Hunts all bugs, or the one that a person wants.
 fn hunt_all(first: impl Fn(&InjectedBug) -> u64 + Sync) {
-    let only = std::env::var("LAB").ok();
+    let only = std::env::var("BUG").ok();
     let wanted = |broken: &&InjectedBug| only.as_ref().is_none_or(|name| name == broken.name);
     let todo: Vec<&InjectedBug> = CATALOGUE.iter().filter(wanted).collect();
     assert!(!todo.is_empty(), "no injected bug is called {only:?}");

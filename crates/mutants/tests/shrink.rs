@@ -1,7 +1,7 @@
 //! Failing runs can be made smaller. The smaller run breaks the same invariant, and passes with the
 //! correct rules.
 //!
-//! The test writes the table `target/shrunk.md`. `LAB=name` shrinks the runs of one bug, and
+//! The test writes the table `target/shrunk.md`. `BUG=name` shrinks the runs of one bug, and
 //! `-- --ignored` those of many.
 
 // A test may ask its environment; the crate itself may not.
@@ -125,7 +125,7 @@ fn a_failing_run_comes_out_again_from_its_written_steps_to_the_last_event() {
 
 /// Shrinks runs of these bugs, or of the one that a person wants.
 fn judge(usual: impl Fn(usize, &InjectedBug) -> bool) {
-    let only = std::env::var("LAB").ok();
+    let only = std::env::var("BUG").ok();
     let wanted = |(nth, broken): &(usize, &InjectedBug)| match &only {
         Some(name) => name == broken.name,
         None => usual(*nth, broken),

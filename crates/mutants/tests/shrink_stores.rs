@@ -1,7 +1,7 @@
 //! Failing runs of whole stores can be made smaller. The smaller run breaks the same invariant, and
 //! passes with the correct rules.
 //!
-//! The test writes the table `target/shrunk-stores.md`. `LAB=name` shrinks the runs of one bug.
+//! The test writes the table `target/shrunk-stores.md`. `BUG=name` shrinks the runs of one bug.
 
 // A test may ask its environment; the crate itself may not.
 #![allow(clippy::disallowed_methods)]
@@ -86,7 +86,7 @@ fn write_table(rows: &[((&str, Profile, u64), Small)]) {
 }
 
 fn judge(runs: &[(&'static str, Profile, u64)]) {
-    let only = std::env::var("LAB").ok();
+    let only = std::env::var("BUG").ok();
     let is_wanted = |(name, ..): &&(&str, _, _)| only.as_deref().is_none_or(|only| only == *name);
     let runs: Vec<_> = runs.iter().filter(is_wanted).copied().collect();
     let rows = on_two_threads(runs, |run| (run, shrunk(run)));

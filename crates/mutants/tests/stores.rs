@@ -27,11 +27,11 @@ use support::on_two_threads;
 const SEEDS: u64 = 20;
 
 /// Uses a cluster of three stores. Returns whether they did the right thing.
-type Scene = fn(&mut Loop) -> bool;
+type Case = fn(&mut Loop) -> bool;
 
-/// A bug, and a scene that goes wrong with the bug alone. The number is the limit for the log of a
+/// A bug, and a case that goes wrong with the bug alone. The number is the limit for the log of a
 /// store that compacts its own log, in bytes; zero is no limit.
-const SCENES: [(&str, Option<u64>, Scene); 6] = [
+const CASES: [(&str, Option<u64>, Case); 6] = [
     ("leader_not_named", None, |all| {
         let leader = all.elect();
         all.run_ms(200);
@@ -101,10 +101,10 @@ fn cluster(bug: Option<&'static str>, limit: Option<u64>) -> Loop {
 
 #[test]
 fn a_small_cluster_goes_wrong_with_each_of_these_bugs_alone() {
-    for (bug, limit, scene) in SCENES {
-        assert!(scene(&mut cluster(None, limit)), "without {bug}");
+    for (bug, limit, case) in CASES {
+        assert!(case(&mut cluster(None, limit)), "without {bug}");
         // A check of the harness may fail first.
-        let with_bug = std::panic::catch_unwind(|| scene(&mut cluster(Some(bug), limit)));
+        let with_bug = std::panic::catch_unwind(|| case(&mut cluster(Some(bug), limit)));
         assert!(!with_bug.unwrap_or(false), "with {bug}");
     }
 }
@@ -112,8 +112,8 @@ fn a_small_cluster_goes_wrong_with_each_of_these_bugs_alone() {
 #[test]
 fn soaks_find_every_bug_of_stores_that_nothing_else_shows() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
-    let scenes = SCENES.iter().map(|(bug, ..)| *bug);
-    let shown: BTreeSet<&str> = library.demos().chain(scenes).collect();
+    let cases = CASES.iter().map(|(bug, ..)| *bug);
+    let shown: BTreeSet<&str> = library.demos().chain(cases).collect();
     let bugs = STORES.iter().map(|bug| bug.name);
     let todo: Vec<&str> = bugs.filter(|bug| !shown.contains(bug)).collect();
     let missed = on_two_threads(todo, |name| {

@@ -5,7 +5,6 @@
 //! equal schedules give equal runs. [`Search`] chooses the schedules and collects the results.
 //! The program `runner` carries out one run after the other, in a worker or in Node.
 
-#![deny(missing_docs)]
 #![deny(clippy::float_arithmetic)]
 
 mod cause;

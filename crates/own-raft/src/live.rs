@@ -378,7 +378,7 @@ impl Run {
                 self.is_up.resize(size.max(self.is_up.len()), false);
                 (server, true)
             }
-            Some(Line::Kill { server, .. }) => (server, false),
+            Some(Line::Crash { server, .. }) => (server, false),
             _ => match stores::life_change(line) {
                 Some(change) if change.store < SERVERS_MAX => {
                     let size = self.is_up.len().max(change.store as usize + 1);

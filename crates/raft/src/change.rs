@@ -30,7 +30,7 @@ impl<O: Instrumentation> Peer<O> {
         &mut self,
         change: &ConfChange,
     ) -> Result<LogPosition, ProposeError> {
-        self.check_leads()?;
+        self.check_accepts_proposals()?;
         let check = ChangeCheck {
             pending: self.pending_change,
             applied: self.applied,
@@ -132,7 +132,7 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn leave_joint_when_due(&mut self) {
         let is_due = self.membership.state().auto_leave
             && self.applied >= self.pending_change
-            && self.check_leads().is_ok();
+            && self.check_accepts_proposals().is_ok();
         if is_due {
             self.append_change(&ConfChange::leave_joint());
         }

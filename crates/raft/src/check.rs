@@ -5,7 +5,7 @@ use types::raft::{
     AppendResult, Entry, LogIndex, LogPosition, Message, MessageBody, MessageKind, Snapshot, Term,
 };
 
-use crate::config::OUTSIDE_MAX;
+use crate::config::ACCEPTED_MAX;
 use crate::error::StepError;
 use crate::instrumentation::Instrumentation;
 use crate::membership::Membership;
@@ -26,7 +26,7 @@ impl<O: Instrumentation> Peer<O> {
         if kind.is_response() && !self.membership.contains(from) {
             return Err(StepError::UnknownPeer { from, kind });
         }
-        if message.term == Term::ZERO || largest(message) > OUTSIDE_MAX {
+        if message.term == Term::ZERO || largest(message) > ACCEPTED_MAX {
             return Err(StepError::OutOfRange { from, kind });
         }
         match &message.body {

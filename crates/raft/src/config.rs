@@ -11,7 +11,7 @@ use crate::node::Ready;
 
 /// The largest term or index that a peer accepts from a message or a disk: 2^52. Their types hold
 /// numbers about twice as large, so adding to an accepted number never overflows.
-pub const OUTSIDE_MAX: u64 = 1 << 52;
+pub const ACCEPTED_MAX: u64 = 1 << 52;
 
 /// Limits on memory and on the size of messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -244,7 +244,7 @@ impl Restored {
         if before.term > term {
             return Err(ConfigError::TermBehindLog { term, last: before });
         }
-        if term.get() > OUTSIDE_MAX || before.index.get() > OUTSIDE_MAX {
+        if term.get() > ACCEPTED_MAX || before.index.get() > ACCEPTED_MAX {
             return Err(ConfigError::TooLarge {
                 term,
                 index: before.index,

@@ -90,7 +90,7 @@ mod transfer;
 mod writes;
 
 pub use crate::change::conf_change_of;
-pub use crate::config::{Config, Lease, Limits, OUTSIDE_MAX, Restored};
+pub use crate::config::{ACCEPTED_MAX, Config, Lease, Limits, Restored};
 pub use crate::error::{
     CompactError, ConfChangeError, ConfigError, ProposeError, ReadError, SnapshotError, StepError,
     TransferError,

@@ -402,7 +402,7 @@ impl<O: Instrumentation> RawNode<O> {
     pub fn persisted(&mut self, number: u64) {
         assert!(
             number <= self.number,
-            "Ready {number} cannot be durable, the last one last_hard_state out is {}",
+            "Ready {number} cannot be durable, the last one handed out is {}",
             self.number
         );
         self.peer.persisted(number);
@@ -416,7 +416,7 @@ impl<O: Instrumentation> RawNode<O> {
     pub fn applied(&mut self, to: LogIndex) {
         assert!(
             to <= self.peer.applying,
-            "{to} cannot be applied, the last entry last_hard_state out is {}",
+            "{to} cannot be applied, the last entry handed out is {}",
             self.peer.applying
         );
         self.peer.applied = self.peer.applied.max(to);

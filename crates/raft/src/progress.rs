@@ -108,7 +108,7 @@ pub struct Progress {
     /// For how many more heartbeats the leader waits for a forced snapshot to become possible. Zero
     /// if the snapshot is not forced.
     forced_heartbeats_left: u8,
-    /// The last index and the commit index that were sent before the newest heartbeat.
+    /// The last index sent before the newest heartbeat, and the leader's commit index at that time.
     sent_before_heartbeat: Option<(LogIndex, LogIndex)>,
     /// The newest round of heartbeats that the follower answered.
     pub(crate) answered_round: u64,

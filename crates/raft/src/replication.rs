@@ -26,7 +26,7 @@ const REPEATED_PROBE_BYTES: usize = 256;
 
 impl<O: Instrumentation> Peer<O> {
     /// Whether this peer accepts proposals.
-    pub(crate) fn check_leads(&self) -> Result<(), ProposeError> {
+    pub(crate) fn check_accepts_proposals(&self) -> Result<(), ProposeError> {
         if !self.leads() {
             let leader = self.leader;
             return Err(ProposeError::NotLeader { leader });
@@ -45,7 +45,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Appends a command, unless the limit for uncommitted bytes is reached.
     pub(crate) fn propose(&mut self, data: Bytes) -> Result<LogPosition, ProposeError> {
-        self.check_leads()?;
+        self.check_accepts_proposals()?;
         let limit = self.config.limits.uncommitted_bytes;
         let mut bytes = self.uncommitted_bytes.saturating_add(data.len());
         if bytes > limit {
@@ -62,7 +62,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Appends an empty entry, if the log has no entry of the current term.
     pub(crate) fn propose_no_op(&mut self) -> Result<(), ProposeError> {
-        self.check_leads()?;
+        self.check_accepts_proposals()?;
         if self.log.last().term < self.hard_state.term {
             self.append_own(EntryKind::NoOp, Bytes::new());
         }
@@ -483,7 +483,7 @@ impl<O: Instrumentation> Peer<O> {
         };
         let known = from.since(prev.index.next());
         let known = usize::try_from(known).map_or(entries.len(), |known| known.min(entries.len()));
-        self.log.push_batch(entries.behind(known));
+        self.log.push_batch(entries.without_first(known));
         self.report_appended(from);
     }
 

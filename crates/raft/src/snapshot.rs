@@ -29,7 +29,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Forces a snapshot for a follower, see [`crate::RawNode::want_snapshot`]. The leader stops
     /// its appends to the follower and appends an empty entry, at which the snapshot can end.
     pub(crate) fn force_snapshot(&mut self, to: PeerId) {
-        if self.check_leads().is_err() {
+        if self.check_accepts_proposals().is_err() {
             return;
         }
         let at = self.follower(to);

@@ -2,7 +2,7 @@
 //!
 //! The pairs are in blocks, and each block has its own sums. So a map can be split, measured and
 //! added up without a look at every pair. Copies share their blocks until one of them changes. The
-//! cost of a call does not grow with the region.
+//! cost of most calls does not grow with the region.
 
 use std::{collections::BTreeMap, ops::Bound, sync::Arc};
 

@@ -52,13 +52,13 @@ pub enum Refused {
     #[error("a change after which too few voters would run; start one of their stores first")]
     UnsafeChange,
     /// A message from the scheduler for an older epoch of the region.
-    #[error("a word of the scheduler for an earlier shape of the region")]
+    #[error("a scheduler's message for an old epoch of the region")]
     StaleOrder,
     /// A damaged chunk of a snapshot. The peer fetches it again.
     #[error("a chunk of a snapshot that is damaged")]
     BadChunk,
     /// A message that only the scheduler understands.
-    #[error("a word for the scheduler")]
+    #[error("a message for the scheduler")]
     NotAScheduler,
 }
 

@@ -8,7 +8,6 @@
 //! `Program` runs a module in a browser's worker or in Node. Everything else is also compiled
 //! natively, for tests.
 
-#![deny(missing_docs)]
 #![deny(clippy::float_arithmetic)]
 
 mod clock;

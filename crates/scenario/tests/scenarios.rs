@@ -138,7 +138,7 @@ fn every_scene_can_be_replayed() {
         playback
             .go(Goal::Time(end))
             .unwrap_or_else(|error| panic!("{id}: {error}"));
-        assert!(playback.is_true(), "{id}");
+        assert!(playback.matches_recording(), "{id}");
         playback
             .go(moment)
             .unwrap_or_else(|error| panic!("{id}: {error}"));

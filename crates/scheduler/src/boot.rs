@@ -117,7 +117,7 @@ impl Scheduler {
         self.observe_ids(region);
         self.ids = Ids::starting_at(self.ids.next());
         self.cluster
-            .put(RegionInfo::of_shape(region.clone()), self.now);
+            .put(RegionInfo::without_heartbeat(region.clone()), self.now);
         self.changed_regions.insert(region.id);
         let ident = StoreIdent {
             version: DISK_VERSION,

@@ -134,7 +134,7 @@ impl Cluster {
     /// Whether enough regions have reported to start balancing (TinyKV: `prepareChecker`): four
     /// fifths of all regions, and four fifths of those on each store.
     #[must_use]
-    pub fn is_reported(&self) -> bool {
+    pub fn has_enough_heartbeats(&self) -> bool {
         let is_enough = |heard: u64, all: u64| heard * 5 >= all * 4;
         let mut of_store: SortedMap<StoreId, (u64, u64)> = SortedMap::new();
         for info in self.map.iter() {

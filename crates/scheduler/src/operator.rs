@@ -173,8 +173,8 @@ impl Operator {
             return NextAction::End(OperatorEnd::TimedOut);
         }
         let check = ChangeCheck {
-            made_at: self.epoch.conf_ver,
-            now: info.epoch().conf_ver,
+            first_conf_ver: self.epoch.conf_ver,
+            conf_ver: info.epoch().conf_ver,
             own: self.own_changes(info),
         };
         if (rules.is_overtaken)(&check) {

@@ -92,7 +92,7 @@ impl Scheduler {
             self.give_up(region, end, output);
         }
         let waited = self.now >= later(self.started, PREPARE_US);
-        self.is_prepared = self.is_prepared || waited || self.cluster.is_reported();
+        self.is_prepared = self.is_prepared || waited || self.cluster.has_enough_heartbeats();
         if !self.is_prepared {
             return;
         }
@@ -207,8 +207,8 @@ impl Scheduler {
     /// Checks some regions. The next run continues with the ones after them.
     fn repair(&mut self, output: &mut Output) {
         let map = self.cluster.map();
-        let last_checked = map.after(self.timers.last_checked).take(repair::SCAN);
-        let mut regions: Vec<RegionId> = last_checked.map(RegionInfo::id).collect();
+        let next = map.after(self.timers.last_checked).take(repair::SCAN);
+        let mut regions: Vec<RegionId> = next.map(RegionInfo::id).collect();
         if regions.len() < repair::SCAN {
             let again = map.iter().map(RegionInfo::id);
             let again = again.take_while(|id| *id <= self.timers.last_checked);

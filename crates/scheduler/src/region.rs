@@ -26,7 +26,7 @@ pub struct RegionInfo {
 impl RegionInfo {
     /// A region that has sent no heartbeat yet.
     #[must_use]
-    pub const fn of_shape(region: Region) -> Self {
+    pub const fn without_heartbeat(region: Region) -> Self {
         Self {
             region,
             leader: None,
@@ -86,7 +86,7 @@ impl RegionInfo {
     }
 
     /// Whether `self` and `other` agree in all fields that require a disk write when they change.
-    pub(crate) fn has_same_row(&self, other: &Self) -> bool {
+    pub(crate) fn needs_no_write_for(&self, other: &Self) -> bool {
         self.region == other.region
             && self.leader == other.leader
             && self.learners == other.learners

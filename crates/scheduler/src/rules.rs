@@ -130,8 +130,8 @@ pub fn is_worth_leading(source: u64, target: u64) -> bool {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChangeCheck {
     /// The region's `conf_ver` when the operator was created.
-    pub made_at: u64,
-    pub now: u64,
+    pub first_conf_ver: u64,
+    pub conf_ver: u64,
     /// How many membership changes the operator itself has made.
     pub own: u64,
 }
@@ -140,7 +140,7 @@ pub struct ChangeCheck {
 /// cancelled, because it was planned for the old members (TinyKV: `OperatorController.Dispatch`).
 #[must_use]
 pub fn is_overtaken(check: &ChangeCheck) -> bool {
-    check.now.saturating_sub(check.made_at) > check.own
+    check.conf_ver.saturating_sub(check.first_conf_ver) > check.own
 }
 
 /// Whether `count` ids starting at `next` may be handed out. All must be reserved on disk (below

@@ -265,7 +265,10 @@ impl Scheduler {
             self.notify_if_removed(id, epoch, report.leader, output);
             return Err(Refused::StaleHeartbeat);
         };
-        if !displaced.before.is_some_and(|it| it.has_same_row(&info)) {
+        if !displaced
+            .before
+            .is_some_and(|it| it.needs_no_write_for(&info))
+        {
             self.changed_regions.insert(info.id());
         }
         let parent = self.split_parents.remove(&info.id());

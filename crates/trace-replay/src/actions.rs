@@ -20,8 +20,8 @@ impl TraceRun {
         for place in 0..self.end() {
             let action = match self.line(place) {
                 // A store has several peers, and a split starts new ones.
-                Some(Line::Kill { .. } | Line::Start { .. }) if self.has_stores() => continue,
-                Some(Line::Kill { server, .. }) => Action::Crash {
+                Some(Line::Crash { .. } | Line::Start { .. }) if self.has_stores() => continue,
+                Some(Line::Crash { server, .. }) => Action::Crash {
                     store: store(server),
                 },
                 Some(Line::Start { server, .. }) if !started.insert(server) => Action::Start {

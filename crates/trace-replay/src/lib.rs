@@ -5,7 +5,6 @@
 //!
 //! What a trace does not tell is absent from its frames: disks, timers, data and regions.
 
-#![deny(missing_docs)]
 #![deny(clippy::float_arithmetic)]
 
 mod actions;

@@ -294,7 +294,7 @@ impl TraceRun {
     /// Whether something is seen right after this line.
     fn is_step(&self, line: Place) -> bool {
         match self.line(line) {
-            Some(Line::State(_) | Line::Request(_) | Line::Start { .. } | Line::Kill { .. }) => {
+            Some(Line::State(_) | Line::Request(_) | Line::Start { .. } | Line::Crash { .. }) => {
                 true
             }
             Some(Line::Progress { .. }) => self.is_sent_by(line),

@@ -228,7 +228,7 @@ impl TraceRun {
                 }
             }
             Some(Timed { group, line, .. }) => {
-                if let (0, Line::Kill { server, .. }) = (group, &line) {
+                if let (0, Line::Crash { server, .. }) = (group, &line) {
                     // The trace tells nothing more of the calls of a crashed server.
                     let is_of_other = |way: &usize| self.ways[*way].caller() != *server;
                     world.flying.retain(is_of_other);
@@ -317,7 +317,7 @@ impl Reader {
                 }
                 self.down.remove(server);
             }
-            Line::Kill { server, .. } => {
+            Line::Crash { server, .. } => {
                 self.down.insert(*server);
             }
             Line::Link { from, to, is_up } => {

@@ -170,7 +170,7 @@ impl World {
                     (region.keys, region.epoch) = (keys.clone(), *epoch);
                 }
             }
-            Line::Kill { server, .. } => self.server(group, *server).is_up = false,
+            Line::Crash { server, .. } => self.server(group, *server).is_up = false,
             Line::Link { from, to, is_up } => {
                 if *is_up || from == to {
                     self.blocked.remove(&(*from, *to));

@@ -1,7 +1,5 @@
 //! A short run of three servers, written by hand as the kit would.
 
-#![allow(missing_docs, reason = "tests")]
-
 use protocol::{FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, ToConductor};
 use trace_replay::Player;
 use types::{

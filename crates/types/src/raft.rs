@@ -37,7 +37,7 @@ pub enum EntryKind {
     Normal,
     /// An empty entry. A leader starts its term with one (paper, section 8). It also appends one if
     /// a person sends a snapshot to a follower, so that the snapshot covers an entry that the
-    /// follower does not have.
+    /// follower does not have, and if a client knows a newer epoch than the leader.
     NoOp,
     /// A membership change.
     ConfChange,

@@ -24,9 +24,9 @@ pub struct SchedulerOptions {
     /// Whether a new replica joins as a learner and becomes a voter when it has caught up. In
     /// TinyKV it is a voter from the start.
     pub via_learner: bool,
-    /// A store counts as disconnected if it sends no heartbeat for this long.
+    /// A store counts as disconnected if it sends nothing for this long.
     pub disconnected_us: u64,
-    /// A store counts as down if it sends no heartbeat for this long. Its replicas are then
+    /// A store counts as down if it sends nothing for this long. Its replicas are then
     /// replaced.
     pub store_down_us: u64,
     /// The time between two checks of all regions.

@@ -35,7 +35,8 @@ impl Fact {
 }
 
 /// The content of a fact. Facts are made and moved often, so large and rare parts are boxed.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum FactBody {
     /// The store started and loaded this peer from its disk.
     Started {

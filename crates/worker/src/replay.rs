@@ -455,7 +455,7 @@ fn film(playback: &mut Playback<Server>) -> Result<Vec<Frame>, ReplayError> {
         go(playback, Goal::Time(now))?;
         report(now);
         film.extend(playback.frame(None));
-        if now >= end && !playback.is_true() {
+        if now >= end && !playback.matches_recording() {
             let reason = "another run came out of it".to_owned();
             return Err(ReplayError::Diverged { reason });
         }

@@ -17,38 +17,10 @@ use crate::i18n::{Arg, Sentence, format::ends};
 
 /// The name of a fact in attributes.
 #[must_use]
-pub const fn name(body: &FactBody) -> &'static str {
+pub fn name(body: &FactBody) -> &'static str {
     match body {
-        FactBody::Started { .. } => "started",
-        FactBody::Raft(fact) => match fact {
-            RaftFact::TermChanged { .. } => "term-changed",
-            RaftFact::RoleChanged { .. } => "role-changed",
-            RaftFact::VoteDecided { .. } => "vote-decided",
-            RaftFact::VoteCounted { .. } => "vote-counted",
-            RaftFact::Appended { .. } => "appended",
-            RaftFact::ConflictsDeleted { .. } => "conflicts-deleted",
-            RaftFact::Durable { .. } => "durable",
-            RaftFact::Committed { .. } => "committed",
-            RaftFact::Progressed { .. } => "progressed",
-            RaftFact::ConfChanged { .. } => "conf-changed",
-            RaftFact::SnapshotSent { .. } => "snapshot-sent",
-            RaftFact::SnapshotRestored { .. } => "snapshot-restored",
-            RaftFact::Compacted { .. } => "compacted",
-            RaftFact::TransferStarted { .. } => "transfer-started",
-            RaftFact::TransferEnded { .. } => "transfer-ended",
-            RaftFact::ReadAsked { .. } => "read-asked",
-            RaftFact::ReadConfirmed { .. } => "read-confirmed",
-            RaftFact::AppendRefused { .. } => "append-refused",
-        },
-        FactBody::Applied { .. } => "applied",
-        FactBody::Flushed { .. } => "flushed",
-        FactBody::Proposed { .. } => "proposed",
-        FactBody::TimerReset { .. } => "timer-reset",
-        FactBody::TimerStopped => "timer-stopped",
-        FactBody::RegionChanged { .. } => "region-changed",
-        FactBody::PeerRemoved { .. } => "peer-removed",
-        FactBody::RulesChanged { .. } => "rules-changed",
-        FactBody::Crashed(_) => "crashed",
+        FactBody::Raft(fact) => fact.into(),
+        other => other.into(),
     }
 }
 

@@ -21,7 +21,7 @@ use crate::{
         Arg, Sentence,
         format::{ends, family, shown, shown_in},
     },
-    state::{PageNotice, feed::Way, setup::SetupError},
+    state::{PageNotice, links::Way, setup::SetupError},
 };
 
 /// The name in a locale key, which is behind its first word.

@@ -16,6 +16,8 @@ use types::{
     view::FactBody,
 };
 
+use super::links::Way;
+
 /// At most this many lines are kept.
 pub const LINES: usize = 4_000;
 /// A repeated event is looked for in this many newest lines.
@@ -24,9 +26,6 @@ const NEAR: usize = 12;
 pub const SAMPLES: usize = 11;
 /// Virtual microseconds between two samples.
 const SAMPLE_US: u64 = 250_000;
-
-/// A link in one direction, from sender to receiver.
-pub type Way = (StoreId, StoreId);
 
 /// One line of the list.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -381,7 +381,7 @@ pub struct State {
     /// A lecturer's files.
     pub files: files::Files,
     /// Whether virtual time passes again when the user leaves *Run your own Raft*.
-    pub(crate) resumes: bool,
+    pub(crate) resumes_after_own_raft: bool,
     /// Actions that no frame shows yet.
     pub(crate) pending_actions: Vec<PendingAction>,
     /// The speed that the page asked for since the newest frame.
@@ -467,7 +467,7 @@ impl State {
             presenter: Presenter::default(),
             host: embed::Host::default(),
             files: files::Files::default(),
-            resumes: false,
+            resumes_after_own_raft: false,
             pending_actions: Vec::new(),
             pending_speed: PendingSpeed::default(),
             speed_monitor: SpeedMonitor::default(),

@@ -80,7 +80,7 @@ impl State {
                 Vec::new()
             }
             _ => {
-                self.resumes = true;
+                self.resumes_after_own_raft = true;
                 self.run(Run::Pause)
             }
         }
@@ -93,7 +93,7 @@ impl State {
         }
         self.setup.own_raft_lesson = false;
         let mut effects = self.close_watched();
-        if std::mem::take(&mut self.resumes) {
+        if std::mem::take(&mut self.resumes_after_own_raft) {
             effects.extend(self.run(Run::Play));
         }
         effects.extend(self.update_address());

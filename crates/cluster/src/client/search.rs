@@ -19,7 +19,7 @@ use super::{
     routes::{Route, Routes},
 };
 use crate::{
-    network::draw_client_way,
+    network::draw_client_latency,
     queue::{Event, after_ms},
 };
 
@@ -126,7 +126,7 @@ impl Client {
         };
         operation.search.open.insert(request.id);
         operation.search.asked.insert(store);
-        let due = after_ms(ctx.now, draw_client_way(ctx.settings, ctx.rng));
+        let due = after_ms(ctx.now, draw_client_latency(ctx.settings, ctx.rng));
         let request = Box::new(request);
         ctx.queue.push(due, Event::Request { store, request });
     }

@@ -15,7 +15,7 @@ use types::{
 
 use super::{Conductor, PAGE_CLIENT};
 use crate::{
-    network::draw_client_way,
+    network::draw_client_latency,
     queue::{Event, after_ms, whole_ms},
     recording::ExternalInput,
     saved::{STORE_ID_MAX, is_partition},
@@ -70,8 +70,8 @@ impl Conductor {
                 action,
             } => self.handle_message((id, duplicate), action),
             Action::Admin { store, request } => {
-                let way = draw_client_way(&self.settings, &mut self.rng);
-                let due = after_ms(self.now, way);
+                let latency = draw_client_latency(&self.settings, &mut self.rng);
+                let due = after_ms(self.now, latency);
                 let request = Box::new(request);
                 self.queue.push(due, Event::Admin { store, request });
             }

@@ -17,7 +17,7 @@ use types::{
 
 use super::{Conductor, machines::wake_due};
 use crate::{
-    network::{Sent, draw_client_way},
+    network::{Sent, draw_client_latency},
     queue::{Event, after_ms},
     round::HostEffect,
     slot::{SlotLife, Timer},
@@ -151,8 +151,8 @@ impl Conductor {
     }
 
     pub(super) fn push_with_client_latency(&mut self, event: Event) {
-        let way = draw_client_way(&self.settings, &mut self.rng);
-        self.queue.push(after_ms(self.now, way), event);
+        let latency = draw_client_latency(&self.settings, &mut self.rng);
+        self.queue.push(after_ms(self.now, latency), event);
     }
 
     fn open_write(&mut self, store: StoreId, write: &DiskWrite) {

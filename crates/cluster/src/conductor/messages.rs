@@ -15,7 +15,7 @@ impl Conductor {
     pub(super) fn lose(&mut self, frame: MessageFrame, reason: LossReason) {
         if reason == LossReason::Cut {
             let by_cut = self.network.is_partitioned(frame.from, frame.to);
-            self.counter.closed(by_cut);
+            self.counter.blocked(by_cut);
         }
         self.network.lost(reason);
         self.projection.lost(frame, self.now, reason);

@@ -14,7 +14,7 @@ use types::{
 
 use super::{Conductor, OpenRound, OwedAnswer};
 use crate::{
-    network::draw_client_way,
+    network::draw_client_latency,
     queue::{Event, Flight, Key, after_ms},
     recording::ExternalInput,
     round::{Delivery, Next, Round, StoreRequest},
@@ -164,10 +164,10 @@ impl Conductor {
                     });
                     self.deliver(store, Input::Request(*request), parcels);
                 } else {
-                    let way = draw_client_way(&self.settings, &mut self.rng);
+                    let latency = draw_client_latency(&self.settings, &mut self.rng);
                     let request = request.id;
                     let refused = Event::Refused { store, request };
-                    self.queue.push(after_ms(self.now, way), refused);
+                    self.queue.push(after_ms(self.now, latency), refused);
                 }
             }
             Event::Reply { .. }

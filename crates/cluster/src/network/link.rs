@@ -57,7 +57,7 @@ pub(super) enum LaneKind {
     /// Heartbeats, votes and short answers, while a longer message is being sent.
     Short,
     /// Appends, and all messages that use neither of the other lanes.
-    Words,
+    Ordinary,
     /// Answers to requests for chunks of snapshots.
     Chunks,
 }
@@ -69,7 +69,7 @@ impl LaneKind {
         } else if is_short(kind) {
             Self::Short
         } else {
-            Self::Words
+            Self::Ordinary
         }
     }
 }
@@ -144,7 +144,7 @@ impl HeartbeatRound {
 #[derive(Debug, Clone, Default, Serialize)]
 pub(super) struct Link {
     short: Lane,
-    words: Lane,
+    ordinary: Lane,
     chunks: Lane,
     heartbeats: HeartbeatRound,
     /// The bandwidth with which the queued messages were scheduled, in bytes per millisecond.
@@ -157,7 +157,7 @@ impl Link {
     const fn lane(&mut self, kind: LaneKind) -> &mut Lane {
         match kind {
             LaneKind::Short => &mut self.short,
-            LaneKind::Words => &mut self.words,
+            LaneKind::Ordinary => &mut self.ordinary,
             LaneKind::Chunks => &mut self.chunks,
         }
     }
@@ -166,14 +166,14 @@ impl Link {
     /// longer one is being sent. Otherwise it keeps its order with all others.
     pub(super) fn lane_of(&self, kind: MessageKind, now: VirtualTime) -> LaneKind {
         match LaneKind::of(kind) {
-            LaneKind::Short if !self.is_busy(now) => LaneKind::Words,
+            LaneKind::Short if !self.is_busy(now) => LaneKind::Ordinary,
             lane => lane,
         }
     }
 
     /// Whether entries or chunks are being sent.
     fn is_busy(&self, now: VirtualTime) -> bool {
-        self.words.free_at > now || self.chunks.free_at > now
+        self.ordinary.free_at > now || self.chunks.free_at > now
     }
 
     /// Reserves bandwidth for a message and returns when its last byte is sent. `None` if the
@@ -199,7 +199,7 @@ impl Link {
         }
         let mut begins = self.short.free_at.max(now);
         if lane != LaneKind::Short {
-            begins = begins.max(self.words.free_at);
+            begins = begins.max(self.ordinary.free_at);
         }
         if lane == LaneKind::Chunks {
             begins = begins.max(self.chunks.free_at);
@@ -211,8 +211,8 @@ impl Link {
         let lasts = time_of(self.bytes_beside_others(message, lane, now), plan);
         // A message that overtakes others delays them by the time that it takes.
         let passed: &mut [&mut Lane] = match lane {
-            LaneKind::Short => &mut [&mut self.words, &mut self.chunks],
-            LaneKind::Words => &mut [&mut self.chunks],
+            LaneKind::Short => &mut [&mut self.ordinary, &mut self.chunks],
+            LaneKind::Ordinary => &mut [&mut self.chunks],
             LaneKind::Chunks => &mut [],
         };
         for lane in passed.iter_mut().filter(|lane| lane.free_at > begins) {
@@ -229,7 +229,7 @@ impl Link {
     /// The size of a message, in bytes. It shares a packet with others that still wait.
     fn bytes_beside_others(&self, message: &StoreMessage, lane: LaneKind, now: VirtualTime) -> u64 {
         let free_at = match lane {
-            LaneKind::Short | LaneKind::Words => self.short.free_at.max(self.words.free_at),
+            LaneKind::Short | LaneKind::Ordinary => self.short.free_at.max(self.ordinary.free_at),
             LaneKind::Chunks => self.chunks.free_at,
         };
         let shared = if free_at > now { PACKET_BYTES } else { 0 };
@@ -237,14 +237,14 @@ impl Link {
     }
 
     /// The arrival time of a message: `due`, or later if it would overtake another in its lane.
-    pub(super) fn in_place(
+    pub(super) fn due_in_order(
         &mut self,
         lane: LaneKind,
         kind: MessageKind,
         due: VirtualTime,
     ) -> VirtualTime {
         let due = match lane {
-            LaneKind::Words => due.max(self.short.last_due),
+            LaneKind::Ordinary => due.max(self.short.last_due),
             LaneKind::Short | LaneKind::Chunks => due,
         };
         let lane = self.lane(lane);
@@ -279,7 +279,7 @@ impl Link {
             before = Some(flight.frame.due);
         }
         let last = before.unwrap_or(now);
-        for lane in [&mut self.short, &mut self.words, &mut self.chunks] {
+        for lane in [&mut self.short, &mut self.ordinary, &mut self.chunks] {
             lane.last_due = lane.last_due.max(last);
             lane.free_at = lane.free_at.max(last);
         }
@@ -289,7 +289,7 @@ impl Link {
     /// Whether the link is faster than when its queued messages were scheduled.
     pub(super) fn is_quicker(&self, plan: &LinkPlan, now: VirtualTime) -> bool {
         let is_raised = plan.bytes_per_ms == 0 || plan.bytes_per_ms > self.limit;
-        let free_at = self.words.free_at.max(self.chunks.free_at);
+        let free_at = self.ordinary.free_at.max(self.chunks.free_at);
         self.limit > 0 && is_raised && free_at > now
     }
 
@@ -303,7 +303,7 @@ impl Link {
             flight.frame.due = flight.frame.due.min(latest);
         }
         let latest = after_ms(left, plan.latency_ms_max);
-        for lane in [&mut self.short, &mut self.words, &mut self.chunks] {
+        for lane in [&mut self.short, &mut self.ordinary, &mut self.chunks] {
             lane.last_due = lane.last_due.min(latest);
             lane.free_at = left;
         }
@@ -365,7 +365,7 @@ fn long_tail(draw: u64) -> u64 {
 }
 
 /// The latency of one copy in milliseconds, and whether it is reordered.
-pub(super) fn draw_way(plan: &LinkPlan, rng: &mut Rng) -> (u64, bool) {
+pub(super) fn draw_delay(plan: &LinkPlan, rng: &mut Rng) -> (u64, bool) {
     let longest = plan.latency_ms_max;
     let latency = draw_latency(plan.latency_ms_min, longest, plan.latency_shape, rng);
     let held_back = rng.happens(plan.reorder_permille);

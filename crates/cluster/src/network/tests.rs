@@ -183,13 +183,13 @@ fn exact(change: impl FnOnce(&mut LinkPlan)) -> LinkPlan {
 }
 
 /// A network whose link from S1 to S2 has its own settings.
-struct Lab {
+struct Bench {
     network: Network,
     rng: Rng,
     sent: u32,
 }
 
-impl Lab {
+impl Bench {
     fn new(plan: LinkPlan) -> Self {
         let mut network = Network::default();
         network.set_plan((StoreId::new(1), StoreId::new(2)), Some(plan));
@@ -225,9 +225,9 @@ impl Lab {
 
 #[test]
 fn a_link_with_a_plan_of_its_own_does_not_follow_the_settings_and_others_do() {
-    let mut lab = Lab::new(exact(|plan| plan.latency_ms_min = 10));
-    assert_eq!(lab.due_ms(message(1, 2), 0), 10);
-    let mut lossy = Lab::new(exact(|plan| plan.loss_permille = 1_000));
+    let mut bench = Bench::new(exact(|plan| plan.latency_ms_min = 10));
+    assert_eq!(bench.due_ms(message(1, 2), 0), 10);
+    let mut lossy = Bench::new(exact(|plan| plan.loss_permille = 1_000));
     let lost = lossy.send(message(1, 2), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Chance)));
     assert!(matches!(lossy.send(message(2, 1), 0), Sent::Flying(..)));
@@ -270,17 +270,17 @@ fn a_plan_of_its_own_counts_where_it_changed_what_became_of_a_message() {
 #[test]
 fn a_limit_spaces_messages_by_their_bytes() {
     // 64 bytes of message, 32 of entry, 104 of data: 200 in all, or 20 ms.
-    let mut lab = Lab::new(exact(|plan| plan.bytes_per_ms = 10));
-    let due = [0, 0, 5, 100].map(|at| lab.due_ms(append(1, 2, 104), at));
+    let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 10));
+    let due = [0, 0, 5, 100].map(|at| bench.due_ms(append(1, 2, 104), at));
     // Queued messages share a packet, and so save its 40 bytes of overhead.
     assert_eq!(due, [30, 46, 62, 130]);
-    assert_eq!(lab.network.counts.queued, 4);
+    assert_eq!(bench.network.counts.queued, 4);
     assert_eq!(
-        lab.due_ms(empty_append(), 100),
+        bench.due_ms(empty_append(), 100),
         133,
         "a small one takes 3 ms"
     );
-    let mut free = Lab::new(exact(|_| {}));
+    let mut free = Bench::new(exact(|_| {}));
     assert_eq!(
         [0, 0].map(|at| free.due_ms(append(1, 2, 104), at)),
         [10, 10]
@@ -289,35 +289,41 @@ fn a_limit_spaces_messages_by_their_bytes() {
 
 #[test]
 fn a_link_that_is_far_behind_loses_what_comes() {
-    let mut lab = Lab::new(exact(|plan| plan.bytes_per_ms = 1));
+    let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 1));
     for _ in 0..2 {
-        assert!(matches!(lab.send(append(1, 2, 5_000), 0), Sent::Flying(..)));
+        assert!(matches!(
+            bench.send(append(1, 2, 5_000), 0),
+            Sent::Flying(..)
+        ));
     }
-    let lost = lab.send(empty_append(), 0);
+    let lost = bench.send(empty_append(), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Full)));
-    assert!(matches!(lab.send(message(1, 2), 0), Sent::Flying(..)));
-    assert!(matches!(lab.send(empty_append(), 6_000), Sent::Flying(..)));
+    assert!(matches!(bench.send(message(1, 2), 0), Sent::Flying(..)));
+    assert!(matches!(
+        bench.send(empty_append(), 6_000),
+        Sent::Flying(..)
+    ));
 }
 
 #[test]
 fn a_heartbeat_takes_its_share_of_a_link_while_something_longer_is_sent() {
-    let mut lab = Lab::new(exact(|plan| plan.bytes_per_ms = 64));
+    let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 64));
     // The append takes 1,000 ms. A heartbeat takes one, or less if it shares a packet.
-    assert_eq!(lab.due_ms(append(1, 2, 64_000 - 96), 0), 1_010);
-    assert_eq!(lab.due_ms(message(1, 2), 100), 111);
-    assert_eq!(lab.due_ms(message(1, 2), 100), 111);
+    assert_eq!(bench.due_ms(append(1, 2, 64_000 - 96), 0), 1_010);
+    assert_eq!(bench.due_ms(message(1, 2), 100), 111);
+    assert_eq!(bench.due_ms(message(1, 2), 100), 111);
     // The two heartbeats delay the next append.
-    assert_eq!(lab.due_ms(empty_append(), 100), 1_012);
-    assert_eq!(lab.due_ms(message(1, 2), 1_100), 1_111);
-    let mut lab = Lab::new(exact(|plan| plan.bytes_per_ms = 64));
-    assert_eq!(lab.due_ms(chunk(6_400), 0), 110);
-    assert_eq!(lab.due_ms(message(1, 2), 50), 61);
+    assert_eq!(bench.due_ms(empty_append(), 100), 1_012);
+    assert_eq!(bench.due_ms(message(1, 2), 1_100), 1_111);
+    let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 64));
+    assert_eq!(bench.due_ms(chunk(6_400), 0), 110);
+    assert_eq!(bench.due_ms(message(1, 2), 50), 61);
 }
 
 #[test]
 fn heartbeats_of_many_regions_leave_most_of_a_slow_link_to_others() {
-    let mut lab = Lab::new(exact(|plan| plan.bytes_per_ms = 5));
-    assert_eq!(lab.due_ms(chunk(20_000), 0), 4_010);
+    let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 5));
+    assert_eq!(bench.due_ms(chunk(20_000), 0), 4_010);
     let mut arrived = vec![Vec::new(); 12];
     for at in (0..3_000).step_by(100) {
         for (region, arrived) in (1..).zip(&mut arrived) {
@@ -325,7 +331,7 @@ fn heartbeats_of_many_regions_leave_most_of_a_slow_link_to_others() {
                 region: RegionId::new(region),
                 ..message(1, 2)
             };
-            if let Sent::Flying(flight, _) = lab.send(heartbeat, at) {
+            if let Sent::Flying(flight, _) = bench.send(heartbeat, at) {
                 arrived.push(flight.frame.due.get() / 1_000);
             }
         }
@@ -335,7 +341,7 @@ fn heartbeats_of_many_regions_leave_most_of_a_slow_link_to_others() {
         assert_eq!(arrived.len(), 10);
         assert!(arrived.is_sorted_by(|before, after| after - before <= 300));
     }
-    let next = lab.due_ms(chunk(64), 3_000);
+    let next = bench.due_ms(chunk(64), 3_000);
     assert!((4_600..4_700).contains(&next), "{next}");
 }
 
@@ -345,89 +351,89 @@ fn what_queued_up_leaves_as_fast_as_the_link_is_by_now() {
     let settings = Settings::default();
     for (limit, expected) in [(0, [60, 60, 60]), (20, [70, 80, 90]), (10, [0; 3])] {
         // Each append takes 20 ms, so the second and the third wait.
-        let mut lab = Lab::new(exact(|plan| plan.bytes_per_ms = 10));
+        let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 10));
         let mut flights: Vec<Flight> = Vec::new();
         for at in [50, 50, 50] {
-            match lab.send(append(1, 2, 104), at) {
+            match bench.send(append(1, 2, 104), at) {
                 Sent::Flying(flight, _) => flights.push(*flight),
                 _ => panic!("it flies"),
             }
         }
         let new = exact(|plan| plan.bytes_per_ms = limit);
-        lab.network.set_plan(way, Some(new));
+        bench.network.set_plan(way, Some(new));
         let now = VirtualTime::new(50_000);
-        let quickened = lab.network.faster_links(now, &settings);
+        let quickened = bench.network.faster_links(now, &settings);
         if limit == 10 {
             assert_eq!(quickened, []);
             continue;
         }
         assert_eq!(quickened, [way]);
-        lab.network.reschedule(way, &mut flights, now, &settings);
+        bench.network.reschedule(way, &mut flights, now, &settings);
         let due = flights.iter().map(|flight| flight.frame.due.get() / 1_000);
         assert_eq!(due.collect::<Vec<_>>(), expected);
-        assert_eq!(lab.network.faster_links(now, &settings), []);
-        let next = lab.due_ms(append(1, 2, 104), 50);
+        assert_eq!(bench.network.faster_links(now, &settings), []);
+        let next = bench.due_ms(append(1, 2, 104), 50);
         assert_eq!(next, if limit == 0 { 60 } else { 98 });
     }
 }
 
 #[test]
 fn a_clogged_link_keeps_what_it_gets_and_lets_it_go_in_order() {
-    let mut lab = Lab::new(exact(|plan| plan.clogged = true));
+    let mut bench = Bench::new(exact(|plan| plan.clogged = true));
     for at in [0, 1, 100] {
-        assert!(matches!(lab.send(message(1, 2), at), Sent::Waiting));
+        assert!(matches!(bench.send(message(1, 2), at), Sent::Waiting));
     }
-    assert_eq!(lab.network.held_messages().count(), 3);
-    assert_eq!(lab.freed(100), [], "it is clogged");
-    lab.network.heal();
-    assert_eq!(lab.freed(105), [(1, 105), (2, 105), (3, 110)]);
-    assert_eq!(lab.network.held_messages().count(), 0);
-    assert_eq!(lab.due_ms(message(1, 2), 106), 116);
+    assert_eq!(bench.network.held_messages().count(), 3);
+    assert_eq!(bench.freed(100), [], "it is clogged");
+    bench.network.heal();
+    assert_eq!(bench.freed(105), [(1, 105), (2, 105), (3, 110)]);
+    assert_eq!(bench.network.held_messages().count(), 0);
+    assert_eq!(bench.due_ms(message(1, 2), 106), 116);
 }
 
 #[test]
 fn a_slow_link_that_was_clogged_delivers_one_after_the_other() {
-    let mut lab = Lab::new(exact(|plan| {
+    let mut bench = Bench::new(exact(|plan| {
         plan.clogged = true;
         plan.bytes_per_ms = 10;
     }));
     for _ in 0..3 {
-        assert!(matches!(lab.send(append(1, 2, 104), 0), Sent::Waiting));
+        assert!(matches!(bench.send(append(1, 2, 104), 0), Sent::Waiting));
     }
-    lab.network.heal();
-    assert_eq!(lab.freed(200), [(1, 200), (2, 220), (3, 240)]);
-    assert_eq!(lab.due_ms(append(1, 2, 104), 200), 266);
+    bench.network.heal();
+    assert_eq!(bench.freed(200), [(1, 200), (2, 220), (3, 240)]);
+    assert_eq!(bench.due_ms(append(1, 2, 104), 200), 266);
 }
 
 #[test]
 fn a_clogged_link_keeps_so_many_and_loses_the_rest() {
-    let mut lab = Lab::new(exact(|plan| plan.clogged = true));
+    let mut bench = Bench::new(exact(|plan| plan.clogged = true));
     for _ in 0..WAITING_MAX {
-        assert!(matches!(lab.send(message(1, 2), 0), Sent::Waiting));
+        assert!(matches!(bench.send(message(1, 2), 0), Sent::Waiting));
     }
-    let lost = lab.send(message(1, 2), 0);
+    let lost = bench.send(message(1, 2), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Full)));
-    assert_eq!(lab.network.counts.clogged, WAITING_MAX as u64);
+    assert_eq!(bench.network.counts.clogged, WAITING_MAX as u64);
 }
 
 #[test]
 fn a_machine_that_comes_back_as_another_store_keeps_its_links_and_frees_what_waited() {
-    let mut lab = Lab::new(exact(|plan| plan.clogged = true));
-    assert!(matches!(lab.send(message(1, 2), 0), Sent::Waiting));
-    lab.network.rename(StoreId::new(2), StoreId::new(9));
-    assert_eq!(lab.freed(50), [(1, 50)], "to a store that is no more");
-    assert!(matches!(lab.send(message(1, 9), 50), Sent::Waiting));
+    let mut bench = Bench::new(exact(|plan| plan.clogged = true));
+    assert!(matches!(bench.send(message(1, 2), 0), Sent::Waiting));
+    bench.network.rename(StoreId::new(2), StoreId::new(9));
+    assert_eq!(bench.freed(50), [(1, 50)], "to a store that is no more");
+    assert!(matches!(bench.send(message(1, 9), 50), Sent::Waiting));
 }
 
 #[test]
 fn the_shape_of_latencies_changes_no_other_draw() {
     let lost = |shape| {
-        let mut lab = Lab::new(exact(|plan| {
+        let mut bench = Bench::new(exact(|plan| {
             plan.latency_ms_max = 500;
             plan.latency_shape = shape;
             plan.loss_permille = 300;
         }));
-        let mut is_lost = |_| matches!(lab.send(message(1, 2), 0), Sent::Lost(..));
+        let mut is_lost = |_| matches!(bench.send(message(1, 2), 0), Sent::Lost(..));
         (0..200).map(&mut is_lost).collect::<Vec<bool>>()
     };
     assert_eq!(lost(LatencyShape::Uniform), lost(LatencyShape::LongTail));
@@ -435,27 +441,32 @@ fn the_shape_of_latencies_changes_no_other_draw() {
 
 #[test]
 fn an_append_takes_its_bytes_from_the_chunks_that_it_passes() {
-    let mut lab = Lab::new(exact(|plan| plan.bytes_per_ms = 64));
+    let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 64));
     // Each chunk takes 100 ms, each empty append one.
-    assert_eq!(lab.due_ms(chunk(6_400), 0), 110);
-    assert_eq!(lab.due_ms(chunk(6_400), 0), 210);
-    assert_eq!(lab.due_ms(chunk(6_400), 0), 309);
-    assert_eq!(lab.due_ms(empty_append(), 50), 61);
-    assert_eq!(lab.due_ms(empty_append(), 60), 71);
-    assert_eq!(lab.due_ms(empty_append(), 150), 161);
+    assert_eq!(bench.due_ms(chunk(6_400), 0), 110);
+    assert_eq!(bench.due_ms(chunk(6_400), 0), 210);
+    assert_eq!(bench.due_ms(chunk(6_400), 0), 309);
+    assert_eq!(bench.due_ms(empty_append(), 50), 61);
+    assert_eq!(bench.due_ms(empty_append(), 60), 71);
+    assert_eq!(bench.due_ms(empty_append(), 150), 161);
     // The appends delay the next chunk by 3 ms.
-    assert_eq!(lab.due_ms(chunk(6_400), 150), 412);
+    assert_eq!(bench.due_ms(chunk(6_400), 150), 412);
 }
 
 #[test]
 fn chunks_and_words_pass_each_other_and_keep_their_own_order() {
     let plan = exact(|plan| (plan.latency_ms_min, plan.latency_ms_max) = (1, 200));
-    let mut lab = Lab::new(plan);
-    let (mut words, mut chunks) = (Vec::new(), Vec::new());
+    let mut bench = Bench::new(plan);
+    let (mut ordinary, mut chunks) = (Vec::new(), Vec::new());
     for _ in 0..20 {
-        chunks.push(lab.due_ms(chunk(640), 0));
-        words.push(lab.due_ms(message(1, 2), 0));
+        chunks.push(bench.due_ms(chunk(640), 0));
+        ordinary.push(bench.due_ms(message(1, 2), 0));
     }
-    assert!(words.is_sorted() && chunks.is_sorted());
-    assert!(words.iter().zip(&chunks).any(|(word, chunk)| word < chunk));
+    assert!(ordinary.is_sorted() && chunks.is_sorted());
+    assert!(
+        ordinary
+            .iter()
+            .zip(&chunks)
+            .any(|(ordinary, chunk)| ordinary < chunk)
+    );
 }

@@ -437,7 +437,7 @@ impl<N: Node> Playback<N> {
     /// Whether the replay is equal to the recorded run. This is only known at the end of a segment,
     /// and `true` elsewhere.
     #[must_use]
-    pub fn is_true(&self) -> bool {
+    pub fn matches_recording(&self) -> bool {
         let Some((place, here)) = &self.here else {
             return true;
         };
@@ -655,7 +655,7 @@ impl<N: Node> Player<'_, N> {
             let limit = next.map_or(segment.end.now, |next| next.at.now);
             match self.conductor.next(limit.min(until)) {
                 Next::Round(round) => self.hand_out(&round)?,
-                Next::Held(owed) => self.bring(&owed)?,
+                Next::Held(owed) => self.finish_writes(&owed)?,
                 Next::Idle { .. } if limit > until => return Ok(false),
                 Next::Idle { .. } => return Err(self.passed_by(segment.end.seq, false)),
             }

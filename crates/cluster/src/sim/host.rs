@@ -199,7 +199,7 @@ pub(super) struct SimulatedHost<N: Node> {
     /// Stores whose open write is lost if they crash now. All other open writes may survive.
     unwritable: SortedSet<StoreId>,
     /// Stores whose newest durable write contains entries, a vote or a snapshot.
-    wrote_promises: SortedSet<StoreId>,
+    wrote_raft_state: SortedSet<StoreId>,
     /// Counts the calls of [`SimulatedHost::deliver_late`].
     steps: u64,
     event_log: EventLog,
@@ -233,7 +233,7 @@ impl<N: Node> SimulatedHost<N> {
             crash_points: SortedMap::new(),
             full: SortedSet::new(),
             unwritable: SortedSet::new(),
-            wrote_promises: SortedSet::new(),
+            wrote_raft_state: SortedSet::new(),
             steps: 0,
             event_log: EventLog::new(config.observe),
             counts: HostCounts::default(),
@@ -304,7 +304,7 @@ impl<N: Node> SimulatedHost<N> {
             crash_points,
             full,
             unwritable,
-            wrote_promises,
+            wrote_raft_state,
             steps,
             event_log: _,
             counts: _,
@@ -312,7 +312,7 @@ impl<N: Node> SimulatedHost<N> {
             crash_cause: _,
         } = self;
         let waits = (loading, late, stuck, crash_points);
-        let host = (config, waits, full, unwritable, wrote_promises, steps);
+        let host = (config, waits, full, unwritable, wrote_raft_state, steps);
         let mut parts = vec![
             Part::new("host", &host),
             Part::new("random numbers of the host", rng),
@@ -526,7 +526,7 @@ impl<N: Node> SimulatedHost<N> {
             Some(CrashPoint::BeforeWrite) => write.is_some_and(holds_raft_state),
             Some(CrashPoint::AfterMessages) => {
                 !output.messages.is_empty()
-                    && self.wrote_promises.contains(&store)
+                    && self.wrote_raft_state.contains(&store)
                     && reports_durable_write(round, store)
             }
             Some(CrashPoint::BetweenSplitSteps) => has_split(&output.facts),
@@ -698,9 +698,9 @@ impl<N: Node> SimulatedHost<N> {
         let mut call_log = self.event_log.call_log(conductor);
         let machine = self.machines.get_mut(&store).expect("a store that writes");
         if machine.next_write().is_some_and(holds_raft_state) {
-            self.wrote_promises.insert(store);
+            self.wrote_raft_state.insert(store);
         } else {
-            self.wrote_promises.remove(&store);
+            self.wrote_raft_state.remove(&store);
         }
         if let Err(missing) = machine.flush(cycle, |write| call_log.written(store, write)) {
             panic!("{store} never wrote cycle {cycle}: {missing:?}");

@@ -115,7 +115,7 @@ impl OperationGenerator {
         }
     }
 
-    pub(crate) const fn is_of_person(&self) -> bool {
+    pub(crate) const fn is_user_workload(&self) -> bool {
         self.value_bytes.is_some()
     }
 

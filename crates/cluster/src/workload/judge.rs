@@ -127,7 +127,7 @@ impl HistoryJudge {
         };
         match result {
             Some(result) => self.answered(open, result),
-            None => open.numbers.for_each(|number| self.live.call_off(number)),
+            None => open.numbers.for_each(|number| self.live.cancel(number)),
         }
     }
 

@@ -28,7 +28,7 @@ fn keeps(replica: &Replica, index: LogIndex, what: &str) -> CheckResult {
     }
     let (peer, term, last) = (replica.peer, replica.term, replica.log.last());
     let message = format!("{peer}, the leader of {term} with a log up to {last}, {what}");
-    Err(replica.fault(Invariant::LeaderAppendOnly, index, message))
+    Err(replica.failure(Invariant::LeaderAppendOnly, index, message))
 }
 
 #[cfg(test)]

@@ -22,7 +22,7 @@ pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
     } else {
         return Ok(());
     };
-    Err(before.fault(Invariant::BatchWhole, last.index, message))
+    Err(before.failure(Invariant::BatchWhole, last.index, message))
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use types::raft::{LogIndex, LogPosition};
 use crate::ledger::Ledger;
 use crate::mirror::LogMirror;
 use crate::replica::{Replica, Start};
-use crate::violation::{CheckResult, Fault, Invariant, fault};
+use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
 /// Compares all entries that a peer newly commits with those that others have committed, and
 /// records them.
@@ -45,7 +45,7 @@ pub(crate) fn truncated(replica: &Replica, from: LogIndex, ledger: &Ledger) -> C
         return Ok(());
     };
     let message = format!("{} cut its log from {from} on and {message}", replica.peer);
-    Err(replica.fault(Invariant::CommittedImmutable, from, message))
+    Err(replica.failure(Invariant::CommittedImmutable, from, message))
 }
 
 /// A snapshot, or a log that was compacted up to `at`, needs a committed entry there.
@@ -61,7 +61,7 @@ pub(crate) fn check_committed(replica: &Replica, at: LogPosition, ledger: &Ledge
                 "{} has a snapshot or a compacted log up to {at}, which was never committed",
                 replica.peer
             );
-            Err(replica.fault(Invariant::CommittedImmutable, at.index, message))
+            Err(replica.failure(Invariant::CommittedImmutable, at.index, message))
         }
     }
 }
@@ -84,7 +84,7 @@ pub(crate) fn kept(replica: &Replica, before: Option<LogPosition>) -> CheckResul
     match before {
         Some(at) if !replica.disk.log.holds(at) => {
             let message = format!("the disk of {} lost the committed entry {at}", replica.peer);
-            Err(replica.fault(Invariant::CommittedImmutable, at.index, message))
+            Err(replica.failure(Invariant::CommittedImmutable, at.index, message))
         }
         _ => Ok(()),
     }
@@ -107,11 +107,11 @@ fn enter(at: LogPosition, ledger: &mut Ledger) -> CheckResult {
         .map_err(|term| contradiction(at, term))
 }
 
-fn contradiction(at: LogPosition, committed: types::raft::Term) -> Fault {
+fn contradiction(at: LogPosition, committed: types::raft::Term) -> FailedCheck {
     let message = format!(
         "{at} is held to be committed, elsewhere the entry of {committed} is committed there"
     );
-    fault(Invariant::CommittedImmutable, at.term, at.index, message)
+    failure(Invariant::CommittedImmutable, at.term, at.index, message)
 }
 
 #[cfg(test)]

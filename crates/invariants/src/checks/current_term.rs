@@ -18,7 +18,7 @@ pub(crate) fn counted(leader: &Replica, to: LogIndex, claimed: Term) -> CheckRes
         "{} leads {} and counted for {to}, whose term is {found}; it says {claimed}",
         leader.peer, leader.term
     );
-    Err(leader.fault(Invariant::CurrentTermCommit, to, message))
+    Err(leader.failure(Invariant::CurrentTermCommit, to, message))
 }
 
 #[cfg(test)]

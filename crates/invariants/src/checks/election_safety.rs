@@ -8,7 +8,7 @@ use types::sorted::SortedMap;
 use crate::checks::membership::format_members;
 use crate::quorum::decides;
 use crate::replica::Replica;
-use crate::violation::{CheckResult, Fault, Invariant, fault};
+use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Leaders {
@@ -19,9 +19,9 @@ pub(crate) struct Leaders {
 impl Leaders {
     /// Records that a store became leader of `term`. No store can do this twice in a term: a leader
     /// that stepped down needs a new term. Returns whether the previous leader was another store.
-    pub(crate) fn elect(&mut self, store: StoreId, term: Term) -> Result<bool, Fault> {
+    pub(crate) fn elect(&mut self, store: StoreId, term: Term) -> Result<bool, FailedCheck> {
         if let Some(first) = self.by_term.insert(term, store) {
-            return Err(fault(
+            return Err(failure(
                 Invariant::ElectionSafety,
                 term,
                 LogIndex::ZERO,
@@ -57,7 +57,7 @@ pub(crate) fn by_majority(replica: &Replica, term: Term) -> CheckResult {
                 names.join(" "),
                 format_members(membership)
             );
-            Err(fault(
+            Err(failure(
                 Invariant::ElectionSafety,
                 term,
                 LogIndex::ZERO,
@@ -66,7 +66,7 @@ pub(crate) fn by_majority(replica: &Replica, term: Term) -> CheckResult {
         }
         None => {
             let message = "the members that it counts with were never reported";
-            Err(fault(
+            Err(failure(
                 Invariant::ElectionSafety,
                 term,
                 LogIndex::ZERO,

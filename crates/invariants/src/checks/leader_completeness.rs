@@ -8,7 +8,7 @@ use types::raft::{LogPosition, Term};
 
 use crate::ledger::Ledger;
 use crate::replica::Replica;
-use crate::violation::{CheckResult, Invariant, fault};
+use crate::violation::{CheckResult, Invariant, failure};
 
 /// Checks a new leader of `term`.
 pub(crate) fn elected(replica: &Replica, term: Term, ledger: &Ledger) -> CheckResult {
@@ -39,7 +39,7 @@ fn holds(replica: &Replica, term: Term, committed: LogPosition) -> CheckResult {
         replica.peer,
         replica.log.last()
     );
-    Err(fault(
+    Err(failure(
         Invariant::LeaderCompleteness,
         term,
         committed.index,

@@ -9,7 +9,7 @@ use crate::checks::membership::format_members;
 use crate::checks::state_machine::AppliedHashes;
 use crate::ledger::Ledger;
 use crate::replica::Replica;
-use crate::violation::{CheckResult, Fault, Invariant};
+use crate::violation::{CheckResult, FailedCheck, Invariant};
 
 /// Checks the replicas that run and can reach each other. `written` is the index of the new write.
 pub(crate) fn converged(
@@ -125,14 +125,14 @@ fn left_joint(replica: &Replica) -> CheckResult {
                 replica.peer,
                 format_members(membership)
             );
-            Err(replica.fault(Invariant::Membership, replica.commit, message))
+            Err(replica.failure(Invariant::Membership, replica.commit, message))
         }
         _ => Ok(()),
     }
 }
 
-fn stuck(replica: &Replica, message: String) -> Fault {
-    replica.fault(Invariant::Liveness, replica.commit, message)
+fn stuck(replica: &Replica, message: String) -> FailedCheck {
+    replica.failure(Invariant::Liveness, replica.commit, message)
 }
 
 #[cfg(test)]

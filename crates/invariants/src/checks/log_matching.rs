@@ -10,7 +10,7 @@ use types::raft::{EntryBrief, LogPosition, Term};
 use crate::ledger::Ledger;
 use crate::mirror::LogMirror;
 use crate::replica::{Replica, Start, position};
-use crate::violation::{CheckResult, Fault, Invariant, fault};
+use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
 /// Checks entries that were appended in memory. They must follow the last entry, and their terms
 /// must not exceed the peer's. Only the leader of a term creates entries of that term.
@@ -25,12 +25,12 @@ pub(crate) fn appended(
         let at = position(entry);
         if entry.term > replica.term {
             let message = format!("an entry of {} in a log of {}", entry.term, replica.term);
-            return Err(replica.fault(Invariant::LogMatching, at.index, message));
+            return Err(replica.failure(Invariant::LogMatching, at.index, message));
         }
         let is_new = enter(ledger, before.term, entry)?;
         if is_new && !replica.leads_in(entry.term) && !ledger.is_forgotten(at.index) {
             let message = format!("entry {at}, which no leader made, came into a log");
-            return Err(fault(Invariant::LogMatching, at.term, at.index, message));
+            return Err(failure(Invariant::LogMatching, at.term, at.index, message));
         }
         before = at;
     }
@@ -55,7 +55,7 @@ pub(crate) fn written(
     let Some(term) = log.term(begin) else {
         let end = log.last();
         let message = format!("entries from {first} on were written after a log up to {end}");
-        return Err(fault(Invariant::LogMatching, end.term, first, message));
+        return Err(failure(Invariant::LogMatching, end.term, first, message));
     };
     let before = LogPosition { index: begin, term };
     enter_all(before, &entries[alive..], ledger)
@@ -66,7 +66,7 @@ pub(crate) fn hashed(at: LogPosition, prefix_hash: u64, ledger: &mut Ledger) -> 
     ledger.hash(at, prefix_hash).map_err(|known| {
         let message =
             format!("the log up to {at} hashes to {prefix_hash:x}, elsewhere to {known:x}");
-        fault(Invariant::LogMatching, at.term, at.index, message)
+        failure(Invariant::LogMatching, at.term, at.index, message)
     })
 }
 
@@ -85,10 +85,10 @@ fn follows(before: LogPosition, entry: &EntryBrief) -> CheckResult {
         return Ok(());
     }
     let message = format!("entry {at} cannot follow {before}");
-    Err(fault(Invariant::LogMatching, at.term, at.index, message))
+    Err(failure(Invariant::LogMatching, at.term, at.index, message))
 }
 
-fn enter(ledger: &mut Ledger, before: Term, entry: &EntryBrief) -> Result<bool, Fault> {
+fn enter(ledger: &mut Ledger, before: Term, entry: &EntryBrief) -> Result<bool, FailedCheck> {
     let at = position(entry);
     ledger.enter(at, before, entry.kind).map_err(|mismatch| {
         let (term, kind) = mismatch.known;
@@ -96,7 +96,7 @@ fn enter(ledger: &mut Ledger, before: Term, entry: &EntryBrief) -> Result<bool, 
             "entry {at} is a {:?} after {before}, elsewhere a {kind:?} after {term}",
             entry.kind
         );
-        fault(Invariant::LogMatching, at.term, at.index, message)
+        failure(Invariant::LogMatching, at.term, at.index, message)
     })
 }
 

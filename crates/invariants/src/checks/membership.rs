@@ -19,7 +19,7 @@ use types::sort;
 use types::sorted::SortedMap;
 
 use crate::replica::{Replica, Start};
-use crate::violation::{CheckResult, Fault, Invariant};
+use crate::violation::{CheckResult, FailedCheck, Invariant};
 
 /// The memberships of a group, each with the index at which it took effect.
 #[derive(Debug, Clone, Default)]
@@ -146,7 +146,7 @@ impl Memberships {
         &mut self,
         replica: &mut Replica,
         now: &ConfState,
-    ) -> Result<Change, Fault> {
+    ) -> Result<Change, FailedCheck> {
         let applied_config = &replica.applied_config;
         let is_found = applied_config.phase != Phase::Applying;
         let is_known = applied_config.membership.as_ref() == Some(now);
@@ -164,14 +164,14 @@ impl Memberships {
                 applied_config.done,
                 format_members(now)
             );
-            return Err(replica.fault(Invariant::Membership, applied_config.done, message));
+            return Err(replica.failure(Invariant::Membership, applied_config.done, message));
         } else if let Some(index) = next {
             let change = self.applied(replica, index, now)?;
             replica.applied_config.finish(index);
             change
         } else {
             let message = format!("{} without an entry for this change", format_members(now));
-            return Err(replica.fault(Invariant::Membership, replica.reached(), message));
+            return Err(replica.failure(Invariant::Membership, replica.reached(), message));
         };
         replica.applied_config.phase = Phase::Applying;
         replica.applied_config.membership = Some(now.clone());
@@ -207,8 +207,8 @@ impl Memberships {
         replica: &Replica,
         index: LogIndex,
         now: &ConfState,
-    ) -> Result<Change, Fault> {
-        let wrong = |message| Err(replica.fault(Invariant::Membership, index, message));
+    ) -> Result<Change, FailedCheck> {
+        let wrong = |message| Err(replica.failure(Invariant::Membership, index, message));
         if self.is_known(index) {
             return match self.at(index) {
                 Some(first) if first != now => wrong(format!(
@@ -257,7 +257,7 @@ pub(crate) fn appended(replica: &Replica, entries: &[EntryBrief]) -> CheckResult
                 "{} appended a membership change at {}; the one at {earlier} is not applied",
                 replica.peer, entry.index
             );
-            return Err(replica.fault(Invariant::Membership, entry.index, message));
+            return Err(replica.failure(Invariant::Membership, entry.index, message));
         }
         waiting = Some(entry.index);
     }
@@ -273,14 +273,14 @@ pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
     {
         let (peer, shown) = (replica.peer, format_members(membership));
         let message = format!("{peer} stood for election, its membership is {shown}");
-        return Err(replica.fault(Invariant::Membership, LogIndex::ZERO, message));
+        return Err(replica.failure(Invariant::Membership, LogIndex::ZERO, message));
     }
     let is_open = |index: &&LogIndex| **index > replica.reached() && **index <= replica.commit;
     match applied_config.entries.iter().find(is_open) {
         Some(&index) => {
             let peer = replica.peer;
             let message = format!("{peer} stood for election before it applied the change {index}");
-            Err(replica.fault(Invariant::Membership, index, message))
+            Err(replica.failure(Invariant::Membership, index, message))
         }
         None => Ok(()),
     }
@@ -301,7 +301,7 @@ pub(crate) fn removed(replica: &Replica, memberships: &Memberships) -> CheckResu
     let mut known = memberships.since(applied);
     if known.all(|membership| membership.contains(peer)) {
         let message = format!("{peer} left, and no membership from {applied} on is without it");
-        return Err(replica.fault(Invariant::Membership, applied, message));
+        return Err(replica.failure(Invariant::Membership, applied, message));
     }
     Ok(())
 }
@@ -319,7 +319,7 @@ pub(crate) fn counted(
         None => Ok(()),
         Some((peer, _)) => {
             let message = format!("{peer}, which is no voter, was counted for the commit of {to}");
-            Err(replica.fault(Invariant::Membership, to, message))
+            Err(replica.failure(Invariant::Membership, to, message))
         }
     }
 }
@@ -335,7 +335,7 @@ pub(crate) fn snapshot(
         Some(in_force) if in_force != carried => {
             let (carried, in_force) = (format_members(carried), format_members(in_force));
             let message = format!("a snapshot at {last} carries {carried}, in force is {in_force}");
-            Err(replica.fault(Invariant::Membership, last, message))
+            Err(replica.failure(Invariant::Membership, last, message))
         }
         _ => Ok(()),
     }

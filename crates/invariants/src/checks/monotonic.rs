@@ -5,7 +5,7 @@ use types::raft::{HardState, LogIndex, LogPosition, Term};
 
 use crate::observation::DiskChange;
 use crate::replica::{Disk, Replica, Start};
-use crate::violation::{CheckResult, Fault, Invariant};
+use crate::violation::{CheckResult, FailedCheck, Invariant};
 
 pub(crate) fn term_changed(replica: &Replica, from: Term, to: Term) -> CheckResult {
     if from == replica.term && to > from {
@@ -15,7 +15,7 @@ pub(crate) fn term_changed(replica: &Replica, from: Term, to: Term) -> CheckResu
         "{} went from {from} to {to} and was in {}",
         replica.peer, replica.term
     );
-    Err(replica.fault(Invariant::Monotonic, LogIndex::ZERO, message))
+    Err(replica.failure(Invariant::Monotonic, LogIndex::ZERO, message))
 }
 
 /// A peer cannot change its role in an earlier term.
@@ -27,7 +27,7 @@ pub(crate) fn role_changed(replica: &Replica, term: Term) -> CheckResult {
         "{} took a role in {term} and was in {}",
         replica.peer, replica.term
     );
-    Err(replica.fault(Invariant::Monotonic, LogIndex::ZERO, message))
+    Err(replica.failure(Invariant::Monotonic, LogIndex::ZERO, message))
 }
 
 pub(crate) fn committed(replica: &Replica, to: LogIndex) -> CheckResult {
@@ -62,7 +62,7 @@ pub(crate) fn written(replica: &Replica, change: &DiskChange) -> CheckResult {
     if let Some(next) = change.hard_state {
         if next.term < hard_state.term {
             let message = format!("its disk went from {} to {}", hard_state.term, next.term);
-            return Err(replica.fault(Invariant::Monotonic, LogIndex::ZERO, message));
+            return Err(replica.failure(Invariant::Monotonic, LogIndex::ZERO, message));
         }
         risen(
             replica,
@@ -89,7 +89,7 @@ pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
             "life {} after life {}",
             start.incarnation, before.incarnation
         );
-        return Err(before.fault(Invariant::Monotonic, LogIndex::ZERO, message));
+        return Err(before.failure(Invariant::Monotonic, LogIndex::ZERO, message));
     }
     hard_state_survived(before, start.hard_state)?;
     let disk = &before.disk;
@@ -157,12 +157,12 @@ fn risen(replica: &Replica, what: &str, from: LogIndex, to: LogIndex) -> CheckRe
         return Ok(());
     }
     let message = format!("the {what} of {} fell from {from} to {to}", replica.peer);
-    Err(replica.fault(Invariant::Monotonic, to, message))
+    Err(replica.failure(Invariant::Monotonic, to, message))
 }
 
-fn lost(before: &Replica, index: LogIndex, what: &str) -> Fault {
+fn lost(before: &Replica, index: LogIndex, what: &str) -> FailedCheck {
     let message = format!("{} came up with {what}", before.peer);
-    before.fault(Invariant::Monotonic, index, message)
+    before.failure(Invariant::Monotonic, index, message)
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use types::id::PeerId;
 use types::raft::{HardState, LogIndex};
 
 use crate::replica::Replica;
-use crate::violation::{CheckResult, Invariant, fault};
+use crate::violation::{CheckResult, Invariant, failure};
 
 /// Checks a vote in the current term. A candidate votes for itself.
 pub(crate) fn given(replica: &Replica, candidate: PeerId) -> CheckResult {
@@ -13,7 +13,7 @@ pub(crate) fn given(replica: &Replica, candidate: PeerId) -> CheckResult {
         Some(vote) if vote != candidate => {
             let (peer, term) = (replica.peer, replica.term);
             let message = format!("{peer} voted for {candidate} in {term}, before for {vote}");
-            Err(replica.fault(Invariant::OneVotePerTerm, LogIndex::ZERO, message))
+            Err(replica.failure(Invariant::OneVotePerTerm, LogIndex::ZERO, message))
         }
         _ => Ok(()),
     }
@@ -26,7 +26,7 @@ pub(crate) fn written(replica: &Replica, next: HardState) -> CheckResult {
         Some(vote) if next.term == before.term && next.vote != Some(vote) => {
             let now = next.vote.map_or("none".to_owned(), |peer| peer.to_string());
             let message = format!("the vote on its disk went from {vote} to {now}");
-            Err(fault(
+            Err(failure(
                 Invariant::OneVotePerTerm,
                 next.term,
                 LogIndex::ZERO,

@@ -4,7 +4,7 @@
 use types::raft::{LogIndex, LogPosition};
 
 use crate::replica::{Replica, Start};
-use crate::violation::{CheckResult, Invariant, fault};
+use crate::violation::{CheckResult, Invariant, failure};
 
 /// Checks what a peer loaded from disk.
 pub(crate) fn started(start: &Start<'_>) -> CheckResult {
@@ -17,7 +17,7 @@ pub(crate) fn started(start: &Start<'_>) -> CheckResult {
         "{} came up with truncated {truncated}, applied {applied}, commit {commit}, last {last}",
         start.peer
     );
-    Err(fault(
+    Err(failure(
         Invariant::Order,
         start.hard_state.term,
         applied,
@@ -32,7 +32,7 @@ pub(crate) fn committed(replica: &Replica, to: LogIndex) -> CheckResult {
         return Ok(());
     }
     let message = format!("{} committed {to} with a log up to {last}", replica.peer);
-    Err(replica.fault(Invariant::Order, to, message))
+    Err(replica.failure(Invariant::Order, to, message))
 }
 
 /// Applied entries must be committed, and on the peer's own disk.
@@ -42,7 +42,7 @@ pub(crate) fn applied(replica: &Replica, to: LogIndex) -> CheckResult {
             "{} applied {to} and committed {}",
             replica.peer, replica.commit
         );
-        return Err(replica.fault(Invariant::Order, to, message));
+        return Err(replica.failure(Invariant::Order, to, message));
     }
     if replica.is_durable(to) {
         return Ok(());
@@ -52,7 +52,7 @@ pub(crate) fn applied(replica: &Replica, to: LogIndex) -> CheckResult {
         "{} applied {to}, its disk holds a log up to {last}",
         replica.peer
     );
-    Err(replica.fault(Invariant::Order, to, message))
+    Err(replica.failure(Invariant::Order, to, message))
 }
 
 /// Only applied data can be written to disk.
@@ -69,7 +69,7 @@ pub(crate) fn compacted(replica: &Replica, to: LogPosition) -> CheckResult {
             "{} dropped its log up to {to}, whose term is {term}",
             replica.peer
         );
-        return Err(replica.fault(Invariant::Order, to.index, message));
+        return Err(replica.failure(Invariant::Order, to.index, message));
     }
     behind_applied(replica, "dropped its log", to.index)
 }
@@ -87,7 +87,7 @@ pub(crate) fn written(replica: &Replica) -> CheckResult {
     }
     let message =
         format!("the log on its disk starts after {truncated}, but its data ends at {applied}");
-    Err(replica.fault(Invariant::Order, truncated, message))
+    Err(replica.failure(Invariant::Order, truncated, message))
 }
 
 fn behind_applied(replica: &Replica, what: &str, to: LogIndex) -> CheckResult {
@@ -96,7 +96,7 @@ fn behind_applied(replica: &Replica, what: &str, to: LogIndex) -> CheckResult {
         return Ok(());
     }
     let message = format!("{} {what} up to {to} and applied {reached}", replica.peer);
-    Err(replica.fault(Invariant::Order, to, message))
+    Err(replica.failure(Invariant::Order, to, message))
 }
 
 #[cfg(test)]

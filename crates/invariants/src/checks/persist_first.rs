@@ -15,7 +15,7 @@ use types::id::PeerId;
 use types::raft::{AppendResult, LogIndex, LogPosition, Message, MessageBody, Role, Term};
 
 use crate::replica::Replica;
-use crate::violation::{CheckResult, Fault, Invariant, fault};
+use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
 /// A candidate may count its own vote only when it is on disk.
 pub(crate) fn own_vote(replica: &Replica) -> CheckResult {
@@ -131,7 +131,7 @@ fn own_log(replica: &Replica, to: LogIndex, what: &str) -> CheckResult {
     Err(early(replica, replica.term, to, &what))
 }
 
-fn early(replica: &Replica, term: Term, index: LogIndex, what: &str) -> Fault {
+fn early(replica: &Replica, term: Term, index: LogIndex, what: &str) -> FailedCheck {
     let disk = &replica.disk;
     let vote = disk
         .hard_state
@@ -143,7 +143,7 @@ fn early(replica: &Replica, term: Term, index: LogIndex, what: &str) -> Fault {
         disk.hard_state.term,
         disk.log.last()
     );
-    fault(Invariant::PersistBeforePromise, term, index, message)
+    failure(Invariant::PersistBeforePromise, term, index, message)
 }
 
 #[cfg(test)]

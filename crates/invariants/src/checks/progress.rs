@@ -61,7 +61,7 @@ fn matches_before_next(
         return Ok(());
     }
     let message = format!("{peer} matches up to {matched}, next to send is {next}");
-    Err(replica.fault(Invariant::Progress, matched, message))
+    Err(replica.failure(Invariant::Progress, matched, message))
 }
 
 fn within_limits(replica: &Replica, seen: &ProgressSeen, limits: ProgressLimits) -> CheckResult {
@@ -77,7 +77,7 @@ fn within_limits(replica: &Replica, seen: &ProgressSeen, limits: ProgressLimits)
     } else {
         return Ok(());
     };
-    Err(replica.fault(Invariant::Progress, seen.next, message))
+    Err(replica.failure(Invariant::Progress, seen.next, message))
 }
 
 fn no_entries_during_snapshot(replica: &Replica, seen: &ProgressSeen) -> CheckResult {
@@ -88,7 +88,7 @@ fn no_entries_during_snapshot(replica: &Replica, seen: &ProgressSeen) -> CheckRe
                 "{} was sent entries while it waits for a snapshot",
                 seen.peer
             );
-            Err(replica.fault(Invariant::Progress, seen.next, message))
+            Err(replica.failure(Invariant::Progress, seen.next, message))
         }
         _ => Ok(()),
     }

@@ -12,7 +12,7 @@ use crate::ledger::Ledger;
 use crate::mirror::LogMirror;
 use crate::quorum::decides;
 use crate::replica::Replica;
-use crate::violation::{CheckResult, Fault, Invariant};
+use crate::violation::{CheckResult, FailedCheck, Invariant};
 
 /// The replicas of a group, and the store of each peer.
 #[derive(Debug, Clone, Copy)]
@@ -44,15 +44,15 @@ pub(crate) fn counted(leader: &Replica, to: LogIndex, disks: Disks<'_>) -> Check
             "{}, a {:?}, committed {to} by counting",
             leader.peer, leader.role
         );
-        return Err(leader.fault(Invariant::CommittedOnQuorum, to, message));
+        return Err(leader.failure(Invariant::CommittedOnQuorum, to, message));
     }
     let Some(membership) = leader.applied_config.membership() else {
         let message = "the members that it counts with were never reported";
-        return Err(leader.fault(Invariant::CommittedOnQuorum, to, message));
+        return Err(leader.failure(Invariant::CommittedOnQuorum, to, message));
     };
     let Some(term) = leader.log.term(to) else {
         let message = format!("{} committed {to}, which its log lacks", leader.peer);
-        return Err(leader.fault(Invariant::CommittedOnQuorum, to, message));
+        return Err(leader.failure(Invariant::CommittedOnQuorum, to, message));
     };
     let at = LogPosition { index: to, term };
     if decides(membership, |peer| disks.holds(peer, at) == Some(true)) {
@@ -72,7 +72,7 @@ pub(crate) fn followed(replica: &Replica, to: LogIndex, ledger: &Ledger) -> Chec
         replica.peer,
         ledger.commit()
     );
-    Err(replica.fault(Invariant::CommittedOnQuorum, to, message))
+    Err(replica.failure(Invariant::CommittedOnQuorum, to, message))
 }
 
 /// A peer starts with a commit index that was never reported. The leader may have crashed after it
@@ -100,7 +100,12 @@ pub(crate) fn restarted(
     }
 }
 
-fn lacking(replica: &Replica, at: LogPosition, membership: &ConfState, disks: Disks<'_>) -> Fault {
+fn lacking(
+    replica: &Replica,
+    at: LogPosition,
+    membership: &ConfState,
+    disks: Disks<'_>,
+) -> FailedCheck {
     let names = |peers: &[PeerId]| {
         let durable = peers
             .iter()
@@ -117,7 +122,7 @@ fn lacking(replica: &Replica, at: LogPosition, membership: &ConfState, disks: Di
         message.push_str(" and, of the outgoing half, on ");
         message.push_str(&names(&membership.outgoing));
     }
-    replica.fault(Invariant::CommittedOnQuorum, at.index, message)
+    replica.failure(Invariant::CommittedOnQuorum, at.index, message)
 }
 
 #[cfg(test)]

@@ -17,7 +17,7 @@ use types::time::VirtualTime;
 
 use crate::quorum::decides;
 use crate::replica::Replica;
-use crate::violation::{CheckResult, Fault, Invariant};
+use crate::violation::{CheckResult, FailedCheck, Invariant};
 
 /// How many reads are remembered. Later answers to older reads are not checked.
 const READS_KEPT: usize = 1 << 16;
@@ -74,7 +74,7 @@ impl Reads {
             "{} leads {term} while the lease of {store}, leader of {old}, holds for {left} us more",
             leader.peer
         );
-        Err(leader.fault(Invariant::ReadSafety, leader.commit, message))
+        Err(leader.failure(Invariant::ReadSafety, leader.commit, message))
     }
 
     /// Checks the index that a leader gives for a read.
@@ -86,7 +86,7 @@ impl Reads {
     ) -> CheckResult {
         if !leader.leads() {
             let message = format!("{}, a {:?}, answered a read", leader.peer, leader.role);
-            return Err(leader.fault(Invariant::ReadSafety, index, message));
+            return Err(leader.failure(Invariant::ReadSafety, index, message));
         }
         match self.asked.get(&(from, id)) {
             Some(commit) if index < *commit => {
@@ -95,11 +95,11 @@ impl Reads {
                      was asked",
                     id.0
                 );
-                Err(leader.fault(Invariant::ReadSafety, index, message))
+                Err(leader.failure(Invariant::ReadSafety, index, message))
             }
             None if !self.has_forgotten => {
                 let message = format!("read {} of {from} was answered and never asked", id.0);
-                Err(leader.fault(Invariant::ReadSafety, index, message))
+                Err(leader.failure(Invariant::ReadSafety, index, message))
             }
             _ => Ok(()),
         }
@@ -143,9 +143,9 @@ fn round(leader: &Replica, needed: u64, answered: &[(PeerId, u64)]) -> Option<St
     (!is_confirmed).then(|| format!("no quorum answered round {needed}: {answered:?}"))
 }
 
-fn broken(leader: &Replica, index: LogIndex, message: &str) -> Fault {
+fn broken(leader: &Replica, index: LogIndex, message: &str) -> FailedCheck {
     let message = format!("{} of {}: {message}", leader.peer, leader.term);
-    leader.fault(Invariant::ReadSafety, index, message)
+    leader.failure(Invariant::ReadSafety, index, message)
 }
 
 #[cfg(test)]

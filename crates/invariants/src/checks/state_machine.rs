@@ -31,7 +31,7 @@ impl AppliedHashes {
             return Ok(());
         }
         let message = format!("the data at {to} hashes to {data_hash:x}, elsewhere to {first:x}");
-        Err(replica.fault(Invariant::StateMachineSafety, to, message))
+        Err(replica.failure(Invariant::StateMachineSafety, to, message))
     }
 
     pub(crate) fn is_told(&self, index: LogIndex) -> bool {

@@ -21,7 +21,7 @@ use types::store::Region;
 use types::view::{Fact, FactBody, RegionChange};
 
 use crate::observation::{DataChange, DiskChange, Observation};
-use crate::violation::{CheckResult, Fault, Invariant, fault};
+use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
 /// The checks about several regions.
 #[derive(Debug, Clone, Default)]
@@ -37,8 +37,8 @@ pub(crate) struct Regions {
 }
 
 /// A failed check that concerns no term and no index.
-fn broken(invariant: Invariant, message: String) -> Fault {
-    fault(invariant, Term::ZERO, LogIndex::ZERO, message)
+fn broken(invariant: Invariant, message: String) -> FailedCheck {
+    failure(invariant, Term::ZERO, LogIndex::ZERO, message)
 }
 
 fn share_keys(one: &Region, other: &Region) -> bool {
@@ -212,6 +212,6 @@ mod test_regions {
 
     /// The invariant that a check found broken.
     pub(super) fn found(judgement: CheckResult) -> Option<Invariant> {
-        judgement.err().map(|fault| fault.invariant)
+        judgement.err().map(|failure| failure.invariant)
     }
 }

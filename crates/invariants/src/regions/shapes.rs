@@ -202,7 +202,7 @@ mod tests {
 
     fn tell(shapes: &mut Shapes, region: &Region, by: RegionChange) -> Option<Invariant> {
         let judgement = shapes.fact(S1, &changed(region, by));
-        judgement.err().map(|fault| fault.invariant)
+        judgement.err().map(|failure| failure.invariant)
     }
 
     /// A store with one region, or with its two halves after a split at "m".

@@ -7,7 +7,7 @@ use types::sort;
 use types::store::Region;
 
 use super::broken;
-use crate::violation::{Fault, Invariant};
+use crate::violation::{FailedCheck, Invariant};
 
 /// A peer as its store shows it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,7 +21,7 @@ pub struct PeerSeen {
 }
 
 /// M1: finds a gap or an overlap between regions that should cover all keys.
-pub(crate) fn find_gap<'a>(regions: impl Iterator<Item = &'a Region>) -> Option<Fault> {
+pub(crate) fn find_gap<'a>(regions: impl Iterator<Item = &'a Region>) -> Option<FailedCheck> {
     let mut regions: Vec<&Region> = regions.collect();
     sort::by(&mut regions, |a, b| a.start.cmp(&b.start));
     let mut reached = Some(Bytes::new());
@@ -41,12 +41,12 @@ pub(crate) fn find_gap<'a>(regions: impl Iterator<Item = &'a Region>) -> Option<
 
 /// M12: finds a peer that is still on a store although the newest version of its region does not
 /// include it.
-pub(crate) fn find_removed_peer(peers: &[PeerSeen]) -> Option<(&PeerSeen, Fault)> {
-    let age = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
+pub(crate) fn find_removed_peer(peers: &[PeerSeen]) -> Option<(&PeerSeen, FailedCheck)> {
+    let epoch_of = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
     let newest = |id: RegionId| {
         let of_region = peers.iter().filter(|seen| seen.region == id);
         let shapes = of_region.map(|seen| &seen.shape);
-        shapes.max_by_key(|shape| age(shape))
+        shapes.max_by_key(|shape| epoch_of(shape))
     };
     let leaver = peers.iter().find(|seen| {
         let newest = newest(seen.region);
@@ -83,8 +83,11 @@ mod tests {
         assert_eq!(find_removed_peer(&together), None);
         for leaver in [seen(3, 13, &old), seen(2, 9, &new)] {
             let peers = [&together[..1], std::slice::from_ref(&leaver)].concat();
-            let (found, fault) = find_removed_peer(&peers).expect("it left");
-            assert_eq!((found, fault.invariant), (&leaver, Invariant::LeaversGone));
+            let (found, failure) = find_removed_peer(&peers).expect("it left");
+            assert_eq!(
+                (found, failure.invariant),
+                (&leaver, Invariant::LeaversGone)
+            );
         }
     }
 

@@ -37,7 +37,9 @@ impl Search<'_> {
             && self.call(call).from <= barrier
         {
             self.step();
-            if self.is_open(call) && self.is_of_use(call) && !self.has_more_urgent_equivalent(call)
+            if self.is_next_of_client(call)
+                && self.is_of_use(call)
+                && !self.has_more_urgent_equivalent(call)
             {
                 return Some(Move::Place(call));
             }
@@ -57,7 +59,7 @@ impl Search<'_> {
         {
             self.step();
             let blocks_others = at == first || self.call(call).precedes;
-            if blocks_others && self.is_open(call) && self.may_hide(call) {
+            if blocks_others && self.is_next_of_client(call) && self.may_hide(call) {
                 return Some(Move::Hide(call));
             }
             at = self.left.return_after(call);
@@ -93,7 +95,7 @@ impl Search<'_> {
             let other = self.call(other_call);
             other.from <= barrier
                 && (other.until < call.until || !call.precedes)
-                && self.is_open(other_call)
+                && self.is_next_of_client(other_call)
                 && (is_optional || other.must() && !self.is_covered(other_call))
         });
         if let Some(other_call) = better

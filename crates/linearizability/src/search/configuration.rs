@@ -21,7 +21,7 @@ pub(super) fn number(call: usize) -> u128 {
 impl Search<'_> {
     /// Records this configuration, and returns whether it is new. An earlier visit with a subset of
     /// the placed optional calls counts, too: it allowed every order that continues from here.
-    pub(super) fn is_new(&mut self) -> bool {
+    pub(super) fn visit(&mut self) -> bool {
         let configuration = self.configuration();
         if self.knows(configuration, None) {
             return false;

@@ -92,7 +92,7 @@ impl Search<'_> {
         let sees = |call: usize| match calls[call].needs {
             Needs::Anything => false,
             Needs::Is(name) => values.may_become(held, name),
-            Needs::IsNot(refused) => name != Some(refused) || values.grow(),
+            Needs::IsNot(refused) => name != Some(refused) || values.has_appends(),
         };
         if waits.is_none() && self.left.first_reader().is_some_and(sees) {
             return Visibility::Readable;

@@ -19,11 +19,11 @@ impl Search<'_> {
             }
             if let View::Clear(segment) = self.view {
                 match self.visibility() {
-                    Visibility::Readable => return self.is_new(),
+                    Visibility::Readable => return self.visit(),
                     Visibility::Unread if !segment.awaited => {}
                     Visibility::Unread | Visibility::TooLate => return false,
                 }
-            } else if !self.is_new() {
+            } else if !self.visit() {
                 return false;
             } else if let Some(write) = self.write_with_readers() {
                 if !(self.play(Move::Place(write), true) && self.pass()) {
@@ -67,7 +67,7 @@ impl Search<'_> {
             let call = self.call(number);
             if call.is_read()
                 && call.counts()
-                && self.is_open(number)
+                && self.is_next_of_client(number)
                 && self.fits(call)
                 && !self.play(Move::Place(number), true)
             {
@@ -81,7 +81,8 @@ impl Search<'_> {
     /// The first call to return, if it is blind, no call can read its effect, and it can be hidden.
     fn unread_return(&self) -> Option<usize> {
         let first = self.left.first_return()?;
-        (self.is_open(first) && self.may_hide(first) && self.is_unread(first)).then_some(first)
+        (self.is_next_of_client(first) && self.may_hide(first) && self.is_unread(first))
+            .then_some(first)
     }
 
     /// Whether no remaining call can read what this call writes.
@@ -120,7 +121,7 @@ impl Search<'_> {
             let call = self.call(number);
             match call.effect {
                 Effect::Set(name) if call.is_blind() => {
-                    self.is_open(number) && self.has_all_readers(number, name)
+                    self.is_next_of_client(number) && self.has_all_readers(number, name)
                 }
                 _ => false,
             }
@@ -143,7 +144,7 @@ impl Search<'_> {
         };
         let needing = self.left.needing(name).take_while(is_near);
         let refusing = self.left.refusing().take_while(is_near);
-        let refusing = refusing.filter(|&call| values.grow() || sees(call));
+        let refusing = refusing.filter(|&call| values.has_appends() || sees(call));
         let mut viewers = needing.chain(refusing).peekable();
         if viewers.peek().is_none() {
             return false;
@@ -156,7 +157,10 @@ impl Search<'_> {
         let barrier = self.barrier();
         let hides = |call: usize| {
             let other = self.call(call);
-            other.is_blind() && other.from <= barrier && self.is_open(call) && self.is_unread(call)
+            other.is_blind()
+                && other.from <= barrier
+                && self.is_next_of_client(call)
+                && self.is_unread(call)
         };
         let in_the_way = self.left.returns().find(|&call| {
             self.step();

@@ -200,7 +200,7 @@ impl<'a> Search<'a> {
 
     /// Whether a call that was invoked up to the barrier can be placed now: earlier calls of its
     /// client are placed.
-    fn is_open(&self, call: usize) -> bool {
+    fn is_next_of_client(&self, call: usize) -> bool {
         let after = &self.call(call).after;
         after.iter().all(|&before| self.placed[before].is_some())
     }

@@ -142,7 +142,11 @@ impl Search<'_> {
         for number in open {
             self.step();
             let call = self.call(number);
-            if number != except && call.is_blind() && call.counts() && self.is_open(number) {
+            if number != except
+                && call.is_blind()
+                && call.counts()
+                && self.is_next_of_client(number)
+            {
                 sum = sum.wrapping_add(self.numbers[number]);
             }
         }

@@ -205,7 +205,7 @@ fn an_operation_that_was_called_off_and_seen_all_the_same_is_found() {
     live.invoke(1, b"k", put("never"));
     live.invoke(2, b"k", get(None));
     live.answer(2, &get(Some("never")));
-    live.call_off(1);
+    live.cancel(1);
     let LiveVerdict::Broken(unexplained) = live.verdict() else {
         panic!("it had an effect");
     };

@@ -72,13 +72,13 @@ impl RandomHistory {
         let mut told: Vec<Operation> = Vec::new();
         let mut held: Vec<Option<Vec<u8>>> = vec![None; self.keys];
         let mut open: Vec<Option<Open>> = (0..self.clients).map(|_| None).collect();
-        let mut adrift: Vec<usize> = Vec::new();
+        let mut abandoned: Vec<usize> = Vec::new();
         let mut keys: Vec<usize> = Vec::new();
         let mut now = 0;
         while told.len() < self.operations || open.iter().any(Option::is_some) {
             now += random.below(self.pause_max + 1) as u64;
-            if !adrift.is_empty() && random.percent(10) {
-                let position = adrift.swap_remove(random.below(adrift.len()));
+            if !abandoned.is_empty() && random.percent(10) {
+                let position = abandoned.swap_remove(random.below(abandoned.len()));
                 apply(&mut told[position], &mut held[keys[position]]);
             }
             let client = random.below(self.clients);
@@ -94,7 +94,7 @@ impl RandomHistory {
                 }
                 None => {}
                 Some(ask) if !ask.applied && random.percent(self.lost) => {
-                    adrift.push(ask.position);
+                    abandoned.push(ask.position);
                 }
                 Some(ask) if !ask.applied => {
                     apply(&mut told[ask.position], &mut held[keys[ask.position]]);

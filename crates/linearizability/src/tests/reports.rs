@@ -5,7 +5,7 @@ use super::{append, delete, get, judge, lost, operation, put, swap};
 use crate::{Action, Budget, History, HistoryError, KeyOrder, Operation, Verdict, check};
 
 #[test]
-fn nothing_is_linearizable() {
+fn an_empty_history_is_linearizable() {
     let report = judge(&[]);
     let witness = Vec::new();
     assert_eq!(report.verdict, Verdict::Linearizable { witness });

@@ -9,7 +9,7 @@ use symptoms::Lang;
 use crate::texts::{Text, texts};
 
 use super::outcome::{BrokenRule, Event, Moment};
-use super::request::{Call, Outcome, Request};
+use super::request::{Call, ClientRequest, Outcome};
 
 /// An answer that cannot be right.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,8 +63,8 @@ enum Phase {
 
 /// Why the answers for a key cannot be right. `wrong` is the first one that no order explains, and
 /// `others` are all other requests for its key.
-pub(super) fn explain<'a>(wrong: &'a Request, others: &[&'a Request]) -> BrokenRule {
-    let all: Vec<&Request> = others.iter().copied().chain([wrong]).collect();
+pub(super) fn explain<'a>(wrong: &'a ClientRequest, others: &[&'a ClientRequest]) -> BrokenRule {
+    let all: Vec<&ClientRequest> = others.iter().copied().chain([wrong]).collect();
     let refused = all.iter().copied();
     let refused = refused.filter_map(|read| Some((read, refused_put(read, &all)?)));
     let refused = refused.min_by_key(|(read, _)| read.asked);
@@ -78,7 +78,7 @@ pub(super) fn explain<'a>(wrong: &'a Request, others: &[&'a Request]) -> BrokenR
     };
     let (flaw, proof) = found.map_or((Flaw::NoOrder, None), |(flaw, proof)| (flaw, Some(proof)));
     let mut moments: Vec<(u64, Moment)> = Vec::new();
-    let mut add = |request: &Request, is_answer: bool| {
+    let mut add = |request: &ClientRequest, is_answer: bool| {
         let at = if is_answer { request.answered } else { None };
         let at = at.unwrap_or(request.asked);
         moments.push((at.line, moment(request, at.us, is_answer)));
@@ -104,25 +104,25 @@ pub(super) fn explain<'a>(wrong: &'a Request, others: &[&'a Request]) -> BrokenR
     BrokenRule::of_answer(answer, moments)
 }
 
-type Proof<'a> = Option<(Flaw, &'a Request)>;
+type Proof<'a> = Option<(Flaw, &'a ClientRequest)>;
 
 /// Of several requests that prove the same, the newest one says most.
-fn newest<'a>(requests: impl Iterator<Item = &'a &'a Request>) -> Option<&'a Request> {
+fn newest<'a>(requests: impl Iterator<Item = &'a &'a ClientRequest>) -> Option<&'a ClientRequest> {
     let found = requests.max_by_key(|request| request.answered.unwrap_or(request.asked));
     found.copied()
 }
 
 /// A read in an edition without versions.
-fn read<'a>(wrong: &Request, others: &'a [&'a Request]) -> Proof<'a> {
+fn read<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> Proof<'a> {
     let writes = || others.iter().filter(|one| one.can_write());
     let appends = || writes().filter(|one| one.call == Call::Append);
     // Since then, only appends can have changed the key.
-    let is_last_put = |since: &Request| {
+    let is_last_put = |since: &ClientRequest| {
         let mut puts = writes().filter(|one| one.call != Call::Append && one.ask != since.ask);
         puts.all(|put| put.is_before(since))
     };
     let earlier = || others.iter().filter(|one| one.is_before(wrong));
-    let is_missed = |one: &&&Request| {
+    let is_missed = |one: &&&ClientRequest| {
         one.can_write() && one.call != Call::Delete && !contains(&wrong.text, &one.text)
     };
     if let Some(missed) = newest(earlier().filter(|one| is_missed(one) && is_last_put(one))) {
@@ -132,15 +132,15 @@ fn read<'a>(wrong: &Request, others: &'a [&'a Request]) -> Proof<'a> {
         };
         return Some((flaw, missed));
     }
-    let is_twice = |one: &&&Request| {
+    let is_twice = |one: &&&ClientRequest| {
         let others = || writes().filter(|other| other.ask != one.ask);
         count(&wrong.text, &one.text) > 1 && !others().any(|other| contains(&other.text, &one.text))
     };
     if let Some(twice) = newest(appends().filter(is_twice)) {
         return Some((Flaw::AppendedTwice, twice));
     }
-    let has_read = |one: &&&Request| one.call == Call::Get && is_last_put(one);
-    let lacks = |one: &&&Request| has_read(one) && !wrong.text.starts_with(&one.text);
+    let has_read = |one: &&&ClientRequest| one.call == Call::Get && is_last_put(one);
+    let lacks = |one: &&&ClientRequest| has_read(one) && !wrong.text.starts_with(&one.text);
     if let Some(read) = newest(earlier().filter(lacks)) {
         return Some((Flaw::MissesRead, read));
     }
@@ -152,15 +152,15 @@ fn read<'a>(wrong: &Request, others: &'a [&'a Request]) -> Proof<'a> {
         let text = text.clone();
         writes().filter(move |one| one.text == text)
     };
-    let is_older = |than: &Request| authors(&wrong.text).all(|one| one.is_before(than));
+    let is_older = |than: &ClientRequest| authors(&wrong.text).all(|one| one.is_before(than));
     if !wrong.text.is_empty() && authors(&wrong.text).next().is_none() {
         return Some((Flaw::Unwritten, newest(earlier())?));
     }
-    let missed = |one: &&&Request| one.can_write() && one.text != wrong.text && is_older(one);
+    let missed = |one: &&&ClientRequest| one.can_write() && one.text != wrong.text && is_older(one);
     if let Some(missed) = newest(earlier().filter(missed)) {
         return Some((Flaw::MissesPut, missed));
     }
-    let is_newer = |one: &&&Request| {
+    let is_newer = |one: &&&ClientRequest| {
         let mut authors = authors(&one.text).peekable();
         one.call == Call::Get
             && one.text != wrong.text
@@ -171,8 +171,12 @@ fn read<'a>(wrong: &Request, others: &'a [&'a Request]) -> Proof<'a> {
 }
 
 /// A read of a key with this version.
-fn read_of_version<'a>(wrong: &Request, version: u64, others: &'a [&'a Request]) -> Proof<'a> {
-    let is_done = |one: &&&Request| one.outcome == Outcome::Done;
+fn read_of_version<'a>(
+    wrong: &ClientRequest,
+    version: u64,
+    others: &'a [&'a ClientRequest],
+) -> Proof<'a> {
+    let is_done = |one: &&&ClientRequest| one.outcome == Outcome::Done;
     let earlier = || {
         others
             .iter()
@@ -187,7 +191,7 @@ fn read_of_version<'a>(wrong: &Request, version: u64, others: &'a [&'a Request])
     if let Some(read) = newest(newer) {
         return Some((Flaw::MissesRead, read));
     }
-    let is_author = |one: &&Request| one.call == Call::Put && one.text == wrong.text;
+    let is_author = |one: &&ClientRequest| one.call == Call::Put && one.text == wrong.text;
     if version == 0 || others.iter().any(is_author) {
         return None;
     }
@@ -195,12 +199,12 @@ fn read_of_version<'a>(wrong: &Request, version: u64, others: &'a [&'a Request])
 }
 
 /// The put of a value that somebody read, if its client was told that it did not happen.
-fn refused_put<'a>(read: &Request, all: &[&'a Request]) -> Option<&'a Request> {
+fn refused_put<'a>(read: &ClientRequest, all: &[&'a ClientRequest]) -> Option<&'a ClientRequest> {
     let before = read
         .version
         .filter(|_| read.call == Call::Get)?
         .checked_sub(1)?;
-    let is_author = |one: &&&Request| {
+    let is_author = |one: &&&ClientRequest| {
         one.call == Call::Put && one.version == Some(before) && one.text == read.text
     };
     let authors = || all.iter().filter(is_author);
@@ -211,7 +215,7 @@ fn refused_put<'a>(read: &Request, all: &[&'a Request]) -> Option<&'a Request> {
 }
 
 /// A put at a version.
-fn put<'a>(wrong: &Request, version: u64, others: &'a [&'a Request]) -> Proof<'a> {
+fn put<'a>(wrong: &ClientRequest, version: u64, others: &'a [&'a ClientRequest]) -> Proof<'a> {
     let puts = || {
         others
             .iter()
@@ -223,7 +227,7 @@ fn put<'a>(wrong: &Request, version: u64, others: &'a [&'a Request]) -> Proof<'a
         return newest(done).map(|other| (Flaw::TwoPuts, other));
     }
     // The key has this version, and nobody can have replaced it.
-    let gives = |one: &&&Request| match one.call {
+    let gives = |one: &&&ClientRequest| match one.call {
         Call::Get => one.version == Some(version),
         _ => one.version.map(|before| before.saturating_add(1)) == Some(version),
     };
@@ -257,7 +261,7 @@ fn count(text: &[u8], part: &[u8]) -> usize {
     count
 }
 
-fn moment(request: &Request, us: u64, is_answer: bool) -> Moment {
+fn moment(request: &ClientRequest, us: u64, is_answer: bool) -> Moment {
     let state = match request.outcome {
         Outcome::Refused if is_answer => Phase::Refused,
         _ if is_answer => Phase::Done,

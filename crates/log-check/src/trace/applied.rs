@@ -91,9 +91,9 @@ impl Cluster {
         };
         let next = last.saturating_add(1);
         if index <= last {
-            self.fault(Broken::AppliedAgain { index, last }, steps, (id, id));
+            self.violation(Broken::AppliedAgain { index, last }, steps, (id, id));
         } else if index > next {
-            self.fault(self.left_out(id, next, index), steps, (id, id));
+            self.violation(self.left_out(id, next, index), steps, (id, id));
         }
     }
 
@@ -124,7 +124,7 @@ impl Cluster {
         let meant = (0..self.servers.len()).filter(|id| is_meant(*id));
         let overtaken = meant.filter_map(|id| Some((id, self.servers[id].service.overtaken?)));
         if let Some((id, (broken, steps))) = overtaken.max_by_key(|(_, (_, steps))| *steps) {
-            self.fault(broken, steps, (id, id));
+            self.violation(broken, steps, (id, id));
             return;
         }
         let numbers = (server, after("expected index "), after("got "));
@@ -150,13 +150,13 @@ impl Cluster {
                 last: next.saturating_sub(1),
             },
         };
-        self.fault(broken, (service.step, service.step), (id, id));
+        self.violation(broken, (service.step, service.step), (id, id));
     }
 
     fn same_command(&mut self, id: usize, (index, hash): (u64, u64), step: u32) {
         match self.commands.get(&index).copied() {
             Some((other, server, first)) if other != hash => {
-                self.fault(
+                self.violation(
                     Broken::CommandsDiffer { index },
                     (first, step),
                     (server, id),
@@ -193,7 +193,7 @@ impl Cluster {
             && self.is_on_few(id, applied, term).is_some()
         {
             let broken = Broken::AppliedBeyondCommit { applied, commit };
-            self.fault(broken, steps, (id, id));
+            self.violation(broken, steps, (id, id));
         }
     }
 }

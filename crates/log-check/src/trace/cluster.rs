@@ -22,7 +22,7 @@ pub(super) const SERVERS_MAX: usize = 64;
 
 /// Two lines that cannot both be right.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Fault {
+pub(super) struct Violation {
     pub(super) broken: Broken,
     /// The two lines, in their order. They may be the same.
     pub(super) steps: (u32, u32),
@@ -52,7 +52,7 @@ pub(super) struct Cluster {
     pub(super) steps: Steps,
     ballots: Ballots,
     pub(super) messages: BTreeMap<u64, Message>,
-    pub(super) faults: Vec<Fault>,
+    pub(super) violations: Vec<Violation>,
     pub(super) now: u64,
     /// Servers whose newest state was not judged yet.
     unsettled: Vec<usize>,
@@ -73,7 +73,7 @@ pub(super) struct Cluster {
     /// Whether somebody voted in a term that he had before. If not, only the term must be saved.
     pub(super) votes_in_known_terms: bool,
     /// Somebody saved the term, but not the vote, or does not know it after a restart.
-    pub(super) unsaved_vote: Option<Fault>,
+    pub(super) unsaved_vote: Option<Violation>,
     /// Whether a leader's messages carry its term.
     pub(super) knows_terms: bool,
     /// The command that was applied first at each index: its hash, the server, and the line.
@@ -95,7 +95,7 @@ impl Cluster {
             steps: Steps::default(),
             ballots: Ballots::default(),
             messages: BTreeMap::new(),
-            faults: Vec::new(),
+            violations: Vec::new(),
             now: 0,
             unsettled: Vec::new(),
             is_proved: [false; 2],
@@ -161,7 +161,7 @@ impl Cluster {
                 self.start(id, life, text);
                 self.servers[id].began_outside = size == 0;
             }
-            Line::Kill { server, life } => {
+            Line::Crash { server, life } => {
                 let id = self.server(server)?;
                 if self.servers[id].life == life {
                     self.settle(id);
@@ -480,7 +480,7 @@ impl Cluster {
                 }
                 broken => broken,
             };
-            self.fault(broken, steps, finding.servers);
+            self.violation(broken, steps, finding.servers);
         }
     }
 
@@ -499,13 +499,19 @@ impl Cluster {
     }
 
     /// Two lines cannot both be right.
-    pub(super) fn fault(&mut self, broken: Broken, steps: (u32, u32), servers: (usize, usize)) {
+    pub(super) fn violation(&mut self, broken: Broken, steps: (u32, u32), servers: (usize, usize)) {
         let kind = std::mem::discriminant(&broken);
-        let is_known = |fault: &Fault| {
-            std::mem::discriminant(&fault.broken) == kind
-                && fault.broken.mildness() == broken.mildness()
+        let is_known = |violation: &Violation| {
+            std::mem::discriminant(&violation.broken) == kind
+                && violation.broken.mildness() == broken.mildness()
         };
-        if self.faults.iter().filter(|fault| is_known(fault)).count() >= 4 {
+        if self
+            .violations
+            .iter()
+            .filter(|violation| is_known(violation))
+            .count()
+            >= 4
+        {
             return;
         }
         let logs = self
@@ -513,7 +519,7 @@ impl Cluster {
             .iter()
             .filter_map(|server| server.state.as_ref());
         let has_snapshot = logs.into_iter().any(|now| now.log.first() > 0);
-        let fault = Fault {
+        let violation = Violation {
             broken,
             steps,
             servers,
@@ -529,28 +535,33 @@ impl Cluster {
             | Broken::VoteNotRestored { term, .. }
                 if is_term_saved(term) =>
             {
-                self.unsaved_vote.get_or_insert(fault);
+                self.unsaved_vote.get_or_insert(violation);
             }
-            _ => self.faults.push(fault),
+            _ => self.violations.push(violation),
         }
     }
 
-    /// The first fault in time that is certain.
-    pub(super) fn first_fault(&self) -> Option<&Fault> {
-        let is_certain = |fault: &&Fault| {
-            let rests = match fault.broken {
+    /// The first violation in time that is certain.
+    pub(super) fn first_violation(&self) -> Option<&Violation> {
+        let is_certain = |violation: &&Violation| {
+            let rests = match violation.broken {
                 // Of different terms, the indexes do not matter.
                 Broken::VotedForOlderLog { own, candidate } => own.0 == candidate.0,
                 broken => broken.rests_on_indexes(),
             };
-            !rests || self.is_proved[0] && (!fault.has_snapshot || self.is_proved[1])
+            !rests || self.is_proved[0] && (!violation.has_snapshot || self.is_proved[1])
         };
         let unsaved = self
             .unsaved_vote
             .iter()
             .filter(|_| self.votes_in_known_terms);
-        let certain = self.faults.iter().chain(unsaved).filter(is_certain);
-        certain.min_by_key(|fault| (fault.broken.mildness(), fault.steps.0.max(fault.steps.1)))
+        let certain = self.violations.iter().chain(unsaved).filter(is_certain);
+        certain.min_by_key(|violation| {
+            (
+                violation.broken.mildness(),
+                violation.steps.0.max(violation.steps.1),
+            )
+        })
     }
 
     /// A leader names the index and term of a new command, which proves our indexes.
@@ -578,7 +589,8 @@ impl Cluster {
     fn forget_indexes(&mut self) {
         self.rules.forget_indexes();
         self.is_proved = [false; 2];
-        self.faults.retain(|fault| !fault.broken.rests_on_indexes());
+        self.violations
+            .retain(|violation| !violation.broken.rests_on_indexes());
         for server in &mut self.servers {
             server.log_end = None;
             server.promises.entry = None;
@@ -594,7 +606,7 @@ impl Cluster {
             let rests = |broken: Broken| {
                 broken.rests_on_indexes() || matches!(broken, Broken::CommitFell { .. })
             };
-            self.faults.retain(|fault| !rests(fault.broken));
+            self.violations.retain(|violation| !rests(violation.broken));
         }
     }
 
@@ -655,7 +667,7 @@ impl Cluster {
                     (broken, step)
                 }
             };
-            self.fault(broken, (first, step), (id, id));
+            self.violation(broken, (first, step), (id, id));
         }
     }
 

@@ -25,9 +25,9 @@ pub struct Evidence {
     /// The numbers that have changed.
     pub changes: Vec<Change>,
     /// The log afterwards; absent if the trace does not tell it.
-    pub log: Option<Runs>,
+    pub log: Option<TermRuns>,
     /// The log before, if it was another one.
-    pub old_log: Option<Runs>,
+    pub old_log: Option<TermRuns>,
     /// What it has saved, where that differs from its memory.
     pub saved: Vec<SavedDifference>,
     /// What else it did.
@@ -76,7 +76,7 @@ pub struct TracedMessage {
     /// Its numbers and flags, with the student's names.
     pub fields: Vec<(String, String)>,
     /// The entries in it; absent if it has no such field, or if their indexes are unknown.
-    pub entries: Option<Runs>,
+    pub entries: Option<TermRuns>,
 }
 
 /// A field that gets another value.
@@ -94,14 +94,14 @@ pub struct Change {
 
 /// Entries, by their terms.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Runs {
+pub struct TermRuns {
     /// The last entry in the snapshot of a log; 0 without one.
     pub snapshot: u64,
     /// The first index, the last index, and the term of each run of entries.
     pub runs: Vec<(u64, u64, u64)>,
 }
 
-impl Runs {
+impl TermRuns {
     /// The index of the last entry.
     #[must_use]
     pub fn last(&self) -> u64 {
@@ -152,7 +152,7 @@ pub fn evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
             Event::LogEnds { .. } => evidence.subject = Subject::Log,
             Event::Votes { .. } if compares_logs => {
                 evidence.subject = Subject::VoteAndLog;
-                evidence.entry = evidence.log.as_ref().map(Runs::last);
+                evidence.entry = evidence.log.as_ref().map(TermRuns::last);
             }
             _ => {}
         }
@@ -485,7 +485,7 @@ fn number(field: Field, state: &State<'_>) -> Option<String> {
     }
 }
 
-fn log(state: &State<'_>) -> Option<Runs> {
+fn log(state: &State<'_>) -> Option<TermRuns> {
     let last = state.last?;
     let ends = state
         .log
@@ -501,7 +501,7 @@ fn log(state: &State<'_>) -> Option<Runs> {
     let snapshot = runs
         .first()
         .map_or(last, |(first, ..)| first.saturating_sub(1));
-    Some(Runs { snapshot, runs })
+    Some(TermRuns { snapshot, runs })
 }
 
 fn request_message(us: u64, request: &Request<'_>, other: u32) -> TracedMessage {
@@ -516,7 +516,7 @@ fn request_message(us: u64, request: &Request<'_>, other: u32) -> TracedMessage 
             (first, last, term)
         };
         let runs = fields.entries().into_iter().map(run).collect();
-        Runs { snapshot: 0, runs }
+        TermRuns { snapshot: 0, runs }
     });
     TracedMessage {
         is_answer: false,

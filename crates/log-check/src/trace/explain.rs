@@ -2,13 +2,13 @@
 
 use crate::finding::Broken;
 
-use super::cluster::{Cluster, Fault};
+use super::cluster::{Cluster, Violation};
 use super::line::{Applied, Field, Line, Request, Response, State};
 use super::message::Kind;
 use super::outcome::{BrokenRule, Cause, Code, Event, Moment};
 use super::server::Now;
 use super::steps::{Handled, Step};
-use super::stores::StoreFault;
+use super::stores::StoreViolation;
 
 /// An entry reaches the service within so many states after its server has counted it as applied.
 const NEAR_STATES: usize = 50;
@@ -83,20 +83,20 @@ impl Cluster {
         found.map_or(0, |(number, _)| number)
     }
 
-    pub(super) fn explain(&self, fault: &Fault) -> BrokenRule {
+    pub(super) fn explain(&self, violation: &Violation) -> BrokenRule {
         let mut story = Story {
             cluster: self,
             moments: Vec::new(),
-            blamed: fault.steps.1,
+            blamed: violation.steps.1,
         };
-        story.tell(fault);
+        story.tell(violation);
         story.moments.sort_by_key(|(number, _)| *number);
         let blamed = story.blamed;
         let blamed = story
             .moments
             .iter()
             .rposition(|(number, _)| *number == blamed);
-        let servers = (id(fault.servers.0), id(fault.servers.1));
+        let servers = (id(violation.servers.0), id(violation.servers.1));
         let moments = story
             .moments
             .into_iter()
@@ -108,7 +108,7 @@ impl Cluster {
             Some(Line::Request(request)) => String::from_utf8_lossy(request.call).into_owned(),
             _ => String::new(),
         };
-        BrokenRule::new(fault.broken, servers, moments, blamed, call)
+        BrokenRule::new(violation.broken, servers, moments, blamed, call)
     }
 }
 
@@ -126,10 +126,10 @@ impl Story<'_> {
         cause(self.cluster.steps.get(number)?.handled)
     }
 
-    fn tell(&mut self, fault: &Fault) {
-        let (first, second) = fault.steps;
-        match fault.broken {
-            Broken::VotedTwice { term, to, then } => self.voted_twice(fault, (term, to, then)),
+    fn tell(&mut self, violation: &Violation) {
+        let (first, second) = violation.steps;
+        match violation.broken {
+            Broken::VotedTwice { term, to, then } => self.voted_twice(violation, (term, to, then)),
             Broken::LeadsOnOthersVotes { term, to } => {
                 // A candidate that forgets its own vote can give it away as the leader.
                 let state = self.cluster.steps.get(first).and_then(Step::state);
@@ -167,7 +167,7 @@ impl Story<'_> {
             Broken::VotedForOlderLog { candidate, .. } => {
                 let (of, index) = candidate;
                 self.proof(first, Event::LogEnds { term: of, index }, Field::Term);
-                let to = id(fault.servers.1);
+                let to = id(violation.servers.1);
                 self.proof(second, Event::Votes { to }, Field::Vote);
             }
             Broken::SendsWithoutLeading { term } => {
@@ -184,7 +184,7 @@ impl Story<'_> {
                 }
                 self.proof(second, Event::Sends { term }, Field::Term);
             }
-            _ => self.tell_entries(fault),
+            _ => self.tell_entries(violation),
         }
     }
 
@@ -206,10 +206,10 @@ impl Story<'_> {
         }
     }
 
-    /// The same for faults about entries.
-    fn tell_entries(&mut self, fault: &Fault) {
-        let (first, second) = fault.steps;
-        match fault.broken {
+    /// The same for violations about entries.
+    fn tell_entries(&mut self, violation: &Violation) {
+        let (first, second) = violation.steps;
+        match violation.broken {
             Broken::CommittedLost { index }
             | Broken::OthersCommittedLost { index, .. }
             | Broken::CommittedReplaced { index, .. } => {
@@ -237,7 +237,7 @@ impl Story<'_> {
                 self.blamed = self.moments.last().map_or(second, |(number, _)| *number);
             }
             Broken::CommittedByFew { index, .. } => {
-                self.lost_since(fault, index);
+                self.lost_since(violation, index);
                 self.proof(second, Event::Commits { index }, Field::Commit);
             }
             Broken::TermBeginsTwice { term, at } => {
@@ -275,14 +275,14 @@ impl Story<'_> {
                 self.commits(first, from);
                 self.proof(second, Event::CommitFalls { to }, Field::Commit);
             }
-            _ => self.tell_answers(fault),
+            _ => self.tell_answers(violation),
         }
     }
 
     /// The same for answers.
-    fn tell_answers(&mut self, fault: &Fault) {
-        let (first, second) = fault.steps;
-        match fault.broken {
+    fn tell_answers(&mut self, violation: &Violation) {
+        let (first, second) = violation.steps;
+        match violation.broken {
             Broken::CommittedAfterOldAnswer { index, .. } => {
                 self.answer(first, true);
                 self.proof(second, Event::Commits { index }, Field::Commit);
@@ -307,23 +307,23 @@ impl Story<'_> {
             }
             Broken::TimerRestarted { .. } => {
                 self.proof(first, Event::RestartsTimer, Field::Term);
-                let to = id(fault.servers.1);
+                let to = id(violation.servers.1);
                 self.proof(second, Event::RefusesVote { to }, Field::Term);
                 self.blamed = first;
             }
-            _ => self.tell_life(fault),
+            _ => self.tell_life(violation),
         }
     }
 
     /// The same for restarts, and for what is applied.
-    fn tell_life(&mut self, fault: &Fault) {
-        let (first, second) = fault.steps;
-        match fault.broken {
+    fn tell_life(&mut self, violation: &Violation) {
+        let (first, second) = violation.steps;
+        match violation.broken {
             Broken::VoteNotSaved { term, to } | Broken::VoteNotRestored { term, to } => {
                 self.proof(first, Event::Votes { to: id(to) }, Field::Vote);
                 self.restart(second);
                 self.proof(second, Event::ForgotVote { term }, Field::Vote);
-                if matches!(fault.broken, Broken::VoteNotSaved { .. }) {
+                if matches!(violation.broken, Broken::VoteNotSaved { .. }) {
                     self.blamed = first;
                 }
             }
@@ -342,7 +342,7 @@ impl Story<'_> {
                 self.proof(first, Event::EntersTerm { term: from, by }, Field::Term);
                 self.restart(second);
                 self.proof(second, Event::ComesBack { term: to }, Field::Term);
-                if matches!(fault.broken, Broken::TermNotSaved { .. }) {
+                if matches!(violation.broken, Broken::TermNotSaved { .. }) {
                     self.blamed = first;
                 }
             }
@@ -368,7 +368,7 @@ impl Story<'_> {
                 next: index,
                 index: one,
             } => {
-                let earlier = match fault.broken {
+                let earlier = match violation.broken {
                     Broken::AppliedGap { .. } => one.saturating_sub(1),
                     _ => one,
                 };
@@ -376,7 +376,7 @@ impl Story<'_> {
                     self.applied(first, Event::Applies { index: earlier });
                 }
                 self.applied(second, Event::Applies { index });
-                self.goes_back(fault);
+                self.goes_back(violation);
             }
             Broken::CommandsDiffer { index } => {
                 self.applied(first, Event::Applies { index });
@@ -388,21 +388,36 @@ impl Story<'_> {
     }
 
     /// What a store has saved.
-    fn tell_store(&mut self, fault: StoreFault, (first, second): (u32, u32)) {
+    fn tell_store(&mut self, violation: StoreViolation, (first, second): (u32, u32)) {
         if first != second {
             let is_first = true;
-            self.proof(first, Event::Saves { fault, is_first }, Field::Log);
+            self.proof(
+                first,
+                Event::Saves {
+                    violation,
+                    is_first,
+                },
+                Field::Log,
+            );
         }
-        if matches!(fault, StoreFault::AppliedAgain { .. }) {
+        if matches!(violation, StoreViolation::AppliedAgain { .. }) {
             self.blamed = self.restart(second).unwrap_or(second);
         }
         let is_first = false;
-        self.proof(second, Event::Saves { fault, is_first }, Field::Log);
+        self.proof(
+            second,
+            Event::Saves {
+                violation,
+                is_first,
+            },
+            Field::Log,
+        );
         // The second line of these only shows what an earlier function has left out.
-        if let StoreFault::MembersDiffer { .. } | StoreFault::LogBeforeSnapshot { .. } = fault
+        if let StoreViolation::MembersDiffer { .. } | StoreViolation::LogBeforeSnapshot { .. } =
+            violation
             && let Some((_, moment)) = self.moments.last_mut()
         {
-            moment.code = Code::of_function(fault.function());
+            moment.code = Code::of_function(violation.function());
             self.blamed = if moment.code.is_some() { second } else { first };
         }
     }
@@ -508,8 +523,8 @@ impl Story<'_> {
         self.cluster.since(self.before(number), has)
     }
 
-    fn voted_twice(&mut self, fault: &Fault, (term, to, then): (u64, usize, usize)) {
-        let (first, second) = fault.steps;
+    fn voted_twice(&mut self, violation: &Violation, (term, to, then): (u64, usize, usize)) {
+        let (first, second) = violation.steps;
         self.proof(first, Event::Votes { to: id(to) }, Field::Vote);
         // Between the two, somebody else got into the field, or nobody.
         let voted = self.cluster.steps.get(first).and_then(Step::state);
@@ -595,8 +610,8 @@ impl Story<'_> {
     }
 
     /// Why an entry is on too few servers: one had it before the leader committed it, and lost it.
-    fn lost_since(&mut self, fault: &Fault, index: u64) {
-        let (commit, leader) = (fault.steps.1, fault.servers.0);
+    fn lost_since(&mut self, violation: &Violation, index: u64) {
+        let (commit, leader) = (violation.steps.1, violation.servers.0);
         let leads = self.cluster.steps.get(commit).and_then(Step::state);
         let term = leads.map_or(0, |state| state.term);
         let has = |state: &State<'_>| Now::of(state, 0, 0).has_entry(index, term);
@@ -615,15 +630,15 @@ impl Story<'_> {
     }
 
     /// Why entries are applied again: the applied index fell, or two places apply them.
-    fn goes_back(&mut self, fault: &Fault) {
-        let number = fault.steps.1;
+    fn goes_back(&mut self, violation: &Violation) {
+        let number = violation.steps.1;
         let first = self.moments.first().map_or(number, |(first, _)| *first);
         let states = self.cluster.steps.states_before(number);
         let fell = states.into_iter().find_map(|(state, step)| {
             let before = self.cluster.steps.get(step.before)?.state()?.applied?;
             let to = step.state()?.applied.filter(|to| *to < before)?;
             // The entry may have been on its way to the service then.
-            let is_cause = match fault.broken {
+            let is_cause = match violation.broken {
                 Broken::AppliedAgain { index, .. } => to < index && index <= before,
                 _ => state > first,
             };
@@ -638,7 +653,7 @@ impl Story<'_> {
                 _ => self.add(state, Event::AppliedFalls { to }, Field::Applied, false),
             }
             self.blamed = state;
-        } else if let Broken::AppliedAgain { index, .. } = fault.broken
+        } else if let Broken::AppliedAgain { index, .. } = violation.broken
             && let Some(state) = self.fell_at_once(number)
         {
             let to = index.saturating_sub(1);
@@ -647,8 +662,8 @@ impl Story<'_> {
             // If the entry left under the same lock, the state comes after it.
             self.blamed = state.min(number.saturating_sub(1));
             self.moments.push((self.blamed, moment));
-        } else if let Broken::AppliedAgain { last, .. } = fault.broken
-            && let Some(code) = self.applied_before_state(fault.steps, last)
+        } else if let Broken::AppliedAgain { last, .. } = violation.broken
+            && let Some(code) = self.applied_before_state(violation.steps, last)
             && let Some((_, moment)) = self.moments.last_mut()
         {
             moment.code = Some(code);

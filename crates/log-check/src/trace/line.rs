@@ -53,7 +53,7 @@ pub enum Line<'a> {
         size: u32,
     },
     /// A server is stopped.
-    Kill {
+    Crash {
         /// The server.
         server: u32,
         /// The life that ends.
@@ -91,7 +91,7 @@ pub enum Line<'a> {
     /// A store of a TinyKV responds to a client.
     Response(Response<'a>),
     /// The worker of a store does nothing since a while.
-    Still(Still<'a>),
+    WaitingWorker(WaitingWorker<'a>),
     /// The worker of a store goes on.
     Moves(u32),
     /// No request to a region has succeeded for a while.
@@ -168,7 +168,7 @@ pub struct Disk {
 
 /// Where a worker of a TinyKV waits.
 #[derive(Debug, Clone)]
-pub struct Still<'a> {
+pub struct WaitingWorker<'a> {
     /// The store.
     pub store: u32,
     /// Since how many microseconds.
@@ -451,7 +451,7 @@ fn line<'a>(fields: &Object<'a>) -> Option<Line<'a>> {
             size: fields.id("of")?,
         }
     } else if let Some(server) = fields.id("kill") {
-        Line::Kill {
+        Line::Crash {
             server,
             life: fields.number("life")?,
         }
@@ -472,7 +472,7 @@ fn line<'a>(fields: &Object<'a>) -> Option<Line<'a>> {
             causes: fields.causes(),
         })
     } else if let Some(store) = fields.id("still") {
-        Line::Still(Still {
+        Line::WaitingWorker(WaitingWorker {
             store,
             since: fields.number("since")?,
             state: fields.text("state"),

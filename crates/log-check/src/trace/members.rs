@@ -71,7 +71,7 @@ impl Cluster {
         let empty = old.filter(|old| old.last == Some(0) && !old.is_leader());
         if let Some((now, empty)) = now.zip(empty).filter(|_| server.began_outside) {
             let broken = Broken::LeadsWithoutRegion { term: now.term };
-            self.fault(broken, (empty.step, now.step), (id, id));
+            self.violation(broken, (empty.step, now.step), (id, id));
         }
     }
 

@@ -140,7 +140,7 @@ impl Cluster {
             if let Some(of) = newest.filter(|of| *of > term && self.knows_terms) {
                 let step = self.steps.push((self.now, from), state, None, text);
                 let broken = Broken::SentNewerEntry { term, of };
-                self.fault(broken, (state, step), (from, from));
+                self.violation(broken, (state, step), (from, from));
             }
         }
     }
@@ -326,7 +326,7 @@ impl Cluster {
         if let Some(term) = message.term.filter(|_| !may_wait) {
             let step = self.answer_step(message, text);
             let broken = Broken::TimerRestarted { term };
-            self.fault(broken, (message.restart, step), (message.to, message.from));
+            self.violation(broken, (message.restart, step), (message.to, message.from));
         }
     }
 
@@ -360,7 +360,7 @@ impl Cluster {
         // Without one, it was the answer to a snapshot. Those entries are committed, and stay.
         if let Some(answer) = late.next_back().map(|answer| answer.step) {
             let broken = Broken::OutdatedAnswer { term, of };
-            self.fault(broken, (answer, step), (leader, follower));
+            self.violation(broken, (answer, step), (leader, follower));
         }
     }
 
@@ -378,7 +378,7 @@ impl Cluster {
             _ => return,
         };
         let step = self.answer_step(message, text);
-        self.fault(broken, (first, step), (message.to, message.to));
+        self.violation(broken, (first, step), (message.to, message.to));
     }
 
     /// A candidate has a vote.
@@ -388,7 +388,7 @@ impl Cluster {
             self.gave_vote(message, message.vote);
             if let Some(older) = message.older.filter(|_| yes == Some(true)) {
                 let steps = (message.candidate.1, message.vote);
-                self.fault(older, steps, (message.to, message.from));
+                self.violation(older, steps, (message.to, message.from));
             }
         } else if yes == Some(true)
             && !message.has_flag
@@ -530,7 +530,7 @@ impl Cluster {
         if size > 0 && self.knows_grants && voters * 2 <= size {
             if let Some(from) = led_before {
                 let broken = Broken::StaysLeader { from, term };
-                self.fault(broken, (enter, state), (id, id));
+                self.violation(broken, (enter, state), (id, id));
             } else {
                 let broken = Broken::LeadsWithoutVotes {
                     term,
@@ -538,7 +538,7 @@ impl Cluster {
                     size,
                 };
                 let first = if answer > 0 { answer } else { state };
-                self.fault(broken, (first, state), (id, id));
+                self.violation(broken, (first, state), (id, id));
             }
         }
         self.settle(id);
@@ -559,7 +559,7 @@ impl Cluster {
         {
             let state = self.steps.get(sent).map_or(step, |sent| sent.before);
             let broken = Broken::SendsWithoutLeading { term };
-            self.fault(broken, (state, sent), (id, id));
+            self.violation(broken, (state, sent), (id, id));
         }
         if let Some((applied, sent)) = early
             && let Some(commit) = commit.filter(|commit| *commit < applied)
@@ -580,18 +580,18 @@ impl Cluster {
             return;
         };
         if let Some((from, told)) = owed.term.filter(|(term, _)| owed.saved_term >= *term) {
-            self.fault(Broken::TermNotRestored { from, to }, (told, step), (id, id));
+            self.violation(Broken::TermNotRestored { from, to }, (told, step), (id, id));
         } else if let Some((term, candidate, voted)) = owed.vote {
             let to = candidate;
             let broken = match owed.is_vote_saved {
                 true => Broken::VoteNotRestored { term, to },
                 false => Broken::VoteNotSaved { term, to },
             };
-            self.fault(broken, (voted, step), (id, id));
+            self.violation(broken, (voted, step), (id, id));
         } else if let Some((from, told)) = owed.term {
-            self.fault(Broken::TermNotSaved { from, to }, (told, step), (id, id));
+            self.violation(Broken::TermNotSaved { from, to }, (told, step), (id, id));
         } else if let Some((index, term, accepted)) = owed.entry {
-            self.fault(
+            self.violation(
                 Broken::EntryNotSaved { index, term },
                 (accepted, step),
                 (id, id),

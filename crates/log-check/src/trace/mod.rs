@@ -37,11 +37,11 @@ use self::outages::Outages;
 use self::requests::Requests;
 use self::stores::Stores;
 
-pub use self::evidence::{Change, Effect, Evidence, Runs, Subject, TracedMessage, evidence};
+pub use self::evidence::{Change, Effect, Evidence, Subject, TermRuns, TracedMessage, evidence};
 pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
 pub use self::line::{
-    Applied, Causes, Disk, Line, Request, Response, ResponseFlaw, Saved, State, Step, Still,
-    StoreLine, Timed, Unserved,
+    Applied, Causes, Disk, Line, Request, Response, ResponseFlaw, Saved, State, Step, StoreLine,
+    Timed, Unserved, WaitingWorker,
 };
 pub use self::members::Members;
 pub use self::message::{Fields, Kind, Value};
@@ -51,7 +51,7 @@ pub use self::split::{lines, lines_with_ends};
 pub use self::test_actions::{Fault, TestAction, TestActions};
 
 pub(crate) use self::report::report;
-pub(crate) use self::stores::StoreFault;
+pub(crate) use self::stores::StoreViolation;
 
 /// So many Raft groups are judged.
 const GROUPS_MAX: usize = 64;
@@ -98,7 +98,7 @@ impl Judge {
         }
         match &timed.line {
             Line::Ask(_) | Line::Answer(_) => {}
-            Line::Still(still) => {
+            Line::WaitingWorker(still) => {
                 let waits = Standstill::of_worker(timed.us, still);
                 self.waiting.insert(store_of(still.store), waits);
             }
@@ -148,7 +148,7 @@ impl Judge {
             Line::Unserved(how) => self.outages.take(number, timed.us, how),
             Line::Start { server, .. } => self.stores.start((number, *server), group),
             // A store that could stop does not wait any more.
-            Line::Kill { server, .. } => {
+            Line::Crash { server, .. } => {
                 self.waiting.remove(&store_of(*server));
             }
             _ => {}
@@ -182,13 +182,13 @@ impl Judge {
     #[must_use]
     pub fn is_broken(&self) -> bool {
         let mut groups = self.groups.values();
-        self.broken.is_some() || groups.any(|group| group.first_fault().is_some())
+        self.broken.is_some() || groups.any(|group| group.first_violation().is_some())
     }
 
     fn first_broken(&self) -> Option<BrokenRule> {
         self.broken.clone().or_else(|| {
             let groups = self.groups.values();
-            let broken = groups.filter_map(|group| Some(group.explain(group.first_fault()?)));
+            let broken = groups.filter_map(|group| Some(group.explain(group.first_violation()?)));
             broken.min_by_key(|broken| broken.moments.last().map(|moment| moment.us))
         })
     }

@@ -13,7 +13,7 @@ use super::lagging::Lagging;
 use super::line::ResponseFlaw;
 use super::message::Kind;
 use super::outages::Outage;
-use super::stores::StoreFault;
+use super::stores::StoreViolation;
 use super::{sources, texts};
 
 /// What a run shows.
@@ -101,7 +101,7 @@ impl BrokenRule {
     /// Whether it may explain less than how the run ended.
     #[must_use]
     pub const fn is_mild(&self) -> bool {
-        const TWICE: Broken = Broken::Store(StoreFault::Responds(ResponseFlaw::Second));
+        const TWICE: Broken = Broken::Store(StoreViolation::Responds(ResponseFlaw::Second));
         matches!(
             self.what,
             What::Servers(Broken::TimerRestarted { .. } | TWICE, _)
@@ -153,14 +153,9 @@ impl BrokenRule {
         self.blamed()?.code.as_ref()
     }
 
-    /// What the blamed line does: "A heartbeat of S0 clears its vote". Empty without a line.
+    /// The moment whose line of code is the likely mistake.
     #[must_use]
-    pub fn fault(&self, lang: Lang) -> String {
-        let blamed = self.blamed();
-        blamed.map(|moment| moment.title(lang)).unwrap_or_default()
-    }
-
-    fn blamed(&self) -> Option<&Moment> {
+    pub fn blamed(&self) -> Option<&Moment> {
         self.moments.get(usize::try_from(self.blamed?).ok()?)
     }
 
@@ -212,7 +207,7 @@ impl BrokenRule {
             (Broken::TermFell { .. } | Broken::CommitFell { .. }, _) => {
                 sources::origin_of_value(code, files);
             }
-            (Broken::Store(fault), _) if !fault.function().is_empty() => {}
+            (Broken::Store(violation), _) if !violation.function().is_empty() => {}
             (Broken::SentNewerEntry { .. }, _) => sources::shared_entries(code, files),
             (Broken::AppliedAfterSnapshot { .. } | Broken::AppliedBeforeSnapshot { .. }, _) => {
                 sources::second_sender(code, files);
@@ -352,7 +347,7 @@ pub(super) enum Event {
         previous: Option<i64>,
     },
     Saves {
-        fault: StoreFault,
+        violation: StoreViolation,
         is_first: bool,
     },
     Client(Exchange),
@@ -478,7 +473,7 @@ pub(super) enum Still {
 
 impl Standstill {
     /// The worker of a store waits.
-    pub(super) fn of_worker(us: u64, still: &super::line::Still<'_>) -> Self {
+    pub(super) fn of_worker(us: u64, still: &super::line::WaitingWorker<'_>) -> Self {
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         Self {
             since_us: us.saturating_sub(still.since),

@@ -124,7 +124,7 @@ pub(super) fn answer<'a>(ask: u64, fields: &Object<'a>) -> Option<Answer<'a>> {
 
 /// A request in all its life.
 #[derive(Debug, Clone)]
-pub(super) struct Request {
+pub(super) struct ClientRequest {
     pub(super) ask: u64,
     pub(super) client: u32,
     pub(super) call: Call,
@@ -159,7 +159,7 @@ pub(super) enum Outcome {
     Refused,
 }
 
-impl Request {
+impl ClientRequest {
     /// Whether it was answered before another request was asked.
     pub(super) fn is_before(&self, other: &Self) -> bool {
         self.answered.is_some_and(|answered| answered < other.asked)

@@ -8,7 +8,7 @@ use super::answers;
 use super::cluster::SERVERS_MAX;
 use super::line::{Line, State};
 use super::outcome::BrokenRule;
-use super::request::{Answer, Ask, Call, Instant, Outcome, Request, Text};
+use super::request::{Answer, Ask, Call, ClientRequest, Instant, Outcome, Text};
 
 /// So many requests are judged, with so many bytes. Later ones are left out.
 const REQUESTS_MAX: usize = 50_000;
@@ -23,7 +23,7 @@ const BUDGET: Budget = Budget {
 #[derive(Debug, Default)]
 pub(super) struct Requests {
     /// Their numbers rise.
-    all: Vec<Request>,
+    all: Vec<ClientRequest>,
     lines: u64,
     bytes: usize,
     /// Whether later lines are left out.
@@ -82,7 +82,7 @@ impl Requests {
         }
         let text = self.text(ask.key, ask.text);
         self.bytes += ask.key.len();
-        self.all.push(Request {
+        self.all.push(ClientRequest {
             ask: ask.ask,
             client: ask.client,
             call: ask.call,
@@ -163,7 +163,7 @@ impl Requests {
             let is_read = !request.call.is_read() || request.outcome == Outcome::Done;
             is_read && !self.unknown.contains(&request.key)
         });
-        let judged: Vec<&Request> = judged.collect();
+        let judged: Vec<&ClientRequest> = judged.collect();
         let has_versions = judged.iter().any(|request| request.version.is_some());
         let history = History::new(operations(&judged)).ok()?;
         // Without versions, the lab's clients get an empty text for an absent key.
@@ -189,7 +189,7 @@ fn versioned(version: u64, text: &[u8]) -> Vec<u8> {
     [&version.to_be_bytes(), text].concat()
 }
 
-fn operations(requests: &[&Request]) -> Vec<Operation> {
+fn operations(requests: &[&ClientRequest]) -> Vec<Operation> {
     // The text that a key had at each version, as far as somebody knows.
     let mut texts: BTreeMap<(&[u8], u64), &[u8]> = BTreeMap::new();
     let done = requests.iter().filter(|one| one.outcome == Outcome::Done);
@@ -209,7 +209,7 @@ fn operations(requests: &[&Request]) -> Vec<Operation> {
             versioned(version, text.unwrap_or_default())
         })
     };
-    let action = |request: &Request| {
+    let action = |request: &ClientRequest| {
         let value = request.text.clone();
         match (request.call, request.version) {
             (Call::Get, None) | (Call::Scan, _) => Action::Get { value: Some(value) },
@@ -231,7 +231,7 @@ fn operations(requests: &[&Request]) -> Vec<Operation> {
             (Call::Delete, _) => Action::Delete,
         }
     };
-    let operation = |(nth, request): (usize, &&Request)| Operation {
+    let operation = |(nth, request): (usize, &&ClientRequest)| Operation {
         // The order of the lines says all. So each request has a client of its own.
         client: nth as u64,
         key: request.key.to_vec(),

@@ -2,19 +2,19 @@
 //!
 //! Each rule names two lines that cannot both be right, whatever else happened.
 
-mod fault;
+mod violation;
 
 use std::collections::BTreeMap;
 
 use crate::finding::Broken;
 
-use self::fault::MembersSource;
+use self::violation::MembersSource;
 use super::cluster::Cluster;
 use super::line::{Response, ResponseFlaw, Saved, State, StoreLine};
 use super::members::Members;
 use super::outcome::store_of;
 
-pub(crate) use self::fault::StoreFault;
+pub(crate) use self::violation::StoreViolation;
 
 /// A Raft may count other members than its saved region for so many microseconds. Some stores apply
 /// entries in another goroutine, which saves a change first.
@@ -98,14 +98,14 @@ impl Region {
     }
 
     /// What is wrong with it, whatever other stores have.
-    fn flaw(&self, region: u32) -> Option<StoreFault> {
+    fn flaw(&self, region: u32) -> Option<StoreViolation> {
         let (start, end) = &self.keys;
         if !end.is_empty() && end <= start {
-            return Some(StoreFault::EmptyRegion { region });
+            return Some(StoreViolation::EmptyRegion { region });
         }
         let stores = self.stores?;
         let is_shared = (stores.known.count_ones() as usize) < stores.count;
-        is_shared.then_some(StoreFault::PeersShareStore { region })
+        is_shared.then_some(StoreViolation::PeersShareStore { region })
     }
 
     const fn epoch(&self) -> (u64, u64) {
@@ -140,7 +140,7 @@ impl Stores {
         let Some(peer) = peer.filter(|peer| peer.server == state.server) else {
             return;
         };
-        let fault = peer.compare_members(us, state);
+        let violation = peer.compare_members(us, state);
         let Some(Region {
             conf, told: saved, ..
         }) = &peer.region
@@ -152,9 +152,9 @@ impl Stores {
         let may_change = peer.members_source == MembersSource::Change
             && state.members.is_some_and(|members| members.count > 0);
         self.has_own_members |= is_unchanged && !may_change && peer.differs_since.is_some();
-        if let Some(fault) = fault.filter(|_| !self.has_own_members) {
+        if let Some(violation) = violation.filter(|_| !self.has_own_members) {
             let first = (&*saved.text, saved.us, state.server);
-            group.store_fault(fault, first, (text, us, state.server));
+            group.store_violation(violation, first, (text, us, state.server));
         }
     }
 
@@ -179,7 +179,11 @@ impl Stores {
             .filter(|_| flaw == ResponseFlaw::Second)
             .unwrap_or(told);
         let first = (&*first.text, first.us, line.server);
-        group.store_fault(StoreFault::Responds(flaw), first, (text, us, line.server));
+        group.store_violation(
+            StoreViolation::Responds(flaw),
+            first,
+            (text, us, line.server),
+        );
     }
 
     /// Takes in what a store saves. `region` is the group of the line.
@@ -226,16 +230,16 @@ impl Stores {
                 };
                 let found = peer
                     .leave_region(region, &new)
-                    .map(|(fault, first)| (fault, first, line.server));
+                    .map(|(violation, first)| (violation, first, line.server));
                 let found = found.or_else(|| self.conflict(place, &new));
                 self.peers.entry(place).or_default().region = Some(new);
                 found
             }
             Saved::Applied { .. } => self.take_applied(place, line, told, group),
         };
-        if let Some((fault, first, server)) = found {
+        if let Some((violation, first, server)) = found {
             let second = (text, us, line.server);
-            group.store_fault(fault, (&first.text, first.us, server), second);
+            group.store_violation(violation, (&first.text, first.us, server), second);
         }
     }
 
@@ -246,7 +250,7 @@ impl Stores {
         line: &StoreLine<'_>,
         told: Told,
         group: &Cluster,
-    ) -> Option<(StoreFault, Told, u32)> {
+    ) -> Option<(StoreViolation, Told, u32)> {
         let Saved::Applied {
             index,
             commit,
@@ -259,11 +263,15 @@ impl Stores {
             return None;
         };
         if has_strays {
-            return Some((StoreFault::StrayKey { region: place.0 }, told, line.server));
+            return Some((
+                StoreViolation::StrayKey { region: place.0 },
+                told,
+                line.server,
+            ));
         }
         if let Some((index, last)) = index.zip(last) {
             return Some((
-                StoreFault::LogBeforeSnapshot { index, last },
+                StoreViolation::LogBeforeSnapshot { index, last },
                 told,
                 line.server,
             ));
@@ -272,10 +280,10 @@ impl Stores {
         if commit.is_none() {
             peer.replays_until = group.progress.highest_commit();
         }
-        // If the commit index falls while an entry is applied, that is the fault.
+        // If the commit index falls while an entry is applied, that is the violation.
         let commit = commit.map(|commit| commit.max(group.told_commit(line.server)));
         let found = peer.applies(index, commit, rows, told.clone());
-        let found = found.map(|(fault, first)| (fault, first, line.server));
+        let found = found.map(|(violation, first)| (violation, first, line.server));
         found.or_else(|| self.compare_data(place, index?, digest?, told))
     }
 
@@ -286,7 +294,7 @@ impl Stores {
         index: u64,
         digest: (u64, u64),
         told: Told,
-    ) -> Option<(StoreFault, Told, u32)> {
+    ) -> Option<(StoreViolation, Told, u32)> {
         let peer = self.peers.get(&place)?;
         let region = peer.region.as_ref().filter(|_| index >= peer.replays_until);
         let epoch = region?.epoch();
@@ -302,56 +310,56 @@ impl Stores {
         });
         let keys = (first.digest.0, digest.0);
         let epochs = [first.epoch, epoch];
-        let fault = match (first.epoch == epoch, first.digest == digest) {
+        let violation = match (first.epoch == epoch, first.digest == digest) {
             (true, true) => return None,
-            (true, false) => StoreFault::DataDiffer { index, keys },
-            (false, _) => StoreFault::EpochsDiffer { index, epochs },
+            (true, false) => StoreViolation::DataDiffer { index, keys },
+            (false, _) => StoreViolation::EpochsDiffer { index, epochs },
         };
-        Some((fault, first.told.clone(), first.server))
+        Some((violation, first.told.clone(), first.server))
     }
 
     /// Compares a region with those that other stores have, and with the others on its store. The
     /// third value is the peer of the first line.
-    fn conflict(&self, place: (u32, u32), new: &Region) -> Option<(StoreFault, Told, u32)> {
+    fn conflict(&self, place: (u32, u32), new: &Region) -> Option<(StoreViolation, Told, u32)> {
         self.peers.iter().find_map(|((region, store), peer)| {
             let other = peer.region.as_ref()?;
             let differs = new.keys != other.keys || new.members != other.members;
-            let fault = match (*region == place.0, *store == place.1) {
+            let violation = match (*region == place.0, *store == place.1) {
                 (true, false) if new.epoch() == other.epoch() && differs => {
                     let (version, conf) = new.epoch();
-                    StoreFault::RegionsDiffer { version, conf }
+                    StoreViolation::RegionsDiffer { version, conf }
                 }
-                (false, true) if new.overlaps(other) => StoreFault::RegionsOverlap {
+                (false, true) if new.overlaps(other) => StoreViolation::RegionsOverlap {
                     region: place.0,
                     other: *region,
                 },
                 _ => return None,
             };
-            Some((fault, other.told.clone(), peer.server))
+            Some((violation, other.told.clone(), peer.server))
         })
     }
 }
 
 impl SavedPeer {
     /// Forgets the saved region, and compares it with the one that replaces it.
-    fn leave_region(&mut self, id: u32, new: &Region) -> Option<(StoreFault, Told)> {
+    fn leave_region(&mut self, id: u32, new: &Region) -> Option<(StoreViolation, Told)> {
         let old = self.region.take();
         self.differs_since = None;
-        if let Some(fault) = new.flaw(id) {
-            return Some((fault, new.told.clone()));
+        if let Some(violation) = new.flaw(id) {
+            return Some((violation, new.told.clone()));
         }
         let old = old?;
         let (from, to) = (old.epoch(), new.epoch());
         if new.version < old.version || new.conf < old.conf {
-            return Some((StoreFault::EpochFell { from, to }, old.told));
+            return Some((StoreViolation::EpochFell { from, to }, old.told));
         }
         // A snapshot can skip two changes that undo each other, but not one.
         let is_one_change = new.version == old.version && new.conf - old.conf == 1;
-        let fault = StoreFault::EpochWithoutChange { conf: new.conf };
-        (is_one_change && new.members == old.members).then_some((fault, old.told))
+        let violation = StoreViolation::EpochWithoutChange { conf: new.conf };
+        (is_one_change && new.members == old.members).then_some((violation, old.told))
     }
 
-    fn compare_members(&mut self, us: u64, state: &State<'_>) -> Option<StoreFault> {
+    fn compare_members(&mut self, us: u64, state: &State<'_>) -> Option<StoreViolation> {
         // The kit tells no log while a snapshot waits to be saved.
         if state.last.is_none() {
             (self.members_source, self.differs_since) = (MembersSource::Snapshot, None);
@@ -365,7 +373,7 @@ impl SavedPeer {
         }
         let lag = us.saturating_sub(*self.differs_since.get_or_insert(us));
         let source = self.members_source;
-        let fault = StoreFault::MembersDiffer {
+        let violation = StoreViolation::MembersDiffer {
             counted,
             saved,
             source,
@@ -373,7 +381,7 @@ impl SavedPeer {
         // No lag explains a Raft that has a snapshot and knows nobody.
         let knows_nobody =
             counted == 0 && source == MembersSource::Snapshot && state.last > Some(0);
-        (lag > MEMBERS_LAG_MAX || knows_nobody).then_some(fault)
+        (lag > MEMBERS_LAG_MAX || knows_nobody).then_some(violation)
     }
 
     /// Compares an applied index and data with what was saved before.
@@ -383,27 +391,27 @@ impl SavedPeer {
         commit: Option<u64>,
         rows: u64,
         told: Told,
-    ) -> Option<(StoreFault, Told)> {
+    ) -> Option<(StoreViolation, Told)> {
         if let Some(removed) = &self.removed {
-            return Some((StoreFault::RemovedApplies, removed.clone()));
+            return Some((StoreViolation::RemovedApplies, removed.clone()));
         }
         let Some(index) = index else {
             // Nobody applies more than is committed. So if all of it counts as applied, these data
             // belong to an entry that does, too.
             let (index, first) = self.applied.as_ref()?;
-            let fault = match self.has_restarted {
-                true => StoreFault::AppliedAgain { index: *index },
-                false => StoreFault::DataAfterIndex { index: *index },
+            let violation = match self.has_restarted {
+                true => StoreViolation::AppliedAgain { index: *index },
+                false => StoreViolation::DataAfterIndex { index: *index },
             };
-            return (rows > 0 && *index >= commit?).then(|| (fault, first.clone()));
+            return (rows > 0 && *index >= commit?).then(|| (violation, first.clone()));
         };
         self.has_restarted = false;
         let before = self.applied.replace((index, told.clone()));
         if let Some(commit) = commit.filter(|commit| *commit < index) {
-            return Some((StoreFault::AppliedEarly { index, commit }, told));
+            return Some((StoreViolation::AppliedEarly { index, commit }, told));
         }
         let (from, first) = before.filter(|(from, _)| *from > index)?;
-        Some((StoreFault::IndexFell { from, to: index }, first))
+        Some((StoreViolation::IndexFell { from, to: index }, first))
     }
 }
 
@@ -416,18 +424,18 @@ impl Cluster {
     }
 
     /// Two lines about what stores have saved cannot both be right.
-    fn store_fault(
+    fn store_violation(
         &mut self,
-        fault: StoreFault,
+        violation: StoreViolation,
         (first, first_us, one): (&[u8], u64, u32),
         (second, us, other): (&[u8], u64, u32),
     ) {
         let server = |id: u32| usize::try_from(id).unwrap_or(usize::MAX);
         let (one, other) = (server(one), server(other));
-        if let StoreFault::DataAfterIndex { index: late } = fault {
+        if let StoreViolation::DataAfterIndex { index: late } = violation {
             // The data were compared before all of them were written.
-            self.faults.retain(|found| match found.broken {
-                Broken::Store(StoreFault::DataDiffer { index, .. }) => index != late,
+            self.violations.retain(|found| match found.broken {
+                Broken::Store(StoreViolation::DataDiffer { index, .. }) => index != late,
                 _ => true,
             });
         }
@@ -436,6 +444,6 @@ impl Cluster {
             true => earlier,
             false => self.steps.push((us, other), 0, None, second),
         };
-        self.fault(Broken::Store(fault), (earlier, later), (one, other));
+        self.violation(Broken::Store(violation), (earlier, later), (one, other));
     }
 }

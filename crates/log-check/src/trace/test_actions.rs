@@ -68,7 +68,7 @@ impl TestActions {
 
     fn fault(&mut self, line: &Line<'_>, group: u32) -> Option<Fault> {
         match *line {
-            Line::Kill { server, .. } => {
+            Line::Crash { server, .. } => {
                 let store = store_of(server);
                 self.down
                     .insert(store)

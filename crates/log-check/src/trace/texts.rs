@@ -53,7 +53,7 @@ pub(super) const fn kind(broken: Broken) -> (Text, Text) {
         Broken::CommandsDiffer { .. } | Broken::DataDiffer { .. } => {
             (COMMANDS_DIFFER, COMPARE_PREVIOUS)
         }
-        Broken::Store(fault) => fault.kind(),
+        Broken::Store(violation) => violation.kind(),
     }
 }
 
@@ -124,7 +124,10 @@ pub(super) fn event(event: &Event, server: u32, lang: Lang) -> String {
             let text = if by.is_some() { REMOVES } else { LOSES };
             (text, number(index), server)
         }
-        Event::Saves { fault, is_first } => return fault.say(&server, is_first, lang),
+        Event::Saves {
+            violation,
+            is_first,
+        } => return violation.say(&server, is_first, lang),
         Event::Client(ref exchange) => return exchange.title(client, lang),
         ref other => of_entries(other),
     };

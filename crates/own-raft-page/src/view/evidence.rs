@@ -3,7 +3,7 @@
 use app::view::context::term_class;
 use app_logic::i18n::format::seconds;
 use log_check::trace::{
-    Applied, Change, Effect, Evidence, Runs, SavedDifference, Subject, TracedMessage,
+    Applied, Change, Effect, Evidence, SavedDifference, Subject, TermRuns, TracedMessage,
 };
 use types::raft::Term;
 use yew::prelude::*;
@@ -35,7 +35,7 @@ pub(super) fn of_step(cx: ViewContext<'_>, shown: &Shown, step: &Step) -> Html {
     let message = |one| message(cx, one, step.us.unwrap_or(0));
     let role = evidence.leads.map(|leads| role_change(cx, leads));
     let log = evidence.log.as_ref();
-    let log = log.filter(|log| evidence.old_log.is_some() || **log != Runs::default());
+    let log = log.filter(|log| evidence.old_log.is_some() || **log != TermRuns::default());
     html! {
         <dl class="own-facts" data-testid="own-facts">
             if let Some(one) = &evidence.received {
@@ -160,7 +160,7 @@ fn message(cx: ViewContext<'_>, (message, key): (&TracedMessage, &str), now_us: 
 }
 
 /// Entries in the colours of their terms. Those before the newest `terms` are left out.
-fn runs(cx: ViewContext<'_>, entries: &Runs, terms: usize) -> Html {
+fn runs(cx: ViewContext<'_>, entries: &TermRuns, terms: usize) -> Html {
     let older = entries.runs.len().saturating_sub(terms);
     let run = |&(first, last, term): &(u64, u64, u64)| {
         let indexes = match first == last {

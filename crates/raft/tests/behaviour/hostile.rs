@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use proptest::prelude::*;
-use raft::{OUTSIDE_MAX, Restored, StepError};
+use raft::{ACCEPTED_MAX, Restored, StepError};
 use types::codec;
 use types::id::{MAX_SAFE, PeerId};
 use types::raft::{
@@ -112,7 +112,7 @@ fn entries_that_do_not_follow_each_other_are_refused() {
 
 #[test]
 fn numbers_beyond_all_groups_are_refused() {
-    let huge = OUTSIDE_MAX + 1;
+    let huge = ACCEPTED_MAX + 1;
     for (of, body) in [
         (huge, vote(true)),
         (MAX_SAFE, request_vote(position(0, 0))),
@@ -151,18 +151,18 @@ fn an_answer_from_outside_of_the_group_is_refused_and_a_request_is_answered() {
 #[test]
 fn the_largest_term_from_outside_leaves_room_for_the_next_election() {
     let mut node = follower();
-    node.step(message(2, 1, OUTSIDE_MAX, heartbeat(0)))
+    node.step(message(2, 1, ACCEPTED_MAX, heartbeat(0)))
         .expect("in range");
     for _ in 0..3 {
         node.campaign();
     }
-    assert_eq!(node.term(), Term::new(OUTSIDE_MAX + 3));
+    assert_eq!(node.term(), Term::new(ACCEPTED_MAX + 3));
 }
 
 // Arbitrary messages.
 
 fn number() -> impl Strategy<Value = u64> {
-    prop_oneof![8 => 0_u64..8, 1 => Just(OUTSIDE_MAX), 1 => Just(MAX_SAFE), 1 => 0..=MAX_SAFE]
+    prop_oneof![8 => 0_u64..8, 1 => Just(ACCEPTED_MAX), 1 => Just(MAX_SAFE), 1 => 0..=MAX_SAFE]
 }
 
 fn any_position() -> impl Strategy<Value = LogPosition> {

@@ -128,9 +128,8 @@ impl Peer {
             return;
         }
         let (term, last) = (self.raft.term(), self.raft.log().last());
-        let was_idle =
-            self.raft.role() == Role::Leader && self.is_settled() && self.is_replicated();
-        if !was_idle || (self.idle.term, self.idle.last) != (term, last) {
+        let is_idle = self.raft.role() == Role::Leader && self.is_settled() && self.is_replicated();
+        if !is_idle || (self.idle.term, self.idle.last) != (term, last) {
             let since = ctx.ticks;
             self.idle = IdleSince { term, last, since };
             self.hibernate_state = HibernateState::Awake;

@@ -13,7 +13,7 @@ use super::{Effect, Peer, PeerContext};
 
 /// In the dialect of MIT 6.824, the log may grow to this many times its size limit while a follower
 /// needs the entries after a snapshot.
-const PUT_OFF: u64 = 4;
+const LIMIT_FACTOR: u64 = 4;
 /// In the other dialects, compaction may keep this many bytes of entries for such a follower.
 pub(super) const KEPT_BYTES: u64 = 64 << 10;
 /// After this many minimum election timeouts without a leader, a peer asks whether it was removed.
@@ -166,7 +166,7 @@ impl Peer {
     /// Without them it needs the next snapshot at once, and never catches up. But another snapshot
     /// is cheaper if these entries exceed both `bytes` and the size of the region's data.
     pub(super) fn droppable(&self, to: LogIndex, bytes: u64) -> LogIndex {
-        let needed = self.log_needed_behind().filter(|needed| *needed < to);
+        let needed = self.log_needed_after().filter(|needed| *needed < to);
         let is_short = |needed: &LogIndex| {
             let entries = self.raft.log().entries(needed.next(), to);
             let long: u64 = entries.map(|entry| entry.data.len() as u64).sum();
@@ -193,7 +193,7 @@ impl Peer {
         if !(self.rules.is_too_long)(bytes, limit) {
             return;
         }
-        let index = self.droppable(self.applied, PUT_OFF.saturating_mul(limit));
+        let index = self.droppable(self.applied, LIMIT_FACTOR.saturating_mul(limit));
         if index > log.truncated().index
             && let Some(term) = log.term(index)
         {

@@ -120,7 +120,7 @@ impl Store {
 
     fn wake_leaders(&mut self, regions: Vec<RegionId>, output: &mut Output) -> Result<(), Stop> {
         for region in regions {
-            self.with_hibernating(region, output, |peer, ctx| {
+            self.without_waking(region, output, |peer, ctx| {
                 peer.wake_leader(ctx);
                 peer.drain(ctx)
             })?;
@@ -137,7 +137,7 @@ impl Store {
     ) -> Result<(), Stop> {
         // If the follower hibernates now, the silence of its leader's store is measured from here.
         self.hibernating.heard_at.insert(from.store, self.ticks());
-        self.with_hibernating(region, output, |peer, ctx| {
+        self.without_waking(region, output, |peer, ctx| {
             peer.remember_peer(from);
             peer.heard(from, ctx);
             peer.handle_hibernate_message(from, message, ctx);
@@ -146,7 +146,7 @@ impl Store {
     }
 
     /// Stops a leader's heartbeats, if other regions send heartbeats to the same stores.
-    pub(super) fn may_hibernate(&mut self, region: RegionId, output: &mut Output) {
+    pub(super) fn try_hibernate(&mut self, region: RegionId, output: &mut Output) {
         if !self.is_crowded() || !self.is_covered_by_heartbeats(region) {
             return;
         }
@@ -199,7 +199,7 @@ impl Store {
         if std::mem::take(&mut self.hibernating.heartbeats_changed) || !self.is_crowded() {
             for region in self.hibernating.leading.clone() {
                 if !self.is_crowded() {
-                    self.with_hibernating(region, output, Peer::drain)?;
+                    self.without_waking(region, output, Peer::drain)?;
                 } else if !self.is_covered_by_heartbeats(region) {
                     self.with_peer(region, output, Peer::drain)?;
                 }

@@ -347,7 +347,7 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         while let Some((region, event)) = due.pop_first() {
-            self.with_hibernating(region, output, |peer, ctx| {
+            self.without_waking(region, output, |peer, ctx| {
                 ctx.cause = event;
                 if peer.is_hibernating() {
                     peer.report_hibernating(ctx);
@@ -366,7 +366,7 @@ impl Store {
         output: &mut Output,
         step: impl FnOnce(&mut Peer, &mut PeerContext<'_>) -> Result<(), Stop>,
     ) -> Result<(), Stop> {
-        self.with_hibernating(region, output, |peer, ctx| {
+        self.without_waking(region, output, |peer, ctx| {
             peer.wake(ctx.ticks);
             step(peer, ctx)
         })
@@ -374,7 +374,7 @@ impl Store {
 
     /// Like [`Store::with_peer`], but wakes a hibernating peer only if its region is no longer idle
     /// after `step`.
-    fn with_hibernating(
+    fn without_waking(
         &mut self,
         region: RegionId,
         output: &mut Output,
@@ -522,7 +522,7 @@ impl Store {
     ) -> Result<(), Stop> {
         match effect {
             Effect::RegionUpdated { before, after } => self.update_range(&before, &after),
-            Effect::MayHibernate => self.may_hibernate(region, output),
+            Effect::MayHibernate => self.try_hibernate(region, output),
             Effect::Split(child) => self.create_split_peer(region, *child, output)?,
             Effect::Removed { region: without } => {
                 self.destroy_peer(region, without, LogPosition::default(), output);

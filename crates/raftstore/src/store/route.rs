@@ -194,7 +194,7 @@ impl Store {
     ) -> Result<(), Stop> {
         let mut refused = None;
         let is_keepalive = is_keepalive(&message);
-        self.with_hibernating(region, output, |peer, ctx| {
+        self.without_waking(region, output, |peer, ctx| {
             if !is_keepalive {
                 peer.wake(ctx.ticks);
             }

@@ -86,7 +86,7 @@ impl Mock {
                 .map(|on| PeerId::new(id * 100 + on))
                 .into_iter()
                 .collect(),
-            ..RegionInfo::of_shape(region(id, (&range.0, &range.1), epoch(1, 1), &peers))
+            ..RegionInfo::without_heartbeat(region(id, (&range.0, &range.1), epoch(1, 1), &peers))
         };
         let kept: Vec<StoreInfo> = self.cluster.stores().iter().cloned().collect();
         assert_eq!(self.variant.report(&mut self.cluster, &info), Ok(()));

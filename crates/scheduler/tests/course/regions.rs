@@ -27,7 +27,7 @@ fn three_regions() -> Vec<RegionInfo> {
         let (start, end) = (i.to_string(), (i + 1).to_string());
         RegionInfo {
             leader: Some(peers[0]),
-            ..RegionInfo::of_shape(region(i + 1, (&start, &end), epoch(2, 2), &peers))
+            ..RegionInfo::without_heartbeat(region(i + 1, (&start, &end), epoch(2, 2), &peers))
         }
     };
     (0..3).map(of).collect()
@@ -288,7 +288,7 @@ pub(crate) fn region_get_stores_info(variant: Variant) {
 fn part(id: u64, range: (&str, &str), at: RegionEpoch) -> RegionInfo {
     RegionInfo {
         leader: Some(peer(id, 1)),
-        ..RegionInfo::of_shape(region(id, range, at, &[peer(id, 1)]))
+        ..RegionInfo::without_heartbeat(region(id, range, at, &[peer(id, 1)]))
     }
 }
 
@@ -373,7 +373,7 @@ fn report_all(variant: Variant, cluster: &mut Cluster, regions: &[Region]) {
         }
     };
     for (at, region) in regions.iter().enumerate() {
-        let info = RegionInfo::of_shape(region.clone());
+        let info = RegionInfo::without_heartbeat(region.clone());
         assert_eq!(variant.report(cluster, &info), Ok(()));
         for earlier in &regions[..=at] {
             is_found(cluster, earlier);

@@ -351,7 +351,7 @@ impl GroupNode {
         }
         self.hard_state = ready.hard_state.unwrap_or(self.hard_state);
         if let Some(snapshot) = ready.snapshot {
-            self.take_snapshot(&snapshot);
+            self.receive_snapshot(&snapshot);
         }
         if let Some(first) = ready.entries.first() {
             self.next_batch

@@ -62,7 +62,7 @@ impl GroupNode {
 impl GroupNode {
     /// Takes a snapshot from the leader, to write it next. It replaces everything that waits to be
     /// written or applied.
-    pub(super) fn take_snapshot(&mut self, snapshot: &Snapshot) {
+    pub(super) fn receive_snapshot(&mut self, snapshot: &Snapshot) {
         let Some(state) = State::of_snapshot(snapshot) else {
             self.illegal_message = Some("a snapshot holds no map".to_owned());
             return;

@@ -1,4 +1,4 @@
-//! Service goes on: what a quorum can do it does, whatever one store, disk or link is like.
+//! A quorum keeps serving, even if one store, disk or link fails.
 
 mod scenarios;
 mod slow_snapshot;
@@ -19,8 +19,8 @@ const MORE_SEEDS: Range<u64> = 3..6;
 mod a_store_that_comes_back_over_slow_links {
     use super::*;
 
-    /// Demands that it holds what it missed within `patience_ms`, that nobody campaigned meanwhile,
-    /// and that clients got done what they could.
+    /// Asserts that the follower catches up within `patience_ms`, that no election starts, and
+    /// that clients make progress.
     fn demand(seeds: Range<u64>, change: &[(&str, &str)], missed: Missed, patience_ms: u64) {
         for seed in seeds {
             let found = come_back_over_slow_links(seed, change, missed);
@@ -226,12 +226,12 @@ mod a_snapshot_over_a_slow_link {
         slow_snapshot::{Trip, come_back},
     };
 
-    /// What the latency, the disk and the next heartbeat take on any link.
+    /// The time for latency, the disk and the next heartbeat, on any link.
     const USUAL_MS: u64 = 1_000;
-    /// What the slowest link carries, in bytes per millisecond.
+    /// The bandwidth of the slowest link, in bytes per millisecond.
     const SLOWEST: u64 = 5;
 
-    /// Runs with speeds and shares of writes drawn by chance, as many slow links as fast ones.
+    /// Runs with random bandwidths and shares of writes, as many slow links as fast ones.
     fn arrive_in_time(preset: &'static str, regions: usize, log_gc_entries: u64, runs: u64) {
         let mut state = 32;
         let mut late = Vec::new();

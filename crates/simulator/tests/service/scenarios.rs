@@ -153,7 +153,7 @@ pub(crate) struct Missed {
     pub(crate) bytes: usize,
 }
 
-/// Point 1: one of three stores is down while values are written. It returns when each link carries
+/// One of three stores is down while values are written. It returns when each link carries
 /// 100 bytes in a millisecond.
 pub(crate) fn come_back_over_slow_links(
     seed: u64,
@@ -200,7 +200,7 @@ pub(crate) fn come_back_over_slow_links(
     }
 }
 
-/// Point 2: the leader's disk is full. Returns after how many milliseconds a write is acknowledged,
+/// The leader's disk is full. Returns after how many milliseconds a write is acknowledged,
 /// and whether the region has another leader a minute later.
 pub(crate) fn fill_the_leaders_disk(seed: u64, change: &[(&str, &str)]) -> (Option<u64>, bool) {
     let change = [&[("stores", "3")], change].concat();
@@ -220,7 +220,7 @@ pub(crate) fn fill_the_leaders_disk(seed: u64, change: &[(&str, &str)]) -> (Opti
     (served, stays)
 }
 
-/// Point 3: of five stores, only B receives messages of the leader, while B, C and D reach each
+/// Of five stores, only B receives messages of the leader, while B, C and D reach each
 /// other. Returns after how many milliseconds a write is acknowledged.
 pub(crate) fn leave_the_leader_one_follower(seed: u64, change: &[(&str, &str)]) -> Option<u64> {
     let change = [&[("stores", "5")], change].concat();
@@ -250,7 +250,7 @@ pub(crate) enum SplitBy {
     Leader,
 }
 
-/// Point 4: a replica moves to the fourth store, and `after_ms` later the region is split. Returns
+/// A replica moves to the fourth store, and `after_ms` later the region is split. Returns
 /// how many replicas each region has two minutes later.
 pub(crate) fn split_in_the_midst_of_a_move(
     seed: u64,

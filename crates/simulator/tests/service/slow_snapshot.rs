@@ -1,4 +1,4 @@
-//! Snapshots over slow links, at speeds drawn by chance, while clients write.
+//! Snapshots over slow links, with random bandwidths, while clients write.
 
 use std::fmt;
 
@@ -26,12 +26,12 @@ const VALUE_BYTES: usize = 3_000;
 /// the link.
 const WRITE_BYTES: usize = 400;
 const ENTRY_BYTES: u64 = 520;
-/// After how many times the time that the link needs a run is given up.
+/// The timeout of a run, as a multiple of the time that the transfer needs.
 const GIVEN_UP_AFTER: u64 = 12;
 /// How late entries may arrive at a follower that has caught up.
 const LAG_MS: u64 = 500;
 
-/// What a run is like.
+/// The parameters of a run.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Trip {
     pub(crate) seed: u64,
@@ -39,18 +39,18 @@ pub(crate) struct Trip {
     pub(crate) regions: usize,
     /// The setting of this name. If it is zero, the follower gets entries and no snapshots.
     pub(crate) log_gc_entries: u64,
-    /// What each link of the follower carries.
+    /// The bandwidth of each link of the follower.
     pub(crate) bytes_per_ms: u64,
-    /// Which part of that clients write, in hundredths.
+    /// The share of the bandwidth that clients' writes need, in percent.
     pub(crate) written_percent: u64,
 }
 
-/// What became of it.
+/// The result of a run.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Arrival {
     /// How long the link needs for what the follower lacks.
     pub(crate) needed_ms: u64,
-    /// After how long the follower had it; absent if it was given up.
+    /// After how long the follower had it; absent after a timeout.
     pub(crate) took_ms: Option<u64>,
     /// After how long it also had what was written meanwhile.
     pub(crate) level_ms: Option<u64>,

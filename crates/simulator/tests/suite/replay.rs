@@ -211,7 +211,7 @@ fn a_hostile_recording_is_refused() {
 fn an_impossible_external_input_is_a_divergence_and_no_panic() {
     use cluster::{ClientInput, ExternalInput};
     let nobody = StoreId::new(77);
-    let chances = [
+    let inputs = [
         ExternalInput::Act(Action::Crash { store: nobody }),
         ExternalInput::AnswerCame(nobody),
         ExternalInput::StoreLate(nobody),
@@ -233,11 +233,11 @@ fn an_impossible_external_input_is_a_divergence_and_no_panic() {
             image: Some(types::disk::DiskImage::default()),
         },
     ];
-    for external_input in chances {
+    for input in inputs {
         let mut recording = recorded(5);
         let inputs = &mut recording.segments[0].inputs;
         let mut last = inputs.last().expect("loads are recorded").clone();
-        last.input = external_input;
+        last.input = input;
         inputs.push(last.clone());
         assert!(replay(&recording).is_err(), "{last:?}");
     }

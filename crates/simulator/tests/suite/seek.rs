@@ -486,7 +486,7 @@ fn a_link_leads_to_the_same_moment_and_is_short() {
             .go(Goal::Time(VirtualTime::new(1 << 40)))
             .expect("it has it");
         assert_eq!(opened.hashes(), wanted, "seed {seed}");
-        assert!(opened.is_true());
+        assert!(opened.matches_recording());
         // Other moments can be shown, as in any other recording.
         opened.go(Goal::Back).expect("it goes back");
         assert!(opened.hashes() != wanted);

@@ -55,7 +55,7 @@ impl Entries {
 impl Entries {
     /// All entries except the first `count`.
     #[must_use]
-    pub fn behind(self, count: usize) -> Self {
+    pub fn without_first(self, count: usize) -> Self {
         if count == 0 {
             self
         } else {

@@ -29,7 +29,8 @@ impl JointCount {
 }
 
 /// Something that happened in a peer's Raft state, with the values that the decision depended on.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum RaftFact {
     /// The peer entered a higher term, and has not voted in it yet.
     TermChanged {

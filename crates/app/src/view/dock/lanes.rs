@@ -107,11 +107,13 @@ impl<'a> View<'a> {
 
 /// The buttons in the header of the panel, and a note about the messages.
 pub fn controls(cx: ViewContext<'_>) -> Html {
-    let button = |id: &'static str, sign: &'static str, key: &str, sight: ViewportChange| {
+    let button = |id: &'static str, sign: &'static str, key: &str, change: ViewportChange| {
         let words = cx.t(key);
         html! {
             <button type="button" class="ib sm" data-testid={id} title={words.clone()}
-                aria-label={words} onclick={cx.on(DockMsg::Viewport(sight))}>{ icon(sign) }</button>
+                aria-label={words} onclick={cx.on(DockMsg::Viewport(change))}>
+                { icon(sign) }
+            </button>
         }
     };
     let zoom = |by| ViewportChange::Zoom(by, 0.0);
@@ -255,7 +257,7 @@ fn wheel(cx: ViewContext<'_>) -> Callback<WheelEvent> {
 fn keys(cx: ViewContext<'_>) -> Callback<KeyboardEvent> {
     let send = cx.send.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let sight = match event.key().as_str() {
+        let change = match event.key().as_str() {
             "ArrowLeft" => ViewportChange::Back(80.0),
             "ArrowRight" => ViewportChange::Back(-80.0),
             "+" => ViewportChange::Zoom(2.0, 0.0),
@@ -264,7 +266,7 @@ fn keys(cx: ViewContext<'_>) -> Callback<KeyboardEvent> {
             _ => return,
         };
         event.prevent_default();
-        send.emit(Msg::Dock(DockMsg::Viewport(sight)));
+        send.emit(Msg::Dock(DockMsg::Viewport(change)));
     })
 }
 

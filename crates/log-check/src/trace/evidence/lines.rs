@@ -101,7 +101,7 @@ impl<'a> Lines<'a> {
             Line::State(State { server, .. })
             | Line::Request(Request { from: server, .. })
             | Line::Start { server, .. }
-            | Line::Kill { server, .. }
+            | Line::Crash { server, .. }
             | Line::Applied { server, .. }
             | Line::Counted { server, .. }
             | Line::Timer { server, .. } => Some(server),

@@ -146,7 +146,7 @@ impl<'a> Past<'a> {
     pub(super) fn crash(&self, store: u32, end: Position) -> Option<Position> {
         let is_it = |server: &u32| store_of(*server) == store_of(store);
         let newest = self.before(end).find_map(|(at, line)| match line {
-            Line::Kill { server, .. } if is_it(server) => Some(Some(at)),
+            Line::Crash { server, .. } if is_it(server) => Some(Some(at)),
             Line::Start { server, .. } if is_it(server) => Some(None),
             _ => None,
         });

@@ -40,7 +40,8 @@ fn a_cleared_vote_is_named_once_another_one_is_given() {
     assert_eq!(broken.rule, Invariant::OneVotePerTerm);
     assert_eq!(broken.kind(Lang::En), "A server votes twice in one term");
     assert_eq!(broken.kind(Lang::Zh), "一个节点在同一任期投了两次票");
-    assert_eq!(broken.fault(Lang::En), "A heartbeat of S0 clears its vote");
+    let blamed = broken.blamed().expect("a moment");
+    assert_eq!(blamed.title(Lang::En), "A heartbeat of S0 clears its vote");
     let proofs = broken.moments.iter().map(|moment| moment.is_proof);
     assert_eq!(proofs.collect::<Vec<_>>(), [true, false, true]);
 }

@@ -400,7 +400,7 @@ impl Peer {
 
     /// The log must be kept after this index, if there is one. A follower needs these entries after
     /// the snapshot that it fetches or has just installed.
-    pub(in crate::peer) fn log_needed_behind(&self) -> Option<LogIndex> {
+    pub(in crate::peer) fn log_needed_after(&self) -> Option<LogIndex> {
         let Sending {
             kept,
             making,

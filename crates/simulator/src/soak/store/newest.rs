@@ -179,9 +179,9 @@ impl SoakRun {
 /// Keeps the newer state of a region. Ignores a state without peers: its store does not know the
 /// members yet.
 fn keep_newer(all: &mut Memberships, region: &Region, members: &ConfState) {
-    let age = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
+    let epoch_of = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
     let known = all.get(&region.id);
-    let is_newer = known.is_none_or(|known| age(&known.region) < age(region));
+    let is_newer = known.is_none_or(|known| epoch_of(&known.region) < epoch_of(region));
     if is_newer && !region.peers.is_empty() {
         let (region, members) = (region.clone(), members.clone());
         all.insert(region.id, Membership { region, members });

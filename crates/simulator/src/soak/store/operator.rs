@@ -141,14 +141,14 @@ impl SoakRun {
     pub(super) fn operate(&mut self) {
         let region_commands = self.operator.region_commands.clone();
         let led = self.led();
-        let (Some(script_step), Some(at)) = (
+        let (Some(command), Some(at)) = (
             self.operator.pick(&region_commands),
             self.operator.pick(&led),
         ) else {
             return;
         };
         let region = at.region.id;
-        match script_step {
+        match command {
             RegionCommand::Split => self.split(&at),
             RegionCommand::Move => {
                 let (from, to) = (self.member(&at), self.store_without_peer(&at));

@@ -50,7 +50,7 @@ impl SoakRun {
         let end = self.regions_deadline();
         let mut writes: BTreeMap<RegionId, FinalWrite> = BTreeMap::new();
         for look in 0.. {
-            self.observe()?;
+            self.advance_and_check()?;
             let newest = self.newest();
             self.write_to_regions(&newest, &mut writes, look);
             match self.check_regions(&newest, &writes) {
@@ -253,7 +253,7 @@ impl SoakRun {
                     let key = key.clone();
                     tried.insert(self.submit(*region, Command::get(key)));
                 }
-                self.observe()?;
+                self.advance_and_check()?;
             }
         }
         Ok(())

@@ -102,7 +102,7 @@ impl SoakRun {
                 let key = Bytes::from_static(FINAL_KEY);
                 final_write.tried.insert(self.write(region, key));
             }
-            self.observe()?;
+            self.advance_and_check()?;
             let is_answered =
                 final_write.written().is_none() && self.any_done(region, &final_write.tried);
             let lead = self.leader_of(region).map(|(_, lead)| lead);
@@ -141,7 +141,7 @@ impl SoakRun {
                     let key = key.clone();
                     tried.insert(self.submit(region, Command::get(key)));
                 }
-                self.observe()?;
+                self.advance_and_check()?;
             }
         }
         Ok(End::Converged)
@@ -153,7 +153,7 @@ impl SoakRun {
         keys.map(|key| Bytes::from(format!("k{key:03}"))).collect()
     }
 
-    pub(super) fn observe(&mut self) -> Result<(), Reason> {
+    pub(super) fn advance_and_check(&mut self) -> Result<(), Reason> {
         self.advance_to(self.now().plus(LOOK_MS * US_PER_MS))
     }
 

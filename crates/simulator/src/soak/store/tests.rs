@@ -39,7 +39,7 @@ fn healed(seed: u64) -> SoakRun {
     let until = soak_run.plan.until;
     soak_run.advance_to(until).expect("nothing is broken");
     soak_run.heal();
-    soak_run.observe().expect("nothing is broken");
+    soak_run.advance_and_check().expect("nothing is broken");
     soak_run
 }
 
@@ -80,7 +80,7 @@ impl SoakRun {
                 self.act(Action::Wipe { store, identity });
             }
         }
-        self.observe().expect("nothing is broken");
+        self.advance_and_check().expect("nothing is broken");
     }
 
     /// How many stores can be lost without losing the quorum.
@@ -189,7 +189,7 @@ fn an_injected_bug_is_in_force_in_every_machine_that_knows_it_and_after_a_restar
         let mut soak_run = SoakRun::with_rule_registries(plan, REGISTRIES);
         soak_run.inject_bug(&of_machines(name));
         for store in [StoreId::new(1), StoreId::SCHEDULER] {
-            soak_run.observe().expect("nothing is broken");
+            soak_run.advance_and_check().expect("nothing is broken");
             soak_run.act(Action::Crash { store });
             soak_run.act(Action::Start { store });
         }
@@ -212,7 +212,7 @@ fn healed_regions_without_a_network_are_stuck_and_the_trace_shows_each_peer() {
     plan.config.cluster.settings.sessions = types::settings::Override::On;
     let mut soak_run = SoakRun::new(plan);
     soak_run.heal();
-    soak_run.observe().expect("nothing is broken");
+    soak_run.advance_and_check().expect("nothing is broken");
     let (name, value) = ("loss_permille".to_owned(), 1_000);
     soak_run.act(Action::Set { name, value });
     let Err(reason @ Reason::Stuck { .. }) = soak_run.settle_regions() else {

@@ -9,7 +9,7 @@ use crate::trace::line::ResponseFlaw;
 
 /// A broken rule of a store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum StoreFault {
+pub(crate) enum StoreViolation {
     /// Two regions on one store own the same key. `other` is the region of the first line.
     RegionsOverlap { region: u32, other: u32 },
     /// Two stores disagree about the keys or the members of a region in the same epoch.
@@ -59,7 +59,7 @@ pub(crate) enum MembersSource {
     Change,
 }
 
-impl StoreFault {
+impl StoreViolation {
     /// The function of the course in which something is missing. Empty if a line is to blame.
     pub(crate) const fn function(self) -> &'static [u8] {
         match self {
