@@ -81,7 +81,7 @@ pub(crate) struct Problem<'a> {
 #[derive(Debug, Default)]
 struct Ended {
     at: u64,
-    /// The call that was invoked before `at`.
+    /// The call that began earlier. A client's calls do not overlap, so there is at most one.
     long: Option<usize>,
     /// The calls that took no time. Their order is unknown.
     short: Vec<usize>,

@@ -84,7 +84,7 @@ pub struct Pace {
     pub reached_permille: u32,
     /// Real milliseconds since the conductor started.
     pub real_ms: u64,
-    /// The real event that virtual time is waiting for, if any.
+    /// The work of the host, such as a disk write, for which the virtual clock has stopped.
     pub held_by: Option<Owed>,
 }
 

@@ -148,7 +148,7 @@ impl Invariant {
         }
     }
 
-    /// The name, without the number.
+    /// The name of the invariant: "log matching" for R3.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {

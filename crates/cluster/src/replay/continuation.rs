@@ -80,7 +80,7 @@ impl<N: Node> Continuation<N> {
     pub fn new(mut recording: Recording, setup: N::Setup) -> Result<Self, Divergence> {
         let mut segment = recording.segments.pop().expect("it has a segment");
         check_engine(&segment)?;
-        // Comparing answers would empty the new recorder. The run hash still reveals a difference.
+        // Compare only the run hash: comparing each store's output removes it from the recorder.
         segment.truncate_answers(0);
         let mut conductor = Conductor::resume(segment.saved.clone());
         conductor.watch();

@@ -32,7 +32,7 @@ use crate::{
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct HostConfig {
     pub seed: u64,
-    /// Answers that arrive after the conductor has closed their round, in thousandths.
+    /// Outputs of stores that arrive after the conductor stopped waiting for them, in thousandths.
     pub late_answers_permille: u64,
     /// Writes that take so long that the clock stops waiting, in thousandths of the writes that it
     /// waits for.

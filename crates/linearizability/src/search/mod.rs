@@ -37,10 +37,10 @@ pub(crate) enum Found {
     Budget { best: Partial },
 }
 
-/// The longest prefix that a search could order.
+/// The longest prefix of the history that a search could order.
 #[derive(Debug, Default)]
 pub(crate) struct Partial {
-    /// The number of returns in the prefix.
+    /// How many operations return within that prefix.
     pub(crate) returns: usize,
     pub(crate) order: Vec<usize>,
 }

@@ -1,4 +1,4 @@
-//! The configuration of the peers of a raw group.
+//! The configuration of the peers of a raw group: Raft alone, without stores and regions.
 
 use raft::{CORRECT, Config, Instrumented, Lease, Limits, Rules};
 use serde::Serialize;

@@ -48,7 +48,7 @@ pub(super) enum Reason {
     Stuck {
         region: Option<RegionId>,
         lack: Lack,
-        /// `lack` as text.
+        /// What prevents convergence, as a sentence for the report.
         what: String,
     },
     /// The run reached the event at which it had to stop. This is no failure.
