@@ -5,7 +5,7 @@
 {
   const MARK = "raft-playground/";
   const VERSION = "1 ";
-  // The same list as in crates/app-logic/src/state/embed.rs. Settings of the cluster are attributes, too.
+  // The same list as in crates/web/app-logic/src/state/embed.rs. Settings of the cluster are attributes, too.
   const PARAMETERS = [
     "allow", "at", "caption", "disks", "goal", "lang", "lesson", "paused", "recording", "region",
     "scenario", "show", "speed", "step", "symptom", "text", "theme", "title", "until",

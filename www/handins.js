@@ -1,5 +1,5 @@
 // The page "Check hand-ins": its form, its table and its workers. Everything that reads, judges or
-// words a hand-in is in crates/handins. It is a classic script, to set the theme before the first
+// words a hand-in is in crates/teach/submissions. It is a classic script, to set the theme before the first
 // paint.
 {
   const WORKERS_MAX = 8;

@@ -1,4 +1,4 @@
-// Starts a worker that checks hand-ins (crates/worker/src/handins.rs). The page waits for the first
+// Starts a worker that checks hand-ins (crates/web/worker/src/handins.rs). The page waits for the first
 // message, because browsers drop messages that arrive before there is a listener.
 import init from "./replay.js";
 

@@ -29,4 +29,4 @@ require (
 	golang.org/x/time v0.0.0-20181108054448-85acf8d2951c // indirect
 )
 
-replace raftkit => ../../www/raftkit
+replace raftkit => ../../crates/lab/raftkit

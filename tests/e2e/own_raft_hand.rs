@@ -27,7 +27,7 @@ use crate::{
     screens::check,
 };
 
-const LAUNCHER: &str = include_str!("../../crates/tools/src/check_raft/launcher.mjs");
+const LAUNCHER: &str = include_str!("../../crates/dev/cli/src/check_raft/launcher.mjs");
 /// A leader keeps its role when it learns of a newer term.
 const NO_STEP_DOWN: (&str, &str) = ("\trf.state = follower\n\tif term", "\tif term");
 /// A test of our lab, and its place in the list of all.

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use own_raft::{FromRunner, Schedule, ToRunner};
+use lab::{FromRunner, Schedule, ToRunner};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{Hosting, Options, Page, beside, until};

@@ -1,11 +1,11 @@
 //! A recorded run on the stage: the lesson *Find the line*, *Why?*, and its frames.
 
 use anyhow::{Context, Result, ensure};
-use own_raft::SavedRun;
+use lab::SavedRun;
+use lab_worker::Player;
 use protocol::{FromConductor, OtherRun, ReplayResult, ToConductor};
 use serde_json::json;
 use tests::harness::{beside, by, root};
-use trace_replay::Player;
 use types::{codec, time::VirtualTime};
 
 use crate::{own_raft::says, screens::check};

@@ -76,7 +76,7 @@ async fn download(page: &Page, entry: &str, folder: &Path, keep: &Path) -> Resul
     Ok(bytes)
 }
 
-/// Checks a file with `crates/tools`, if `cargo xtask` runs this suite.
+/// Checks a file with `crates/dev/cli`, if `cargo xtask` runs this suite.
 fn judged_by_tools(judge: &str, file: &Path) -> Result<()> {
     let Some(tools) = std::env::var_os("E2E_TOOLS") else {
         return Ok(());

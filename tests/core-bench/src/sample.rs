@@ -17,9 +17,9 @@ const WARM_UP: usize = 8;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Who {
-    /// `crates/raft`, unwatched.
+    /// `crates/core/raft`, unwatched.
     Ours,
-    /// `crates/raft`, overseen: while it runs, it checks which rules are replaced and which facts
+    /// `crates/core/raft`, overseen: while it runs, it checks which rules are replaced and which facts
     /// are wanted.
     Instrumented,
     /// The crate `raft` on crates.io, as its documentation shows it.

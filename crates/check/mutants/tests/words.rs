@@ -1,0 +1,55 @@
+//! The page and the documentation have every injected bug.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use mutants::CATALOGUE;
+
+fn read(path: &str) -> String {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
+    std::fs::read_to_string(root.join(path)).expect("a source of the page")
+}
+
+#[test]
+fn the_page_offers_every_broken_rule_once_and_no_other() {
+    let source = read("crates/web/app-logic/src/i18n/injected_bugs.rs");
+    let names = source.lines().filter_map(|line| {
+        let line = line.trim();
+        line.strip_prefix('"')?.strip_suffix("\",")
+    });
+    let offered: Vec<&str> = names.filter(|name| name.contains('_')).collect();
+    let all: BTreeSet<&str> = CATALOGUE.iter().map(|broken| broken.name).collect();
+    assert_eq!(offered.len(), all.len());
+    assert_eq!(offered.into_iter().collect::<BTreeSet<_>>(), all);
+}
+
+#[test]
+fn the_tables_of_mutations_and_pitfalls_name_bugs_and_tests_that_exist() {
+    let quoted = |page: &'static str| -> Vec<String> {
+        let rows = page
+            .lines()
+            .filter(|line| line.starts_with("| ") && line.contains('`'));
+        let names = rows.flat_map(|row| row.split('`').skip(1).step_by(2));
+        names.map(str::to_owned).collect()
+    };
+    let mutations = quoted(include_str!("../../../../docs/mutations.md"));
+    for broken in CATALOGUE {
+        assert!(
+            mutations.iter().any(|name| name == broken.name),
+            "{}",
+            broken.name
+        );
+    }
+    let tests = [
+        "crates/core/raft/tests/behaviour/persistence.rs",
+        "crates/core/raft/tests/features/snapshots.rs",
+        "crates/core/raftstore/tests/store/cluster.rs",
+        "crates/core/raftstore/tests/store/commands.rs",
+        "crates/core/raftstore/tests/store/regions.rs",
+    ];
+    let tests = tests.map(read).concat();
+    for name in quoted(include_str!("../../../../docs/pitfalls.md")) {
+        let is_known = mutants::name(&name).is_some() || tests.contains(&format!("fn {name}()"));
+        assert!(is_known, "{name}");
+    }
+}

@@ -1,0 +1,54 @@
+//! The golden run hashes, which are the same on every platform. A native test and a test in a
+//! browser read the same file.
+
+use std::fmt::Write as _;
+
+pub const FILE: &str = include_str!("../../../../tests/golden/run-hashes.txt");
+/// The length of each run.
+pub const VIRTUAL_SECONDS: u64 = 30;
+pub const SEEDS: std::ops::RangeInclusive<u64> = 1..=100;
+
+const HEAD: &str = "engine version";
+
+/// The content of the file.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Golden {
+    /// The [`cluster::ENGINE_VERSION`] that the hashes belong to.
+    pub version: u32,
+    /// Pairs of a seed and its run hash.
+    pub runs: Vec<(u64, u64)>,
+}
+
+impl Golden {
+    /// Parses the file: a line with the version, then a line for each seed.
+    #[must_use]
+    pub fn parse(text: &str) -> Option<Self> {
+        let mut lines = text.lines();
+        let version = lines.next()?.strip_prefix(HEAD)?.trim().parse().ok()?;
+        let run = |line: &str| {
+            let (seed, hash) = line.split_once(' ')?;
+            Some((seed.parse().ok()?, u64::from_str_radix(hash, 16).ok()?))
+        };
+        let runs = lines.map(run).collect::<Option<_>>()?;
+        Some(Self { version, runs })
+    }
+
+    #[must_use]
+    pub fn text(&self) -> String {
+        let mut text = format!("{HEAD} {}\n", self.version);
+        for (seed, hash) in &self.runs {
+            writeln!(text, "{seed} {hash:016x}").expect("a string takes any text");
+        }
+        text
+    }
+
+    /// Runs the seeds with this build.
+    #[must_use]
+    pub fn run(seeds: impl Iterator<Item = u64>) -> Self {
+        let run = |seed| (seed, crate::run_hash(seed, VIRTUAL_SECONDS));
+        Self {
+            version: cluster::ENGINE_VERSION,
+            runs: seeds.map(run).collect(),
+        }
+    }
+}

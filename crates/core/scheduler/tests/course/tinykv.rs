@@ -1,0 +1,172 @@
+//! All tests of the course, with the mistakes that must make each of them fail.
+
+use std::panic::{self, AssertUnwindSafe};
+
+use crate::{
+    balance, regions,
+    variant::{BROKEN, Variant},
+};
+
+struct Row {
+    name: &'static str,
+    /// The name of the course test, without `Test`.
+    course: &'static str,
+    script: fn(Variant),
+    /// A description for `docs/course-tests.md`.
+    does: &'static str,
+    /// The mistakes that must make this test fail, by their names in [`BROKEN`].
+    red_under: &'static [&'static str],
+}
+
+macro_rules! rows {
+    ($($name:ident = $course:literal, $script:path: $does:literal,
+        red_under: [$($broken:literal),+];)*) => {
+        /// All tests, in the order of the course.
+        static ROWS: &[Row] = &[$(Row {
+            name: stringify!($name),
+            course: $course,
+            script: $script,
+            does: $does,
+            red_under: &[$($broken),+],
+        }),*];
+
+        $(
+            #[test]
+            fn $name() {
+                $script(Variant::CORRECT);
+            }
+        )*
+    };
+}
+
+rows! {
+    region_not_update_3c = "RegionNotUpdate3C", regions::region_not_update:
+        "the same heartbeats again",
+        red_under: ["a heartbeat without a new epoch is refused"];
+    region_update_version_3c = "RegionUpdateVersion3C", regions::region_update_version:
+        "a later version is accepted",
+        red_under: ["version and conf_ver must rise together"];
+    region_with_stale_version_3c = "RegionWithStaleVersion3C", regions::region_with_stale_version:
+        "an earlier version is refused, whatever its conf_ver",
+        red_under: ["any heartbeat is believed"];
+    region_update_version_and_confver_3c = "RegionUpdateVersionAndConfver3C",
+        regions::region_update_version_and_confver:
+        "version and conf_ver rise together",
+        red_under: ["version and conf_ver must not rise together"];
+    region_with_stale_conf_ver_3c = "RegionWithStaleConfVer3C", regions::region_with_stale_conf_ver:
+        "an earlier conf_ver is refused",
+        red_under: ["any heartbeat is believed"];
+    region_add_pending_peer_3c = "RegionAddPendingPeer3C", regions::region_add_pending_peer:
+        "a peer falls behind, at the same epoch",
+        red_under: ["the scheduler ignores which peers are behind"];
+    region_remove_pending_peer_3c = "RegionRemovePendingPeer3C",
+        regions::region_remove_pending_peer:
+        "it catches up again",
+        red_under: ["the scheduler ignores which peers are behind"];
+    region_remove_peers_3c = "RegionRemovePeers3C", regions::region_remove_peers:
+        "two peers are missing, at the same epoch",
+        red_under: ["a heartbeat without a new epoch is refused"];
+    region_add_back_peers_3c = "RegionAddBackPeers3C", regions::region_add_back_peers:
+        "they are back, at the same epoch",
+        red_under: ["a heartbeat without a new epoch is refused"];
+    region_change_leader_3c = "RegionChangeLeader3C", regions::region_change_leader:
+        "another peer leads",
+        red_under: ["the scheduler ignores who leads"];
+    region_change_approximate_size_3c = "RegionChangeApproximateSize3C",
+        regions::region_change_approximate_size:
+        "regions grow to 144",
+        red_under: ["the scheduler does not count regions for each store"];
+    region_counts_3c = "RegionCounts3C", regions::region_counts:
+        "how many regions and leaders each store has",
+        red_under: ["the scheduler does not count regions for each store"];
+    region_get_regions_3c = "RegionGetRegions3C", regions::region_get_regions:
+        "all regions, in the order of keys",
+        red_under: ["heartbeats of the third region are lost"];
+    region_get_stores_3c = "RegionGetStores3C", regions::region_get_stores:
+        "who leads on each store, and who follows",
+        red_under: ["the scheduler ignores who leads"];
+    region_get_stores_info_3c = "RegionGetStoresInfo3C", regions::region_get_stores_info:
+        "the counts of each store match its regions",
+        red_under: ["the scheduler does not count regions for each store"];
+    heartbeat_split_3c = "HeartbeatSplit3C", regions::heartbeat_split:
+        "one half of a split reports first, with the old epoch",
+        red_under: ["a new region must be newer than what it covers"];
+    region_split_and_merge_3c = "RegionSplitAndMerge3C", regions::region_split_and_merge:
+        "7 rounds of splits, 7 of merges, 14 of both",
+        red_under: ["a region that covers others is refused"];
+    concurrent_handle_region_3c = "ConcurrentHandleRegion3C", regions::concurrent_handle_region:
+        "2,000 heartbeats in mixed order; the first ones have no epoch",
+        red_under: ["an empty epoch is refused"];
+    replicas1_3c = "Replicas13C", balance::replicas1:
+        "one replica moves from the fullest store to the emptiest one that is up",
+        red_under: ["a move must even out ten times its size"];
+    replicas3_3c = "Replicas33C", balance::replicas3:
+        "one of three replicas moves, and none to a fuller store",
+        red_under: ["every move is allowed"];
+    replicas5_3c = "Replicas53C", balance::replicas5:
+        "one of five replicas moves",
+        red_under: ["replicas go to fuller stores"];
+    replace_pending_region_3c = "ReplacePendingRegion3C", balance::replace_pending_region:
+        "the region with a peer that is behind moves",
+        red_under: ["the scheduler ignores which peers are behind"];
+}
+
+impl Row {
+    /// The failure message of this test with a mistake. `None` if the test passes.
+    fn failure_with(&self, broken: &str) -> Option<String> {
+        let variant = BROKEN.iter().find(|(name, _)| *name == broken);
+        let (_, variant) = variant.expect("a variant of that name");
+        let failure = panic::catch_unwind(AssertUnwindSafe(|| (self.script)(*variant))).err()?;
+        let words = failure.downcast_ref::<String>().map(String::as_str);
+        let words = words.or_else(|| failure.downcast_ref::<&str>().copied());
+        Some(words.unwrap_or_default().replace('\n', " "))
+    }
+
+    /// The row for `docs/course-tests.md`.
+    fn line(&self) -> String {
+        let (course, name, does) = (self.course, self.name, self.does);
+        let red = self.red_under.join("; ");
+        format!("| {course} | `tinykv::{name}` | {does} | {red} |")
+    }
+}
+
+/// Also writes a table of the failure messages to `target/`.
+#[test]
+#[expect(clippy::disallowed_methods, reason = "a table for people")]
+fn each_test_fails_with_the_mistakes_that_it_lists() {
+    let mut table =
+        "| course test | our test | broken | symptom |\n| --- | --- | --- | --- |\n".to_owned();
+    let mut unnoticed = Vec::new();
+    for row in ROWS {
+        for broken in row.red_under {
+            let symptom = row.failure_with(broken);
+            let (course, name) = (row.course, row.name);
+            let words = symptom.as_deref().unwrap_or("nothing");
+            table += &format!("| Test{course} | `tinykv::{name}` | {broken} | {words} |\n");
+            if symptom.is_none() {
+                unnoticed.push(format!("{name}: {broken}"));
+            }
+        }
+    }
+    let target = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../target");
+    std::fs::create_dir_all(target).expect("a target folder");
+    std::fs::write(format!("{target}/course-tinykv-3c.md"), table).expect("a file");
+    assert!(
+        unnoticed.is_empty(),
+        "nothing turned these red: {unnoticed:#?}"
+    );
+}
+
+#[test]
+fn the_page_of_course_tests_has_every_row_as_it_is() {
+    assert_eq!(ROWS.len(), 22);
+    let page = include_str!("../../../../../docs/course-tests.md");
+    let part = page.split("\n## ").find(|part| part.starts_with("Part C:"));
+    let written: Vec<&str> = part
+        .expect("part C")
+        .lines()
+        .filter(|line| line.starts_with('|') && line.contains("`tinykv::"))
+        .collect();
+    let lines: Vec<String> = ROWS.iter().map(Row::line).collect();
+    assert_eq!(written, lines);
+}

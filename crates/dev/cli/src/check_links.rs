@@ -1,0 +1,101 @@
+//! `cargo xtask check-links FILE`: which links of students reach the goal of an exercise?
+//!
+//! Prints the table that the page *Check hand-ins* copies (`docs/handins.md`). The exit code is 0
+//! if all reach it, 1 if not, and 2 if the list or the exercise cannot be used.
+
+use std::io::{self, Write as _};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::thread;
+use std::time::Instant;
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use submissions::{Exercise, File, HandIn, Outcome, Row, SECONDS_MAX, Status, Task, Unchecked};
+use symptoms::Lang;
+
+/// Options of `check-links`.
+#[derive(Debug, Args)]
+pub(crate) struct CheckLinks {
+    /// A name and a link in each line, for example as CSV.
+    file: PathBuf,
+    /// The scenario file or the recording with which the exercise begins.
+    #[arg(long, value_name = "FILE")]
+    scenario: Option<PathBuf>,
+    /// The element from the course page, or its attributes: 'scenario=figure-8', 'stores=3 seed=7'.
+    #[arg(long)]
+    embed: Option<String>,
+    /// The goal, in place of that of the scenario or the embed: 'leads(S3); always up(S1)'.
+    #[arg(long)]
+    goal: Option<String>,
+    /// What students may do, in place of what the scenario or the embed allows: 'crash restart'.
+    #[arg(long)]
+    allow: Option<String>,
+    /// Answer in Chinese.
+    #[arg(long)]
+    zh: bool,
+}
+
+/// Checks the links and prints the table.
+pub(crate) fn run(options: &CheckLinks) -> ExitCode {
+    let lang = if options.zh { Lang::Zh } else { Lang::En };
+    match rows(options, lang) {
+        Ok(rows) => {
+            // The exit code is the verdict, also for those who do not read on, as `head`.
+            let _ = write!(io::stdout(), "{}", submissions::table(&rows, lang));
+            eprintln!("{}", submissions::summary(&rows, lang));
+            let is_fine = |row: &Row| matches!(row.status, Status::Reached | Status::Empty);
+            ExitCode::from(u8::from(!rows.iter().all(is_fine)))
+        }
+        Err(error) => {
+            eprintln!("error: {error:#}");
+            ExitCode::from(2)
+        }
+    }
+}
+
+fn read(path: &Path) -> Result<File> {
+    let name = path.display().to_string();
+    let bytes = std::fs::read(path).with_context(|| format!("cannot read {name}"))?;
+    Ok(File { name, bytes })
+}
+
+fn rows(options: &CheckLinks, lang: Lang) -> Result<Vec<Row>> {
+    let exercise = Exercise::open(&Task {
+        embed: options.embed.clone().unwrap_or_default(),
+        file: options.scenario.as_deref().map(read).transpose()?,
+        goal: options.goal.clone().unwrap_or_default(),
+        allow: options.allow.clone().unwrap_or_default(),
+    })?;
+    let File { name, bytes } = read(&options.file)?;
+    let list = submissions::read_list(&String::from_utf8_lossy(&bytes));
+    let has_link = list.iter().any(|one| !one.runs.is_empty());
+    ensure!(has_link, "{name} has no link with #run=");
+    let next = AtomicUsize::new(0);
+    let work = || {
+        let numbers = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
+        let row = |nth| Some((nth, check(&exercise, list.get(nth)?, lang)));
+        numbers.map_while(row).collect::<Vec<(usize, Row)>>()
+    };
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    let mut rows: Vec<(usize, Row)> = thread::scope(|scope| {
+        let threads: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
+        let rows = threads.into_iter().map(thread::ScopedJoinHandle::join);
+        rows.flat_map(|rows| rows.expect("panics are caught"))
+            .collect()
+    });
+    rows.sort_by_key(|(nth, _)| *nth);
+    let mut rows: Vec<Row> = rows.into_iter().map(|(_, row)| row).collect();
+    submissions::note_duplicates(&mut rows, lang);
+    Ok(rows)
+}
+
+fn check(exercise: &Exercise, hand_in: &HandIn, lang: Lang) -> Row {
+    let begun = Instant::now();
+    let is_overdue = || begun.elapsed().as_secs() >= SECONDS_MAX;
+    let outcome = catch_unwind(AssertUnwindSafe(|| exercise.check(hand_in, &is_overdue)));
+    let outcome = outcome.unwrap_or(Outcome::Unchecked(Unchecked::Failed));
+    Row::new(hand_in, &outcome, lang)
+}

@@ -1,0 +1,388 @@
+//! `cargo xtask check-raft raft.wasm`: runs the tests of a student's own Raft over many schedules
+//! (`docs/own-raft.md`), as the page does.
+//!
+//! The exit code is the verdict: 0 no bug was found, 1 there is one, 2 the file cannot be judged.
+
+mod runner;
+
+use std::fmt::Write as _;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::sync::{Mutex, PoisonError};
+use std::thread;
+use std::time::Instant;
+
+use anyhow::{Context, Result, bail};
+use clap::Args;
+use lab::{
+    Bug, Cause, Program, Progress, Refusal, RunResult, SavedRun, Schedule, Search, ToRunner,
+};
+use serde::Serialize;
+use symptoms::Lang;
+
+use self::runner::Runner;
+
+/// Options of `check-raft`.
+#[derive(Debug, Args)]
+pub(crate) struct CheckRaft {
+    /// What `go run raftkit.go ./raft` has written.
+    program: PathBuf,
+    /// How many runs in all. Each test runs once, then all tests get equal time.
+    #[arg(long, default_value_t = 600, value_name = "RUNS")]
+    schedules: u32,
+    /// Only tests with this in their name, for example 3B.
+    #[arg(long, value_name = "TEXT")]
+    test: Option<String>,
+    /// How many runs at the same time. By default one for each core.
+    #[arg(long)]
+    jobs: Option<usize>,
+    /// Only this schedule of the chosen test. Prints all that the program printed.
+    #[arg(long, value_name = "NUMBER", requires = "test")]
+    schedule: Option<u32>,
+    /// With `--schedule`: also writes the trace to this file.
+    #[arg(long, value_name = "FILE", requires = "schedule")]
+    trace: Option<PathBuf>,
+    /// With `--schedule`: also saves the run for the page. It opens where *Run your own Raft* does.
+    #[arg(long, value_name = "FILE", requires = "schedule")]
+    save: Option<PathBuf>,
+    /// With `--save`: the file also has the code and what the program printed.
+    #[arg(long, requires = "save")]
+    with_code: bool,
+    /// Print one JSON object instead of text.
+    #[arg(long)]
+    json: bool,
+    /// Answer in Chinese.
+    #[arg(long)]
+    zh: bool,
+    /// The folder with the compiled runner. `cargo xtask` sets it.
+    #[arg(long, hide = true)]
+    runner: PathBuf,
+}
+
+const SOUND: u8 = 0;
+const BROKEN: u8 = 1;
+const NO_VERDICT: u8 = 2;
+
+/// The answer as JSON.
+#[derive(Serialize)]
+struct Answer<'a> {
+    tests: &'a [String],
+    progress: &'a Progress,
+    bugs: Vec<Said>,
+    runs: Vec<Ran>,
+}
+
+/// One run.
+#[derive(Serialize)]
+struct Ran {
+    /// The test, as its place in the list.
+    test: u16,
+    schedule: u32,
+    has_passed: bool,
+    /// The title of what is wrong with it; absent for a good run.
+    cause: Option<String>,
+    /// The time that it took on its own clock, in milliseconds.
+    virtual_ms: u64,
+    /// The real time that it took, in milliseconds.
+    spent_ms: u64,
+    /// The hash of all that happened, in hexadecimal digits.
+    hash: String,
+}
+
+/// What a bug is, in words.
+#[derive(Serialize)]
+struct Said {
+    kind: String,
+    title: String,
+    detail: String,
+    line: Option<String>,
+}
+
+/// Runs the tests and prints the verdict.
+pub(crate) fn run(options: &CheckRaft) -> ExitCode {
+    let result = match options.schedule {
+        Some(number) => show(options, number),
+        None => search(options),
+    };
+    ExitCode::from(result.unwrap_or_else(|error| {
+        eprintln!("{error:#}");
+        NO_VERDICT
+    }))
+}
+
+/// Starts the first process, and reads what the program contains.
+fn open(options: &CheckRaft) -> Result<(Runner, Program)> {
+    let CheckRaft { program: path, .. } = options;
+    let runner = Runner::start(&options.runner, path)?;
+    let name = path.display();
+    match runner.opened.clone() {
+        Ok(program) => Ok((runner, program)),
+        Err(Refusal::NoModule) => bail!("{name} is no WebAssembly file"),
+        Err(Refusal::NoKit) => {
+            bail!("{name} was not built by raftkit.go: run `go run raftkit.go ./raft` first")
+        }
+        Err(Refusal::OtherKit) => {
+            bail!("{name} was built by another version of raftkit.go: download it again")
+        }
+        Err(Refusal::Forbidden(function)) => {
+            bail!("{name} asks for `{function}`, which no program may use here")
+        }
+    }
+}
+
+/// Runs one schedule and prints what the program printed.
+fn show(options: &CheckRaft, number: u32) -> Result<u8> {
+    let (mut runner, program) = open(options)?;
+    let wanted = options.test.as_deref().unwrap_or_default();
+    let test = program.tests.iter().position(|name| name.contains(wanted));
+    let test = test.with_context(|| format!("no test has `{wanted}` in its name"))?;
+    let schedule = Schedule {
+        test: u16::try_from(test)?,
+        number,
+    };
+    let order = ToRunner {
+        schedule,
+        wants_lines: true,
+    };
+    let result = runner.run(order);
+    let result = result.unwrap_or_else(|| RunResult::of_hanging(schedule, 0));
+    if let Some(trace) = &options.trace {
+        std::fs::write(trace, &result.lines)
+            .with_context(|| format!("cannot write {}", trace.display()))?;
+    }
+    if let Some(file) = &options.save {
+        let run = SavedRun {
+            test: program.tests[usize::from(schedule.test)].clone(),
+            result: result.clone(),
+            files: match options.with_code {
+                true => program.files.clone(),
+                false => Vec::new(),
+            },
+        };
+        std::fs::write(file, run.write(options.with_code))
+            .with_context(|| format!("cannot write {}", file.display()))?;
+    }
+    for (us, line) in result.output() {
+        println!("{:>9}  {}", seconds(us), String::from_utf8_lossy(line));
+    }
+    println!(
+        "\nhash {:016x}, {} virtual ms",
+        result.hash, result.virtual_ms
+    );
+    let Some(cause) = &result.cause else {
+        return Ok(SOUND);
+    };
+    let bug = Bug {
+        cause: cause.clone(),
+        reason: result.reason.clone(),
+        first: schedule,
+        shortest: (result.length, schedule),
+        tests: Vec::new(),
+    };
+    println!("{}", words(&bug, &program, options.lang()));
+    Ok(BROKEN)
+}
+
+/// Runs many schedules.
+fn search(options: &CheckRaft) -> Result<u8> {
+    let (first, mut program) = open(options)?;
+    if let Some(wanted) = &options.test {
+        program.tests.retain(|name| name.contains(wanted));
+        if program.tests.is_empty() {
+            bail!("no test has `{wanted}` in its name");
+        }
+    }
+    let all = first
+        .opened
+        .as_ref()
+        .map_or(&program, |program| program)
+        .tests
+        .clone();
+    let search = Mutex::new(Search::new(&program, None));
+    lock(&search).plan(options.schedules);
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    let jobs = options.jobs.unwrap_or(cores).max(1);
+    let bar = indicatif::ProgressBar::new(options.schedules.into());
+    let runs = Mutex::new(Vec::new());
+    let mut first = Some(first);
+    thread::scope(|scope| {
+        for _ in 0..jobs {
+            let runner = first.take();
+            scope.spawn(|| {
+                let each = |result: &RunResult, spent_ms: u64| {
+                    bar.inc(1);
+                    lock(&runs).push(Ran {
+                        test: result.schedule.test,
+                        schedule: result.schedule.number,
+                        has_passed: result.has_passed,
+                        cause: result.cause.as_ref().map(|it| it.title(options.lang())),
+                        virtual_ms: result.virtual_ms,
+                        spent_ms,
+                        hash: format!("{:016x}", result.hash),
+                    });
+                };
+                if let Err(error) = work(options, &program, &all, &search, runner, each) {
+                    eprintln!("{error:#}");
+                }
+            });
+        }
+    });
+    bar.finish_and_clear();
+    let search = search.into_inner().unwrap_or_else(PoisonError::into_inner);
+    let runs = runs.into_inner().unwrap_or_else(PoisonError::into_inner);
+    let progress = search.progress();
+    print(options, &program, progress, runs)?;
+    Ok(match progress.bugs.is_empty() {
+        true => SOUND,
+        false => BROKEN,
+    })
+}
+
+/// Prints what was found.
+fn print(
+    options: &CheckRaft,
+    program: &Program,
+    progress: &Progress,
+    runs: Vec<Ran>,
+) -> Result<()> {
+    let lang = options.lang();
+    if options.json {
+        let said = |bug: &Bug| Said {
+            kind: bug.cause.kind(lang),
+            title: bug.cause.title(lang),
+            detail: bug.cause.detail(lang),
+            line: line_of(&bug.cause),
+        };
+        let answer = Answer {
+            tests: &program.tests,
+            progress,
+            bugs: progress.bugs.iter().map(said).collect(),
+            runs,
+        };
+        println!("{}", serde_json::to_string(&answer)?);
+    } else {
+        let bugs = progress.bugs.iter().map(|bug| words(bug, program, lang));
+        println!("{}", bugs.collect::<Vec<_>>().join("\n"));
+        let runs = progress.runs;
+        println!("{runs} runs, {} bugs found", progress.bugs.len());
+        if program.is_tinykv() {
+            println!("Projects 1, 3C and 4 of TinyKV are not searched.");
+        }
+    }
+    Ok(())
+}
+
+/// Carries out runs until none is left. `all` are the tests as the program counts them, and
+/// `program` has only the chosen ones.
+fn work(
+    options: &CheckRaft,
+    program: &Program,
+    all: &[String],
+    search: &Mutex<Search>,
+    mut runner: Option<Runner>,
+    each: impl Fn(&RunResult, u64),
+) -> Result<()> {
+    loop {
+        let Some(schedule) = lock(search).next_run() else {
+            return Ok(());
+        };
+        let mut ready = match runner.take() {
+            Some(runner) => runner,
+            None => Runner::start(&options.runner, &options.program)?,
+        };
+        let name = &program.tests[usize::from(schedule.test)];
+        let test = all.iter().position(|one| one == name).unwrap_or(0);
+        let order = ToRunner {
+            schedule: Schedule {
+                test: u16::try_from(test)?,
+                ..schedule
+            },
+            wants_lines: false,
+        };
+        let began = Instant::now();
+        let result = match ready.run(order) {
+            Some(result) => {
+                runner = Some(ready);
+                RunResult { schedule, ..result }
+            }
+            None => RunResult::of_hanging(schedule, 0),
+        };
+        let spent = u64::try_from(began.elapsed().as_millis())?;
+        each(&result, spent);
+        let mut search = lock(search);
+        let bugs = &search.progress().bugs;
+        let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
+        if let Some(cause) = result.cause.as_ref().filter(is_new) {
+            let (number, title) = (schedule.number, cause.title(options.lang()));
+            let line = line_of(cause).unwrap_or_default();
+            // A search takes minutes, so nobody has to wait for its end.
+            eprintln!("{name} #{number}: {title}  {line}");
+        }
+        search.take(result, spent);
+    }
+}
+
+/// A thread that panicked has told why, and the results of the others count.
+fn lock<T>(of: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
+    of.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl CheckRaft {
+    const fn lang(&self) -> Lang {
+        if self.zh { Lang::Zh } else { Lang::En }
+    }
+}
+
+fn line_of(cause: &Cause) -> Option<String> {
+    let code = cause.code()?;
+    Some(format!("{}:{}", code.file, code.line))
+}
+
+fn seconds(us: u64) -> String {
+    format!("{}.{:03}", us / 1_000_000, us / 1_000 % 1_000)
+}
+
+/// A bug for a terminal.
+fn words(bug: &Bug, program: &Program, lang: Lang) -> String {
+    let mut text = format!("{}\n", bug.cause.title(lang));
+    // Writing to a text cannot fail.
+    if let Some(code) = bug.cause.code() {
+        let line = program.line(&code.file, code.line).unwrap_or_default();
+        let _ = writeln!(
+            text,
+            "  {}:{} {}: {line}",
+            code.file, code.line, code.function
+        );
+    }
+    let detail = bug.cause.detail(lang);
+    if !detail.is_empty() {
+        let _ = writeln!(text, "  {detail}");
+    }
+    for moment in bug.cause.moments() {
+        let sign = if moment.is_proof { '!' } else { ' ' };
+        let _ = write!(
+            text,
+            "  {sign} {} s  {}",
+            seconds(moment.us),
+            moment.title(lang)
+        );
+        if let Some(code) = &moment.code {
+            let _ = write!(text, "  ({}:{} {})", code.file, code.line, code.function);
+        }
+        text.push('\n');
+    }
+    if let Some(reason) = &bug.reason {
+        let _ = writeln!(text, "  {reason}");
+    }
+    for test in &bug.tests {
+        let name = &program.tests[usize::from(test.test)];
+        let first: Vec<String> = test.schedules.iter().take(5).map(u32::to_string).collect();
+        let (runs, passed) = (test.runs, test.passed);
+        let numbers = first.join(", ");
+        let _ = writeln!(
+            text,
+            "  {name}: {runs} runs, {passed} of them pass (schedules {numbers})"
+        );
+    }
+    text
+}

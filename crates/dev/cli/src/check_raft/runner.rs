@@ -1,0 +1,101 @@
+//! A runner in a process of Node.
+
+use std::io::{Read, Write};
+use std::path::Path;
+use std::process::{Child, ChildStdin, Command, Stdio};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
+use std::thread;
+use std::time::Duration;
+
+use anyhow::{Context, Result, bail};
+use lab::{FromRunner, Program, Refusal, RunResult, ToRunner, limit_memory};
+use types::codec;
+
+const LAUNCHER: &str = include_str!("launcher.mjs");
+/// A runner that says nothing for so long has a program that never lets go. A machine that does a
+/// lot besides can take half a minute for one word.
+const SILENCE: Duration = Duration::from_secs(60);
+/// Node compiles the program in this time, also on a busy machine.
+const START: Duration = Duration::from_secs(120);
+
+/// A process that carries out one run after the other. It ends with this value.
+pub(super) struct Runner {
+    process: Child,
+    orders: ChildStdin,
+    answers: Receiver<FromRunner>,
+    /// What the program contains, or why it is not run.
+    pub(super) opened: Result<Program, Refusal>,
+}
+
+impl Runner {
+    /// Starts Node with the runner in `folder` and the user's `program`.
+    pub(super) fn start(folder: &Path, program: &Path) -> Result<Self> {
+        let bytes = std::fs::read(program);
+        let bytes = bytes.with_context(|| format!("cannot read {}", program.display()))?;
+        let mut command = Command::new("node");
+        command.args(["--input-type=module", "--eval", LAUNCHER, "--"]);
+        command.arg(folder).arg(program);
+        command.stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut process = command
+            .spawn()
+            .context("cannot start `node`: install Node 20 or later")?;
+        let (Some(mut orders), Some(mut output)) = (process.stdin.take(), process.stdout.take())
+        else {
+            bail!("Node has no input or output");
+        };
+        let (told, answers) = channel();
+        send(&mut orders, &limit_memory(&bytes)).context("Node has ended")?;
+        thread::spawn(move || {
+            while let Some(answer) = read(&mut output) {
+                if told.send(answer).is_err() {
+                    break;
+                }
+            }
+        });
+        let opened = match answers.recv_timeout(START) {
+            Ok(FromRunner::Opened(opened)) => opened,
+            // Node has printed why.
+            _ => Err(Refusal::NoModule),
+        };
+        Ok(Self {
+            process,
+            orders,
+            answers,
+            opened,
+        })
+    }
+
+    /// Carries out a run. Returns `None` if the process is of no use any more: then the run hangs.
+    pub(super) fn run(&mut self, order: ToRunner) -> Option<RunResult> {
+        send(&mut self.orders, &codec::encode(&order)).ok()?;
+        loop {
+            match self.answers.recv_timeout(SILENCE) {
+                Ok(FromRunner::Done(result)) => return Some(*result),
+                Ok(_) => {}
+                Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => return None,
+            }
+        }
+    }
+}
+
+impl Drop for Runner {
+    fn drop(&mut self) {
+        // It may have ended by itself.
+        let _ = self.process.kill();
+        let _ = self.process.wait();
+    }
+}
+
+fn send(orders: &mut impl Write, bytes: &[u8]) -> Result<()> {
+    let length = u32::try_from(bytes.len())?;
+    orders.write_all(&length.to_le_bytes())?;
+    Ok(orders.write_all(bytes)?)
+}
+
+fn read(output: &mut impl Read) -> Option<FromRunner> {
+    let mut length = [0; 4];
+    output.read_exact(&mut length).ok()?;
+    let mut bytes = vec![0; usize::try_from(u32::from_le_bytes(length)).ok()?];
+    output.read_exact(&mut bytes).ok()?;
+    codec::decode(&bytes).ok()
+}

@@ -1,0 +1,59 @@
+//! `cargo xtask check-links` as a lecturer calls it.
+
+use std::process::Command;
+
+use mutants::RULE_REGISTRIES;
+use scenario::Scenario;
+
+const WEEK: &str =
+    "settings = { stores = 3 }\nallow = 'crash'\nbefore = ['campaign S1', 'leads(S1)'";
+
+/// The link of a student who goes on with these lines.
+fn link(lines: &str) -> String {
+    let scenario = Scenario::read("file", &format!("{WEEK}, {lines}]")).expect("a scenario");
+    let (recording, _) = scenario::run(&scenario, RULE_REGISTRIES, |_| ()).expect("a run");
+    let fragment = protocol::link::fragment(&recording.encode_link());
+    format!("https://course.example/{fragment}")
+}
+
+#[test]
+fn the_table_has_the_order_of_the_list_and_the_exit_code_is_the_verdict() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let write = |name, text| std::fs::write(folder.path().join(name), text).expect("a file");
+    let solved = format!("Ada,{}\n", link("'crash S1', 'leads(S2|S3)', 'run 20 s'"));
+    let (idle, cheated) = (
+        link("'run 1 s'"),
+        link("'run 100 ms', 'transfer S2', 'leads(S2)'"),
+    );
+    write("week5.toml", format!("{WEEK}]"));
+    write("all.csv", format!("{solved}Bob,{idle}\nEve,{cheated}\n"));
+    write("one.csv", solved);
+    for (list, goal, code, verdicts) in [
+        (
+            "all.csv",
+            "leads(S2|S3)",
+            1,
+            "Goal,Reached,Not reached,Does not count",
+        ),
+        ("one.csv", "leads(S2|S3)", 0, "Goal,Reached"),
+        ("one.csv", "leads(", 2, ""),
+        ("week5.toml", "whole", 2, ""),
+    ] {
+        let output = Command::new(env!("CARGO_BIN_EXE_cli"))
+            .current_dir(folder.path())
+            .args([
+                "check-links",
+                list,
+                "--scenario",
+                "week5.toml",
+                "--goal",
+                goal,
+            ])
+            .output()
+            .expect("the program runs");
+        let table = String::from_utf8_lossy(&output.stdout);
+        let found = table.lines().filter_map(|line| line.split('\t').nth(1));
+        assert_eq!(found.collect::<Vec<_>>().join(","), verdicts, "{table}");
+        assert_eq!(output.status.code(), Some(code), "{output:?}");
+    }
+}

@@ -1,0 +1,132 @@
+//! The command that a failed seed prints shows that failure again.
+
+use std::process::{Command, Output};
+
+/// Runs `cargo xtask …` as a person would, in the root of this tree.
+fn shell(line: &str) -> Output {
+    let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
+    // The program was built for this test; cargo would build another one, with the same code.
+    let line = line.replacen("cargo xtask", env!("CARGO_BIN_EXE_cli"), 1);
+    let out = std::env::temp_dir().join(format!("xtask-soak-{}.json", std::process::id()));
+    let line = format!("{line} --out {}", out.display());
+    let output = Command::new("sh")
+        .current_dir(root)
+        .args(["-c", &line])
+        .output();
+    std::fs::remove_file(out).expect("a soak writes its file");
+    output.expect("a shell")
+}
+
+/// Hunts an injected bug in `seeds` of a profile, and runs the command that the first failure
+/// prints.
+fn hunt_and_repeat(profile: &str, seeds: &str, rule: &str) {
+    let hunt = format!("cargo xtask soak --seeds {seeds} --profile {profile} --rule {rule}");
+    let found = shell(&hunt);
+    assert!(!found.status.success(), "the injected bug was not found");
+    let text = String::from_utf8_lossy(&found.stdout).into_owned();
+    let mut lines = text.lines();
+    let is_failure = |line: &str| line.starts_with("seed ") && line.contains(" in R");
+    let failure = lines.find(|line| is_failure(line));
+    let failure = failure.unwrap_or_else(|| panic!("no failure in one line:\n{text}"));
+    let command = lines.next().expect("a command follows").trim().to_owned();
+    assert!(
+        command.starts_with("cargo xtask soak --seeds "),
+        "{command}"
+    );
+    let again = shell(&command);
+    assert!(!again.status.success());
+    let text = String::from_utf8_lossy(&again.stdout).into_owned();
+    let mut lines = text.lines().skip_while(|line| *line != failure);
+    assert_eq!(lines.next(), Some(failure), "{text}");
+    assert_eq!(lines.next().map(str::trim), Some(command.as_str()));
+    let steps = lines.take_while(|line| line.starts_with("    ")).count();
+    assert!(steps > 2, "only {steps} steps lead there:\n{text}");
+}
+
+#[test]
+fn the_command_that_a_failure_prints_shows_the_same_failure_with_its_trace() {
+    hunt_and_repeat("raft", "0..3", "reads_without_a_lease");
+    hunt_and_repeat("store", "0..1", "applies_once_more");
+    hunt_and_repeat("multiraft", "1..2", "every_operation_is_new");
+}
+
+#[test]
+fn a_failing_run_is_made_small_and_can_be_looked_at_at_any_of_its_events() {
+    let seed = "cargo xtask soak --seeds 0..1 --profile store --rule applies_once_more";
+    let small = shell(&format!("{seed} --shrink"));
+    let text = String::from_utf8_lossy(&small.stdout).into_owned();
+    let mut lines = text
+        .lines()
+        .skip_while(|line| !line.contains("made small in"));
+    let events = lines.next().unwrap_or_else(|| panic!("{text}"));
+    assert!(events.contains(" events of "), "{events}");
+    let failure = lines.next().unwrap_or_default();
+    assert!(failure.trim().starts_with("R8 monotonic: "), "{failure}");
+    let output = Command::new(env!("CARGO_BIN_EXE_cli"))
+        .args([
+            "soak",
+            "--seeds",
+            "0..1",
+            "--profile",
+            "store",
+            "--until",
+            "500",
+        ])
+        .output()
+        .expect("the program runs");
+    let text = String::from_utf8_lossy(&output.stdout).into_owned();
+    assert!(text.contains("event 1.50"), "{text}");
+    assert!(
+        text.lines()
+            .filter(|line| line.starts_with("R1 on S"))
+            .count()
+            >= 3,
+        "{text}"
+    );
+}
+
+#[test]
+fn parts_that_are_merged_tell_their_failures_with_the_rule_that_was_broken() {
+    let rule = "reads_without_a_lease";
+    let folder = std::env::temp_dir().join(format!("xtask-merge-{}", std::process::id()));
+    std::fs::create_dir_all(&folder).expect("a folder for files");
+    let file = |nth: u32| folder.join(format!("{nth}.json")).display().to_string();
+    let xtask = |line: &str| {
+        let words = line.split(' ');
+        let output = Command::new(env!("CARGO_BIN_EXE_cli")).args(words).output();
+        let output = output.expect("the program runs");
+        let said = [output.stdout, output.stderr].concat();
+        String::from_utf8_lossy(&said).into_owned()
+    };
+    for nth in 0..2 {
+        let part = format!("soak --seeds 0..6 --profile raft --rule {rule} --shard {nth}/2");
+        xtask(&format!("{part} --out {}", file(nth)));
+    }
+    let (one, two, out) = (file(0), file(1), file(2));
+    let said = xtask(&format!("soak --merge {one} {two} --out {out}"));
+    let command = format!("--profile raft --trace --rule {rule}");
+    assert!(
+        said.contains(&command) && !said.contains("missing"),
+        "{said}"
+    );
+    let said = xtask(&format!("soak --merge {one} --out {out}"));
+    assert!(
+        said.contains("parts are missing: those of the seeds 3..6"),
+        "{said}"
+    );
+    std::fs::remove_dir_all(folder).expect("it was just made");
+}
+
+#[test]
+fn a_profile_that_comes_later_is_refused_with_words() {
+    let output = Command::new(env!("CARGO_BIN_EXE_cli"))
+        .args(["soak", "--seeds", "0..1", "--profile", "transactions"])
+        .output()
+        .expect("the program runs");
+    assert!(!output.status.success());
+    let words = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert!(
+        words.contains("it comes with the transaction layer"),
+        "{words}"
+    );
+}

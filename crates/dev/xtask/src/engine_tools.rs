@@ -1,0 +1,67 @@
+//! The commands that need the engine. They are in `crates/dev/cli`, which is built only for them, so
+//! that building the page does not wait for it.
+
+use std::ffi::OsString;
+use std::path::PathBuf;
+use std::process::{Command, ExitCode};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+
+use crate::exec;
+use crate::page;
+use crate::steps::Steps;
+
+/// The name of the package and of its program.
+const PACKAGE: &str = "cli";
+
+/// Arguments that are passed on unchanged, including `--help`.
+#[derive(Debug, Args)]
+#[command(disable_help_flag = true)]
+pub(crate) struct Arguments {
+    /// See the `--help` of the command.
+    #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
+    all: Vec<OsString>,
+}
+
+/// Builds the program if needed, and runs one of its commands in the caller's folder. Returns the
+/// program's exit code, which is the verdict for `check-history` and `check-log`.
+pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
+    let built = cargo_build().status().context("cannot start cargo")?;
+    ensure!(built.success(), "the engine does not compile");
+    // File names are relative to the user's folder.
+    let mut program = Command::new(program());
+    let status = program.arg(command).args(&arguments.all).status();
+    let status = status.context("the program cannot start")?;
+    let code = status.code().and_then(|code| u8::try_from(code).ok());
+    Ok(code.map_or(ExitCode::FAILURE, ExitCode::from))
+}
+
+/// Builds the runner for Node, and runs `check-raft` with it.
+pub(crate) fn check_raft(mut arguments: Arguments, steps: &mut Steps) -> Result<ExitCode> {
+    let runner = page::build_program("runner", steps)?;
+    arguments
+        .all
+        .splice(0..0, ["--runner".into(), runner.into()]);
+    run("check-raft", &arguments)
+}
+
+/// Builds the program from the crates that the native tests have compiled.
+pub(crate) fn build(steps: &mut Steps) -> Result<PathBuf> {
+    let log = exec::report_dir("logs")?.join("tools.log");
+    steps.run("tools of the engine", |progress| {
+        exec::logged(&mut cargo_build(), &log, progress)
+    })?;
+    Ok(program())
+}
+
+fn cargo_build() -> Command {
+    let mut cargo = exec::cargo();
+    cargo.args(["build", "--workspace", "--bin", PACKAGE]);
+    cargo
+}
+
+fn program() -> PathBuf {
+    let name = format!("{PACKAGE}{}", std::env::consts::EXE_SUFFIX);
+    exec::target_dir().join("debug").join(name)
+}

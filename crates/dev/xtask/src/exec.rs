@@ -1,0 +1,176 @@
+//! Runs other programs, with their output in a log file or on the screen.
+
+use std::collections::VecDeque;
+use std::ffi::OsStr;
+use std::fs::File;
+use std::io::{BufRead, BufReader, Write};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, bail};
+
+use crate::steps::Progress;
+
+/// While a step writes to a pipe, it prints a sign of life this often.
+const HEARTBEAT: Duration = Duration::from_secs(60);
+
+/// At most this many lines of a failed step's log are printed.
+const LOG_LINES_MAX: usize = 60;
+
+/// The root of this working tree.
+pub(crate) fn root() -> PathBuf {
+    // Cargo sets this variable to the package's folder. It is read at run time, because several
+    // clones may share a target folder.
+    let package = std::env::var_os("CARGO_MANIFEST_DIR")
+        .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
+    package
+        .ancestors()
+        .nth(3)
+        .map_or_else(|| PathBuf::from("."), Path::to_path_buf)
+}
+
+/// Cargo's target folder for this working tree.
+pub(crate) fn target_dir() -> PathBuf {
+    let folder = std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into());
+    root().join(folder)
+}
+
+/// The folder for reports, which is always inside the working tree: logs, screenshots, figures.
+pub(crate) fn report_dir(name: &str) -> Result<PathBuf> {
+    let folder = root().join("target").join(name);
+    std::fs::create_dir_all(&folder)
+        .with_context(|| format!("cannot create {}", folder.display()))?;
+    Ok(folder)
+}
+
+/// A command that runs in the root of the tree, without the variables that `cargo run` sets.
+///
+/// `cargo run` describes the running package in the environment. A nested cargo would pass these
+/// variables to build scripts, and build unchanged crates again.
+pub(crate) fn command(program: impl AsRef<OsStr>) -> Command {
+    let mut command = Command::new(program);
+    command.current_dir(root()).stdin(Stdio::null());
+    for (name, _) in std::env::vars_os() {
+        let name = name.to_string_lossy().into_owned();
+        if name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_") {
+            command.env_remove(&name);
+        }
+    }
+    command
+}
+
+/// The cargo that runs this program, for nested calls.
+pub(crate) fn cargo() -> Command {
+    let mut cargo = command(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    if cfg!(target_os = "linux") && std::env::var_os("MALLOC_CONF").is_none() {
+        // rustc allocates with jemalloc, and is quicker with huge pages.
+        cargo.env("MALLOC_CONF", "thp:always,metadata_thp:always");
+    }
+    cargo
+}
+
+/// The text of a command, for messages.
+pub(crate) fn shown(command: &Command) -> String {
+    let program = Path::new(command.get_program()).file_name();
+    let words = program.into_iter().chain(command.get_args());
+    let words: Vec<_> = words.map(OsStr::to_string_lossy).collect();
+    words.join(" ")
+}
+
+/// Runs a command and writes all of its output to `log`. After a failure it prints the end of the
+/// log.
+pub(crate) fn logged(command: &mut Command, log: &Path, progress: &Progress) -> Result<()> {
+    let words = shown(command);
+    let mut file = File::create(log).with_context(|| format!("cannot write {}", log.display()))?;
+    let (reader, writer) = std::io::pipe().context("cannot make a pipe")?;
+    let errors = writer.try_clone().context("cannot share a pipe")?;
+    command.stdout(writer).stderr(errors);
+    let mut child = command
+        .spawn()
+        .with_context(|| format!("cannot start `{words}`"))?;
+    // The command still holds the write ends of the pipe. Replacing them closes the pipe.
+    command.stdout(Stdio::null()).stderr(Stdio::null());
+    let mut last = VecDeque::with_capacity(LOG_LINES_MAX);
+    let mut spoke = Instant::now();
+    for line in BufReader::new(reader).split(b'\n') {
+        let line = line.context("cannot read the command's output")?;
+        file.write_all(&line)
+            .and_then(|()| file.write_all(b"\n"))
+            .context("cannot write log")?;
+        let text = String::from_utf8_lossy(&line).trim_end().to_owned();
+        progress.detail(&text);
+        if spoke.elapsed() > HEARTBEAT {
+            spoke = Instant::now();
+            progress.say(&format!("  … {}", text.trim()));
+        }
+        last.push_back(text);
+        if last.len() > LOG_LINES_MAX {
+            last.pop_front();
+        }
+    }
+    let status = child.wait().with_context(|| format!("lost `{words}`"))?;
+    if status.success() {
+        return Ok(());
+    }
+    progress.say(&format!("--- the last lines of {}", log.display()));
+    for line in &last {
+        progress.say(&format!("  {line}"));
+    }
+    progress.say("---");
+    bail!(
+        "`{words}` failed ({status}); all of its output is in {}",
+        log.display()
+    );
+}
+
+/// Removes a folder with all that is in it, if it exists.
+pub(crate) fn remove(folder: &Path) -> Result<()> {
+    if !folder.exists() {
+        return Ok(());
+    }
+    std::fs::remove_dir_all(folder).with_context(|| format!("cannot remove {}", folder.display()))
+}
+
+/// The trimmed output of a command; absent if the program is missing or fails.
+pub(crate) fn output(program: impl AsRef<OsStr>, arguments: &[&str]) -> Option<String> {
+    let output = command(program)
+        .args(arguments)
+        .stderr(Stdio::null())
+        .output()
+        .ok()?;
+    let text = String::from_utf8_lossy(&output.stdout).trim().to_owned();
+    output.status.success().then_some(text)
+}
+
+/// The full path of a program on `PATH`; absent if it is not there.
+pub(crate) fn find(program: &str) -> Option<PathBuf> {
+    let path = std::env::var_os("PATH")?;
+    std::env::split_paths(&path)
+        .map(|folder| folder.join(program))
+        .find(|candidate| is_executable(candidate))
+}
+
+#[cfg(unix)]
+fn is_executable(path: &Path) -> bool {
+    use std::os::unix::fs::PermissionsExt;
+    path.metadata()
+        .is_ok_and(|meta| meta.is_file() && meta.permissions().mode() & 0o111 != 0)
+}
+
+#[cfg(not(unix))]
+fn is_executable(path: &Path) -> bool {
+    path.is_file()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_command_is_shown_as_it_is_typed() {
+        let mut command = Command::new("/usr/bin/cargo");
+        command.args(["test", "--workspace"]);
+        assert_eq!(shown(&command), "cargo test --workspace");
+    }
+}

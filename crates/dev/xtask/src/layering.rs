@@ -1,0 +1,182 @@
+//! The direction of dependencies between our crates.
+//!
+//! A crate may depend only on crates above it in the table of `ARCHITECTURE.md`. Some crates may
+//! use only a part of these, and few may depend on browser crates. `check` is a pure function over
+//! a graph, so that a test can add a wrong dependency.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::{Context, Result};
+use serde::Deserialize;
+
+use crate::exec;
+
+/// Crates that may use only these of our crates.
+const ONLY: [(&str, &[&str]); 11] = [
+    ("raft", &["types"]),
+    ("protocol", &["symptoms", "types"]),
+    ("log-check", &["symptoms", "types", "linearizability"]),
+    ("wasi-host", &[]),
+    (
+        "lab",
+        &["symptoms", "types", "log-check", "protocol", "wasi-host"],
+    ),
+    (
+        "lab-worker",
+        &["symptoms", "types", "log-check", "protocol", "lab"],
+    ),
+    ("app-logic", &["symptoms", "types", "log-check", "protocol"]),
+    (
+        "app",
+        &["symptoms", "types", "log-check", "protocol", "app-logic"],
+    ),
+    (
+        "lab-page",
+        &[
+            "symptoms",
+            "types",
+            "log-check",
+            "protocol",
+            "lab",
+            "app-logic",
+            "app",
+        ],
+    ),
+    // `cargo xtask serve` must compile these first, so they stay small.
+    ("xtask", &[]),
+    ("bindgen", &[]),
+];
+
+/// The crates that may name a browser crate.
+const IN_BROWSERS: [&str; 12] = [
+    "symptoms",
+    "log-check",
+    "protocol",
+    "wasi-host",
+    "lab",
+    "lab-worker",
+    "scenario",
+    "worker",
+    "app-logic",
+    "app",
+    "lab-page",
+    "tests",
+];
+
+/// The starts of the names of browser crates.
+const BROWSER_CRATES: [&str; 7] = [
+    "js-sys",
+    "web-sys",
+    "yew",
+    "idb",
+    "serde-wasm-bindgen",
+    "wasm-bindgen",
+    "gloo",
+];
+
+/// The dependencies of each of our crates, from every section of its manifest.
+type Graph = BTreeMap<String, BTreeSet<String>>;
+
+/// The wrong dependencies of this workspace.
+pub(crate) fn problems() -> Result<Vec<String>> {
+    Ok(check(&layers()?, &workspace()?))
+}
+
+/// Finds all dependencies in a graph that are not allowed. `layers` are our crates, from above.
+fn check(layers: &[String], graph: &Graph) -> Vec<String> {
+    let layer = |name: &str| layers.iter().position(|layer| layer == name);
+    let mut wrong = Vec::new();
+    for (from, targets) in graph {
+        if layer(from).is_none() {
+            wrong.push(format!("{from} is not in the table of ARCHITECTURE.md"));
+        }
+        let only = ONLY.iter().find(|(name, _)| name == from);
+        for to in targets {
+            let why = match layer(to) {
+                None if is_for_browsers(to) && !IN_BROWSERS.contains(&from.as_str()) => {
+                    "this crate also runs without a browser"
+                }
+                Some(_) if only.is_some_and(|(_, allowed)| !allowed.contains(&to.as_str())) => {
+                    "this crate may use fewer of ours"
+                }
+                Some(above) if layer(from).is_some_and(|below| below <= above) => {
+                    "a crate may use only those above it in ARCHITECTURE.md"
+                }
+                _ => continue,
+            };
+            wrong.push(format!("{from} uses {to}: {why}"));
+        }
+    }
+    wrong
+}
+
+fn is_for_browsers(name: &str) -> bool {
+    // These run on the machine that builds the page.
+    !name.starts_with("wasm-bindgen-cli") && BROWSER_CRATES.iter().any(|one| name.starts_with(one))
+}
+
+/// Our crates, in the order of the table.
+fn layers() -> Result<Vec<String>> {
+    let text = std::fs::read_to_string(exec::root().join("ARCHITECTURE.md"));
+    let text = text.context("cannot read ARCHITECTURE.md")?;
+    let name = |line: &str| Some(line.strip_prefix("| [`")?.split_once("`](")?.0.to_owned());
+    Ok(text.lines().filter_map(name).collect())
+}
+
+/// The dependency graph of this workspace, from cargo's metadata.
+fn workspace() -> Result<Graph> {
+    #[derive(Deserialize)]
+    struct Metadata {
+        packages: Vec<Package>,
+    }
+    #[derive(Deserialize)]
+    struct Package {
+        name: String,
+        dependencies: Vec<Dependency>,
+    }
+    #[derive(Deserialize)]
+    struct Dependency {
+        name: String,
+    }
+    let mut command = exec::cargo();
+    command.args(["metadata", "--no-deps", "--format-version", "1"]);
+    let output = command.output().context("cannot start cargo")?;
+    let metadata: Metadata = serde_json::from_slice(&output.stdout).with_context(|| {
+        let words = String::from_utf8_lossy(&output.stderr).into_owned();
+        format!("cannot ask cargo about this workspace: {words}")
+    })?;
+    let packages = metadata.packages.into_iter().map(|package| {
+        let names = package.dependencies.into_iter().map(|one| one.name);
+        (package.name, names.collect())
+    });
+    Ok(packages.collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wrong_dependencies_are_named_and_right_ones_are_not() {
+        let layers = layers().expect("a table");
+        for (from, to, is_right) in [
+            ("types", "raft", false),
+            ("raft", "raft", false),
+            ("raft", "types", true),
+            ("protocol", "raft", false),
+            ("app", "cluster", false),
+            ("app", "yew", true),
+            ("xtask", "cli", false),
+            ("xtask", "gloo-timers", false),
+            ("cluster", "wasm-bindgen-futures", false),
+            ("bindgen", "wasm-bindgen-cli-support", true),
+            ("worker", "cluster", true),
+            ("tests", "worker", true),
+            ("newcomer", "serde", false),
+        ] {
+            let graph = [(from.to_owned(), [to.to_owned()].into())].into();
+            let wrong = check(&layers, &graph);
+            assert_eq!(wrong.is_empty(), is_right, "{from}, {to}: {wrong:?}");
+        }
+    }
+}

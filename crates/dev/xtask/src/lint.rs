@@ -1,0 +1,71 @@
+//! `cargo xtask lint`: formatting, clippy for both targets, documentation, our own rules.
+
+use anyhow::{Result, bail};
+use clap::Args;
+
+use crate::exec;
+use crate::steps::Steps;
+use crate::style_checks;
+use crate::tools;
+
+/// Options of `lint`.
+#[derive(Debug, Args)]
+pub(crate) struct Lint {
+    /// Format the sources first. Without this option nothing is changed.
+    #[arg(long)]
+    fix: bool,
+}
+
+/// Runs all checks and reports every failure.
+pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
+    tools::prepare(&[], steps)?;
+    let mut failed = Vec::new();
+    if options.fix && check("format", &["fmt", "--all"], steps).is_err() {
+        failed.push("format");
+    }
+    for (name, arguments) in CHECKS {
+        let arguments: Vec<&str> = arguments.split_whitespace().collect();
+        if check(name, &arguments, steps).is_err() {
+            failed.push(name);
+        }
+    }
+    if steps.run("tidy", style_checks::run).is_err() {
+        failed.push("tidy");
+    }
+    if failed.is_empty() {
+        Ok(())
+    } else {
+        bail!("failed: {}", failed.join(", "))
+    }
+}
+
+/// The calls of cargo, by name. All native calls select the whole workspace, so that they share
+/// compiled crates. Our only default feature adds the programs of `wasm-bindgen`.
+const CHECKS: [(&str, &str); 5] = [
+    ("fmt", "fmt --all --check"),
+    (
+        "clippy",
+        "clippy --workspace --no-default-features --all-targets --keep-going -- -D warnings",
+    ),
+    // `--all-targets` leaves out what `cargo test` alone does not run.
+    (
+        "clippy-e2e",
+        "clippy --workspace --no-default-features --test e2e --test shots -- -D warnings",
+    ),
+    (
+        "clippy-wasm",
+        "clippy --target wasm32-unknown-unknown -p worker -p app -p lab -p lab-page \
+         -p wasi-host -p tests --all-targets --keep-going -- -D warnings",
+    ),
+    (
+        "doc",
+        "doc --workspace --no-default-features --no-deps --document-private-items",
+    ),
+];
+
+fn check(name: &str, arguments: &[&str], steps: &mut Steps) -> Result<()> {
+    let log = exec::report_dir("logs")?.join(format!("lint-{name}.log"));
+    let mut command = exec::cargo();
+    command.args(arguments).env("RUSTDOCFLAGS", "-D warnings");
+    steps.run(name, |progress| exec::logged(&mut command, &log, progress))
+}

@@ -1,0 +1,178 @@
+//! Makes `raftkit.go`, the one Go file that students run. It contains the builder of `crates/lab/raftkit`
+//! as code, and the packages that the builder's hooks call as texts.
+
+use std::collections::BTreeSet;
+
+use anyhow::{Context, Result, ensure};
+
+use super::Files;
+use crate::exec;
+
+/// The name of the file on the page.
+const NAME: &str = "raftkit.go";
+/// The folder of the builder, in `crates/lab/raftkit`.
+const BUILDER: &str = "builder/";
+/// Its main file. The comment at its beginning explains the program.
+const MAIN: &str = "builder/main.go";
+/// Reads the other packages from the disk. The bundle has them as texts.
+const FROM_SOURCE: &str = "builder/kit_files_from_source.go";
+
+/// A file of the builder.
+struct Source<'a> {
+    comment: &'a str,
+    imports: Vec<&'a str>,
+    code: &'a str,
+}
+
+impl Files {
+    /// Adds the program that builds a student's Raft for the page.
+    pub(super) fn add_raftkit(&mut self) -> Result<()> {
+        let mut sources = Self::default();
+        sources.copy_all(&exec::root().join("crates/lab/raftkit"))?;
+        self.add(NAME, sources.bundle()?.into_bytes());
+        Ok(())
+    }
+
+    /// Merges the Go files of `crates/lab/raftkit`.
+    fn bundle(&self) -> Result<String> {
+        let is_code = |name: &&str| name.ends_with(".go") && !name.ends_with("_test.go");
+        let (builder, packages): (Vec<&str>, Vec<&str>) = self
+            .names()
+            .filter(is_code)
+            .partition(|name| name.starts_with(BUILDER));
+        let main = Source::parse(self.text(MAIN)?).context("main.go is no program")?;
+        let mut imports = BTreeSet::from_iter(main.imports);
+        let mut code = main.code.to_owned();
+        for name in builder {
+            let is_in_folder = name.matches('/').count() == 1;
+            if is_in_folder && ![MAIN, FROM_SOURCE].contains(&name) {
+                let source = Source::parse(self.text(name)?);
+                let source = source.with_context(|| format!("{name} is no part of a program"))?;
+                imports.extend(source.imports);
+                code += &format!("\n{}", source.code);
+            }
+        }
+        let mut texts = String::new();
+        for name in packages {
+            let text = self.text(name)?;
+            ensure!(!text.contains('`'), "{name} must not contain a backquote");
+            texts += &format!("\tkitFiles[\"{name}\"] = `{text}`\n");
+        }
+        let imports = Vec::from_iter(imports).join("\n\t");
+        // With this constraint, the file disturbs no package in the same folder.
+        Ok(format!(
+            "{}\n//go:build ignore\n\npackage main\n\nimport (\n\t{imports}\n)\n\n{code}\n\
+             func init() {{\n{texts}}}\n",
+            main.comment
+        ))
+    }
+
+    fn text(&self, name: &str) -> Result<&str> {
+        let bytes = self
+            .get(name)
+            .with_context(|| format!("there is no {name}"))?;
+        std::str::from_utf8(bytes).with_context(|| format!("{name} is no text"))
+    }
+}
+
+impl<'a> Source<'a> {
+    /// Reads a file as gofmt writes it; absent if it is not of the package `main`.
+    fn parse(text: &'a str) -> Option<Self> {
+        let (comment, rest) = text.split_once("package main\n\n")?;
+        let (imports, code) = match rest.strip_prefix("import (\n") {
+            Some(rest) => rest.split_once("\n)\n\n")?,
+            None => match rest.strip_prefix("import ") {
+                Some(rest) => rest.split_once("\n\n")?,
+                None => ("", rest),
+            },
+        };
+        let imports = imports.lines().map(str::trim);
+        Some(Self {
+            comment,
+            imports: imports.filter(|line| !line.is_empty()).collect(),
+            code,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::{Path, PathBuf};
+
+    use super::*;
+
+    #[test]
+    fn files_become_one_program() {
+        let mut files = Files::default();
+        for (name, text) in [
+            (
+                MAIN,
+                "// Says what it does.\npackage main\n\nimport (\n\t\"fmt\"\n\t\"os\"\n)\n\n\
+                 func main() {}\n",
+            ),
+            (
+                "builder/a.go",
+                "package main\n\nimport \"fmt\"\n\nvar a = fmt.Sprint()\n",
+            ),
+            ("builder/a_test.go", "package main\n\nimport \"testing\"\n"),
+            ("builder/testdata/b.go", "package b\n"),
+            (
+                FROM_SOURCE,
+                "package main\n\nimport \"path\"\n\nfunc init() {}\n",
+            ),
+            ("sync/sync.go", "package sync\n"),
+        ] {
+            files.add(name, text.into());
+        }
+        assert_eq!(
+            files.bundle().expect("a program"),
+            "// Says what it does.\n\n//go:build ignore\n\npackage main\n\n\
+             import (\n\t\"fmt\"\n\t\"os\"\n)\n\nfunc main() {}\n\nvar a = fmt.Sprint()\n\n\
+             func init() {\n\tkitFiles[\"sync/sync.go\"] = `package sync\n`\n}\n"
+        );
+        files.add("sync/sync.go", "package `sync`\n".into());
+        assert!(files.bundle().is_err(), "a backquote ends the text");
+    }
+
+    /// The bundle of this tree, as a file.
+    fn raftkit() -> PathBuf {
+        let mut files = Files::default();
+        files.add_raftkit().expect("a program");
+        let folder = exec::report_dir("raftkit").expect("a folder");
+        files.write(&folder).expect("a file");
+        folder.join(NAME)
+    }
+
+    #[test]
+    fn the_bundle_of_this_tree_explains_itself() {
+        let text = std::fs::read_to_string(raftkit()).expect("a text");
+        let (comment, code) = text.split_once("\n\n").expect("a comment");
+        assert!(
+            comment.lines().all(|line| line.starts_with("//")),
+            "{comment}"
+        );
+        assert!(
+            comment.contains("go run raftkit.go ./raft") && comment.contains("Nothing in your")
+        );
+        assert!(
+            code.contains("kitFiles[\"sync/sync.go\"]") && code.contains("kitFiles[\"line.go\"]")
+        );
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn the_bundle_is_formatted_and_builds_a_lab() {
+        let file = raftkit();
+        let format = exec::output("gofmt", &["-l", &file.to_string_lossy()]);
+        assert_eq!(format.as_deref(), Some(""), "gofmt would change it");
+        let program = file.with_file_name("raft.wasm");
+        let lab = Path::new("tests/lab/mutex");
+        let mut run = exec::command("go");
+        run.arg("run").arg(&file).arg("-o").arg(&program).arg(lab);
+        let output = run.output().expect("Go is there");
+        let errors = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success(), "{errors}");
+        let module = std::fs::read(&program).expect("a program");
+        assert!(module.starts_with(b"\0asm"));
+    }
+}

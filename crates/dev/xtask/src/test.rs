@@ -1,0 +1,501 @@
+//! `cargo xtask test`: runs the tests in groups, each with its own time and log.
+//!
+//! A group runs even after an earlier one failed, so that one run reports everything.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Context, Result, anyhow, bail};
+use clap::{Args, ValueEnum};
+
+use crate::browsers::{Browser, Installed};
+use crate::engine_tools;
+use crate::exec;
+use crate::go_tests;
+use crate::page::{self, Mode};
+use crate::results::{Failed, Results};
+use crate::steps::Steps;
+use crate::tools::{self, AXE, BINARYEN, GECKODRIVER, MDBOOK, REVEAL, Ready, TRUNK, WASM_TARGET};
+use crate::{build, examples, release};
+
+/// The time limit for a suite in a browser and for the start of its driver, in seconds.
+const BROWSER_SECONDS_MAX: &str = "600";
+const DRIVER_SECONDS_MAX: &str = "60";
+
+/// Failed end-to-end tests run once more, alone, if they are at most this many.
+const SECOND_TRIES_MAX: usize = 3;
+
+/// End-to-end tests of what the page says and computes. Browsers cannot differ in them, so Firefox
+/// does without.
+const ONLY_IN_CHROMIUM: &[&str] = &[
+    "basics::three_and_nine",
+    "checks::",
+    "clusters::a_new_cluster_with_the_name",
+    "course::",
+    "disks::twenty_crashes",
+    "element::an_embed_does_only",
+    "embed::an_address_with_hostile",
+    "figures::",
+    "finder::",
+    "forms::",
+    "handins::honest_links",
+    "handins::many_different_runs",
+    "hands::",
+    "lecturers::a_saved_scenario",
+    "lecturers::an_embed_takes_a_lesson",
+    "lessons::",
+    "links::",
+    "minute::",
+    "moments::",
+    "network::",
+    "own_log::a_log_that",
+    "own_log::the_example",
+    "own_raft::the_cluster_rests",
+    "own_raft_bugs::",
+    "own_raft_hand::a_broken_rule",
+    "own_tinykv::",
+    "past::",
+    "recording::further_seeds",
+    "regions::",
+    "registry::",
+    "releases::a_dropped_recording",
+    "releases::a_golden_run",
+    "releases::a_page_without",
+    "releases::an_engine_that_is_gone",
+    "scenarios::",
+    "screens::axe_finds",
+    "time::a_step",
+    "time::while_paused_every_dot",
+    "transfer::",
+    "verbs::",
+    "weather::a_url",
+    "workloads::",
+];
+
+/// Options of `test`.
+#[derive(Debug, Args)]
+pub(crate) struct Test {
+    /// Also test in Firefox, run the tests that are marked as ignored (further seeds, tools that
+    /// few have), and compare the page with that of trunk.
+    #[arg(long)]
+    all: bool,
+    /// Run only these groups.
+    #[arg(long, value_delimiter = ',', value_name = "GROUP")]
+    only: Vec<Group>,
+    /// Passed on to every test program, for example to filter tests by name.
+    #[arg(last = true)]
+    rest: Vec<String>,
+}
+
+/// The groups of tests, in the order of the table of results.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+enum Group {
+    /// Unit, integration and documentation tests, without a browser.
+    Native,
+    /// The kit for students' programs, in Go.
+    Go,
+    /// The engine in WebAssembly under Node.
+    Node,
+    /// The engine's disk in a worker in Chromium.
+    Chromium,
+    /// The page in Chromium.
+    E2eChromium,
+    /// Compares the page for visitors with the one that trunk builds.
+    Page,
+    /// The engine in a worker in Firefox.
+    Firefox,
+    /// The page for visitors in Firefox.
+    E2eFirefox,
+}
+
+/// The groups that run without `--all`.
+const USUAL: [Group; 5] = [
+    Group::Native,
+    Group::Go,
+    Group::Node,
+    Group::Chromium,
+    Group::E2eChromium,
+];
+
+impl Group {
+    fn name(self) -> String {
+        let value = self.to_possible_value();
+        value.map_or_else(String::new, |value| value.get_name().to_owned())
+    }
+
+    fn browser(self) -> Option<Browser> {
+        match self {
+            Self::Native | Self::Go | Self::Node | Self::Page => None,
+            Self::Chromium | Self::E2eChromium => Some(Browser::Chromium),
+            Self::Firefox | Self::E2eFirefox => Some(Browser::Firefox),
+        }
+    }
+
+    /// The command that repeats a failed test alone.
+    fn again(self, test: &Failed, all: bool) -> String {
+        let Failed { name, target, .. } = test;
+        let ignored = if all { "--include-ignored " } else { "" };
+        match self {
+            Self::Go => format!("cd crates/lab/raftkit && go test -run '^{name}$' ./..."),
+            Self::Native => format!("cargo test {target} -- {ignored}--exact '{name}'"),
+            _ => {
+                let all = if all { "--all " } else { "" };
+                format!("cargo xtask test {all}--only {} -- {name}", self.name())
+            }
+        }
+    }
+}
+
+/// The result of a group, or of a part of it.
+#[derive(Default)]
+struct Outcome {
+    results: Results,
+    error: Option<anyhow::Error>,
+}
+
+/// What the groups after the native tests need.
+struct Prepared {
+    tools: Ready,
+    browsers: Vec<Installed>,
+    /// The folder of the quick page.
+    page: PathBuf,
+    /// The folder of Go, with which end-to-end tests build a student's program; absent if it is on
+    /// `PATH`.
+    go: Option<PathBuf>,
+    /// Whether Firefox gets the page for visitors, which the group `page` builds.
+    is_compared: bool,
+}
+
+/// Runs the chosen groups.
+pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
+    let groups: BTreeSet<Group> = match options.only.as_slice() {
+        [] if options.all => Group::value_variants().iter().copied().collect(),
+        [] => USUAL.into(),
+        only => only.iter().copied().collect(),
+    };
+    let needs_go = [
+        Group::Native,
+        Group::Go,
+        Group::E2eChromium,
+        Group::E2eFirefox,
+    ];
+    // Before the threads begin: only one of them may install packages.
+    let go = match needs_go.iter().any(|group| groups.contains(group)) {
+        true => go_tests::prepare(steps)?,
+        false => None,
+    };
+    let go = go.as_deref();
+    let has = |group| groups.contains(&group);
+    let ((), (in_go, prepared, mut outcomes)) = steps.both(
+        |steps| compile(&groups, steps),
+        |steps| {
+            // A filter chooses tests in Rust.
+            let is_wanted = has(Group::Go) && options.rest.is_empty();
+            let in_go = is_wanted.then(|| (Group::Go, in_go(go, steps)));
+            let prepared = prepare(options, &groups, go, steps);
+            let page = run_all(&[Group::Page], &prepared, &groups, options, steps);
+            (in_go, prepared, page)
+        },
+    )?;
+    let run =
+        |these: &[Group], steps: &mut Steps| run_all(these, &prepared, &groups, options, steps);
+    // The tests of the page often wait. The others use the cores meanwhile.
+    let (of_page, others) = steps.both(
+        |steps| run(&[Group::E2eChromium, Group::E2eFirefox], steps),
+        |steps| {
+            let mut others = run(&[Group::Node, Group::Chromium, Group::Firefox], steps);
+            others.extend(has(Group::Native).then(|| (Group::Native, native(options, go, steps))));
+            others
+        },
+    )?;
+    outcomes.extend(in_go.into_iter().chain(of_page).chain(others));
+    outcomes.sort_by_key(|(group, _)| *group);
+    conclude(options, outcomes, steps)
+}
+
+/// Compiles the native tests ahead. If this fails, their group says why.
+fn compile(groups: &BTreeSet<Group>, steps: &mut Steps) {
+    if groups.contains(&Group::Native) {
+        let mut command = workspace_test();
+        command.args(["--no-run", "--tests"]);
+        drop(stage("compile", &mut command, steps));
+    }
+}
+
+/// Runs those of `these` groups that are `chosen`, one after the other.
+fn run_all(
+    these: &[Group],
+    prepared: &Result<Prepared>,
+    chosen: &BTreeSet<Group>,
+    options: &Test,
+    steps: &mut Steps,
+) -> Vec<(Group, Result<Outcome>)> {
+    let run = |group: &Group| match prepared {
+        Ok(prepared) => (*group, prepared.run(*group, options, steps)),
+        Err(error) => (*group, Err(anyhow!("{error:#}"))),
+    };
+    let these = these.iter().filter(|group| chosen.contains(group));
+    these.map(run).collect()
+}
+
+/// Builds the page, and installs what these groups need besides a compiler.
+fn prepare(
+    options: &Test,
+    groups: &BTreeSet<Group>,
+    go: Option<&Path>,
+    steps: &mut Steps,
+) -> Result<Prepared> {
+    let has = |wanted: &[Group]| wanted.iter().any(|group| groups.contains(group));
+    let page = exec::target_dir().join("page/tested");
+    let mut needed = Vec::new();
+    let needs_page = has(&[Group::E2eChromium, Group::E2eFirefox]);
+    if needs_page {
+        needed.extend([AXE, REVEAL]);
+        needed.extend(options.all.then_some(MDBOOK));
+    }
+    if has(&[Group::Firefox, Group::E2eFirefox]) {
+        needed.push(GECKODRIVER);
+    }
+    if has(&[Group::Page]) {
+        needed.extend([TRUNK, BINARYEN]);
+    }
+    let mut tools = tools::prepare(&needed, steps)?;
+    let mut browsers = Vec::new();
+    for browser in [Browser::Chromium, Browser::Firefox] {
+        if groups.iter().any(|group| group.browser() == Some(browser)) {
+            browsers.push(browser.prepare(&tools, steps)?);
+        }
+    }
+    if needs_page {
+        let files = page::build(Mode::Tested, steps)?;
+        exec::remove(&page)?;
+        files.write(&page)?;
+    }
+    if has(&[Group::Node, Group::Chromium, Group::Firefox, Group::Page]) {
+        tools = tools.with_wasm_bindgen(steps)?;
+    }
+    Ok(Prepared {
+        tools,
+        browsers,
+        page,
+        go: go.map(Path::to_path_buf),
+        is_compared: has(&[Group::Page]),
+    })
+}
+
+/// Runs the tests of the workspace.
+fn native(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<Outcome> {
+    let mut command = workspace_test();
+    go_tests::choose(go, &mut command)?;
+    if cfg!(unix) && exec::find("nice").is_some() {
+        // They run in virtual time, so they can wait for the browsers.
+        command.args(["--config", "target.'cfg(unix)'.runner = 'nice'"]);
+    }
+    command.args(["--no-fail-fast", "--"]);
+    stage("native", command.args(options.arguments()), steps)
+}
+
+/// Runs the tests in Go.
+fn in_go(go: Option<&Path>, steps: &mut Steps) -> Result<Outcome> {
+    let mut command = go_tests::command();
+    go_tests::choose(go, &mut command)?;
+    let log = exec::report_dir("logs")?.join("go.log");
+    let ran = steps.run("go", |progress| exec::logged(&mut command, &log, progress));
+    Ok(Outcome {
+        results: go_tests::results(&std::fs::read_to_string(&log)?),
+        error: ran.err(),
+    })
+}
+
+impl Prepared {
+    fn run(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<Outcome> {
+        match group {
+            Group::Native => native(options, self.go.as_deref(), steps),
+            Group::Go => in_go(self.go.as_deref(), steps),
+            Group::Node => {
+                // Node is compared with the hashes that this test leaves.
+                stage("fresh", workspace_test().args(["--test", "fresh"]), steps)?;
+                self.in_wasm(group, &["disk::"], options, steps)
+            }
+            // Chromium has the same engine for WebAssembly as Node.
+            Group::Chromium => self.in_wasm(group, &["fresh::", "golden::"], options, steps),
+            Group::Firefox => self.in_wasm(group, &["fresh::"], options, steps),
+            Group::E2eChromium | Group::E2eFirefox => self.end_to_end(group, options, steps),
+            Group::Page => {
+                build::with_trunk(&self.tools, steps)?;
+                page::compare_with_trunk(&build::dist(), steps)?;
+                let mut outcome = Outcome::default();
+                outcome.results.passed = 1;
+                Ok(outcome)
+            }
+        }
+    }
+
+    /// Sets the environment for the browser of this group.
+    fn choose_browser(&self, group: Group, command: &mut Command) {
+        let mut browsers = self.browsers.iter();
+        if let Some(chosen) = browsers.find(|one| Some(one.browser) == group.browser()) {
+            chosen.tell(command);
+        }
+    }
+
+    /// Runs the tests of the engine in WebAssembly, except some modules.
+    fn in_wasm(
+        &self,
+        group: Group,
+        without: &[&str],
+        options: &Test,
+        steps: &mut Steps,
+    ) -> Result<Outcome> {
+        let mut command = exec::cargo();
+        // The page's quick build has compiled most of it.
+        command.args(["test", "--profile", "quick", "--target", WASM_TARGET]);
+        page::select_tested(&mut command)?;
+        command.args(["--test", "wasm", "--"]);
+        command.args(without.iter().flat_map(|module| ["--skip", module]));
+        command.args(&options.rest);
+        let runner = self.tools.program("wasm-bindgen-test-runner")?;
+        command.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", runner);
+        if group.browser().is_some() {
+            command.env("WASM_BINDGEN_USE_DEDICATED_WORKER", "1");
+        }
+        command.env("WASM_BINDGEN_TEST_TIMEOUT", BROWSER_SECONDS_MAX);
+        command.env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", DRIVER_SECONDS_MAX);
+        let capabilities = exec::root().join("tests/webdriver.json");
+        command.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", capabilities);
+        self.choose_browser(group, &mut command);
+        stage(&group.name(), &mut command, steps)
+    }
+
+    /// Runs the suite that drives the page. The tests that failed run once more, alone, because a
+    /// busy machine can delay a browser for too long.
+    fn end_to_end(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<Outcome> {
+        let page = match group {
+            Group::E2eFirefox if self.is_compared => build::dist(),
+            _ => self.page.clone(),
+        };
+        let tools = engine_tools::build(steps)?;
+        let examples = examples::for_tests(&page, &self.tools, steps)?;
+        let axe = self.tools.program(AXE.program)?;
+        let releases = options.all.then(|| release::for_tests(&page, steps));
+        let releases = releases.transpose()?;
+        let command = || -> Result<Command> {
+            let mut command = e2e("e2e")?;
+            command.envs(releases.iter().map(|folder| ("E2E_RELEASES", folder)));
+            command.env("E2E_DIST", &page).env("E2E_TOOLS", &tools);
+            command.env("E2E_EXAMPLES", &examples).env("E2E_AXE", &axe);
+            self.choose_browser(group, &mut command);
+            go_tests::choose(self.go.as_deref(), &mut command)?;
+            // The log then has the seconds of each test.
+            command
+                .args(["--", "--show-output"])
+                .args(options.arguments());
+            Ok(command)
+        };
+        let mut first = command()?;
+        if group == Group::E2eFirefox && options.rest.is_empty() {
+            first.args(ONLY_IN_CHROMIUM.iter().flat_map(|name| ["--skip", name]));
+        }
+        let mut outcome = stage(&group.name(), &mut first, steps)?;
+        let failed = &outcome.results.failed;
+        if (1..=SECOND_TRIES_MAX).contains(&failed.len()) {
+            let names: Vec<&String> = failed.iter().map(|failed| &failed.name).collect();
+            let mut second = command()?;
+            second.arg("--exact").args(&names);
+            let again = stage(&format!("{}-again", group.name()), &mut second, steps)?;
+            println!("ran twice: {names:?}");
+            outcome.results.passed += again.results.passed;
+            outcome.results.failed = again.results.failed;
+            outcome.error = again.error;
+        }
+        Ok(outcome)
+    }
+}
+
+impl Test {
+    /// The arguments of each test program.
+    fn arguments(&self) -> impl Iterator<Item = &str> {
+        let ignored = self.all.then_some("--include-ignored");
+        ignored
+            .into_iter()
+            .chain(self.rest.iter().map(String::as_str))
+    }
+}
+
+/// The common start of all native test commands, including the end-to-end suites. Cargo merges the
+/// features of the selected packages. For another selection it may compile the engine again.
+fn workspace_test() -> Command {
+    let mut command = exec::cargo();
+    command.args(["test", "--workspace"]);
+    command
+}
+
+/// The command for a suite that drives the built page.
+pub(crate) fn e2e(suite: &str) -> Result<Command> {
+    let mut command = workspace_test();
+    command.args(["--test", suite]);
+    command
+        // All tests start at once, and then decide among themselves which one goes first.
+        .env("RUST_TEST_THREADS", "200")
+        .env("E2E_DIST", build::dist())
+        .env("E2E_BENCH", exec::report_dir("bench")?);
+    Ok(command)
+}
+
+/// Runs test programs, and reads their results even if some failed.
+fn stage(name: &str, command: &mut Command, steps: &mut Steps) -> Result<Outcome> {
+    let log = exec::report_dir("logs")?.join(format!("{name}.log"));
+    // Without this, the end of the log would be a stack trace instead of the message.
+    command.env("RUST_BACKTRACE", "0");
+    let ran = steps.run(name, |progress| exec::logged(command, &log, progress));
+    let text = std::fs::read(&log).with_context(|| format!("cannot read {}", log.display()))?;
+    Ok(Outcome {
+        results: Results::of(&String::from_utf8_lossy(&text)),
+        error: ran.err(),
+    })
+}
+
+/// Prints the failed tests and the table. A group without tests has failed, too.
+fn conclude(
+    options: &Test,
+    outcomes: Vec<(Group, Result<Outcome>)>,
+    steps: &mut Steps,
+) -> Result<()> {
+    steps.print_times();
+    let mut table = format!(
+        "\n{:14}{:>8}{:>8}{:>9}\n",
+        "group", "passed", "failed", "ignored"
+    );
+    let (mut passed, mut failed, mut errors) = (0, 0, Vec::new());
+    for (group, outcome) in outcomes {
+        let name = group.name();
+        let error = |error| Outcome {
+            error: Some(error),
+            ..Outcome::default()
+        };
+        let Outcome { results, error } = outcome.unwrap_or_else(error);
+        for test in &results.failed {
+            println!("\n{} failed in {name}", test.name);
+            for line in &test.output {
+                println!("  {line}");
+            }
+            println!("to run only this test: {}", group.again(test, options.all));
+        }
+        let is_empty = results.passed == 0 && options.rest.is_empty();
+        let error = error.map(|error| format!("{error:#}"));
+        let error = error.or_else(|| is_empty.then(|| "no test ran".to_owned()));
+        // A program that broke off has failed, even if none of its tests has.
+        let failures = results.failed.len().max(usize::from(error.is_some()));
+        errors.extend(error.map(|error| format!("{name}: {error}")));
+        passed += results.passed;
+        failed += failures;
+        let (passed, ignored) = (results.passed, results.ignored);
+        table += &format!("{name:14}{passed:>8}{failures:>8}{ignored:>9}\n");
+    }
+    println!("{table}\n{passed} passed, {failed} failed");
+    match errors.is_empty() {
+        true => Ok(()),
+        false => bail!("{}", errors.join("\n       ")),
+    }
+}

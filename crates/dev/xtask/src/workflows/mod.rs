@@ -1,0 +1,106 @@
+//! Tests of the workflows in `.github/`: they fit GitHub's schema, and each command exists.
+
+use std::io::Write;
+use std::process::Stdio;
+
+use clap::Parser;
+use serde::Deserialize;
+
+use crate::page::Files;
+use crate::steps::Steps;
+use crate::tools::WORKFLOW_PARSER;
+use crate::{Options, exec};
+
+/// The commands that the workflows need of GitHub's machines. They only set up, fetch and publish.
+const OF_THE_MACHINE: [&str; 8] = [
+    "gh release create ",
+    "gh release download ",
+    "gh release list ",
+    "git config ",
+    "npm publish ",
+    "rustup default ",
+    "sha256sum --check ",
+    "tar -xzf ",
+];
+
+#[derive(Deserialize)]
+struct Workflow {
+    /// What breaks the schema.
+    errors: Vec<String>,
+    /// The script of each `run:` step.
+    scripts: Vec<String>,
+}
+
+fn parse(workflow: &[u8]) -> Workflow {
+    let folder = Steps::new().run("parser", |progress| WORKFLOW_PARSER.ensure(progress));
+    let mut node = exec::command("node");
+    node.arg("crates/dev/xtask/src/workflows/read.mjs");
+    node.arg(folder.expect("the parser").join(WORKFLOW_PARSER.program));
+    let node = node.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
+    let mut node = node.expect("Node runs");
+    let written = node.stdin.take().map(|mut input| input.write_all(workflow));
+    written.expect("a pipe").expect("Node reads");
+    let output = node.wait_with_output().expect("Node ends");
+    serde_json::from_slice(&output.stdout).expect("the parser answers")
+}
+
+fn read(name: &str) -> String {
+    std::fs::read_to_string(exec::root().join(name)).expect(name)
+}
+
+/// Checks that a line of a script is a command of this repository or of the machine.
+fn find(line: &str) -> Result<(), String> {
+    let Some(arguments) = line.strip_prefix("cargo xtask ") else {
+        let is_ours = line.starts_with(".ci/") && exec::root().join(line).is_file();
+        let is_known = is_ours || OF_THE_MACHINE.iter().any(|one| line.starts_with(one));
+        return is_known.then_some(()).ok_or("it is unknown".to_owned());
+    };
+    let words: Vec<&str> = line.split_whitespace().skip(1).collect();
+    Options::try_parse_from(&words).map_err(|error| error.to_string())?;
+    let same = format!("\ncargo xtask {} ", words[1]);
+    let is_tested = read(".ci/run").contains(&same);
+    is_tested
+        .then_some(())
+        .ok_or(format!(".ci/run has nothing like `{arguments}`"))
+}
+
+#[test]
+fn the_workflows_fit_the_schema_and_call_commands_that_exist() {
+    let mut files = Files::default();
+    let folder = exec::root().join(".github/workflows");
+    files.copy_all(&folder).expect("the workflows");
+    let mut lines = Vec::new();
+    for (name, text) in files.iter() {
+        let Workflow { errors, scripts } = parse(text);
+        assert!(errors.is_empty(), "{name}: {errors:#?}");
+        assert!(!scripts.is_empty(), "{name} runs nothing");
+        for line in scripts.iter().flat_map(|script| script.lines()) {
+            assert_eq!(find(line), Ok(()), "{name}: {line}");
+            lines.push(line.to_owned());
+        }
+    }
+    assert!(lines.iter().any(|line| line == ".ci/run"));
+}
+
+#[test]
+fn a_misspelt_key_or_command_is_found() {
+    let misspelt = read(".github/workflows/pages.yml").replace("runs-on", "run-on");
+    let errors = parse(misspelt.as_bytes()).errors;
+    assert!(errors.iter().any(|error| error.contains("run-on")));
+    for line in [
+        ".ci/test",
+        "cargo xtask relase",
+        "cargo xtask release --earlyer a",
+        "cargo xtask shots",
+        "cargo test",
+    ] {
+        assert!(find(line).is_err(), "{line}");
+    }
+}
+
+#[test]
+fn the_workflows_use_the_rust_of_the_workspace() {
+    let rust = env!("CARGO_PKG_RUST_VERSION");
+    assert!(read(".github/workflows/test.yml").contains(&format!("rust:{rust}-")));
+    assert!(read(".github/workflows/release.yml").contains(&format!("default {rust}\n")));
+}

@@ -1,0 +1,282 @@
+//! Servers that are driven by hand: actions on the stage become orders to the user's program.
+
+use lab::{Begin, COMMAND_MAX, Live, Machine, MessageOrder, Order, Program, RefusedOrder, Stopped};
+use symptoms::Lang;
+use types::{
+    action::{Acted, Action, DELAY_MS_MAX, MessageAction, Misuse, OperationId},
+    event::{EventId, MadeBy},
+    id::StoreId,
+    raft::{LogIndex, Term},
+    store::Command,
+    time::VirtualTime,
+    verdict::{Moment, Violation},
+};
+
+use crate::{
+    frame::{At, region_id},
+    message::{safe, store},
+    run::{Place, TraceRun},
+};
+
+/// The settings of the playground that the user's servers follow: the longest latency, and how many
+/// messages are lost.
+const LATENCY: &str = "latency_ms_max";
+const LOSS: &str = "loss_permille";
+
+/// After an action, the servers run for so long that its first effects are seen.
+const AFTER_US: u64 = 1_000;
+/// A step ends after so much time if nothing happens.
+const STEP_US_MAX: u64 = 2_000_000;
+/// The stores of a TinyKV get so much time to start or to stop.
+const STORE_US_MAX: u64 = 5_000_000;
+
+/// A program with the user's servers.
+#[derive(Debug)]
+pub struct UserProgram {
+    /// What runs it.
+    pub machine: Box<dyn Machine>,
+    /// What the kit has packed into it.
+    pub program: Program,
+}
+
+/// The user's servers while they are driven by hand.
+#[derive(Debug)]
+pub(crate) struct Session {
+    live: Live<Box<dyn Machine>>,
+    commands: u64,
+}
+
+impl Session {
+    /// Starts the servers, and lets them run up to the moment from which they take orders.
+    pub(crate) fn new(program: UserProgram, begin: Begin, run: &mut TraceRun) -> Self {
+        let UserProgram { machine, program } = program;
+        let stores = match begin {
+            Begin::Servers { servers, .. } if program.is_tinykv() => servers as usize,
+            _ => 0,
+        };
+        let mut session = Self {
+            live: Live::new(machine, program, begin),
+            commands: 0,
+        };
+        *run = TraceRun::default();
+        session.run(run, VirtualTime::new(AFTER_US));
+        session.await_stores(run, |run| run.history.lives.len() < stores);
+        session
+    }
+
+    /// Lets the servers run as long as stores are about to start or to stop.
+    fn await_stores(&mut self, run: &mut TraceRun, is_changing: impl Fn(&TraceRun) -> bool) {
+        let until = self.now().plus(STORE_US_MAX);
+        while is_changing(run) && self.now() < until && self.stopped().is_none() {
+            self.run(run, self.now().plus(AFTER_US));
+        }
+    }
+
+    /// Ends it. The program can run again.
+    pub(crate) fn end(self) -> UserProgram {
+        let (machine, program) = self.live.into_machine();
+        UserProgram { machine, program }
+    }
+
+    /// Where the servers are.
+    pub(crate) fn now(&self) -> VirtualTime {
+        VirtualTime::new(safe(self.live.now_us()))
+    }
+
+    /// The newest moment. Some lines of a TinyKV belong to no moment, so its clock counts.
+    pub(crate) fn present(&self, run: &TraceRun) -> At {
+        let mut at = run.moment(run.end());
+        if run.has_stores() {
+            at.now = at.now.max(self.now());
+        }
+        at
+    }
+
+    /// What stops the servers.
+    pub(crate) const fn stopped(&self) -> Option<&Stopped> {
+        self.live.stopped()
+    }
+
+    /// Lets the servers run up to an instant, unless something stops them before.
+    pub(crate) fn run(&mut self, run: &mut TraceRun, until: VirtualTime) {
+        while !(self.live.is_ours() && self.live.now_us() >= until.get()) && self.live.step() {}
+        run.extend(self.live.take_lines());
+    }
+
+    /// Lets the servers run until something is seen. Returns the moment.
+    pub(crate) fn step(&mut self, run: &mut TraceRun) -> Place {
+        let (end, until) = (run.end(), self.now().plus(STEP_US_MAX));
+        while self.now() < until && self.stopped().is_none() {
+            let next = self.now().plus(1);
+            self.run(run, next);
+            if let Some(place) = run.next_step(end) {
+                return place;
+            }
+        }
+        run.end()
+    }
+
+    /// Makes an earlier moment the present, and carries out an action there.
+    pub(crate) fn act(
+        &mut self,
+        run: &mut TraceRun,
+        now: VirtualTime,
+        action: &Action,
+    ) -> Result<Acted, Misuse> {
+        if now.plus(AFTER_US) < self.now() {
+            self.live.go_back(now.get());
+            *run = TraceRun::default();
+            self.run(run, now);
+        }
+        let order = order(run, action)?;
+        let is_command = matches!(action, Action::Submit { .. });
+        self.live.order(order).map_err(misuse)?;
+        self.live.ignore_broken_rule();
+        self.run(run, self.now().plus(AFTER_US));
+        self.await_stores(run, |run| run.awaits_store(action));
+        if !is_command {
+            return Ok(Acted::Done);
+        }
+        self.commands += 1;
+        Ok(Acted::Submitted(OperationId::new(self.commands)))
+    }
+}
+
+/// The first broken rule, as the page shows it. Absent if nothing stops the servers.
+pub(crate) fn violation(stopped: Option<&Stopped>) -> Option<Violation> {
+    let Some(Stopped::Broken { rule, .. }) = stopped else {
+        return None;
+    };
+    let last = rule.moments.iter().rev().find(|moment| moment.is_proof);
+    let last = last.or(rule.moments.last())?;
+    Some(Violation {
+        invariant: rule.rule,
+        store: store(last.server),
+        region: region_id(0),
+        term: Term::ZERO,
+        index: LogIndex::ZERO,
+        moment: Moment {
+            at: VirtualTime::new(safe(last.us)),
+            event: EventId::default(),
+        },
+        message: rule.title(Lang::En),
+        trace: Vec::new(),
+    })
+}
+
+/// What the user's servers must do for an action on the stage.
+pub(crate) fn order(run: &TraceRun, action: &Action) -> Result<Order, Misuse> {
+    if let Some(order) = run.store_order(action) {
+        return order;
+    }
+    Ok(match action {
+        Action::Crash { store } => Order::Crash(server(*store)?),
+        Action::Start { store } => Order::Start(server(*store)?),
+        Action::Heal => Order::Cut(Vec::new()),
+        Action::Block { ways } => {
+            let way = |(from, to): &(StoreId, StoreId)| Ok((server(*from)?, server(*to)?));
+            Order::Cut(ways.iter().map(way).collect::<Result<_, Misuse>>()?)
+        }
+        Action::Partition { groups } => Order::Cut(between(groups)?),
+        Action::Submit { command, via } => Order::Command {
+            server: via.map(server).transpose()?,
+            text: text(command)?,
+        },
+        Action::Set { name, value } if name == LATENCY => {
+            let us = u32::try_from(value.saturating_mul(1_000));
+            Order::Delay(us.unwrap_or(u32::MAX))
+        }
+        Action::Set { name, value } if name == LOSS => Order::Unreliable(*value > 0),
+        Action::Message {
+            id,
+            duplicate: false,
+            action,
+        } => Order::Message {
+            request: run
+                .request_of(*id)
+                .ok_or(Misuse::NoSuchMessage { id: *id })?,
+            order: match action {
+                MessageAction::Hold => MessageOrder::Hold,
+                MessageAction::Release => MessageOrder::Release,
+                MessageAction::Drop => MessageOrder::Drop,
+                MessageAction::Delay { ms } => {
+                    let us = u32::try_from(ms.saturating_mul(1_000));
+                    MessageOrder::Delay(us.unwrap_or(u32::MAX))
+                }
+                MessageAction::Double => return Err(Misuse::OwnServers),
+            },
+        },
+        _ => return Err(Misuse::OwnServers),
+    })
+}
+
+fn server(store: StoreId) -> Result<u32, Misuse> {
+    u32::try_from(store.get()).map_err(|_| Misuse::NoSuchStore { store })
+}
+
+/// All ways from one group to another.
+fn between(groups: &[Vec<StoreId>]) -> Result<Vec<(u32, u32)>, Misuse> {
+    let mut ways = Vec::new();
+    for from in groups {
+        for to in groups.iter().filter(|to| *to != from) {
+            for (from, to) in from
+                .iter()
+                .flat_map(|from| to.iter().map(move |to| (from, to)))
+            {
+                ways.push((server(*from)?, server(*to)?));
+            }
+        }
+    }
+    Ok(ways)
+}
+
+/// The command for the student's `Start`. A Raft knows no keys, so what has no value is the whole
+/// command.
+fn text(command: &Command) -> Result<String, Misuse> {
+    let Command::Put { key, value, .. } = command else {
+        return Err(Misuse::OwnServers);
+    };
+    let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
+    Ok(match value.is_empty() {
+        true => text(key),
+        false => format!("{}={}", text(key), text(value)),
+    })
+}
+
+pub(crate) fn misuse(refused: RefusedOrder) -> Misuse {
+    match refused {
+        RefusedOrder::NoSuchServer(server) => Misuse::NoSuchStore {
+            store: store(server),
+        },
+        RefusedOrder::IsUp(server) => Misuse::AlreadyRunning {
+            store: store(server),
+        },
+        RefusedOrder::IsDown(server) => Misuse::NotRunning {
+            store: store(server),
+        },
+        RefusedOrder::BadCommand { bytes: 0 } => Misuse::EmptyKey,
+        RefusedOrder::BadCommand { bytes } => Misuse::TooLong {
+            bytes,
+            limit: COMMAND_MAX as u64,
+        },
+        RefusedOrder::BadDelay { ms } => Misuse::BadDelay {
+            ms,
+            limit: DELAY_MS_MAX,
+        },
+        RefusedOrder::NoOperation => Misuse::OwnServers,
+        RefusedOrder::OfTest | RefusedOrder::Ended => Misuse::RunEnded,
+    }
+}
+
+impl TraceRun {
+    /// The number of the request to which a message belongs, if it is on its way.
+    fn request_of(&self, id: MadeBy) -> Option<u64> {
+        let place = usize::try_from(id.event.seq).ok()?;
+        let way = self
+            .ways
+            .binary_search_by_key(&place, |way| way.sent.0)
+            .ok()?;
+        let way = self.ways.get(way).filter(|way| way.end.is_none())?;
+        self.request(way).map(|request| request.rpc)
+    }
+}

@@ -1,0 +1,425 @@
+//! A run by the lines of its trace, and how to get to any moment of it.
+
+use lab::StoreHistory;
+use log_check::trace::{Kind, Line, Request, STORES_MAX, Step, Timed, lines_with_ends, store_of};
+use types::{
+    frame::LossReason,
+    sorted::{SortedMap, SortedSet},
+    time::VirtualTime,
+};
+
+use crate::{message::safe, world::World};
+
+/// The state is kept after every so many lines, so that each moment is a short way from one.
+const KEPT_EVERY: usize = 512;
+
+/// There is nothing to show.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("this is no trace of servers; run your program with the newest raftkit.go")]
+pub struct NoTrace;
+
+/// A moment of a run: how many lines of the trace lie before it.
+pub(crate) type Place = usize;
+
+/// A line of the trace in the text.
+#[derive(Debug, Clone, Copy)]
+struct LineAt {
+    begin: usize,
+    end: usize,
+    us: u64,
+    /// Whether it can change a server or a link. If not, it is never parsed again to find a moment.
+    is_heeded: bool,
+}
+
+/// The way of a request or of its answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct MessageWay {
+    /// The line of the request.
+    pub(crate) request: Place,
+    /// What the request is for, and its term if that is certain.
+    pub(crate) asks: (Kind, Option<u64>),
+    pub(crate) is_answer: bool,
+    pub(crate) from: u32,
+    pub(crate) to: u32,
+    /// The line that sends it, and its time in microseconds.
+    pub(crate) sent: (Place, u64),
+    /// How long it will take, in microseconds, if somebody watches the run as it happens.
+    pub(crate) takes_us: Option<u64>,
+    /// Since when a person held it last, in microseconds, and between which lines.
+    pub(crate) held: Option<(u64, Place, Place)>,
+    /// The line at which it arrives or is lost. Absent if the run ended before.
+    pub(crate) end: Option<(Place, u64)>,
+    /// Present if it is lost.
+    pub(crate) loss: Option<LossReason>,
+}
+
+/// How a student writes for whom a server voted: by the number of the server, or by the next one.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Ballot {
+    own: u32,
+    next: u32,
+}
+
+impl Ballot {
+    /// The server that a number in the student's field means.
+    pub(crate) fn server(self, vote: i64) -> Option<u32> {
+        let first = i64::from(self.next > self.own);
+        u32::try_from(vote - first).ok()
+    }
+
+    /// Learns from a candidate, which votes for itself.
+    fn learn(&mut self, candidate: u32, vote: i64) {
+        self.own += u32::from(vote == i64::from(candidate));
+        self.next += u32::from(vote == i64::from(candidate) + 1);
+    }
+}
+
+/// A run of a student's servers. It can grow.
+#[derive(Debug, Default)]
+pub struct TraceRun {
+    text: Vec<u8>,
+    lines: Vec<LineAt>,
+    pub(crate) ways: Vec<MessageWay>,
+    /// The ends of messages: the line, and the place in `ways`. In order.
+    pub(crate) ends: Vec<(Place, usize)>,
+    reader: Reader,
+    /// The state before each [`KEPT_EVERY`]th line.
+    kept: Vec<World>,
+    /// The state after the last line.
+    newest: World,
+    /// The moments after which the timeline shows something else of a server.
+    pub(crate) changes: Vec<Place>,
+    /// The index of the entry that the run is about; 0 for none. Frames have the entries around it.
+    pub(crate) entry: u64,
+    /// What the other lines tell about the stores of a TinyKV.
+    pub(crate) history: StoreHistory,
+}
+
+impl TraceRun {
+    /// Reads the lines of a run. Lines that are not of the trace are skipped.
+    ///
+    /// # Errors
+    ///
+    /// [`NoTrace`] if no server starts in it.
+    pub fn read(text: Vec<u8>) -> Result<Self, NoTrace> {
+        let mut run = Self::default();
+        run.extend(text);
+        if run.reader.stores.is_empty() {
+            return Err(NoTrace);
+        }
+        Ok(run)
+    }
+
+    /// Adds whole lines at the end.
+    pub(crate) fn extend(&mut self, text: Vec<u8>) {
+        let first = self.lines.len();
+        self.reader.first = first;
+        let mut begin = self.text.len();
+        for part in lines_with_ends(&text) {
+            let end = begin + part.len();
+            let line = part.strip_suffix(b"\n").unwrap_or(part);
+            if let Some(timed) = Timed::read(line) {
+                self.reader.take(&timed, self.lines.len(), &mut self.ways);
+                let us = self.reader.us;
+                let is_heeded = World::heeds(&timed.line);
+                self.lines.push(LineAt {
+                    begin,
+                    end,
+                    us,
+                    is_heeded,
+                });
+            } else {
+                self.history.read(line);
+            }
+            begin = end;
+        }
+        match self.text.is_empty() {
+            true => self.text = text,
+            false => self.text.extend(text),
+        }
+        self.reader.ends.sort_unstable();
+        self.ends.append(&mut self.reader.ends);
+        let mut world = std::mem::take(&mut self.newest);
+        let mut before: Vec<_> = world.roles().collect();
+        for place in first..self.lines.len() {
+            if place.is_multiple_of(KEPT_EVERY) {
+                self.kept.push(world.clone());
+            }
+            self.carry_out(place, &mut world);
+            if !world.roles().eq(before.iter().copied()) {
+                before = world.roles().collect();
+                self.changes.push(place + 1);
+            }
+        }
+        self.newest = world;
+    }
+
+    /// The numbers of all servers, or of all stores of a TinyKV.
+    pub(crate) fn stores(&self) -> &SortedSet<u32> {
+        &self.reader.stores
+    }
+
+    /// All lines from a place in the text on.
+    pub(crate) fn text_from(&self, begin: usize) -> &[u8] {
+        self.text.get(begin..).unwrap_or_default()
+    }
+
+    /// The last moment.
+    pub(crate) fn end(&self) -> Place {
+        self.lines.len()
+    }
+
+    /// The time of a moment: that of the last line before it, in microseconds.
+    pub(crate) fn us(&self, place: Place) -> u64 {
+        let last = place.checked_sub(1).and_then(|last| self.lines.get(last));
+        last.map_or(0, |line| line.us)
+    }
+
+    /// The moment after everything that happened up to an instant.
+    pub(crate) fn after(&self, at: VirtualTime) -> Place {
+        self.lines.partition_point(|line| line.us <= at.get())
+    }
+
+    /// What a line tells.
+    pub(crate) fn line(&self, place: Place) -> Option<Line<'_>> {
+        self.timed(place).map(|timed| timed.line)
+    }
+
+    /// The Raft group that a line is about.
+    pub(crate) fn group(&self, place: Place) -> u32 {
+        self.timed(place).map_or(0, |timed| timed.group)
+    }
+
+    fn timed(&self, place: Place) -> Option<Timed<'_>> {
+        let at = self.lines.get(place)?;
+        Timed::read(self.text[at.begin..at.end].trim_ascii_end())
+    }
+
+    /// The request that a message belongs to.
+    pub(crate) fn request(&self, way: &MessageWay) -> Option<Request<'_>> {
+        match self.line(way.request)? {
+            Line::Request(request) => Some(request),
+            _ => None,
+        }
+    }
+
+    /// The state of all servers at a moment.
+    pub(crate) fn world(&self, place: Place) -> World {
+        let place = place.min(self.end());
+        let kept = (place / KEPT_EVERY).min(self.kept.len().saturating_sub(1));
+        let mut world = self.kept.get(kept).cloned().unwrap_or_default();
+        for line in kept * KEPT_EVERY..place {
+            self.carry_out(line, &mut world);
+        }
+        world
+    }
+
+    /// Carries out one line.
+    pub(crate) fn carry_out(&self, place: Place, world: &mut World) {
+        let is_heeded = self.lines.get(place).is_some_and(|line| line.is_heeded);
+        match is_heeded.then(|| self.timed(place)).flatten() {
+            Some(Timed {
+                group,
+                line: Line::Progress { step, .. },
+                ..
+            }) => {
+                for way in self.ways_at(place) {
+                    world.progress(group, &self.ways[way], &step);
+                }
+            }
+            Some(Timed { group, line, .. }) => {
+                if let (0, Line::Crash { server, .. }) = (group, &line) {
+                    // The trace tells nothing more of the calls of a crashed server.
+                    let is_of_other = |way: &usize| self.ways[*way].caller() != *server;
+                    world.flying.retain(is_of_other);
+                }
+                world.take(group, &line, self.reader.ballot);
+            }
+            None => {}
+        }
+        if let Ok(arrived) = self.ends.binary_search_by_key(&place, |(place, _)| *place) {
+            world.flying.remove(&self.ends[arrived].1);
+        }
+        let sent = self.ways.binary_search_by_key(&place, |way| way.sent.0);
+        world
+            .flying
+            .extend(sent.ok().filter(|way| !self.ways[*way].is_lost_at_once()));
+    }
+
+    /// The messages that end or leave with a line.
+    fn ways_at(&self, place: Place) -> impl Iterator<Item = usize> {
+        let ended = self.ends.binary_search_by_key(&place, |(place, _)| *place);
+        let sent = self.ways.binary_search_by_key(&place, |way| way.sent.0);
+        let ended = ended.ok().map(|at| self.ends[at].1);
+        ended.into_iter().chain(sent.ok())
+    }
+}
+
+impl MessageWay {
+    /// Takes in what a line tells of a message that stays on its way.
+    fn travel(&mut self, step: &Step<'_>, (place, now): (Place, u64)) {
+        match *step {
+            Step::Takes(us) => self.takes_us = Some(safe(us)),
+            Step::Later(us) => self.takes_us = Some(safe(self.takes_us.unwrap_or(0) + safe(us))),
+            Step::Held(true) => self.held = Some((now, place, Place::MAX)),
+            Step::Held(false) => self.held = self.held.map(|(since, from, _)| (since, from, place)),
+            _ => {}
+        }
+    }
+
+    /// Since when a person holds it at a moment, in microseconds; absent if nobody does.
+    pub(crate) fn held_since(&self, at: Place) -> Option<u64> {
+        let (since, from, to) = self.held?;
+        (from < at && at <= to).then_some(since)
+    }
+
+    /// The server that waits for the answer.
+    const fn caller(&self) -> u32 {
+        if self.is_answer { self.to } else { self.from }
+    }
+
+    /// Whether it never left, because its link was cut.
+    fn is_lost_at_once(&self) -> bool {
+        self.end == Some(self.sent)
+    }
+}
+
+/// Reads the lines once, from the first to the last.
+#[derive(Debug, Default)]
+struct Reader {
+    /// The first of the new lines. What was read before is settled.
+    first: Place,
+    /// The ends of messages in these lines: the line, and the place in the list of messages.
+    ends: Vec<(Place, usize)>,
+    /// The newest message of each request, as its place in `ways`, and whether its link was cut
+    /// when it left.
+    open: SortedMap<u64, (usize, bool)>,
+    ballot: Ballot,
+    stores: SortedSet<u32>,
+    us: u64,
+    blocked: SortedSet<(u32, u32)>,
+    down: SortedSet<u32>,
+    /// The newest term and vote of each server.
+    votes: SortedMap<u32, (u64, i64)>,
+}
+
+impl Reader {
+    fn take(&mut self, timed: &Timed<'_>, place: Place, ways: &mut Vec<MessageWay>) {
+        // Time never goes back, whatever a file says.
+        self.us = self.us.max(safe(timed.us));
+        let here = (place, self.us);
+        match &timed.line {
+            Line::Start { server, size, .. } => {
+                self.stores.insert(store_of(*server));
+                if timed.group == 0 {
+                    // All servers of a lab start together.
+                    self.stores.extend(0..(*size).min(STORES_MAX));
+                }
+                self.down.remove(server);
+            }
+            Line::Crash { server, .. } => {
+                self.down.insert(*server);
+            }
+            Line::Link { from, to, is_up } => {
+                if *is_up {
+                    self.blocked.remove(&(*from, *to));
+                } else {
+                    self.blocked.insert((*from, *to));
+                }
+            }
+            Line::State(state) => {
+                if let Some(vote) = state.vote {
+                    self.votes.insert(state.server, (state.term, vote));
+                }
+            }
+            Line::Request(request) => {
+                let asks = (Kind::of(request.call), request.fields.term());
+                if let Some((term, vote)) = self.votes.get(&request.from)
+                    && asks == (Kind::Vote, Some(*term))
+                {
+                    self.ballot.learn(request.from, *vote);
+                }
+                let way = MessageWay {
+                    request: here.0,
+                    asks,
+                    is_answer: false,
+                    from: request.from,
+                    to: request.to,
+                    sent: here,
+                    takes_us: None,
+                    held: None,
+                    end: None,
+                    loss: None,
+                };
+                self.send(request.rpc, way, ways);
+            }
+            // A message of a TinyKV that has arrived is not lost. It only gets no answer.
+            Line::Progress {
+                rpc,
+                step: Step::Lost,
+            } if timed.group > 0 && self.has_arrived(*rpc, ways) => {}
+            Line::Progress { rpc, step } => self.progress(*rpc, step, here, ways),
+            _ => {}
+        }
+    }
+
+    fn has_arrived(&self, rpc: u64, ways: &[MessageWay]) -> bool {
+        let newest = self.open.get(&rpc);
+        newest.is_some_and(|(way, _)| ways[*way].end.is_some())
+    }
+
+    fn progress(
+        &mut self,
+        rpc: u64,
+        step: &Step<'_>,
+        here: (Place, u64),
+        ways: &mut Vec<MessageWay>,
+    ) {
+        let Some((at, is_cut)) = self.open.get(&rpc).copied() else {
+            return;
+        };
+        let way = ways[at];
+        let (end, loss) = match step {
+            Step::There | Step::Back(_) => (here, None),
+            Step::Unsaved | Step::Takes(_) | Step::Later(_) | Step::Held(_) => {
+                ways[at].travel(step, here);
+                return;
+            }
+            Step::Answered => {
+                let answer = MessageWay {
+                    is_answer: true,
+                    from: way.to,
+                    to: way.from,
+                    sent: here,
+                    takes_us: None,
+                    held: None,
+                    end: None,
+                    ..way
+                };
+                self.send(rpc, answer, ways);
+                return;
+            }
+            Step::Lost => {
+                let is_down = self.down.contains(&way.to);
+                let is_cut_now = self.blocked.contains(&(way.from, way.to));
+                let loss = match (is_cut || is_cut_now, is_down) {
+                    (true, _) => LossReason::Cut,
+                    (false, true) => LossReason::Down,
+                    (false, false) => LossReason::Chance,
+                };
+                // The caller hears of it later, but the message never left. If somebody has seen it
+                // on its way, it is lost now.
+                let never_left = (is_cut || is_down) && way.sent.0 >= self.first;
+                (if never_left { way.sent } else { here }, Some(loss))
+            }
+        };
+        (ways[at].end, ways[at].loss) = (Some(end), loss);
+        self.ends.push((end.0, at));
+    }
+
+    fn send(&mut self, rpc: u64, way: MessageWay, ways: &mut Vec<MessageWay>) {
+        let is_cut = self.blocked.contains(&(way.from, way.to));
+        self.open.insert(rpc, (ways.len(), is_cut));
+        ways.push(way);
+    }
+}

@@ -1,0 +1,356 @@
+//! A short run of three servers, written by hand as the kit would.
+
+use lab_worker::Player;
+use protocol::{FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, ToConductor};
+use types::{
+    action::Action,
+    frame::{Frame, Happening, Life, MessageDetail},
+    id::{RegionId, StoreId},
+    raft::{MessageKind, Role},
+    time::VirtualTime,
+};
+
+/// S0 wins an election on a network that takes no time. It is cut off, and S1 leads the next term,
+/// on one that takes 10 ms. S2 crashes.
+const RUN: &str = include_str!("election.jsonl");
+
+fn ask(player: &mut Player, message: ToConductor) -> ReplayResult {
+    match player.answer(message) {
+        Some(FromConductor::Replay { result, .. }) => result.expect("an answer"),
+        other => panic!("no answer: {other:?}"),
+    }
+}
+
+fn open(player: &mut Player, at: u64, server: Option<u64>) -> ReplayResult {
+    let run = OtherRun::Trace {
+        lines: RUN.as_bytes().to_vec(),
+        at: VirtualTime::new(at),
+        server: server.map(StoreId::new),
+        entry: 0,
+        schedule: None,
+    };
+    ask(player, ToConductor::Watch { ask: 1, run })
+}
+
+fn go(player: &mut Player, to: Goal) -> Frame {
+    let region = RegionId::new(1);
+    let job = ReplayJob::Go { to, region };
+    let result = ask(player, ToConductor::Replay { ask: 2, job });
+    *result.frame.expect("a frame")
+}
+
+fn roles(frame: &Frame) -> Vec<(Role, u64)> {
+    let role = |store: &types::frame::StoreFrame| (store.role, store.term.get());
+    frame.stores.iter().map(role).collect()
+}
+
+#[test]
+fn the_stage_shows_roles_votes_logs_and_links_as_the_trace_tells_them() {
+    let mut player = Player::default();
+    let opened = open(&mut player, 300_004, Some(0));
+    let frame = opened.frame.expect("the moment of the run");
+    let (leader, follower) = (Role::Leader, Role::Follower);
+    assert_eq!(roles(&frame), [(leader, 1), (follower, 1), (follower, 0)]);
+    assert_eq!(frame.stores[1].vote, Some(StoreId::new(0)));
+    assert_eq!(frame.regions[0].leader, Some(StoreId::new(0)));
+    let late = go(&mut player, Goal::Time(VirtualTime::new(800_000)));
+    assert_eq!(roles(&late), [(leader, 1), (leader, 2), (follower, 2)]);
+    assert_eq!(late.regions[0].leader, Some(StoreId::new(1)));
+    assert_eq!(late.stores[2].life, Life::Crashed);
+    assert_eq!(late.blocked.len(), 4);
+    let terms = late.stores[1].entries.iter().map(|entry| entry.term.get());
+    assert_eq!(terms.collect::<Vec<_>>(), [1, 1, 2]);
+}
+
+#[test]
+fn the_calls_of_a_crashed_server_do_not_stay_on_the_stage() {
+    let lines = br#"{"us":1,"start":0,"life":1,"of":3}
+{"us":10,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":1}}
+{"us":10,"rpc":2,"from":0,"to":2,"call":"AppendEntries","args":{"Term":1}}
+{"us":10,"rpc":3,"from":1,"to":2,"call":"RequestVote","args":{"Term":2}}
+{"us":20,"rpc":2,"is":"there"}
+{"us":20,"rpc":2,"is":"answered"}
+{"us":30,"kill":0,"life":1}
+"#;
+    let mut player = Player::default();
+    let run = OtherRun::Trace {
+        lines: lines.to_vec(),
+        at: VirtualTime::new(25),
+        server: None,
+        entry: 0,
+        schedule: None,
+    };
+    ask(&mut player, ToConductor::Watch { ask: 1, run });
+    let mut flying = |us| {
+        go(&mut player, Goal::Time(VirtualTime::new(us)))
+            .messages
+            .len()
+    };
+    assert_eq!((flying(25), flying(30)), (3, 1));
+}
+
+#[test]
+fn a_message_that_takes_no_time_is_shown_on_its_way_while_the_clock_stands() {
+    let mut player = Player::default();
+    open(&mut player, 200_000, None);
+    let to = Goal::Toward(VirtualTime::new(350_000));
+    let kinds: Vec<_> = (0..3)
+        .map(|_| {
+            let frame = go(&mut player, to);
+            let message = frame.messages.first();
+            let kind = message.map(|message| (message.kind, message.detail));
+            (frame.now.get(), frame.stores[0].role, kind)
+        })
+        .collect();
+    let request = (MessageKind::RequestVote, MessageDetail::Plain);
+    let answer = (MessageKind::RequestVoteResponse, MessageDetail::Vote(true));
+    assert_eq!(
+        kinds,
+        [
+            (300_001, Role::Candidate, Some(request)),
+            (300_002, Role::Candidate, Some(answer)),
+            (350_000, Role::Leader, None),
+        ]
+    );
+}
+
+#[test]
+fn messages_fly_between_the_times_of_the_trace_and_a_cut_link_lets_none_leave() {
+    let mut player = Player::default();
+    open(&mut player, 605_000, None);
+    let frame = go(&mut player, Goal::Time(VirtualTime::new(605_000)));
+    let times = |message: &types::frame::MessageFrame| (message.sent.get(), message.due.get());
+    let flying: Vec<_> = frame.messages.iter().map(times).collect();
+    assert_eq!(flying, [(600_001, 610_000)]);
+    let lost: Vec<_> = frame.lost.iter().map(|lost| lost.at.get()).collect();
+    assert_eq!(lost, [500_000]);
+}
+
+#[test]
+fn steps_lead_back_and_forth_over_the_same_moments() {
+    let mut player = Player::default();
+    open(&mut player, 300_000, Some(0));
+    let mut seen = vec![go(&mut player, Goal::Time(VirtualTime::new(300_000)))];
+    for _ in 0..12 {
+        seen.push(go(&mut player, Goal::Forward));
+    }
+    assert!(seen.windows(2).all(|pair| pair[0].event < pair[1].event));
+    for earlier in seen.iter().rev().skip(1) {
+        let back = go(&mut player, Goal::Back);
+        assert_eq!((back.event, &back.stores), (earlier.event, &earlier.stores));
+    }
+}
+
+#[test]
+fn the_film_has_every_change_of_a_role_and_what_the_test_did() {
+    let mut player = Player::default();
+    let opened = open(&mut player, 620_001, Some(1));
+    let mut leaders: Vec<_> = opened
+        .film
+        .iter()
+        .map(|frame| frame.regions[0].leader)
+        .collect();
+    leaders.dedup();
+    let store = |id| Some(StoreId::new(id));
+    assert_eq!(leaders, [None, store(0), store(1)]);
+    let acts: Vec<&Action> = opened
+        .happenings
+        .iter()
+        .filter_map(|one| match one {
+            Happening::Act { action, .. } => Some(action),
+            Happening::Fact(_) => None,
+        })
+        .collect();
+    let [Action::Block { ways }, Action::Crash { store }] = *acts else {
+        panic!("the test did something else: {acts:?}")
+    };
+    assert_eq!((ways.len(), store.get()), (4, 2));
+}
+
+#[test]
+fn what_is_no_trace_is_refused_and_odd_numbers_harm_nobody() {
+    let mut player = Player::default();
+    let watch = |lines: &str| ToConductor::Watch {
+        ask: 1,
+        run: OtherRun::Trace {
+            lines: lines.as_bytes().to_vec(),
+            at: VirtualTime::new(5),
+            server: Some(StoreId::new(7)),
+            entry: 0,
+            schedule: None,
+        },
+    };
+    let answer = player.answer(watch("nothing\n{\"us\":1,\"kill\":0,\"life\":1}\n"));
+    assert!(matches!(
+        answer,
+        Some(FromConductor::Replay { result: Err(_), .. })
+    ));
+    let max = u64::MAX;
+    let odd = format!(
+        "{{\"us\":{max},\"start\":4000000000,\"life\":1,\"of\":4000000000}}\n\
+         {{\"us\":3,\"id\":0,\"life\":1,\"term\":{max},\"vote\":{max},\"leads\":true,\
+         \"commit\":{max},\"applied\":{max},\"last\":{max},\"log\":[[{max},{max}]]}}\n\
+         {{\"us\":4,\"rpc\":1,\"from\":9,\"to\":99,\"call\":\"AppendEntries\",\
+         \"args\":{{\"Term\":{max},\"PrevLogIndex\":{},\"Entries\":[[{max},1]]}}}}\n",
+        i64::MAX
+    );
+    let result = ask(&mut player, watch(&odd));
+    assert!(result.frame.is_some_and(|frame| frame.stores.len() == 16));
+}
+
+/// Two regions of a TinyKV on three stores. Region 2 has no peer on store 3 any more, and its
+/// second peer on store 1 is number 17.
+const REGIONS: &str = include_str!("regions.jsonl");
+
+#[test]
+fn each_region_of_a_tinykv_has_its_peers_and_its_leader() {
+    let mut player = Player::default();
+    let run = OtherRun::Trace {
+        lines: REGIONS.as_bytes().to_vec(),
+        at: VirtualTime::new(9),
+        server: Some(StoreId::new(1)),
+        entry: 0,
+        schedule: None,
+    };
+    let opened = ask(&mut player, ToConductor::Watch { ask: 1, run });
+    let frame = opened.frame.expect("the moment of the run");
+    // The moment is about the second region.
+    assert_eq!(frame.region.id, RegionId::new(2));
+    assert_eq!(frame.region.start.as_ref(), b"k");
+    let leaders = frame.regions.iter().map(|one| one.leader.map(StoreId::get));
+    assert_eq!(leaders.collect::<Vec<_>>(), [Some(3), Some(1)]);
+    let peers = |frame: &Frame| -> Vec<(u64, bool)> {
+        let stores = frame.stores.iter();
+        stores
+            .map(|store| (store.id.get(), store.peer.is_some()))
+            .collect()
+    };
+    assert_eq!(peers(&frame), [(1, true), (2, true), (3, false)]);
+    let job = ReplayJob::Go {
+        to: Goal::Time(VirtualTime::new(9)),
+        region: RegionId::new(1),
+    };
+    let first = ask(&mut player, ToConductor::Replay { ask: 2, job });
+    let first = first.frame.expect("a frame");
+    assert_eq!(peers(&first), [(1, true), (2, true), (3, true)]);
+    assert_eq!(roles(&first)[2], (Role::Leader, 6));
+}
+
+/// Store 2 of a TinyKV gets a snapshot and gives no answer. It loses its only peer, and crashes.
+const STORES: &str = include_str!("stores.jsonl");
+
+fn open_stores(player: &mut Player) -> ReplayResult {
+    let run = OtherRun::Trace {
+        lines: STORES.as_bytes().to_vec(),
+        at: VirtualTime::new(5_000),
+        server: None,
+        entry: 0,
+        schedule: None,
+    };
+    ask(player, ToConductor::Watch { ask: 1, run })
+}
+
+#[test]
+fn a_snapshot_is_on_its_way_until_it_arrives_and_is_not_lost_without_an_answer() {
+    let mut player = Player::default();
+    let frame = open_stores(&mut player).frame.expect("a frame");
+    let kinds = |all: &[types::frame::MessageFrame]| -> Vec<_> {
+        all.iter().map(|message| message.kind).collect()
+    };
+    // Nothing is known of the heartbeat.
+    assert_eq!(kinds(&frame.messages), [MessageKind::Snapshot]);
+    assert_eq!(frame.stores[0].truncated.index.get(), 5);
+    let later = go(&mut player, Goal::Time(VirtualTime::new(9_500)));
+    assert_eq!(kinds(&later.arrived), [MessageKind::Snapshot]);
+    assert!(later.messages.is_empty() && later.lost.is_empty());
+}
+
+#[test]
+fn a_store_runs_and_crashes_whichever_peers_it_has() {
+    let mut player = Player::default();
+    let happenings = open_stores(&mut player).happenings;
+    let name = |happening: &Happening| match happening {
+        Happening::Act { action, .. } => <&str>::from(action),
+        Happening::Fact(_) => "fact",
+    };
+    let names: Vec<_> = happenings.iter().map(name).collect();
+    assert_eq!(names, ["operator", "crash", "crash"]);
+    let mut second = |us| {
+        let frame = go(&mut player, Goal::Time(VirtualTime::new(us)));
+        (frame.stores[1].life.clone(), frame.stores[1].peer)
+    };
+    assert_eq!(second(12_500), (Life::Up, None));
+    assert_eq!(second(13_000), (Life::Crashed, None));
+}
+
+#[test]
+fn a_frame_has_the_entry_in_question_of_a_long_log_and_one_loss_on_each_link() {
+    let lines = r#"{"us":1,"start":0,"life":1,"of":2}
+{"us":2,"id":0,"life":1,"term":2,"leads":true,"last":200,"log":[[1,1],[50,2]]}
+{"us":3,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":2}}
+{"us":4,"rpc":2,"from":0,"to":1,"call":"AppendEntries","args":{"Term":2}}
+{"us":5,"rpc":1,"is":"lost"}
+{"us":6,"rpc":2,"is":"lost"}
+"#;
+    let run = OtherRun::Trace {
+        lines: lines.into(),
+        at: VirtualTime::new(6),
+        server: None,
+        entry: 50,
+        schedule: None,
+    };
+    let opened = ask(&mut Player::default(), ToConductor::Watch { ask: 1, run });
+    let frame = opened.frame.expect("a frame");
+    let term = |index: u64| {
+        let mut entries = frame.stores[0].entries.iter();
+        let entry = entries.find(|entry| entry.index.get() == index);
+        entry.map(|entry| entry.term.get())
+    };
+    assert_eq!(
+        [49, 50, 100, 200].map(term),
+        [Some(1), Some(2), None, Some(2)]
+    );
+    assert_eq!(frame.lost.len(), 1);
+}
+
+#[test]
+fn a_message_is_shown_as_held_until_its_release_and_a_delayed_one_is_due_later() {
+    let lines = r#"{"us":1,"start":0,"life":1,"of":2}
+{"us":1000,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":2}}
+{"us":1000,"rpc":1,"takes":8000}
+{"us":2000,"rpc":1,"later":50000}
+{"us":3000,"rpc":1,"is":"held"}
+{"us":5000,"rpc":1,"is":"released"}
+"#;
+    let run = OtherRun::Trace {
+        lines: lines.into(),
+        at: VirtualTime::new(1),
+        server: None,
+        entry: 0,
+        schedule: None,
+    };
+    let mut player = Player::default();
+    ask(&mut player, ToConductor::Watch { ask: 1, run });
+    let seen = [2_500, 4_000, 6_000].map(|us| {
+        let frame = go(&mut player, Goal::Time(VirtualTime::new(us)));
+        let message = &frame.messages[0];
+        (message.held.map(|held| held.since.get()), message.due.get())
+    });
+    assert_eq!(
+        seen,
+        [(None, 59_000), (Some(3_000), 59_000), (None, 59_000)]
+    );
+}
+
+#[test]
+fn a_jump_skips_the_messages_on_its_way_and_a_short_step_has_them() {
+    let mut player = Player::default();
+    let mut arrived = |from, to| {
+        open(&mut player, from, None);
+        go(&mut player, Goal::Time(VirtualTime::new(to)))
+            .arrived
+            .len()
+    };
+    assert!(arrived(600_000, 800_000) > 0);
+    assert_eq!(arrived(100_000, 800_000), 0);
+}

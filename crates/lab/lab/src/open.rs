@@ -1,0 +1,26 @@
+//! Opens a compiled program.
+
+use js_sys::WebAssembly::Module;
+use js_sys::{ArrayBuffer, Uint8Array};
+use wasi_host::Refused;
+use wasm_bindgen::JsCast;
+
+use crate::{Program, Refusal, SECTION};
+
+/// Gives what runs the module, and what the kit packed into it.
+///
+/// # Errors
+///
+/// Why it is not run.
+pub fn open(module: &Module) -> Result<(wasi_host::Program, Program), Refusal> {
+    let running = wasi_host::Program::new(module.clone()).map_err(|refused| match refused {
+        Refused::NoKit => Refusal::NoKit,
+        Refused::Forbidden { module, name } => Refusal::Forbidden(format!("{module}.{name}")),
+    })?;
+    let section = Module::custom_sections(module, SECTION).get(0);
+    let section = section
+        .dyn_into::<ArrayBuffer>()
+        .map_err(|_| Refusal::NoKit)?;
+    let program = Program::read(&Uint8Array::new(&section).to_vec());
+    Ok((running, program.ok_or(Refusal::OtherKit)?))
+}

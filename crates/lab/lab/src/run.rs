@@ -1,0 +1,372 @@
+//! What is learned from one run.
+
+use log_check::trace::{BrokenRule, Judge, TestActions};
+use serde::{Deserialize, Serialize};
+use types::codec;
+use wasi_host::End;
+
+use crate::cause::Cause;
+use crate::flood::FloodGauge;
+use crate::go_output::{Crash, GoOutput, Waiting};
+use crate::{Length, Program, Schedule};
+
+/// The beginning of each line of the trace. All other lines are the program's output.
+pub(crate) const TRACE: &[u8] = b"{\"us\":";
+/// A program runs for so many virtual microseconds at a time.
+pub const SLICE_US: u32 = 100_000;
+/// So many bytes of all lines are kept on request.
+const LINES_MAX: usize = 64 << 20;
+/// A test still makes progress if a client had an answer within so many virtual milliseconds.
+const PROGRESS_MS: u64 = 60_000;
+
+/// The result of one run.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RunResult {
+    /// Which run.
+    pub schedule: Schedule,
+    /// The lab's own verdict.
+    pub has_passed: bool,
+    /// What is wrong; absent for a good run.
+    pub cause: Option<Cause>,
+    /// Why the test failed, in the words of the lab or of Go.
+    pub reason: Option<String>,
+    /// How long the run took in virtual time, in milliseconds.
+    pub virtual_ms: u64,
+    /// How long it is until its bug shows.
+    pub length: Length,
+    /// The hash of all lines. It is equal for equal schedules, in every browser and in Node.
+    pub hash: u64,
+    /// All lines of the trace and of the program's output, in order. Empty unless they were wanted.
+    #[serde(with = "serde_bytes")]
+    pub lines: Vec<u8>,
+}
+
+/// Watches a run.
+#[derive(Debug)]
+pub struct Observer<'a> {
+    program: &'a Program,
+    schedule: Schedule,
+    judge: Judge,
+    go: GoOutput,
+    flood: FloodGauge,
+    actions: TestActions,
+    /// When a client last got an answer, in virtual milliseconds.
+    answered_ms: Option<u64>,
+    hash: u64,
+    lines: Option<Vec<u8>>,
+}
+
+impl<'a> Observer<'a> {
+    /// Before the first line. With `wants_lines`, the result has all of them.
+    #[must_use]
+    pub fn new(program: &'a Program, schedule: Schedule, wants_lines: bool) -> Self {
+        Self {
+            program,
+            schedule,
+            judge: Judge::new(),
+            go: GoOutput::default(),
+            flood: FloodGauge::default(),
+            actions: TestActions::default(),
+            answered_ms: None,
+            hash: 0,
+            lines: wants_lines.then(Vec::new),
+        }
+    }
+
+    /// Takes in whole lines.
+    pub fn read(&mut self, lines: &[u8]) {
+        for line in log_check::trace::lines(lines).filter(|line| !line.is_empty()) {
+            self.hash = codec::chain(self.hash, line);
+            self.judge.read(line);
+            if let Some((us, rest)) = traced(line) {
+                self.flood.read(us, rest);
+                self.go.holders.read(us, rest);
+                self.actions.extend(line);
+                if rest.starts_with(b"\"answer\":") {
+                    self.answered_ms = Some(us / 1_000);
+                }
+            } else {
+                self.go.read(self.program, &String::from_utf8_lossy(line));
+            }
+        }
+        if let Some(kept) = self.lines.as_mut().filter(|kept| kept.len() < LINES_MAX) {
+            kept.extend_from_slice(lines);
+        }
+    }
+
+    /// Whether it makes no sense to go on with the run.
+    #[must_use]
+    pub fn is_enough(&self) -> bool {
+        self.flood.call().is_some()
+    }
+
+    /// The run has ended.
+    #[must_use]
+    pub fn finish(self, end: &End, virtual_ms: u64) -> RunResult {
+        let has_passed = *end == End::Exit(0) && self.go.has_passed();
+        let has_exited = matches!(end, End::Exit(_)) && !self.is_enough();
+        let reason = self.go.reason(has_exited).filter(|_| !has_passed);
+        let mut verdict = self.judge.finish();
+        verdict.standstill = verdict.standstill.filter(|_| !has_passed);
+        let (broken, standstill) = (&mut verdict.broken, &mut verdict.standstill);
+        if broken.is_some() || standstill.is_some() {
+            let files = files_of(self.program);
+            broken.iter_mut().for_each(|rule| rule.name_code(&files));
+            standstill
+                .iter_mut()
+                .for_each(|still| still.name_code(&files));
+        }
+        let by_end = match end {
+            End::MemoryFull => Some(Cause::MemoryFull),
+            End::OutputFull => Some(Cause::OutputFull),
+            End::Trap(text) if is_stack_full(text) => {
+                Some(Cause::StackFull(self.program.function_in(text)))
+            }
+            End::Trap(text) => Some(Cause::Crash(Crash::Panic {
+                message: text.lines().next().unwrap_or_default().to_owned(),
+                code: None,
+            })),
+            End::TimeOver => Some(Cause::Crash(Crash::NoEnd(Vec::new()))),
+            End::Exit(_) => None,
+        };
+        // After a panic, Go ends the program by a trap. What it printed says more.
+        let gives_up = self.go.gives_up();
+        let crash = self.go.into_crash(virtual_ms.saturating_mul(1_000));
+        let fell = crash.map(Cause::Crash).or(by_end).filter(|_| !gives_up);
+        let is_only_slow = self.schedule.has_delays()
+            && (self.answered_ms).is_some_and(|ms| virtual_ms < ms + PROGRESS_MS);
+        let fell = fell.filter(|cause| !(is_only_slow && is_timeout(cause)));
+        let flood = self.flood.call().map(|call| Cause::Flood(call.to_owned()));
+        let is_mild = verdict.broken.as_ref().is_some_and(BrokenRule::is_mild);
+        let rule = verdict.broken.map(|broken| Cause::Rule(Box::new(broken)));
+        let (mild, rule) = if is_mild { (rule, None) } else { (None, rule) };
+        let stuck = verdict
+            .standstill
+            .map(|still| Cause::Standstill(Box::new(still)));
+        // A tester that gives up may panic. Why it has to, says more.
+        let is_of_tester = |crash: &Cause| match crash {
+            Cause::Crash(Crash::Panic { code, .. }) => code.is_none(),
+            Cause::Crash(Crash::NoEnd(_)) => true,
+            _ => false,
+        };
+        let is_known = matches!(&stuck, Some(stuck) if stuck.is_certain());
+        let fell = fell.filter(|crash| !is_known || !is_of_tester(crash));
+        let mild = mild.filter(|_| !is_known);
+        let failed = (!has_passed).then_some(Cause::Failed);
+        let cause = rule.or(flood).or(fell).or(mild).or(stuck).or(failed);
+        // Late messages can exceed the lab's limits of time. That is no bug.
+        let cause = cause.filter(|cause| cause.is_certain() || !self.schedule.has_delays());
+        RunResult {
+            schedule: self.schedule,
+            has_passed,
+            length: Length::of(cause.as_ref(), &self.actions, virtual_ms),
+            cause,
+            reason,
+            virtual_ms,
+            hash: self.hash,
+            lines: self.lines.unwrap_or_default(),
+        }
+    }
+}
+
+/// The names and texts of a program's files.
+pub(crate) fn files_of(program: &Program) -> Vec<(String, String)> {
+    let files = program.files.iter();
+    files
+        .map(|file| (file.name.clone(), file.text.clone()))
+        .collect()
+}
+
+/// The time of a line of the trace, and what follows it; `None` for the program's output.
+pub(crate) fn traced(line: &[u8]) -> Option<(u64, &[u8])> {
+    let rest = line.strip_prefix(TRACE)?;
+    let digits = rest.iter().take_while(|byte| byte.is_ascii_digit()).count();
+    let us = rest[..digits].iter().fold(0_u64, |us, digit| {
+        us.saturating_mul(10)
+            .saturating_add(u64::from(digit - b'0'))
+    });
+    Some((us, rest.get(digits + 1..).unwrap_or_default()))
+}
+
+/// What a program printed, each line with the time of the trace's line before it in microseconds.
+pub fn printed(lines: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
+    let mut us = 0;
+    let lines = log_check::trace::lines(lines).filter(|line| !line.is_empty());
+    lines.filter_map(move |line| {
+        let Some((now, _)) = traced(line) else {
+            return Some((us, line));
+        };
+        us = now;
+        None
+    })
+}
+
+/// Whether the test ran out of time without a deadlock.
+fn is_timeout(cause: &Cause) -> bool {
+    matches!(cause, Cause::Crash(Crash::NoEnd(all)) if !all.iter().any(Waiting::wants_lock))
+}
+
+/// Whether this is how Chromium, Node, Safari or Firefox say it.
+fn is_stack_full(message: &str) -> bool {
+    message.contains("call stack") || message.contains("recursion")
+}
+
+impl RunResult {
+    /// The result of a run that had to be ended from outside.
+    #[must_use]
+    pub const fn of_hanging(schedule: Schedule, virtual_ms: u64) -> Self {
+        Self {
+            schedule,
+            has_passed: false,
+            cause: Some(Cause::Hangs),
+            reason: None,
+            length: Length {
+                faults: u32::MAX,
+                ms: virtual_ms,
+            },
+            virtual_ms,
+            hash: 0,
+            lines: Vec::new(),
+        }
+    }
+
+    /// What the program printed, each line with its virtual time in microseconds. This is the time
+    /// of the trace's line before it.
+    pub fn output(&self) -> impl Iterator<Item = (u64, &[u8])> {
+        printed(&self.lines)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn run(number: u32, lines: &str, end: &End) -> RunResult {
+        run_until(10, number, lines, end)
+    }
+
+    fn run_until(end_ms: u64, number: u32, lines: &str, end: &End) -> RunResult {
+        let program = Program {
+            files: vec![crate::SourceFile {
+                name: "raft.go".to_owned(),
+                text: String::new(),
+            }],
+            ..Program::default()
+        };
+        let schedule = Schedule { test: 0, number };
+        let mut observer = Observer::new(&program, schedule, true);
+        observer.read(lines.as_bytes());
+        observer.finish(end, end_ms)
+    }
+
+    #[test]
+    fn the_output_has_the_time_of_the_trace() {
+        let lines = "=== RUN TestA\n{\"us\":1500,\"id\":0}\nhello\n--- PASS: TestA\n";
+        let result = run(1, lines, &End::Exit(0));
+        assert!(result.has_passed && result.cause.is_none());
+        let output: Vec<_> = result.output().map(|(us, line)| (us, line.len())).collect();
+        assert_eq!(output, [(0, 13), (1_500, 5), (1_500, 15)]);
+    }
+
+    #[test]
+    fn the_last_line_of_a_program_that_was_ended_is_no_reason() {
+        let reason = |end| run(1, "2024/01/01 00:00:03 apply error\n", &end).reason;
+        assert!(reason(End::Exit(1)).is_some());
+        assert_eq!(reason(End::MemoryFull), None);
+    }
+
+    #[test]
+    fn late_messages_excuse_a_failed_test_and_no_panic() {
+        let failed = "    config.go:609: no agreement\n--- FAIL: TestA\n";
+        assert!(run(1, failed, &End::Exit(1)).cause.is_some());
+        assert_eq!(run(2, failed, &End::Exit(1)).cause, None);
+        let panic = run(2, "panic: oh\n\ngoroutine 1 [running]:\n", &End::Exit(2));
+        assert!(matches!(panic.cause, Some(Cause::Crash(_))));
+    }
+
+    #[test]
+    fn late_messages_excuse_a_test_that_runs_out_of_time_while_its_clients_get_answers() {
+        let lines = "{\"us\":290000000,\"answer\":7}\npanic: test timed out after 5m\n";
+        let cause = |end_ms, number| run_until(end_ms, number, lines, &End::Exit(2)).cause;
+        assert_eq!(cause(300_000, 2), None);
+        assert!(cause(300_000, 1).is_some() && cause(580_000, 2).is_some());
+    }
+
+    #[test]
+    fn a_lock_that_stays_closed_is_named_where_it_was_taken_or_where_its_holder_waits() {
+        let waits = |id: u32, state: &str, function: &str, line: u32| {
+            format!(
+                "goroutine {id} [{state}, 2 minutes]:\nraft.(*Raft).{function}(0xc0)\n\
+                \t/raft/raft.go:{line} +0x1\ncreated by raft.(*Raft).vote in goroutine 1\n\n"
+            )
+        };
+        let detail = |holder: &str, end_ms: u64| {
+            let lines = "{\"us\":120000000,\"holds\":2,\"goroutine\":9,\"at\":\"raft.go:40\",\
+                \"in\":\"vote\"}\npanic: test timed out after 2m10s\n";
+            let lines = lines.to_owned() + &waits(7, "sync.Mutex.Lock", "GetState", 12) + holder;
+            let cause = run_until(end_ms, 1, &lines, &End::Exit(2)).cause;
+            cause.expect("a cause").detail(symptoms::Lang::En)
+        };
+        let keeps = "raft.go:40 vote takes a lock, and never unlocks it.";
+        let asks = "raft.go:12 GetState waits for a lock.";
+        assert_eq!(detail("", 140_003), format!("{keeps} {asks}"));
+        assert!(detail(&waits(9, "sleep", "ticker", 70), 130_000).starts_with(keeps));
+        assert_eq!(
+            detail(&waits(9, "sleep", "vote", 44), 130_000),
+            format!("raft.go:44 vote sleeps, again and again. {keeps} {asks}")
+        );
+        assert_eq!(detail("", 300_000), asks, "later looks did not find it");
+    }
+
+    #[test]
+    fn a_fatal_error_blames_no_goroutine_that_only_waits() {
+        let cause = |message: &str| {
+            let stacks = "goroutine 3 [running]:\ngoroutine 9 [sleep]:\nraft.f()\n\traft.go:7\n";
+            let cause = run(2, &format!("{message}\n{stacks}"), &End::Exit(2)).cause;
+            cause.expect("a cause")
+        };
+        assert_eq!(cause("fatal error: oh").code(), None);
+        let full = cause("fatal error: runtime: cannot allocate memory");
+        assert_eq!(full, Cause::Crash(Crash::NoMemory(None)));
+        let refused = cause("panic: unmatched version");
+        assert_eq!(refused, Cause::Crash(Crash::EpochRefused));
+    }
+
+    #[test]
+    fn late_messages_excuse_a_tester_that_reads_an_answer_which_has_not_come() {
+        let cause = |function: &str| {
+            let lines = format!(
+                "panic: runtime error: nil pointer dereference\ngoroutine 8 [running]:\n\
+                 tinykv/kv/test_raftstore.(*Cluster).{function}(0x1)\n"
+            );
+            run(2, &lines, &End::Exit(2)).cause
+        };
+        assert!(cause("TransferLeader").is_none() && cause("raftkitGetCF").is_some());
+    }
+
+    #[test]
+    fn the_first_failed_assertion_is_the_reason() {
+        let failed = |line| format!("\tError Trace:\ta_test.go:{line}\n\tError: \tNot equal\n");
+        let lines = failed(7) + &failed(9) + "--- FAIL: TestA\n";
+        let reason = run(1, &lines, &End::Exit(1)).reason;
+        assert_eq!(reason.as_deref(), Some("a_test.go:7: Not equal"));
+    }
+
+    #[test]
+    fn ends_of_programs_have_causes_of_their_own() {
+        let cause = |end| run(2, "", &end).cause;
+        assert_eq!(cause(End::MemoryFull), Some(Cause::MemoryFull));
+        assert_eq!(cause(End::OutputFull), Some(Cause::OutputFull));
+        let trap = End::Trap("unreachable".to_owned());
+        let panic = "panic: oh [recovered, repanicked]\n\ngoroutine 1 [running]:\n";
+        let Some(Cause::Crash(Crash::Panic { message, .. })) = run(1, panic, &trap).cause else {
+            panic!("no panic was found")
+        };
+        assert_eq!(message, "oh");
+        let deep = End::Trap("Maximum call stack size exceeded".to_owned());
+        assert_eq!(cause(deep), Some(Cause::StackFull(None)));
+        // Firefox has other words.
+        let deep = End::Trap("too much recursion".to_owned());
+        assert_eq!(cause(deep), Some(Cause::StackFull(None)));
+    }
+}

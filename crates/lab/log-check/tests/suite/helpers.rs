@@ -1,0 +1,251 @@
+//! The helpers of `docs/logs.md` do what the page says.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use log_check::Verdict;
+
+use super::support::{broken, report};
+
+const PAGE: &str = include_str!("../../../../../docs/logs.md");
+
+/// The code of a language on the page.
+fn code(language: &str) -> &'static str {
+    let (_, after) = PAGE
+        .split_once(&format!("```{language}\n"))
+        .expect("a helper");
+    after.split_once("```").expect("the end of the code").0
+}
+
+/// A small Raft without disks or a network: messages arrive at once, or are lost.
+mod small_raft {
+    #[derive(Clone, Copy, PartialEq, Eq)]
+    pub(crate) enum Role {
+        Follower,
+        Candidate,
+        Leader,
+    }
+
+    #[derive(Clone, Copy)]
+    pub(crate) struct Entry {
+        pub(crate) index: u64,
+        pub(crate) term: u64,
+    }
+
+    pub(crate) struct Raft {
+        pub(crate) id: u64,
+        pub(crate) term: u64,
+        pub(crate) vote: Option<u64>,
+        pub(crate) role: Role,
+        pub(crate) commit: u64,
+        pub(crate) log: Vec<Entry>,
+        /// Whether it forgets its vote when it refuses one.
+        pub(crate) forgets: bool,
+    }
+
+    impl Raft {
+        pub(crate) fn new(id: u64, forgets: bool) -> Self {
+            Self {
+                id,
+                term: 0,
+                vote: None,
+                role: Role::Follower,
+                commit: 0,
+                log: Vec::new(),
+                forgets,
+            }
+        }
+
+        fn last(&self) -> (u64, u64) {
+            self.log
+                .last()
+                .map_or((0, 0), |entry| (entry.term, entry.index))
+        }
+
+        fn enter(&mut self, term: u64) {
+            if term > self.term {
+                (self.term, self.vote, self.role) = (term, None, Role::Follower);
+            }
+        }
+
+        fn campaign(&mut self) {
+            self.term += 1;
+            (self.vote, self.role) = (Some(self.id), Role::Candidate);
+        }
+
+        fn votes_for(&mut self, id: u64, term: u64, last: (u64, u64)) -> bool {
+            self.enter(term);
+            let is_free = self.vote.is_none_or(|vote| vote == id);
+            if !is_free && self.forgets {
+                self.vote = None;
+            }
+            let grants = term == self.term && is_free && last >= self.last();
+            if grants {
+                self.vote = Some(id);
+            }
+            grants
+        }
+
+        fn append(&mut self, term: u64, log: &[Entry], commit: u64) -> bool {
+            self.enter(term);
+            if term == self.term {
+                (self.role, self.log) = (Role::Follower, log.to_vec());
+                self.commit = self.commit.max(commit);
+            }
+            term == self.term
+        }
+    }
+
+    /// Each candidate reaches some of the others, and a winner replicates a few entries.
+    pub(crate) fn run(forgets: bool, mut tell: impl FnMut(&Raft, u64)) {
+        let mut rafts: Vec<Raft> = (1..=5).map(|id| Raft::new(id, forgets)).collect();
+        for round in 0..60_u64 {
+            let me = usize::try_from(round * 7 % 5).expect("small");
+            let reaches = |other: usize| !(round + other as u64 * 3).is_multiple_of(4);
+            rafts[me].campaign();
+            // Another candidate of the same term asks as well.
+            let rival = (me + 1) % 5;
+            if round.is_multiple_of(3) && rafts[rival].term < rafts[me].term {
+                while rafts[rival].term < rafts[me].term {
+                    rafts[rival].campaign();
+                }
+            }
+            for candidate in [me, rival] {
+                if rafts[candidate].role != Role::Candidate {
+                    continue;
+                }
+                let (id, term, last) = (
+                    rafts[candidate].id,
+                    rafts[candidate].term,
+                    rafts[candidate].last(),
+                );
+                let mut votes = 1;
+                for other in (0..5).filter(|other| *other != candidate && reaches(*other)) {
+                    votes += usize::from(rafts[other].votes_for(id, term, last));
+                    tell(&rafts[other], round);
+                }
+                if votes >= 3 {
+                    lead(&mut rafts, candidate, reaches);
+                }
+                rafts.iter().for_each(|raft| tell(raft, round));
+            }
+        }
+    }
+
+    fn lead(rafts: &mut [Raft], me: usize, reaches: impl Fn(usize) -> bool) {
+        rafts[me].role = Role::Leader;
+        for _ in 0..2 {
+            let (term, index) = (rafts[me].term, rafts[me].last().1 + 1);
+            rafts[me].log.push(Entry { index, term });
+            let (log, commit) = (rafts[me].log.clone(), rafts[me].commit);
+            let others = (0..rafts.len()).filter(|other| *other != me && reaches(*other));
+            let mut holds = 1;
+            for other in others {
+                holds += usize::from(rafts[other].append(term, &log, commit));
+            }
+            if holds >= 3 {
+                rafts[me].commit = index;
+            }
+        }
+    }
+}
+
+use small_raft::{Raft, Role};
+
+// The page shows this function.
+fn tell(raft: &Raft, us: u64) -> String {
+    let mut log: Vec<(u64, u64)> = vec![(0, 0)]; // or the last entry of the snapshot
+    for entry in &raft.log {
+        if log.last().map(|begin| begin.1) != Some(entry.term) {
+            log.push((entry.index, entry.term));
+        }
+    }
+    let last = raft.log.last().map_or(0, |entry| entry.index);
+    serde_json::json!({"us": us, "id": raft.id, "life": std::process::id(), "term": raft.term,
+        "vote": raft.vote, "leads": raft.role == Role::Leader, "commit": raft.commit,
+        "last": last, "log": log})
+    .to_string()
+}
+
+#[test]
+fn the_rust_helper_of_the_page_tells_a_small_raft() {
+    assert!(
+        include_str!("helpers.rs").contains(code("rust")),
+        "the page shows other code"
+    );
+    let log = |forgets| {
+        let mut log = String::new();
+        small_raft::run(forgets, |raft, us| log += &format!("{}\n", tell(raft, us)));
+        log
+    };
+    let sound = report(&log(false));
+    assert_eq!(sound.verdict, Verdict::Sound, "{sound:?}");
+    let judged = sound
+        .sections
+        .iter()
+        .find(|section| section.title == "Judged");
+    assert_eq!(
+        judged.map(|section| section.lines.len()),
+        Some(4),
+        "{sound:?}"
+    );
+    assert_eq!(broken(&log(true)).expect("a forgotten vote").0, "R9");
+}
+
+/// The file that holds the Go helper, before the code of the page.
+const GO_IMPORTS: &str = "package main
+
+import (
+\t\"encoding/json\"
+\t\"fmt\"
+\t\"os\"
+\t\"sync\"
+\t\"time\"
+)
+
+";
+
+/// The small Raft in `go/raft.go` with the helper of the page.
+fn go_raft(folder: &Path) -> PathBuf {
+    let (raft, program) = (folder.join("raft.go"), folder.join("raft"));
+    std::fs::write(&raft, include_str!("go/raft.go")).expect("a file");
+    let helper = folder.join("helper.go");
+    std::fs::write(&helper, format!("{GO_IMPORTS}{}", code("go"))).expect("a file");
+    let mut build = Command::new("go");
+    build.args(["build", "-o"]).args([&program, &raft, &helper]);
+    // A C compiler is not needed.
+    let build = build.env("CGO_ENABLED", "0").output();
+    let output = build.expect("Go is there (on Debian: `apt-get install golang-go`)");
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{errors}");
+    program
+}
+
+/// The state lines of a run.
+fn go_log(program: &Path, seed: u32, bug: &str) -> String {
+    let run = Command::new(program)
+        .args([&seed.to_string(), bug])
+        .output();
+    let output = run.expect("the small Raft starts");
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{errors}");
+    String::from_utf8(output.stdout).expect("a text")
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn the_go_helper_of_the_page_tells_a_small_raft() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let program = go_raft(folder.path());
+    for seed in 1..=10 {
+        let sound = report(&go_log(&program, seed, "none"));
+        assert_eq!(sound.verdict, Verdict::Sound, "seed {seed}: {sound:?}");
+        let titles: Vec<&str> = sound.sections.iter().map(|it| it.title.as_str()).collect();
+        assert_eq!(titles, ["Where it stopped", "Judged"], "seed {seed}");
+    }
+    // Both bugs need a bad moment. These seeds have one.
+    for (bug, seed, rule) in [("old-votes-win", 13, "R9"), ("old-leader-sends", 60, "R7")] {
+        let found = broken(&go_log(&program, seed, bug));
+        assert_eq!(found.map(|(rule, _)| rule), Some(rule), "{bug}");
+    }
+}

@@ -1,0 +1,284 @@
+//! What the symptom finder promises: a cluster as the page opens it shows the effect of each
+//! injected bug after the steps of its demo, and shows nothing after the same steps without it.
+//!
+//! `DEMO=half_commits cargo test -p scenario --test bugs -- --nocapture` prints what one shows.
+
+// A test may ask its environment and print; the crate itself may not.
+#![allow(clippy::disallowed_methods, clippy::print_stdout)]
+
+#[path = "../../../check/mutants/tests/support/mod.rs"]
+mod support;
+
+use mutants::RULE_REGISTRIES;
+use std::{collections::BTreeSet, ops::RangeInclusive};
+
+use cluster::{
+    Server,
+    replay::{Goal, Playback},
+};
+use scenario::{
+    Condition,
+    bug::{BugRun, REST_MS, first_difference, leader, other_schedule, record, show},
+};
+use symptoms::{Demo, Library};
+use types::{
+    disk::{Row, RowKey},
+    frame::{Frame, Life, OperationState},
+    time::VirtualTime,
+    verdict::Violation,
+};
+
+use support::on_two_threads;
+
+/// The seeds of the usual run, and all of them.
+const SEEDS: (u64, u64) = (2, 5);
+
+/// What somebody sees who looks at the page.
+fn visible_effects(run: &mut BugRun) -> BTreeSet<String> {
+    let mut seen = BTreeSet::new();
+    if let Some(violation) = run.sim.conductor().violation() {
+        let words = violation.to_string();
+        seen.insert(words.split(' ').next().unwrap_or_default().to_owned());
+    }
+    let frame = run.frame();
+    if leader(&frame).is_none() {
+        seen.insert("nobody leads".to_owned());
+    }
+    let (mut done, mut failed, mut open) = (0, 0, 0);
+    for operation in &frame.operations {
+        match &operation.state {
+            OperationState::Done { .. } => done += 1,
+            OperationState::Open | OperationState::Unknown { .. } => open += 1,
+            OperationState::Failed { .. } | OperationState::NeverSent { .. } => failed += 1,
+        }
+    }
+    seen.insert(format!(
+        "operations done, failed, unanswered: {done}, {failed}, {open}"
+    ));
+    seen.insert(format!("membership {}", frame.region.epoch.conf_ver));
+    let commit = frame
+        .stores
+        .iter()
+        .map(|store| store.commit)
+        .max()
+        .unwrap_or_default();
+    for store in &frame.stores {
+        let is_member = frame.region.peer_on(store.id).is_some();
+        let lives = matches!(store.life, Life::Up | Life::Late);
+        if matches!(store.life, Life::Stopped(_)) {
+            seen.insert("a store stopped".to_owned());
+        } else if lives && store.peer.is_some() != is_member {
+            seen.insert("a peer too many or too few".to_owned());
+        } else if lives && is_member && store.applied < commit {
+            seen.insert("a store stays behind".to_owned());
+        }
+    }
+    let first = frame.stores.iter().map(|store| store.truncated.index).max();
+    if first.unwrap_or_default().get() * 2 < commit.get() {
+        seen.insert("a long log".to_owned());
+    }
+    for store in frame.stores.iter().filter(|store| store.peer.is_none()) {
+        let disk = run
+            .sim
+            .disk(store.id)
+            .map(raftstore::image::MemoryDisk::image);
+        let rows = disk.into_iter().flat_map(|image| image.rows);
+        let is_left = |row: &Row| matches!(row.key, RowKey::ApplyState { .. });
+        if rows.filter(is_left).count() > 0 {
+            seen.insert("a row of a removed peer".to_owned());
+        }
+    }
+    seen
+}
+
+fn seen(demo: &Demo, has_bug: bool, seed: u64) -> BTreeSet<String> {
+    let mut run = BugRun::new(demo, has_bug, seed, RULE_REGISTRIES, REST_MS);
+    for step in &demo.steps {
+        run.carry_out(*step);
+    }
+    run.sim.run_ms(REST_MS);
+    visible_effects(&mut run)
+}
+
+#[test]
+fn every_demo_shows_its_bug() {
+    show_all(1..=SEEDS.0);
+}
+
+#[test]
+#[ignore = "further seeds"]
+fn every_demo_shows_its_bug_with_further_seeds() {
+    show_all(SEEDS.0 + 1..=SEEDS.1);
+}
+
+fn show_all(seeds: RangeInclusive<u64>) {
+    let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
+    let only = std::env::var("DEMO").ok();
+    let wanted = |bug: &&str| only.as_ref().is_none_or(|only| only == bug);
+    let bugs: Vec<&str> = library.demos().filter(wanted).collect();
+    let results = on_two_threads(bugs, |bug| {
+        let demo = library.demo(bug).expect("it was named");
+        assert!(mutants::name(&demo.bug).is_some(), "no bug {}", demo.bug);
+        let shown = seeds.clone().map(|seed| {
+            let (with, without) = (seen(demo, true, seed), seen(demo, false, seed));
+            let effect: Vec<String> = with.difference(&without).cloned().collect();
+            effect.join(", ")
+        });
+        (bug, shown.collect::<Vec<String>>())
+    });
+    let line = |(bug, shown): &(&str, Vec<String>)| format!("{bug}: {}\n", shown.join(" | "));
+    let lines: String = results.iter().map(line).collect();
+    let is_missed = |(_, shown): &&(&str, Vec<String>)| shown.iter().any(String::is_empty);
+    let missed: String = results.iter().filter(is_missed).map(line).collect();
+    assert!(
+        missed.is_empty(),
+        "no effect in some run:\n{missed}\nall:\n{lines}"
+    );
+}
+
+#[test]
+fn what_is_shown_of_a_bug_ends_where_its_check_fires() {
+    let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
+    let bugs: Vec<&str> = library.demos().collect();
+    let fired = on_two_threads(bugs, |bug| {
+        let demo = library.demo(bug).expect("it was named");
+        let (recording, violation) =
+            show(demo, true, RULE_REGISTRIES).unwrap_or_else(|error| panic!("{error}"));
+        let end = recording.segments.last().expect("a run").end;
+        if let Some(violation) = &violation {
+            assert!(end.seq >= violation.moment.event.seq, "{bug}");
+            assert!(end.now >= violation.moment.at, "{bug}");
+        }
+        violation.is_some()
+    });
+    let count = fired.iter().filter(|fired| **fired).count();
+    assert!(count * 3 > fired.len(), "{count} of {}", fired.len());
+}
+
+/// The last moment of the run that the page shows, and the violation there.
+fn last_shown(demo: &Demo, has_bug: bool) -> (Frame, Option<Violation>) {
+    let shown = show(demo, has_bug, RULE_REGISTRIES);
+    let (recording, violation) = shown.unwrap_or_else(|error| panic!("{error}"));
+    let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
+    let end = playback.span().1;
+    let there = playback.go(Goal::Time(end));
+    there.unwrap_or_else(|error| panic!("{error}"));
+    (playback.frame(None).expect("a moment"), violation)
+}
+
+/// What the page says of a run's last moment, and does not show there.
+fn unseen(demo: &Demo) -> Vec<String> {
+    let (frame, violation) = last_shown(demo, true);
+    if let Some(violation) = violation {
+        // The page marks this store, and this entry in the logs.
+        let is_there = frame.stores.iter().any(|store| store.id == violation.store);
+        let mut logs = frame.stores.iter().map(|store| store.last.index);
+        let is_marked = logs.any(|last| last >= violation.index);
+        return match is_there && is_marked {
+            true => Vec::new(),
+            false => vec![violation.to_string()],
+        };
+    }
+    let sees = demo.sees.iter().cloned().map(Condition::try_from);
+    let sees: Vec<Condition> = sees.collect::<Result<_, _>>().expect("conditions");
+    let missing = sees.iter().filter(|condition| !condition.holds(&frame));
+    let mut missing: Vec<String> = missing.map(|condition| condition.text.clone()).collect();
+    if frame
+        .stores
+        .iter()
+        .all(|store| store.id.get() != demo.store)
+    {
+        missing.push("a store to look at".to_owned());
+    }
+    let (correct, _) = last_shown(demo, false);
+    if sees.iter().all(|condition| condition.holds(&correct)) {
+        missing.push("a difference to the correct rules".to_owned());
+    }
+    missing
+}
+
+/// The inspector shows the effect of these: the epoch of a region, and a row on a disk.
+const IN_THE_INSPECTOR: [&str; 2] = ["changes_replayed", "apply_state_outlives_its_peer"];
+
+#[test]
+fn a_run_ends_where_the_reader_sees_what_the_page_says_of_it() {
+    let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
+    let is_shown = |bug: &&str| {
+        let is_fatal = library.demo(bug).is_some_and(|demo| demo.is_fatal);
+        !is_fatal && !IN_THE_INSPECTOR.contains(bug)
+    };
+    let bugs: Vec<&str> = library.demos().filter(is_shown).collect();
+    let lines = on_two_threads(bugs, |bug| {
+        let missing = unseen(library.demo(bug).expect("it was named"));
+        (!missing.is_empty()).then(|| format!("{bug}: {missing:?}"))
+    });
+    let lines: Vec<String> = lines.into_iter().flatten().collect();
+    assert!(lines.is_empty(), "not to be seen:\n{}", lines.join("\n"));
+}
+
+/// Frames of a run, a tenth of a second apart.
+fn film(demo: &Demo, has_bug: bool) -> Vec<Frame> {
+    let recording = record(demo, has_bug, RULE_REGISTRIES);
+    let recording = recording.unwrap_or_else(|error| panic!("{error}"));
+    let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
+    let (begin, end) = playback.span();
+    let times = (begin.get()..=end.get()).step_by(100_000);
+    let frame = |now| {
+        let there = playback.go(Goal::Time(VirtualTime::new(now)));
+        there.unwrap_or_else(|error| panic!("{error}"));
+        playback.frame(None)
+    };
+    times.filter_map(frame).collect()
+}
+
+#[test]
+fn a_run_with_a_bug_differs_from_the_correct_one_only_after_the_injection() {
+    let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
+    let bugs: Vec<&str> = library.demos().collect();
+    let found = on_two_threads(bugs, |bug| {
+        let demo = library.demo(bug).expect("it was named");
+        let with_bug = std::panic::catch_unwind(|| film(demo, true));
+        assert_eq!(with_bug.is_err(), demo.is_fatal, "{bug}");
+        let difference = first_difference(&with_bug.ok()?, &film(demo, false));
+        Some((bug, difference.map(|one| one.at.get())))
+    });
+    let found: Vec<_> = found.into_iter().flatten().collect();
+    // The bug is injected after two seconds.
+    let is_early = |(_, at): &&(&str, Option<u64>)| at.is_some_and(|at| at < 2_000_000);
+    assert_eq!(found.iter().find(is_early), None);
+    // What a store writes to its disk is no fact, so a few bugs show in the disks alone.
+    let same = found.iter().filter(|(_, at)| at.is_none()).count();
+    assert!(same * 10 < found.len(), "{found:?}");
+}
+
+#[test]
+fn another_schedule_breaks_the_same_invariant_in_another_run() {
+    let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
+    let bugs: Vec<&str> = library.demos().collect();
+    let results = on_two_threads(bugs, |bug| {
+        let demo = library.demo(bug).expect("it was named");
+        let run = |demo| show(demo, true, RULE_REGISTRIES).expect("it is recorded");
+        let (first, Some(violation)) = run(demo) else {
+            return (bug, None);
+        };
+        let invariant = violation.invariant;
+        let Some(other) = other_schedule(demo, invariant, RULE_REGISTRIES) else {
+            return (bug, Some(false));
+        };
+        let (second, found) = run(&other);
+        assert_eq!(found.map(|one| one.invariant), Some(invariant), "{bug}");
+        assert_ne!(first.segments[0].end, second.segments[0].end, "{bug}");
+        // The next one follows from this one alone.
+        let next = other_schedule(&other, invariant, RULE_REGISTRIES);
+        assert_eq!(next, other_schedule(&other, invariant, RULE_REGISTRIES));
+        println!(
+            "{bug}: seed {}, {:?} of {:?}",
+            other.seed, other.steps, demo.steps
+        );
+        (bug, Some(true))
+    });
+    let all = results.iter().filter(|(_, found)| found.is_some()).count();
+    let without = results.iter().filter(|(_, found)| *found == Some(false));
+    let without: Vec<&str> = without.map(|(bug, _)| *bug).collect();
+    assert!(without.len() * 5 < all, "none for {without:?}, of {all}");
+}

@@ -1,0 +1,294 @@
+//! The tests of TinyKV and MIT 6.824 that run a cluster. Each is a playable file in
+//! `www/scenarios/course/`, and has a test of its name here.
+//!
+//! A test passes with the seed that the page plays, or with as many as `COURSE_SEEDS` says. Then it
+//! fails with the injected bug that its file names, at the step that the file names.
+
+// A test may read files and ask its environment; the crate itself may not.
+#![allow(clippy::disallowed_methods)]
+
+#[path = "../../../check/mutants/tests/support/mod.rs"]
+mod support;
+
+use std::{collections::BTreeSet, path::Path};
+
+use cluster::{Server, replay::replay};
+use mutants::RULE_REGISTRIES;
+use protocol::course::CourseTest;
+use raftstore::audit;
+use scenario::{
+    Run,
+    course::{Shown, read, show_with},
+};
+use types::{
+    action::Action, id::StoreId, raft::Role, settings::Settings, verdict::HistoryVerdict,
+    view::PeerView,
+};
+
+/// How long replicas may take to become equal after all faults, in virtual milliseconds.
+const PATIENCE_MS: u64 = 20_000;
+
+use support::on_two_threads;
+
+macro_rules! tests {
+    ($($course:ident: $($name:ident)*;)*) => {
+        const NAMES: &[&str] = &[$($(stringify!($name)),*),*];
+
+        $(mod $course {
+            $(
+                #[test]
+                fn $name() {
+                    super::passes_and_fails_with_its_bug(stringify!($name));
+                }
+            )*
+        })*
+    };
+}
+
+tests! {
+    tinykv:
+        basic_2b concurrent_2b unreliable_2b one_partition_2b many_partitions_one_client_2b
+        many_partitions_many_clients_2b persist_one_client_2b persist_concurrent_2b
+        persist_concurrent_unreliable_2b persist_partition_2b persist_partition_unreliable_2b
+        one_snapshot_2c snapshot_recover_2c snapshot_recover_many_clients_2c
+        snapshot_unreliable_2c snapshot_unreliable_recover_2c
+        snapshot_unreliable_recover_concurrent_partition_2c
+        transfer_leader_3b basic_conf_change_3b conf_change_remove_leader_3b
+        conf_change_recover_3b conf_change_recover_many_clients_3b conf_change_unreliable_3b
+        conf_change_unreliable_recover_3b conf_change_snapshot_unreliable_recover_3b
+        conf_change_snapshot_unreliable_recover_concurrent_partition_3b
+        one_split_3b split_recover_3b split_recover_many_clients_3b split_unreliable_3b
+        split_unreliable_recover_3b split_conf_change_snapshot_unreliable_recover_3b
+        split_conf_change_snapshot_unreliable_recover_concurrent_partition_3b;
+    mit6824:
+        initial_election_2a re_election_2a many_elections_2a
+        basic_agree_2b rpc_bytes_2b fail_agree_2b fail_no_agree_2b concurrent_starts_2b
+        rejoin_2b backup_2b count_2b
+        persist1_2c persist2_2c persist3_2c figure8_2c unreliable_agree_2c
+        figure8_unreliable_2c reliable_churn_2c unreliable_churn_2c
+        snapshot_basic_2d snapshot_install_2d snapshot_install_unreliable_2d
+        snapshot_install_crash_2d snapshot_install_un_crash_2d
+        basic_3a speed_3a concurrent_3a unreliable_3a unreliable_one_key_3a one_partition_3a
+        many_partitions_one_client_3a many_partitions_many_clients_3a persist_one_client_3a
+        persist_concurrent_3a persist_concurrent_unreliable_3a persist_partition_3a
+        persist_partition_unreliable_3a persist_partition_unreliable_linearizable_3a
+        snapshot_rpc_3b snapshot_size_3b speed_3b snapshot_recover_3b
+        snapshot_recover_many_clients_3b snapshot_unreliable_3b snapshot_unreliable_recover_3b
+        snapshot_unreliable_recover_concurrent_partition_3b
+        snapshot_unreliable_recover_concurrent_partition_linearizable_3b;
+}
+
+fn root() -> &'static Path {
+    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."))
+}
+
+fn file(name: &str) -> String {
+    std::fs::read_to_string(root().join(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
+}
+
+fn every_test() -> Vec<CourseTest> {
+    let files = ["tinykv.toml", "mit6824.toml"].map(|name| {
+        let tests = read(name, &file(&format!("www/scenarios/course/{name}")));
+        tests.unwrap_or_else(|error| panic!("{error}"))
+    });
+    files.concat()
+}
+
+/// Converts `TestPersist12C` to `persist12c`, and so does `persist1_2c`.
+fn plain(name: &str) -> String {
+    let name = name.strip_prefix("Test").unwrap_or(name);
+    name.replace('_', "").to_lowercase()
+}
+
+fn passes_and_fails_with_its_bug(name: &str) {
+    let test = every_test()
+        .into_iter()
+        .find(|test| plain(&test.name) == plain(name));
+    let test = test.unwrap_or_else(|| panic!("no file has {name}"));
+    let bug = test.bug.as_ref().expect("a bug with which it fails");
+    let seeds = std::env::var("COURSE_SEEDS").map_or(1, |text| text.parse().expect("a number"));
+    for seed in (0..seeds).map(|nth| bug.seed + nth) {
+        let shown = show_with(&test, None, seed, RULE_REGISTRIES).unwrap_or_else(|e| panic!("{e}"));
+        if seed == bug.seed {
+            replay(&shown.recording).unwrap_or_else(|error| panic!("its replay: {error}"));
+        }
+        check(shown).unwrap_or_else(|why| panic!("seed {seed}: {why}"));
+    }
+    let shown = show_with(&test, Some(&bug.name), bug.seed, RULE_REGISTRIES);
+    let run = shown.unwrap_or_else(|error| panic!("{error}")).run;
+    let failure = run
+        .failure
+        .unwrap_or_else(|| panic!("it passes with {}", bug.name));
+    assert_eq!(run.begins.len(), bug.step, "with {}: {failure}", bug.name);
+    assert!(
+        !failure.contains("stopped: panic"),
+        "in a browser, a panic ends the run: {failure}"
+    );
+}
+
+#[test]
+#[ignore = "further seeds"]
+fn every_test_passes_with_another_seed() {
+    on_two_threads(every_test(), |test| {
+        let seed = test.bug.as_ref().map_or(1, |bug| bug.seed) + 1;
+        let shown = show_with(&test, None, seed, RULE_REGISTRIES).unwrap_or_else(|e| panic!("{e}"));
+        check(shown).unwrap_or_else(|why| panic!("{}, seed {seed}: {why}", test.name));
+    });
+}
+
+/// Checks the steps of a test, and what no step asks for: after all faults the replicas become
+/// equal, the disks are sound, and no answer to a client contradicts the others.
+fn check(shown: Shown) -> Result<(), String> {
+    let mut cluster = shown.cluster;
+    shown.run.failure.map_or(Ok(()), Err)?;
+    let sim = cluster.sim_mut();
+    let settings = *sim.conductor().settings();
+    sim.heal(&Settings {
+        loss_permille: 0,
+        reorder_permille: 0,
+        latency_ms_max: settings.latency_ms_min,
+        ..settings
+    });
+    let stores: Vec<StoreId> = (1..=settings.stores).map(StoreId::new).collect();
+    for store in &stores {
+        // Most of them run.
+        drop(sim.act(Action::Start { store: *store }));
+    }
+    let end = sim
+        .conductor()
+        .now()
+        .plus(PATIENCE_MS * types::time::US_PER_MS);
+    while !is_agreed(&mut cluster, &stores) {
+        if cluster.sim_mut().conductor().now() >= end {
+            return Err("the replicas stay different".to_owned());
+        }
+        cluster.sim_mut().run_ms(100);
+    }
+    let sim = cluster.sim_mut();
+    let disks = stores
+        .iter()
+        .filter_map(|id| Some((*id, sim.disk(*id)?.image())));
+    if let Some(finding) = audit::check(&disks.collect::<Vec<_>>()).findings.first() {
+        return Err(format!("the disks: {finding}"));
+    }
+    if let Some(violation) = sim.conductor().violation() {
+        return Err(violation.to_string());
+    }
+    match cluster.frame().checks.history.verdict {
+        HistoryVerdict::Broken(unplaced) => Err(format!("nothing explains {unplaced:?}")),
+        // Where too many operations were open at once, a key has no verdict.
+        _ => Ok(()),
+    }
+}
+
+/// Whether every member of every region has the data of its leader.
+fn is_agreed(cluster: &mut Run, stores: &[StoreId]) -> bool {
+    let sim = cluster.sim_mut();
+    let nodes = stores
+        .iter()
+        .filter_map(|id| sim.node(*id).and_then(Server::store));
+    let peers: Vec<PeerView> = nodes.flat_map(|store| store.view().peers).collect();
+    let regions: BTreeSet<_> = peers.iter().map(|peer| peer.region.id).collect();
+    regions.into_iter().all(|region| {
+        let of_region = || peers.iter().filter(|peer| peer.region.id == region);
+        let leaders = of_region().filter(|peer| peer.role == Role::Leader);
+        let Some(leader) = leaders.max_by_key(|peer| peer.hard_state.term) else {
+            return false;
+        };
+        leader.region.peers.iter().all(|member| {
+            let mut peers = of_region();
+            let peer = peers.find(|peer| peer.peer == member.id);
+            peer.is_some_and(|peer| peer.applied == leader.applied && peer.data == leader.data)
+        })
+    })
+}
+
+#[test]
+fn every_test_of_the_files_is_carried_out_and_in_the_documentation() {
+    let tests = every_test();
+    let found: BTreeSet<String> = tests.iter().map(|test| plain(&test.name)).collect();
+    let carried_out: BTreeSet<String> = NAMES.iter().map(|name| plain(name)).collect();
+    assert_eq!(found, carried_out);
+    assert_eq!(found.len(), tests.len(), "a test is there twice");
+    let page = file("docs/course-tests.md");
+    let written: Vec<&str> = page
+        .lines()
+        .filter(|line| line.starts_with("| Test"))
+        .collect();
+    let rows = tests.iter().map(|test| {
+        let bug = test.bug.as_ref().map_or("", |bug| bug.name.as_str());
+        format!("| {} | {} | `{bug}` |", test.title(), test.checks.en)
+    });
+    assert_eq!(written, rows.collect::<Vec<_>>());
+}
+
+#[test]
+fn a_test_has_the_names_that_other_years_give_it() {
+    let tests = every_test();
+    let names = |name: &str| {
+        let test = tests.iter().find(|test| test.name == name);
+        test.map_or_else(String::new, |test| {
+            format!("{}: {}", test.title(), test.other_names.join(" "))
+        })
+    };
+    for (name, wanted) in [
+        (
+            "TestFigure8Unreliable2C",
+            "TestFigure8Unreliable2C / 3C: TestFigure8Unreliable3C",
+        ),
+        (
+            "TestBasic3A",
+            "TestBasic3A / 4A / 4B: TestBasic4A TestBasic4B",
+        ),
+        ("TestOneSplit3B", "TestOneSplit3B: "),
+    ] {
+        assert_eq!(names(name), wanted);
+    }
+}
+
+#[test]
+fn the_symptom_finder_names_the_same_bug() {
+    let finder = symptoms::Library::read().unwrap_or_else(|error| panic!("{error}"));
+    let mut count = 0;
+    for test in every_test() {
+        let bugs = finder.bugs_of_test(&test.name);
+        let bug = test.bug.as_ref().map_or("", |bug| bug.name.as_str());
+        count += usize::from(!bugs.is_empty());
+        assert!(
+            bugs.is_empty() || bugs.contains(&bug),
+            "{}: {bug} is none of {bugs:?}",
+            test.name
+        );
+    }
+    assert!(count > 4, "the finder names bugs for {count} tests only");
+}
+
+#[test]
+fn a_file_with_a_mistake_is_refused_with_its_name_and_the_place() {
+    let rounds = r#"
+course = "X"
+[rounds]
+count = 1
+checks = { en = "", zh = "" }
+steps = []
+faults = []
+"#;
+    for (test, wanted) in [
+        (
+            "name = \"TestA\"\nclients = 1\nfaults = [\"rain\"]",
+            "TestA: there is no fault \"rain\"",
+        ),
+        (
+            "name = \"TestA\"",
+            "TestA: write either `clients` or `checks` and `steps`",
+        ),
+        ("name = \"TestA\"\nclient = 1", "line 10"),
+    ] {
+        let error = read("x.toml", &format!("{rounds}[[tests]]\n{test}"));
+        let error = error.expect_err("it has a mistake").to_string();
+        assert!(
+            error.starts_with("x.toml") && error.contains(wanted),
+            "{error}"
+        );
+    }
+}

@@ -1,0 +1,406 @@
+//! Every scenario that comes with the page, or is in `tests/scenarios`, does what it says. With
+//! `-- --nocapture` the first test prints a table of them.
+
+// A test may read files and print; the crate itself may not.
+#![allow(clippy::disallowed_methods, clippy::print_stdout)]
+
+use mutants::RULE_REGISTRIES;
+use std::{
+    collections::{BTreeSet, VecDeque},
+    fs,
+    path::{Path, PathBuf},
+    sync::Mutex,
+};
+
+use cluster::{
+    Server,
+    replay::{Goal, Playback},
+};
+use protocol::scene::Scene;
+use scenario::{Changes, Place, Run, SCENES, Scenario, Script, Todo, check, run};
+use types::{
+    frame::{Frame, StoreFrame},
+    raft::LogIndex,
+    time::VirtualTime,
+};
+
+fn folder() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios")
+}
+
+/// The files of a folder with their names, in order.
+fn files(folder: &Path) -> Vec<(String, String)> {
+    let entries = fs::read_dir(folder).unwrap_or_else(|error| panic!("{folder:?}: {error}"));
+    let paths: BTreeSet<PathBuf> = entries
+        .map(|entry| entry.expect("an entry").path())
+        .collect();
+    let is_scenario = |path: &PathBuf| {
+        let is_index = path.file_stem().is_some_and(|name| name == "index");
+        path.extension().is_some_and(|end| end == "toml") && !is_index
+    };
+    let read = |path: PathBuf| {
+        let text = fs::read_to_string(&path).expect("a readable file");
+        let id = path.file_stem().expect("a name").to_string_lossy();
+        (id.into_owned(), text)
+    };
+    paths.into_iter().filter(is_scenario).map(read).collect()
+}
+
+fn every_scenario() -> Vec<(String, Scenario)> {
+    let folders = [".", "lessons", "../../tests/scenarios"];
+    let files = folders.map(|name| files(&folder().join(name))).concat();
+    let read = |(id, text): (String, String)| {
+        let scenario = Scenario::read(&id, &text).unwrap_or_else(|error| panic!("{error}"));
+        (id, scenario)
+    };
+    files.into_iter().map(read).collect()
+}
+
+/// The terms and indexes that a reader sees.
+fn numbers(frame: &Frame) -> BTreeSet<u64> {
+    let of_store = |store: &StoreFrame| {
+        let entries = store.entries.iter();
+        let entries = entries.flat_map(|entry| [entry.index.get(), entry.term.get()]);
+        let indexes = [store.commit, store.applied, store.flushed, store.last.index];
+        let indexes = indexes.map(LogIndex::get).into_iter();
+        let all = indexes.chain([store.term.get(), store.truncated.index.get()]);
+        all.chain(entries).collect::<Vec<u64>>()
+    };
+    frame.stores.iter().flat_map(of_store).collect()
+}
+
+/// Terms and indexes in the texts of a lesson that are neither in the picture when the step begins
+/// nor when it ends.
+fn unseen_numbers(scenario: &Scenario, pictures: &[(Place, BTreeSet<u64>)]) -> Vec<String> {
+    let mut unseen = Vec::new();
+    for pair in pictures.windows(2) {
+        let [(_, before), (Place::Step(nth), after)] = pair else {
+            continue;
+        };
+        let text = &scenario.steps[nth - 1].text.en;
+        let words: Vec<&str> = text
+            .split(|sign: char| !sign.is_alphanumeric())
+            .filter(|word| !word.is_empty())
+            .collect();
+        for named in words.windows(2) {
+            let is_named = ["term", "entry", "entries", "at"].contains(&named[0]);
+            let number = named[1].parse().ok().filter(|_| is_named);
+            if number.is_some_and(|number| !before.contains(&number) && !after.contains(&number)) {
+                unseen.push(format!("step {nth}: nobody sees {}", named.join(" ")));
+            }
+        }
+    }
+    unseen
+}
+
+#[test]
+fn every_scenario_ends_as_it_says_and_needs_each_of_its_lines() {
+    let todo = Mutex::new(VecDeque::from(every_scenario()));
+    let (failed, rows) = (Mutex::new(Vec::new()), Mutex::new(BTreeSet::new()));
+    std::thread::scope(|scope| {
+        for _ in 0..2 {
+            scope.spawn(|| {
+                while let Some((id, scenario)) = { todo.lock().expect("no panic").pop_front() } {
+                    let mut pictures = Vec::new();
+                    let faults = check(&scenario, RULE_REGISTRIES, |place, frame| {
+                        pictures.push((place, numbers(&frame)));
+                    });
+                    let faults = faults.err().into_iter().flatten();
+                    let faults = faults.map(|fault| fault.to_string());
+                    let faults = faults.chain(unseen_numbers(&scenario, &pictures));
+                    let lines: Vec<String> = faults.map(|fault| format!("{id}: {fault}")).collect();
+                    let result = if lines.is_empty() { "passes" } else { "fails" };
+                    let minutes = scenario.lesson.as_ref().map(|lesson| lesson.minutes);
+                    let length =
+                        minutes.map_or("scene".to_owned(), |length| format!("{length} min"));
+                    let row = format!("{id:24}{result:8}{length}");
+                    rows.lock().expect("no panic").insert(row);
+                    failed.lock().expect("no panic").extend(lines);
+                }
+            });
+        }
+    });
+    for row in rows.into_inner().expect("no panic") {
+        println!("{row}");
+    }
+    let failed = failed.into_inner().expect("no panic");
+    assert!(failed.is_empty(), "{}", failed.join("\n"));
+}
+
+#[test]
+fn every_scene_can_be_replayed() {
+    for (id, text) in SCENES {
+        let scenario = Scenario::read(id, text).unwrap_or_else(|error| panic!("{error}"));
+        let (recording, moment) =
+            run(&scenario, RULE_REGISTRIES, |_| ()).unwrap_or_else(|error| panic!("{error}"));
+        let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
+        let (_, end) = playback.span();
+        playback
+            .go(Goal::Time(end))
+            .unwrap_or_else(|error| panic!("{id}: {error}"));
+        assert!(playback.matches_recording(), "{id}");
+        playback
+            .go(moment)
+            .unwrap_or_else(|error| panic!("{id}: {error}"));
+        let shown = playback.hashes().expect("a moment is shown").now;
+        let rest_ms = end.since(shown) / 1_000;
+        assert!(rest_ms > 300, "{id} has nothing to watch: {rest_ms} ms");
+        assert!(end < VirtualTime::new(60_000_000), "{id} takes {end:?}");
+    }
+}
+
+#[test]
+fn a_scene_opens_at_the_end_of_before_and_not_after_the_next_action() {
+    let own = [
+        (
+            "crash",
+            r#"before = ["run 1 s"]
+after = ["crash S1", "run 1 s"]"#,
+        ),
+        (
+            "put",
+            r#"before = ["put k = 1", "op(1) = done"]
+after = ["put k = 2", "run 1 s"]"#,
+        ),
+    ];
+    let mut different = Vec::new();
+    for (id, text) in SCENES.into_iter().chain(own) {
+        let scenario = Scenario::read(id, text).expect("a scene");
+        let settings = scenario.settings(&Changes::new()).expect("settings");
+        let mut before = Run::new(settings, RULE_REGISTRIES);
+        for line in &scenario.before {
+            before.carry_out(line).expect("it works");
+        }
+        let (recording, moment) = run(&scenario, RULE_REGISTRIES, |_| ()).expect("it works");
+        let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
+        playback.go(moment).expect("it is there");
+        let shown = playback.frame(None).expect("a moment is shown");
+        let wanted = before.frame();
+        let seen = |frame: &Frame| (frame.now, frame.stores.clone(), frame.operations.clone());
+        if seen(&shown) != seen(&wanted) {
+            different.push(id);
+        }
+    }
+    assert_eq!(different, [""; 0]);
+}
+
+#[test]
+fn the_page_offers_every_scene() {
+    assert_eq!(SCENES.map(|(id, _)| id), protocol::SCENES);
+}
+
+/// The faults of a scenario with these lines before anybody looks, and one step.
+fn faults(before: &str, step: &str) -> String {
+    let text = format!(
+        r#"
+before = ["campaign S1", "leads(S1)"{before}]
+settings = {{ stores = 3, election_ticks = 1000 }}
+[lesson]
+title = {{ en = "", zh = "" }}
+idea = {{ en = "", zh = "" }}
+paper = {{ en = "", zh = "" }}
+alone = {{ en = "", zh = "" }}
+minutes = 5
+[[steps]]
+text = {{ en = "", zh = "" }}
+{step}"#
+    );
+    let scenario = Scenario::read("a test", &text).unwrap_or_else(|error| panic!("{error}"));
+    let faults = check(&scenario, RULE_REGISTRIES, |_, _| ());
+    let faults = faults.err().into_iter().flatten();
+    let lines = faults.map(|fault| fault.to_string());
+    lines.collect::<Vec<_>>().join("\n")
+}
+
+#[test]
+fn every_fault_of_a_scenario_is_named_with_its_place() {
+    let put = r#"todo = ["put k = v"]"#;
+    for (before, step, wanted) in [
+        ("", r#"todo = ["put k = v"]"#, None),
+        (
+            r#", "heal""#,
+            put,
+            Some(r#"before: "heal" changes nothing"#),
+        ),
+        (
+            "",
+            r#"todo = ["crash S3", "put k = v"]"#,
+            Some(r#"step 1: "crash S3" changes nothing"#),
+        ),
+        (
+            r#", "put k = v", "op(v) = done""#,
+            put,
+            Some(r#"step 1: "op(v) = done" held before the step began"#),
+        ),
+        (
+            r#", "crash S2 S3""#,
+            put,
+            Some(r#"step 1: ["op(v) = done"] did not come about"#),
+        ),
+        (
+            r#", "restart S2""#,
+            put,
+            Some(r#"before: "restart S2": S2 is running already"#),
+        ),
+        (
+            r#", "inject entries_accepted_before_they_are_durable into S3""#,
+            put,
+            Some("step 1: R12 persist before promise at S3"),
+        ),
+    ] {
+        let step = format!("{step}\nuntil = [\"op(v) = done\"]");
+        assert_eq!(
+            faults(before, &step),
+            wanted.unwrap_or_default(),
+            "{before} {step}"
+        );
+    }
+}
+
+#[test]
+fn a_file_that_is_no_scenario_is_refused_with_file_line_and_field() {
+    for (text, wanted) in [
+        (
+            "\nbefore = [\"crush S1\"]",
+            &["a test", "line 2", "crush"][..],
+        ),
+        ("before = [\"crash 1\"]", &["line 1", "\"1\" is no store"]),
+        (
+            "before = [\"leads(S1) yes\"]",
+            &["line 1", "\"yes\" is too much"],
+        ),
+        ("before = [\"op(x) = great\"]", &["line 1", "great"]),
+        ("# the goal\ngoal = \"leads(S1) or\"", &["line 2", "leads"]),
+        ("\nallow = \"crash restrat\"", &["line 2", "restart"]),
+        (
+            "allow = \"crash\"\ngoal = \"leads(S7)\"",
+            &["line 2", "there is no S7"],
+        ),
+        ("\ntitle = { de = \"Wahl\" }", &["line 2", "de"]),
+        ("before = []\ncolour = 1", &["line 2", "colour"]),
+        (
+            "before = []\nsettings = { stroes = 5 }",
+            &["line 2", "stroes"],
+        ),
+        (
+            "before = []\nsettings = { stores = 50 }",
+            &["stores: 50 is outside of 3 to 9"],
+        ),
+    ] {
+        let error = Scenario::read("a test", text)
+            .expect_err("it is none")
+            .to_string();
+        for part in wanted {
+            assert!(error.contains(part), "{part} is missing: {error}");
+        }
+    }
+}
+
+#[test]
+fn a_mistake_is_reported_for_its_line_wherever_it_is() {
+    const LESSON: &str = r#"
+[lesson]
+minutes = 5
+title = { en = "a", zh = "b" }
+idea = { en = "a", zh = "b" }
+paper = { en = "a", zh = "b" }
+alone = { en = "a", zh = "b" }
+"#;
+    const STEP: &str = "[[steps]]\ntext.en = \"\"\"\ntwo\nlines\"\"\"\ntext.zh = \"b\"\n";
+    let step = |rest: &str| format!("before = []{LESSON}{STEP}{STEP}{rest}");
+    let first = step("").lines().count() + 1;
+    for (text, line) in [
+        (
+            "before = [\n  \"crash S1\",\n  \"crahs S1\",\n]".to_owned(),
+            3,
+        ),
+        (
+            "before = [\n  \"crash S1\",\n  \"crash S6\",\n]".to_owned(),
+            3,
+        ),
+        (
+            "before = [\n  \"crash S1\"\n  \"crash S2\",\n]".to_owned(),
+            3,
+        ),
+        ("before = []\nafter = [\n\n7]".to_owned(), 4),
+        (
+            "before = []\n[settings]\nseed = 5\nstores = 50".to_owned(),
+            4,
+        ),
+        (
+            "before = []\n[settings]\nseed = 5\nstroes = 5".to_owned(),
+            4,
+        ),
+        (
+            "before = []\n\nsettings = { latency_ms_min = 90 }".to_owned(),
+            3,
+        ),
+        (format!("before = []\n{LESSON}"), 3),
+        (step("todo = [\n  \"crash S1\",\n  \"crash 2\"]"), first + 2),
+        (step("until = [\n  \"up(S1)\",\n  \"up(S7)\"]"), first + 2),
+        (step("restart = { stores = 2 }"), first),
+        (
+            step("restart = { stores = 3 }\ntodo = [\"crash S4\"]\nuntil = [\"down(S4)\"]"),
+            first + 1,
+        ),
+        (step("todo = [\"crash S1\"]"), first - 5),
+        (
+            step("[[steps.answers]]\ntext.en = \"a\"\ntext.zh = 7"),
+            first + 2,
+        ),
+    ] {
+        let error = Scenario::read("a test", &text)
+            .expect_err(&text)
+            .to_string();
+        let place = format!("line {line}:");
+        assert!(error.contains(&place), "not {place} but {error}\n{text}");
+    }
+}
+
+#[test]
+fn a_line_that_fails_while_it_runs_is_reported_with_its_number() {
+    for line in ["leads(S1) within 300 ms", "restart S1", "drop S1 -> S2"] {
+        let text = format!(
+            "settings.election_ticks = 1000 # {line}\nbefore = [\n  \"run 1 s\",\n  {line:?},\n]"
+        );
+        let scenario = Scenario::read("a test", &text).expect("it can be read");
+        let Err(error) = run(&scenario, RULE_REGISTRIES, |_| ()) else {
+            panic!("{line} does not fail");
+        };
+        let error = error.to_string();
+        assert!(error.starts_with("line 4: "), "{error}");
+    }
+}
+
+#[test]
+fn every_scene_is_read_without_a_parser_and_its_script_ends_alike() {
+    for (id, text) in SCENES {
+        let scenario = Scenario::read(id, text).expect("a scene");
+        let scene = Scene::read(text).unwrap_or_else(|| panic!("{id} has another form"));
+        assert_eq!(Ok(scene.settings), scenario.settings(&Changes::new()));
+        let parts = [Script::read(scene.lines), Script::sequel(scene.sequel)];
+        let mut parts = parts.map(|part| part.expect("the same lines")).into_iter();
+        let mut script = parts.next().expect("there are two");
+        let mut run = Run::new(scene.settings, RULE_REGISTRIES);
+        loop {
+            match script
+                .next(&run.frame())
+                .unwrap_or_else(|error| panic!("{id}: {error}"))
+            {
+                Todo::End => match parts.next() {
+                    Some(sequel) => script = sequel,
+                    None => break,
+                },
+                Todo::Pass(until) => drop(run.sim_mut().advance(until)),
+                Todo::Act(actions) => {
+                    for action in actions {
+                        run.sim_mut().act(action).expect("it is possible");
+                    }
+                }
+            }
+        }
+        let film = scenario::run(&scenario, RULE_REGISTRIES, |_| ()).expect("it works");
+        let end = film.0.segments.last().map(|segment| segment.end.run_hash);
+        assert_eq!(Some(run.frame().run_hash), end, "{id}");
+    }
+}

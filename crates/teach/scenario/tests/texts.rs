@@ -1,0 +1,243 @@
+//! The texts of lessons keep their rules, and the index and the schema say what is there.
+
+// A test may read files; the crate itself may not.
+#![allow(clippy::disallowed_methods)]
+
+use std::{collections::BTreeSet, fs, path::Path};
+
+use protocol::lesson::{Answer, Entry, Index, Lesson, Text};
+use scenario::{Condition, Line, Scenario, Step};
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use symptoms::{Lang, Library};
+
+/// No word of praise, and none that calls something easy or hard.
+const UNWANTED: [&str; 9] = [
+    "simply",
+    "just",
+    "obviously",
+    "easy",
+    "easily",
+    "hard",
+    "great",
+    "wrong",
+    "简单",
+];
+
+fn read(file: &str) -> String {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios");
+    fs::read_to_string(path.join(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
+}
+
+fn lessons() -> Vec<(String, Scenario)> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios/lessons");
+    let names = fs::read_dir(folder).expect("the lessons");
+    let names = names.map(|entry| entry.expect("an entry").file_name());
+    let read = |name: std::ffi::OsString| {
+        let name = name.to_string_lossy().into_owned();
+        let text = read(&format!("lessons/{name}"));
+        let scenario = Scenario::read(&name, &text).unwrap_or_else(|error| panic!("{error}"));
+        let id = name.strip_suffix(".toml").expect("a lesson").to_owned();
+        (id, scenario)
+    };
+    names.map(read).collect()
+}
+
+/// What is wrong with a text that may have so many words, or characters in Chinese.
+fn problem(text: &Text, words: usize, characters: usize) -> Option<String> {
+    let (en, zh) = (&text.en, &text.zh);
+    let lower = format!("{en} {zh}").to_lowercase();
+    let mut all = lower.split(|letter: char| !letter.is_alphanumeric());
+    let count = en.split_whitespace().count();
+    let length = zh.chars().filter(|letter| !letter.is_ascii()).count();
+    // A single word, such as a value, can be the same in both.
+    if en.is_empty() || zh.is_empty() || (en == zh && count > 1) {
+        Some("a language is missing".to_owned())
+    } else if count > words {
+        Some(format!("{count} words, at most {words}"))
+    } else if length > characters {
+        Some(format!("{length} characters, at most {characters}"))
+    } else if lower.contains(['!', '！', '\n']) {
+        Some("an exclamation mark or a line break".to_owned())
+    } else if zh.contains([',', ';', '?']) {
+        Some("Chinese has its own punctuation".to_owned())
+    } else {
+        all.find(|word| UNWANTED.contains(word))
+            .map(|word| format!("{word:?} is not said here"))
+    }
+}
+
+#[test]
+fn texts_are_short_and_plain() {
+    let mut problems = Vec::new();
+    for (id, scenario) in lessons() {
+        let lesson = scenario.lesson.expect("a lesson");
+        let Lesson {
+            title,
+            idea,
+            paper,
+            alone,
+            ..
+        } = &lesson;
+        let mut judge = |what: String, text: &Text, (words, characters)| {
+            if let Some(problem) = problem(text, words, characters) {
+                problems.push(format!("{id}, {what}: {problem}: {} {}", text.en, text.zh));
+            }
+        };
+        for (text, words) in [(title, 8), (idea, 20), (paper, 15), (alone, 25)] {
+            judge("about it".to_owned(), text, (words, 60));
+        }
+        for (nth, step) in (1..).zip(&scenario.steps) {
+            judge(format!("step {nth}"), &step.text, (45, 80));
+            for answer in &step.answers {
+                judge(format!("step {nth}, answer"), &answer.text, (20, 40));
+                judge(format!("step {nth}, reply"), &answer.reply, (25, 45));
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn texts_of_course_tests_are_short_and_plain() {
+    let mut problems = Vec::new();
+    for file in ["course/tinykv.toml", "course/mit6824.toml"] {
+        let tests = scenario::course::read(file, &read(file));
+        for test in tests.unwrap_or_else(|error| panic!("{error}")) {
+            let steps = test.steps.iter().map(|step| (&step.text, (30, 60)));
+            // The faults of a test are sentences of their own.
+            let texts = steps.chain([(&test.checks, (70, 150))]);
+            let found = texts.filter_map(|(text, (words, characters))| {
+                let problem = problem(text, words, characters)?;
+                Some(format!("{}: {problem}: {} {}", test.name, text.en, text.zh))
+            });
+            problems.extend(found);
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn every_lesson_asks_one_question_and_ends_with_what_happened() {
+    for (id, scenario) in lessons() {
+        let questions = scenario
+            .steps
+            .iter()
+            .filter(|step| !step.answers.is_empty());
+        assert_eq!(questions.count(), 1, "{id}");
+        let last = scenario.steps.last().expect("steps");
+        assert!(last.answers.is_empty(), "{id}");
+        assert!(
+            last.until.is_empty(),
+            "{id} ends with a step that nothing follows"
+        );
+    }
+}
+
+#[test]
+fn the_index_names_every_lesson_once() {
+    let index: Index = toml::from_str(&read("index.toml")).expect("an index");
+    let entries: Vec<Entry> = index
+        .chapters
+        .into_iter()
+        .flat_map(|one| one.lessons)
+        .collect();
+    let ids: BTreeSet<&String> = entries.iter().map(|entry| &entry.id).collect();
+    let lessons = lessons();
+    assert_eq!(ids, lessons.iter().map(|(id, _)| id).collect());
+    assert_eq!(ids.len(), entries.len(), "a lesson is there twice");
+    for entry in &entries {
+        let (_, scenario) = { lessons.iter() }
+            .find(|(id, _)| *id == entry.id)
+            .expect("it is there");
+        let lesson = scenario.lesson.as_ref().expect("a lesson");
+        assert_eq!(
+            (&lesson.title, lesson.minutes, &lesson.paper),
+            (&entry.title, entry.minutes, &entry.paper)
+        );
+    }
+    for path in &index.paths {
+        for id in &path.lessons {
+            assert!(ids.contains(id), "{}: there is no {id}", path.who.en);
+        }
+    }
+}
+
+/// The fields that a type reads from a file, as its own complaint names them.
+fn fields<T: DeserializeOwned>() -> BTreeSet<String> {
+    let error = serde_json::from_str::<T>(r#"{ "?": 0 }"#)
+        .err()
+        .expect("no such field");
+    let (_, expected) = { error.to_string() }
+        .split_once("expected ")
+        .map(|(before, after)| (before.to_owned(), after.to_owned()))
+        .expect("a list of fields");
+    let names = expected.split('`').skip(1).step_by(2);
+    names.map(str::to_owned).collect()
+}
+
+#[test]
+fn the_schema_knows_the_fields_and_the_words_that_the_code_knows() {
+    let schema: Value = serde_json::from_str(&read("schema.json")).expect("a schema");
+    let definitions = &schema["definitions"];
+    let known = |name: &str| -> BTreeSet<String> {
+        let properties = definitions[name]["properties"].as_object();
+        properties.expect("properties").keys().cloned().collect()
+    };
+    assert_eq!(known("Scenario"), fields::<Scenario>());
+    assert_eq!(known("Lesson"), fields::<Lesson>());
+    assert_eq!(known("Step"), fields::<Step>());
+    assert_eq!(known("Answer"), fields::<Answer>());
+    assert_eq!(known("Text"), fields::<Text>());
+    let examples = |name: &str| -> Vec<String> {
+        let examples = definitions[name]["examples"].clone();
+        serde_json::from_value(examples).expect("lines")
+    };
+    for line in examples("Instruction") {
+        let read = Line::try_from(line.clone());
+        assert!(
+            matches!(read, Ok(Line::Do(_) | Line::Run(_))),
+            "{line}: {read:?}"
+        );
+    }
+    for line in examples("Condition") {
+        let read = Condition::try_from(line.clone());
+        assert!(read.is_ok(), "{line}: {read:?}");
+    }
+}
+
+#[test]
+fn the_links_for_lectures_lead_somewhere() {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/symptoms.md");
+    let page = fs::read_to_string(path).expect("the page about symptoms");
+    let library = Library::read().expect("complete data files");
+    let links = page.split('`').filter_map(|text| text.strip_prefix('?'));
+    let mut count = 0;
+    for link in links.filter(|link| !link.ends_with("=NAME") && !link.ends_with("=TEXT")) {
+        count += 1;
+        let value = |name: &str| {
+            let mut pairs = link.split('&').filter_map(|pair| pair.split_once('='));
+            pairs
+                .find(|(known, _)| *known == name)
+                .map(|(_, value)| value)
+        };
+        if let Some(bug) = value("bug") {
+            let found = library.search(bug, Lang::En);
+            assert_eq!(found.len(), 1, "{link}");
+            let demo = found[0].causes[0].demo.as_ref();
+            assert_eq!(demo.map(|demo| demo.bug.as_str()), Some(bug), "{link}");
+        } else {
+            let all = lessons();
+            let lesson = all
+                .iter()
+                .find(|(id, _)| Some(id.as_str()) == value("lesson"));
+            let steps = lesson.map_or(0, |(_, lesson)| lesson.steps.len());
+            let step = value("step").and_then(|step| step.parse().ok());
+            assert!(
+                step.is_some_and(|step| (1..=steps).contains(&step)),
+                "{link}"
+            );
+        }
+    }
+    assert_eq!(count, 11);
+}

@@ -1,0 +1,483 @@
+//! Every text on the page, from `www/locales`.
+
+mod catalog;
+pub mod facts;
+pub mod format;
+pub mod injected_bugs;
+pub mod variants;
+pub mod verdicts;
+
+use self::catalog::{Catalog, Value};
+use crate::state::appearance::Lang;
+
+/// The English texts that a visitor sees at first are compiled in. The others are fetched after the
+/// first frame, and other languages when the user chooses them.
+#[cfg(not(test))]
+const EN: &str = include_str!("../../../../../www/locales/en.ftl");
+#[cfg(test)]
+const EN: &str = concat!(
+    include_str!("../../../../../www/locales/en.ftl"),
+    include_str!("../../../../../www/locales/more.en.ftl")
+);
+#[cfg(test)]
+const ZH: &str = concat!(
+    include_str!("../../../../../www/locales/zh-CN.ftl"),
+    include_str!("../../../../../www/locales/more.zh-CN.ftl")
+);
+
+/// The texts of one language.
+pub struct Locale {
+    /// Which language.
+    pub lang: Lang,
+    catalog: Catalog,
+}
+
+/// A value inside a sentence.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Arg {
+    /// Text that is inserted as it is.
+    Text(String),
+    /// A number that plural forms depend on.
+    Count(u64),
+    /// The name of an injected bug, shown as its title.
+    Rule(String),
+    /// The locale key of another text.
+    Key(&'static str),
+    /// Several texts in a row.
+    List(Vec<Sentence>),
+}
+
+impl From<&str> for Arg {
+    fn from(text: &str) -> Self {
+        Self::Text(text.to_owned())
+    }
+}
+
+impl From<String> for Arg {
+    fn from(text: String) -> Self {
+        Self::Text(text)
+    }
+}
+
+impl From<usize> for Arg {
+    fn from(count: usize) -> Self {
+        Self::Count(count as u64)
+    }
+}
+
+/// A text to be translated: its locale key and the values inside it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Sentence {
+    /// The locale key.
+    pub key: &'static str,
+    /// The names and values of its arguments.
+    pub args: Vec<(&'static str, Arg)>,
+}
+
+impl Sentence {
+    /// A sentence without values.
+    #[must_use]
+    pub const fn plain(key: &'static str) -> Self {
+        Self {
+            key,
+            args: Vec::new(),
+        }
+    }
+
+    /// The sentence with one more value.
+    #[must_use]
+    pub fn with(mut self, name: &'static str, value: impl Into<Arg>) -> Self {
+        self.args.push((name, value.into()));
+        self
+    }
+}
+
+impl Locale {
+    /// The English texts.
+    #[must_use]
+    pub fn english() -> Self {
+        Self::read(Lang::En, EN)
+    }
+
+    /// The texts of `lang`, from the content of its locale file.
+    #[must_use]
+    pub fn read(lang: Lang, text: &str) -> Self {
+        Self {
+            lang,
+            catalog: Catalog::read(lang, text),
+        }
+    }
+
+    /// Adds the content of another locale file in the same language.
+    pub fn add(&mut self, text: &str) {
+        self.catalog.add(text);
+    }
+
+    #[cfg(test)]
+    fn new(lang: Lang) -> Self {
+        match lang {
+            Lang::En => Self::english(),
+            Lang::Zh => Self::read(lang, ZH),
+        }
+    }
+
+    /// The text for `key`.
+    #[must_use]
+    pub fn t(&self, key: &str) -> String {
+        self.format(key, &[])
+    }
+
+    /// The text for `key` with values inserted.
+    #[must_use]
+    pub fn tr<const N: usize>(&self, key: &str, args: [(&'static str, Arg); N]) -> String {
+        self.args(key, args)
+    }
+
+    /// The text of a sentence.
+    #[must_use]
+    pub fn say(&self, sentence: &Sentence) -> String {
+        self.args(sentence.key, sentence.args.iter().cloned())
+    }
+
+    fn args(&self, key: &str, args: impl IntoIterator<Item = (&'static str, Arg)>) -> String {
+        let value = |arg| match arg {
+            Arg::Text(text) => Value::Text(text),
+            Arg::Count(count) => Value::Count(count),
+            Arg::Rule(name) => Value::Text(self.rule(&name)),
+            Arg::Key(key) => Value::Text(self.t(key)),
+            Arg::List(texts) => {
+                let texts: Vec<String> = texts.iter().map(|text| self.say(text)).collect();
+                Value::Text(texts.join(self.lang.comma()))
+            }
+        };
+        let values = args.into_iter().map(|(name, arg)| (name, value(arg)));
+        self.format(key, &values.collect::<Vec<_>>())
+    }
+
+    /// Whether there is a text for `key`.
+    #[must_use]
+    pub fn has(&self, key: &str) -> bool {
+        self.catalog.has(key)
+    }
+
+    /// The attribute `name` of the text for `key`; absent if it has none.
+    #[must_use]
+    pub fn attribute(&self, key: &str, name: &str) -> Option<String> {
+        self.catalog.attribute(key, name)
+    }
+
+    fn format(&self, key: &str, values: &[(&str, Value)]) -> String {
+        let text = self.catalog.text(key, values);
+        // Tests look for missing texts. In the page, a text can be on its way for a moment.
+        text.unwrap_or_else(|| {
+            if cfg!(test) {
+                key.to_owned()
+            } else {
+                String::new()
+            }
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{collections::BTreeSet, fs, path::Path};
+
+    use types::{id::StoreId, raft::Role};
+
+    use super::*;
+
+    fn keys(text: &str) -> BTreeSet<String> {
+        text.lines()
+            .filter(|line| line.starts_with(|sign: char| sign.is_ascii_lowercase()))
+            .filter_map(|line| line.split_once(" ="))
+            .map(|(key, _)| key.to_owned())
+            .collect()
+    }
+
+    fn values(text: &str) -> BTreeSet<(String, String)> {
+        let mut found = BTreeSet::new();
+        let mut key = String::new();
+        for line in text.lines() {
+            if let Some((name, _)) = line.split_once(" =")
+                && line.starts_with(|sign: char| sign.is_ascii_lowercase())
+            {
+                key = name.to_owned();
+            }
+            for part in line.split("{ $").skip(1) {
+                let name: String = part
+                    .chars()
+                    .take_while(|sign| sign.is_ascii_alphanumeric() || *sign == '-')
+                    .collect();
+                found.insert((key.clone(), name));
+            }
+        }
+        found
+    }
+
+    #[test]
+    fn both_languages_have_the_same_keys_and_values() {
+        assert_eq!(keys(EN), keys(ZH));
+        assert_eq!(values(EN), values(ZH));
+        for lang in [Lang::En, Lang::Zh] {
+            let words = Locale::new(lang);
+            for key in keys(EN) {
+                assert!(words.has(&key), "{lang:?} lacks {key}");
+            }
+        }
+    }
+
+    /// The folders whose code names texts.
+    const SOURCES: [&str; 2] = [
+        concat!(env!("CARGO_MANIFEST_DIR"), "/src"),
+        concat!(env!("CARGO_MANIFEST_DIR"), "/../app/src"),
+    ];
+
+    const TERMS: [(Lang, &str); 2] = [
+        (
+            Lang::En,
+            include_str!("../../../../../www/locales/terms.en.ftl"),
+        ),
+        (
+            Lang::Zh,
+            include_str!("../../../../../www/locales/terms.zh-CN.ftl"),
+        ),
+    ];
+
+    /// Everything that the page explains as a term: fields, columns, roles, messages and settings.
+    fn terms() -> BTreeSet<String> {
+        let mut text = String::new();
+        read(
+            &Path::new(env!("CARGO_MANIFEST_DIR")).join("../app/src/view"),
+            &mut text,
+        );
+        let text = text.replace(char::is_whitespace, "");
+        let mut found = BTreeSet::new();
+        for start in [
+            "\"field-",
+            "column(cx,\"",
+            "about::term(cx,\"",
+            "about::named(\"",
+        ] {
+            for (at, _) in text.match_indices(start) {
+                let quote = start.find('"').expect("each start opens a literal");
+                let key = text[at + quote + 1..].split('"').next();
+                found.extend(key.map(str::to_owned));
+            }
+        }
+        // These are a note on a value, and the test ids of text fields.
+        found.retain(|key| key != "field-of-ticks" && !key.contains('{'));
+        let roles = [
+            Role::Follower,
+            Role::PreCandidate,
+            Role::Candidate,
+            Role::Leader,
+        ];
+        found.extend(roles.map(|role| variants::role_key(role).to_owned()));
+        let known = keys(EN);
+        found.extend(
+            known
+                .iter()
+                .filter(|key| key.starts_with("field-"))
+                .cloned(),
+        );
+        found.remove("field-of-ticks");
+        let settings = types::settings::TABLE.iter();
+        found.extend(settings.map(|spec| format!("settings-{}", spec.name.replace('_', "-"))));
+        found
+    }
+
+    #[test]
+    fn every_term_that_the_page_shows_is_explained_in_both_languages() {
+        for (lang, text) in TERMS {
+            let explained = keys(text);
+            let missing: Vec<_> = terms().difference(&explained).cloned().collect();
+            assert_eq!(missing, Vec::<String>::new(), "{lang:?}");
+            let nameless: Vec<_> = explained.difference(&keys(EN)).cloned().collect();
+            assert_eq!(
+                nameless,
+                Vec::<String>::new(),
+                "{lang:?} explains what is not there"
+            );
+            let words = Locale::read(lang, text);
+            for key in explained.iter().filter(|key| !key.starts_with("settings-")) {
+                assert!(
+                    words.attribute(key, "source").is_some(),
+                    "{lang:?}: {key} has no source"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn every_kind_of_message_is_explained() {
+        let explained = keys(TERMS[0].1);
+        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/i18n/variants.rs");
+        let text = fs::read_to_string(source).expect("a readable source");
+        let (_, kinds) = text
+            .split_once("fn message_key(")
+            .expect("names of messages");
+        let (kinds, _) = kinds.split_once("\n}").expect("an end");
+        let kinds: Vec<&str> = kinds.split('"').skip(1).step_by(2).collect();
+        assert!(kinds.len() >= 20, "{kinds:?}");
+        let missing: Vec<_> = kinds
+            .iter()
+            .filter(|kind| !explained.contains(**kind))
+            .collect();
+        assert_eq!(missing, Vec::<&&str>::new());
+    }
+
+    /// The locale keys in the sources: string literals right after a call that asks for a text.
+    fn used(folder: &Path, found: &mut BTreeSet<String>) {
+        for entry in fs::read_dir(folder).expect("the sources are there") {
+            let path = entry.expect("a readable folder").path();
+            if path.is_dir() {
+                used(&path, found);
+                continue;
+            }
+            let text = fs::read_to_string(&path).expect("a readable source");
+            let text = text.replace(char::is_whitespace, "");
+            for start in [
+                ".t(\"",
+                ".tr(\"",
+                "Sentence::plain(\"",
+                "named(\"",
+                "\"field-",
+                "\"fact-",
+            ] {
+                for (at, _) in text.match_indices(start) {
+                    let quote = start.find('"').expect("each start opens a literal");
+                    let rest = &text[at + quote + 1..];
+                    let key = rest.split('"').next().unwrap_or_default();
+                    found.insert(key.to_owned());
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn every_key_in_the_sources_has_words() {
+        let mut found = BTreeSet::new();
+        for folder in SOURCES {
+            used(Path::new(folder), &mut found);
+        }
+        found.retain(|key| key.contains('-') && !key.ends_with('-') && !key.contains('{'));
+        let known = keys(EN);
+        let missing: Vec<_> = found.difference(&known).collect();
+        assert_eq!(missing, Vec::<&String>::new());
+        assert!(found.len() > 100, "only {} keys were found", found.len());
+    }
+
+    #[test]
+    fn every_key_is_used_somewhere_in_the_sources() {
+        let mut text = String::new();
+        for folder in SOURCES {
+            read(Path::new(folder), &mut text);
+        }
+        let literals: BTreeSet<&str> = text.split('"').collect();
+        let unused: Vec<_> = keys(EN)
+            .into_iter()
+            .filter(|key| {
+                !["settings-", "bug-", "scene-", "blocked-"]
+                    .iter()
+                    .any(|of| key.starts_with(of))
+            })
+            .filter(|key| !literals.contains(key.as_str()))
+            .collect();
+        assert_eq!(unused, Vec::<String>::new());
+    }
+
+    #[test]
+    fn every_scene_has_a_name_and_says_what_to_notice() {
+        let scenes = protocol::SCENES.into_iter();
+        let wanted = scenes
+            .flat_map(|id| ["", "-text", "-next", "-after"].map(|end| format!("scene-{id}{end}")));
+        let known = keys(EN).into_iter().filter(|key| key.starts_with("scene-"));
+        assert_eq!(known.collect::<BTreeSet<_>>(), wanted.collect());
+    }
+
+    #[test]
+    fn every_setting_has_a_name_and_an_explanation() {
+        for spec in types::settings::TABLE {
+            let key = format!("settings-{}", spec.name.replace('_', "-"));
+            assert!(keys(EN).contains(&key), "{key}");
+            // The form explains these two settings with the text beside them.
+            let is_plain = ["stores", "preset"].contains(&spec.name);
+            for lang in [Lang::En, Lang::Zh] {
+                let help = Locale::new(lang).attribute(&key, "help");
+                assert!(is_plain || help.is_some(), "{lang:?}: {key}");
+            }
+        }
+    }
+
+    #[test]
+    fn every_broken_rule_has_a_name_and_a_symptom() {
+        let of = |chapter: &(&str, &'static [&'static str])| chapter.1;
+        let rules = injected_bugs::CHAPTERS.iter().flat_map(of);
+        let named: BTreeSet<String> = rules
+            .map(|name| format!("bug-{}", name.replace('_', "-")))
+            .collect();
+        let known: BTreeSet<String> = keys(EN)
+            .into_iter()
+            .filter(|key| key.starts_with("bug-"))
+            .collect();
+        // The finder also shows bugs of stores, which have only a name.
+        let nameless: Vec<_> = named.difference(&known).collect();
+        assert_eq!(nameless, Vec::<&String>::new());
+        for lang in [Lang::En, Lang::Zh] {
+            let words = Locale::new(lang);
+            for name in injected_bugs::CHAPTERS.iter().flat_map(of) {
+                assert!(!words.symptom(name).is_empty(), "{lang:?}: {name}");
+            }
+            assert_eq!(words.rule("no such rule"), "no such rule");
+        }
+    }
+
+    fn read(folder: &Path, text: &mut String) {
+        for entry in fs::read_dir(folder).expect("the sources are there") {
+            let path = entry.expect("a readable folder").path();
+            if path.is_dir() {
+                read(&path, text);
+            } else {
+                text.push_str(&fs::read_to_string(&path).expect("a readable source"));
+            }
+        }
+    }
+
+    #[test]
+    fn one_thing_is_not_told_in_the_plural() {
+        let words = Locale::english();
+        let say = |key, count| words.tr(key, [("count", Arg::Count(count))]);
+        assert_eq!(say("history-behind", 1), "checking 1 event");
+        assert_eq!(say("checks-hold", 1), "invariants hold · 1 check");
+        assert_eq!(
+            say("checks-hold", 3_296),
+            "invariants hold · 3\u{2009}296 checks"
+        );
+    }
+
+    #[test]
+    fn no_sentence_shouts() {
+        for text in [EN, ZH] {
+            assert!(!text.contains('!') && !text.contains('！'));
+        }
+    }
+
+    #[test]
+    fn the_scheduler_is_cut_off_in_one_word_and_not_way_by_way() {
+        let way = |from, to| (StoreId::new(from), StoreId::new(to));
+        let scheduler = [way(0, 1), way(1, 0)];
+        let say = |shut: &[_], opened: &[_]| variants::ways(shut, opened).key;
+        assert_eq!(say(&scheduler, &[]), "done-cut-scheduler");
+        assert_eq!(say(&[], &scheduler), "done-join-scheduler");
+        assert_eq!(say(&[way(1, 2)], &[]), "done-block");
+        assert_eq!(say(&[], &[way(1, 2), way(0, 1)]), "done-unblock");
+    }
+
+    #[test]
+    fn chinese_keeps_the_words_of_the_trade() {
+        for wrong in ["领导者", "跟随者", "候选人", "区域", "副本节点", "Store"] {
+            assert!(!ZH.contains(wrong), "{wrong}");
+        }
+    }
+}

@@ -1,0 +1,151 @@
+//! The settings in groups, for forms.
+
+/// A group of settings.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Group {
+    /// Its name in test ids.
+    pub name: &'static str,
+    /// The locale key of its title.
+    pub title: &'static str,
+    /// The names of its settings, in the order of the form.
+    pub settings: &'static [&'static str],
+}
+
+/// All groups. The form shows the number of stores and the preset above them.
+pub const GROUPS: [Group; 7] = [
+    Group {
+        name: "network",
+        title: "group-network",
+        settings: &[
+            "latency_ms_min",
+            "latency_ms_max",
+            "latency_shape",
+            "loss_permille",
+            "duplicate_permille",
+            "reorder_permille",
+            "bytes_per_ms",
+        ],
+    },
+    Group {
+        name: "disks",
+        title: "group-disks",
+        settings: &["disk_ms_min", "disk_ms_max"],
+    },
+    Group {
+        name: "elections",
+        title: "group-elections",
+        settings: &[
+            "election_ticks",
+            "heartbeat_ticks",
+            "tick_ms",
+            "pre_vote",
+            "check_quorum",
+            "no_op_on_election",
+            "heartbeat_as_append",
+            "step_down_on_removal",
+        ],
+    },
+    Group {
+        name: "log",
+        title: "group-log",
+        settings: &[
+            "log_gc_entries",
+            "own_compaction",
+            "max_raft_state_bytes",
+            "snapshot_chunk_bytes",
+            "empty_log_at_start",
+        ],
+    },
+    Group {
+        name: "regions",
+        title: "group-regions",
+        settings: &[
+            "replicas",
+            "scheduler",
+            "fixed_membership",
+            "region_max_bytes",
+            "region_split_bytes",
+            "split_check_ticks",
+            "balance_region",
+            "balance_leader",
+            "repair",
+            "store_down_ms",
+            "via_learner",
+            "region_heartbeat_ticks",
+            "store_heartbeat_ticks",
+            "hibernate_above",
+        ],
+    },
+    Group {
+        name: "clients",
+        title: "group-clients",
+        settings: &["client_timeout_ms", "read_mode", "sessions"],
+    },
+    Group {
+        name: "run",
+        title: "group-run",
+        settings: &["seed"],
+    },
+];
+
+#[cfg(test)]
+mod tests {
+    use types::settings::{Scope, SettingSpec, Settings};
+
+    use super::*;
+    use crate::i18n::Locale;
+
+    fn row(words: &Locale, name: &str) -> String {
+        let spec = SettingSpec::named(name).expect("a setting");
+        let values = match spec.names() {
+            [] => format!("{} to {} {}", spec.min(), spec.max(), spec.unit()),
+            names => names.join(", "),
+        };
+        format!(
+            "| `{name}` | {} | {} | {} | {} |\n",
+            words.t(&format!("settings-{}", name.replace('_', "-"))),
+            values.trim_end(),
+            spec.text(spec.get(&Settings::default())),
+            if spec.scope == Scope::Live {
+                "yes"
+            } else {
+                "no"
+            },
+        )
+    }
+
+    #[test]
+    fn the_manual_lists_every_setting_as_it_is() {
+        const HEAD: &str = "| name | what it is | values | default | `set` changes it |\n\
+            | --- | --- | --- | --- | --- |\n";
+        let mut words = Locale::english();
+        words.add(include_str!("../../../../../www/locales/more.en.ftl"));
+        let mut wanted = format!("{HEAD}{}{}", row(&words, "stores"), row(&words, "preset"));
+        for group in GROUPS {
+            wanted += &format!("\n## {}\n\n{HEAD}", words.t(group.title));
+            wanted.extend(group.settings.iter().map(|name| row(&words, name)));
+        }
+        let manual = include_str!("../../../../../docs/settings.md");
+        assert!(
+            manual.ends_with(&wanted),
+            "docs/settings.md must end with:\n\n{wanted}"
+        );
+    }
+
+    #[test]
+    fn every_setting_is_in_one_group_but_for_stores_and_preset() {
+        let mut grouped: Vec<&str> = GROUPS
+            .iter()
+            .flat_map(|group| group.settings)
+            .copied()
+            .collect();
+        grouped.extend(["stores", "preset"]);
+        grouped.sort_unstable();
+        let mut all: Vec<&str> = types::settings::TABLE
+            .iter()
+            .map(|spec| spec.name)
+            .collect();
+        all.sort_unstable();
+        assert_eq!(grouped, all);
+    }
+}
