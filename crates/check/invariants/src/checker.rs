@@ -40,6 +40,8 @@ pub struct Checker {
     /// same event, it has replaced the removed one, and its disk write is not done yet.
     removed: Option<(RegionId, StoreId, EventId)>,
     regions: Regions,
+    /// Whether the checker has observed the run since it began.
+    has_full_history: bool,
 }
 
 impl Checker {
@@ -53,6 +55,7 @@ impl Checker {
     /// never have been reported.
     pub fn begin(&mut self) {
         self.regions.begin();
+        self.has_full_history = true;
     }
 
     /// Sets the first members of a group. Call this before anything else about the group. Otherwise
@@ -93,9 +96,11 @@ impl Checker {
                 by: RegionChange::Split,
                 ..
             } = &fact.body
+            && self.has_full_history
             && !self.groups.contains_key(&region)
         {
-            // A region from a split starts with the members that the split gave it.
+            // A region from a split starts with the members that the split gave it. Without the full
+            // history, other stores may have applied the split and later changes unobserved.
             self.bootstrap(region, members);
         }
         let group = self.groups.entry(region).or_default();

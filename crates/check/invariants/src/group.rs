@@ -597,10 +597,12 @@ impl Group {
                 }
                 self.counts.commits += 1;
             }
-            CommitEvidence::Leader { .. } | CommitEvidence::Vote { .. } => {
+            CommitEvidence::Leader { .. } => quorum_commit::followed(replica, to, &self.ledger)?,
+            CommitEvidence::Vote { .. } if self.memberships.is_complete() => {
                 quorum_commit::followed(replica, to, &self.ledger)?;
             }
-            CommitEvidence::Restart => {
+            // After a reload, a tombstone may be the only witness of an earlier commit.
+            CommitEvidence::Vote { .. } | CommitEvidence::Restart => {
                 let newest = self.memberships.newest();
                 quorum_commit::restarted(replica, to, newest, &self.ledger, self.disks())?;
             }

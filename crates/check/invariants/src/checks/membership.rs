@@ -9,6 +9,9 @@
 //! A change takes effect when a peer applies its entry. The peer then reports its new members, but
 //! not the index of the entry. So the checker takes the oldest membership entry in the peer's log
 //! that was not used yet. An entry that is applied without such a report has changed nothing.
+//!
+//! After a reload, the checker has missed the earlier changes, and peers start at different points
+//! of the log. Then it knows the memberships only from the highest starting point on.
 
 use std::collections::VecDeque;
 use std::ops::Bound;
@@ -24,7 +27,10 @@ use crate::violation::{CheckResult, FailedCheck, Invariant};
 /// The memberships of a group, each with the index at which it took effect.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Memberships {
+    /// Has no gaps from its first index on. Nothing is known about lower indexes.
     in_force: SortedMap<LogIndex, ConfState>,
+    /// Whether the checker has observed the group since its creation.
+    is_complete: bool,
 }
 
 /// What a peer has done since its last report of members.
@@ -60,15 +66,19 @@ pub(crate) struct Change {
 impl AppliedConfig {
     /// A peer that has just started. It may have applied entries and crashed before it reported
     /// them. One of them may have changed its members. So entries that no peer has reported yet
-    /// count as not applied.
+    /// count as not applied. If the history is incomplete, the members on its disk are trusted.
     pub(crate) fn new(start: &Start<'_>, memberships: &Memberships) -> Self {
-        let is_unreported = |entry: &EntryBrief| !memberships.is_known(entry.index);
+        let is_unreported =
+            |entry: &EntryBrief| memberships.is_complete && !memberships.is_known(entry.index);
         let behind = start
             .entries
             .iter()
             .filter(|entry| entry.index > start.applied || is_unreported(entry));
         Self {
-            membership: memberships.at(start.applied).cloned(),
+            membership: memberships
+                .at(start.applied)
+                .filter(|_| memberships.is_complete)
+                .cloned(),
             phase: Phase::Started,
             done: start.applied,
             entries: behind.filter(is_change).map(|entry| entry.index).collect(),
@@ -101,9 +111,7 @@ impl AppliedConfig {
         self.phase = Phase::Restored;
         self.entries.clear();
         self.done = last;
-        if let Some(membership) = memberships.at(last) {
-            self.membership = Some(membership.clone());
-        }
+        self.membership = memberships.at(last).cloned();
     }
 
     fn finish(&mut self, to: LogIndex) {
@@ -118,7 +126,12 @@ impl Memberships {
     pub(crate) fn bootstrap(&mut self, membership: &ConfState) {
         if self.in_force.is_empty() {
             self.in_force.insert(LogIndex::ZERO, membership.clone());
+            self.is_complete = true;
         }
+    }
+
+    pub(crate) const fn is_complete(&self) -> bool {
+        self.is_complete
     }
 
     /// The members at `index`.
@@ -151,7 +164,7 @@ impl Memberships {
         let is_found = applied_config.phase != Phase::Applying;
         let is_known = applied_config.membership.as_ref() == Some(now);
         let next = self.entry_of(replica, now);
-        let change = if is_found && applied_config.membership.is_none() {
+        let change = if applied_config.membership.is_none() {
             self.adopt(applied_config.done, now)
         } else if is_known && (is_found || next.is_none()) {
             Change::default()
@@ -186,7 +199,9 @@ impl Memberships {
             .take_while(|index| *index <= replica.commit)
             .peekable();
         let oldest = committed.peek().copied();
-        let fits = |index: &LogIndex| !self.is_known(*index) || self.at(*index) == Some(now);
+        let fits = |index: &LogIndex| {
+            !self.is_known(*index) || self.at(*index).is_none_or(|known| known == now)
+        };
         committed.find(fits).or(oldest)
     }
 
@@ -195,8 +210,12 @@ impl Memberships {
         self.in_force.range(index..).next().is_some()
     }
 
+    /// Accepts the members that a peer has at `index`. Unobserved changes may have led to them, so
+    /// the history before `index` is dropped.
     fn adopt(&mut self, index: LogIndex, now: &ConfState) -> Change {
-        if !now.voters.is_empty() {
+        let is_too_old = !self.in_force.is_empty() && self.at(index).is_none();
+        if !now.voters.is_empty() && !is_too_old {
+            self.in_force.retain(|since, _| *since > index);
             self.in_force.insert(index, now.clone());
         }
         Change::default()
@@ -287,15 +306,18 @@ pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
 }
 
 /// A peer may be removed only if its last applied membership, or a later one, excludes it.
-/// Exceptions: the peer is empty, or its log has a change that no peer has reported yet, which may
-/// be its removal.
+/// Exceptions: the peer is empty, the history is incomplete, or the peer's log has a change that no
+/// peer has reported yet, which may be its removal.
 pub(crate) fn removed(replica: &Replica, memberships: &Memberships) -> CheckResult {
     let (peer, applied) = (
         replica.peer,
         replica.reached().max(replica.applied_config.done),
     );
     let is_unreported = |index: &LogIndex| !memberships.is_known(*index);
-    if replica.is_blank() || replica.applied_config.entries.iter().any(is_unreported) {
+    if !memberships.is_complete
+        || replica.is_blank()
+        || replica.applied_config.entries.iter().any(is_unreported)
+    {
         return Ok(());
     }
     let mut known = memberships.since(applied);
