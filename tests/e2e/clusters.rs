@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use anyhow::{Result, ensure};
 use cluster::Recording;
 use serde_json::{Value, json};
-use tests::harness::{Hosting, ONE_REGION, Options, PATIENCE, Page, beside, by, until};
+use tests::harness::{
+    Hosting, ONE_REGION, Options, PATIENCE, Page, beside, by, storage_name, until,
+};
 use types::frame::StoreFrame;
 
 use crate::rows::press;
@@ -131,7 +133,7 @@ async fn a_tab_that_hung_saves_nothing_over_a_cluster_that_another_tab_continued
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
-        let database = [json!(format!("rp/{}", bench.cluster("c")))];
+        let database = [json!(storage_name(&bench.cluster("c")))];
         let _: Value = page.task(CONTINUE_ELSEWHERE, &database).await?;
         // Every action is saved at once.
         page.put("late", "1").await?;
@@ -198,7 +200,9 @@ async fn while_the_browsers_storage_is_full_a_cluster_can_be_read_and_saved_as_f
         let names = "return (await indexedDB.databases()).map((found) => found.name)";
         until("the other cluster is gone", PATIENCE, || async {
             let names: Vec<String> = page.task(names, &[]).await?;
-            let is_there = names.iter().any(|name| name.starts_with("rp/other"));
+            let is_there = names
+                .iter()
+                .any(|name| name.starts_with(&storage_name("other")));
             Ok((!is_there).then_some(()))
         })
         .await?;

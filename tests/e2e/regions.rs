@@ -181,6 +181,22 @@ async fn a_key_of_the_second_region_is_written_after_its_leader_was_crashed() ->
 }
 
 #[tokio::test]
+async fn rejected_request_shows_reason() -> Result<()> {
+    beside(|bench| async move {
+        let page = bench.page(MANY).await?;
+        led(&page).await?;
+        page.click(&by("region-menu")).await?;
+        page.click(&by("menu-cancel")).await?;
+        let text = page
+            .text(&by("notice").with("notice", "AdminFailed"))
+            .await?;
+        ensure!(text.contains("no running operator"), "{text}");
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
 async fn while_the_scheduler_is_down_the_menu_says_why_nothing_can_be_split() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page(MANY).await?;

@@ -4,7 +4,7 @@
 use anyhow::{Context, Result, ensure};
 use protocol::Run;
 use serde_json::{Value, json};
-use tests::harness::{Database, Page, alone, beside, by};
+use tests::harness::{Database, Page, alone, beside, by, storage_name};
 use types::action::Action;
 use types::disk::Table;
 use types::frame::Life;
@@ -235,7 +235,7 @@ async fn disks_whose_cluster_is_gone_are_wiped_only_when_somebody_says_so() -> R
             .await?;
         let cluster = bench.cluster("c");
         let _: Value = page
-            .task(DELETE_DATABASE, &[json!(format!("rp/{cluster}"))])
+            .task(DELETE_DATABASE, &[json!(storage_name(&cluster))])
             .await?;
         for _ in 0..2 {
             page.session.driver.goto(address.as_str()).await?;

@@ -7,7 +7,7 @@ use protocol::Hook;
 use serde_json::json;
 use tests::harness::{
     Bench, Hosting, ONE_REGION, Options, PATIENCE, Page, REPORTS, SUB_PATH, Selector, Server,
-    beside, by, until,
+    beside, by, storage_name, until,
 };
 use types::frame::Life;
 use types::io::Stop;
@@ -161,7 +161,7 @@ async fn a_second_tab_may_take_over_and_the_first_tabs_stores_are_gone_before() 
     beside(|bench| async move {
         let first = bench.live_page("").await?;
         works(&first).await?;
-        let locks = format!("rp/{}", bench.cluster("c"));
+        let locks = storage_name(&bench.cluster("c"));
         let held = "return (await navigator.locks.query()).held
             .filter((lock) => lock.name.startsWith(a[0] + '/')).map((lock) => lock.clientId)";
         let before: Vec<String> = first.task(held, &[json!(locks)]).await?;

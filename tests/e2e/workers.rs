@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use protocol::Hook;
 use serde_json::{Value, json};
-use tests::harness::{Database, PATIENCE, Page, alone, by, say, until};
+use tests::harness::{Database, PATIENCE, Page, alone, by, say, storage_name, until};
 use types::frame::{Life, OperationState};
 use types::id::StoreId;
 use types::store::Command;
@@ -60,7 +60,7 @@ async fn late(page: &Page, store: StoreId) -> Result<()> {
 /// Waits until the worker of a crashed store has ended. In Firefox, ending a nested worker blocks
 /// the worker that started it while the page's main thread is blocked.
 async fn ended(page: &Page, cluster: &str, store: StoreId) -> Result<()> {
-    let lock = format!("rp/{cluster}/{}", store.get());
+    let lock = format!("{}/{}", storage_name(cluster), store.get());
     let held = "return (await navigator.locks.query()).held.some((lock) => lock.name === a[0])";
     until(format!("nobody holds {lock}"), PATIENCE, || async {
         let held: bool = page.task(held, &[json!(lock)]).await?;
@@ -139,7 +139,7 @@ async fn a_killed_loops_last_write_never_follows_the_successors_first_read() -> 
         let store = page.leader().await?.id;
         let cluster = bench.cluster("c");
         let database = Database::of(&cluster, store);
-        let lock = format!("rp/{cluster}/{}", store.get());
+        let lock = format!("{}/{}", storage_name(&cluster), store.get());
         let holder: String = page
             .task(
                 "const held = (await navigator.locks.query()).held;

@@ -77,7 +77,7 @@ impl Database {
     #[must_use]
     pub fn of(cluster: &str, store: StoreId) -> Self {
         Self {
-            name: format!("rp/{cluster}/{}", store.get()),
+            name: format!("{}/{}", storage_name(cluster), store.get()),
         }
     }
 
@@ -107,4 +107,10 @@ impl Database {
             .iter()
             .any(|row| row.table == "meta" && row.key == json!("hook")))
     }
+}
+
+/// The name of a cluster's database and Web Lock, and the prefix of those of its stores.
+#[must_use]
+pub fn storage_name(cluster: &str) -> String {
+    format!("rp-e{}/{cluster}", cluster::ENGINE_VERSION)
 }

@@ -16,7 +16,7 @@ mod wait;
 
 pub use bench::{Bench, ONE_REGION, SIMULATED, alone, beside, say};
 pub use browser::{Kind, Options, Profile, Session};
-pub use database::{Database, StoredRow};
+pub use database::{Database, StoredRow, storage_name};
 pub use page::Page;
 pub use server::{Hosting, REPORTS, Request, SUB_PATH, Server};
 pub use user::{Dot, Selector, by};

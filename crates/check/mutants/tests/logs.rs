@@ -200,6 +200,8 @@ fn rules(bug: &InjectedBug) -> Vec<&'static str> {
     // One line shows a leader whose own vote went to another. So it comes before two leaders.
     if rules.contains(&"R1") {
         rules.push("R9");
+        // Two leaders of one term also write conflicting entries, which a log may show first.
+        rules.push("R3");
     }
     // Acknowledged entries that a follower loses are committed twice.
     if rules.contains(&"R12") {

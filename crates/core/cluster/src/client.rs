@@ -6,7 +6,8 @@
 //!   next store. Errors of the command itself are final.
 //! * Without an answer until the deadline, the result is unknown. The client does not repeat the
 //!   operation, because it could take effect twice. A late answer still settles it.
-//! * Before the client trusts a store that was silent for long, it asks who leads ([`search`]).
+//! * The client asks all stores for the leader ([`search`]) before it trusts a store that was
+//!   silent for long, and whenever its cached route keeps failing.
 //! * With sessions (`Settings::sessions`) operations are numbered, and only one is open at a time.
 //!   The client repeats it until it is answered, like the clerk of MIT 6.824, and it takes effect
 //!   once. After the deadline the next operation begins. Stores refuse the old one once they have
@@ -43,6 +44,7 @@ use crate::{
     network::draw_client_latency,
     queue::{Event, Key, Queue, after_ms},
     rng::Rng,
+    slot::Slot,
     workload::{History, HistoryEvent, OperationGenerator},
 };
 
@@ -50,6 +52,8 @@ use crate::{
 const PAUSE_STEP_MS: u64 = 20;
 /// The longest pause before another attempt, in milliseconds.
 const PAUSE_MAX_MS: u64 = 200;
+/// After this many refusals, the client stops following hints and searches for the leader.
+const REFUSALS_PER_SEARCH: u32 = 6;
 /// How long a scan tries to read one more region, in milliseconds (TinyKV: the timeout of a
 /// request).
 const SCAN_REGION_TIMEOUT_MS: u64 = 5_000;
@@ -59,6 +63,8 @@ pub(crate) struct ClientContext<'a> {
     pub(crate) now: VirtualTime,
     pub(crate) segment: u32,
     pub(crate) settings: &'a Settings,
+    /// All stores and the scheduler. A client knows their addresses, but not their state.
+    pub(crate) stores: &'a SortedMap<StoreId, Slot>,
     pub(crate) queue: &'a mut Queue,
     pub(crate) rng: &'a mut Rng,
     pub(crate) history: &'a mut History,
@@ -116,6 +122,8 @@ struct Operation {
     deadline: Option<Key>,
     retry: Option<Key>,
     refusals: u32,
+    /// The refusals that do not count toward the next leader search.
+    refusals_at_search: u32,
 }
 
 impl Operation {
@@ -133,6 +141,7 @@ impl Operation {
             deadline: None,
             retry: None,
             refusals: 0,
+            refusals_at_search: 0,
         }
     }
 }
@@ -322,7 +331,9 @@ impl Client {
         let store = operation.frame.via.unwrap_or_else(|| known.store());
         (operation.region, operation.epoch) = (known.region.id, known.region.epoch);
         operation.region_end = known.region.end.clone();
-        if operation.frame.via.is_none() && !answered_recently(&self.answered_at, store, ctx) {
+        let is_doubtful = !answered_recently(&self.answered_at, store, ctx)
+            || operation.refusals >= operation.refusals_at_search + REFUSALS_PER_SEARCH;
+        if operation.frame.via.is_none() && is_doubtful {
             self.search_leader(id, ctx);
             return;
         }
@@ -375,7 +386,7 @@ impl Client {
                 let Some(operation) = self.operations.get_mut(&id) else {
                     return;
                 };
-                self.routes.set_leader(operation.region, from);
+                self.routes.on_success(operation.region, from);
                 let at = ctx.now;
                 match operation.add_result(result, at) {
                     Some(result) => self.settle(id, OperationState::Done { at, result }, ctx),
@@ -506,11 +517,11 @@ impl Client {
         let (asked, is_in_flight) = (operation.frame.asked, operation.in_flight.is_some());
         let scan = operation.scan.as_ref();
         let is_scanning = scan.is_some_and(|scan| ctx.now < scan.until);
-        let is_undetermined = operation.is_undetermined;
+        let (region, is_undetermined) = (operation.region, operation.is_undetermined);
         let is_searching = operation.search.has_begun();
         if let Some(store) = asked.filter(|_| is_in_flight) {
             self.answered_at.remove(&store);
-            self.try_next_store(id, store);
+            self.routes.on_timeout(region, store);
         }
         let may_take_effect = is_undetermined || self.unanswered.values().any(|open| *open == id);
         let mut later = self.operations.range((Excluded(id), Unbounded));
@@ -530,6 +541,8 @@ impl Client {
         } else if may_take_effect {
             self.settle(id, OperationState::Unknown { since: ctx.now }, ctx);
         } else {
+            // The cached route led nowhere, so the next operation begins with a search.
+            self.answered_at.clear();
             self.settle(id, OperationState::NeverSent { at: ctx.now }, ctx);
         }
     }
@@ -555,12 +568,19 @@ impl Client {
     }
 
     /// The client knows no region for the key. It asks the scheduler and tries again after a pause.
+    /// If there is no scheduler, or half of the timeout has passed, it asks the stores, too.
     fn wait_for_route(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
-        self.send_after(id, PAUSE_MAX_MS, ctx);
         let Some(operation) = self.operations.get(&id) else {
             return;
         };
         let key = operation.command().key().clone();
+        let scheduler_ms = ctx.settings.client_timeout_ms / 2;
+        let is_overdue = ctx.now >= after_ms(operation.frame.submitted, scheduler_ms);
+        if is_overdue || !ctx.settings.scheduler {
+            self.search_leader(id, ctx);
+        } else {
+            self.send_after(id, PAUSE_MAX_MS.min(scheduler_ms), ctx);
+        }
         self.find_route(key, ctx);
     }
 

@@ -5,6 +5,7 @@
 //! the same order give the same run, on every host.
 
 mod actions;
+mod admin;
 mod buffer_pool;
 mod frames;
 mod lateness;
@@ -20,6 +21,7 @@ use bytes::Bytes;
 use invariants::{Counts, Moment, Violation};
 use serde::Serialize;
 use types::{
+    admin::AdminState,
     codec,
     event::EventId,
     frame::OperationState,
@@ -33,8 +35,10 @@ use types::{
 };
 
 use crate::{
+    admin_tracker::AdminTracker,
     client::{Client, ClientContext},
     fault_counts::{Counter, FaultCounts},
+    id_allocator::IdAllocator,
     invariant_monitor::InvariantMonitor,
     network::{Network, NetworkCounts},
     parts::Part,
@@ -43,7 +47,7 @@ use crate::{
     recording::{AnswerHash, Checkpoint, ExternalInput, Position, Recorder},
     rng::Rng,
     round::{HostEffect, Round},
-    saved::{SavedCluster, SavedLife, SavedStore, newest_operations},
+    saved::{PENDING_ADMIN_MAX, SavedCluster, SavedLife, SavedStore, newest_operations},
     slot::{Load, Slot, SlotLife},
     workload::{History, HistoryEvent, KeyTable, LoadMeter, OperationGenerator, WorkloadPlan},
 };
@@ -84,6 +88,8 @@ pub struct Conductor {
     slots: SortedMap<StoreId, Slot>,
     /// The id of the next new store.
     next_store: StoreId,
+    /// Unused if the cluster has a scheduler.
+    ids: IdAllocator,
     clients: SortedMap<ClientId, Client>,
     /// Lost requests and replies. Present only if a test drives the clients.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -99,6 +105,8 @@ pub struct Conductor {
     recorder: Option<Recorder>,
     #[serde(skip)]
     projection: Projection,
+    #[serde(skip)]
+    admin: AdminTracker,
     #[serde(skip)]
     history: History,
     #[serde(skip)]
@@ -178,6 +186,11 @@ impl Conductor {
             network: Network::new(saved.cut.clone(), &saved.blocked, &saved.links),
             slots: SortedMap::new(),
             next_store: saved.next_store,
+            ids: if segment == 1 {
+                saved.ids
+            } else {
+                saved.ids.resumed()
+            },
             clients: SortedMap::new(),
             client_loss: None,
             round: None,
@@ -185,6 +198,7 @@ impl Conductor {
             effects: Vec::new(),
             recorder: Some(Recorder::new(segment, saved.clone())),
             projection: Projection::new(&region),
+            admin: AdminTracker::resume(saved.pending_admin.clone(), saved.now),
             history: History::default(),
             invariant_monitor: None,
             counter: Counter::new(settings),
@@ -286,6 +300,9 @@ impl Conductor {
             clock: slot.clock,
         };
         let page = &self.clients[&PAGE_CLIENT];
+        let admin = self.admin.operations(self.now);
+        let pending = admin.filter(|operation| operation.state == AdminState::Pending);
+        let pending = pending.map(|operation| operation.action);
         SavedCluster {
             segment: self.event.segment,
             settings: self.settings,
@@ -299,6 +316,8 @@ impl Conductor {
             next_store: self.next_store,
             operations: newest_operations(page.operations()),
             last_operation: page.last_operation(),
+            ids: self.ids,
+            pending_admin: pending.take(PENDING_ADMIN_MAX).collect(),
         }
     }
 
@@ -358,6 +377,7 @@ impl Conductor {
             network,
             slots,
             next_store,
+            ids,
             clients,
             client_loss,
             round,
@@ -365,13 +385,16 @@ impl Conductor {
             effects: _,
             recorder: _,
             projection: _,
+            admin: _,
             history: _,
             invariant_monitor: _,
             counter: _,
             meter: _,
             spare: _,
         } = self;
-        let general = (settings, workload, region, event, now, run_hash, next_store);
+        let general = (
+            settings, workload, region, event, now, run_hash, next_store, ids,
+        );
         let mut parts = vec![
             Part::new("general", &general),
             Part::new("random numbers", rng),
@@ -607,6 +630,7 @@ impl Conductor {
             now: self.now,
             segment: self.event.segment,
             settings: &self.settings,
+            stores: &self.slots,
             queue: &mut self.queue,
             rng: &mut self.rng,
             history: &mut self.history,

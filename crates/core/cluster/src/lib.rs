@@ -15,11 +15,13 @@
 
 #![deny(clippy::float_arithmetic)]
 
+mod admin_tracker;
 pub mod checker_adapter;
 mod client;
 mod conductor;
 mod fault_counts;
 mod host_event;
+mod id_allocator;
 mod invariant_monitor;
 mod network;
 mod node;
@@ -39,6 +41,7 @@ mod workload;
 pub use crate::conductor::{ClientInput, ClusterConfig, Conductor, PAGE_CLIENT, has_voted};
 pub use crate::fault_counts::FaultCounts;
 pub use crate::host_event::{HostEvent, Observed};
+pub use crate::id_allocator::IdAllocator;
 pub use crate::network::NetworkCounts;
 pub use crate::node::{Node, RuleRegistries, Server, check_rules};
 pub use crate::recording::{

@@ -169,6 +169,11 @@ impl Projection {
         self.shown().map(|view| &view.region)
     }
 
+    /// The newest version of a region that any store has reported.
+    pub(crate) fn newest(&self, region: RegionId) -> Option<&Region> {
+        self.regions.get(&region).map(|view| &view.region)
+    }
+
     /// All regions, in the order of their keys.
     pub(crate) fn region_frames(&self) -> Vec<RegionFrame> {
         let frame = |view: &View| {

@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 use types::{
     action::OperationId,
+    admin::AdminId,
     event::MadeBy,
     frame::MessageFrame,
     id::{ClientId, Cycle, StoreId},
@@ -89,6 +90,7 @@ pub(crate) enum Event {
     Think { client: ClientId },
     /// An admin command reaches a store.
     Admin {
+        id: AdminId,
         store: StoreId,
         request: Box<AdminRequest>,
     },
@@ -108,8 +110,11 @@ pub(crate) enum Event {
     FindRoute { request: Box<RouteRequest> },
     /// The scheduler's answer to `FindRoute` reaches the client.
     Route { reply: Box<RouteReply> },
-    /// The user's request reaches the scheduler.
-    Operator { request: Box<OperatorRequest> },
+    /// A request reaches the scheduler. `id` is `None` unless the user sent it.
+    Operator {
+        id: Option<AdminId>,
+        request: Box<OperatorRequest>,
+    },
     /// A store or the scheduler learns that its options changed.
     Options { store: StoreId },
 }

@@ -34,9 +34,9 @@ mod link;
 
 /// Changes with the behaviour of the engine. A recording replays only with the version that made
 /// it.
-pub const ENGINE_VERSION: u32 = 13 + cfg!(feature = "next-engine") as u32;
+pub const ENGINE_VERSION: u32 = 14 + cfg!(feature = "next-engine") as u32;
 /// The version of the recording's format.
-pub const RECORDING_VERSION: u16 = 5;
+pub const RECORDING_VERSION: u16 = 6;
 /// The largest payload of a chunk that is accepted.
 pub const CHUNK_BYTES_MAX: usize = 256 << 20;
 /// The latest time that a recording may contain: about 35 years.

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use types::{
-    action::STORES_MAX,
+    action::{Action, STORES_MAX},
     codec,
     frame::{OPERATIONS_SHOWN, OperationFrame, OperationState},
     id::{Incarnation, StoreId},
@@ -15,7 +15,7 @@ use types::{
     time::{StoreClock, VirtualTime},
 };
 
-use crate::{recording::INSTANT_MAX, workload::WorkloadPlan};
+use crate::{id_allocator::IdAllocator, recording::INSTANT_MAX, workload::WorkloadPlan};
 
 /// The state that the next conductor takes over, except for the disks. Messages in flight are not
 /// saved.
@@ -43,6 +43,10 @@ pub struct SavedCluster {
     pub operations: Vec<OperationFrame>,
     /// The number of the last operation.
     pub last_operation: u64,
+    /// The next ids, if the cluster has no scheduler.
+    pub ids: IdAllocator,
+    /// Administrative requests without a result, which the next conductor reports as interrupted.
+    pub pending_admin: Vec<Action>,
 }
 
 /// What is saved of a store, besides its disk.
@@ -93,7 +97,9 @@ pub(crate) fn made_by_other(did: &str, number: &str, found: u32, known: u32) -> 
 }
 
 /// The version of the saved format.
-pub const SAVED_VERSION: u32 = 7;
+pub const SAVED_VERSION: u32 = 8;
+/// The maximum length of [`SavedCluster::pending_admin`].
+pub(crate) const PENDING_ADMIN_MAX: usize = 16;
 /// Commands and results of operations are saved up to this size.
 const OPERATION_BYTES_MAX: usize = 4 << 20;
 /// The most segments of a cluster. The upper bits of a request's id are its segment.
@@ -133,6 +139,8 @@ impl SavedCluster {
             next_store: StoreId::new(settings.stores + 1),
             operations: Vec::new(),
             last_operation: 0,
+            ids: IdAllocator::new(settings.stores),
+            pending_admin: Vec::new(),
         }
     }
 
@@ -173,6 +181,7 @@ impl SavedCluster {
             && ids.contains(&StoreId::SCHEDULER) == (self.settings.scheduler)
             && ids.iter().all(|id| *id < self.next_store)
             && self.next_store.get() <= STORE_ID_MAX
+            && self.ids.highest() < COUNT_MAX
     }
 
     /// Checks that a conductor can start from this cluster.
@@ -231,7 +240,8 @@ impl SavedCluster {
                 "the workload is out of range",
             ),
             (
-                self.operations.len() <= OPERATIONS_SHOWN,
+                self.operations.len() <= OPERATIONS_SHOWN
+                    && self.pending_admin.len() <= PENDING_ADMIN_MAX,
                 "too many operations",
             ),
             (ascending && known, "the operations are not in order"),

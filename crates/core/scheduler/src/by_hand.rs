@@ -1,7 +1,8 @@
 //! Turns requests of users into steps.
 
 use types::{
-    id::{PeerId, RegionId, StoreId},
+    admin::AdminError,
+    id::{PeerId, StoreId},
     scheduler::{OperatorRequest, OperatorStep},
     store::PeerMeta,
 };
@@ -11,67 +12,65 @@ use crate::{
     steps::{self, PlanContext},
 };
 
-/// The region that a request is about. `None` if it is about a store.
-#[must_use]
-pub const fn region_of(request: &OperatorRequest) -> Option<RegionId> {
-    match request {
-        OperatorRequest::AddPeer { region, .. }
-        | OperatorRequest::RemovePeer { region, .. }
-        | OperatorRequest::MovePeer { region, .. }
-        | OperatorRequest::TransferLeader { region, .. }
-        | OperatorRequest::Split { region, .. }
-        | OperatorRequest::Cancel { region } => Some(*region),
-        OperatorRequest::TakeOffline { .. } | OperatorRequest::BringOnline { .. } => None,
-    }
-}
-
-/// The steps for a request about a region. `new` is the id for a new peer. `None` if the request
-/// cannot be carried out.
-#[must_use]
+/// The steps for a request about a region. `new` is the id for a new peer.
+///
+/// # Errors
+///
+/// Why the request is impossible in the last reported state of the region.
 pub fn steps(
     ctx: &PlanContext<'_>,
     info: &RegionInfo,
     request: &OperatorRequest,
     new: Option<PeerId>,
-) -> Option<Vec<OperatorStep>> {
-    info.leader?;
-    // An operator for an unreachable store would be cancelled at once, but its first step would
+) -> Result<Vec<OperatorStep>, AdminError> {
+    info.leader.ok_or(AdminError::NoLeader)?;
+    // An operator for an unreachable store would be canceled at once, but its first step would
     // already be sent.
-    let is_within_reach = |store: StoreId| {
-        let silent_at = ctx.out_of_reach_at(store);
-        silent_at.is_some_and(|at| ctx.now < at)
+    let check_reachable = |store: StoreId| match ctx.out_of_reach_at(store) {
+        Some(at) if ctx.now < at => Ok(()),
+        _ => Err(AdminError::TargetUnreachable),
     };
-    match request {
+    let peer_on = |store| info.region.peer_on(store).ok_or(AdminError::NoPeer(store));
+    let new_peer = |store: StoreId| {
+        if peer_on(store).is_ok() {
+            return Err(AdminError::HasPeer(store));
+        }
+        check_reachable(store)?;
+        let id = new.ok_or(AdminError::SchedulerNotReady)?;
+        Ok(PeerMeta { id, store })
+    };
+    match *request {
         OperatorRequest::AddPeer { store, .. } => {
-            let is_free = is_within_reach(*store) && info.region.peer_on(*store).is_none();
-            let peer = PeerMeta {
-                id: new.filter(|_| is_free)?,
-                store: *store,
-            };
-            Some(steps::add_peer(ctx.options, peer))
+            Ok(steps::add_peer(ctx.options, new_peer(store)?))
         }
         OperatorRequest::RemovePeer { store, .. } => {
-            // The last voter cannot be removed, because no other peer could lead.
-            steps::remove_peer(ctx, info, *store, None)
+            peer_on(store)?;
+            steps::remove_peer(ctx, info, store, None).ok_or(AdminError::NoSuccessor)
         }
         OperatorRequest::MovePeer { from, to, .. } => {
-            let new = new.filter(|_| is_within_reach(*to))?;
-            steps::move_peer(ctx, info, *from, *to, new)
+            let steps = steps::move_peer(ctx, info, from, to, new_peer(to)?.id);
+            steps.ok_or(AdminError::NoPeer(from))
         }
         OperatorRequest::TransferLeader { to, .. } => {
-            let to = info.voters().find(|peer| peer.store == *to)?;
-            let can_take_over = info.leader != Some(to) && is_within_reach(to.store);
-            can_take_over.then(|| vec![OperatorStep::TransferLeader { to }])
+            let to = peer_on(to)?;
+            if info.is_learner(to.id) {
+                return Err(AdminError::NotVoter);
+            }
+            if info.leader == Some(to) {
+                return Err(AdminError::NoChange);
+            }
+            check_reachable(to.store)?;
+            Ok(vec![OperatorStep::TransferLeader { to }])
         }
-        OperatorRequest::Split { key, .. } => {
-            let cuts = |key: &bytes::Bytes| info.region.contains(key) && *key != info.region.start;
-            let key = key.clone();
-            let is_sound = key.as_ref().is_none_or(cuts);
-            is_sound.then(|| vec![OperatorStep::Split { key }])
-        }
+        OperatorRequest::Split { ref key, .. } => match key {
+            Some(key) if !info.region.contains(key) || *key == info.region.start => {
+                Err(AdminError::BadSplitKey)
+            }
+            _ => Ok(vec![OperatorStep::Split { key: key.clone() }]),
+        },
         OperatorRequest::Cancel { .. }
         | OperatorRequest::TakeOffline { .. }
-        | OperatorRequest::BringOnline { .. } => None,
+        | OperatorRequest::BringOnline { .. } => Err(AdminError::Unsupported),
     }
 }
 

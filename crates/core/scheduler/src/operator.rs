@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 use types::{
+    event::EventId,
     id::{RegionId, StoreId},
     scheduler::{OperatorEnd, OperatorReason, OperatorStep, OperatorView, SchedulerOptions},
     store::{PeerMeta, RegionEpoch},
@@ -36,6 +37,8 @@ pub struct Operator {
     /// Whether the region was split and only the new region has reported so far. The operator's
     /// region is then missing from the map, but the operator must keep running.
     awaits_split_report: bool,
+    /// The user requests that get a response when this operator ends.
+    requests: Vec<EventId>,
 }
 
 /// What to do about an operator after a heartbeat of its region.
@@ -75,9 +78,19 @@ impl Operator {
             leader_step_us: options.leader_operator_us,
             deadline: latest_deadline,
             awaits_split_report: false,
+            requests: Vec::new(),
         };
         operator.start_step(now);
         operator
+    }
+
+    #[must_use]
+    pub(crate) fn requested_by(self, requests: Vec<EventId>) -> Self {
+        Self { requests, ..self }
+    }
+
+    pub(crate) fn take_requests(&mut self) -> Vec<EventId> {
+        std::mem::take(&mut self.requests)
     }
 
     /// Remembers the current step of the replaced operator `other`: the leader may still run it.
@@ -177,7 +190,14 @@ impl Operator {
             conf_ver: info.epoch().conf_ver,
             own: self.own_changes(info),
         };
-        if (rules.is_overtaken)(&check) {
+        let is_overtaken = match &step {
+            // A split works with any membership, so it can wait for a joint change to end.
+            OperatorStep::Split { key } => {
+                key.as_ref().is_some_and(|key| !info.region.contains(key))
+            }
+            _ => (rules.is_overtaken)(&check),
+        };
+        if is_overtaken {
             return NextAction::End(OperatorEnd::Overtaken);
         }
         NextAction::Send(step)
@@ -192,7 +212,8 @@ impl Operator {
             OperatorStep::AddLearner { peer } => is_here(peer.id) && !info.is_pending(peer.id),
             OperatorStep::RemovePeer { peer } => !is_here(peer.id),
             OperatorStep::TransferLeader { to } => info.leader == Some(*to),
-            OperatorStep::Split { .. } => info.epoch().version > self.epoch.version,
+            OperatorStep::Split { key: Some(key) } => info.region.end == *key,
+            OperatorStep::Split { key: None } => info.epoch().version > self.epoch.version,
         }
     }
 

@@ -4,6 +4,8 @@ use std::collections::VecDeque;
 
 use serde::Serialize;
 use types::{
+    admin::{AdminError, AdminReply, AdminState},
+    event::EventId,
     id::{RegionId, StoreId},
     scheduler::{FromScheduler, OperatorEnd, OperatorReason, OperatorStep, OperatorView},
     sorted::SortedMap,
@@ -26,6 +28,8 @@ const ENDED_MAX: usize = 32;
 pub struct Operators {
     running: SortedMap<RegionId, Operator>,
     ended: VecDeque<OperatorView>,
+    /// Responses to the user requests of operators that have just ended.
+    replies: Vec<AdminReply>,
 }
 
 impl Operators {
@@ -97,14 +101,36 @@ impl Operators {
 
     /// Ends a region's operator. Returns `false` if it has none.
     pub fn end(&mut self, region: RegionId, end: OperatorEnd) -> bool {
-        let Some(operator) = self.running.remove(&region) else {
+        let Some(mut operator) = self.running.remove(&region) else {
             return false;
         };
+        let state = match end {
+            OperatorEnd::Finished => AdminState::Done,
+            OperatorEnd::TimedOut => AdminState::Failed(AdminError::TimedOut),
+            OperatorEnd::OutOfReach => AdminState::Failed(AdminError::TargetUnreachable),
+            OperatorEnd::CalledOff => AdminState::Failed(AdminError::Canceled),
+            OperatorEnd::Overtaken | OperatorEnd::RegionGone => {
+                AdminState::Failed(AdminError::RegionChanged)
+            }
+        };
+        let requests = operator.take_requests().into_iter();
+        self.replies
+            .extend(requests.map(|request| AdminReply { request, state }));
         if self.ended.len() == ENDED_MAX {
             self.ended.pop_front();
         }
         self.ended.push_back(operator.view(Some(end)));
         true
+    }
+
+    /// Detaches the user requests from a region's operator, so that its successor can adopt them.
+    pub(crate) fn take_requests(&mut self, region: RegionId) -> Vec<EventId> {
+        let operator = self.running.get_mut(&region);
+        operator.map(Operator::take_requests).unwrap_or_default()
+    }
+
+    pub(crate) fn take_replies(&mut self) -> Vec<AdminReply> {
+        std::mem::take(&mut self.replies)
     }
 
     /// Handles a heartbeat of a region with an operator. Returns the message for its leader, if a

@@ -42,7 +42,7 @@ pub enum Refused {
     /// No ids are reserved on disk at the moment. The sender must ask again.
     #[error("no ids are reserved on disk yet")]
     NoIds,
-    /// A request of a user that cannot be carried out.
+    /// A request of a user that cannot be carried out. The response has the reason.
     #[error("a request that cannot be carried out")]
     Impossible,
     /// A disk write was reported as durable, but it is not the write in progress.

@@ -5,13 +5,15 @@ use std::sync::Arc;
 use raftstore::rows::Content;
 use serde::Serialize;
 use types::{
+    admin::{AdminError, AdminReply, AdminState},
     codec,
     disk::{DiskWrite, RowKey, RowOp},
+    event::EventId,
     id::{Cycle, Incarnation, PeerId, RegionId, StoreId},
-    io::{Envelope, Input, Output},
+    io::{Delivered, Envelope, Input, Output},
     scheduler::{
         FromScheduler, OperatorEnd, OperatorReason, OperatorRequest, OperatorStep, RegionHeartbeat,
-        Route, RouteReply, RouteRequest, SchedulerOptions, StoreState, ToScheduler,
+        Route, RouteReply, RouteRequest, SchedulerOptions, StoreState, ToScheduler, VoterChange,
     },
     sorted::{SortedMap, SortedSet},
     store::{PeerMeta, Region, RegionEpoch},
@@ -98,7 +100,7 @@ impl Scheduler {
         // The time never goes back, even if the clock does.
         self.now = self.now.max(envelope.now);
         for delivered in &envelope.inputs {
-            if let Err(refused) = self.handle_input(&delivered.input, output) {
+            if let Err(refused) = self.handle_input(delivered, output) {
                 *self.refused.entry(refused).or_default() += 1;
             }
         }
@@ -128,8 +130,8 @@ impl Scheduler {
         &self.operators
     }
 
-    fn handle_input(&mut self, input: &Input, output: &mut Output) -> Result<(), Refused> {
-        match input {
+    fn handle_input(&mut self, delivered: &Delivered, output: &mut Output) -> Result<(), Refused> {
+        match &delivered.input {
             Input::Wake => Ok(()),
             Input::Durable(cycle) => self.make_durable(*cycle),
             Input::ToScheduler { from, message } => self.handle_message(*from, message, output),
@@ -137,7 +139,7 @@ impl Scheduler {
                 output.routes.push(self.find_route(request));
                 Ok(())
             }
-            Input::Operator(request) => self.by_hand(request, output),
+            Input::Operator(request) => self.handle_request(delivered.event, request, output),
             Input::SchedulerOptions(options) => {
                 self.options = validated(*options);
                 self.timers = PatrolTimers::starting_at(self.now);
@@ -204,6 +206,7 @@ impl Scheduler {
                 output.from_scheduler.push((from, answer));
                 Ok(())
             }
+            ToScheduler::AskPeerIds(change) => self.ask_peer_ids(from, change, output),
             ToScheduler::ValidatePeer {
                 region,
                 epoch,
@@ -327,6 +330,28 @@ impl Scheduler {
         })
     }
 
+    fn ask_peer_ids(
+        &mut self,
+        from: StoreId,
+        change: &VoterChange,
+        output: &mut Output,
+    ) -> Result<(), Refused> {
+        if change.added.len() > heartbeat::PEERS_MAX {
+            return Err(Refused::TooManyPeers);
+        }
+        let Some(first) = self.ids.take(self.table, change.added.len() as u64) else {
+            output.admin_replies.push(AdminReply {
+                request: change.request,
+                state: AdminState::Failed(AdminError::SchedulerNotReady),
+            });
+            return Err(Refused::NoIds);
+        };
+        let (change, first) = (change.clone(), PeerId::new(first));
+        let message = FromScheduler::PeerIds { change, first };
+        output.from_scheduler.push((from, message));
+        Ok(())
+    }
+
     fn find_route(&self, request: &RouteRequest) -> RouteReply {
         let info = self.cluster.map().find(&request.key);
         let route = info.map(|info| Route {
@@ -339,54 +364,75 @@ impl Scheduler {
         }
     }
 
-    fn by_hand(&mut self, request: &OperatorRequest, output: &mut Output) -> Result<(), Refused> {
-        match request {
-            OperatorRequest::TakeOffline { store } => self.set_state(*store, StoreState::Offline),
-            OperatorRequest::BringOnline { store } => self.set_state(*store, StoreState::Up),
-            OperatorRequest::Cancel { region } => {
-                self.operators.get(*region).ok_or(Refused::Impossible)?;
-                self.note_unwanted(*region, None);
-                self.operators.end(*region, OperatorEnd::CalledOff);
-                if let Some(info) = self.cluster.map().get(*region).cloned() {
-                    self.remove_added_replica(&info, output);
-                }
-                Ok(())
-            }
-            _ => self.start_by_hand(request, output),
+    /// Starts a user's request, and responds whether it was accepted. If it starts an operator, a
+    /// second response follows when the operator ends.
+    fn handle_request(
+        &mut self,
+        event: EventId,
+        request: &OperatorRequest,
+        output: &mut Output,
+    ) -> Result<(), Refused> {
+        let result = match *request {
+            OperatorRequest::TakeOffline { store } => self.set_state(store, StoreState::Offline),
+            OperatorRequest::BringOnline { store } => self.set_state(store, StoreState::Up),
+            OperatorRequest::Cancel { region } => self.cancel(region, output),
+            _ => self.start_by_hand(event, request, output),
+        };
+        output.admin_replies.push(AdminReply {
+            request: event,
+            state: result.unwrap_or_else(AdminState::Failed),
+        });
+        result.map(drop).map_err(|_| Refused::Impossible)
+    }
+
+    fn cancel(&mut self, region: RegionId, output: &mut Output) -> Result<AdminState, AdminError> {
+        self.operators.get(region).ok_or(AdminError::NoOperator)?;
+        self.note_unwanted(region, None);
+        self.operators.end(region, OperatorEnd::CalledOff);
+        if let Some(info) = self.cluster.map().get(region).cloned() {
+            self.remove_added_replica(&info, output);
         }
+        Ok(AdminState::Done)
     }
 
     fn start_by_hand(
         &mut self,
+        event: EventId,
         request: &OperatorRequest,
         output: &mut Output,
-    ) -> Result<(), Refused> {
-        let region = by_hand::region_of(request).ok_or(Refused::Impossible)?;
+    ) -> Result<AdminState, AdminError> {
+        let region = request.region().ok_or(AdminError::Unsupported)?;
         let info = self.cluster.map().get(region).cloned();
-        let info = info.ok_or(Refused::UnknownRegion)?;
-        let needs_id = by_hand::needs_id(request);
-        let new = needs_id.then(|| self.new_peer_id()).flatten();
-        if needs_id && new.is_none() {
-            return Err(Refused::NoIds);
-        }
-        let steps = by_hand::steps(&self.context(), &info, request, new);
-        let mut steps = steps.ok_or(Refused::Impossible)?;
+        let info = info.ok_or(AdminError::SchedulerNotReady)?;
+        let new = by_hand::needs_id(request).then(|| self.new_peer_id());
+        let mut steps = by_hand::steps(&self.context(), &info, request, new.flatten())?;
+        let mut requests = vec![event];
         if matches!(request, OperatorRequest::Split { .. }) {
             // A split does not cancel a move. The move continues after it, in both regions.
             let moves = self.operators.get(region).map(Operator::steps);
             let moves = moves.into_iter().flatten();
             let moves = moves.filter(|step| !matches!(step, OperatorStep::Split { .. }));
             steps.extend(moves.cloned());
+            if steps.len() > 1 {
+                requests.extend(self.operators.take_requests(region));
+            }
         }
-        self.start_operator(&info, OperatorReason::ByHand, steps, output);
-        Ok(())
+        let operator = Operator::new(
+            &info,
+            OperatorReason::ByHand,
+            steps,
+            &self.options,
+            self.now,
+        );
+        self.run_operator(&info, operator.requested_by(requests), output);
+        Ok(AdminState::Pending)
     }
 
-    fn set_state(&mut self, store: StoreId, state: StoreState) -> Result<(), Refused> {
+    fn set_state(&mut self, store: StoreId, state: StoreState) -> Result<AdminState, AdminError> {
         let known = self.cluster.stores_mut().get_mut(store);
-        known.ok_or(Refused::Impossible)?.state = state;
+        known.ok_or(AdminError::SchedulerNotReady)?.state = state;
         self.changed_stores.insert(store);
-        Ok(())
+        Ok(AdminState::Done)
     }
 
     /// Starts an operator and sends its first step. The step is sent again with each heartbeat of
@@ -399,6 +445,10 @@ impl Scheduler {
         output: &mut Output,
     ) {
         let operator = Operator::new(info, reason, steps, &self.options, self.now);
+        self.run_operator(info, operator, output);
+    }
+
+    fn run_operator(&mut self, info: &RegionInfo, operator: Operator, output: &mut Output) {
         self.note_unwanted(info.id(), operator.added_peer());
         self.operators.start(operator);
         let step = self.operators.dispatch(info, self.table, self.now);
@@ -417,6 +467,7 @@ impl Scheduler {
     pub(crate) fn finish(&mut self, first: Vec<RowOp>, output: &mut Output) {
         output.write = self.next_write(first).map(Arc::new);
         output.wake_at = self.wake_at();
+        output.admin_replies.extend(self.operators.take_replies());
     }
 
     /// The next disk write, unless one is in progress. It has all changes since the last write, so

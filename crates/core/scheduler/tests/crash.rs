@@ -27,6 +27,9 @@ fn named(message: &FromScheduler) -> Vec<u64> {
             let peers = new_peers.iter().map(|peer| peer.get());
             peers.chain([new_region.get()]).collect()
         }
+        FromScheduler::PeerIds { change, first } => {
+            (first.get()..).take(change.added.len()).collect()
+        }
         // This message has only ids that were in use before.
         FromScheduler::Removed { .. } => Vec::new(),
         FromScheduler::Step { step, .. } => match step {
@@ -49,7 +52,8 @@ fn no_id_is_handed_out_before_it_is_reserved_on_disk() {
         store: store(4),
     };
     assert_eq!(rig.by_hand(request.clone()), []);
-    assert_eq!(rig.scheduler.refused()[&Refused::NoIds], 2);
+    assert_eq!(rig.scheduler.refused()[&Refused::NoIds], 1);
+    assert_eq!(rig.scheduler.refused()[&Refused::Impossible], 1);
     rig.close_write();
     let message = rig
         .asks_split(&first_region(), "m")

@@ -532,8 +532,7 @@ fn an_impossible_request_is_refused() {
         }),
         []
     );
-    assert_eq!(rig.scheduler.refused()[&Refused::Impossible], count);
-    assert_eq!(rig.scheduler.refused()[&Refused::UnknownRegion], 1);
+    assert_eq!(rig.scheduler.refused()[&Refused::Impossible], count + 1);
     assert_eq!(rig.scheduler.operators().running().count(), 0);
 }
 

@@ -5,7 +5,7 @@ use strum::{IntoStaticStr, VariantNames};
 
 use crate::{
     event::MadeBy,
-    id::{StoreId, number},
+    id::{RegionId, StoreId, number},
     link::LinkPlan,
     permission::Permission,
     scheduler::OperatorRequest,
@@ -57,13 +57,14 @@ pub enum Action {
         /// Sender and receiver of each link.
         ways: Vec<(StoreId, StoreId)>,
     },
-    /// Sends an admin command to a store. It arrives like a client's request, and is lost if the
-    /// store is down. There is no reply: facts show the result.
+    /// Sends an admin command to a store. [`Frame::admin`](crate::frame::Frame::admin) reports the
+    /// outcome.
     Admin {
         store: StoreId,
         request: AdminRequest,
     },
-    /// Sends a request to the scheduler. It is lost if the scheduler is down.
+    /// Sends a request to the scheduler. [`Frame::admin`](crate::frame::Frame::admin) reports the
+    /// outcome.
     Operator {
         /// For example, to move a replica or to split a region.
         request: OperatorRequest,
@@ -166,6 +167,16 @@ impl Action {
             | Self::RemoveStore { store }
             | Self::CrashAt { store, .. }
             | Self::StallDisk { store } => Some(*store),
+            _ => None,
+        }
+    }
+
+    /// The region of an administrative request, or `None` for any other action.
+    #[must_use]
+    pub const fn region(&self) -> Option<RegionId> {
+        match self {
+            Self::Admin { request, .. } => Some(request.region),
+            Self::Operator { request } => request.region(),
             _ => None,
         }
     }
@@ -341,6 +352,11 @@ pub enum Misuse {
         /// The setting.
         name: String,
     },
+    /// See [`AdminCommand::names_new_ids`].
+    #[error("the cluster allocates the ids of new peers and regions; name only the stores")]
+    NamesNewIds,
+    #[error("a region needs at least one voter, and each store can be listed only once")]
+    BadVoters,
 }
 
 /// The longest key, in bytes.

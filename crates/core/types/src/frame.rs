@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     action::{Action, CrashMoment, OperationId},
+    admin::AdminOperation,
     event::{EventId, MadeBy},
     id::{Cycle, Incarnation, PeerId, RegionId, StoreId},
     io::Stop,
@@ -54,6 +55,8 @@ pub struct Frame {
     /// Where leaders appended the newest operations to their logs, oldest first; at most
     /// [`OPERATIONS_SHOWN`].
     pub logged: Vec<LoggedOperation>,
+    /// All pending administrative requests and the most recent finished ones, oldest first.
+    pub admin: Vec<AdminOperation>,
     pub load: LoadFrame,
     /// The facts since the previous frame, oldest first; at most [`FACTS_SHOWN`].
     pub facts: Vec<FactFrame>,

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    admin::AdminReply,
     disk::{DiskWrite, Table},
     event::EventId,
     id::{Cycle, Incarnation, RegionId, StoreId},
@@ -129,6 +130,7 @@ pub struct Output {
     pub from_scheduler: Vec<(StoreId, FromScheduler)>,
     /// The scheduler's answers to clients.
     pub routes: Vec<RouteReply>,
+    pub admin_replies: Vec<AdminReply>,
     /// In the order in which they happened.
     pub facts: Vec<Fact>,
     /// When to send [`Input::Wake`], unless another input comes earlier. This replaces the time of
@@ -147,6 +149,7 @@ impl Output {
         self.to_scheduler.clear();
         self.from_scheduler.clear();
         self.routes.clear();
+        self.admin_replies.clear();
         self.facts.clear();
         self.wake_at = None;
         self.stop = None;

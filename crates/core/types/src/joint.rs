@@ -3,12 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    frame::Frame,
-    id::{PeerId, RegionId, StoreId},
+    id::{PeerId, StoreId},
     raft::ConfState,
-    scheduler::OperatorStep,
     sorted::SortedSet,
-    store::{PeerMeta, Region},
+    store::Region,
 };
 
 /// The stores of a region's old and new voters during joint consensus, sorted by id.
@@ -31,47 +29,5 @@ impl JointVoters {
             old: stores(&members.outgoing),
             new: stores(&members.voters),
         })
-    }
-}
-
-impl Frame {
-    /// The steps that give `region` a voter on each store in `voters`, and on no other. They are
-    /// meant for [`ChangeJointly`](crate::store::AdminCommand::ChangeJointly).
-    #[must_use]
-    pub fn steps_to(&self, region: RegionId, voters: &[StoreId]) -> Vec<OperatorStep> {
-        let mut regions = self.regions.iter();
-        let Some(from) = regions.find(|one| one.region.id == region) else {
-            return Vec::new();
-        };
-        let voters: SortedSet<StoreId> = voters.iter().copied().collect();
-        let mut last = self.last_id(&from.region);
-        let add = |store: &StoreId| {
-            let peer = match from.region.peer_on(*store) {
-                Some(peer) if !from.learners.contains(&peer.id) => return None,
-                Some(learner) => learner,
-                None => {
-                    last += 1;
-                    let (id, store) = (PeerId::new(last), *store);
-                    PeerMeta { id, store }
-                }
-            };
-            Some(OperatorStep::AddPeer { peer })
-        };
-        let stays =
-            |peer: &&PeerMeta| voters.contains(&peer.store) || from.learners.contains(&peer.id);
-        let gone = from.region.peers.iter().filter(|peer| !stays(peer));
-        let remove = gone.map(|peer| OperatorStep::RemovePeer { peer: *peer });
-        voters.iter().filter_map(add).chain(remove).collect()
-    }
-
-    /// New peers of the region get ids above this one, because a store refuses an id below that of
-    /// a removed peer. Frames do not list removed peers, so their ids are estimated from
-    /// `conf_ver`, which grows with each membership change.
-    fn last_id(&self, region: &Region) -> u64 {
-        let used = self.regions.iter().flat_map(|one| {
-            let peers = one.region.peers.iter().map(|peer| peer.id.get());
-            peers.chain([one.region.id.get()])
-        });
-        used.fold(8 * region.epoch.conf_ver, u64::max)
     }
 }

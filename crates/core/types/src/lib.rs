@@ -17,6 +17,7 @@
 //! * [`view`]: facts, and views of a store for checkers and the inspector; [`frame`]: what the page
 //!   draws; [`verdict`]: the results of checkers.
 //! * [`action`]: what a person can do to a running cluster; [`joint`]: changes of several voters.
+//! * [`admin`]: the outcome of administrative requests.
 //! * [`permission`]: the groups of actions that an exercise can allow.
 //! * [`workload`]: readers and writers that a person starts.
 //! * [`codec`]: the encoding and the hash of values.
@@ -24,6 +25,7 @@
 #![deny(clippy::float_arithmetic)]
 
 pub mod action;
+pub mod admin;
 pub mod codec;
 pub mod disk;
 pub mod event;

@@ -4,6 +4,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    event::EventId,
     id::{Cycle, PeerId, RegionId, StoreId},
     raft::Term,
     store::{PeerMeta, Region, RegionEpoch, RequestId},
@@ -103,6 +104,26 @@ pub enum ToScheduler {
         epoch: RegionEpoch,
         peer: PeerMeta,
     },
+    /// Requests one peer id for each store in [`VoterChange::added`].
+    AskPeerIds(VoterChange),
+}
+
+/// A user's membership change that is waiting for the ids of its new peers.
+///
+/// The ids are valid only while the region has this `conf_ver`. That guarantees that they are
+/// higher than the id of every removed peer, whose tombstone would reject a lower one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VoterChange {
+    /// The event that delivered the user's request.
+    pub request: EventId,
+    pub region: RegionId,
+    pub conf_ver: u64,
+    /// The stores that get a new voter.
+    pub added: Vec<StoreId>,
+    /// The promotions and removals of existing peers.
+    pub steps: Vec<OperatorStep>,
+    /// Whether the change uses joint consensus.
+    pub jointly: bool,
 }
 
 /// A message from the scheduler to a store. It contains the epoch that it was made for, and the
@@ -132,6 +153,8 @@ pub enum FromScheduler {
         region: Region,
         peer: PeerId,
     },
+    /// The response to [`ToScheduler::AskPeerIds`]: consecutive ids, starting at `first`.
+    PeerIds { change: VoterChange, first: PeerId },
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -199,7 +222,8 @@ pub struct RouteReply {
     pub route: Option<Route>,
 }
 
-/// A person's request to the scheduler. If it is impossible, nothing happens.
+/// A user's request to the scheduler, which responds with an
+/// [`AdminReply`](crate::admin::AdminReply) when the request has ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OperatorRequest {
     /// Adds a replica of a region on another store.
@@ -244,6 +268,20 @@ pub enum OperatorRequest {
 }
 
 impl OperatorRequest {
+    /// The region that the request is about, or `None` if it is about a store.
+    #[must_use]
+    pub const fn region(&self) -> Option<RegionId> {
+        match self {
+            Self::AddPeer { region, .. }
+            | Self::RemovePeer { region, .. }
+            | Self::MovePeer { region, .. }
+            | Self::TransferLeader { region, .. }
+            | Self::Split { region, .. }
+            | Self::Cancel { region } => Some(*region),
+            Self::TakeOffline { .. } | Self::BringOnline { .. } => None,
+        }
+    }
+
     /// Whether it changes the membership.
     #[must_use]
     pub const fn changes_members(&self) -> bool {

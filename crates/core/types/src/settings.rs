@@ -15,7 +15,7 @@ use crate::{
     raft::{Dialect, Preset},
     scheduler::SchedulerOptions,
     store::ReadMode,
-    time::US_PER_MS,
+    time::{ClockRate, US_PER_MS},
 };
 
 /// When a changed setting takes effect.
@@ -142,7 +142,8 @@ settings! {
     repair: bool = false, Live, choice::<bool>();
     /// Whether the scheduler adds a replica as a learner, and promotes it when it has caught up.
     via_learner: bool = false, Live, choice::<bool>();
-    /// The scheduler considers a store down after this many milliseconds without a message from it.
+    /// The scheduler considers a store down after this many milliseconds without a message from it,
+    /// but never sooner than five store heartbeat intervals.
     store_down_ms: u64 = 1_800_000, Live, range(1_000, 86_400_000, "ms");
     /// Whether a cluster starts with term 0 and an empty log, instead of TinyKV's term and index 5.
     empty_log_at_start: Override = Override::Preset, NewCluster, choice::<Override>();
@@ -378,7 +379,12 @@ impl Settings {
             dialect: self.dialect(),
             log_gc_entries: self.log_gc_entries,
             max_raft_state_bytes: self.max_raft_state_bytes,
-            region_max_bytes: self.region_max_bytes,
+            // Without a scheduler, regions split only at a user's request.
+            region_max_bytes: if self.scheduler {
+                self.region_max_bytes
+            } else {
+                0
+            },
             region_split_bytes: self.region_split_bytes,
             split_check_ticks: ticks(self.split_check_ticks),
             region_heartbeat_ticks: ticks(self.region_heartbeat_ticks),
@@ -393,16 +399,25 @@ impl Settings {
         }
     }
 
+    /// The scheduler's options. A timeout that waits for a heartbeat is raised, if necessary, so
+    /// that a healthy store with the slowest clock meets it.
     #[must_use]
     pub fn scheduler_options(&self) -> SchedulerOptions {
+        let defaults = SchedulerOptions::default();
+        let wait_us = |ticks: u64| (ClockRate::DRIFT_MAX + 1) * ticks * self.tick_ms * US_PER_MS;
+        let store_us = wait_us(self.store_heartbeat_ticks);
+        let region_us = wait_us(self.region_heartbeat_ticks);
         SchedulerOptions {
             max_replicas: self.replicas.min(self.stores),
             balance_region: self.balance_region,
             balance_leader: self.balance_leader,
             repair: self.repair,
             via_learner: self.via_learner,
-            store_down_us: self.store_down_ms * US_PER_MS,
-            ..SchedulerOptions::default()
+            disconnected_us: defaults.disconnected_us.max(store_us),
+            store_down_us: (self.store_down_ms * US_PER_MS).max(store_us),
+            leader_operator_us: defaults.leader_operator_us.max(region_us),
+            region_operator_us: defaults.region_operator_us.max(region_us),
+            ..defaults
         }
     }
 }

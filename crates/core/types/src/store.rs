@@ -333,6 +333,16 @@ pub struct Request {
     pub session: Option<u64>,
 }
 
+impl Request {
+    /// Whether the request only asks who leads the region that contains its key. A probe has the
+    /// zero epoch, which no region has. The leader responds with [`ReplyError::EpochNotMatch`],
+    /// other peers with [`ReplyError::NotLeader`].
+    #[must_use]
+    pub fn is_probe(&self) -> bool {
+        self.epoch == RegionEpoch::default()
+    }
+}
+
 /// The content of an entry with [`EntryKind::Normal`](crate::raft::EntryKind::Normal).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Proposal {
@@ -366,8 +376,8 @@ pub struct ChangeContext {
     pub added: Vec<PeerMeta>,
 }
 
-/// A command for a peer, from a person or the scheduler. There is no reply: facts show the result.
-/// If the peer cannot do it now, it ignores the command.
+/// A user's command for a peer. The store responds with an
+/// [`AdminReply`](crate::admin::AdminReply).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AdminCommand {
     /// Transfers the leadership. A follower forwards this to its leader.
@@ -399,14 +409,34 @@ pub enum AdminCommand {
     },
     /// Sends a snapshot to a follower, even if it does not need one.
     SendSnapshot { to: PeerId },
+    /// Adds a voter on a store in a single step. The leader requests the id of the new peer.
+    AddVoter { store: StoreId },
+    /// Makes exactly these stores the voters, with joint consensus. The leader requests the ids of
+    /// new peers.
+    ChangeVoters { voters: Vec<StoreId> },
 }
 
 impl AdminCommand {
+    /// Whether the command supplies the id of a new peer or region. Only hosts that allocate ids
+    /// themselves, such as tests of a single store, may send such a command.
+    #[must_use]
+    pub const fn names_new_ids(&self) -> bool {
+        matches!(
+            self,
+            Self::Step(OperatorStep::AddPeer { .. } | OperatorStep::AddLearner { .. })
+                | Self::ChangeJointly(_)
+                | Self::Split { .. }
+        )
+    }
+
     /// Whether it changes the membership.
     #[must_use]
     pub const fn changes_members(&self) -> bool {
         match self {
-            Self::ChangePeers { .. } | Self::ChangeJointly(_) => true,
+            Self::ChangePeers { .. }
+            | Self::ChangeJointly(_)
+            | Self::AddVoter { .. }
+            | Self::ChangeVoters { .. } => true,
             Self::Step(step) => step.changes_members(),
             Self::TransferLeader { .. }
             | Self::CompactLog { .. }

@@ -35,6 +35,9 @@ impl ClockRate {
     pub const HALF: Self = Self { ahead: 1, of: 2 };
     /// The fastest clock.
     pub const DOUBLE: Self = Self { ahead: 2, of: 1 };
+    /// How many times faster the fastest clock runs than the slowest. A machine that waits for
+    /// another machine's timer must wait at least this many times as long.
+    pub const DRIFT_MAX: u64 = 4;
     /// The largest value of either field.
     pub const PART_MAX: u32 = 1_000_000;
 

@@ -130,6 +130,7 @@ impl TraceRun {
             facts: Vec::new(),
             facts_skipped: 0,
             checks: Checks::default(),
+            admin: Vec::new(),
             arrived: Vec::new(),
         };
         self.draw_stores(&mut frame, world);

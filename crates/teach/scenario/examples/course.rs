@@ -54,7 +54,11 @@ fn main() {
         for bug in &bugs {
             let found = (1..=seeds).find_map(|seed| {
                 let shown = show_with(test, Some(bug), seed, RULE_REGISTRIES).expect("a run");
-                let failure = shown.run.failure?;
+                // In a browser, a panic would end the run.
+                let failure = shown
+                    .run
+                    .failure
+                    .filter(|it| !it.contains("stopped: panic"))?;
                 Some((seed, shown.run.begins.len(), failure))
             });
             if let Some((seed, step, failure)) = found {

@@ -5,11 +5,11 @@ use serde::{Deserialize, Deserializer};
 use types::{
     action::{Action, CrashMoment, MessageAction},
     frame::{Frame, Life, StoreFrame},
-    id::{PeerId, RegionId, StoreId},
+    id::{RegionId, StoreId},
     link::LinkPlan,
     raft::Role,
     scheduler::{OperatorRequest, OperatorStep},
-    store::{AdminCommand, AdminRequest, ColumnFamily, Command, PeerMeta},
+    store::{AdminCommand, AdminRequest, ColumnFamily, Command},
     time::{ClockRate, US_PER_MS},
     workload::{WORKLOAD_PARAMETERS, Workload},
 };
@@ -90,7 +90,7 @@ enum Verb {
     Compact(StoreId),
     /// Let the scheduler split the region that is shown, at a key or in halves.
     Split(Option<String>),
-    /// Let a store that leads split it, with ids that follow the usual ones.
+    /// Ask a store to split the region that is shown.
     SplitAt(String, StoreId),
     /// Add a peer on the first store, or remove it; the second one leads, or is the scheduler.
     Change(bool, StoreId, StoreId),
@@ -389,7 +389,10 @@ impl Instruction {
                 let key = key.clone().map(Into::into);
                 operator(OperatorRequest::Split { region, key })
             }
-            Verb::SplitAt(key, via) => admin(*via, split(frame, key)),
+            Verb::SplitAt(key, via) => {
+                let key = Some(key.clone().into());
+                admin(*via, AdminCommand::Step(OperatorStep::Split { key }))
+            }
             Verb::Change(is_new, store, StoreId::SCHEDULER) => {
                 let store = *store;
                 operator(match is_new {
@@ -397,11 +400,12 @@ impl Instruction {
                     false => OperatorRequest::RemovePeer { region, store },
                 })
             }
-            Verb::Change(is_new, on, via) => {
-                let Some(step) = change(frame, *is_new, *on) else {
+            Verb::Change(true, store, via) => admin(*via, AdminCommand::AddVoter { store: *store }),
+            Verb::Change(false, on, via) => {
+                let Some(peer) = frame.region.peer_on(*on) else {
                     return Vec::new();
                 };
-                admin(*via, AdminCommand::Step(step))
+                admin(*via, AdminCommand::Step(OperatorStep::RemovePeer { peer }))
             }
             Verb::ChangeJointly(region, voters, via) => {
                 let action = voters_changed(frame, *region, voters, *via);
@@ -428,7 +432,8 @@ fn voters_changed(
 ) -> Option<Action> {
     let mut regions = frame.regions.iter();
     let leader = regions.find(|one| one.region.id == region)?.leader;
-    let command = AdminCommand::ChangeJointly(frame.steps_to(region, voters));
+    let voters = voters.to_vec();
+    let command = AdminCommand::ChangeVoters { voters };
     Some(Action::Admin {
         store: via.or(leader)?,
         request: AdminRequest { region, command },
@@ -485,29 +490,4 @@ fn messages(frame: &Frame, action: MessageAction, (from, to): (StoreId, StoreId)
         action,
     };
     between.map(handle).collect()
-}
-
-/// Where ids begin that a scenario gives by itself; a cluster's own are far below.
-const NEW_IDS: u64 = 100;
-
-/// A peer's id follows from its store, so scenarios need not name it.
-fn change(frame: &Frame, is_new: bool, on: StoreId) -> Option<OperatorStep> {
-    if is_new {
-        let id = PeerId::new(NEW_IDS + on.get());
-        let peer = PeerMeta { id, store: on };
-        return Some(OperatorStep::AddPeer { peer });
-    }
-    let peer = frame.region.peer_on(on)?;
-    Some(OperatorStep::RemovePeer { peer })
-}
-
-fn split(frame: &Frame, key: &str) -> AdminCommand {
-    let new_region = frame.regions.len() as u64 + 1;
-    let peers = frame.region.peers.iter();
-    let new_peers = peers.map(|peer| PeerId::new(new_region * NEW_IDS + peer.store.get()));
-    AdminCommand::Split {
-        key: key.to_owned().into(),
-        new_region: RegionId::new(new_region),
-        new_peers: new_peers.collect(),
-    }
 }

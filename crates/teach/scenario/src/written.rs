@@ -7,11 +7,11 @@ use cluster::{ExternalInput, Recording, RuleRegistries, SavedCluster};
 use types::{
     action::{Action, MessageAction},
     frame::Frame,
-    id::{RegionId, StoreId},
+    id::StoreId,
     link::LinkPlan,
     scheduler::{OperatorRequest, OperatorStep},
     settings::{Settings, TABLE},
-    store::{AdminCommand, Command, PeerMeta, Region},
+    store::{AdminCommand, AdminRequest, Command, Region},
     time::{US_PER_MS, VirtualTime},
     workload::{WORKLOAD_PARAMETERS, Workload},
 };
@@ -188,12 +188,7 @@ fn line(action: &Action, frame: &Frame) -> Option<String> {
             let ways: Vec<String> = ways.iter().map(|way| link(*way)).collect();
             format!("block {}", ways.join(", "))
         }
-        Action::Admin { store, request } => match &request.command {
-            AdminCommand::ChangeJointly(steps) => {
-                change_jointly(steps, *store, request.region, frame)?
-            }
-            command => admin(command, *store, &frame.region)?,
-        },
+        Action::Admin { store, request } => admin(request, *store, &frame.region)?,
         Action::Operator { request } => match request {
             OperatorRequest::AddPeer { store, .. } => format!("add {} via scheduler", name(*store)),
             OperatorRequest::RemovePeer { store, .. } => {
@@ -276,43 +271,28 @@ fn wish(command: &Command) -> Option<String> {
     })
 }
 
-/// The line names the voters after the change, and not its steps.
-fn change_jointly(
-    steps: &[OperatorStep],
-    via: StoreId,
-    region: RegionId,
-    frame: &Frame,
-) -> Option<String> {
-    let of = frame.regions.iter().find(|one| one.region.id == region)?;
-    let votes = |peer: &&PeerMeta| !of.learners.contains(&peer.id);
-    let voters = of.region.peers.iter().filter(votes);
-    let mut voters: Vec<StoreId> = voters.map(|peer| peer.store).collect();
-    for step in steps {
-        match step {
-            OperatorStep::AddPeer { peer } => voters.push(peer.store),
-            OperatorStep::RemovePeer { peer } => voters.retain(|store| *store != peer.store),
-            _ => return None,
+fn admin(request: &AdminRequest, store: StoreId, region: &Region) -> Option<String> {
+    Some(match &request.command {
+        AdminCommand::ChangeVoters { voters } => {
+            let voters: Vec<String> = voters.iter().copied().map(name).collect();
+            format!(
+                "change {} to {} via {store}",
+                request.region,
+                voters.join(" ")
+            )
         }
-    }
-    voters.sort_unstable();
-    let voters: Vec<String> = voters.into_iter().map(name).collect();
-    Some(format!("change {region} to {} via {via}", voters.join(" ")))
-}
-
-fn admin(command: &AdminCommand, store: StoreId, region: &Region) -> Option<String> {
-    Some(match command {
         AdminCommand::Campaign => format!("campaign {store}"),
         AdminCommand::CompactLog { .. } => format!("compact {store}"),
         AdminCommand::TransferLeader { to } => {
             format!("transfer {} via {store}", region.peer(*to)?.store)
         }
-        AdminCommand::Step(OperatorStep::AddPeer { peer }) => {
-            format!("add {} via {store}", peer.store)
-        }
+        AdminCommand::AddVoter { store: on } => format!("add {on} via {store}"),
         AdminCommand::Step(OperatorStep::RemovePeer { peer }) => {
             format!("remove {} via {store}", peer.store)
         }
-        AdminCommand::Split { key, .. } => format!("split {} via {store}", text(key)?),
+        AdminCommand::Step(OperatorStep::Split { key: Some(key) }) => {
+            format!("split {} via {store}", text(key)?)
+        }
         _ => return None,
     })
 }

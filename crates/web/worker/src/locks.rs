@@ -14,16 +14,10 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use crate::js::{self, LockManager};
 
-/// The last engine whose names have no version. Browsers still hold its clusters.
-const UNNUMBERED_ENGINE: u32 = 13;
-
 /// How the names of all locks and databases of this engine begin. All versions of a site share one
 /// origin, and none may touch the clusters of another. `www/versions.js` reads these names, too.
 pub(crate) fn prefix() -> String {
-    match cluster::ENGINE_VERSION {
-        UNNUMBERED_ENGINE => "rp/".to_owned(),
-        engine => format!("rp-e{engine}/"),
-    }
+    format!("rp-e{}/", cluster::ENGINE_VERSION)
 }
 
 /// The name of a cluster's lock and of its database. The conductor holds the lock.

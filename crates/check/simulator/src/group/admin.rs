@@ -15,8 +15,11 @@ impl GroupNode {
             AdminCommand::ForgetLeader => self.raft.forget_leader(),
             AdminCommand::SendSnapshot { to } => self.raft.want_snapshot(*to),
             // A raw group has no key range, and its peers never move.
-            AdminCommand::Step(_) | AdminCommand::ChangeJointly(_) | AdminCommand::Split { .. } => {
-            }
+            AdminCommand::Step(_)
+            | AdminCommand::ChangeJointly(_)
+            | AdminCommand::AddVoter { .. }
+            | AdminCommand::ChangeVoters { .. }
+            | AdminCommand::Split { .. } => {}
         }
     }
 

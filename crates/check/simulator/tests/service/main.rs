@@ -221,6 +221,8 @@ fn settings_without_a_warning_elect_a_leader_within_a_minute() {
 }
 
 mod a_snapshot_over_a_slow_link {
+    use types::time::ClockRate;
+
     use super::{
         draw,
         slow_snapshot::{Trip, come_back},
@@ -230,6 +232,28 @@ mod a_snapshot_over_a_slow_link {
     const USUAL_MS: u64 = 1_000;
     /// The bandwidth of the slowest link, in bytes per millisecond.
     const SLOWEST: u64 = 5;
+
+    #[test]
+    fn completes_under_maximum_clock_drift() {
+        let rates = [ClockRate::HALF, ClockRate::TRUE, ClockRate::DOUBLE];
+        for (seed, clocks) in (0..).zip(rates.iter().flat_map(|a| rates.map(|b| (*a, b)))) {
+            for preset in ["tinykv", "etcd", "mit6824"] {
+                let trip = Trip {
+                    seed,
+                    preset,
+                    regions: 1,
+                    log_gc_entries: 20,
+                    bytes_per_ms: 20,
+                    written_percent: 13,
+                    clocks,
+                };
+                let arrival = come_back(&trip);
+                let limit_ms = 2 * arrival.needed_ms + USUAL_MS;
+                let is_in_time = arrival.level_ms.is_some_and(|ms| ms <= limit_ms);
+                assert!(is_in_time, "{trip}, {clocks:?}: {arrival}");
+            }
+        }
+    }
 
     /// Runs with random bandwidths and shares of writes, as many slow links as fast ones.
     fn arrive_in_time(preset: &'static str, regions: usize, log_gc_entries: u64, runs: u64) {
@@ -244,6 +268,7 @@ mod a_snapshot_over_a_slow_link {
                 log_gc_entries,
                 bytes_per_ms: SLOWEST * scale + draw(&mut state, SLOWEST * scale),
                 written_percent: draw(&mut state, 45),
+                clocks: (ClockRate::TRUE, ClockRate::TRUE),
             };
             let arrival = come_back(&trip);
             let is_in_time = |ms: Option<u64>, needed_ms: u64| {

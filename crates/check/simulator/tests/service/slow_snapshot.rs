@@ -11,6 +11,7 @@ use types::{
     scheduler::OperatorRequest,
     settings::Settings,
     store::Command,
+    time::ClockRate,
     view::PeerView,
 };
 
@@ -43,6 +44,8 @@ pub(crate) struct Trip {
     pub(crate) bytes_per_ms: u64,
     /// The share of the bandwidth that clients' writes need, in percent.
     pub(crate) written_percent: u64,
+    /// The clock rates of the follower and of the other stores during the transfer.
+    pub(crate) clocks: (ClockRate, ClockRate),
 }
 
 /// The result of a run.
@@ -67,6 +70,7 @@ impl fmt::Display for Trip {
             log_gc_entries,
             bytes_per_ms,
             written_percent,
+            ..
         } = self;
         write!(
             f,
@@ -189,6 +193,14 @@ pub(crate) fn come_back(trip: &Trip) -> Arrival {
             });
             act(&mut sim, Action::Link { from, to, plan });
         }
+    }
+    for store in (1..=3).map(StoreId::new) {
+        let rate = if store == follower {
+            trip.clocks.0
+        } else {
+            trip.clocks.1
+        };
+        act(&mut sim, Action::Drift { store, rate });
     }
     act(&mut sim, Action::Start { store: follower });
     let (begin, goals) = (sim.conductor().now(), committed(&sim, leader));

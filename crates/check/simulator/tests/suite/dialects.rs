@@ -3,11 +3,11 @@
 use cluster::sim::SimulationConfig;
 use types::{
     action::{Acted, Action, Misuse},
-    id::{PeerId, RegionId, StoreId},
+    id::{RegionId, StoreId},
     raft::Preset,
-    scheduler::{OperatorRequest, OperatorStep},
+    scheduler::OperatorRequest,
     settings::Settings,
-    store::{AdminCommand, AdminRequest, PeerMeta, ReadMode},
+    store::{AdminCommand, AdminRequest, ReadMode},
 };
 
 use crate::support::{Sim, check_replay, peer, set, wait_for_leader, write};
@@ -86,15 +86,11 @@ fn a_dialect_with_fixed_members_refuses_a_change_of_them() {
     let mut sim = Sim::new(config);
     sim.run_ms(5_000);
     let (region, store) = (RegionId::new(1), StoreId::new(4));
-    let id = PeerId::new(99);
-    let step = OperatorStep::AddPeer {
-        peer: PeerMeta { id, store },
-    };
     let by_hand = Action::Admin {
         store: StoreId::new(1),
         request: AdminRequest {
             region,
-            command: AdminCommand::Step(step),
+            command: AdminCommand::AddVoter { store },
         },
     };
     let by_operator = Action::Operator {

@@ -1,5 +1,6 @@
 //! The cluster in virtual time, over many seeds.
 
+mod admin;
 mod clients;
 mod continued;
 mod dialects;
@@ -21,6 +22,7 @@ mod rules;
 mod seek;
 mod snapshots;
 mod soak;
+mod stale_routes;
 mod state_hash;
 mod steps;
 mod stores;

@@ -97,6 +97,12 @@ impl Client {
         let operation = self.operations.get_mut(&id);
         let operation = operation.expect("an open operation is kept");
         operation.refusals += 1;
+        if let Refusal::Error(ReplyError::EpochNotMatch { .. }) = refusal {
+            let known = self.routes.find(operation.command().key());
+            let is_news = known.is_some_and(|known| known.region.epoch != operation.epoch);
+            // A newer epoch is progress, so it does not count toward the next search.
+            operation.refusals_at_search += u32::from(is_news);
+        }
         // No attempt can take effect any more, so the operation gets a new deadline like a new one.
         if is_refused && std::mem::take(&mut operation.is_overdue) {
             self.reset_deadline(id, ctx);

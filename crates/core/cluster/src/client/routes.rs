@@ -24,6 +24,8 @@ pub(crate) struct Route {
     pub(crate) leader: Option<StoreId>,
     /// The store to ask if no leader is known.
     next_store: StoreId,
+    /// The last store that accepted a request and never responded. It may be a deposed leader.
+    pub(crate) timed_out: Option<StoreId>,
 }
 
 impl Route {
@@ -32,6 +34,7 @@ impl Route {
         Self {
             region,
             leader: None,
+            timed_out: None,
             next_store: first.unwrap_or(StoreId::new(1)),
         }
     }
@@ -48,6 +51,7 @@ impl Route {
         let asked = Some(before.store()).filter(stays);
         if before.region.id == self.region.id {
             self.leader = leader;
+            self.timed_out = before.timed_out;
         }
         self.next_store = asked.unwrap_or(self.next_store);
     }
@@ -80,13 +84,12 @@ impl Routes {
     /// overlaps. If one of them is newer, nothing changes and this returns false. A known leader
     /// stays known while it is a member of the region.
     pub(crate) fn learn(&mut self, region: Region) -> bool {
+        if !self.is_current(&region) {
+            return false;
+        }
         let overlaps = |known: &&Route| overlap(&known.region, &region);
         let old = self.by_start.values().filter(overlaps);
         let old: Vec<Bytes> = old.map(|known| known.region.start.clone()).collect();
-        let is_newer = |start: &Bytes| is_behind(&region, &self.by_start[start].region);
-        if old.iter().any(is_newer) {
-            return false;
-        }
         let mut known = Route::new(region);
         for start in old {
             if let Some(before) = self.by_start.remove(&start) {
@@ -116,6 +119,28 @@ impl Routes {
                 // After a split, the old leader's store usually leads both regions.
                 self.set_leader_if_unknown(region.id, from);
             }
+        }
+    }
+
+    /// Whether no cached region that overlaps `region` is newer.
+    pub(crate) fn is_current(&self, region: &Region) -> bool {
+        let is_newer =
+            |known: &Route| overlap(&known.region, region) && is_behind(region, &known.region);
+        !self.by_start.values().any(is_newer)
+    }
+
+    /// A request to `store` got no response before its deadline.
+    pub(crate) fn on_timeout(&mut self, region: RegionId, store: StoreId) {
+        self.try_next_store(region, store);
+        if let Some(known) = self.get_mut(region) {
+            known.timed_out = Some(store);
+        }
+    }
+
+    /// `store` executed a request, so it is the leader.
+    pub(crate) fn on_success(&mut self, region: RegionId, store: StoreId) {
+        if let Some(known) = self.get_mut(region) {
+            (known.leader, known.timed_out) = (Some(store), None);
         }
     }
 

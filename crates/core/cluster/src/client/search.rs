@@ -2,15 +2,18 @@
 //!
 //! A paused store accepts a command and does not answer, and neither does a leader that was cut
 //! off. Without a session the client must not send that command to another store. So if a store has
-//! not answered for an election timeout, the client first asks all stores of the region who leads.
-//! In this time the others can have elected another leader.
+//! not answered for an election timeout, the client first asks who leads. In this time the
+//! others can have elected another leader.
+//!
+//! The client probes every store, by key, because the key may have moved to a region and to stores
+//! that it has never heard of. So a search needs neither a valid cache nor a scheduler.
 
 use serde::Serialize;
 use types::{
     action::OperationId,
     id::StoreId,
     sorted::{SortedMap, SortedSet},
-    store::{Command, RegionEpoch, Reply, ReplyError, Request, RequestId},
+    store::{Command, Region, RegionEpoch, Reply, ReplyError, Request, RequestId},
     time::{US_PER_MS, VirtualTime},
 };
 
@@ -23,14 +26,15 @@ use crate::{
     queue::{Event, after_ms},
 };
 
-/// The answers of a region's stores to the question who leads.
+/// The responses of the stores to one round of probes.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(super) struct LeaderSearch {
-    asked: SortedSet<StoreId>,
-    /// The questions without an answer.
+    /// The probes without a response.
     open: SortedSet<RequestId>,
-    /// The leader that each store named. Absent if the store knows none.
+    /// The leader that each store named, or `None` if the store knows none.
     named: SortedMap<StoreId, Option<StoreId>>,
+    /// The stores that claim to lead, and their version of the key's region.
+    claims: SortedMap<StoreId, Region>,
 }
 
 impl LeaderSearch {
@@ -38,23 +42,36 @@ impl LeaderSearch {
         !self.open.is_empty() || !self.named.is_empty()
     }
 
-    /// The leader that most stores name, and how many name it. A leader counts only if it also
-    /// names itself. For example, S1 was partitioned and S2 is the new leader: S1 names S1, but S2
-    /// and S3 name S2.
-    fn best(&self) -> Option<(usize, StoreId)> {
-        let named = |leader| self.named.values().filter(move |one| **one == Some(leader));
-        let leads = self.named.iter();
-        let leads = leads.filter(|(store, named)| **named == Some(**store));
-        leads
-            .map(|(leader, _)| (named(*leader).count(), *leader))
-            .max()
+    /// How many stores name `leader`.
+    fn supporters(&self, leader: StoreId) -> usize {
+        let named = self.named.values();
+        named.filter(|named| **named == Some(leader)).count()
     }
 
-    /// Whether all stores have answered, or a majority agrees on the leader.
-    fn is_decided(&self) -> bool {
-        let all = self.open.len() + self.named.len();
-        let has_majority = |(count, _): (usize, StoreId)| count > all / 2;
-        self.open.is_empty() || self.best().is_some_and(has_majority)
+    /// The most credible claim. A newer region beats an older one, then more supporters beat fewer.
+    /// For example, S1 was partitioned and S2 is the new leader: S1 names S1, but S2 and S3 name S2.
+    fn best(&self, routes: &Routes, route: Option<&Route>) -> Option<(StoreId, &Region)> {
+        let timed_out = route.and_then(|route| route.timed_out);
+        let claims = self.claims.iter().map(|(store, region)| (*store, region));
+        claims.max_by_key(|&(store, region)| {
+            let has_responded = timed_out != Some(store);
+            (
+                routes.is_current(region),
+                self.supporters(store),
+                has_responded,
+            )
+        })
+    }
+
+    /// Whether all stores have responded, or a majority of the region's peers agrees on the leader.
+    /// Stale peers can form such a majority, so it does not count for a store that timed out.
+    fn is_decided(&self, routes: &Routes, route: Option<&Route>) -> bool {
+        let has_majority = |(store, region): (StoreId, &Region)| {
+            routes.is_current(region)
+                && self.supporters(store) > region.peers.len() / 2
+                && route.is_none_or(|route| route.timed_out != Some(store))
+        };
+        self.open.is_empty() || self.best(routes, route).is_some_and(has_majority)
     }
 }
 
@@ -86,52 +103,36 @@ impl Client {
         (self.routes, self.answered_at) = (Routes::default(), SortedMap::new());
     }
 
-    /// Asks every store of an operation's region for the leader.
+    /// Asks every store for the leader of an operation's key.
     pub(super) fn search_leader(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
         };
         operation.search = LeaderSearch::default();
-        let key = operation.command().key().clone();
-        let known = self.routes.find(&key);
-        let peers = known.into_iter().flat_map(|known| &known.region.peers);
-        let stores: Vec<StoreId> = peers.map(|peer| peer.store).collect();
-        for store in stores {
-            self.ask_for_leader(id, store, ctx);
+        operation.refusals_at_search = operation.refusals;
+        let stores = ctx.stores.keys().copied();
+        for store in stores.filter(|store| *store != StoreId::SCHEDULER) {
+            self.requests += 1;
+            let request = Request {
+                id: RequestId {
+                    client: self.id,
+                    seq: ctx.unique_number(self.requests),
+                },
+                region: operation.region,
+                epoch: RegionEpoch::default(),
+                command: Command::get(operation.command().key().clone()),
+                session: None,
+            };
+            operation.search.open.insert(request.id);
+            let due = after_ms(ctx.now, draw_client_latency(ctx.settings, ctx.rng));
+            let request = Box::new(request);
+            ctx.queue.push(due, Event::Request { store, request });
         }
         let both_ways = 2 * ctx.settings.latency_ms_max;
         self.send_after(id, both_ways + PAUSE_MAX_MS, ctx);
     }
 
-    fn ask_for_leader(&mut self, id: OperationId, store: StoreId, ctx: &mut ClientContext<'_>) {
-        let Some(operation) = self.operations.get_mut(&id) else {
-            return;
-        };
-        let key = operation.command().key().clone();
-        let Some(known) = self.routes.find(&key) else {
-            return;
-        };
-        self.requests += 1;
-        let request = Request {
-            id: RequestId {
-                client: self.id,
-                seq: ctx.unique_number(self.requests),
-            },
-            region: known.region.id,
-            // No region has this epoch. So the leader always answers `EpochNotMatch`, and the other
-            // stores answer `NotLeader`.
-            epoch: RegionEpoch::default(),
-            command: Command::get(key),
-            session: None,
-        };
-        operation.search.open.insert(request.id);
-        operation.search.asked.insert(store);
-        let due = after_ms(ctx.now, draw_client_latency(ctx.settings, ctx.rng));
-        let request = Box::new(request);
-        ctx.queue.push(due, Event::Request { store, request });
-    }
-
-    /// Handles a store's reply in a leader search. Such a reply is always an error.
+    /// Handles a store's response to a [probe](Request::is_probe).
     pub(super) fn on_search_answer(
         &mut self,
         from: StoreId,
@@ -141,9 +142,11 @@ impl Client {
         let leader = match &reply.result {
             Err(ReplyError::NotLeader { leader, .. }) => leader.map(|peer| peer.store),
             Err(ReplyError::EpochNotMatch { current }) => {
-                if let Some(id) = self.operation_of(reply.id) {
-                    let region = self.operations[&id].region;
-                    self.routes.on_epoch_not_match(region, from, current);
+                let operation = self.operation_of(reply.id);
+                let operation = operation.and_then(|id| self.operations.get_mut(&id));
+                if let Some((operation, region)) = operation.zip(current.first()) {
+                    self.routes.on_epoch_not_match(region.id, from, current);
+                    operation.search.claims.insert(from, region.clone());
                 }
                 Some(from)
             }
@@ -177,16 +180,11 @@ impl Client {
         };
         operation.search.open.remove(&question);
         operation.search.named.insert(from, leader);
-        // The region may have moved to stores that the client does not know. Then it must ask the
-        // new leader, too. Otherwise it would find only an old leader that was partitioned.
-        if let Some(leader) = leader.filter(|leader| !operation.search.asked.contains(leader)) {
-            self.ask_for_leader(id, leader, ctx);
+        let route = self.routes.find(operation.command().key());
+        if !operation.search.is_decided(&self.routes, route) {
             return;
         }
-        if !operation.search.is_decided() {
-            return;
-        }
-        if operation.search.best().is_some() {
+        if !operation.search.claims.is_empty() {
             self.retry(id, ctx);
         } else {
             operation.refusals += 1;
@@ -205,10 +203,13 @@ impl Client {
         if !search.has_begun() {
             return;
         }
-        let (region, key) = (operation.region, operation.command().key().clone());
-        if let Some((_, leader)) = search.best() {
-            self.routes.set_leader(region, leader);
-        } else if let Some(believed) = self.routes.find(&key).map(Route::store) {
+        let key = operation.command().key().clone();
+        let route = self.routes.find(&key);
+        if let Some((leader, region)) = search.best(&self.routes, route) {
+            self.routes.set_leader(region.id, leader);
+            // The search may have waited for silent stores for more than an election timeout.
+            self.answered_at.insert(leader, ctx.now);
+        } else if let Some((region, believed)) = route.map(|it| (it.region.id, it.store())) {
             self.routes.try_next_store(region, believed);
             self.find_route(key, ctx);
         }

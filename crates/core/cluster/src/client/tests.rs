@@ -1,18 +1,24 @@
 use bytes::Bytes;
 use types::{
     frame::OperationState,
-    id::{PeerId, RegionId},
+    id::{Incarnation, PeerId, RegionId},
     raft::Term,
     store::{Change, ColumnFamily, CommandResult, PeerMeta, RegionEpoch},
 };
 
 use super::*;
+use crate::slot::SlotLife;
 
 fn peer(id: u64) -> PeerMeta {
     PeerMeta {
         id: PeerId::new(id),
         store: StoreId::new(id),
     }
+}
+
+fn slot(id: u64) -> (StoreId, Slot) {
+    let id = StoreId::new(id);
+    (id, Slot::new(id, Incarnation::ZERO, SlotLife::Up))
 }
 
 /// A client without a cluster. The test answers its requests.
@@ -61,6 +67,7 @@ impl Bench {
             now: self.now,
             segment: 1,
             settings: &self.settings,
+            stores: &(1..=3).map(slot).collect(),
             queue: &mut self.queue,
             rng: &mut self.rng,
             history: &mut self.history,
@@ -352,20 +359,36 @@ fn if_two_stores_claim_to_lead_the_client_believes_the_one_that_a_majority_names
 }
 
 #[test]
-fn a_named_leader_that_is_new_to_the_client_is_asked_as_well() {
-    // The region moved to store 5. Store 2 was partitioned and still believes that it leads.
+fn search_prefers_leader_that_did_not_time_out() {
+    for timed_out in [1, 2] {
+        let mut bench = Bench::new();
+        bench.client.answered_at.clear();
+        bench
+            .client
+            .routes
+            .on_timeout(RegionId::new(1), StoreId::new(timed_out));
+        bench.put(None);
+        let [first, second, third] = bench.questions();
+        bench.answer(StoreId::new(1), first, leader_answer());
+        bench.answer(StoreId::new(2), second, leader_answer());
+        bench.answer(StoreId::new(3), third, Err(not_leader(None)));
+        let (store, _) = bench.next_request().expect("the command");
+        assert_eq!(store, StoreId::new(3 - timed_out));
+    }
+}
+
+#[test]
+fn circular_leader_hints_trigger_search() {
     let mut bench = Bench::new();
-    bench.client.answered_at.clear();
     bench.put(None);
-    let questions = bench.questions();
-    bench.answer(StoreId::new(2), questions[1], leader_answer());
-    bench.answer(StoreId::new(1), questions[0], Err(not_leader(Some(5))));
-    let (store, question) = bench.next_request().expect("another question");
-    assert_eq!(store, StoreId::new(5));
-    bench.answer(store, question, leader_answer());
-    bench.answer(StoreId::new(3), questions[2], Err(not_leader(None)));
+    for _ in 0..REFUSALS_PER_SEARCH {
+        let (store, request) = bench.next_request().expect("an attempt");
+        bench.answer(store, request, Err(not_leader(Some(3 - store.get()))));
+    }
+    let [_, _, third] = bench.questions();
+    bench.answer(StoreId::new(3), third, leader_answer());
     let (store, _) = bench.next_request().expect("the command");
-    assert_eq!(store, StoreId::new(5));
+    assert_eq!(store, StoreId::new(3));
 }
 
 #[test]
@@ -555,7 +578,8 @@ fn an_operation_that_was_never_sent_is_not_in_the_history() {
     bench.client.record();
     bench.client.routes = Routes::default();
     let id = bench.put(None);
-    assert_eq!(bench.next_request(), None);
+    // No store responds to the probes.
+    while bench.next_request().is_some() {}
     assert!(matches!(bench.state(id), OperationState::NeverSent { .. }));
     assert_eq!(bench.history.events, []);
 }

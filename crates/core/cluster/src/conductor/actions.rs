@@ -15,8 +15,7 @@ use types::{
 
 use super::{Conductor, PAGE_CLIENT};
 use crate::{
-    network::draw_client_latency,
-    queue::{Event, after_ms, whole_ms},
+    queue::{Event, whole_ms},
     recording::ExternalInput,
     saved::{STORE_ID_MAX, is_partition},
     slot::{Slot, SlotLife},
@@ -53,10 +52,7 @@ impl Conductor {
                 let before = std::mem::replace(&mut self.settings, settings);
                 self.settings_changed(&before);
             }
-            Action::Operator { request } => {
-                let request = Box::new(request);
-                self.push_with_client_latency(Event::Operator { request });
-            }
+            Action::Operator { request } => self.send_operator(request),
             Action::Block { ways } => self.network.block(ways),
             Action::Rule { store, name } => {
                 let due = whole_ms(self.now);
@@ -69,12 +65,7 @@ impl Conductor {
                 duplicate,
                 action,
             } => self.handle_message((id, duplicate), action),
-            Action::Admin { store, request } => {
-                let latency = draw_client_latency(&self.settings, &mut self.rng);
-                let due = after_ms(self.now, latency);
-                let request = Box::new(request);
-                self.queue.push(due, Event::Admin { store, request });
-            }
+            Action::Admin { store, request } => self.send_admin(store, request),
             Action::Wipe { store, identity } => {
                 return Ok(Acted::ReturnsAs(self.wipe(store, identity)));
             }
@@ -134,10 +125,7 @@ impl Conductor {
             }
             Action::Heal | Action::Workload(None) => {}
             Action::Workload(Some(workload)) => check_workload(*workload)?,
-            Action::Operator { request } => {
-                self.check_scheduler()?;
-                self.check_membership(request.changes_members())?;
-            }
+            Action::Operator { request } => self.check_operator(request)?,
             Action::ForgetRoutes => self.check_scheduler()?,
             Action::Block { ways } => {
                 for &(from, to) in ways {
@@ -151,10 +139,7 @@ impl Conductor {
                 duplicate,
                 action,
             } => self.check_message((*id, *duplicate), *action)?,
-            Action::Admin { store, request } => {
-                self.existing(*store)?;
-                self.check_membership(request.command.changes_members())?;
-            }
+            Action::Admin { store, request } => self.check_admin(*store, &request.command)?,
             Action::Submit { command, via } => {
                 check_command(command)?;
                 via.map_or(Ok(()), |store| self.existing(store).map(|_| ()))?;
@@ -241,16 +226,9 @@ impl Conductor {
         Ok(settings)
     }
 
-    fn check_scheduler(&self) -> Result<(), Misuse> {
+    pub(super) fn check_scheduler(&self) -> Result<(), Misuse> {
         let scheduler = self.existing(StoreId::SCHEDULER);
         scheduler.map(drop).map_err(|_| Misuse::NoScheduler)
-    }
-
-    fn check_membership(&self, changes: bool) -> Result<(), Misuse> {
-        if changes && self.settings.dialect().fixed_membership {
-            return Err(Misuse::FixedMembership);
-        }
-        Ok(())
     }
 
     fn check_pausable(&self, store: StoreId) -> Result<(), Misuse> {
@@ -310,7 +288,7 @@ fn check_command(command: &Command) -> Result<(), Misuse> {
     }
 }
 
-fn fits(text: &Bytes, limit: u64) -> Result<(), Misuse> {
+pub(super) fn fits(text: &Bytes, limit: u64) -> Result<(), Misuse> {
     let bytes = text.len() as u64;
     if bytes > limit {
         return Err(Misuse::TooLong { bytes, limit });

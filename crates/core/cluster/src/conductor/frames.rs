@@ -41,6 +41,7 @@ impl Conductor {
             links: self.network.own_plans(),
             operations: self.newest_operations(),
             logged: self.projection.newest_logged(),
+            admin: self.admin.operations(self.now).collect(),
             load: self.meter.frame(self.now),
             facts,
             facts_skipped,

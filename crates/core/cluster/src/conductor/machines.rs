@@ -134,7 +134,7 @@ impl Conductor {
         let has_moves = !self.settings.dialect().fixed_membership;
         if self.settings.scheduler && has_moves {
             let request = Box::new(OperatorRequest::TakeOffline { store });
-            self.push_with_client_latency(Event::Operator { request });
+            self.push_with_client_latency(Event::Operator { id: None, request });
         }
     }
 

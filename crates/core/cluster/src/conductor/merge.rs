@@ -18,7 +18,7 @@ use types::{
 use super::{Conductor, machines::wake_due};
 use crate::{
     network::{Sent, draw_client_latency},
-    queue::{Event, after_ms},
+    queue::{Event, after_ms, whole_ms},
     round::HostEffect,
     slot::{SlotLife, Timer},
 };
@@ -69,7 +69,11 @@ impl Conductor {
             let reply = Box::new(reply);
             self.push_with_client_latency(Event::Route { reply });
         }
+        for reply in output.admin_replies.drain(..) {
+            self.on_admin_reply(reply);
+        }
         for fact in output.facts.drain(..) {
+            self.admin.on_fact(store, &fact, self.now);
             if let FactBody::Proposed { request, at } = fact.body
                 && let Some(operation) = self.page_operation(request)
             {
@@ -130,19 +134,22 @@ impl Conductor {
     }
 
     /// Sends the messages between stores and the scheduler. They take as long as those of clients.
-    /// Without a scheduler, they are lost.
+    /// Without a scheduler, the conductor answers requests for ids and drops the rest.
     fn send_scheduler_messages(&mut self, from: StoreId, output: &mut Output) {
         for message in &output.to_scheduler {
             if let ToScheduler::Region(heartbeat) = message {
                 self.projection.on_region_heartbeat(heartbeat);
             }
         }
-        if !self.settings.scheduler {
-            return;
-        }
         for message in output.to_scheduler.drain(..) {
-            let message = Box::new(message);
-            self.push_with_client_latency(Event::ToScheduler { from, message });
+            if self.settings.scheduler {
+                let message = Box::new(message);
+                self.push_with_client_latency(Event::ToScheduler { from, message });
+            } else if let Some(message) = self.ids.respond(message) {
+                let (to, message) = (from, Box::new(message));
+                let due = whole_ms(self.now);
+                self.queue.push(due, Event::FromScheduler { to, message });
+            }
         }
         for (to, message) in output.from_scheduler.drain(..) {
             let message = Box::new(message);
@@ -193,6 +200,7 @@ impl Conductor {
         slot.end(life, &mut self.queue);
         self.really_durable.retain(|(other, _)| *other != store);
         self.projection.ended(store, cut_off);
+        self.admin.on_process_end(store, self.now);
         self.notify_monitor(|invariant_monitor, moment| invariant_monitor.ended(moment, store));
         self.effects.push(HostEffect::Crash { store });
     }

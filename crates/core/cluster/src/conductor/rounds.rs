@@ -3,11 +3,13 @@
 
 use types::{
     action::CrashMoment,
+    admin::AdminError,
     event::EventId,
     fingerprint,
     frame::{LossReason, Owed},
     id::{Cycle, StoreId},
     io::{Delivered, Envelope, Input, Output},
+    scheduler::{FromScheduler, ToScheduler},
     sorted::SortedMap,
     time::VirtualTime,
 };
@@ -194,10 +196,12 @@ impl Conductor {
                     self.deliver(store, Input::Rules(rules), parcels);
                 }
             }
-            Event::Admin { store, request } => {
-                if self.is_up(store) {
-                    self.deliver(store, Input::Admin(*request), parcels);
-                }
+            Event::Admin { id, store, request } if self.is_up(store) => {
+                self.admin.delivered(id, self.event);
+                self.deliver(store, Input::Admin(*request), parcels);
+            }
+            Event::Admin { id, store, .. } => {
+                self.admin.fail(id, AdminError::StoreDown(store), self.now);
             }
         }
     }
@@ -252,41 +256,60 @@ impl Conductor {
 
     /// Messages to and from the scheduler.
     fn handle_scheduler_event(&mut self, event: Event, parcels: &mut Parcels) {
+        let scheduler = StoreId::SCHEDULER;
         match event {
             Event::ToScheduler { from, message } => {
-                let message = *message;
-                self.ask_scheduler(from, Input::ToScheduler { from, message }, parcels);
+                if self.reaches_scheduler(from) {
+                    let message = *message;
+                    self.deliver(scheduler, Input::ToScheduler { from, message }, parcels);
+                } else if let ToScheduler::AskPeerIds(change) = &*message {
+                    self.on_ids_lost(change, AdminError::SchedulerUnavailable);
+                }
             }
             Event::FromScheduler { to, message } => {
-                if self.network.is_blocked(StoreId::SCHEDULER, to) {
+                let error = if self.network.is_blocked(scheduler, to) {
                     self.counter.fault_counts.scheduler_unreached += 1;
+                    AdminError::SchedulerUnavailable
                 } else if self.is_up(to) {
-                    self.deliver(to, Input::FromScheduler(*message), parcels);
+                    return self.deliver(to, Input::FromScheduler(*message), parcels);
+                } else {
+                    AdminError::StoreDown(to)
+                };
+                if let FromScheduler::PeerIds { change, .. } = &*message {
+                    self.on_ids_lost(change, error);
                 }
             }
             Event::FindRoute { request } => {
-                let input = Input::FindRoute(*request);
-                self.ask_scheduler(StoreId::SCHEDULER, input, parcels);
+                if self.reaches_scheduler(scheduler) {
+                    self.deliver(scheduler, Input::FindRoute(*request), parcels);
+                }
             }
-            Event::Operator { request } => {
-                let input = Input::Operator(*request);
-                self.ask_scheduler(StoreId::SCHEDULER, input, parcels);
+            Event::Operator { id, request } => {
+                if self.reaches_scheduler(scheduler) {
+                    if let Some(id) = id {
+                        self.admin.delivered(id, self.event);
+                    }
+                    self.deliver(scheduler, Input::Operator(*request), parcels);
+                } else if let Some(id) = id {
+                    self.admin
+                        .fail(id, AdminError::SchedulerUnavailable, self.now);
+                }
             }
             _ => unreachable!("the event does not belong to the scheduler"),
         }
     }
 
-    /// Delivers a message to the scheduler. It is lost if the scheduler is down or the link is
-    /// blocked. A partition does not separate stores from the scheduler, as in TinyKV's tests.
-    fn ask_scheduler(&mut self, from: StoreId, input: Input, parcels: &mut Parcels) {
+    /// Whether a message from `from` reaches the scheduler; counts it as lost otherwise. A
+    /// partition does not separate stores from the scheduler, as in TinyKV's tests.
+    fn reaches_scheduler(&mut self, from: StoreId) -> bool {
         let scheduler = StoreId::SCHEDULER;
         if self.network.is_blocked(from, scheduler) {
             self.counter.fault_counts.scheduler_unreached += 1;
-        } else if self.is_up(scheduler) {
-            self.deliver(scheduler, input, parcels);
-        } else {
-            self.counter.fault_counts.scheduler_missed += 1;
+            return false;
         }
+        let is_up = self.is_up(scheduler);
+        self.counter.fault_counts.scheduler_missed += u64::from(!is_up);
+        is_up
     }
 
     /// A store that is down gets the options when it starts.

@@ -15,7 +15,7 @@ use types::{
     link::LinkPlan,
     raft::{AppendRefusal, RaftFact, Role, Term, VoteVerdict},
     scheduler::{OperatorRequest, OperatorStep},
-    store::{AdminCommand, AdminRequest, Region},
+    store::{AdminCommand, Region},
     time::VirtualTime,
     view::{FactBody, RegionChange},
 };
@@ -419,7 +419,7 @@ impl Causes {
         let mut shapes = shapes.filter(|(_, region)| Some(region.epoch.conf_ver) > before);
         let change = shapes.next().map(|(nth, _)| nth);
         links.extend(change);
-        let asks = |action: &Action| changes_members(action, self.region, store);
+        let asks = |action: &Action| changes_members(action, self.region, store, is_member);
         links.extend(self.act_in(0, change.unwrap_or(end), asks));
         let is_removal = |happening: &Happening| match happening {
             Happening::Fact(fact) => {
@@ -471,8 +471,9 @@ fn is_report(happening: &Happening, store: StoreId, event: EventId) -> bool {
     is_it && fact.store == store && fact.fact.body.has_reasons()
 }
 
-/// Whether the user asked to add or remove a replica on the store.
-fn changes_members(action: &Action, region: RegionId, store: StoreId) -> bool {
+/// Whether the user asked to add or remove a replica on the store. `has_peer` is whether the store
+/// has one now.
+fn changes_members(action: &Action, region: RegionId, store: StoreId, has_peer: bool) -> bool {
     match action {
         Action::Operator { request } => match request {
             OperatorRequest::AddPeer {
@@ -491,30 +492,12 @@ fn changes_members(action: &Action, region: RegionId, store: StoreId) -> bool {
             OperatorRequest::TakeOffline { store: on } => *on == store,
             _ => false,
         },
-        Action::Admin {
-            request:
-                AdminRequest {
-                    region: of,
-                    command: AdminCommand::Step(OperatorStep::RemovePeer { peer }),
-                },
-            ..
-        } => (*of, peer.store) == (region, store),
-        Action::Admin {
-            request:
-                AdminRequest {
-                    region: of,
-                    command: AdminCommand::ChangeJointly(steps),
-                },
-            ..
-        } => {
-            let is_it = |step: &OperatorStep| match step {
-                OperatorStep::AddPeer { peer } | OperatorStep::RemovePeer { peer } => {
-                    peer.store == store
-                }
-                _ => false,
-            };
-            *of == region && steps.iter().any(is_it)
-        }
+        Action::Admin { request, .. } if request.region == region => match &request.command {
+            AdminCommand::Step(OperatorStep::RemovePeer { peer }) => peer.store == store,
+            AdminCommand::AddVoter { store: on } => *on == store,
+            AdminCommand::ChangeVoters { voters } => voters.contains(&store) == has_peer,
+            _ => false,
+        },
         _ => false,
     }
 }

@@ -3,10 +3,12 @@
 
 use serde::Serialize;
 use types::{
+    admin::AdminError,
     id::PeerId,
     raft::{LogIndex, LogPosition, Message, MessageBody, Role},
     scheduler::{RegionHeartbeat, ToScheduler},
     store::{PeerMessage, PeerMeta, Proposal, ReadMode},
+    time::ClockRate,
 };
 
 use super::{Effect, Peer, PeerContext};
@@ -17,8 +19,9 @@ const LIMIT_FACTOR: u64 = 4;
 /// In the other dialects, compaction may keep this many bytes of entries for such a follower.
 pub(super) const KEPT_BYTES: u64 = 64 << 10;
 /// After this many minimum election timeouts without a leader, a peer asks whether it was removed.
-/// A peer that still waits for its first snapshot is destroyed instead.
-const ISOLATED_AFTER: u64 = 4;
+/// A peer that still waits for its first snapshot is destroyed instead. The leader's heartbeat
+/// interval is shorter than one election timeout, so this allows for the slowest leader's clock.
+const ISOLATED_AFTER: u64 = ClockRate::DRIFT_MAX;
 
 /// When each task is due next, in ticks of the store's clock.
 #[derive(Debug, Clone, Default, Serialize)]
@@ -206,50 +209,31 @@ impl Peer {
         let limit = ctx.options.log_gc_entries;
         let first = self.raft.log().first_index();
         if !ctx.options.dialect.own_compaction && limit > 0 && self.applied.since(first) >= limit {
-            self.propose_compaction(1);
+            // A failed proposal is repeated at the next tick.
+            self.propose_compaction(1).ok();
         }
     }
 
-    /// Proposes to compact the log, except for the last `keep` applied entries. Returns whether it
-    /// did.
-    pub(crate) fn propose_compaction(&mut self, keep: u64) -> bool {
+    /// Proposes to compact the log, except for the last `keep` applied entries.
+    pub(super) fn propose_compaction(&mut self, keep: u64) -> Result<(), AdminError> {
+        self.check_leader()?;
         let index = LogIndex::new(self.applied.get().saturating_sub(keep));
         let index = self.droppable(index, KEPT_BYTES);
         let log = self.raft.log();
-        if index <= log.truncated().index {
-            return false;
-        }
-        let Some(term) = log.term(index) else {
-            return false;
-        };
+        let term = log.term(index).filter(|_| index > log.truncated().index);
+        let term = term.ok_or(AdminError::NothingToCompact)?;
         let to = LogPosition { index, term };
         self.propose_own(&Proposal::CompactLog { to })
     }
 
     fn check_size(&self, ctx: &mut PeerContext<'_>) {
         let limit = ctx.options.region_max_bytes;
-        if limit > 0 && self.data.bytes() > limit {
-            self.ask_split(ctx.options.region_split_bytes, ctx);
-        }
-    }
-
-    /// Asks the scheduler for the ids of a split in halves.
-    pub(crate) fn ask_split_in_halves(&self, ctx: &mut PeerContext<'_>) {
-        self.ask_split(self.data.bytes() / 2, ctx);
-    }
-
-    fn ask_split(&self, bytes: u64, ctx: &mut PeerContext<'_>) {
-        if let Some(key) = self.data.key_beyond(bytes) {
-            self.ask_split_at(key, ctx);
-        }
-    }
-
-    /// Asks the scheduler for the ids of a split at this key.
-    pub(crate) fn ask_split_at(&self, key: bytes::Bytes, ctx: &mut PeerContext<'_>) {
-        if key > self.region.start && self.region.contains(&key) {
-            let region = self.region.clone();
-            let message = ToScheduler::AskSplit { region, key };
-            ctx.output.to_scheduler.push(message);
+        if limit > 0
+            && self.data.bytes() > limit
+            && let Some(key) = self.data.key_beyond(ctx.options.region_split_bytes)
+        {
+            // A failed request is repeated at the next check.
+            self.ask_split(key, ctx).ok();
         }
     }
 

@@ -7,6 +7,7 @@
 //! * [`housekeeping`]: periodic work of a peer.
 //! * [`mod@hibernate`]: idle regions.
 
+mod admin;
 mod apply;
 mod change;
 mod hibernate;

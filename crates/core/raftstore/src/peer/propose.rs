@@ -1,14 +1,14 @@
 //! Proposes commands.
 
-use raft::{ProposeError, TransferError};
+use raft::ProposeError;
 use types::{
+    admin::AdminError,
     codec,
     id::PeerId,
     raft::{ConfChange, LogPosition, Role, SingleChange, Transition},
     scheduler::OperatorStep,
     store::{
         BusyReason, ChangeContext, PeerMeta, Proposal, ReadMode, RegionEpoch, ReplyError, Request,
-        Split,
     },
     view::FactBody,
 };
@@ -105,6 +105,16 @@ impl Peer {
         }
     }
 
+    /// The response to a [probe](Request::is_probe).
+    pub(crate) fn probe_response(&self) -> ReplyError {
+        match self.raft.role() {
+            Role::Leader => ReplyError::EpochNotMatch {
+                current: vec![self.region.clone()],
+            },
+            _ => self.not_leader(self.raft.leader()),
+        }
+    }
+
     pub(super) fn not_leader(&self, leader: Option<PeerId>) -> ReplyError {
         ReplyError::NotLeader {
             region: self.region.id,
@@ -112,52 +122,35 @@ impl Peer {
         }
     }
 
-    /// Proposes a command of the store itself. Returns whether Raft has accepted it.
-    pub(super) fn propose_own(&mut self, proposal: &Proposal) -> bool {
-        self.raft.propose(codec::encode(proposal).into()).is_ok()
-    }
-
-    /// Proposes a split, if it is valid.
-    pub(crate) fn propose_split(&mut self, split: Split) -> bool {
-        self.can_split(&split) && self.propose_own(&Proposal::Split(split))
-    }
-
-    /// Starts a transfer of the leadership.
-    ///
-    /// # Errors
-    ///
-    /// Those of Raft.
-    pub(crate) fn transfer_leader(&mut self, to: PeerId) -> Result<(), TransferError> {
-        self.raft.transfer_leader(to)
-    }
-
-    /// Proposes a membership change. Several steps need joint consensus. Raft refuses it while an
-    /// earlier one is not applied; then the scheduler repeats it.
-    pub(crate) fn propose_change(
+    /// Proposes a membership change. Several steps need joint consensus.
+    pub(super) fn propose_change(
         &mut self,
         steps: &[OperatorStep],
         jointly: bool,
         ctx: &mut PeerContext<'_>,
-    ) {
+    ) -> Result<(), AdminError> {
+        self.check_leader()?;
         let is_in_effect = steps.iter().all(|step| self.is_in_effect(step));
         if !(self.rules.needs_proposal)(is_in_effect) {
-            return;
+            return Err(AdminError::NoChange);
         }
-        let Some(change) = self.change_of(steps, jointly) else {
-            return;
-        };
+        let change = self.change_of(steps, jointly);
+        let change = change.ok_or(AdminError::RegionChanged)?;
         if !self.keeps_quorum(&change, ctx) {
             ctx.effects.push(Effect::Refused(Refused::UnsafeChange));
-            return;
+            return Err(AdminError::UnsafeChange);
         }
-        if let Some(other) = self.other_of_two(&change) {
-            // If a leader removes itself from a region of two, the other peer must learn that the
-            // change is committed. If that message is lost, the other peer needs two votes for
-            // ever. So the other peer becomes the leader first, and then removes this one.
-            let _ = self.raft.transfer_leader(other);
-            return;
+        // If the leader of two peers removes itself and the other peer misses the commit, that peer
+        // needs a vote from a removed peer. Transferring leadership first avoids this. It cannot
+        // help a joint change, which may remove both peers; there, the tombstone passes the commit
+        // index on.
+        if !jointly && let Some(other) = self.other_of_two(&change) {
+            let transfer = self.raft.transfer_leader(other.id);
+            transfer.map_err(|_| AdminError::NoSuccessor)?;
+            return Err(AdminError::TransferredFirst(other.store));
         }
-        self.raft.propose_conf_change(&change).ok();
+        let result = self.raft.propose_conf_change(&change);
+        result.map(drop).map_err(|error| self.admin_error(&error))
     }
 
     /// Whether a quorum of the voters would still be healthy after `change` (TiKV:
@@ -208,14 +201,13 @@ impl Peer {
     }
 
     /// The other peer, if the region has two peers and `change` removes this one.
-    fn other_of_two(&self, change: &ConfChange) -> Option<PeerId> {
+    fn other_of_two(&self, change: &ConfChange) -> Option<PeerMeta> {
         let me = self.name.id;
         let removes_me = change.changes.contains(&SingleChange::Remove(me));
         if !(self.rules.transfers_before_removal)(self.region.peers.len(), removes_me) {
             return None;
         }
-        let mut others = self.region.peers.iter().map(|peer| peer.id);
-        others.find(|id| *id != me)
+        self.region.peers.iter().copied().find(|peer| peer.id != me)
     }
 
     fn change_of(&self, steps: &[OperatorStep], jointly: bool) -> Option<ConfChange> {

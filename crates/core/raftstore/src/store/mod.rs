@@ -208,6 +208,10 @@ impl Store {
         for delivered in &envelope.inputs {
             self.last_event = delivered.event;
             if let Input::Request(request) = &delivered.input {
+                if request.is_probe() {
+                    self.answer_probe(request, output);
+                    continue;
+                }
                 self.propose(request, output);
                 proposed.entry(request.region).or_insert(delivered.event);
                 continue;
@@ -494,6 +498,16 @@ impl Store {
             let id = request.id;
             output.replies.push(Reply { id, result });
         }
+    }
+
+    /// Looks the peer up by key, because the client's idea of the region may be stale or missing.
+    fn answer_probe(&self, request: &Request, output: &mut Output) {
+        let holder = self.ranges.find(request.command.key());
+        let peer = holder.and_then(|region| self.peers.get(&region));
+        let region = request.region;
+        let error = peer.map_or(ReplyError::RegionNotFound { region }, Peer::probe_response);
+        let (id, result) = (request.id, Err(error));
+        output.replies.push(Reply { id, result });
     }
 
     /// Adds the region that now has the key to an `EpochNotMatch` error. After a split, this may be

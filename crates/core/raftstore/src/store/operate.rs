@@ -1,11 +1,12 @@
 //! Requests of users and of the scheduler.
 
 use types::{
+    admin::{AdminError, AdminReply, AdminState},
     id::{PeerId, RegionId},
     io::{Output, Stop},
     raft::Role,
-    scheduler::{FromScheduler, OperatorStep},
-    store::{AdminCommand, AdminRequest, Region, Split},
+    scheduler::{FromScheduler, VoterChange},
+    store::{AdminCommand, AdminRequest, Region, RegionEpoch, Split},
 };
 
 use super::Store;
@@ -15,73 +16,114 @@ use crate::{
 };
 
 impl Store {
-    /// Carries out an admin command of the user, if it is possible now.
+    /// Starts a user's admin command, and responds whether it was accepted.
     pub(super) fn handle_admin(
         &mut self,
         request: &AdminRequest,
         output: &mut Output,
     ) -> Result<(), Stop> {
-        let is_known = self.peers.contains_key(&request.region);
-        let is_fixed = self.options.dialect.fixed_membership;
-        let is_refused = is_fixed && request.command.changes_members()
-            || matches!(request.command, AdminCommand::ChangePeers { .. });
-        if !is_known || is_refused {
+        let AdminRequest { region, command } = request;
+        let is_fixed = self.options.dialect.fixed_membership && command.changes_members();
+        let mut result = Err(AdminError::NoPeer(self.id));
+        if is_fixed || matches!(command, AdminCommand::ChangePeers { .. }) {
             self.refuse(Refused::AdminCommand);
-            return Ok(());
+            result = Err(AdminError::Unsupported);
+        } else if self.peers.contains_key(region) {
+            self.with_peer(*region, output, |peer, ctx| {
+                result = peer.administer(command, ctx);
+                peer.drain(ctx)
+            })?;
+        } else {
+            self.refuse(Refused::AdminCommand);
         }
-        self.with_peer(request.region, output, |peer, ctx| {
-            command(peer, &request.command, ctx);
-            peer.drain(ctx)
-        })
+        output.admin_replies.push(AdminReply {
+            request: self.last_event,
+            state: result.unwrap_or_else(AdminState::Failed),
+        });
+        Ok(())
     }
 
-    /// Carries out a message of the scheduler, if the region still has the same epoch and its
-    /// leader is here.
     pub(super) fn handle_scheduler_message(
         &mut self,
         message: &FromScheduler,
         output: &mut Output,
     ) -> Result<(), Stop> {
-        let (region, epoch) = match message {
-            FromScheduler::Step { region, epoch, .. }
-            | FromScheduler::SplitIds { region, epoch, .. } => (*region, *epoch),
-            FromScheduler::Removed { region, peer } => {
-                return self.ask_later_members(region, *peer, output);
+        match message {
+            FromScheduler::Step { step, .. }
+                if step.changes_members() && self.options.dialect.fixed_membership =>
+            {
+                self.refuse(Refused::AdminCommand);
+                Ok(())
             }
-        };
-        let is_current = |peer: &&Peer| {
+            FromScheduler::Step {
+                region,
+                epoch,
+                step,
+            } => self.if_current(*region, *epoch, output, |peer, ctx| {
+                peer.run_step(step, ctx)
+            }),
+            FromScheduler::SplitIds {
+                region,
+                epoch,
+                key,
+                new_region,
+                new_peers,
+            } => self.if_current(*region, *epoch, output, |peer, _| {
+                peer.propose_split(Split {
+                    epoch: *epoch,
+                    key: key.clone(),
+                    new_region: *new_region,
+                    new_peers: new_peers.clone(),
+                })
+            }),
+            FromScheduler::PeerIds { change, first } => self.resume_change(change, *first, output),
+            FromScheduler::Removed { region, peer } => {
+                self.ask_later_members(region, *peer, output)
+            }
+        }
+    }
+
+    /// Runs `step` if the region's leader is on this store and still has this epoch.
+    fn if_current(
+        &mut self,
+        region: RegionId,
+        epoch: RegionEpoch,
+        output: &mut Output,
+        step: impl FnOnce(&mut Peer, &mut PeerContext<'_>) -> Result<(), AdminError>,
+    ) -> Result<(), Stop> {
+        let is_current = |peer: &Peer| {
             peer.raft.role() == Role::Leader && peer.region.epoch == epoch && !peer.is_blocked()
         };
-        if self.peers.get(&region).filter(is_current).is_none() {
+        if !self.peers.get(&region).is_some_and(is_current) {
             self.refuse(Refused::StaleOrder);
             return Ok(());
         }
-        let is_change =
-            matches!(message, FromScheduler::Step { step, .. } if step.changes_members());
-        if self.options.dialect.fixed_membership && is_change {
-            self.refuse(Refused::AdminCommand);
-            return Ok(());
-        }
         self.with_peer(region, output, |peer, ctx| {
-            match message {
-                FromScheduler::Step { step, .. } => do_step(peer, step, ctx),
-                FromScheduler::SplitIds {
-                    key,
-                    new_region,
-                    new_peers,
-                    ..
-                } => {
-                    peer.propose_split(Split {
-                        epoch,
-                        key: key.clone(),
-                        new_region: *new_region,
-                        new_peers: new_peers.clone(),
-                    });
-                }
-                FromScheduler::Removed { .. } => {}
-            }
+            // The scheduler repeats a failed step until its operator times out.
+            step(peer, ctx).ok();
             peer.drain(ctx)
         })
+    }
+
+    /// Continues a user's membership change after the ids of its new peers have arrived.
+    fn resume_change(
+        &mut self,
+        change: &VoterChange,
+        first: PeerId,
+        output: &mut Output,
+    ) -> Result<(), Stop> {
+        let mut result = Err(AdminError::NoPeer(self.id));
+        self.with_peer(change.region, output, |peer, ctx| {
+            result = peer.propose_with_ids(change, first, ctx);
+            peer.drain(ctx)
+        })?;
+        if let Err(error) = result {
+            output.admin_replies.push(AdminReply {
+                request: change.request,
+                state: AdminState::Failed(error),
+            });
+        }
+        Ok(())
     }
 
     /// The scheduler knows a later membership without a peer of this store. TiKV removes such a
@@ -122,52 +164,5 @@ impl Store {
     pub fn leads(&self, region: RegionId) -> bool {
         let peer = self.peers.get(&region);
         peer.is_some_and(|peer| peer.raft.role() == Role::Leader)
-    }
-}
-
-fn command(peer: &mut Peer, command: &AdminCommand, ctx: &mut PeerContext<'_>) {
-    match command {
-        AdminCommand::TransferLeader { to } => {
-            let _ = peer.transfer_leader(*to);
-        }
-        AdminCommand::ChangePeers { .. } => {}
-        AdminCommand::CompactLog { keep } => {
-            peer.propose_compaction(*keep);
-        }
-        AdminCommand::Campaign => peer.raft.campaign(),
-        AdminCommand::ForgetLeader => peer.raft.forget_leader(),
-        AdminCommand::Step(step) => do_step(peer, step, ctx),
-        AdminCommand::ChangeJointly(steps) => {
-            peer.propose_change(steps, true, ctx);
-        }
-        AdminCommand::Split {
-            key,
-            new_region,
-            new_peers,
-        } => {
-            peer.propose_split(Split {
-                epoch: peer.region.epoch,
-                key: key.clone(),
-                new_region: *new_region,
-                new_peers: new_peers.clone(),
-            });
-        }
-        AdminCommand::SendSnapshot { to } => peer.raft.want_snapshot(*to),
-    }
-}
-
-fn do_step(peer: &mut Peer, step: &OperatorStep, ctx: &mut PeerContext<'_>) {
-    match step {
-        OperatorStep::AddPeer { .. }
-        | OperatorStep::AddLearner { .. }
-        | OperatorStep::PromoteLearner { .. }
-        | OperatorStep::RemovePeer { .. } => {
-            peer.propose_change(std::slice::from_ref(step), false, ctx);
-        }
-        OperatorStep::TransferLeader { to } => {
-            let _ = peer.transfer_leader(to.id);
-        }
-        OperatorStep::Split { key: Some(key) } => peer.ask_split_at(key.clone(), ctx),
-        OperatorStep::Split { key: None } => peer.ask_split_in_halves(ctx),
     }
 }

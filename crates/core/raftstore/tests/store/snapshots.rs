@@ -562,7 +562,7 @@ fn a_snapshot_of_a_later_shape_takes_the_place_of_the_one_being_received() {
         !matches!(message.body, PeerMessage::Transfer { .. })
     }));
     all.split("k020", &[11, 12, 13]);
-    all.run_ms(1_500);
+    all.run_ms(4_500);
     let second = match all.snapshot(AWAY) {
         SnapshotState::Receiving { last, .. } => last,
         other => panic!("{other:?}"),

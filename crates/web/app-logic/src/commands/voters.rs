@@ -59,9 +59,12 @@ impl State {
         if !stays.is_empty() && !is_majority(self.votes_at_hand(&stays), stays.len()) {
             return Err(DisabledReason::TooFewLeft);
         }
-        let (frame, region) = (self.frame.as_ref(), self.shown_region()?.id);
-        let steps = frame.map(|frame| frame.steps_to(region, &chosen));
-        let command = AdminCommand::ChangeJointly(steps.unwrap_or_default());
+        let region = self.shown_region()?;
+        let needs_ids = chosen.iter().any(|store| region.peer_on(*store).is_none());
+        if needs_ids && self.scheduler_up() == Err(DisabledReason::SchedulerDown) {
+            return Err(DisabledReason::SchedulerDown);
+        }
+        let (region, command) = (region.id, AdminCommand::ChangeVoters { voters: chosen });
         Ok(admin(leader, region, command))
     }
 }
@@ -73,7 +76,6 @@ mod tests {
         frame::{Frame, Life, RegionFrame},
         joint::JointVoters,
         raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Term},
-        scheduler::OperatorStep,
         until::UntilEvent,
     };
 
@@ -137,18 +139,9 @@ mod tests {
         let Ok(Action::Admin { store, request }) = state.voters_changed() else {
             panic!("it can be done")
         };
-        let AdminCommand::ChangeJointly(steps) = request.command else {
-            panic!("{request:?}")
-        };
-        let on: Vec<(bool, u64)> = { steps.iter() }
-            .map(|step| match step {
-                OperatorStep::AddPeer { peer } => (true, peer.store.get()),
-                OperatorStep::RemovePeer { peer } => (false, peer.store.get()),
-                other => panic!("{other:?}"),
-            })
-            .collect();
+        let voters = stores([3, 4, 5]).into();
         assert_eq!(store.get(), 1);
-        assert_eq!(on, [(true, 4), (true, 5), (false, 1), (false, 2)]);
+        assert_eq!(request.command, AdminCommand::ChangeVoters { voters });
         let effects = press(&mut state, "Enter");
         let pauses = |effect: &Effect| match effect {
             Effect::Send(message) => matches!(&**message,

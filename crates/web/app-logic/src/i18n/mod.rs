@@ -1,5 +1,6 @@
 //! Every text on the page, from `www/locales`.
 
+mod admin;
 mod catalog;
 pub mod facts;
 pub mod format;

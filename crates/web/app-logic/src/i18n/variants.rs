@@ -6,19 +6,18 @@ use types::{
     action::{Action, CrashMoment, MessageAction, Misuse},
     event::MadeBy,
     frame::{Held, Holder, Life, LossReason, OperationState, Owed},
-    id::{RegionId, StoreId},
+    id::StoreId,
     io::Stop,
     raft::{EntryKind, MessageKind, Preset, Role},
-    scheduler::{OperatorRequest, OperatorStep},
     settings::{ElectionWarning, SettingError},
-    store::{AdminCommand, BusyReason, Change, Command, PeerMeta, ReplyError},
+    store::{BusyReason, Change, Command, ReplyError},
     view::SnapshotState,
 };
 
 use crate::{
     commands,
     i18n::{
-        Arg, Sentence,
+        Arg, Sentence, admin,
         format::{ends, family, shown, shown_in},
     },
     state::{PageNotice, links::Way, setup::SetupError},
@@ -196,7 +195,7 @@ pub fn owed(owed: Owed) -> Sentence {
     }
 }
 
-fn named(key: &'static str, store: StoreId) -> Sentence {
+pub(super) fn named(key: &'static str, store: StoreId) -> Sentence {
     let name = match store {
         StoreId::SCHEDULER => Arg::Key("scheduler-name"),
         store => store.to_string().into(),
@@ -251,6 +250,8 @@ pub fn misuse(misuse: &Misuse) -> Sentence {
         Misuse::OwnServers => Sentence::plain("misuse-own-servers"),
         Misuse::RunEnded => Sentence::plain("misuse-run-ended"),
         Misuse::FixedMembership => Sentence::plain("misuse-fixed-membership"),
+        Misuse::NamesNewIds => Sentence::plain("misuse-names-new-ids"),
+        Misuse::BadVoters => Sentence::plain("misuse-bad-voters"),
         Misuse::UnderLease { name } => {
             Sentence::plain("misuse-under-lease").with("setting", name.clone())
         }
@@ -476,6 +477,9 @@ pub fn explain(tell: &PageNotice) -> (&'static str, Vec<Sentence>) {
     match tell {
         PageNotice::Notice(told) => notice(told),
         PageNotice::Misuse(error) => ("Misuse", vec![misuse(error)]),
+        PageNotice::AdminFailed(_, action, error) => {
+            ("AdminFailed", admin::failure(action, *error))
+        }
         PageNotice::Waits(why) => (
             "Waits",
             vec![Sentence::plain("notice-waits").with("why", Arg::Key(why.key()))],
@@ -556,7 +560,7 @@ pub fn action(action: &Action) -> Sentence {
                 .join(" | "),
         ),
         Action::Heal => Sentence::plain("done-heal"),
-        Action::Operator { request } => operator(request),
+        Action::Operator { request } => admin::operator(request),
         Action::Submit { command, .. } => {
             Sentence::plain("done-submit").with("command", command_text(command))
         }
@@ -564,7 +568,7 @@ pub fn action(action: &Action) -> Sentence {
             .with("setting", name.clone())
             .with("value", value.to_string()),
         Action::Block { ways: shut } => ways(shut, &[]),
-        Action::Admin { store, request } => admin(&request.command, *store),
+        Action::Admin { store, request } => admin::command(&request.command, *store),
         Action::Link { from, to, plan } => Sentence::plain(match plan {
             None => "done-link-usual",
             Some(plan) if plan.clogged => "done-link-clogged",
@@ -665,74 +669,6 @@ fn message_action(action: MessageAction, id: MadeBy) -> Sentence {
         MessageAction::Double => Sentence::plain("done-message-double"),
     };
     sentence.with("message", id.to_string())
-}
-
-/// What the user asked a peer to do.
-fn admin(command: &AdminCommand, store: StoreId) -> Sentence {
-    match command {
-        AdminCommand::TransferLeader { to } => {
-            named("done-transfer", store).with("peer", to.to_string())
-        }
-        AdminCommand::ChangePeers { .. } => named("done-change-peers", store),
-        AdminCommand::CompactLog { keep } => {
-            named("done-compact", store).with("keep", keep.to_string())
-        }
-        AdminCommand::Campaign => named("done-campaign", store),
-        AdminCommand::ForgetLeader => named("done-forget-leader", store),
-        AdminCommand::Step(step) => self::step(step, store),
-        AdminCommand::ChangeJointly(_) => named("done-change-peers", store),
-        AdminCommand::Split { key, .. } => named("done-split", store).with("key", shown(key)),
-        AdminCommand::SendSnapshot { to } => {
-            named("done-send-snapshot", store).with("peer", to.to_string())
-        }
-    }
-}
-
-/// What the user asked the scheduler to do.
-fn operator(request: &OperatorRequest) -> Sentence {
-    let about = |key, region: &RegionId| Sentence::plain(key).with("region", region.to_string());
-    let on = |key, region: &RegionId, store: &StoreId| {
-        about(key, region).with("store", store.to_string())
-    };
-    match request {
-        OperatorRequest::AddPeer { region, store } => on("done-operator-add", region, store),
-        OperatorRequest::RemovePeer { region, store } => on("done-operator-remove", region, store),
-        OperatorRequest::MovePeer { region, from, to } => {
-            on("done-operator-move", region, to).with("from", from.to_string())
-        }
-        OperatorRequest::TransferLeader { region, to } => on("done-operator-transfer", region, to),
-        OperatorRequest::Split {
-            region,
-            key: Some(key),
-        } => about("done-operator-split", region).with("key", shown(key)),
-        OperatorRequest::Split { region, key: None } => about("done-operator-split-halves", region),
-        OperatorRequest::Cancel { region } => about("done-operator-cancel", region),
-        OperatorRequest::TakeOffline { store } => named("done-operator-offline", *store),
-        OperatorRequest::BringOnline { store } => named("done-operator-online", *store),
-    }
-}
-
-/// An operator step that the user asked a peer for.
-fn step(step: &OperatorStep, store: StoreId) -> Sentence {
-    let about = |key, peer: &PeerMeta| {
-        named(key, store)
-            .with("peer", peer.id.to_string())
-            .with("on", peer.store.to_string())
-    };
-    match step {
-        OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
-            about("done-add-peer", peer)
-        }
-        OperatorStep::PromoteLearner { peer } => about("done-promote-peer", peer),
-        OperatorStep::RemovePeer { peer } => about("done-remove-peer", peer),
-        OperatorStep::TransferLeader { to } => {
-            named("done-transfer", store).with("peer", to.id.to_string())
-        }
-        OperatorStep::Split { key: Some(key) } => {
-            named("done-split", store).with("key", shown(key))
-        }
-        OperatorStep::Split { key: None } => named("done-split-halves", store),
-    }
 }
 
 /// A command in the notation of the field, the same in every language.

@@ -52,6 +52,7 @@ use protocol::{AskId, ClusterName, DiskKind, Notice, OpenError, StorageUse};
 use symptoms::Demo;
 use types::{
     action::{Action, CrashMoment, Misuse},
+    admin::{AdminError, AdminId},
     frame::{Frame, Life, StoreFrame},
     id::StoreId,
     raft::{LogIndex, MessageKind, Role},
@@ -249,6 +250,8 @@ pub enum PageNotice {
     Misuse(Misuse),
     /// The scheduler got a request, but cannot act on it yet for this reason.
     Waits(DisabledReason),
+    /// An administrative request failed.
+    AdminFailed(AdminId, Action, AdminError),
     /// A store has reached the moment of its planned crash.
     Crashed(StoreId, CrashMoment),
     /// A message could not be read.
@@ -768,6 +771,7 @@ pub(crate) mod tests {
             facts_skipped: 0,
             logged: Vec::new(),
             load: types::workload::LoadFrame::default(),
+            admin: Vec::new(),
             arrived: Vec::new(),
             checks: types::verdict::Checks::default(),
         }

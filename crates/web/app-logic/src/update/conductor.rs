@@ -249,6 +249,7 @@ impl State {
         }
         self.check_region(&frame);
         self.note_planned_crashes(&frame);
+        self.report_admin_results(&frame);
         self.feed.take(&frame);
         self.timeline.take(&frame);
         self.stalls.take(&frame);
@@ -268,10 +269,7 @@ impl State {
         {
             self.overlay = None;
         }
-        if self.scheduler_acts().is_ok() {
-            self.notices
-                .retain(|told| !matches!(told.what, PageNotice::Waits(_)));
-        }
+        self.clear_wait_notices();
         self.follow_stores();
         let mut effects = Vec::from_iter(self.report_ready());
         let is_film = !self.setup.is_continued();

@@ -1,6 +1,7 @@
 //! Changes the state: an event comes in, the state changes, and effects go out. Each group of
 //! messages has its own file, and every match lists all variants.
 
+mod admin;
 mod bug;
 mod client;
 mod cluster;

@@ -4,7 +4,7 @@
 use raft::{Instrumented, RawNode};
 use types::{
     action::Action,
-    id::{PeerId, RegionId, StoreId},
+    id::{RegionId, StoreId},
     raft::Role,
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, AdminRequest, PeerMeta, Region},
@@ -12,10 +12,6 @@ use types::{
 
 use super::SoakRun;
 use cluster::rng::Rng;
-
-/// The operator gives a new peer an id this far above both the scheduler's next id and its own last
-/// id. So its ids keep growing, and never collide with the scheduler's.
-const IDS_ABOVE: u64 = 100_000;
 
 /// A command of the operator to a region.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,7 +60,6 @@ impl RegionCommand {
 pub(super) struct Operator {
     rng: Rng,
     region_commands: Vec<RegionCommand>,
-    last_peer: u64,
     /// Stores that are out of service. The operator takes out one at a time, unless its steps are
     /// fixed.
     offline: Vec<StoreId>,
@@ -75,7 +70,6 @@ impl Operator {
         Self {
             rng: Rng::new(&("operator", seed)),
             region_commands,
-            last_peer: 0,
             offline: Vec::new(),
         }
     }
@@ -101,13 +95,6 @@ impl Operator {
             } => self.offline.retain(|other| other != store),
             _ => {}
         }
-    }
-
-    /// A new peer. `next` is the next id of the scheduler.
-    fn peer_on(&mut self, store: StoreId, next: u64) -> PeerMeta {
-        self.last_peer = self.last_peer.max(next) + IDS_ABOVE;
-        let id = PeerId::new(self.last_peer);
-        PeerMeta { id, store }
     }
 }
 
@@ -257,17 +244,13 @@ impl SoakRun {
         let (Some(old), Some(store)) = (self.other_member(at), self.store_without_peer(at)) else {
             return;
         };
-        let node = self.sim.node(StoreId::SCHEDULER);
-        let Some(scheduler) = node.and_then(|node| node.scheduler()) else {
-            return;
-        };
-        let next = scheduler.view().next_id;
-        let new = self.operator.peer_on(store, next);
-        let steps = vec![
-            OperatorStep::AddPeer { peer: new },
-            OperatorStep::RemovePeer { peer: old },
-        ];
-        self.admin(at.store, at.region.id, AdminCommand::ChangeJointly(steps));
+        let others = at.region.peers.iter().filter(|peer| **peer != old);
+        let voters = others.map(|peer| peer.store).chain([store]).collect();
+        self.admin(
+            at.store,
+            at.region.id,
+            AdminCommand::ChangeVoters { voters },
+        );
     }
 
     fn change_service(&mut self) {

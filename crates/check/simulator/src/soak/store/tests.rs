@@ -1,10 +1,9 @@
 use types::{
     action::{Action, Identity, OperationId},
     frame::OperationState,
-    id::{PeerId, RegionId, StoreId},
+    id::{RegionId, StoreId},
     raft::Preset,
-    scheduler::OperatorStep,
-    store::{AdminCommand, AdminRequest, PeerMeta},
+    scheduler::OperatorRequest,
     time::US_PER_MS,
 };
 
@@ -335,16 +334,13 @@ fn add_learner(soak_run: &mut SoakRun) -> (RegionId, ConfState) {
     let led = soak_run.led().into_iter().next().expect("a region");
     let (region, mut stores) = (led.region.id, soak_run.store_ids());
     stores.retain(|store| led.region.peer_on(*store).is_none());
-    let peer = PeerMeta {
-        id: PeerId::new(1_000_000),
-        store: stores[0],
-    };
-    let command = AdminCommand::Step(OperatorStep::AddLearner { peer });
-    let request = AdminRequest { region, command };
-    soak_run.act(Action::Admin {
-        store: led.store,
-        request,
-    });
+    let (name, value) = ("via_learner".to_owned(), 1);
+    soak_run.act(Action::Set { name, value });
+    let store = stores[0];
+    // A learner that receives no snapshot is never promoted.
+    soak_run.act(Action::Pause { store });
+    let request = OperatorRequest::AddPeer { region, store };
+    soak_run.act(Action::Operator { request });
     let soon = soak_run.now().plus(US_PER_MS * 2_000);
     soak_run.advance_to(soon).expect("nothing is broken");
     let mut groups = soak_run.groups_on(led.store);

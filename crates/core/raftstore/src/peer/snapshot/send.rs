@@ -7,7 +7,7 @@ use types::{
     raft::{ConfState, LogIndex, LogPosition, Role, Snapshot},
     sorted::SortedMap,
     store::{PeerMeta, Region, RegionEpoch, TransferMessage},
-    time::StoreTime,
+    time::{ClockRate, StoreTime},
     view::SnapshotState,
 };
 
@@ -25,11 +25,15 @@ const MADE_AT_ONCE: u64 = 128 << 10;
 const CHUNKS_AT_ONCE: u64 = 4;
 /// The pause between two steps, in microseconds. The store does other work meanwhile.
 const PAUSE_US: u64 = 1_000;
-/// After this many minimum election timeouts without a request, a snapshot counts as lost and is
-/// offered again. A receiver sends one request in each timeout, however slow the link is.
-const LOST_AFTER: u64 = 2;
+/// Minimum election timeouts until an unanswered offer counts as lost and is repeated. The receiver
+/// responds at once, so this does not depend on its clock.
+const OFFER_LOST_AFTER: u64 = 2;
+/// Minimum election timeouts without a request until a running transfer counts as lost. The
+/// receiver sends one request per timeout on its own clock, which may be the slowest.
+const TRANSFER_LOST_AFTER: u64 = 2 * ClockRate::DRIFT_MAX;
 /// How long a leader keeps a snapshot, or the entries after it, for a silent follower, in minimum
-/// election timeouts. A follower that returns within this time continues where it stopped.
+/// election timeouts. A follower that returns within this time continues where it stopped. A
+/// running transfer keeps its snapshot until it counts as lost.
 const KEPT_FOR: u64 = 4;
 
 /// A snapshot that can be fetched.
@@ -115,6 +119,8 @@ struct Transfer {
     last: LogIndex,
     /// The tick of the offer, or of the last request for a chunk.
     heard: u64,
+    /// Whether the follower has requested a chunk of this snapshot.
+    is_running: bool,
 }
 
 /// The sender's side of snapshots.
@@ -210,6 +216,8 @@ impl Peer {
                 let transfer = Transfer {
                     last: kept.snapshot.last.index,
                     heard: ctx.ticks,
+                    // A repeated offer does not trigger a new request.
+                    is_running: kept.sent.contains_key(&to),
                 };
                 self.sending.open.insert(to, transfer);
             }
@@ -306,6 +314,7 @@ impl Peer {
             kept.used = ctx.ticks;
             if let Some(transfer) = transfer {
                 transfer.heard = ctx.ticks;
+                transfer.is_running = true;
             }
             kept.answer(to.id, copy)
         } else {
@@ -370,7 +379,12 @@ impl Peer {
                 catching_up.insert(*to, ctx.ticks);
                 return false;
             }
-            let is_lost = is_silent(transfer.heard, LOST_AFTER, ctx);
+            let timeouts = if transfer.is_running {
+                TRANSFER_LOST_AFTER
+            } else {
+                OFFER_LOST_AFTER
+            };
+            let is_lost = is_silent(transfer.heard, timeouts, ctx);
             if is_lost {
                 lost.push(*to);
             }

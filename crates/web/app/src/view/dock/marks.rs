@@ -5,7 +5,7 @@ use types::{
     action::Action,
     id::{RegionId, StoreId},
     raft::RaftFact,
-    scheduler::OperatorRequest,
+    scheduler::{OperatorRequest, OperatorStep},
     store::AdminCommand,
     view::{FactBody, RegionChange},
 };
@@ -168,7 +168,7 @@ const fn asked(command: &AdminCommand) -> &'static str {
         AdminCommand::Campaign => "bolt",
         AdminCommand::CompactLog { .. } => "append",
         AdminCommand::SendSnapshot { .. } => "snapshot",
-        AdminCommand::Split { .. } => "partition",
+        AdminCommand::Step(OperatorStep::Split { .. }) => "partition",
         _ => "client",
     }
 }

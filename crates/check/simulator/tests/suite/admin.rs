@@ -1,0 +1,257 @@
+//! Every administrative request completes or fails with a reason.
+
+use cluster::sim::SimulationConfig;
+use types::{
+    action::{Action, Misuse},
+    admin::{ADMIN_TIMEOUT_MS, AdminError, AdminState},
+    id::{PeerId, RegionId, StoreId},
+    scheduler::{OperatorRequest, OperatorStep, StoreHealth},
+    settings::Settings,
+    store::{AdminCommand, AdminRequest, PeerMeta},
+    time::ClockRate,
+};
+
+use crate::support::{Sim, act, admin, crash, frame, isolate, set, split_at, start, store, write};
+
+const R1: RegionId = RegionId::new(1);
+const S1: StoreId = store(1);
+const SCHEDULER: StoreId = StoreId::SCHEDULER;
+
+/// Five stores. S1 leads a region on the first three.
+pub(crate) fn cluster(scheduler: bool) -> Sim {
+    let mut config = SimulationConfig::without_faults(1);
+    config.cluster.settings = Settings {
+        replicas: 3,
+        scheduler,
+        ..Settings::default()
+    };
+    let mut sim = Sim::new(config);
+    sim.conductor_mut().watch();
+    sim.run_ms(100);
+    admin(&mut sim, S1, AdminCommand::Campaign);
+    sim.run_ms(1_000);
+    write(&mut sim, "a", "1");
+    sim
+}
+
+pub(crate) fn voters(ids: &[u64]) -> AdminCommand {
+    let voters = ids.iter().copied().map(store).collect();
+    AdminCommand::ChangeVoters { voters }
+}
+
+fn ask(sim: &mut Sim, request: OperatorRequest) {
+    act(sim, Action::Operator { request });
+}
+
+fn split(key: &'static str) -> OperatorRequest {
+    let (region, key) = (R1, Some(key.into()));
+    OperatorRequest::Split { region, key }
+}
+
+/// The states of the last `N` requests after two seconds.
+fn results<const N: usize>(sim: &mut Sim) -> [AdminState; N] {
+    sim.run_ms(2_000);
+    assert!(sim.conductor().violation().is_none());
+    let admin = frame(sim).admin;
+    let last = admin.last_chunk::<N>().expect("enough requests");
+    last.each_ref().map(|request| request.state)
+}
+
+#[test]
+fn every_command_reports_completion() {
+    let to = PeerId::new(2);
+    let peer = PeerMeta {
+        id: to,
+        store: store(2),
+    };
+    for scheduler in [false, true] {
+        for command in [
+            AdminCommand::TransferLeader { to },
+            AdminCommand::CompactLog { keep: 0 },
+            AdminCommand::SendSnapshot { to },
+            AdminCommand::AddVoter { store: store(4) },
+            AdminCommand::Step(OperatorStep::RemovePeer { peer }),
+            voters(&[4, 5]),
+            voters(&[1]),
+            split_at("m"),
+        ] {
+            let mut sim = cluster(scheduler);
+            admin(&mut sim, S1, command.clone());
+            assert_eq!(results(&mut sim), [AdminState::Done], "{command:?}");
+        }
+    }
+}
+
+#[test]
+fn store_rejects_with_reason() {
+    let (s2, s3, s4) = (store(2), store(3), store(4));
+    let compact = |keep| AdminCommand::CompactLog { keep };
+    for (asked, command, error) in [
+        (s3, compact(0), AdminError::StoreDown(s3)),
+        (s4, compact(0), AdminError::NoPeer(s4)),
+        (s2, compact(0), AdminError::NotLeader(s2)),
+        (S1, compact(1_000), AdminError::NothingToCompact),
+        (S1, AdminCommand::Campaign, AdminError::NoChange),
+        (S1, voters(&[1, 2, 3]), AdminError::NoChange),
+        (S1, voters(&[1, 3]), AdminError::UnsafeChange),
+        (S1, voters(&[3, 4]), AdminError::UnsafeChange),
+        (
+            S1,
+            AdminCommand::AddVoter { store: s2 },
+            AdminError::HasPeer(s2),
+        ),
+        (S1, split_at(""), AdminError::BadSplitKey),
+        (
+            S1,
+            AdminCommand::TransferLeader { to: PeerId::new(3) },
+            AdminError::TimedOut,
+        ),
+    ] {
+        let mut sim = cluster(true);
+        crash(&mut sim, s3);
+        sim.run_ms(1_000);
+        admin(&mut sim, asked, command.clone());
+        assert_eq!(
+            results(&mut sim),
+            [AdminState::Failed(error)],
+            "{command:?}"
+        );
+    }
+}
+
+#[test]
+fn scheduler_reports_result() {
+    let (region, s2, s4) = (R1, store(2), store(4));
+    for (request, expected) in [
+        (OperatorRequest::AddPeer { region, store: s4 }, Ok(())),
+        (
+            OperatorRequest::MovePeer {
+                region,
+                from: S1,
+                to: s4,
+            },
+            Ok(()),
+        ),
+        (OperatorRequest::TransferLeader { region, to: s2 }, Ok(())),
+        (split("m"), Ok(())),
+        (split(""), Err(AdminError::BadSplitKey)),
+        (
+            OperatorRequest::AddPeer { region, store: s2 },
+            Err(AdminError::HasPeer(s2)),
+        ),
+        (
+            OperatorRequest::RemovePeer { region, store: s4 },
+            Err(AdminError::NoPeer(s4)),
+        ),
+        (
+            OperatorRequest::Cancel { region },
+            Err(AdminError::NoOperator),
+        ),
+    ] {
+        let mut sim = cluster(true);
+        ask(&mut sim, request.clone());
+        let expected = expected.map_or_else(AdminState::Failed, |()| AdminState::Done);
+        assert_eq!(results(&mut sim), [expected], "{request:?}");
+    }
+}
+
+#[test]
+fn requests_that_need_crashed_scheduler_fail() {
+    let mut sim = cluster(true);
+    crash(&mut sim, SCHEDULER);
+    ask(&mut sim, split("m"));
+    admin(&mut sim, S1, voters(&[1, 4]));
+    let unavailable = AdminState::Failed(AdminError::SchedulerUnavailable);
+    assert_eq!(results(&mut sim), [unavailable; 2]);
+}
+
+/// The first split raises the region's version, which must not count as the result of the second.
+#[test]
+fn second_split_is_done_only_at_its_own_key() {
+    for delay_ms in (0..200).step_by(20) {
+        let mut sim = cluster(true);
+        ask(&mut sim, split("m"));
+        sim.run_ms(delay_ms);
+        ask(&mut sim, split("f"));
+        let [result] = results(&mut sim);
+        let regions = frame(&mut sim).regions;
+        let is_split = regions.iter().any(|it| it.region.start == "f");
+        assert_eq!(result == AdminState::Done, is_split, "after {delay_ms} ms");
+    }
+}
+
+#[test]
+fn stuck_change_times_out_and_can_still_complete() {
+    let mut sim = cluster(false);
+    crash(&mut sim, store(4));
+    admin(&mut sim, S1, voters(&[1, 4]));
+    assert_eq!(results(&mut sim), [AdminState::Pending]);
+    admin(&mut sim, S1, voters(&[1, 5]));
+    sim.run_ms(ADMIN_TIMEOUT_MS);
+    let expected = [AdminError::TimedOut, AdminError::ChangeInProgress];
+    assert_eq!(results(&mut sim), expected.map(AdminState::Failed));
+    start(&mut sim, store(4));
+    assert_eq!(results::<2>(&mut sim)[0], AdminState::Done);
+}
+
+#[test]
+fn restart_interrupts_pending_request() {
+    let restarts: [fn(&mut Sim); 2] = [Sim::reload, |sim| crash(sim, SCHEDULER)];
+    for restart in restarts {
+        let mut sim = cluster(true);
+        isolate(&mut sim, &[store(4)]);
+        ask(
+            &mut sim,
+            OperatorRequest::AddPeer {
+                region: R1,
+                store: store(4),
+            },
+        );
+        assert_eq!(results(&mut sim), [AdminState::Pending]);
+        restart(&mut sim);
+        assert_eq!(
+            results(&mut sim),
+            [AdminState::Failed(AdminError::Interrupted)]
+        );
+    }
+}
+
+#[test]
+fn actions_cannot_choose_ids_or_invalid_voters() {
+    let peer = PeerMeta {
+        id: PeerId::new(99),
+        store: store(4),
+    };
+    let mut sim = cluster(true);
+    for (command, misuse) in [
+        (
+            AdminCommand::Step(OperatorStep::AddPeer { peer }),
+            Misuse::NamesNewIds,
+        ),
+        (voters(&[]), Misuse::BadVoters),
+        (voters(&[4, 4]), Misuse::BadVoters),
+        (voters(&[0]), Misuse::NoSuchStore { store: SCHEDULER }),
+        (voters(&[6]), Misuse::NoSuchStore { store: store(6) }),
+    ] {
+        let request = AdminRequest {
+            region: R1,
+            command,
+        };
+        assert_eq!(sim.act(Action::Admin { store: S1, request }), Err(misuse));
+    }
+}
+
+#[test]
+fn store_with_slow_clock_is_not_considered_down() {
+    let mut sim = cluster(true);
+    set(&mut sim, "store_down_ms", 1_000);
+    for (store, rate) in [(SCHEDULER, ClockRate::DOUBLE), (store(5), ClockRate::HALF)] {
+        act(&mut sim, Action::Drift { store, rate });
+    }
+    for _ in 0..100 {
+        sim.run_ms(50);
+        let scheduler = sim.node(SCHEDULER).and_then(|node| node.scheduler());
+        let stores = scheduler.expect("the scheduler runs").view().stores;
+        assert!(stores.iter().all(|it| it.health == StoreHealth::Connected));
+    }
+}

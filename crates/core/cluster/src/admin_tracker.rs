@@ -1,0 +1,274 @@
+//! Follows each administrative request until it has completed or failed.
+//!
+//! Stores and the scheduler respond when they accept or reject a request. A store may lose its
+//! leadership, or its peer, before an accepted request takes effect, so completion is detected from
+//! the facts of all stores. The tracker only observes: it never influences a run.
+
+use types::{
+    action::Action,
+    admin::{ADMIN_TIMEOUT_MS, AdminError, AdminId, AdminOperation, AdminReply, AdminState},
+    event::EventId,
+    id::StoreId,
+    raft::{ConfState, RaftFact, Role, TransferEnd},
+    scheduler::{OperatorRequest, OperatorStep},
+    store::{AdminCommand, Region, RegionEpoch},
+    time::{US_PER_MS, VirtualTime},
+    view::{Fact, FactBody},
+};
+
+/// How many finished requests are kept for frames.
+const FINISHED_KEPT: usize = 16;
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct AdminTracker {
+    /// In the order of submission.
+    requests: Vec<Tracked>,
+    last_id: AdminId,
+}
+
+#[derive(Debug, Clone)]
+struct Tracked {
+    operation: AdminOperation,
+    /// The event that delivered the request, or `None` while it is in flight.
+    delivery: Option<EventId>,
+    /// The newest known version of the region when the request was accepted. Facts about this or
+    /// an older version come from lagging peers and do not complete the request.
+    accepted_in: Option<Region>,
+}
+
+impl AdminTracker {
+    /// A tracker after a reload, which interrupted the `pending` requests.
+    pub(crate) fn resume(pending: Vec<Action>, now: VirtualTime) -> Self {
+        let mut tracker = Self::default();
+        for action in pending {
+            let id = tracker.submit(action, now);
+            tracker.fail(id, AdminError::Interrupted, now);
+        }
+        tracker
+    }
+
+    pub(crate) fn submit(&mut self, action: Action, now: VirtualTime) -> AdminId {
+        let is_finished = |request: &Tracked| request.state(now) != AdminState::Pending;
+        let finished = self.requests.iter().filter(|it| is_finished(it)).count();
+        let mut surplus = finished.saturating_sub(FINISHED_KEPT);
+        self.requests.retain(|request| {
+            let is_dropped = surplus > 0 && is_finished(request);
+            surplus -= usize::from(is_dropped);
+            !is_dropped
+        });
+        self.last_id = self.last_id.next();
+        self.requests.push(Tracked {
+            operation: AdminOperation {
+                id: self.last_id,
+                action,
+                state: AdminState::Pending,
+                updated_at: now,
+            },
+            delivery: None,
+            accepted_in: None,
+        });
+        self.last_id
+    }
+
+    /// All tracked requests as of `now`, oldest first.
+    pub(crate) fn operations(&self, now: VirtualTime) -> impl Iterator<Item = AdminOperation> {
+        self.requests.iter().map(move |request| {
+            let mut operation = request.operation.clone();
+            if request.state(now) != operation.state {
+                (operation.state, operation.updated_at) = (request.state(now), request.deadline());
+            }
+            operation
+        })
+    }
+
+    pub(crate) fn delivered(&mut self, id: AdminId, event: EventId) {
+        if let Some(request) = self.open().find(|request| request.operation.id == id) {
+            request.delivery = Some(event);
+        }
+    }
+
+    pub(crate) fn fail(&mut self, id: AdminId, error: AdminError, now: VirtualTime) {
+        if let Some(request) = self.open().find(|request| request.operation.id == id) {
+            request.finish(AdminState::Failed(error), now);
+        }
+    }
+
+    /// Handles a response. `newest` looks up the newest known version of the request's region.
+    pub(crate) fn on_reply(
+        &mut self,
+        reply: AdminReply,
+        now: VirtualTime,
+        newest: impl FnOnce(&Action) -> Option<Region>,
+    ) {
+        let is_answered = |request: &&mut Tracked| request.delivery == Some(reply.request);
+        match (self.open().find(is_answered), reply.state) {
+            (None, _) => {}
+            (Some(request), AdminState::Pending) => {
+                request.accepted_in = newest(&request.operation.action);
+            }
+            (Some(request), state) => request.finish(state, now),
+        }
+    }
+
+    pub(crate) fn on_fact(&mut self, store: StoreId, fact: &Fact, now: VirtualTime) {
+        for request in self.open() {
+            if let Some(state) = request.outcome(store, fact) {
+                request.finish(state, now);
+            }
+        }
+    }
+
+    /// A process ended. It lost its undelivered inputs and, if it is the scheduler, its operators.
+    pub(crate) fn on_process_end(&mut self, process: StoreId, now: VirtualTime) {
+        for request in self.open().filter(|request| request.delivery.is_some()) {
+            let error = match request.operation.action {
+                Action::Operator { .. } if process == StoreId::SCHEDULER => AdminError::Interrupted,
+                Action::Admin { store, .. }
+                    if store == process && request.accepted_in.is_none() =>
+                {
+                    AdminError::StoreDown(store)
+                }
+                _ => continue,
+            };
+            request.finish(AdminState::Failed(error), now);
+        }
+    }
+
+    /// The requests without a final result. This includes those past their deadline, which can
+    /// still complete.
+    fn open(&mut self) -> impl Iterator<Item = &mut Tracked> {
+        let requests = self.requests.iter_mut();
+        requests.filter(|request| request.operation.state == AdminState::Pending)
+    }
+}
+
+impl Tracked {
+    const fn deadline(&self) -> VirtualTime {
+        self.operation.updated_at.plus(ADMIN_TIMEOUT_MS * US_PER_MS)
+    }
+
+    fn state(&self, now: VirtualTime) -> AdminState {
+        match self.operation.state {
+            AdminState::Pending if now >= self.deadline() => {
+                AdminState::Failed(AdminError::TimedOut)
+            }
+            state => state,
+        }
+    }
+
+    fn finish(&mut self, state: AdminState, now: VirtualTime) {
+        let is_repeat = matches!(state, AdminState::Failed(_)) && now >= self.deadline();
+        // A request that was reported as timed out is not reported as failed a second time.
+        (self.operation.state, self.operation.updated_at) = if is_repeat {
+            (self.state(now), self.deadline())
+        } else {
+            (state, now)
+        };
+    }
+
+    /// The outcome that a fact of `store` proves, if any.
+    fn outcome(&self, store: StoreId, fact: &Fact) -> Option<AdminState> {
+        let before = self.accepted_in.as_ref()?;
+        if fact.region != before.id {
+            return None;
+        }
+        let is_done = match (&self.operation.action, &fact.body) {
+            (
+                action,
+                FactBody::RegionChanged {
+                    region, members, ..
+                },
+            ) => is_change_done(action, before.epoch, region, members),
+            (
+                Action::Admin {
+                    store: asked,
+                    request,
+                },
+                FactBody::Raft(fact),
+            ) => {
+                return raft_outcome(&request.command, before, store == *asked, store, fact);
+            }
+            _ => false,
+        };
+        is_done.then_some(AdminState::Done)
+    }
+}
+
+/// Whether `region` shows the result of a split or a membership change that was accepted in the
+/// epoch `before`.
+fn is_change_done(
+    action: &Action,
+    before: RegionEpoch,
+    region: &Region,
+    members: &ConfState,
+) -> bool {
+    let is_split_at = |key: &Option<bytes::Bytes>| {
+        region.epoch.version > before.version && key.as_ref().is_none_or(|key| region.end == *key)
+    };
+    let command = match action {
+        Action::Admin { request, .. } => &request.command,
+        // The scheduler's response may wait for a move that continues after the split.
+        Action::Operator {
+            request: OperatorRequest::Split { key, .. },
+        } => return is_split_at(key),
+        _ => return false,
+    };
+    let has_changed = region.epoch.conf_ver > before.conf_ver && !members.is_joint();
+    let votes = |store: &StoreId| {
+        region
+            .peer_on(*store)
+            .is_some_and(|peer| members.is_voter(peer.id))
+    };
+    match command {
+        AdminCommand::Step(OperatorStep::Split { key }) => is_split_at(key),
+        AdminCommand::Step(OperatorStep::RemovePeer { peer }) => {
+            has_changed && !members.contains(peer.id)
+        }
+        AdminCommand::Step(OperatorStep::PromoteLearner { peer }) => {
+            has_changed && members.is_voter(peer.id)
+        }
+        AdminCommand::AddVoter { store } => has_changed && votes(store),
+        AdminCommand::ChangeVoters { voters } => {
+            has_changed && voters.len() == members.voters.len() && voters.iter().all(votes)
+        }
+        _ => false,
+    }
+}
+
+/// The outcome of a transfer, compaction or snapshot that a fact of `store` proves. `was_asked` is
+/// whether that store received the command.
+fn raft_outcome(
+    command: &AdminCommand,
+    region: &Region,
+    was_asked: bool,
+    store: StoreId,
+    fact: &RaftFact,
+) -> Option<AdminState> {
+    let is_here = |id| region.peer(id).is_some_and(|peer| peer.store == store);
+    let transferee = match command {
+        AdminCommand::TransferLeader { to } => Some(*to),
+        AdminCommand::Step(OperatorStep::TransferLeader { to }) => Some(to.id),
+        _ => None,
+    };
+    let is_done = match (command, fact) {
+        (AdminCommand::CompactLog { .. }, RaftFact::Compacted { .. }) => was_asked,
+        (AdminCommand::SendSnapshot { to }, RaftFact::SnapshotRestored { .. }) => is_here(*to),
+        (
+            _,
+            RaftFact::RoleChanged {
+                role: Role::Leader, ..
+            },
+        ) => transferee.is_some_and(is_here),
+        (_, RaftFact::TransferEnded { to, end }) if transferee == Some(*to) => {
+            return Some(AdminState::Failed(match end {
+                // The transferee's election normally deposes the leader.
+                TransferEnd::Deposed => return None,
+                TransferEnd::TimedOut => AdminError::TimedOut,
+                TransferEnd::Cancelled => AdminError::Canceled,
+                TransferEnd::Removed => AdminError::NotVoter,
+            }));
+        }
+        _ => false,
+    };
+    is_done.then_some(AdminState::Done)
+}

@@ -1,0 +1,92 @@
+//! Validates and delivers administrative requests, and reports them to the [`AdminTracker`].
+//!
+//! [`AdminTracker`]: crate::admin_tracker::AdminTracker
+
+use types::{
+    action::{Action, KEY_BYTES_MAX, Misuse},
+    admin::{AdminError, AdminReply, AdminState},
+    id::StoreId,
+    scheduler::{OperatorRequest, OperatorStep, VoterChange},
+    sorted::SortedSet,
+    store::{AdminCommand, AdminRequest},
+};
+
+use super::{Conductor, actions::fits};
+use crate::queue::Event;
+
+impl Conductor {
+    pub(super) fn check_admin(&self, store: StoreId, command: &AdminCommand) -> Result<(), Misuse> {
+        self.check_store(store)?;
+        self.check_membership(command.changes_members())?;
+        match command {
+            _ if command.names_new_ids() => Err(Misuse::NamesNewIds),
+            AdminCommand::AddVoter { store } => self.check_store(*store),
+            AdminCommand::ChangeVoters { voters } => {
+                voters
+                    .iter()
+                    .try_for_each(|store| self.check_store(*store))?;
+                let distinct: SortedSet<_> = voters.iter().collect();
+                let is_valid = !voters.is_empty() && distinct.len() == voters.len();
+                is_valid.then_some(()).ok_or(Misuse::BadVoters)
+            }
+            AdminCommand::Step(OperatorStep::Split { key: Some(key) }) => fits(key, KEY_BYTES_MAX),
+            _ => Ok(()),
+        }
+    }
+
+    pub(super) fn check_operator(&self, request: &OperatorRequest) -> Result<(), Misuse> {
+        self.check_scheduler()?;
+        self.check_membership(request.changes_members())?;
+        match request {
+            OperatorRequest::Split { key: Some(key), .. } => fits(key, KEY_BYTES_MAX),
+            _ => Ok(()),
+        }
+    }
+
+    fn check_store(&self, store: StoreId) -> Result<(), Misuse> {
+        if store == StoreId::SCHEDULER {
+            return Err(Misuse::NoSuchStore { store });
+        }
+        self.existing(store).map(drop)
+    }
+
+    fn check_membership(&self, changes: bool) -> Result<(), Misuse> {
+        if changes && self.settings.dialect().fixed_membership {
+            return Err(Misuse::FixedMembership);
+        }
+        Ok(())
+    }
+
+    pub(super) fn send_admin(&mut self, store: StoreId, request: AdminRequest) {
+        let action = Action::Admin {
+            store,
+            request: request.clone(),
+        };
+        let id = self.admin.submit(action, self.now);
+        let request = Box::new(request);
+        self.push_with_client_latency(Event::Admin { id, store, request });
+    }
+
+    pub(super) fn send_operator(&mut self, request: OperatorRequest) {
+        let action = Action::Operator {
+            request: request.clone(),
+        };
+        let id = Some(self.admin.submit(action, self.now));
+        let request = Box::new(request);
+        self.push_with_client_latency(Event::Operator { id, request });
+    }
+
+    pub(super) fn on_admin_reply(&mut self, reply: AdminReply) {
+        self.admin.on_reply(reply, self.now, |action| {
+            self.projection.newest(action.region()?).cloned()
+        });
+    }
+
+    /// The request for a change's peer ids, or the response, was lost.
+    pub(super) fn on_ids_lost(&mut self, change: &VoterChange, error: AdminError) {
+        self.on_admin_reply(AdminReply {
+            request: change.request,
+            state: AdminState::Failed(error),
+        });
+    }
+}

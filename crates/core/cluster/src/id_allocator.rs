@@ -1,0 +1,72 @@
+//! Allocates ids in a cluster that has no scheduler.
+//!
+//! Every cluster has exactly one allocator: its scheduler, or else this one. Leaders send the same
+//! requests to either.
+
+use serde::{Deserialize, Serialize};
+use types::{
+    id::{PeerId, RegionId},
+    scheduler::{FromScheduler, ToScheduler},
+};
+
+/// How many ids a reload skips, because the last allocations may not have been saved.
+const SKIPPED_ON_RESUME: u64 = 1_000;
+
+/// The next unused ids.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct IdAllocator {
+    region: RegionId,
+    peer: PeerId,
+}
+
+impl IdAllocator {
+    /// The allocator of a new cluster, whose first region uses peer ids up to `stores`.
+    pub(crate) const fn new(stores: u64) -> Self {
+        Self {
+            region: RegionId::new(2),
+            peer: PeerId::new(stores + 1),
+        }
+    }
+
+    /// The allocator after a reload.
+    pub(crate) const fn resumed(self) -> Self {
+        Self {
+            region: self.region.plus(SKIPPED_ON_RESUME),
+            peer: self.peer.plus(SKIPPED_ON_RESUME),
+        }
+    }
+
+    pub(crate) fn highest(self) -> u64 {
+        self.region.get().max(self.peer.get())
+    }
+
+    /// The response to a request for ids, or `None` for any other message.
+    pub(crate) fn respond(&mut self, message: ToScheduler) -> Option<FromScheduler> {
+        match message {
+            ToScheduler::AskPeerIds(change) => {
+                let first = self.take_peers(change.added.len());
+                Some(FromScheduler::PeerIds { change, first })
+            }
+            ToScheduler::AskSplit { region, key } => {
+                let new_region = self.region;
+                self.region = new_region.next();
+                Some(FromScheduler::SplitIds {
+                    region: region.id,
+                    epoch: region.epoch,
+                    key,
+                    new_region,
+                    new_peers: region.peers.iter().map(|_| self.take_peers(1)).collect(),
+                })
+            }
+            ToScheduler::Region(_) | ToScheduler::Store(_) | ToScheduler::ValidatePeer { .. } => {
+                None
+            }
+        }
+    }
+
+    fn take_peers(&mut self, count: usize) -> PeerId {
+        let first = self.peer;
+        self.peer = first.plus(count as u64);
+        first
+    }
+}

@@ -1,0 +1,238 @@
+//! Administrative commands from users, and operator steps from the scheduler.
+
+use bytes::Bytes;
+use raft::{ConfChangeError, ProposeError, TransferError};
+use types::{
+    admin::{AdminError, AdminState},
+    codec,
+    id::{PeerId, StoreId},
+    raft::Role,
+    scheduler::{OperatorStep, ToScheduler, VoterChange},
+    store::{AdminCommand, PeerMeta, Proposal, Split},
+};
+
+use super::{Peer, PeerContext};
+
+impl Peer {
+    /// Starts a user's command. Returns [`AdminState::Pending`] if it takes effect only later.
+    pub(crate) fn administer(
+        &mut self,
+        command: &AdminCommand,
+        ctx: &mut PeerContext<'_>,
+    ) -> Result<AdminState, AdminError> {
+        match command {
+            AdminCommand::Campaign => return self.campaign().map(|()| AdminState::Done),
+            AdminCommand::ForgetLeader => {
+                self.raft.forget_leader();
+                return Ok(AdminState::Done);
+            }
+            AdminCommand::ChangePeers { .. } => Err(AdminError::Unsupported),
+            AdminCommand::TransferLeader { to } => self.transfer_leader(*to),
+            AdminCommand::CompactLog { keep } => self.propose_compaction(*keep),
+            AdminCommand::SendSnapshot { to } => self.force_snapshot(*to),
+            AdminCommand::Step(step) => self.run_step(step, ctx),
+            AdminCommand::ChangeJointly(steps) => self.propose_change(steps, true, ctx),
+            AdminCommand::AddVoter { store } => self.add_voter(*store, ctx),
+            AdminCommand::ChangeVoters { voters } => self.change_voters(voters, ctx),
+            AdminCommand::Split {
+                key,
+                new_region,
+                new_peers,
+            } => self.propose_split(Split {
+                epoch: self.region.epoch,
+                key: key.clone(),
+                new_region: *new_region,
+                new_peers: new_peers.clone(),
+            }),
+        }?;
+        Ok(AdminState::Pending)
+    }
+
+    /// Starts one step of an operator.
+    pub(crate) fn run_step(
+        &mut self,
+        step: &OperatorStep,
+        ctx: &mut PeerContext<'_>,
+    ) -> Result<(), AdminError> {
+        match step {
+            OperatorStep::AddPeer { .. }
+            | OperatorStep::AddLearner { .. }
+            | OperatorStep::PromoteLearner { .. }
+            | OperatorStep::RemovePeer { .. } => {
+                self.propose_change(std::slice::from_ref(step), false, ctx)
+            }
+            OperatorStep::TransferLeader { to } => self.transfer_leader(to.id),
+            OperatorStep::Split { key: Some(key) } => self.ask_split(key.clone(), ctx),
+            OperatorStep::Split { key: None } => {
+                self.check_leader()?;
+                let middle = self.data.key_beyond(self.data.bytes() / 2);
+                let middle = middle.filter(|key| *key > self.region.start);
+                self.ask_split(middle.ok_or(AdminError::TooFewKeys)?, ctx)
+            }
+        }
+    }
+
+    pub(super) fn check_leader(&self) -> Result<(), AdminError> {
+        match self.raft.role() {
+            Role::Leader => Ok(()),
+            _ => Err(AdminError::NotLeader(self.name.store)),
+        }
+    }
+
+    /// Checks that this peer leads and is not in a joint configuration.
+    fn check_stable_leader(&self) -> Result<(), AdminError> {
+        self.check_leader()?;
+        if self.raft.conf_state().is_joint() {
+            return Err(AdminError::ChangeInProgress);
+        }
+        Ok(())
+    }
+
+    fn campaign(&mut self) -> Result<(), AdminError> {
+        if self.raft.role() == Role::Leader {
+            return Err(AdminError::NoChange);
+        }
+        if !self.raft.conf_state().is_voter(self.name.id) {
+            return Err(AdminError::NotVoter);
+        }
+        self.raft.campaign();
+        Ok(())
+    }
+
+    fn transfer_leader(&mut self, to: PeerId) -> Result<(), AdminError> {
+        // Naming the leader itself cancels a running transfer, so Raft gets that request, too.
+        self.raft.transfer_leader(to).map_err(|error| match error {
+            TransferError::NotAVoter { .. } => AdminError::NotVoter,
+            TransferError::NoLeader => AdminError::NoLeader,
+        })?;
+        if self.raft.leader() == Some(to) {
+            return Err(AdminError::NoChange);
+        }
+        Ok(())
+    }
+
+    fn force_snapshot(&mut self, to: PeerId) -> Result<(), AdminError> {
+        self.check_leader()?;
+        if self.raft.transferee().is_some() {
+            return Err(AdminError::TransferInProgress);
+        }
+        if self.raft.progress().all(|follower| follower.id() != to) {
+            return Err(AdminError::RegionChanged);
+        }
+        self.raft.want_snapshot(to);
+        Ok(())
+    }
+
+    /// Requests the ids for a split at `key`.
+    pub(super) fn ask_split(
+        &self,
+        key: Bytes,
+        ctx: &mut PeerContext<'_>,
+    ) -> Result<(), AdminError> {
+        self.check_stable_leader()?;
+        if key <= self.region.start || !self.region.contains(&key) {
+            return Err(AdminError::BadSplitKey);
+        }
+        let region = self.region.clone();
+        let message = ToScheduler::AskSplit { region, key };
+        ctx.output.to_scheduler.push(message);
+        Ok(())
+    }
+
+    pub(crate) fn propose_split(&mut self, split: Split) -> Result<(), AdminError> {
+        self.check_stable_leader()?;
+        if !self.can_split(&split) {
+            return Err(AdminError::BadSplitKey);
+        }
+        self.propose_own(&Proposal::Split(split))
+    }
+
+    fn add_voter(&mut self, store: StoreId, ctx: &mut PeerContext<'_>) -> Result<(), AdminError> {
+        self.check_stable_leader()?;
+        if self.region.peer_on(store).is_some() {
+            return Err(AdminError::HasPeer(store));
+        }
+        self.start_change(vec![store], Vec::new(), false, ctx)
+    }
+
+    fn change_voters(
+        &mut self,
+        voters: &[StoreId],
+        ctx: &mut PeerContext<'_>,
+    ) -> Result<(), AdminError> {
+        self.check_stable_leader()?;
+        let members = self.raft.conf_state();
+        let step =
+            |&peer: &PeerMeta| match (members.is_voter(peer.id), voters.contains(&peer.store)) {
+                (false, true) => Some(OperatorStep::PromoteLearner { peer }),
+                (true, false) => Some(OperatorStep::RemovePeer { peer }),
+                _ => None,
+            };
+        let steps = self.region.peers.iter().filter_map(step).collect();
+        let mut added = voters.to_vec();
+        added.retain(|store| self.region.peer_on(*store).is_none());
+        self.start_change(added, steps, true, ctx)
+    }
+
+    /// Proposes a membership change. If it adds peers, requests their ids first.
+    fn start_change(
+        &mut self,
+        added: Vec<StoreId>,
+        steps: Vec<OperatorStep>,
+        jointly: bool,
+        ctx: &mut PeerContext<'_>,
+    ) -> Result<(), AdminError> {
+        if added.is_empty() {
+            return self.propose_change(&steps, jointly, ctx);
+        }
+        let change = VoterChange {
+            request: ctx.cause,
+            region: self.region.id,
+            conf_ver: self.region.epoch.conf_ver,
+            added,
+            steps,
+            jointly,
+        };
+        let message = ToScheduler::AskPeerIds(change);
+        ctx.output.to_scheduler.push(message);
+        Ok(())
+    }
+
+    /// Proposes a change whose new peers have received consecutive ids, starting at `first`.
+    pub(crate) fn propose_with_ids(
+        &mut self,
+        change: &VoterChange,
+        first: PeerId,
+        ctx: &mut PeerContext<'_>,
+    ) -> Result<(), AdminError> {
+        if change.conf_ver != self.region.epoch.conf_ver {
+            return Err(AdminError::RegionChanged);
+        }
+        let added = (0..).zip(&change.added).map(|(nth, &store)| {
+            let id = first.plus(nth);
+            let peer = PeerMeta { id, store };
+            OperatorStep::AddPeer { peer }
+        });
+        let steps: Vec<_> = added.chain(change.steps.iter().cloned()).collect();
+        self.propose_change(&steps, change.jointly, ctx)
+    }
+
+    /// Proposes a command of the store itself.
+    pub(super) fn propose_own(&mut self, proposal: &Proposal) -> Result<(), AdminError> {
+        let result = self.raft.propose(codec::encode(proposal).into());
+        result.map(drop).map_err(|error| self.admin_error(&error))
+    }
+
+    pub(super) const fn admin_error(&self, error: &ProposeError) -> AdminError {
+        match error {
+            ProposeError::NotLeader { .. } | ProposeError::Removed => {
+                AdminError::NotLeader(self.name.store)
+            }
+            ProposeError::Transferring { .. } => AdminError::TransferInProgress,
+            ProposeError::TooMuchUncommitted { .. } => AdminError::Busy,
+            ProposeError::ChangePending { .. }
+            | ProposeError::BadChange(ConfChangeError::StillJoint) => AdminError::ChangeInProgress,
+            ProposeError::BadChange(_) => AdminError::UnsafeChange,
+        }
+    }
+}

@@ -1,0 +1,123 @@
+//! The outcome of administrative requests: membership changes, splits, leadership transfers,
+//! compactions and snapshots that a user asked for.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    action::Action,
+    event::EventId,
+    id::{StoreId, number},
+    time::VirtualTime,
+};
+
+number! {
+    /// Identifies an [`AdminOperation`] within one run.
+    AdminId, "admin "
+}
+
+/// Virtual milliseconds until a pending request is reported as [`AdminError::TimedOut`].
+pub const ADMIN_TIMEOUT_MS: u64 = 20_000;
+
+/// An [`Action::Admin`] or [`Action::Operator`] and its outcome.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AdminOperation {
+    pub id: AdminId,
+    pub action: Action,
+    pub state: AdminState,
+    /// When the request was submitted or, once it has ended, when it ended.
+    pub updated_at: VirtualTime,
+}
+
+/// The progress of an administrative request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AdminState {
+    Pending,
+    /// The request has taken effect.
+    Done,
+    Failed(AdminError),
+}
+
+/// A store's or the scheduler's response to an administrative request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AdminReply {
+    /// The event that delivered the request.
+    pub request: EventId,
+    /// [`AdminState::Pending`] if the request was accepted but has not taken effect yet.
+    pub state: AdminState,
+}
+
+/// Why an administrative request did not complete. It had no effect, unless
+/// [`AdminError::may_take_effect`] is true.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum AdminError {
+    #[error("{0} is not running; restart it")]
+    StoreDown(StoreId),
+    #[error("the scheduler is down or unreachable; restart or reconnect it")]
+    SchedulerUnavailable,
+    /// The scheduler has not heard from the region or the store, or has no ids reserved on disk.
+    #[error("the scheduler is not ready; try again")]
+    SchedulerNotReady,
+    #[error("{0} has no peer of the region; choose another store")]
+    NoPeer(StoreId),
+    #[error("{0} already has a peer of the region; choose another store")]
+    HasPeer(StoreId),
+    #[error("{0} is not the leader; send the request to the leader")]
+    NotLeader(StoreId),
+    #[error("the region has no leader; try again after the election")]
+    NoLeader,
+    #[error("the peer is not a voter; choose a voter")]
+    NotVoter,
+    #[error("the region is already in the requested state")]
+    NoChange,
+    #[error("another membership change is in progress; try again when it is complete")]
+    ChangeInProgress,
+    #[error("leadership is being transferred; try again when the transfer is complete")]
+    TransferInProgress,
+    #[error("too many entries are uncommitted; try again later")]
+    Busy,
+    #[error("too few healthy voters would remain; restart or reconnect their stores")]
+    UnsafeChange,
+    /// The leader of a region with two peers transfers leadership instead of removing itself.
+    #[error("leadership is moving to {0} first; send the request there")]
+    TransferredFirst(StoreId),
+    #[error("no other voter can take over as leader; add or restart one")]
+    NoSuccessor,
+    #[error("the key is outside of the region or is its first key; choose another key")]
+    BadSplitKey,
+    #[error("the region has too few keys to split in half; choose a split key")]
+    TooFewKeys,
+    #[error("no applied entries can be compacted; write more entries first")]
+    NothingToCompact,
+    #[error("the scheduler has no operator for the region")]
+    NoOperator,
+    #[error("the command is not supported by this cluster")]
+    Unsupported,
+    #[error("the region changed while the request was in progress; try again")]
+    RegionChanged,
+    #[error("the scheduler cannot reach the target store; restart or reconnect it")]
+    TargetUnreachable,
+    #[error("a later request for the region canceled this one")]
+    Canceled,
+    /// The page was reloaded, or the scheduler restarted and lost its operators.
+    #[error("a restart interrupted the request; check the region and try again")]
+    Interrupted,
+    #[error("the request did not complete in time; check that the region has a quorum")]
+    TimedOut,
+}
+
+impl AdminError {
+    /// Whether the request, or some of its steps, may have taken effect or may still do so.
+    #[must_use]
+    pub const fn may_take_effect(self) -> bool {
+        matches!(
+            self,
+            Self::RegionChanged
+                | Self::TargetUnreachable
+                | Self::Canceled
+                | Self::Interrupted
+                | Self::TimedOut
+        )
+    }
+}

@@ -1,0 +1,106 @@
+//! Reports administrative requests that failed.
+
+use types::{
+    admin::{AdminOperation, AdminState},
+    frame::Frame,
+};
+
+use crate::state::{PageNotice, State};
+
+/// The first frame of a run reports failures up to this age, in virtual microseconds. Older ones
+/// belong to the history of a scene or a branch.
+const RECENT_US: u64 = 1_000_000;
+
+impl State {
+    /// Shows a notice for each failure that is new in `frame`. Removes the notice of a request that
+    /// completed after its timeout.
+    pub(super) fn report_admin_results(&mut self, frame: &Frame) {
+        let previous = self.live_frame();
+        let previous = previous.filter(|it| it.event.segment == frame.event.segment);
+        let is_new = |operation: &&AdminOperation| match previous {
+            Some(previous) => !previous.admin.contains(operation),
+            None => frame.now.since(operation.updated_at) <= RECENT_US,
+        };
+        let changed: Vec<_> = frame.admin.iter().filter(is_new).collect();
+        for AdminOperation {
+            id, action, state, ..
+        } in changed
+        {
+            match *state {
+                AdminState::Pending => {}
+                AdminState::Failed(error) => {
+                    self.notify(PageNotice::AdminFailed(*id, action.clone(), error));
+                }
+                AdminState::Done => self.notices.retain(
+                    |notice| !matches!(notice.what, PageNotice::AdminFailed(of, ..) if of == *id),
+                ),
+            }
+        }
+    }
+
+    /// Removes notices about a waiting scheduler once it can act again.
+    pub(super) fn clear_wait_notices(&mut self) {
+        if self.scheduler_acts().is_ok() {
+            self.notices
+                .retain(|notice| !matches!(notice.what, PageNotice::Waits(_)));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::FromConductor;
+    use types::{
+        action::Action,
+        admin::{AdminError, AdminId},
+        id::RegionId,
+        scheduler::OperatorRequest,
+        time::VirtualTime,
+    };
+
+    use super::*;
+    use crate::{commands::tests::page, state::tests::frame, update::Event};
+
+    fn with_request(now_us: u64, state: AdminState) -> Frame {
+        let (region, key) = (RegionId::new(1), None);
+        let request = OperatorRequest::Split { region, key };
+        let mut frame = frame(0);
+        frame.now = VirtualTime::new(now_us);
+        frame.admin.push(AdminOperation {
+            id: AdminId::new(1),
+            action: Action::Operator { request },
+            state,
+            updated_at: VirtualTime::ZERO,
+        });
+        frame
+    }
+
+    fn notices_after(page: &mut State, state: AdminState) -> usize {
+        let frame = FromConductor::Frame(Box::new(with_request(0, state)));
+        page.update(Event::Conductor(Box::new(frame)), 0.0);
+        page.notices.len()
+    }
+
+    const TIMED_OUT: AdminState = AdminState::Failed(AdminError::TimedOut);
+
+    #[test]
+    fn failure_is_reported_once() {
+        let mut page = page(with_request(0, AdminState::Pending));
+        assert_eq!(notices_after(&mut page, TIMED_OUT), 1);
+        page.notices.clear();
+        assert_eq!(notices_after(&mut page, TIMED_OUT), 0);
+    }
+
+    #[test]
+    fn late_completion_removes_notice() {
+        let mut page = page(with_request(0, TIMED_OUT));
+        assert_eq!(page.notices.len(), 1);
+        assert_eq!(notices_after(&mut page, AdminState::Done), 0);
+    }
+
+    #[test]
+    fn first_frame_ignores_old_failures() {
+        let page = page(with_request(2 * RECENT_US, TIMED_OUT));
+        assert_eq!(page.notices.len(), 0);
+    }
+}
