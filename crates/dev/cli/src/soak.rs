@@ -5,6 +5,7 @@
 //! to read them and how to spread a soak over many machines.
 
 mod document;
+mod page;
 mod run;
 mod shard;
 mod small;
@@ -25,7 +26,7 @@ pub(crate) struct Soak {
     /// Which seeds: `A..B`, without B.
     #[arg(long, value_name = "A..B", value_parser = parse_range, required_unless_present = "merge")]
     seeds: Option<Range>,
-    /// What each seed runs: `store`, `raft`, `multiraft` or `all`.
+    /// What each seed runs: `store`, `raft`, `multiraft`, `page`, or `all` for the first three.
     #[arg(long, value_name = "NAME", default_value = "all", value_parser = Profile::named)]
     profile: Profile,
     /// On how many threads; all cores unless said otherwise.

@@ -117,7 +117,7 @@ pub fn end_hashes(seed: u64) -> (u64, u64) {
 pub fn seek(seed: u64, profile: Profile, bug: Option<InjectedBug>, event: u64) -> Vec<String> {
     match profile {
         Profile::Store | Profile::MultiRaft => store::seek(seed, profile, bug, event),
-        Profile::Raft | Profile::All => Vec::new(),
+        Profile::Raft | Profile::Page | Profile::All => Vec::new(),
     }
 }
 

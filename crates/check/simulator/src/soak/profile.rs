@@ -19,6 +19,10 @@ pub enum Profile {
     /// A cluster with many regions and a scheduler: splits, moves, snapshots and transfers under
     /// every kind of fault.
     MultiRaft,
+    /// A user who operates the page at random. It needs the page's logic, so `cargo xtask soak`
+    /// runs it, not this crate.
+    Page,
+    /// All profiles except [`Profile::Page`].
     #[default]
     All,
 }
@@ -36,12 +40,18 @@ pub enum ProfileError {
         name: &'static str,
         with: &'static str,
     },
-    #[error("there is no profile `{name}`; there are: store, raft, multiraft, all")]
+    #[error("there is no profile `{name}`; there are: store, raft, multiraft, page, all")]
     Unknown { name: String },
 }
 
 impl Profile {
-    pub const ALL: [Self; 4] = [Self::Store, Self::Raft, Self::MultiRaft, Self::All];
+    pub const ALL: [Self; 5] = [
+        Self::Store,
+        Self::Raft,
+        Self::MultiRaft,
+        Self::Page,
+        Self::All,
+    ];
 
     #[must_use]
     pub const fn name(self) -> &'static str {
@@ -49,6 +59,7 @@ impl Profile {
             Self::Store => "store",
             Self::Raft => "raft",
             Self::MultiRaft => "multiraft",
+            Self::Page => "page",
             Self::All => "all",
         }
     }
@@ -138,7 +149,9 @@ mod tests {
         );
         let error = Profile::named("stores").expect_err("a typing error");
         assert!(
-            error.to_string().contains("store, raft, multiraft, all"),
+            error
+                .to_string()
+                .contains("store, raft, multiraft, page, all"),
             "{error}"
         );
     }

@@ -101,7 +101,7 @@ impl RareEvent {
     #[must_use]
     pub const fn is_of(self, profile: Profile) -> bool {
         match self.scope() {
-            Scope::Everywhere => true,
+            Scope::Everywhere => profile.has_clients() || profile.has_groups(),
             Scope::Clients => profile.has_clients(),
             Scope::Stores => profile.has_stores(),
             Scope::Regions => profile.has_regions(),

@@ -44,7 +44,9 @@ pub struct SeedReport {
 }
 
 impl SeedReport {
-    pub(super) const fn new(seed: u64) -> Self {
+    /// An empty report.
+    #[must_use]
+    pub const fn new(seed: u64) -> Self {
         Self {
             seed,
             events: 0,

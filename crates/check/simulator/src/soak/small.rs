@@ -42,7 +42,7 @@ pub fn shrink(seed: u64, profile: Profile, bug: Option<InjectedBug>, budget: u32
     match profile {
         Profile::Store | Profile::MultiRaft => store::shrink(seed, profile, bug, budget),
         Profile::Raft => shrink_group(seed, bug, budget),
-        Profile::All => None,
+        Profile::Page | Profile::All => None,
     }
 }
 

@@ -100,10 +100,16 @@ fn an_injected_bug_of_the_scheduler_is_run_where_there_is_one() {
 #[test]
 fn a_rule_runs_where_a_machine_decides_by_it() {
     let runs_in = |bug: InjectedBug| Profile::ALL.map(|profile| bug.runs_in(profile));
-    // In the order of profiles: store, raft, multiraft, all.
-    assert_eq!(runs_in(of_machines("mute")), [true, false, true, true]);
-    assert_eq!(runs_in(of_machines("believes")), [false, false, true, true]);
-    assert_eq!(runs_in(of_machines("nobody's")), [false; 4]);
+    // In the order of profiles: store, raft, multiraft, page, all.
+    assert_eq!(
+        runs_in(of_machines("mute")),
+        [true, false, true, false, true]
+    );
+    assert_eq!(
+        runs_in(of_machines("believes")),
+        [false, false, true, false, true]
+    );
+    assert_eq!(runs_in(of_machines("nobody's")), [false; 5]);
     let of_raft = InjectedBug {
         raft: Some(InjectedRaftBug {
             preset: Preset::Etcd,
@@ -111,5 +117,5 @@ fn a_rule_runs_where_a_machine_decides_by_it() {
         }),
         ..of_machines("nobody's")
     };
-    assert_eq!(runs_in(of_raft), [false, true, false, true]);
+    assert_eq!(runs_in(of_raft), [false, true, false, false, true]);
 }

@@ -6,7 +6,7 @@ use anyhow::{Context, Result};
 use cluster::ClientFeature;
 use serde_json::{Value, json};
 use simulator::FaultKind;
-use simulator::soak::{Failure, RareEvent, Totals};
+use simulator::soak::{Failure, Profile, RareEvent, Totals};
 
 /// Writes the totals, with what follows from them.
 pub(super) fn write(totals: &Totals, file: &Path) -> Result<()> {
@@ -46,6 +46,10 @@ pub(super) fn value(totals: &Totals) -> Result<Value> {
 /// Every kind that no run of this profile can meet.
 fn absent(totals: &Totals) -> Vec<String> {
     let profile = totals.profile;
+    if profile == Profile::Page {
+        // This profile has faults and rare events, but does not count them.
+        return Vec::new();
+    }
     let faults = FaultKind::ALL.into_iter();
     let faults = faults.filter(|kind| !profile.has_fault(*kind));
     let rare = RareEvent::ALL.into_iter();
@@ -89,20 +93,22 @@ pub(super) fn table(totals: &Totals) -> String {
     for (expected_unavailable, times) in &totals.excused {
         row(*times, &format!("excused: {expected_unavailable}"));
     }
-    if !totals.clients.is_empty() {
-        lines.push("what clients did: operations, and seeds for each habit".to_owned());
-        lines.extend(rows(totals.clients.iter()));
+    let absent = absent(totals).into_iter();
+    let absent = absent.map(|line| format!("                {line}"));
+    for (heading, rows) in [
+        (
+            "what clients did: operations, and seeds for each habit",
+            rows(totals.clients.iter()),
+        ),
+        ("faults that changed something", rows(totals.faults.iter())),
+        ("rare events", rows(totals.rare.iter())),
+        ("absent", absent.collect()),
+    ] {
+        if !rows.is_empty() {
+            lines.push(heading.to_owned());
+            lines.extend(rows);
+        }
     }
-    lines.push("faults that changed something".to_owned());
-    lines.extend(rows(totals.faults.iter()));
-    lines.push("rare events".to_owned());
-    lines.extend(rows(totals.rare.iter()));
-    lines.push("absent".to_owned());
-    lines.extend(
-        absent(totals)
-            .iter()
-            .map(|line| format!("                {line}")),
-    );
     lines.join("\n")
 }
 

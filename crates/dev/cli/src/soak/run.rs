@@ -8,7 +8,7 @@ use std::thread;
 
 use simulator::soak::{self, Failure, InjectedBug, Profile, Range, SeedReport, Totals};
 
-use super::{document, small};
+use super::{document, page, small};
 use crate::progress::Progress;
 
 /// What to run.
@@ -84,7 +84,10 @@ pub(super) fn all(wanted: &Wanted) -> Totals {
 
 /// One seed. What panics outside of a store is a failure of the simulator itself.
 fn one(wanted: &Wanted, seed: u64) -> SeedReport {
-    let run = AssertUnwindSafe(|| soak::run(seed, wanted.profile, wanted.bug));
+    let run = AssertUnwindSafe(|| match wanted.profile {
+        Profile::Page => page::run(seed),
+        profile => soak::run(seed, profile, wanted.bug),
+    });
     panic::catch_unwind(run).unwrap_or_else(|payload| {
         let words = payload.downcast_ref::<String>().map(String::as_str);
         let words = words.or_else(|| payload.downcast_ref::<&str>().copied());

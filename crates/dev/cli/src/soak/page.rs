@@ -1,0 +1,73 @@
+//! The `page` soak profile: a random user operates the page's logic on a simulated cluster.
+//!
+//! Actions are built by the same commands and forms as in the browser, from the same frames. A run
+//! has three phases:
+//!
+//! 1. The [`user`] does anything, including reloading the page.
+//! 2. All faults are healed. Every request must have ended, and every region with a quorum must
+//!    accept a write and bring its voters up to date.
+//! 3. The user sends more requests to the healthy cluster. Each must take effect or be rejected
+//!    with a reason. Then the regions are checked again.
+//!
+//! The invariants are checked throughout.
+
+mod checks;
+mod session;
+#[cfg(test)]
+mod tests;
+mod user;
+
+use simulator::soak::{Activity, Failure, Profile, SeedReport};
+use types::time::US_PER_MS;
+
+use self::{session::Session, user::User};
+
+/// The number of random steps in the first phase.
+const STEPS: u32 = 40;
+/// The number of rounds of requests in the last phase.
+const HEALTHY_ROUNDS: u32 = 3;
+
+/// Runs one seed.
+pub(super) fn run(seed: u64) -> SeedReport {
+    let mut user = User::new(seed);
+    let mut session = Session::open(user.settings(seed));
+    let result = run_phases(&mut user, &mut session);
+    let conductor = session.sim.conductor();
+    let mut report = SeedReport::new(seed);
+    report.events = session.events();
+    report.run_hash = conductor.run_hash();
+    let activity = Activity {
+        virtual_us: conductor.now().get(),
+        leader_us: session.leader_ms * US_PER_MS,
+        acknowledged: session.checked_writes,
+    };
+    report.activity.insert(Profile::Page, activity);
+    report.failures.extend(result.err().map(|error| Failure {
+        seed,
+        profile: Profile::Page,
+        what: error.to_string(),
+        trace: session.trace(),
+    }));
+    report
+}
+
+fn run_phases(user: &mut User, session: &mut Session) -> anyhow::Result<()> {
+    session.run_ms(1_500)?;
+    for _ in 0..STEPS {
+        user.step(session);
+        session.run_ms(user.pause_ms())?;
+    }
+    session.heal();
+    checks::requests_end(session)?;
+    checks::regions_recover(session)?;
+    // After data loss, a request can legitimately cost a region its quorum.
+    if checks::has_lost_store(session) {
+        return Ok(());
+    }
+    for _ in 0..HEALTHY_ROUNDS {
+        let goals = user.request_while_healthy(session)?;
+        checks::requests_complete(session, goals)?;
+        checks::regions_recover(session)?;
+    }
+    Ok(())
+}

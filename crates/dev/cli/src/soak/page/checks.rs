@@ -1,0 +1,218 @@
+//! What must hold once all faults are healed.
+
+use anyhow::{Result, bail, ensure};
+use app_logic::state::PageNotice;
+use types::{
+    action::{Acted, Action},
+    admin::{ADMIN_TIMEOUT_MS, AdminError, AdminState},
+    frame::{Frame, Life, OperationState, RegionFrame},
+    id::{PeerId, RegionId, StoreId},
+    raft::Role,
+    store::{Command, Region},
+};
+
+use super::session::Session;
+
+const POLL_INTERVAL_MS: u64 = 100;
+/// The time that a region gets for each check, in virtual milliseconds.
+const RECOVERY_TIMEOUT_MS: u64 = 60_000;
+
+/// The visible effect of a request. It is checked against frames, independently of the result that
+/// the cluster reports.
+#[derive(Debug)]
+pub(super) enum Goal {
+    Voters(RegionId, Vec<StoreId>),
+    Peer(RegionId, StoreId),
+    NoPeer(RegionId, StoreId),
+    Leader(RegionId, StoreId),
+    /// A region starts at this key.
+    Boundary(String),
+}
+
+impl Goal {
+    pub(super) fn is_met(&self, frame: &Frame) -> bool {
+        frame.regions.iter().any(|shown| {
+            let RegionFrame { region, .. } = shown;
+            let has_peer = |store: &StoreId| region.peer_on(*store).is_some();
+            match self {
+                Self::Voters(id, voters) => {
+                    region.id == *id
+                        && shown.joint.is_none()
+                        && voters.iter().all(has_peer)
+                        && region.peers.len() <= voters.len() + shown.learners.len()
+                }
+                Self::Peer(id, store) => region.id == *id && has_peer(store),
+                Self::NoPeer(id, store) => region.id == *id && !has_peer(store),
+                Self::Leader(id, store) => region.id == *id && shown.leader == Some(*store),
+                Self::Boundary(key) => region.start == key,
+            }
+        })
+    }
+}
+
+/// Checks that no request stays pending.
+pub(super) fn requests_end(session: &mut Session) -> Result<()> {
+    let has_ended = poll(session, ADMIN_TIMEOUT_MS + POLL_INTERVAL_MS, |session| {
+        let mut requests = session.frame().admin.iter();
+        requests.all(|request| request.state != AdminState::Pending)
+    })?;
+    ensure!(
+        has_ended,
+        "a request never ended: {:?}",
+        session.frame().admin
+    );
+    Ok(())
+}
+
+/// Checks that each request to a healthy cluster reaches its goal or is rejected with a notice.
+pub(super) fn requests_complete(session: &mut Session, mut goals: Vec<Goal>) -> Result<()> {
+    let is_explained = poll(session, RECOVERY_TIMEOUT_MS, |session| {
+        goals.retain(|goal| !goal.is_met(session.frame()));
+        goals.len() <= session.notices.len()
+    })?;
+    ensure!(is_explained, "a request was silently dropped: {goals:?}");
+    requests_end(session)?;
+    for notice in &session.notices {
+        if let PageNotice::AdminFailed(_, action, AdminError::TimedOut) = notice {
+            bail!("a request timed out in a healthy cluster: {action:?}");
+        }
+    }
+    Ok(())
+}
+
+/// Whether a disk was destroyed, so that regions may have lost their quorum for good.
+pub(super) fn has_lost_store(session: &Session) -> bool {
+    use Action::{CorruptRow, RemoveStore, Wipe};
+    let mut actions = session.actions.iter();
+    actions.any(|(_, action)| {
+        matches!(
+            action,
+            Some(Wipe { .. } | CorruptRow { .. } | RemoveStore { .. })
+        )
+    })
+}
+
+/// Checks that each region with a quorum accepts a write, and that its voters catch up.
+pub(super) fn regions_recover(session: &mut Session) -> Result<()> {
+    // Restarted stores report their regions only once they have booted.
+    session.run_ms(POLL_INTERVAL_MS)?;
+    for shown in session.frame().regions.clone() {
+        let id = shown.region.id;
+        if !write(session, &shown.region)? && has_quorum(session, id) {
+            bail!("{id} has a quorum but does not accept a write");
+        }
+    }
+    // A peer of a dead region can block another region's snapshot on its store.
+    let regions = session.frame().regions.clone();
+    let all_have_quorum =
+        |session: &Session| regions.iter().all(|it| has_quorum(session, it.region.id));
+    for id in regions.iter().map(|shown| shown.region.id) {
+        let is_done = |session: &Session| is_caught_up(session, id) || !all_have_quorum(session);
+        ensure!(
+            poll(session, RECOVERY_TIMEOUT_MS, is_done)?,
+            "a voter of {id} does not catch up, or its joint phase does not end"
+        );
+    }
+    Ok(())
+}
+
+/// Writes to the first key of a region until that succeeds. Returns false after the timeout, or if
+/// the region has no quorum.
+pub(super) fn write(session: &mut Session, region: &Region) -> Result<bool> {
+    let key = [
+        &region.start[..],
+        &[0][..usize::from(region.start.is_empty())],
+    ]
+    .concat();
+    let deadline = session
+        .sim
+        .conductor()
+        .now()
+        .plus(RECOVERY_TIMEOUT_MS * 1_000);
+    while session.sim.conductor().now() < deadline && has_quorum(session, region.id) {
+        let command = Command::put(key.clone(), "check");
+        let Acted::Submitted(id) = session.sim.act(Action::Submit { command, via: None })? else {
+            unreachable!("a submitted command has an id");
+        };
+        let mut state = OperationState::Open;
+        poll(session, RECOVERY_TIMEOUT_MS, |session| {
+            let mut operations = session.frame().operations.iter();
+            if let Some(operation) = operations.find(|operation| operation.id == id) {
+                state = operation.state.clone();
+            }
+            state != OperationState::Open
+        })?;
+        if matches!(state, OperationState::Done { .. }) {
+            session.checked_writes += 1;
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Whether the region must be available. After data loss, that is certain only if every surviving
+/// member sees a majority of its own voters with data.
+fn has_quorum(session: &Session, id: RegionId) -> bool {
+    if !has_lost_store(session) {
+        return true;
+    }
+    let mut peers = Vec::new();
+    for store in running_stores(session) {
+        let groups = store.groups();
+        let with_data = groups.filter(|(region, _)| region.id == id && !region.peers.is_empty());
+        peers.extend(with_data.map(|(_, raft)| (raft.id(), raft.conf_state())));
+    }
+    let survives = |voter: &&PeerId| peers.iter().any(|(peer, _)| peer == *voter);
+    let has_majority = |voters: &[PeerId]| {
+        voters.is_empty() || 2 * voters.iter().filter(survives).count() > voters.len()
+    };
+    !peers.is_empty()
+        && peers
+            .iter()
+            .all(|(_, members)| has_majority(&members.voters) && has_majority(&members.outgoing))
+}
+
+/// Whether the region has left any joint phase, and its running voters have applied all that its
+/// leader has committed.
+fn is_caught_up(session: &Session, id: RegionId) -> bool {
+    let groups = || {
+        running_stores(session)
+            .flat_map(raftstore::Store::groups)
+            .filter(|(region, _)| region.id == id)
+    };
+    let leaders = groups().filter(|(_, raft)| raft.role() == Role::Leader);
+    let Some((region, leader)) = leaders.max_by_key(|(_, raft)| raft.term()) else {
+        return false;
+    };
+    let members = leader.conf_state();
+    let runs = |store| session.page.life(store) == Some(Life::Up);
+    let mut voters = region
+        .peers
+        .iter()
+        .filter(|peer| members.is_voter(peer.id) && runs(peer.store));
+    !members.is_joint()
+        && voters.all(|voter| {
+            groups()
+                .any(|(_, raft)| raft.id() == voter.id && raft.applied_index() >= leader.commit())
+        })
+}
+
+fn running_stores(session: &Session) -> impl Iterator<Item = &raftstore::Store> {
+    let stores = session.sim.conductor().stores();
+    stores.filter_map(|store| session.sim.node(store)?.store())
+}
+
+/// Runs the cluster until `is_done`. Returns false after `timeout_ms` of virtual time.
+pub(super) fn poll(
+    session: &mut Session,
+    timeout_ms: u64,
+    mut is_done: impl FnMut(&Session) -> bool,
+) -> Result<bool> {
+    for _ in 0..timeout_ms / POLL_INTERVAL_MS {
+        session.run_ms(POLL_INTERVAL_MS)?;
+        if is_done(session) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}

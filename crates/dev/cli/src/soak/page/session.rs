@@ -1,0 +1,212 @@
+//! The page's state, connected to a simulated cluster instead of a worker.
+
+use anyhow::{Result, bail};
+use app_logic::{
+    commands::Command,
+    state::{
+        PageNotice, State,
+        appearance::{Lang, Theme},
+        setup::Setup,
+    },
+    update::{Effect, Event, Msg, RegionMsg},
+};
+use cluster::{
+    Server,
+    sim::{Simulation, SimulationConfig},
+};
+use protocol::{DiskKind, FromConductor, ToConductor};
+use types::{
+    action::Action,
+    frame::{Frame, Life},
+    io::Stop,
+    scheduler::OperatorRequest,
+    settings::Settings,
+    time::VirtualTime,
+};
+
+pub(super) struct Session {
+    pub(super) sim: Simulation<Server>,
+    pub(super) page: State,
+    /// The notices that the page has shown since they were last cleared.
+    pub(super) notices: Vec<PageNotice>,
+    /// The accepted actions, with `None` for a reload.
+    pub(super) actions: Vec<(VirtualTime, Option<Action>)>,
+    /// Virtual time during which the shown region had a leader, sampled at each frame.
+    pub(super) leader_ms: u64,
+    /// Writes of the checks that were acknowledged.
+    pub(super) checked_writes: u64,
+    initial_settings: Settings,
+    events_before_reload: u64,
+}
+
+impl Session {
+    pub(super) fn open(settings: Settings) -> Self {
+        let mut config = SimulationConfig::without_faults(settings.seed);
+        config.cluster.settings = settings;
+        config.host.catch_panics = true;
+        let mut session = Self {
+            sim: Simulation::new(config),
+            page: new_page(),
+            notices: Vec::new(),
+            actions: Vec::new(),
+            leader_ms: 0,
+            checked_writes: 0,
+            initial_settings: settings,
+            events_before_reload: 0,
+        };
+        session.connect(false);
+        session
+    }
+
+    pub(super) fn reload(&mut self) {
+        self.actions.push((self.sim.conductor().now(), None));
+        self.events_before_reload = self.events();
+        self.sim.reload();
+        self.page = new_page();
+        self.connect(true);
+    }
+
+    fn connect(&mut self, resumed: bool) {
+        self.sim.conductor_mut().stop_recording();
+        self.sim.conductor_mut().watch();
+        self.receive(FromConductor::Opened {
+            cluster: self.page.setup.cluster.clone(),
+            disks: DiskKind::IndexedDb,
+            resumed,
+        });
+        self.send_frame();
+    }
+
+    pub(super) fn events(&self) -> u64 {
+        self.events_before_reload + self.sim.conductor().event().seq
+    }
+
+    pub(super) fn frame(&self) -> &Frame {
+        self.page.frame.as_ref().expect("the page has a frame")
+    }
+
+    /// Advances virtual time and shows the next frame. Fails if an invariant is violated or a store
+    /// stops for any reason but a row that the user corrupted.
+    pub(super) fn run_ms(&mut self, ms: u64) -> Result<()> {
+        self.sim.run_ms(ms);
+        self.send_frame();
+        self.leader_ms += ms * u64::from(self.page.leader().is_some());
+        if let Some(violation) = self.sim.conductor().violation() {
+            bail!("{violation}");
+        }
+        for store in &self.frame().stores {
+            if let Life::Stopped(stop) = &store.life
+                && !matches!(stop, Stop::CorruptRow { .. })
+            {
+                bail!("{} stopped: {stop}", store.id);
+            }
+        }
+        Ok(())
+    }
+
+    /// Runs a command as if the user clicked and confirmed it. Returns whether it sent an action.
+    pub(super) fn click(&mut self, command: Command) -> bool {
+        self.page
+            .confirmed(command)
+            .is_ok_and(|msg| self.input([msg]))
+    }
+
+    /// Gives the page a sequence of user inputs. Returns whether they sent an action. If not, the
+    /// page is restored, so that it never gets stuck in a dialog or in the past.
+    pub(super) fn input(&mut self, msgs: impl IntoIterator<Item = Msg>) -> bool {
+        let mut page = self.page.clone();
+        let msgs = msgs.into_iter();
+        let effects = msgs.flat_map(|msg| page.update(Event::Msg(msg), 0.0));
+        let actions = effects.filter_map(|effect| match effect {
+            Effect::Send(message) => match *message {
+                ToConductor::Act { ask, action } => Some((ask, action)),
+                _ => None,
+            },
+            _ => None,
+        });
+        let actions: Vec<_> = actions.collect();
+        if actions.is_empty() {
+            return false;
+        }
+        self.page = page;
+        for (ask, action) in actions {
+            let result = self.sim.act(action.clone());
+            if result.is_ok() {
+                self.actions
+                    .push((self.sim.conductor().now(), Some(action)));
+            }
+            self.receive(FromConductor::Acted { ask, result });
+        }
+        true
+    }
+
+    /// Selects the region at this position in key order.
+    pub(super) fn show_region(&mut self, nth: usize) {
+        let region = self.frame().regions[nth].region.id;
+        self.page
+            .update(Event::Msg(RegionMsg::Show(region).into()), 0.0);
+        self.sim.conductor_mut().show(region);
+        self.send_frame();
+    }
+
+    /// Ends every fault that can be ended, and the scheduler's own activity.
+    pub(super) fn heal(&mut self) {
+        self.sim.heal(&self.initial_settings);
+        let off = |name: &str| Action::Set {
+            name: name.to_owned(),
+            value: 0,
+        };
+        let mut actions = Vec::from(["repair", "balance_region", "balance_leader"].map(off));
+        actions.push(Action::Workload(None));
+        for store in self.sim.conductor().stores() {
+            let request = OperatorRequest::BringOnline { store };
+            actions.extend([
+                Action::CrashAt {
+                    store,
+                    moment: None,
+                },
+                Action::Start { store },
+                Action::Operator { request },
+            ]);
+        }
+        for action in actions {
+            // Many do not apply. For example, a running store cannot be started.
+            self.sim.act(action).ok();
+        }
+    }
+
+    /// The settings, every step of the user, and the final state of each peer.
+    pub(super) fn trace(&self) -> Vec<String> {
+        let mut lines = vec![format!("{:?}", self.initial_settings)];
+        lines.extend(self.actions.iter().map(|(at, action)| match action {
+            Some(action) => format!("{at}: {action:?}"),
+            None => format!("{at}: reload"),
+        }));
+        for store in self.sim.conductor().stores() {
+            let node = self.sim.node(store).and_then(|node| node.store());
+            for (region, raft) in node.into_iter().flat_map(raftstore::Store::groups) {
+                let (role, term, applied) = (raft.role(), raft.term(), raft.applied_index());
+                let (peer, members) = (raft.id(), raft.conf_state());
+                lines.push(format!(
+                    "{store} {peer}: {role:?} in {term}, applied {applied}, {region:?}, {members:?}"
+                ));
+            }
+        }
+        lines
+    }
+
+    fn send_frame(&mut self) {
+        let frame = self.sim.conductor_mut().frame();
+        self.receive(FromConductor::Frame(Box::new(frame)));
+    }
+
+    fn receive(&mut self, message: FromConductor) {
+        self.page.update(Event::Conductor(Box::new(message)), 0.0);
+        let shown = self.page.notices.drain(..);
+        self.notices.extend(shown.map(|notice| notice.what));
+    }
+}
+
+fn new_page() -> State {
+    State::new(Setup::default(), Theme::Auto, Lang::En)
+}

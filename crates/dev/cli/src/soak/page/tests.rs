@@ -1,0 +1,175 @@
+//! Short soaks, and regression tests for bugs that only the page's own actions revealed.
+
+use std::collections::BTreeSet;
+
+use anyhow::{Result, ensure};
+use app_logic::{
+    commands::{self, DisabledReason},
+    state::PageNotice,
+};
+use types::{
+    action::Action,
+    id::{RegionId, StoreId},
+    settings::Settings,
+};
+
+use super::{
+    checks::{self, Goal},
+    run, run_phases,
+    session::Session,
+    user::{User, change_voters, split},
+};
+
+const R1: RegionId = RegionId::new(1);
+const S1: StoreId = StoreId::new(1);
+const S4: StoreId = StoreId::new(4);
+
+/// Five stores, of which S1 leads.
+fn cluster(replicas: u64, scheduler: bool) -> Result<Session> {
+    let mut session = Session::open(Settings {
+        replicas,
+        scheduler,
+        ..Settings::default()
+    });
+    session.run_ms(100)?;
+    session.click(commands::CAMPAIGN.on(S1));
+    session.run_ms(1_000)?;
+    checks::regions_recover(&mut session)?;
+    Ok(session)
+}
+
+fn request_voters(session: &mut Session, voters: &[u64]) -> Goal {
+    let voters: Vec<StoreId> = voters.iter().copied().map(StoreId::new).collect();
+    assert!(
+        change_voters(session, &voters),
+        "the page offers the change"
+    );
+    Goal::Voters(R1, voters)
+}
+
+/// Waits until all goals are met, and checks that the cluster is healthy afterward.
+fn reach(session: &mut Session, goals: &[Goal]) -> Result<()> {
+    let are_met = |session: &Session| goals.iter().all(|goal| goal.is_met(session.frame()));
+    ensure!(
+        checks::poll(session, 10_000, are_met)?,
+        "not reached: {goals:?}"
+    );
+    checks::requests_complete(session, Vec::new())?;
+    assert_eq!(session.notices, []);
+    checks::regions_recover(session)
+}
+
+#[test]
+fn new_voter_outranks_tombstone_after_reload() -> Result<()> {
+    let mut session = cluster(3, true)?;
+    session.reload();
+    session.run_ms(3_000)?;
+    assert!(session.click(commands::ADD_PEER.on(S4)));
+    reach(&mut session, &[Goal::Peer(R1, S4)])?;
+    assert!(session.click(commands::REMOVE_PEER.on(S4)));
+    reach(&mut session, &[Goal::NoPeer(R1, S4)])?;
+    session.run_ms(5_000)?;
+    let goal = request_voters(&mut session, &[1, 4]);
+    reach(&mut session, &[goal])
+}
+
+#[test]
+fn ids_increase_across_reloads_without_scheduler() -> Result<()> {
+    let mut session = cluster(3, false)?;
+    let mut ids = Vec::new();
+    for _ in 0..3 {
+        for voters in [&[1, 2, 4][..], &[1, 2, 3]] {
+            let goal = request_voters(&mut session, voters);
+            reach(&mut session, &[goal])?;
+            ids.extend(session.frame().region.peers.last().map(|peer| peer.id));
+        }
+        session.reload();
+        session.run_ms(3_000)?;
+    }
+    assert!(ids.is_sorted_by(|a, b| a < b), "{ids:?}");
+    Ok(())
+}
+
+#[test]
+fn voter_change_overlapping_split_gets_distinct_ids() -> Result<()> {
+    for delay_ms in (0..=250).step_by(25) {
+        let mut session = cluster(3, true)?;
+        assert!(split(&mut session, "m"));
+        session.run_ms(delay_ms)?;
+        let voters = request_voters(&mut session, &[1, 4, 5]);
+        reach(&mut session, &[Goal::Boundary("m".to_owned()), voters])?;
+    }
+    Ok(())
+}
+
+#[test]
+fn client_follows_region_without_scheduler() -> Result<()> {
+    let mut session = cluster(3, false)?;
+    let goal = request_voters(&mut session, &[4, 5]);
+    reach(&mut session, &[goal])
+}
+
+#[test]
+fn voter_change_replaces_both_of_two_peers() -> Result<()> {
+    for voters in [&[3][..], &[2], &[2, 3]] {
+        let mut session = cluster(2, true)?;
+        let goal = request_voters(&mut session, voters);
+        reach(&mut session, &[goal])?;
+    }
+    Ok(())
+}
+
+#[test]
+fn split_waits_for_joint_phase_to_end() -> Result<()> {
+    let mut session = cluster(3, true)?;
+    session.click(commands::CRASH.on(S4));
+    let voters = request_voters(&mut session, &[1, 4]);
+    session.run_ms(1_000)?;
+    assert!(session.page.joint().is_some());
+    assert!(split(&mut session, "m"));
+    session.run_ms(1_000)?;
+    assert_eq!(
+        session.notices,
+        [PageNotice::Waits(DisabledReason::NoQuorum)]
+    );
+    session.notices.clear();
+    session.click(commands::START.on(S4));
+    reach(&mut session, &[voters, Goal::Boundary("m".to_owned())])
+}
+
+/// After the reload, the stores start at different memberships, which is no violation.
+#[test]
+fn reload_with_lagging_peer_reports_no_violation() -> Result<()> {
+    let mut session = cluster(5, true)?;
+    session.click(commands::ISOLATE.on(S4));
+    let goal = request_voters(&mut session, &[5]);
+    reach(&mut session, &[goal])?;
+    session.reload();
+    session.run_ms(1_000)?;
+    session.heal();
+    checks::regions_recover(&mut session)
+}
+
+#[test]
+fn same_seed_gives_same_run() {
+    assert_eq!(run(7), run(7));
+}
+
+/// A new action must be reachable through the registry or added to [`User`].
+#[test]
+fn soak_passes_and_draws_every_action() {
+    let mut drawn = BTreeSet::new();
+    for seed in 0..100 {
+        let mut user = User::new(seed);
+        let mut session = Session::open(user.settings(seed));
+        if let Err(error) = run_phases(&mut user, &mut session) {
+            panic!("seed {seed}: {error}");
+        }
+        let name = |action: &Option<Action>| action.as_ref().map_or("reload", Into::into);
+        drawn.extend(session.actions.iter().map(|(_, action)| name(action)));
+    }
+    // Injected bugs are meant to fail, and only scenarios can clear the client's cache.
+    drawn.extend(["rule", "forget-routes"]);
+    let all = <Action as strum::VariantNames>::VARIANTS.iter().copied();
+    assert_eq!(drawn, all.chain(["reload"]).collect());
+}

@@ -1,0 +1,259 @@
+//! A user who picks random commands and fills in forms at random.
+
+use anyhow::Result;
+use app_logic::{
+    commands::{self, Command},
+    motion,
+    state::{
+        client::{CommandKind, Field},
+        page::Tool,
+    },
+    update::{ClientMsg, ClusterMsg, Msg, NetworkMsg, RegionMsg, StoreMsg},
+};
+use cluster::rng::Rng;
+use types::{action::Action, id::StoreId, raft::Preset, settings::Settings, store::ReadMode};
+
+use super::{checks::Goal, session::Session};
+
+/// Live settings that the user changes, with their maximum. None makes the cluster unusable.
+const SETTINGS: [(&str, u64); 6] = [
+    ("loss_permille", 200),
+    ("duplicate_permille", 200),
+    ("reorder_permille", 200),
+    ("log_gc_entries", 30),
+    ("via_learner", 1),
+    ("hibernate_above", 2),
+];
+/// How many commands the user tries in one step before giving up.
+const ATTEMPTS: u32 = 30;
+
+pub(super) struct User {
+    rng: Rng,
+    /// Whether this user wipes, corrupts and removes stores. Most do not, because then every
+    /// region must recover.
+    destroys_data: bool,
+}
+
+impl User {
+    pub(super) fn new(seed: u64) -> Self {
+        let mut rng = Rng::new(&("page", seed));
+        let destroys_data = rng.happens(200);
+        Self { rng, destroys_data }
+    }
+
+    /// The settings of the user's cluster. Lease reads are left out: clock drift breaks them by
+    /// design.
+    pub(super) fn settings(&mut self, seed: u64) -> Settings {
+        Settings {
+            seed,
+            stores: self.rng.between(3, 6),
+            replicas: self.rng.between(1, 5),
+            scheduler: self.rng.happens(700),
+            preset: self.pick(&[
+                Preset::TinyKv,
+                Preset::TinyKv,
+                Preset::Etcd,
+                Preset::Mit6824,
+            ]),
+            read_mode: self.pick(&[ReadMode::Log, ReadMode::ReadIndex]),
+            ..Settings::default()
+        }
+    }
+
+    /// Virtual milliseconds until the next step. Many are short enough for requests to overlap.
+    pub(super) fn pause_ms(&mut self) -> u64 {
+        let max = self.pick(&[30, 250, 1_500]);
+        self.rng.below(max)
+    }
+
+    pub(super) fn step(&mut self, session: &mut Session) {
+        match self.rng.below(20) {
+            0 => session.reload(),
+            1 | 2 => undo_faults(session),
+            3 => self.partition(session),
+            4 => self.change_setting(session),
+            5..=7 => self.use_client(session),
+            8..=13 => drop(self.request(session)),
+            14 if self.destroys_data => self.destroy_disk(session),
+            _ => self.click_anything(session),
+        }
+    }
+
+    /// Sends one request, or a split and a voter change that overlap. Returns what they should do.
+    pub(super) fn request_while_healthy(&mut self, session: &mut Session) -> Result<Vec<Goal>> {
+        session.notices.clear();
+        if self.rng.happens(600) {
+            return Ok(Vec::from_iter(self.request(session)));
+        }
+        let mut requests = [Self::change_voters, Self::split];
+        requests.rotate_left(self.pick(&[0, 1]));
+        let mut goals = Vec::new();
+        for request in requests {
+            goals.extend(request(self, session));
+            session.run_ms(self.rng.below(250))?;
+        }
+        Ok(goals)
+    }
+
+    /// Selects a region and sends a request about it, if the page offers one.
+    fn request(&mut self, session: &mut Session) -> Option<Goal> {
+        session.show_region(self.index(session.frame().regions.len()));
+        let region = session.frame().region.id;
+        let stores = session.page.stores();
+        let (store, other) = (self.pick(&stores), self.pick(&stores));
+        let (command, goal) = match self.rng.below(12) {
+            0..=2 => return self.change_voters(session),
+            3 => return self.split(session),
+            4 => {
+                let action = session.page.move_peer(store, other).ok()?;
+                session.input([Msg::Act(action)]);
+                return Some(Goal::NoPeer(region, store));
+            }
+            5 | 6 => (&commands::ADD_PEER, Some(Goal::Peer(region, store))),
+            7 | 8 => (&commands::REMOVE_PEER, Some(Goal::NoPeer(region, store))),
+            9 => (
+                &commands::TRANSFER_LEADER,
+                Some(Goal::Leader(region, store)),
+            ),
+            10 => (&commands::SEND_SNAPSHOT, None),
+            _ => {
+                session.click(commands::COMPACT.command());
+                return None;
+            }
+        };
+        let is_sent = session.click(command.on(store));
+        goal.filter(|_| is_sent)
+    }
+
+    fn change_voters(&mut self, session: &mut Session) -> Option<Goal> {
+        let region = session.frame().region.id;
+        let voters = self.subset(session);
+        change_voters(session, &voters).then_some(Goal::Voters(region, voters))
+    }
+
+    fn split(&mut self, session: &mut Session) -> Option<Goal> {
+        let key = self.key();
+        split(session, &key).then_some(Goal::Boundary(key))
+    }
+
+    /// Clicks a random command of the registry that changes the cluster.
+    fn click_anything(&mut self, session: &mut Session) {
+        if self.rng.happens(50) {
+            split(session, "");
+            return;
+        }
+        let store = self.pick(&session.page.stores());
+        let mut all = session.page.commands(&[store]);
+        all.push(commands::ADD_STORE.command());
+        if let Some(message) = session.frame().messages.first() {
+            let on_message = commands::ON_MESSAGE.iter();
+            all.extend(on_message.map(|command| command.on(motion::key(message))));
+        }
+        for _ in 0..ATTEMPTS {
+            let command = self.pick(&all);
+            if self.may_click(session, command) && session.click(command) {
+                return;
+            }
+        }
+    }
+
+    fn may_click(&self, session: &Session, command: Command) -> bool {
+        use Action::{CorruptRow, RemoveStore, Wipe};
+        match session.page.confirmed(command) {
+            Ok(Msg::Act(Wipe { .. } | CorruptRow { .. } | RemoveStore { .. })) => {
+                self.destroys_data
+            }
+            result => result.is_ok() && command.allowed_by().is_some(),
+        }
+    }
+
+    /// These commands need a crashed store, so random clicks would rarely reach them.
+    fn destroy_disk(&mut self, session: &mut Session) {
+        let store = self.pick(&session.page.stores());
+        session.click(commands::CRASH.on(store));
+        session.click(
+            self.pick(&[&commands::WIPE, &commands::CORRUPT_ROW])
+                .on(store),
+        );
+    }
+
+    fn partition(&mut self, session: &mut Session) {
+        let far_side = self.subset(session);
+        let one_way = self.rng.happens(300);
+        let apply = NetworkMsg::Partition { one_way };
+        use_tool(session, Tool::Partition, far_side, apply.into());
+    }
+
+    fn change_setting(&mut self, session: &mut Session) {
+        let (name, max) = self.pick(&SETTINGS);
+        let value = self.rng.between(0, max);
+        session.input([ClusterMsg::Set(vec![(name, value)]).into()]);
+    }
+
+    fn use_client(&mut self, session: &mut Session) {
+        use CommandKind::{Append, CompareAndSet, Delete, Get, Put, Scan};
+        let kind = self.pick(&[Put, Put, Put, Get, Delete, Scan, Append, CompareAndSet]);
+        let inputs = [
+            ClientMsg::Edit(Field::Key, self.key()),
+            ClientMsg::Edit(Field::Value, self.key()),
+            ClientMsg::Submit(kind),
+        ];
+        session.input(inputs.map(Msg::from));
+    }
+
+    fn key(&mut self) -> String {
+        format!("k{:03}", self.rng.below(12))
+    }
+
+    fn subset(&mut self, session: &Session) -> Vec<StoreId> {
+        let mut stores = session.page.stores();
+        stores.retain(|_| self.rng.happens(450));
+        stores
+    }
+
+    fn index(&mut self, len: usize) -> usize {
+        usize::try_from(self.rng.below(len as u64)).expect("an index is below a length")
+    }
+
+    fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
+        choices[self.index(choices.len())]
+    }
+}
+
+/// Makes `voters` the voters of the selected region. Returns whether the page sent the request.
+pub(super) fn change_voters(session: &mut Session, voters: &[StoreId]) -> bool {
+    let current = session.page.voting_stores();
+    let mut toggled = session.page.stores();
+    toggled.retain(|store| voters.contains(store) != current.contains(store));
+    use_tool(
+        session,
+        Tool::Voters,
+        toggled,
+        RegionMsg::ChangeVoters.into(),
+    )
+}
+
+/// Splits the selected region at `key`, or in half if it is empty. Returns whether the page sent
+/// the request.
+pub(super) fn split(session: &mut Session, key: &str) -> bool {
+    session.input([RegionMsg::TypeKey(key.to_owned()), RegionMsg::Split].map(Msg::from))
+}
+
+fn use_tool(session: &mut Session, tool: Tool, clicked: Vec<StoreId>, apply: Msg) -> bool {
+    let mut inputs = vec![NetworkMsg::SelectTool(tool).into()];
+    inputs.extend(
+        clicked
+            .into_iter()
+            .map(|store| Msg::from(StoreMsg::Select(Some(store)))),
+    );
+    inputs.push(apply);
+    session.input(inputs)
+}
+
+/// Heals the network and restarts all stores, so that faults do not pile up for the whole run.
+fn undo_faults(session: &mut Session) {
+    session.click(commands::HEAL.command());
+    for store in session.page.stores() {
+        session.click(commands::START.on(store));
+    }
+}
