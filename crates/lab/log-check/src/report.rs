@@ -28,8 +28,8 @@ pub enum Verdict {
     Broken(Grade),
     /// No line breaks a rule, and no test failed.
     Sound,
-    /// No line certainly breaks a rule. But a test failed, or two servers disagree that may belong
-    /// to two groups.
+    /// No line certainly breaks a rule. But a test failed, part of the log was not checked, or two
+    /// servers disagree that may belong to two groups.
     Unclear,
     /// There is nothing to judge.
     Nothing,
@@ -152,9 +152,14 @@ impl LogCheck {
             (texts::TERMS, terms as u64),
             (texts::TRACED_LINES, self.counts.traced),
         ];
+        let plain = |text: Text| text.plain(lang).to_owned();
         let unbroken = match (&outcome.standstill, self.runs.has_failed()) {
+            (_, false) if !judge.has_states => (Verdict::Nothing, plain(texts::NOTHING)),
+            (_, false) if judge.is_partial || self.is_partial() => {
+                (Verdict::Unclear, plain(texts::PARTIAL))
+            }
             (_, false) => (Verdict::Sound, sound(&values, lang)),
-            (None, true) => (Verdict::Unclear, texts::TEST_FAILED.plain(lang).to_owned()),
+            (None, true) => (Verdict::Unclear, plain(texts::TEST_FAILED)),
             (Some(still), true) => {
                 let title = still.title(lang);
                 (Verdict::Unclear, texts::STOOD_STILL.with(lang, &[&title]))
@@ -162,6 +167,18 @@ impl LogCheck {
         };
         let lines = texts::LINES.with(lang, &[&count(self.counts.all)]);
         trace::report(&outcome, self.file_names(), vec![lines], unbroken, lang)
+    }
+
+    /// Whether some input exceeded a limit, or could not be attributed to one Raft group.
+    fn is_partial(&self) -> bool {
+        let has_unchecked_group = |run: &Run| {
+            let mut groups = run.groups();
+            groups.any(|group| group.is_crowded || run.doubt(group).is_some())
+        };
+        self.left_out > 0
+            || self.runs.left_out > 0
+            || self.files.iter().any(|file| file.is_cut)
+            || self.runs.all().any(has_unchecked_group)
     }
 
     fn file_names(&self) -> Vec<String> {
@@ -464,6 +481,7 @@ impl Writer<'_> {
             None if groups().next().is_none() => plain(Verdict::Nothing, texts::NOTHING),
             None if self.check.runs.has_failed() => plain(Verdict::Unclear, texts::TEST_FAILED),
             None if runs.iter().any(|run| is_open(run)) => plain(Verdict::Unclear, texts::OPEN),
+            None if self.check.is_partial() => plain(Verdict::Unclear, texts::PARTIAL),
             None => {
                 let sum = |of: fn(&Group) -> u64| groups().map(of).sum::<u64>();
                 let judged = runs
@@ -702,6 +720,9 @@ impl Writer<'_> {
             .any(|run| run.groups().any(|group| group.is_crowded))
         {
             lines.push(self.say(texts::CROWDED, &[]));
+        }
+        if check.runs.left_out > 0 {
+            lines.push(self.say(texts::TOO_MANY, &[]));
         }
         if check.runs.late > 0 {
             lines.push(self.say(texts::LATE, &[&count(check.runs.late)]));

@@ -152,6 +152,10 @@ impl Runs {
                 }
                 self.end(has_passed, name);
             }
+            TestLine::Skipped => {
+                self.open = self.open.map(|open| open.saturating_sub(1));
+                self.cut();
+            }
             TestLine::AllEnd { has_passed } => {
                 self.has_package_failed |= !has_passed;
                 self.open = [0; 2];

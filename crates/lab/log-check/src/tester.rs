@@ -14,6 +14,8 @@ pub(crate) enum TestLine<'a> {
         has_passed: bool,
         name: Option<&'a str>,
     },
+    /// A test ends without a result.
+    Skipped,
     /// All tests of a package end.
     AllEnd { has_passed: bool },
     /// Why a test fails.
@@ -43,7 +45,10 @@ pub(crate) fn read(text: &str) -> Option<TestLine<'_>> {
         return begins.or_else(|| after("=== PAUSE").map(|_| TestLine::Waits));
     }
     if text.contains("--- ") {
-        if let Some(name) = after("--- PASS:").or_else(|| after("--- SKIP:")) {
+        if after("--- SKIP:").is_some() {
+            return Some(TestLine::Skipped);
+        }
+        if let Some(name) = after("--- PASS:") {
             return Some(ends(true, Some(name)));
         }
         if let Some(name) = after("--- FAIL:") {

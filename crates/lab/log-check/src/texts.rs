@@ -192,6 +192,8 @@ texts! {
     TEST_FAILED: "A test failed, and this log does not show why", "有测试未通过，而这份日志看不出原因";
     STOOD_STILL: "A test failed: {0}", "有测试未通过：{0}";
     OPEN: "This log does not tell whether a rule is broken", "从这份日志无法得知是否违反了规则";
+    PARTIAL: "Inconclusive: part of this log was not checked",
+        "无结论：这份日志有一部分未经检查";
     NOTHING: "This log cannot be judged", "无法判断这份日志";
     KIT: "“Run your own Raft” tests your code itself, and names the line behind each bug.",
         "“运行自己的 Raft”直接测试你的代码，并指出每个错误背后的那一行。";
@@ -265,6 +267,8 @@ texts! {
     LEFT_OUT: "{0} {0|file was|files were} not read: the limit is {1}",
         "有 {0} 个文件没有读取：最多 {1} 个";
     CUT: "{0} is longer than 256 MiB. Only its beginning was read", "{0} 超过 256 MiB，只读取了开头";
+    TOO_MANY: "the log has too many tests or groups. The later ones were not checked",
+        "日志中的测试或组太多，靠后的未经检查";
     CROWDED: "a group has more than 64 servers. The others were left out",
         "有一个组超过 64 个节点，其余的已忽略";
     LATE: "{0} {0|line comes|lines come} from servers of a test that was over", "有 {0} 行来自已结束测试的节点";

@@ -74,6 +74,10 @@ pub struct Judge {
     broken: Option<BrokenRule>,
     /// What stood still in a test that failed.
     standstill: Option<Standstill>,
+    /// Whether any server reported its state. Most rules cannot be checked otherwise.
+    pub(crate) has_states: bool,
+    /// Whether a region or part of the client history was not checked.
+    pub(crate) is_partial: bool,
 }
 
 impl Judge {
@@ -92,6 +96,7 @@ impl Judge {
         let Some(timed) = Timed::read(line) else {
             return;
         };
+        self.has_states |= matches!(timed.line, Line::State(_));
         // Clients belong to no region of a TinyKV, and a new region is no new cluster.
         if timed.group == 0 {
             self.requests.take(timed.us, &timed.line);
@@ -109,6 +114,7 @@ impl Judge {
                 self.broken = self.first_broken();
                 self.groups.remove(&timed.group);
                 self.ambiguous.insert(timed.group);
+                self.is_partial = true;
             }
             _ if self.ambiguous.contains(&timed.group) => {}
             Line::Served => self.outages.end(timed.group),
@@ -138,6 +144,7 @@ impl Judge {
             self.groups.insert(number, Cluster::new(cut));
         }
         let Some(group) = self.groups.get_mut(&number) else {
+            self.is_partial = true;
             return;
         };
         match &timed.line {
@@ -239,6 +246,7 @@ impl Judge {
     pub fn judge_answers(&mut self) {
         if self.first_broken().is_none() {
             self.broken = self.requests.judge();
+            self.is_partial |= self.requests.is_partial();
         }
     }
 }

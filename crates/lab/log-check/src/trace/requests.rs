@@ -28,6 +28,8 @@ pub(super) struct Requests {
     bytes: usize,
     /// Whether later lines are left out.
     is_full: bool,
+    /// Whether the last linearizability check ended without a verdict.
+    is_undecided: bool,
     /// Keys with a value that the trace does not tell.
     unknown: BTreeSet<Box<[u8]>>,
     /// Servers whose newest life has just begun, and how many there are.
@@ -157,8 +159,14 @@ impl Requests {
         whole
     }
 
+    /// Whether the last [`Self::judge`] left some requests unchecked.
+    pub(super) fn is_partial(&self) -> bool {
+        self.is_full || self.is_undecided || !self.unknown.is_empty()
+    }
+
     /// The first answer that cannot be right; absent if there is none, or if it is not certain.
-    pub(super) fn judge(&self) -> Option<BrokenRule> {
+    pub(super) fn judge(&mut self) -> Option<BrokenRule> {
+        self.is_undecided = true;
         let judged = self.all.iter().filter(|request| {
             let is_read = !request.call.is_read() || request.outcome == Outcome::Done;
             is_read && !self.unknown.contains(&request.key)
@@ -168,6 +176,7 @@ impl Requests {
         let history = History::new(operations(&judged)).ok()?;
         // Without versions, the lab's clients get an empty text for an absent key.
         let report = check(&history.with_absent_as_empty(!has_versions), BUDGET);
+        self.is_undecided = matches!(report.verdict, Verdict::Unknown { .. });
         let Verdict::NotLinearizable { key, blocked, .. } = report.verdict else {
             return None;
         };

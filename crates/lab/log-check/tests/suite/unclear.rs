@@ -191,3 +191,43 @@ fn lines_without_a_life_are_named() {
         ["3 state lines have no `life`, and were not judged"]
     );
 }
+
+/// A correct election in a test of its own, with servers that no other test has.
+fn test_run(nth: usize, result: &str) -> String {
+    let states = lines(SOUND).replace("\"life\":\"", &format!("\"life\":\"{nth}"));
+    format!("=== RUN   Test{nth}\n{states}--- {result}: Test{nth} (1.0s)\n")
+}
+
+#[test]
+fn skipped_test_is_not_listed_as_passed() {
+    let report = report(&(test_run(0, "PASS") + &test_run(1, "SKIP")));
+    let mut lines = report.sections.iter().flat_map(|section| &section.lines);
+    let skipped = lines
+        .find(|line| line.starts_with("Test1"))
+        .expect("listed");
+    assert!(skipped.contains("no result"), "{skipped}");
+}
+
+#[test]
+fn tests_beyond_the_limit_make_the_log_inconclusive() {
+    let passed: String = (0..500).map(|nth| test_run(nth, "PASS")).collect();
+    assert_eq!(report(&passed).verdict, Verdict::Sound);
+    leads_to_the_kit(&report(&(passed + &test_run(500, "FAIL"))));
+}
+
+#[test]
+fn unchecked_test_makes_the_log_inconclusive() {
+    let shards = "Test: static shards ...\n".to_owned() + &lines(SOUND);
+    leads_to_the_kit(&report(&(test_run(0, "PASS") + &shards)));
+}
+
+#[test]
+fn unread_files_make_the_log_inconclusive() {
+    let mut check = log_check::LogCheck::new();
+    for nth in 0..=log_check::FILES_MAX {
+        if check.start_file("raft.log") {
+            check.read(test_run(nth, "PASS").as_bytes());
+        }
+    }
+    leads_to_the_kit(&check.report(Lang::En, &mut |_| Vec::new()));
+}

@@ -43,3 +43,14 @@ fn a_trace_has_a_report_with_moments_and_code() {
         "0.002 s  S1 votes for S0  (raft.go:187 RequestVote)"
     );
 }
+
+#[test]
+fn trace_without_states_has_no_verdict() {
+    let lines = cluster(3).lines().join("\n");
+    let starts: Vec<_> = lines
+        .lines()
+        .filter(|line| line.contains("\"start\":"))
+        .collect();
+    assert_eq!(starts.len(), 3);
+    assert_eq!(report(&starts.join("\n")).verdict, Verdict::Nothing);
+}
