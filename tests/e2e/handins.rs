@@ -131,7 +131,7 @@ async fn an_exercise_is_solved_handed_in_and_checked() -> Result<()> {
         for (nth, words) in [(0, "as Copy"), (1, "without leads(S1)"), (2, "pause S2")] {
             ensure!(rows[nth][3].contains(words), "{rows:?}");
         }
-        ensure!(page.text(&by("summary")).await? == "2 of 5 reached the goal");
+        ensure!(page.text(&by("summary")).await? == "2 of 5 reached the goal, 1 not checked");
         screens::check(&page, bench.kind, "checked hand-ins").await?;
 
         let listen = "navigator.clipboard.writeText = async (text) => { window.copied = text; };";

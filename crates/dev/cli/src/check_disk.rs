@@ -3,6 +3,7 @@
 //! Reads the file that the page exports and judges it offline, with `raftstore`'s own audit:
 //! rows and checksums, the continuity of logs, and agreement between stores.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
@@ -46,9 +47,9 @@ fn check(options: &CheckDisk) -> Result<Report> {
     let bytes = read(&options.file)?;
     let disks = types::export::decode(&bytes)
         .with_context(|| format!("cannot read {}", options.file.display()))?;
-    if disks.is_empty() {
+    if disks.iter().all(|(_, disk)| disk.rows.is_empty()) {
         bail!(
-            "{} holds no disk, so there is nothing to be content with",
+            "{} has no disk with rows, so there is nothing to check",
             options.file.display()
         );
     }
@@ -70,10 +71,23 @@ fn print(report: &Report) {
         print_store(store);
     }
     if report.is_clean() {
-        println!("all rows are whole, all logs are continuous, and the disks agree");
+        println!(
+            "all rows are whole, all logs are continuous, and {}",
+            agreement(report)
+        );
     }
     for finding in &report.findings {
         println!("finding: {finding}");
+    }
+}
+
+/// Disks can only be compared where they hold the same region.
+fn agreement(report: &Report) -> &'static str {
+    let mut seen = BTreeSet::new();
+    let mut replicas = report.stores.iter().flat_map(|store| &store.regions);
+    match replicas.any(|replica| !seen.insert(replica.region)) {
+        true => "the disks agree",
+        false => "agreement was not checked because no two disks share a region",
     }
 }
 
@@ -141,6 +155,19 @@ mod tests {
         let disks = disks_of_a_story();
         assert!(disks.len() >= 3, "{} disks", disks.len());
         result_of("correct", &types::export::encode(&disks)).expect("nothing is wrong");
+    }
+
+    #[test]
+    fn empty_disks_do_not_pass() {
+        let disks = [(StoreId::new(1), DiskImage { rows: Vec::new() })];
+        assert!(result_of("blank", &types::export::encode(&disks)).is_err());
+    }
+
+    #[test]
+    fn single_disk_is_not_reported_as_agreeing() {
+        let disks = disks_of_a_story();
+        assert_eq!(agreement(&audit::check(&disks)), "the disks agree");
+        assert!(agreement(&audit::check(&disks[..1])).contains("not checked"));
     }
 
     #[test]

@@ -1,7 +1,8 @@
 //! `cargo xtask check-links FILE`: which links of students reach the goal of an exercise?
 //!
 //! Prints the table that the page *Check hand-ins* copies (`docs/handins.md`). The exit code is 0
-//! if all reach it, 1 if not, and 2 if the list or the exercise cannot be used.
+//! if all reach it, 1 if one does not, and otherwise 2 if a link, the list or the exercise cannot
+//! be checked.
 
 use std::io::{self, Write as _};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -46,8 +47,14 @@ pub(crate) fn run(options: &CheckLinks) -> ExitCode {
             // The exit code is the verdict, also for those who do not read on, as `head`.
             let _ = write!(io::stdout(), "{}", submissions::table(&rows, lang));
             eprintln!("{}", submissions::summary(&rows, lang));
-            let is_fine = |row: &Row| matches!(row.status, Status::Reached | Status::Empty);
-            ExitCode::from(u8::from(!rows.iter().all(is_fine)))
+            let has = |status| rows.iter().any(|row| row.status == status);
+            if has(Status::Missed) || has(Status::Refused) {
+                ExitCode::from(1)
+            } else if has(Status::Unchecked) {
+                ExitCode::from(2)
+            } else {
+                ExitCode::SUCCESS
+            }
         }
         Err(error) => {
             eprintln!("error: {error:#}");

@@ -27,6 +27,7 @@ fn the_table_has_the_order_of_the_list_and_the_exit_code_is_the_verdict() {
     );
     write("week5.toml", format!("{WEEK}]"));
     write("all.csv", format!("{solved}Bob,{idle}\nEve,{cheated}\n"));
+    write("cut.csv", format!("{solved}Bob,{}\n", &idle[..60]));
     write("one.csv", solved);
     for (list, goal, code, verdicts) in [
         (
@@ -36,6 +37,7 @@ fn the_table_has_the_order_of_the_list_and_the_exit_code_is_the_verdict() {
             "Goal,Reached,Not reached,Does not count",
         ),
         ("one.csv", "leads(S2|S3)", 0, "Goal,Reached"),
+        ("cut.csv", "leads(S2|S3)", 2, "Goal,Reached,Not checked"),
         ("one.csv", "leads(", 2, ""),
         ("week5.toml", "whole", 2, ""),
     ] {

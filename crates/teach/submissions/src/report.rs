@@ -197,12 +197,16 @@ pub fn note_duplicates(rows: &mut [Row], lang: Lang) {
     }
 }
 
-/// How many reached the goal.
+/// How many reached the goal, and how many could not be checked.
 #[must_use]
 pub fn summary(rows: &[Row], lang: Lang) -> String {
     let count = |status| rows.iter().filter(|row| row.status == status).count();
     let all = rows.len() - count(Status::Empty);
-    texts::SUMMARY.with(lang, &[&count(Status::Reached), &all])
+    let reached = texts::SUMMARY.with(lang, &[&count(Status::Reached), &all]);
+    match count(Status::Unchecked) {
+        0 => reached,
+        unchecked => texts::SUMMARY_UNCHECKED.with(lang, &[&reached, &unchecked]),
+    }
 }
 
 /// A head and one line for each row, with tabs between the cells.

@@ -36,6 +36,7 @@ pub(crate) const HEAD: Text = Text(
     "姓名\t目标\t时刻（秒）\t经过",
 );
 pub(crate) const SUMMARY: Text = Text("{0} of {1} reached the goal", "{1} 份中有 {0} 份达到目标");
+pub(crate) const SUMMARY_UNCHECKED: Text = Text("{0}, {1} not checked", "{0}，{1} 份未检查");
 
 pub(crate) const REACHED: Text = Text("Reached", "已达到");
 pub(crate) const MISSED: Text = Text("Not reached", "未达到");

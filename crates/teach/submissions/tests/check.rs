@@ -399,7 +399,10 @@ fn the_table_keeps_the_order_names_copies_and_has_no_formula() {
     let row = |one: &HandIn| Row::new(one, &exercise.check(one, &|| false), Lang::En);
     let mut rows: Vec<Row> = read_list(&list).iter().map(row).collect();
     note_duplicates(&mut rows, Lang::En);
-    assert_eq!(summary(&rows, Lang::En), "2 of 6 reached the goal");
+    assert_eq!(
+        summary(&rows, Lang::En),
+        "2 of 6 reached the goal, 2 not checked"
+    );
     assert_eq!((rows[1].status, &rows[5].run), (Status::Empty, &None));
     let table = table(&rows, Lang::En);
     let lines = table.lines().map(|line| line.split('\t').collect());
