@@ -291,3 +291,53 @@ async fn a_bug_is_named_with_its_line_and_a_new_build_without_it_says_so() -> Re
     })
     .await
 }
+
+#[tokio::test]
+async fn cli_does_not_pass_tests_that_never_passed() -> Result<()> {
+    let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS names no program")?;
+    let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
+    let folder = tempfile::tempdir()?;
+    let skeleton = (
+        "if rf.state != leader || rf.killed() {\n\t\treturn -1",
+        "if true {\n\t\treturn -1",
+    );
+    let program = build(folder.path(), Some(skeleton)).await?;
+    // Even schedules have delays, so a failure there proves nothing.
+    for (arguments, code, text) in [
+        (
+            ["InitialElection", "--schedules", "1"],
+            0,
+            "Tests: 1 passed",
+        ),
+        (["BasicAgree", "--schedules", "1"], 1, "1 failed"),
+        (["BasicAgree", "--schedule", "2"], 2, "inconclusive: hash"),
+        (["3A", "--schedules", "1"], 3, "0 inconclusive, 2 not run"),
+    ] {
+        let mut check = Command::new(&tools);
+        check.arg("check-raft").arg(&program);
+        check.args(["--runner", &page, "--jobs", "1", "--test"]);
+        let output = check.args(arguments).output().await?;
+        let printed = String::from_utf8_lossy(&output.stdout);
+        let is_expected = output.status.code() == Some(code) && printed.contains(text);
+        ensure!(is_expected, "{arguments:?}: {output:?}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn page_does_not_pass_an_inconclusive_test() -> Result<()> {
+    beside(|bench| async move {
+        let folder = tempfile::tempdir()?;
+        let head = "func TestReElection3A(t *testing.T) {";
+        let skips = format!("{head} t.Skip()");
+        let program = build_changed(folder.path(), "mutex/test_test.go", Some((head, &skips)));
+        let page = bench.page("&own_raft=1").await?;
+        choose_file(&page, &program.await?).await?;
+        let row = by("own-test").with("verdict", "inconclusive");
+        page.find_within(&row, SEARCH).await?;
+        stop_search(&page).await?;
+        says(&page, "own-title", "inconclusive").await?;
+        check(&page, bench.kind, "an inconclusive test").await
+    })
+    .await
+}

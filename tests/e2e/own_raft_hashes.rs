@@ -64,8 +64,9 @@ async fn in_node(program: &Path, count: usize) -> Result<Vec<Ran>> {
     command.args(["--schedules", &count.to_string(), "--jobs", "1"]);
     let output = command.output().await.context("the tools do not start")?;
     let errors = String::from_utf8_lossy(&output.stderr);
+    // A few schedules do not cover every test, which gives exit code 3.
     ensure!(
-        output.status.code() == Some(0),
+        matches!(output.status.code(), Some(0 | 3)),
         "no correct solution: {errors}"
     );
     Ok(serde_json::from_slice::<Answer>(&output.stdout)?.runs)

@@ -56,6 +56,14 @@ tests-none = { $count ->
     [one] No bug in 1 schedule
    *[other] No bug in { $count } schedules
 }
+tests-inconclusive = { $count ->
+    [one] 1 test is inconclusive
+   *[other] { $count } tests are inconclusive
+}
+tests-not-run = { $count ->
+    [one] 1 test has not run yet
+   *[other] { $count } tests have not run yet
+}
 tests-time = With `go test`, this much testing takes { $time }.
 time-ms = { $count } ms
 time-hours = { $count ->
@@ -94,7 +102,8 @@ all-tests = { $count ->
     [one] 1 test
    *[other] All { $count } tests
 }
-all-tests-more = with the number of schedules that showed no bug
+all-tests-more = with the number of schedules that passed
+inconclusive-explained = A schedule is inconclusive if the test was skipped, or if it failed under injected delays that can also make a correct Raft fail. A test is inconclusive until one of its schedules passes or shows a bug.
 part-election = Leader election
 part-log = Log
 part-service = Key/value service
@@ -115,7 +124,11 @@ part-fails = { $count ->
     [one] 1 of { $all } shows a bug
    *[other] { $count } of { $all } show a bug
 }
+part-inconclusive = { $count } of { $all } inconclusive
+part-not-run = { $count } of { $all } not run yet
 test-passes = passes
+test-passes-partly = passes, { $count } inconclusive
+test-inconclusive = inconclusive
 test-fails = { $count ->
     [one] 1 fails
    *[other] { $count } fail
@@ -124,7 +137,7 @@ test-breaks = { $count ->
     [one] 1 breaks a rule
    *[other] { $count } break a rule
 }
-test-waits = has not run yet
+test-waits = not run yet
 load = Load a new build
 file-built = { $file }, built at { $time }. It stays in this browser.
 
@@ -133,9 +146,10 @@ file-built = { $file }, built at { $time }. It stays in this browser.
 earlier-title = Since your last build
 earlier-gone = { $count ->
     [one] repaired: the schedule that showed it passes
-   *[other] repaired: none of the { $count } schedules that showed it fails now
+   *[other] repaired: all { $count } schedules that showed it pass
 }
 earlier-stays = still fails in { $count } of { $all } schedules
+earlier-inconclusive = inconclusive: { $count } of { $all } schedules neither passed nor showed a bug
 earlier-open = its schedules run first
 
 # One run
@@ -152,6 +166,7 @@ run-shorter = { $count ->
 run-stops = { $time } later the test stops:
 run-fails = The test fails:
 run-passes = The test passes all the same.
+run-passed = The test passed
 run-plain = A run without a verdict
 run-again = This schedule runs again, to show what happened.
 run-called = called in { $lines }

@@ -1,7 +1,8 @@
 //! `cargo xtask check-raft raft.wasm`: runs the tests of a student's own Raft over many schedules
 //! (`docs/own-raft.md`), as the page does.
 //!
-//! The exit code is the verdict: 0 no bug was found, 1 there is one, 2 the file cannot be judged.
+//! Exit codes: 0 every test passed, 1 a test failed, 2 a test is inconclusive or the file cannot be
+//! run, 3 a test has not run.
 
 mod runner;
 
@@ -16,6 +17,7 @@ use anyhow::{Context, Result, bail};
 use clap::Args;
 use lab::{
     Bug, Cause, Program, Progress, Refusal, RunResult, SavedRun, Schedule, Search, ToRunner,
+    Verdict,
 };
 use serde::Serialize;
 use symptoms::Lang;
@@ -59,14 +61,35 @@ pub(crate) struct CheckRaft {
     runner: PathBuf,
 }
 
-const SOUND: u8 = 0;
-const BROKEN: u8 = 1;
-const NO_VERDICT: u8 = 2;
+const fn exit_code(verdict: Verdict) -> u8 {
+    match verdict {
+        Verdict::Passed => 0,
+        Verdict::Failed => 1,
+        Verdict::Inconclusive => 2,
+        Verdict::NotRun => 3,
+    }
+}
+
+const fn label(verdict: Verdict, lang: Lang) -> &'static str {
+    let (en, zh) = match verdict {
+        Verdict::Passed => ("passed", "通过"),
+        Verdict::Failed => ("failed", "失败"),
+        Verdict::Inconclusive => ("inconclusive", "无结论"),
+        Verdict::NotRun => ("not run", "未运行"),
+    };
+    match lang {
+        Lang::En => en,
+        Lang::Zh => zh,
+    }
+}
 
 /// The answer as JSON.
 #[derive(Serialize)]
 struct Answer<'a> {
+    verdict: Verdict,
     tests: &'a [String],
+    /// Parallel to `tests`.
+    verdicts: Vec<Verdict>,
     progress: &'a Progress,
     bugs: Vec<Said>,
     runs: Vec<Ran>,
@@ -78,6 +101,7 @@ struct Ran {
     /// The test, as its place in the list.
     test: u16,
     schedule: u32,
+    verdict: Verdict,
     has_passed: bool,
     /// The title of what is wrong with it; absent for a good run.
     cause: Option<String>,
@@ -104,10 +128,10 @@ pub(crate) fn run(options: &CheckRaft) -> ExitCode {
         Some(number) => show(options, number),
         None => search(options),
     };
-    ExitCode::from(result.unwrap_or_else(|error| {
+    ExitCode::from(exit_code(result.unwrap_or_else(|error| {
         eprintln!("{error:#}");
-        NO_VERDICT
-    }))
+        Verdict::Inconclusive
+    })))
 }
 
 /// Starts the first process, and reads what the program contains.
@@ -131,7 +155,7 @@ fn open(options: &CheckRaft) -> Result<(Runner, Program)> {
 }
 
 /// Runs one schedule and prints what the program printed.
-fn show(options: &CheckRaft, number: u32) -> Result<u8> {
+fn show(options: &CheckRaft, number: u32) -> Result<Verdict> {
     let (mut runner, program) = open(options)?;
     let wanted = options.test.as_deref().unwrap_or_default();
     let test = program.tests.iter().position(|name| name.contains(wanted));
@@ -165,12 +189,15 @@ fn show(options: &CheckRaft, number: u32) -> Result<u8> {
     for (us, line) in result.output() {
         println!("{:>9}  {}", seconds(us), String::from_utf8_lossy(line));
     }
+    let verdict = result.verdict();
     println!(
-        "\nhash {:016x}, {} virtual ms",
-        result.hash, result.virtual_ms
+        "\n{}: hash {:016x}, {} virtual ms",
+        label(verdict, options.lang()),
+        result.hash,
+        result.virtual_ms
     );
     let Some(cause) = &result.cause else {
-        return Ok(SOUND);
+        return Ok(verdict);
     };
     let bug = Bug {
         cause: cause.clone(),
@@ -180,11 +207,11 @@ fn show(options: &CheckRaft, number: u32) -> Result<u8> {
         tests: Vec::new(),
     };
     println!("{}", words(&bug, &program, options.lang()));
-    Ok(BROKEN)
+    Ok(verdict)
 }
 
 /// Runs many schedules.
-fn search(options: &CheckRaft) -> Result<u8> {
+fn search(options: &CheckRaft) -> Result<Verdict> {
     let (first, mut program) = open(options)?;
     if let Some(wanted) = &options.test {
         program.tests.retain(|name| name.contains(wanted));
@@ -214,6 +241,7 @@ fn search(options: &CheckRaft) -> Result<u8> {
                     lock(&runs).push(Ran {
                         test: result.schedule.test,
                         schedule: result.schedule.number,
+                        verdict: result.verdict(),
                         has_passed: result.has_passed,
                         cause: result.cause.as_ref().map(|it| it.title(options.lang())),
                         virtual_ms: result.virtual_ms,
@@ -232,10 +260,14 @@ fn search(options: &CheckRaft) -> Result<u8> {
     let runs = runs.into_inner().unwrap_or_else(PoisonError::into_inner);
     let progress = search.progress();
     print(options, &program, progress, runs)?;
-    Ok(match progress.bugs.is_empty() {
-        true => SOUND,
-        false => BROKEN,
-    })
+    if progress.runs < progress.planned && progress.bugs.is_empty() {
+        bail!(
+            "only {} of {} runs finished",
+            progress.runs,
+            progress.planned
+        );
+    }
+    Ok(progress.verdict())
 }
 
 /// Prints what was found.
@@ -254,7 +286,9 @@ fn print(
             line: line_of(&bug.cause),
         };
         let answer = Answer {
+            verdict: progress.verdict(),
             tests: &program.tests,
+            verdicts: progress.tests.iter().map(|test| test.verdict()).collect(),
             progress,
             bugs: progress.bugs.iter().map(said).collect(),
             runs,
@@ -263,6 +297,7 @@ fn print(
     } else {
         let bugs = progress.bugs.iter().map(|bug| words(bug, program, lang));
         println!("{}", bugs.collect::<Vec<_>>().join("\n"));
+        println!("{}", table(program, progress, lang));
         let runs = progress.runs;
         println!("{runs} runs, {} bugs found", progress.bugs.len());
         if program.is_tinykv() {
@@ -270,6 +305,28 @@ fn print(
         }
     }
     Ok(())
+}
+
+/// One line per test with its verdict and its runs by outcome, then the totals.
+fn table(program: &Program, progress: &Progress, lang: Lang) -> String {
+    use Verdict::{Failed, Inconclusive, NotRun, Passed};
+    let mut text = String::new();
+    for (name, test) in program.tests.iter().zip(&progress.tests) {
+        let runs = [
+            (test.passed, Passed),
+            (test.failed + test.broken, Failed),
+            (test.unclear, Inconclusive),
+        ];
+        let runs = runs.map(|(count, verdict)| format!("{count} {}", label(verdict, lang)));
+        let verdict = label(test.verdict(), lang);
+        let _ = writeln!(text, "{verdict:<12}  {name} ({})", runs.join(", "));
+    }
+    let total = |verdict| format!("{} {}", progress.count(verdict), label(verdict, lang));
+    let totals = [Passed, Failed, Inconclusive, NotRun].map(total).join(", ");
+    match lang {
+        Lang::En => format!("{text}\nTests: {totals}"),
+        Lang::Zh => format!("{text}\n测试：{totals}"),
+    }
 }
 
 /// Carries out runs until none is left. `all` are the tests as the program counts them, and

@@ -31,13 +31,13 @@ enum Command {
     CheckDisk(check_disk::CheckDisk),
     /// Judge a recorded history: is it linearizable? Ends with 0 yes, 1 no, 2 unknown or malformed.
     CheckHistory(check_history::CheckHistory),
-    /// Which links of students reach the goal of an exercise? Ends with 0 all, 1 not all, 2 the
-    /// list or the exercise cannot be used.
+    /// Which links of students reach the goal of an exercise? Ends with 0 all, 1 not all, 2 a
+    /// link, the list or the exercise cannot be checked.
     CheckLinks(check_links::CheckLinks),
     /// Does a log break a rule of Raft? Ends with 0 no, 1 yes, 2 the log does not tell.
     CheckLog(check_log::CheckLog),
-    /// Run the tests of your own Raft over many schedules. Ends with 0 no bug, 1 a bug, 2 no
-    /// verdict.
+    /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 failed,
+    /// 2 inconclusive, 3 not every test has run.
     CheckRaft(check_raft::CheckRaft),
     /// Run seeds of the simulator on all cores, judge each, and count what was seen.
     Soak(soak::Soak),

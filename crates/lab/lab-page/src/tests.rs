@@ -144,6 +144,21 @@ fn the_title_is_the_state() {
 }
 
 #[test]
+fn title_does_not_count_unknown_results_as_success() {
+    let words = Locale::read(Lang::En, EN);
+    let say = |passed, unclear| {
+        let mut search = search(600, Vec::new());
+        search.is_running = false;
+        let second = &mut search.progress.tests[1];
+        (second.passed, second.unclear) = (passed, unclear);
+        words.say(&title(&search))
+    };
+    assert_eq!(say(0, 300), "1 test is inconclusive");
+    assert_eq!(say(0, 0), "1 test has not run yet");
+    assert_eq!(say(100, 200), "No bug in 400 schedules");
+}
+
+#[test]
 fn the_next_failure_is_another_bug_while_there_is_one() {
     let mut state = State::default();
     with(
@@ -225,7 +240,12 @@ fn after_a_new_build_each_old_bug_is_gone_or_stays() {
     again.progress.again = 1;
     with(&mut state, again);
     assert_eq!(fates(&state), [Fate::Open, Fate::Stays(1)]);
-    state.update(Event::Searched(search(4, vec![bug(12, 1, &[2])])));
+    let mut ended = search(4, vec![bug(12, 1, &[2])]);
+    ended.progress.fixed = vec![run(0, 3)];
+    state.update(Event::Searched(ended.clone()));
+    assert_eq!(fates(&state), [Fate::Inconclusive(1), Fate::Stays(1)]);
+    ended.progress.fixed.push(run(0, 5));
+    state.update(Event::Searched(ended));
     assert_eq!(fates(&state), [Fate::Gone, Fate::Stays(1)]);
 }
 

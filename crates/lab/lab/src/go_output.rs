@@ -121,6 +121,7 @@ const RECOVERED: &str = " [recovered";
 pub(crate) struct GoOutput {
     has_passed: bool,
     has_failed: bool,
+    is_skipped: bool,
     /// The newest line that may say why a test fails.
     reason: Option<String>,
     /// The newest line of all.
@@ -166,6 +167,8 @@ impl GoOutput {
         // A student may print without an end of line before it.
         } else if text.contains("--- PASS: Test") {
             self.has_passed = true;
+        } else if text.contains("--- SKIP: Test") {
+            self.is_skipped = true;
         } else if text.contains("--- FAIL: Test") {
             self.has_failed = true;
         } else if !self.has_failed && says_line_of_test(text) {
@@ -298,6 +301,11 @@ impl GoOutput {
     /// Whether the test passed.
     pub(crate) const fn has_passed(&self) -> bool {
         self.has_passed && !self.has_failed && self.crash.is_none()
+    }
+
+    /// Whether the test called `t.Skip` without failing first.
+    pub(crate) const fn is_skipped(&self) -> bool {
+        self.is_skipped && !self.has_failed
     }
 
     /// Why the test failed, in the words of the lab or of Go. The last line counts only if the

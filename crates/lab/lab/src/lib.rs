@@ -26,6 +26,7 @@ mod saved;
 mod schedule;
 mod search;
 mod stores;
+mod verdict;
 
 pub use self::cause::Cause;
 pub use self::go_output::{Crash, Waiting};
@@ -45,3 +46,4 @@ pub use self::search::{Bug, BugTest, Progress, Search, TestCount};
 pub use self::stores::{
     DiskHistory, DiskRow, LifeChange, Operation, OperationEnd, Outcome, StoreHistory,
 };
+pub use self::verdict::Verdict;

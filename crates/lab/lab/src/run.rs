@@ -104,10 +104,11 @@ impl<'a> Observer<'a> {
     #[must_use]
     pub fn finish(self, end: &End, virtual_ms: u64) -> RunResult {
         let has_passed = *end == End::Exit(0) && self.go.has_passed();
+        let has_failed = !(has_passed || *end == End::Exit(0) && self.go.is_skipped());
         let has_exited = matches!(end, End::Exit(_)) && !self.is_enough();
         let reason = self.go.reason(has_exited).filter(|_| !has_passed);
         let mut verdict = self.judge.finish();
-        verdict.standstill = verdict.standstill.filter(|_| !has_passed);
+        verdict.standstill = verdict.standstill.filter(|_| has_failed);
         let (broken, standstill) = (&mut verdict.broken, &mut verdict.standstill);
         if broken.is_some() || standstill.is_some() {
             let files = files_of(self.program);
@@ -152,7 +153,7 @@ impl<'a> Observer<'a> {
         let is_known = matches!(&stuck, Some(stuck) if stuck.is_certain());
         let fell = fell.filter(|crash| !is_known || !is_of_tester(crash));
         let mild = mild.filter(|_| !is_known);
-        let failed = (!has_passed).then_some(Cause::Failed);
+        let failed = has_failed.then_some(Cause::Failed);
         let cause = rule.or(flood).or(fell).or(mild).or(stuck).or(failed);
         // Late messages can exceed the lab's limits of time. That is no bug.
         let cause = cause.filter(|cause| cause.is_certain() || !self.schedule.has_delays());
@@ -273,6 +274,12 @@ mod tests {
         let reason = |end| run(1, "2024/01/01 00:00:03 apply error\n", &end).reason;
         assert!(reason(End::Exit(1)).is_some());
         assert_eq!(reason(End::MemoryFull), None);
+    }
+
+    #[test]
+    fn skipped_test_is_inconclusive() {
+        let result = run(1, "--- SKIP: TestA (0.00s)\nPASS\n", &End::Exit(0));
+        assert_eq!(result.verdict(), crate::Verdict::Inconclusive);
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 use types::sorted::SortedSet;
 
-use crate::{Cause, Length, Program, RunResult, Schedule};
+use crate::{Cause, Length, Program, RunResult, Schedule, Verdict};
 
 /// So many runs are planned at first. On eight cores this takes some minutes.
 const RUNS_FIRST: u32 = 600;
@@ -23,7 +23,7 @@ pub struct TestCount {
     pub failed: u32,
     /// Runs in which the test passed, although a rule was broken.
     pub broken: u32,
-    /// Runs that say nothing: messages came too late for the lab's limits of time.
+    /// Inconclusive runs: the test was skipped, or failed only under injected delays.
     pub unclear: u32,
 }
 
@@ -72,6 +72,8 @@ pub struct Progress {
     pub planned: u32,
     /// How many runs that showed a bug in an earlier build have not ended yet.
     pub again: u32,
+    /// The runs that showed a bug in an earlier build and pass in this one.
+    pub fixed: Vec<Schedule>,
     /// Whether the planned runs are done, and further ones look for shorter schedules of the bugs.
     pub is_shortening: bool,
     /// How long the tests would take with `go test`, in milliseconds.
@@ -240,7 +242,9 @@ impl Search {
         let cost = |(nth, test): &(usize, &Test)| {
             let runs = u64::from(counts[*nth].runs());
             let usual = test.spent_ms / runs.max(1);
-            let is_later = test.count > 0;
+            // One of the first two schedules has no delays, so the second one usually decides.
+            let is_undecided = test.count == 1 && counts[*nth].verdict() == Verdict::Inconclusive;
+            let is_later = test.count > 0 && !is_undecided;
             (
                 is_later,
                 test.spent_ms + u64::from(test.running) * usual,
@@ -284,7 +288,11 @@ impl Search {
         test.spent_ms += real_ms;
         let progress = &mut self.progress;
         progress.runs += 1;
-        progress.again -= u32::from(self.awaited.remove(&result.schedule));
+        if self.awaited.remove(&result.schedule) {
+            progress.again -= 1;
+            let has_passed = result.verdict() == Verdict::Passed;
+            progress.fixed.extend(has_passed.then_some(result.schedule));
+        }
         progress.virtual_ms += result.virtual_ms;
         progress.spent_ms += real_ms;
         let count = &mut progress.tests[usize::from(place)];
@@ -313,8 +321,7 @@ impl Progress {
         let added = self.added.map(usize::from);
         let others = self.tests.iter().enumerate();
         let mut others = others.filter(|(nth, _)| Some(*nth) != added);
-        let passes = |count: TestCount| count.runs() > 0 && count.failed + count.broken == 0;
-        added != Some(test) || others.all(|(_, count)| passes(*count))
+        added != Some(test) || others.all(|(_, count)| count.verdict() == Verdict::Passed)
     }
 
     /// Counts a run for its bug, if it shows one.
@@ -536,8 +543,37 @@ mod tests {
         assert_eq!(next.progress().again, 1);
         let runs = run(&mut next, 6, |_| 10);
         assert_eq!(next.progress().again, 0);
+        assert_eq!(next.progress().fixed, runs[..1]);
         assert_eq!(runs[0], Schedule { test: 0, number: 3 });
         let again = runs.iter().filter(|run| **run == runs[0]);
         assert_eq!(again.count(), 1);
+    }
+
+    fn inconclusive(schedule: Schedule) -> RunResult {
+        RunResult {
+            has_passed: false,
+            ..result(schedule, None)
+        }
+    }
+
+    #[test]
+    fn power_test_waits_while_a_test_is_inconclusive() {
+        let mut search = Search::new(&program(&["TestBasic2B", "TestPowerFails"]), None);
+        for _ in 0..4 {
+            let schedule = search.next_run().expect("planned");
+            assert_eq!(schedule.test, 0);
+            search.take(inconclusive(schedule), 10);
+        }
+    }
+
+    #[test]
+    fn inconclusive_test_reruns_without_delays_next() {
+        let mut search = Search::new(&program(&["A", "B"]), None);
+        run(&mut search, 1, |_| 1);
+        let delayed = search.next_run().expect("planned");
+        search.take(inconclusive(delayed), 1_000);
+        let runs = run(&mut search, 2, |_| 1);
+        assert_eq!(runs[0], Schedule { test: 1, number: 1 });
+        assert_eq!(runs[1].test, 0);
     }
 }

@@ -29,8 +29,10 @@ pub struct OldBug<'a> {
 pub enum Fate {
     /// Some of its runs are not repeated yet, and none has failed so far.
     Open,
-    /// None of its runs fails any more.
+    /// All of its runs pass now.
     Gone,
+    /// None of its runs fails now, but so many are inconclusive.
+    Inconclusive(usize),
     /// So many of its runs still fail.
     Stays(usize),
 }
@@ -52,9 +54,13 @@ impl Build {
         let fails = |run: &Schedule| progress.bugs.iter().any(|bug| shows(bug, *run));
         let old = |bug| {
             let runs: Vec<Schedule> = runs_of(bug).filter_map(here).collect();
+            let unproven = runs.iter().filter(|run| !progress.fixed.contains(run));
             let fate = match runs.iter().filter(|run| fails(run)).count() {
                 0 if progress.again > 0 || progress.runs == 0 => Fate::Open,
-                0 => Fate::Gone,
+                0 => match unproven.count() {
+                    0 => Fate::Gone,
+                    count => Fate::Inconclusive(count),
+                },
                 failed => Fate::Stays(failed),
             };
             (!runs.is_empty()).then_some(OldBug {

@@ -49,6 +49,7 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
     let (title, class) = match (cause, &shown.result) {
         (Some(still @ Cause::Standstill(_)), _) => (still.title(cx.lang()), Some("is-still")),
         (Some(cause), _) => (cause.title(cx.lang()), None),
+        (None, Some(result)) if result.has_passed => (cx.t("run-passed"), Some("is-live")),
         (None, Some(_)) => (cx.t("run-plain"), Some("is-live")),
         (None, None) => (cx.t("run-again"), None),
     };

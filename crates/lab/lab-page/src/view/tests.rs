@@ -5,7 +5,7 @@ use app::{
     view::{finder::prose, icons::icon},
 };
 use app_logic::i18n::{Arg, Sentence, format::grouped};
-use lab::{Bug, BugTest, Cause, Crash, Schedule, TestCount, Waiting};
+use lab::{Bug, BugTest, Cause, Crash, Schedule, TestCount, Verdict, Waiting};
 use log_check::trace::Code;
 use yew::prelude::*;
 
@@ -71,14 +71,20 @@ pub(crate) fn time(ms: u64) -> Sentence {
 #[must_use]
 pub(crate) fn title(search: &Search) -> Sentence {
     let progress = &search.progress;
-    let runs = Arg::Count(progress.runs.into());
-    match progress.bugs.len() {
-        0 if search.is_done() && progress.runs > 0 => {
-            Sentence::plain("tests-none").with("count", runs)
+    let counted = |key, count: usize| Sentence::plain(key).with("count", count);
+    let not_run = progress.count(Verdict::NotRun);
+    match progress.verdict() {
+        _ if !progress.bugs.is_empty() => counted("tests-bugs", progress.bugs.len()),
+        Verdict::Inconclusive => {
+            counted("tests-inconclusive", progress.count(Verdict::Inconclusive))
         }
-        0 if search.has_run_all() => Sentence::plain("tests-none-yet"),
-        0 => Sentence::plain("tests-first"),
-        bugs => Sentence::plain("tests-bugs").with("count", bugs),
+        Verdict::Passed if search.is_done() => {
+            let passed = progress.tests.iter().map(|test| u64::from(test.passed));
+            Sentence::plain("tests-none").with("count", Arg::Count(passed.sum()))
+        }
+        _ if not_run > 0 && !search.is_running => counted("tests-not-run", not_run),
+        _ if search.has_run_all() => Sentence::plain("tests-none-yet"),
+        _ => Sentence::plain("tests-first"),
     }
 }
 
@@ -164,6 +170,14 @@ fn earlier(cx: ViewContext<'_>, build: &Build) -> Html {
                 "gone",
                 cx.tr("earlier-gone", [("count", old.runs.into())]),
             ),
+            Fate::Inconclusive(count) => {
+                let counts = [("count", count.into()), ("all", old.runs.into())];
+                (
+                    "help",
+                    "inconclusive",
+                    cx.tr("earlier-inconclusive", counts),
+                )
+            }
             Fate::Stays(count) => {
                 let counts = [("count", count.into()), ("all", old.runs.into())];
                 ("x", "stays", cx.tr("earlier-stays", counts))
@@ -306,6 +320,7 @@ fn bug_test(cx: ViewContext<'_>, build: &Build, bug: &Bug, of: &BugTest) -> Html
 
 fn all_tests(cx: ViewContext<'_>, build: &Build) -> Html {
     let program = &build.program;
+    let counts = &build.search.progress.tests;
     html! {
         <section class="own-all">
             <h2>
@@ -313,6 +328,9 @@ fn all_tests(cx: ViewContext<'_>, build: &Build) -> Html {
                 <span>{ cx.t("all-tests-more") }</span>
             </h2>
             if program.is_tinykv() { <p class="own-why">{ prose(&cx.t("tinykv-files")) }</p> }
+            if counts.iter().any(|count| count.unclear > 0) {
+                <p class="own-why">{ cx.t("inconclusive-explained") }</p>
+            }
             <div class="own-parts">
                 { for parts(program).iter().map(|one| part(cx, build, one)) }
             </div>
@@ -323,14 +341,16 @@ fn all_tests(cx: ViewContext<'_>, build: &Build) -> Html {
 fn part(cx: ViewContext<'_>, build: &Build, part: &Part) -> Html {
     let counts = &build.search.progress.tests;
     let count = |test: &usize| counts.get(*test).copied().unwrap_or_default();
-    let is_bad = |test: &&usize| count(test).failed + count(test).broken > 0;
-    let bad = part.tests.iter().filter(is_bad).count();
-    let all = part.tests.len();
-    let summary = match bad {
-        0 if part.tests.iter().any(|test| count(test).runs() == 0) => String::new(),
-        0 => cx.tr("part-passes", [("count", all.into())]),
-        _ => cx.tr("part-fails", [("count", bad.into()), ("all", all.into())]),
+    let verdicts = || part.tests.iter().map(|test| count(test).verdict());
+    let (verdict, all) = (Verdict::of_all(verdicts()), part.tests.len());
+    let key = match verdict {
+        Verdict::Passed => "part-passes",
+        Verdict::NotRun => "part-not-run",
+        Verdict::Inconclusive => "part-inconclusive",
+        Verdict::Failed => "part-fails",
     };
+    let matching = verdicts().filter(|one| *one == verdict).count();
+    let summary = cx.tr(key, [("count", matching.into()), ("all", all.into())]);
     let test = |nth: &usize| {
         let name = build
             .program
@@ -340,42 +360,48 @@ fn part(cx: ViewContext<'_>, build: &Build, part: &Part) -> Html {
         test_line(cx, name, count(nth))
     };
     // On a telephone, what passes is folded.
-    let is_open = bad > 0 || browser::width() >= NARROW;
+    let is_open = verdict >= Verdict::Inconclusive || browser::width() >= NARROW;
     html! {
         <details open={is_open} key={part.name.clone()}>
             <summary>
                 { icon("chevron") }
                 <b>{ part.name.clone() }</b>
                 if let Some(title) = part.title { <span>{ cx.t(title) }</span> }
-                <em class={(bad > 0).then_some("is-bad")}>{ summary }</em>
+                <em class={style(verdict).1}>{ summary }</em>
             </summary>
             <ul>{ for part.tests.iter().map(test) }</ul>
         </details>
     }
 }
 
+/// The icon and the CSS class of a verdict.
+const fn style(verdict: Verdict) -> (&'static str, &'static str) {
+    match verdict {
+        Verdict::Passed => ("check", "is-passed"),
+        Verdict::NotRun => ("hourglass", "is-open"),
+        Verdict::Inconclusive => ("help", "is-inconclusive"),
+        Verdict::Failed => ("x", "is-bad"),
+    }
+}
+
 fn test_line(cx: ViewContext<'_>, name: &str, count: TestCount) -> Html {
-    let number = |count: u32| Arg::Count(count.into());
-    let (sign, class, words) = match (count.failed, count.broken) {
-        (0, 0) if count.runs() == 0 => ("hourglass", "is-open", cx.t("test-waits")),
-        (0, 0) => ("check", "", cx.t("test-passes")),
-        (0, broken) => (
-            "x",
-            "is-bad",
-            cx.tr("test-breaks", [("count", number(broken))]),
-        ),
-        (failed, _) => (
-            "x",
-            "is-bad",
-            cx.tr("test-fails", [("count", number(failed))]),
-        ),
+    let counted = |key, count: u32| cx.tr(key, [("count", Arg::Count(count.into()))]);
+    let verdict = count.verdict();
+    let words = match verdict {
+        Verdict::NotRun => cx.t("test-waits"),
+        Verdict::Inconclusive => cx.t("test-inconclusive"),
+        Verdict::Passed if count.unclear > 0 => counted("test-passes-partly", count.unclear),
+        Verdict::Passed => cx.t("test-passes"),
+        Verdict::Failed if count.failed == 0 => counted("test-breaks", count.broken),
+        Verdict::Failed => counted("test-fails", count.failed),
     };
-    let is_bad = class == "is-bad";
+    let icon_suffices = verdict == Verdict::Passed && count.unclear == 0;
+    let (sign, class) = style(verdict);
     html! {
-        <li class={class} data-testid="own-test">
+        <li {class} data-testid="own-test" data-verdict={class.trim_start_matches("is-")}>
             { icon(sign) }
             <span title={name.to_owned()}>{ name.to_owned() }</span>
-            <b class={(!is_bad).then_some("heard")}>{ words }</b>
+            <b class={icon_suffices.then_some("heard")}>{ words }</b>
             <em>{ grouped(count.passed.into()) }</em>
         </li>
     }

@@ -1,0 +1,101 @@
+//! The state of a run, a test or a group of tests. The page and `check-raft` both derive it here.
+
+use serde::Serialize;
+
+use crate::{Progress, RunResult, TestCount};
+
+/// Ordered by severity: a group of tests has the greatest verdict of its members.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Verdict {
+    /// At least one run passed, and no run showed a bug.
+    Passed,
+    /// No run has finished.
+    NotRun,
+    /// No run passed and none showed a bug: each was skipped, or failed under injected delays that
+    /// can also make a correct Raft fail.
+    Inconclusive,
+    /// A run failed or broke a rule.
+    Failed,
+}
+
+impl Verdict {
+    /// The verdict of a group. An empty group has not run.
+    #[must_use]
+    pub fn of_all(verdicts: impl IntoIterator<Item = Self>) -> Self {
+        verdicts.into_iter().max().unwrap_or(Self::NotRun)
+    }
+}
+
+impl RunResult {
+    /// Never [`Verdict::NotRun`].
+    #[must_use]
+    pub const fn verdict(&self) -> Verdict {
+        match (&self.cause, self.has_passed) {
+            (Some(_), _) => Verdict::Failed,
+            (None, true) => Verdict::Passed,
+            (None, false) => Verdict::Inconclusive,
+        }
+    }
+}
+
+impl TestCount {
+    /// The verdict over all finished runs of the test.
+    #[must_use]
+    pub const fn verdict(self) -> Verdict {
+        match (self.failed + self.broken, self.passed, self.unclear) {
+            (1.., _, _) => Verdict::Failed,
+            (0, 1.., _) => Verdict::Passed,
+            (0, 0, 1..) => Verdict::Inconclusive,
+            (0, 0, 0) => Verdict::NotRun,
+        }
+    }
+}
+
+impl Progress {
+    /// The verdict over all tests.
+    #[must_use]
+    pub fn verdict(&self) -> Verdict {
+        Verdict::of_all(self.tests.iter().map(|test| test.verdict()))
+    }
+
+    /// The number of tests with this verdict.
+    #[must_use]
+    pub fn count(&self, verdict: Verdict) -> usize {
+        let tests = self.tests.iter();
+        tests.filter(|test| test.verdict() == verdict).count()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Verdict::*, *};
+
+    #[test]
+    fn test_passes_only_with_a_passing_run() {
+        for ((passed, failed, broken, unclear), verdict) in [
+            ((0, 0, 0, 0), NotRun),
+            ((0, 0, 0, 3), Inconclusive),
+            ((1, 0, 0, 3), Passed),
+            ((9, 1, 0, 0), Failed),
+            ((9, 0, 1, 0), Failed),
+        ] {
+            let count = TestCount {
+                passed,
+                failed,
+                broken,
+                unclear,
+            };
+            assert_eq!(count.verdict(), verdict, "{count:?}");
+        }
+    }
+
+    #[test]
+    fn group_passes_only_if_every_test_passes() {
+        assert_eq!(Verdict::of_all([]), NotRun);
+        assert_eq!(Verdict::of_all([Passed, Passed]), Passed);
+        assert_eq!(Verdict::of_all([Passed, NotRun]), NotRun);
+        assert_eq!(Verdict::of_all([Inconclusive, NotRun]), Inconclusive);
+        assert_eq!(Verdict::of_all([Inconclusive, Failed]), Failed);
+    }
+}
