@@ -1,6 +1,6 @@
 //! A run of the user's own servers on the stage, instead of the cluster.
 
-use protocol::watched::WatchedMoment;
+use protocol::{AskId, watched::WatchedMoment};
 use types::{id::StoreId, raft::LogIndex, time::VirtualTime};
 
 use super::{Phase, State};
@@ -8,6 +8,8 @@ use super::{Phase, State};
 /// The run.
 #[derive(Debug, Clone, PartialEq)]
 pub struct WatchedRun {
+    /// The query that opens it. This query and all later ones end with the run.
+    pub(crate) ask: AskId,
     /// The moments that explain it.
     pub moments: Vec<WatchedMoment>,
     /// The index of the entry that they are about; 0 for none.

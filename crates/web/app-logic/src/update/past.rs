@@ -18,7 +18,7 @@ use super::Effect;
 use crate::state::{
     PageNotice, Phase, Purpose, ShownBug, State,
     comparison::Comparison,
-    page::{Overlay, Panel, Verdict},
+    page::{Overlay, Panel, Tool, Verdict},
     past::{LiveRun, Past},
     viewport::Viewport,
     why::Why,
@@ -246,6 +246,7 @@ impl State {
             (self.frame, self.feed) = (frame, feed);
             (self.timeline, self.ring) = (timeline, ring);
             self.verdict = None;
+            self.select_tool(Tool::Select);
             self.selected = self.leader().map(|store| store.id);
             effects.push(Effect::send(ToConductor::EndWatch));
         }
@@ -354,6 +355,15 @@ impl State {
         }
     }
 
+    /// Returns to the present and drops what describes the shown run, before another one opens.
+    pub(super) fn leave_run(&mut self) -> Vec<Effect> {
+        let effects = self.go_live();
+        (self.scene, self.shown_bug, self.opened_from) = (None, None, None);
+        (self.course.open, self.files.shown) = (None, None);
+        self.select_tool(Tool::Select);
+        effects
+    }
+
     /// Opens another run: a recording, a scene or a bug.
     pub(crate) fn open_run(&mut self, run: OtherRun) -> Vec<Effect> {
         if self.setup.embed {
@@ -370,8 +380,8 @@ impl State {
             over => over.filter(|over| matches!(over, Overlay::Finder | Overlay::OwnLog)),
         };
         let mut effects = self.leave_own_raft();
-        effects.extend(self.go_live());
-        (self.opened_from, self.course.open, self.files.shown) = (opened_from, None, None);
+        effects.extend(self.leave_run());
+        self.opened_from = opened_from;
         self.scene = match &run {
             OtherRun::Scene(id) => SCENES.into_iter().find(|scene| scene == id),
             OtherRun::Recording(_)

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use bytes::Bytes;
 use protocol::{
-    FromConductor, Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor,
+    AskId, FromConductor, Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor,
     watched::{FromOwnRaft, WatchedMoment},
 };
 use types::{
@@ -90,7 +90,8 @@ impl State {
         if !self.setup.own_raft {
             return Vec::new();
         }
-        let mut effects = self.close_watched();
+        let mut effects = self.leave_run();
+        let ask = self.ask(Purpose::Film);
         let phase = std::mem::replace(&mut self.phase, Phase::Open);
         let is_live = matches!(run, OtherRun::Servers { .. });
         let (schedule, entry) = match &run {
@@ -100,6 +101,7 @@ impl State {
             _ => (None, 0),
         };
         self.watched = Some(WatchedRun {
+            ask,
             can_act: is_live || schedule.is_some(),
             is_live,
             command: FIRST_COMMAND.to_owned(),
@@ -109,7 +111,6 @@ impl State {
             phase,
             until: None,
         });
-        let ask = self.ask(Purpose::Film);
         effects.push(Effect::send(ToConductor::Watch { ask, run }));
         effects
     }
@@ -140,6 +141,10 @@ impl State {
         let Some(run) = self.watched.take() else {
             return Vec::new();
         };
+        self.queries.retain(|ask, _| *ask < run.ask);
+        self.pending_actions.retain(|action| action.ask < run.ask);
+        self.notices
+            .retain(|notice| !matches!(notice.what, PageNotice::Misuse(_)));
         let effects = match self.past.is_some() {
             true => self.go_live(),
             false => Vec::new(),
@@ -154,9 +159,12 @@ impl State {
         answer: Result<Box<FromConductor>, String>,
         real_ms: f64,
     ) -> Vec<Effect> {
+        let Some(first) = self.watched.as_ref().map(|run| run.ask) else {
+            return Vec::new();
+        };
         match answer {
-            // The run was closed meanwhile.
-            _ if self.watched.is_none() => Vec::new(),
+            // One worker serves all runs, so an answer may belong to an earlier one.
+            Ok(message) if ask_of(&message).is_some_and(|ask| ask < first) => Vec::new(),
             Ok(message) => {
                 let mut message = *message;
                 let has_acted = matches!(&message, FromConductor::Acted { result: Ok(_), .. });
@@ -299,6 +307,13 @@ impl State {
     }
 }
 
+const fn ask_of(message: &FromConductor) -> Option<AskId> {
+    match message {
+        FromConductor::Replay { ask, .. } | FromConductor::Acted { ask, .. } => Some(*ask),
+        _ => None,
+    }
+}
+
 /// What the user's servers have told, for the page beside the stage.
 fn lines_of(message: &mut FromConductor) -> Option<Effect> {
     let FromConductor::Replay {
@@ -313,7 +328,6 @@ fn lines_of(message: &mut FromConductor) -> Option<Effect> {
 
 #[cfg(test)]
 mod tests {
-    use protocol::AskId;
     use types::{action::Acted, id::StoreId};
 
     use super::*;
@@ -321,6 +335,7 @@ mod tests {
         commands::{self, DisabledReason},
         state::{
             appearance::{Lang, Theme},
+            page::Tool,
             setup::Setup,
             tests::frame,
         },
@@ -468,5 +483,59 @@ mod tests {
         assert!(matches!(&asked[..], [one] if is_command(one)), "{asked:?}");
         let next = state.watched.map(|run| run.command);
         assert_eq!(next.as_deref(), Some("102"));
+    }
+
+    /// Requests live servers, and returns the query that opens them.
+    fn open_servers(state: &mut State) -> AskId {
+        let servers = OwnRaftMsg::Asked(FromOwnRaft::Servers(3));
+        match does(state, Msg::OwnRaft(servers)).pop() {
+            Some(ToConductor::Watch { ask, .. }) => ask,
+            other => panic!("the run is not requested: {other:?}"),
+        }
+    }
+
+    fn close(state: &mut State) {
+        does(state, Msg::OwnRaft(OwnRaftMsg::Asked(FromOwnRaft::Close)));
+    }
+
+    #[test]
+    fn late_answer_of_a_closed_run_is_ignored() {
+        let mut state = watching(None);
+        let old = open_servers(&mut state);
+        close(&mut state);
+        assert!(!state.is_opening_run());
+        let new = open_servers(&mut state);
+        hears(&mut state, film(old, &[1_000], 1_000));
+        assert!(!state.shows_watched());
+        hears(&mut state, film(new, &[5_000], 5_000));
+        assert!(state.shows_watched());
+    }
+
+    #[test]
+    fn pending_action_and_tool_end_with_the_run() {
+        let mut state = watching(Some((3, 7)));
+        let store = state.stores()[0];
+        does(&mut state, Msg::Run(commands::CRASH.on(store)));
+        state.select_tool(Tool::Partition);
+        close(&mut state);
+        assert_eq!(state.pending_actions, []);
+        assert_eq!(state.partition.tool, Tool::Select);
+    }
+
+    #[test]
+    fn watched_run_replaces_an_open_scene() {
+        let mut state = commands::tests::page(frame(9_000));
+        let opened = sent(state.open_run(OtherRun::Scene("figure-8".to_owned())));
+        let [ToConductor::Watch { ask, .. }] = opened[..] else {
+            panic!("the scene is not requested: {opened:?}");
+        };
+        let scene = Box::new(film(ask, &[1_000], 1_000));
+        state.update(Event::Conductor(scene), 0.0);
+        does(&mut state, Msg::OwnRaft(OwnRaftMsg::Open(None)));
+        let ask = open_servers(&mut state);
+        assert!(!state.shows_watched() && !state.has_scene());
+        hears(&mut state, film(ask, &[5_000], 5_000));
+        close(&mut state);
+        assert_eq!(state.frame.map(|it| it.now), Some(frame(9_000).now));
     }
 }

@@ -514,9 +514,9 @@ impl App {
         let frame = self.state.frame.as_ref();
         let now = frame.filter(|_| self.state.shows_watched());
         let now = now.map(|frame| (frame.now, frame.region.id));
-        let now = (now, self.state.selected);
-        let is_known = std::mem::replace(&mut self.shown_time, now) == now;
-        if !is_known && self.state.setup.own_raft {
+        let now = (now, now.and(self.state.selected));
+        // Also after the user has left for the cluster, because that closes the stage.
+        if std::mem::replace(&mut self.shown_time, now) != now {
             own_raft::show_time(now.0, now.1);
         }
     }
