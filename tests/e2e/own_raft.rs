@@ -281,9 +281,16 @@ async fn a_bug_is_named_with_its_line_and_a_new_build_without_it_says_so() -> Re
         page.click(&by("own-back")).await?;
         says(&page, "own-title", "found").await?;
         check(&page, bench.kind, "the tests").await?;
+        // The new build arrives while a run of the old one is on the stage.
+        page.click(&by("own-watch")).await?;
+        page.find(&by("store").with("mark", "is-broken")).await?;
         choose_file(&page, &good).await?;
         page.find_within(&by("own-earlier").with("fate", "gone"), SEARCH)
             .await?;
+        ensure!(
+            !page.shows(&by("store")).await?,
+            "the old run is on the stage"
+        );
         page.click(&by("own-stop")).await?;
         page.click(&by("own-go-on")).await?;
         page.click(&by("own-raft-leave")).await?;

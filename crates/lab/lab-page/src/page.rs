@@ -40,16 +40,10 @@ pub enum PageMsg {
     Texts(Lang, Option<String>),
     /// The playground's stage shows this.
     OnStage(Stage),
-    /// The chosen file is a run, and this is its content.
-    Run(Vec<u8>),
-    /// The run of the lesson has arrived.
-    Lesson(Vec<u8>),
-    /// The chosen file is anything else.
-    Program(Blob),
+    /// A result of the load with this number.
+    Loaded(u32, Loaded),
     /// The user's servers have told this: all lines, or only new ones.
     Told(Vec<u8>, bool),
-    /// An event of the workers that got the newest file, or of older ones.
-    Pool(u32, PoolEvent),
     /// It is time to read the results.
     Look,
     /// The playground has passed the shown run on to its worker.
@@ -60,15 +54,34 @@ pub enum PageMsg {
     Store(StoreMsg),
 }
 
+/// An asynchronous result of loading a file.
+pub enum Loaded {
+    /// The file is a run, and this is its content.
+    Run(Vec<u8>),
+    /// The run of the lesson has arrived.
+    Lesson(Vec<u8>),
+    /// The file is anything else.
+    Program(Blob),
+    /// An event of the workers that run the file.
+    Pool(PoolEvent),
+}
+
+/// The newest request to show a program, a run or a log. Replacing it cancels the request before.
+#[derive(Default)]
+struct Load {
+    number: u32,
+    /// The workers of a program, until it has opened.
+    pool: Option<Pool>,
+}
+
 /// The page.
 pub struct Page {
     state: State,
     words: Option<Locale>,
     root: Element,
-    /// The workers of the build that is shown.
-    pool: Option<Pool>,
-    /// The workers that open the newest file, and their number.
-    next: (Option<Pool>, u32),
+    /// The workers of the build that is shown, and the number of the load that started them.
+    pool: Option<(Pool, u32)>,
+    load: Load,
     is_looking: bool,
     has_new_answer: bool,
     /// The view at the last rendering.
@@ -148,7 +161,7 @@ impl Component for Page {
             words: None,
             root: ctx.props().root.clone(),
             pool: None,
-            next: (None, 0),
+            load: Load::default(),
             is_looking: false,
             has_new_answer: false,
             shown: None,
@@ -163,13 +176,7 @@ impl Component for Page {
                 self.shown = None;
                 self.open_with(ctx, &files);
             }
-            PageMsg::Lesson(bytes) => {
-                self.dispatch(ctx, Event::Lesson(SavedRun::read(&bytes).map(Box::new)));
-            }
-            PageMsg::Run(bytes) => {
-                self.dispatch(ctx, Event::Read(SavedRun::read(&bytes).map(Box::new)));
-            }
-            PageMsg::Program(file) => self.open(ctx, file),
+            PageMsg::Loaded(number, loaded) => return self.on_loaded(ctx, number, loaded),
             PageMsg::Told(lines, is_whole) => self.dispatch(ctx, Event::Told { lines, is_whole }),
             PageMsg::OnStage(stage) => {
                 // Beside the stage, this is not the main part of the page.
@@ -193,7 +200,6 @@ impl Component for Page {
             PageMsg::Texts(lang, Some(text)) => self.words = Some(Locale::read(lang, &text)),
             // The old texts stay.
             PageMsg::Texts(_, None) => return false,
-            PageMsg::Pool(number, event) => return self.on_pool(ctx, number, event),
             PageMsg::Look => {
                 self.is_looking = false;
                 self.look(ctx);
@@ -248,6 +254,7 @@ impl Page {
             None if what.is_truthy() => self.dispatch(ctx, Event::Msg(Msg::Lesson)),
             Some(Ok(bytes)) => {
                 if let Ok(log) = codec::decode(&bytes.to_vec()) {
+                    self.begin_load(ctx);
                     self.dispatch(ctx, Event::Log(Rc::new(log)));
                 }
             }
@@ -264,51 +271,75 @@ impl Page {
         let time = Date::new(&get(&file, "lastModified"));
         let time = format!("{:02}:{:02}", time.get_hours(), time.get_minutes());
         self.dispatch(ctx, Event::Chosen(File { name, time }));
-        let chosen = ctx.link().callback(|msg| msg);
+        let chosen = self.begin_load(ctx);
         browser::read_if_begins(file, RUN_MAGIC, move |read| {
             chosen.emit(match read {
-                Ok(bytes) => PageMsg::Run(bytes),
-                Err(file) => PageMsg::Program(file),
+                Ok(bytes) => Loaded::Run(bytes),
+                Err(file) => Loaded::Program(file),
             });
         });
+    }
+
+    /// Cancels the current load. Returns the callback for the results of the next one.
+    fn begin_load(&mut self, ctx: &Context<Self>) -> Callback<Loaded> {
+        let number = self.load.number + 1;
+        self.load = Load { number, pool: None };
+        ctx.link().callback(move |it| PageMsg::Loaded(number, it))
+    }
+
+    /// Returns whether the page must be drawn again.
+    fn on_loaded(&mut self, ctx: &Context<Self>, number: u32, loaded: Loaded) -> bool {
+        let is_shown_build = self.pool.as_ref().is_some_and(|(_, of)| *of == number);
+        if number != self.load.number && !is_shown_build {
+            return false;
+        }
+        let read = |bytes: Vec<u8>| SavedRun::read(&bytes).map(Box::new);
+        match loaded {
+            Loaded::Run(bytes) => self.dispatch(ctx, Event::Read(read(bytes))),
+            Loaded::Lesson(bytes) => self.dispatch(ctx, Event::Lesson(read(bytes))),
+            Loaded::Program(file) => self.open(ctx, file),
+            Loaded::Pool(event) => return self.on_pool(ctx, is_shown_build, event),
+        }
+        true
     }
 
     fn open(&mut self, ctx: &Context<Self>, file: Blob) {
         let Ok(script) = browser::address_of("worker.js") else {
             return;
         };
-        let number = self.next.1 + 1;
-        let tell = ctx
-            .link()
-            .callback(move |event| PageMsg::Pool(number, event));
-        let pool = Pool::open(file, script, self.pool.as_ref(), move |event| {
-            tell.emit(event);
-        });
-        self.next = (Some(pool), number);
+        let loaded = self.begin_load(ctx);
+        let earlier = self.pool.as_ref().map(|(pool, _)| pool);
+        self.load.pool = Some(Pool::open(file, script, earlier, move |event| {
+            loaded.emit(Loaded::Pool(event));
+        }));
     }
 
     /// Returns whether the page must be drawn again.
-    fn on_pool(&mut self, ctx: &Context<Self>, number: u32, event: PoolEvent) -> bool {
-        // Another file came since.
-        let is_next = number == self.next.1 && self.next.0.is_some();
+    fn on_pool(&mut self, ctx: &Context<Self>, is_shown_build: bool, event: PoolEvent) -> bool {
         match event {
-            PoolEvent::Opened if is_next => {
-                self.pool = self.next.0.take();
-                let program = self.pool.as_ref().and_then(Pool::program);
+            PoolEvent::Opened if !is_shown_build => {
+                let Some(pool) = self.load.pool.take() else {
+                    return false;
+                };
+                let (program, module) = (pool.program(), pool.module());
+                self.pool = Some((pool, self.load.number));
                 if let Some(program) = program {
                     self.dispatch(ctx, Event::Opened(program));
                 }
                 // The stage runs it when the user acts on its servers.
-                let module = self.pool.as_ref().and_then(Pool::module);
                 let module = module.map_or(JsValue::NULL, JsValue::from);
                 share("program", &module);
                 self.look(ctx);
             }
-            PoolEvent::Refused(refusal) if is_next => {
-                self.next.0 = None;
+            PoolEvent::Refused(refusal) if !is_shown_build => {
+                self.load.pool = None;
                 self.dispatch(ctx, Event::Refused(refusal));
             }
-            PoolEvent::NoWorker(error) => self.dispatch(ctx, Event::NoWorker(error)),
+            PoolEvent::NoWorker(error) => {
+                // The state stops waiting for the file, so its late results must not arrive.
+                self.begin_load(ctx);
+                self.dispatch(ctx, Event::NoWorker(error));
+            }
             PoolEvent::Shown(result) => self.dispatch(ctx, Event::Ran(result)),
             PoolEvent::Progress => {
                 if !std::mem::replace(&mut self.is_looking, true) {
@@ -328,7 +359,7 @@ impl Page {
             // The playground has replaced the page by its cluster.
             self.dispatch(ctx, Event::Seen(false));
         }
-        if let Some(pool) = &self.pool {
+        if let Some((pool, _)) = &self.pool {
             let search = Search {
                 progress: pool.progress(),
                 is_running: pool.is_running(),
@@ -340,11 +371,17 @@ impl Page {
     }
 
     fn dispatch(&mut self, ctx: &Context<Self>, event: Event) {
-        match (self.state.update(event), &self.pool) {
-            (Some(Effect::Copy(text)), _) => {
+        for effect in self.state.update(event) {
+            self.run(ctx, effect);
+        }
+    }
+
+    fn run(&mut self, ctx: &Context<Self>, effect: Effect) {
+        match (effect, &self.pool) {
+            (Effect::Copy(text), _) => {
                 browser::run_effects(&BrowserEffect::Copy(text.to_owned()));
             }
-            (Some(Effect::Stage(message)), _) => {
+            (Effect::Stage(message), _) => {
                 if let (FromOwnRaft::Watch { .. }, Some(shown)) = (&message, &self.state.shown) {
                     share("trace", &Uint8Array::from(shown.lines.as_slice()));
                     let sent = ctx.link().callback(|()| PageMsg::Sent);
@@ -352,21 +389,21 @@ impl Page {
                 }
                 ask(&message);
             }
-            (Some(Effect::Fetch(file)), _) => {
-                let fetched = ctx.link().callback(match file {
-                    lesson::FILE => PageMsg::Lesson,
-                    _ => PageMsg::Run,
+            (Effect::Fetch(file), _) => {
+                let fetched = self.begin_load(ctx).reform(match file {
+                    lesson::FILE => Loaded::Lesson,
+                    _ => Loaded::Run,
                 });
                 browser::fetch_bytes(file, move |bytes| fetched.emit(bytes));
             }
-            (Some(Effect::Save { name, bytes }), _) => {
+            (Effect::Save { name, bytes }, _) => {
                 browser::run_effects(&BrowserEffect::Save { name, bytes });
             }
-            (Some(Effect::RevealAnswer), _) => self.has_new_answer = true,
-            (Some(Effect::Stop), Some(pool)) => pool.stop(),
-            (Some(Effect::GoOn(more)), Some(pool)) => pool.go_on(more),
-            (Some(Effect::Show(schedule)), Some(pool)) => pool.show(schedule),
-            (_, None) | (None, _) => {}
+            (Effect::RevealAnswer, _) => self.has_new_answer = true,
+            (Effect::Stop, Some((pool, _))) => pool.stop(),
+            (Effect::GoOn(more), Some((pool, _))) => pool.go_on(more),
+            (Effect::Show(schedule), Some((pool, _))) => pool.show(schedule),
+            (_, None) => {}
         }
     }
 }

@@ -106,6 +106,10 @@ pub struct Shown {
     pub lesson: Option<Lesson>,
     /// Whether the user has acted on the servers. Then the test does nothing more.
     pub is_by_hand: bool,
+    /// Whether the run was sent to the stage. Only such a run receives the stage's events.
+    pub(crate) is_staged: bool,
+    /// The client of a TinyKV.
+    pub store_form: StoreForm,
 }
 
 /// What a file with a run tells of its program.
@@ -139,6 +143,8 @@ impl Shown {
             log: None,
             lesson: None,
             is_by_hand: false,
+            is_staged: false,
+            store_form: StoreForm::default(),
         }
     }
 }
@@ -167,8 +173,6 @@ pub struct State {
     pub unfolded: SortedSet<Fold>,
     /// The servers without a test that the stage shows; absent if it shows none.
     pub servers: Option<Shown>,
-    /// The client of a TinyKV.
-    pub store_form: StoreForm,
     /// Whether a saved run has what the program printed.
     pub saves_output: bool,
     /// Whether the command was copied.
@@ -200,6 +204,12 @@ impl State {
             (None, None) => View::Start,
             (Some(_), None) => View::Tests,
         }
+    }
+
+    /// The run that owns the stage. The stage closes when there is none, see [`Self::update`].
+    pub(crate) fn staged(&mut self) -> Option<&mut Shown> {
+        let shown = self.shown.as_mut().or(self.servers.as_mut());
+        shown.filter(|shown| shown.is_staged)
     }
 
     /// The bug that a run shows.

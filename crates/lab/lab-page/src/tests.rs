@@ -4,14 +4,15 @@ use std::{collections::BTreeSet, fs, path::Path, rc::Rc};
 
 use app_logic::{i18n::Locale, state::appearance::Lang};
 use lab::{
-    Bug, BugTest, Cause, Crash, Length, Program, Refusal, RunResult, Schedule, SourceFile,
-    TestCount,
+    Bug, BugTest, Cause, Crash, Length, Program, Refusal, RunResult, SavedRun, Schedule,
+    SourceFile, TestCount,
 };
 use log_check::trace::Code;
+use protocol::watched::FromOwnRaft;
 
 use crate::{
     state::{Failure, Fate, File, Fold, Search, State, View},
-    update::{Effect, Event, MORE_RUNS, Msg},
+    update::{Effect, Event, MORE_RUNS, Msg, Stage},
     view::{time, title},
 };
 
@@ -167,7 +168,7 @@ fn the_next_failure_is_another_bug_while_there_is_one() {
     );
     assert_eq!(
         state.update(Event::Msg(Msg::Show(run(0, 3)))),
-        Some(Effect::Show(run(0, 3)))
+        [Effect::Show(run(0, 3))]
     );
     // The search has kept the cause of the first run.
     assert!(
@@ -177,10 +178,7 @@ fn the_next_failure_is_another_bug_while_there_is_one() {
             .is_some_and(|shown| shown.cause.is_some())
     );
     for next in [run(1, 1), run(0, 5), run(0, 3)] {
-        assert_eq!(
-            state.update(Event::Msg(Msg::Next)),
-            Some(Effect::Show(next))
-        );
+        assert_eq!(state.update(Event::Msg(Msg::Next)), [Effect::Show(next)]);
     }
     state.update(Event::Msg(Msg::Back));
     assert_eq!(state.view(), View::Tests);
@@ -215,7 +213,7 @@ fn a_run_goes_to_the_stage_before_the_page_reads_its_lines() {
         lines: b"{\"us\":7,\"kill\":1,\"life\":1}\nhello\n".to_vec(),
         ..RunResult::of_hanging(run(0, 3), 900)
     })));
-    assert!(matches!(effect, Some(Effect::Stage(_))));
+    assert!(matches!(effect[..], [Effect::Stage(_)]));
     let output = |state: &State| state.shown.as_ref().expect("a run").output.clone();
     assert_eq!(output(&state), []);
     for _ in 0..2 {
@@ -253,21 +251,116 @@ fn after_a_new_build_each_old_bug_is_gone_or_stays() {
 fn nothing_runs_while_the_cluster_is_shown() {
     let mut state = State::default();
     with(&mut state, search(90, Vec::new()));
-    assert_eq!(state.update(Event::Seen(false)), Some(Effect::Stop));
-    assert_eq!(state.update(Event::Seen(true)), Some(Effect::GoOn(0)));
+    assert_eq!(state.update(Event::Seen(false)), [Effect::Stop]);
+    assert_eq!(state.update(Event::Seen(true)), [Effect::GoOn(0)]);
     // The user had stopped it.
     let mut stopped = search(90, Vec::new());
     stopped.is_running = false;
     state.update(Event::Searched(stopped));
-    assert_eq!(state.update(Event::Seen(false)), None);
-    assert_eq!(state.update(Event::Seen(true)), None);
+    assert_eq!(state.update(Event::Seen(false)), []);
+    assert_eq!(state.update(Event::Seen(true)), []);
     assert_eq!(
         state.update(Event::Msg(Msg::More)),
-        Some(Effect::GoOn(MORE_RUNS))
+        [Effect::GoOn(MORE_RUNS)]
     );
     let fold = Fold::Tests(run(0, 1));
     state.update(Event::Msg(Msg::Unfold(fold)));
     assert!(state.unfolded.contains(&fold));
+}
+
+const CLOSE: Effect = Effect::Stage(FromOwnRaft::Close);
+
+fn hanging(schedule: Schedule) -> Box<RunResult> {
+    Box::new(RunResult::of_hanging(schedule, 900))
+}
+
+fn saved(schedule: Schedule) -> Box<SavedRun> {
+    Box::new(SavedRun {
+        test: "TestSaved".to_owned(),
+        result: RunResult::of_hanging(schedule, 5),
+        files: Vec::new(),
+    })
+}
+
+fn on_stage(us: Option<u64>) -> Event {
+    Event::OnStage(Stage {
+        us,
+        server: Some(1),
+        region: 1,
+    })
+}
+
+/// A program with a run on the stage: a test run, live servers, a saved run, and the lesson.
+fn staged_states() -> [State; 4] {
+    let ways = [
+        vec![
+            Event::Msg(Msg::Show(run(0, 3))),
+            Event::Ran(hanging(run(0, 3))),
+        ],
+        vec![Event::Msg(Msg::Hand)],
+        vec![Event::Read(Ok(saved(run(0, 3))))],
+        vec![Event::Lesson(Ok(saved(run(0, 3))))],
+    ];
+    ways.map(|events| {
+        let mut state = State::default();
+        with(&mut state, search(90, vec![bug(4, 0, &[3, 5])]));
+        for event in events.into_iter().chain([on_stage(Some(7))]) {
+            state.update(event);
+        }
+        state
+    })
+}
+
+#[test]
+fn new_program_closes_the_stage() {
+    for mut state in staged_states() {
+        state.update(Event::Chosen(file("raft.wasm")));
+        assert_eq!(state.update(Event::Opened(Rc::new(program()))), [CLOSE]);
+        assert_eq!(state.view(), View::Tests);
+    }
+}
+
+#[test]
+fn failed_load_keeps_the_stage_and_back_closes_it() {
+    for mut state in staged_states() {
+        state.update(Event::Chosen(file("notes.txt")));
+        assert_eq!(state.update(Event::Refused(Refusal::NoModule)), []);
+        assert_eq!(state.update(Event::Msg(Msg::Back)), [CLOSE]);
+        state.update(Event::Msg(Msg::Example));
+        assert_eq!(state.failure, None);
+    }
+}
+
+#[test]
+fn next_run_ignores_events_of_the_previous_one() {
+    let [mut state, ..] = staged_states();
+    let effects = state.update(Event::Msg(Msg::Next));
+    assert_eq!(effects, [CLOSE, Effect::Show(run(0, 5))]);
+    let before = state.clone();
+    state.update(on_stage(Some(9)));
+    state.update(Event::Told {
+        lines: b"old\n".to_vec(),
+        is_whole: false,
+    });
+    state.update(Event::Ran(hanging(run(0, 3))));
+    assert_eq!(state, before);
+}
+
+#[test]
+fn late_result_does_not_replace_a_saved_run() {
+    let [_, _, mut state, _] = staged_states();
+    let before = state.clone();
+    assert_eq!(state.update(Event::Ran(hanging(run(0, 3)))), []);
+    assert_eq!(state, before);
+}
+
+#[test]
+fn live_servers_and_lesson_end_with_the_stage() {
+    let views = staged_states().map(|mut state| {
+        state.update(on_stage(None));
+        state.view()
+    });
+    assert_eq!(views, [View::Run, View::Tests, View::Run, View::Tests]);
 }
 
 const EN: &str = include_str!("../../../../www/locales/own-raft.en.ftl");

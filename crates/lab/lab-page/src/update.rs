@@ -117,7 +117,7 @@ pub enum Msg {
     Guess(u32),
     /// Shows a list whole.
     Unfold(Fold),
-    /// Shows servers that are driven by hand, or closes them.
+    /// Shows servers that are driven by hand.
     Hand,
 }
 
@@ -173,10 +173,21 @@ impl Shown {
 
 impl State {
     /// Handles an event, and returns what must be done.
-    pub fn update(&mut self, event: Event) -> Option<Effect> {
+    ///
+    /// The stage lives in the playground, outside this state. It is closed here whenever its run is
+    /// dropped, so no handler has to do that.
+    pub fn update(&mut self, event: Event) -> Vec<Effect> {
+        let was_staged = self.staged().is_some();
+        let effect = self.handle(event);
+        let is_dropped = was_staged && self.staged().is_none();
+        let close = is_dropped.then_some(Effect::Stage(FromOwnRaft::Close));
+        close.into_iter().chain(effect).collect()
+    }
+
+    fn handle(&mut self, event: Event) -> Option<Effect> {
         match event {
             Event::Msg(msg) => return self.update_by(msg),
-            Event::Store(msg) => return self.store_form.update(msg),
+            Event::Store(msg) => return self.staged()?.store_form.update(msg),
             Event::Chosen(file) => (self.opening, self.failure) = (Some(file), None),
             Event::Opened(program) => self.opened(program),
             Event::Refused(refusal) => {
@@ -192,12 +203,12 @@ impl State {
                     build.search = search;
                 }
             }
-            Event::Ran(result) => return self.ran(result),
-            Event::Sent => self
-                .shown
-                .as_mut()
-                .filter(|it| it.log.is_none())?
-                .read_lines(),
+            Event::Ran(result) => {
+                // The user may have opened another run since this one was requested.
+                let shown = self.shown.as_ref().filter(|shown| !shown.is_staged)?;
+                return (shown.schedule == result.schedule).then(|| self.ran(result))?;
+            }
+            Event::Sent => self.staged().filter(|it| it.log.is_none())?.read_lines(),
             Event::Read(run) => return self.read(run),
             Event::Lesson(run) => {
                 let effect = self.read(run);
@@ -206,12 +217,7 @@ impl State {
                 return effect;
             }
             Event::Log(log) => return Some(self.show_log(log)),
-            Event::OnStage(stage) => {
-                if let Some(shown) = self.shown.as_mut().or(self.servers.as_mut()) {
-                    (shown.stage_us, shown.server) = (stage.us, stage.server);
-                    shown.region = stage.region;
-                }
-            }
+            Event::OnStage(stage) => self.follow_stage(stage),
             Event::Told { lines, is_whole } => self.take_lines(&lines, is_whole),
             Event::Seen(true) => {
                 let resumes = std::mem::take(&mut self.resumes);
@@ -227,9 +233,33 @@ impl State {
         None
     }
 
+    fn follow_stage(&mut self, stage: Stage) {
+        let Some(shown) = self.staged() else {
+            return;
+        };
+        let was_closed = shown.stage_us.is_some() && stage.us.is_none();
+        (shown.stage_us, shown.server, shown.region) = (stage.us, stage.server, stage.region);
+        if was_closed {
+            // Only the card of a test run is useful without the stage.
+            self.servers = None;
+            self.shown
+                .take_if(|shown| shown.log.is_some() || shown.lesson.is_some());
+        }
+    }
+
+    /// Starts loading a run that comes with the page.
+    fn fetch(&mut self, name: &'static str) -> Effect {
+        let file = File {
+            name: name.to_owned(),
+            ..File::default()
+        };
+        (self.opening, self.failure) = (Some(file), None);
+        Effect::Fetch(name)
+    }
+
     /// Servers that are driven by hand have told something.
     fn take_lines(&mut self, lines: &[u8], is_whole: bool) {
-        let Some(shown) = self.shown.as_mut().or(self.servers.as_mut()) else {
+        let Some(shown) = self.staged() else {
             return;
         };
         shown.is_by_hand = true;
@@ -292,8 +322,9 @@ impl State {
             entry: 0,
             schedule: None,
         };
-        self.servers = None;
+        (self.servers, self.opening, self.failure) = (None, None, None);
         self.shown = Some(Shown {
+            is_staged: true,
             fields: FieldHistory::read(&log.lines),
             log: Some(log),
             ..Shown::new(NO_SCHEDULE)
@@ -343,39 +374,37 @@ impl State {
     }
 
     fn ran(&mut self, mut result: Box<RunResult>) -> Option<Effect> {
-        let shown = self.shown.as_mut();
-        if let Some(shown) = shown.filter(|shown| shown.schedule == result.schedule) {
-            shown.cause = result.cause.clone().or(shown.cause.take());
-            let (lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
-            shown.evidence = evidence(&lines, shown.cause.as_ref().map_or(&[], Cause::moments));
-            let entry = shown
-                .evidence
-                .iter()
-                .rev()
-                .find_map(|one| one.as_ref()?.entry);
-            shown.lines = lines;
-            let end = VirtualTime::new(result.virtual_ms * 1_000);
-            let steps = shown.cause.as_ref().map(|cause| {
-                let steps = steps::steps(cause, Lang::En);
-                (steps::first(&steps, cause), steps)
-            });
-            shown.result = Some(result);
-            let (first, steps) = steps.unwrap_or_default();
-            let first = first.and_then(|nth| steps::moments(&steps[nth..=nth]).pop());
-            let is_own = shown.saved.is_none();
-            let build = self.build.as_ref().filter(|_| is_own);
-            let has_hand = build.is_some_and(|build| build.program.hand);
-            self.servers = None;
-            return Some(Effect::Stage(FromOwnRaft::Watch {
-                lines: Vec::new(),
-                moments: steps::moments(&steps),
-                at: first.map_or(end, |first| first.at),
-                server: first.and_then(|first| first.server),
-                entry: entry.unwrap_or(0),
-                schedule: has_hand.then_some((schedule.test, schedule.number)),
-            }));
-        }
-        None
+        let shown = self.shown.as_mut()?;
+        shown.is_staged = true;
+        shown.cause = result.cause.clone().or(shown.cause.take());
+        let (lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
+        shown.evidence = evidence(&lines, shown.cause.as_ref().map_or(&[], Cause::moments));
+        let entry = shown
+            .evidence
+            .iter()
+            .rev()
+            .find_map(|one| one.as_ref()?.entry);
+        shown.lines = lines;
+        let end = VirtualTime::new(result.virtual_ms * 1_000);
+        let steps = shown.cause.as_ref().map(|cause| {
+            let steps = steps::steps(cause, Lang::En);
+            (steps::first(&steps, cause), steps)
+        });
+        shown.result = Some(result);
+        let (first, steps) = steps.unwrap_or_default();
+        let first = first.and_then(|nth| steps::moments(&steps[nth..=nth]).pop());
+        let is_own = shown.saved.is_none();
+        let build = self.build.as_ref().filter(|_| is_own);
+        let has_hand = build.is_some_and(|build| build.program.hand);
+        self.servers = None;
+        Some(Effect::Stage(FromOwnRaft::Watch {
+            lines: Vec::new(),
+            moments: steps::moments(&steps),
+            at: first.map_or(end, |first| first.at),
+            server: first.and_then(|first| first.server),
+            entry: entry.unwrap_or(0),
+            schedule: has_hand.then_some((schedule.test, schedule.number)),
+        }))
     }
 
     fn opened(&mut self, program: Rc<Program>) {
@@ -410,13 +439,12 @@ impl State {
             Msg::Next => return self.next_failure().and_then(|next| self.show(next)),
             Msg::Save => return self.save(),
             Msg::SaveOutput(has_output) => self.saves_output = has_output,
-            Msg::Example => return Some(Effect::Fetch("own-raft.example.run")),
+            Msg::Example => return Some(self.fetch("own-raft.example.run")),
             Msg::Play => return Some(Effect::Stage(FromOwnRaft::Play)),
             Msg::Back => {
-                return Some(Effect::Stage(match self.shown.take()?.log {
-                    Some(_) => FromOwnRaft::BackToLog,
-                    None => FromOwnRaft::Close,
-                }));
+                self.servers = None;
+                let log = self.shown.take()?.log;
+                return log.map(|_| Effect::Stage(FromOwnRaft::BackToLog));
             }
             Msg::GoTo(us, server) => {
                 let at = VirtualTime::try_from(us).ok()?;
@@ -424,17 +452,14 @@ impl State {
                 return Some(Effect::Stage(FromOwnRaft::Go(at, server)));
             }
             Msg::Why(topic) => return self.ask(topic),
-            Msg::Lesson => return Some(Effect::Fetch(lesson::FILE)),
+            Msg::Lesson => return Some(self.fetch(lesson::FILE)),
             Msg::Guess(line) => self.shown.as_mut()?.lesson.as_mut()?.guesses.push(line),
             Msg::Hand => {
-                self.servers = match self.servers {
-                    Some(_) => None,
-                    None => Some(Shown::new(NO_SCHEDULE)),
-                };
-                return Some(Effect::Stage(match self.servers {
-                    Some(_) => FromOwnRaft::Servers(SERVERS),
-                    None => FromOwnRaft::Close,
-                }));
+                self.servers = Some(Shown {
+                    is_staged: true,
+                    ..Shown::new(NO_SCHEDULE)
+                });
+                return Some(Effect::Stage(FromOwnRaft::Servers(SERVERS)));
             }
             Msg::Unfold(fold) => {
                 self.unfolded.insert(fold);

@@ -13,7 +13,7 @@ use yew::prelude::*;
 use crate::{
     rows::shown_value,
     state::{Build, Shown},
-    stores::{StoreMsg, Verb},
+    stores::{StoreForm, StoreMsg, Verb},
     view::ViewContext,
 };
 
@@ -41,7 +41,7 @@ pub(super) fn client(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html 
                 </p>
             }
             <h2>{ cx.t("stores-client") }</h2>
-            { form(cx, &stores) }
+            { form(cx, &shown.store_form, &stores) }
             if !begun.is_empty() {
                 <ul class="ops" tabindex="0" aria-label={cx.t("stores-operations")}>
                     { for listed.map(|one| operation(cx, one, now)) }
@@ -59,8 +59,7 @@ fn last_words(shown: &Shown, now: u64) -> Option<&str> {
     lines.find_map(|(_, line)| is_end(line).then_some(line.as_str()))
 }
 
-fn form(cx: ViewContext<'_>, stores: &[u32]) -> Html {
-    let form = &cx.state.store_form;
+fn form(cx: ViewContext<'_>, form: &StoreForm, stores: &[u32]) -> Html {
     let input = |id: &'static str, hint: String, text: &str, msg: fn(String) -> StoreMsg| {
         let typed = cx.stores.reform(move |event: InputEvent| {
             msg(event.target_unchecked_into::<HtmlInputElement>().value())

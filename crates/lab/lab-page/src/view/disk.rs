@@ -34,7 +34,7 @@ pub(super) fn disk(cx: ViewContext<'_>, shown: &Shown) -> Html {
             <h2>{ cx.tr("stores-disk", title) }</h2>
             { states(&rows) }
             <h3>{ cx.t("stores-rows") }<span class="note">{ count }</span></h3>
-            { list(cx, store, &rows) }
+            { list(cx, shown, store, &rows) }
         </section>
     }
 }
@@ -64,8 +64,8 @@ fn states(rows: &[Row<'_>]) -> Html {
 }
 
 /// All rows. Only those around the visible ones are in the page.
-fn list(cx: ViewContext<'_>, store: u32, rows: &[Row<'_>]) -> Html {
-    let (scrolled, pixels) = cx.state.store_form.scroll;
+fn list(cx: ViewContext<'_>, shown: &Shown, store: u32, rows: &[Row<'_>]) -> Html {
+    let (scrolled, pixels) = shown.store_form.scroll;
     let range = window(
         rows.len(),
         f64::from(if scrolled == store { pixels } else { 0 }),

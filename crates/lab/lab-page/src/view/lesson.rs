@@ -10,7 +10,7 @@ use crate::{
     state::Shown,
     steps::{self, Step},
     update::Msg,
-    view::{ViewContext, button, evidence, faults::faults, run::moment, server},
+    view::{ViewContext, about_file, button, evidence, faults::faults, run::moment, server},
 };
 
 /// After so many wrong lines the page offers the answer.
@@ -36,6 +36,7 @@ pub(super) fn lesson(cx: ViewContext<'_>, shown: &Shown, lesson: &Lesson) -> Htm
             <nav class="own-back">
                 { button(cx, "btn", "own-back", "chevron", cx.t("start-title"), Msg::Back) }
             </nav>
+            { about_file(cx) }
             <div class="own-run">
                 <section class="own-card" data-testid="own-lesson">
                     <header>

@@ -8,7 +8,7 @@ use crate::{
     state::Shown,
     steps::Step,
     update::Msg,
-    view::{ViewContext, button, run::moment, server},
+    view::{ViewContext, about_file, button, run::moment, server},
 };
 
 /// The whole view.
@@ -41,6 +41,7 @@ pub(super) fn log(cx: ViewContext<'_>, shown: &Shown, log: &LoggedRun) -> Html {
             <nav class="own-back">
                 { button(cx, "btn", "own-back", "chevron", cx.t("logged-back"), Msg::Back) }
             </nav>
+            { about_file(cx) }
             <div class="own-run">
                 <section class="own-card" data-testid="own-logged">
                     <header class={log.moments.is_empty().then_some("is-live")}>

@@ -149,7 +149,7 @@ pub(super) fn servers(cx: ViewContext<'_>, build: &Build, servers: &Shown) -> Ht
     html! {
         <>
             <nav class="own-back">
-                { button(cx, "btn", "own-back", "chevron", cx.t("run-back"), Msg::Hand) }
+                { button(cx, "btn", "own-back", "chevron", cx.t("run-back"), Msg::Back) }
                 <span>{ cx.words.say(&tests::title(&build.search)) }</span>
                 <span>{ tests::left(cx, &build.search) }</span>
             </nav>
