@@ -117,7 +117,10 @@ impl Runner {
                 HistoryVerdict::Broken(unplaced) => {
                     Err(format!("nothing explains {:?}", unplaced.operation))
                 }
-                _ => Ok(()),
+                HistoryVerdict::Linearizable => Ok(()),
+                HistoryVerdict::Undecided { .. } | HistoryVerdict::Unwatched => {
+                    Err("inconclusive: the linearizability check reached no verdict".to_owned())
+                }
             },
             _ => return None,
         };
