@@ -18,6 +18,7 @@ action-crash-in-snapshot = Crash in the midst of a snapshot
 action-cancel-crash = Call the crash off
 why-crash-planned = this crash already waits for its moment
 why-no-crash-planned = no crash waits for a moment
+store-card-crash-planned = will crash
 store-card-crash-vote = crashes at its vote
 store-card-crash-append = crashes at an append
 store-card-crash-snapshot = crashes in a snapshot

@@ -18,6 +18,7 @@ action-crash-in-snapshot = 在安装快照的中途宕机
 action-cancel-crash = 取消这次宕机
 why-crash-planned = 这次宕机已经在等待它的时刻
 why-no-crash-planned = 没有正在等待的宕机
+store-card-crash-planned = 将宕机
 store-card-crash-vote = 投票时将宕机
 store-card-crash-append = 追加时将宕机
 store-card-crash-snapshot = 快照中将宕机

@@ -122,6 +122,10 @@ const PARTITION: f64 = 14.0;
 const ISLAND_MARGIN: f64 = 14.0;
 /// The space for the widest store card beside its dial, in pixels.
 const CARD: f64 = 184.0;
+/// The maximum width of a store card that has more space than [`CARD`], in pixels.
+const WIDE_CARD: f64 = 300.0;
+/// The width of the toolbar in the upper right corner with its margins, in pixels.
+const TOOLS: f64 = 160.0;
 /// The space that most store cards take. With it, stores and cards are in the middle of an island.
 const USUAL_CARD: f64 = 150.0;
 /// The height of a store's name below its dial, in pixels.
@@ -163,6 +167,43 @@ impl Geometry {
             .iter()
             .copied()
             .find(|place| place.store == store)
+    }
+
+    /// The island of `store`, or `None` without a partition.
+    fn island(&self, store: StoreId) -> Option<&Island> {
+        let mut islands = self.islands.iter();
+        islands.find(|island| island.stores.contains(&store))
+    }
+
+    /// The width available to a store card before the edge of its island or the stage, in pixels.
+    #[must_use]
+    pub fn card_width(&self, place: Place) -> f64 {
+        let edges = self.island(place.store).map(|it| (it.x, it.x + it.width));
+        let (left, right) = edges.unwrap_or((0.0, self.room.width));
+        let gap = 60.0 * self.dial + 6.0;
+        let width = match place.side {
+            Side::Left => place.at.x - gap - left,
+            Side::TopRight if self.room.has_tools => right - TOOLS - gap - place.at.x,
+            Side::Right | Side::TopRight => right - gap - place.at.x,
+            Side::Below => CARD,
+        };
+        width.clamp(NAME_WIDTH, WIDE_CARD)
+    }
+
+    /// Whether a link passes above a store's card, to a store that is higher and farther out. The
+    /// card then moves down, so that messages do not cover the store's name.
+    #[must_use]
+    pub fn is_below_link(&self, place: Place) -> bool {
+        let outward = match place.side {
+            Side::Left => -1.0,
+            Side::Right => 1.0,
+            Side::TopRight | Side::Below => return false,
+        };
+        self.places.iter().any(|other| {
+            self.island(other.store) == self.island(place.store)
+                && other.at.y < place.at.y
+                && (other.at.x - place.at.x) * outward > 1.0
+        })
     }
 
     /// The stores on each side of the line through two points.
@@ -233,6 +274,13 @@ impl Geometry {
         let inner = in_columns.map(|group| group.len() - outer(group.len()));
         let inner = inner.max().unwrap_or(0).max(1) as f64;
         let by_partition = (height - 40.0 - inner * NAME) / (inner * 108.0);
+        // On a small stage the outer column has names between its dials, too.
+        let gaps = groups.iter().map(|group| outer(group.len())).max();
+        let gaps = gaps.unwrap_or(0).saturating_sub(1) as f64;
+        if small {
+            let by_names = (height - 102.0 - 20.0 * gaps) / (108.0 + 96.0 * gaps);
+            self.dial = self.dial.min(by_names.max(0.5));
+        }
         self.dial = self.dial.min(by_edge).min(by_partition).max(0.4);
         // Each island has space for a dial and its card, if there is enough.
         let least = match small {
@@ -274,6 +322,8 @@ fn margins(room: Room, cut: bool) -> (f64, f64) {
         (true, false) => (10.0, 8.0),
         (false, true) if !room.has_tools => (20.0, 8.0),
         (false, false) if !room.has_tools => (16.0, 16.0),
+        // The style sheet hides the legend here.
+        (false, true) if room.height <= 260.0 => (66.0, 12.0),
         (false, true) => (76.0, 52.0),
         (false, false) => (22.0, 46.0),
     }
@@ -285,7 +335,9 @@ fn dial_scale(room: Room, stores: usize, top: f64, bottom: f64) -> f64 {
         6 | 7 => 0.86,
         _ => 0.78,
     };
-    let height = (room.height - top - bottom) / 440.0;
+    // A crowded small ring needs space for the names between its dials.
+    let has_names = room.small && stores > CROWD;
+    let height = (room.height - top - bottom) / if has_names { 520.0 } else { 440.0 };
     let width = room.width / if room.small { 540.0 } else { 860.0 };
     crowd.min(height.min(width) * 1.12).max(0.46)
 }
@@ -627,6 +679,20 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn only_cards_below_a_link_move_down() {
+        let moved = |count, cut: &[Vec<StoreId>]| {
+            let geometry = Geometry::new(DESK, &stores(count), cut);
+            let places = geometry.places.iter();
+            let moved = places.filter(|place| geometry.is_below_link(**place));
+            moved.map(|place| place.store.get()).collect::<Vec<_>>()
+        };
+        assert!(moved(3, &[]).is_empty());
+        assert_eq!(moved(5, &[]), [3, 4]);
+        let all = stores(5);
+        assert_eq!(moved(5, &[all[..2].to_vec(), all[2..].to_vec()]), [5]);
     }
 
     #[test]

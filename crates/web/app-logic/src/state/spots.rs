@@ -108,6 +108,7 @@ impl Geometry {
                 Side::Left => (-reach - 88.0, 0.0),
                 Side::Below => (0.0, reach + 38.0),
             };
+            let y = if self.is_below_link(*place) { 24.0 } else { y };
             let card = Point::new(place.at.x + x, place.at.y + y);
             [
                 Rect(place.at, Point::new(2.0 * reach, 2.0 * reach)),

@@ -40,6 +40,8 @@ const BEYOND: f64 = STRIDE + 160.0;
 const TOP: f64 = 36.0;
 /// The width of the time of the shown moment, in pixels, with some distance.
 const TAG: f64 = 64.0;
+/// The minimum distance from a labeled tick to the playhead, in pixels.
+const TICK_GAP: f64 = 48.0;
 /// Below these scales, in pixels per second, heartbeats and other messages are not drawn.
 const HEARTBEATS_FROM: f64 = 120.0;
 const MESSAGES_FROM: f64 = 40.0;
@@ -152,6 +154,15 @@ pub fn lanes(cx: ViewContext<'_>) -> Html {
     let height = bottom + load::height(cx);
     let is_live = view.is_live;
     let origin = is_live.then(|| view.origin.get().to_string());
+    let content = html! {
+        // The painter moves this group.
+        <g id="lanes-ground" data-origin={origin} data-scale={decimals(view.scale, 4)}>
+            { drawing(cx, &view, height) }
+            { load::graphs(cx, &view, bottom) }
+            { playhead(cx, &view, height) }
+            { marks::moments(cx, &view) }
+        </g>
+    };
     html! {
         <div class="lanes"
             style={format!("--lane:{}px;--load:{}px", px(view.lane), px(load::height(cx)))}>
@@ -165,17 +176,7 @@ pub fn lanes(cx: ViewContext<'_>) -> Html {
                 onpointerdown={cx.on(DockMsg::Viewport(ViewportChange::Grab))}
                 onpointermove={drag(cx, &view)} onclick={show_moment(cx, &view)}>
                 <div class="ln-clip">
-                    <svg width="1" height={px(height)} role="img"
-                        aria-label={cx.t("timeline-aria")}>
-                        // The painter moves this group.
-                        <g id="lanes-ground" data-origin={origin}
-                            data-scale={decimals(view.scale, 4)}>
-                            { drawing(cx, &view, height) }
-                            { load::graphs(cx, &view, bottom) }
-                            { playhead(cx, &view, height) }
-                            { marks::moments(cx, &view) }
-                        </g>
-                    </svg>
+                    { svg(cx, height, content) }
                     { load::names(cx, bottom) }
                     { leader_now(cx, &view) }
                 </div>
@@ -188,6 +189,15 @@ pub fn lanes(cx: ViewContext<'_>) -> Html {
                 if !is_live && cx.state.window.small { { live(cx) } }
             </div>
         </div>
+    }
+}
+
+/// An SVG element that fills the timeline, with x = 0 at its right edge.
+fn svg(cx: ViewContext<'_>, height: f64, content: Html) -> Html {
+    html! {
+        <svg width="100%" height={px(height)} role="img" aria-label={cx.t("timeline-aria")}>
+            <g class="ln-origin">{ content }</g>
+        </svg>
     }
 }
 
@@ -214,20 +224,20 @@ pub fn compared(cx: ViewContext<'_>, difference: Option<VirtualTime>) -> Html {
     };
     let height = TOP + view.frame.stores.len() as f64 * view.lane;
     let line = |at: VirtualTime| format!("M{} 0V{}", px(view.x(at)), px(height));
+    let content = html! {
+        <>
+            { drawing(cx, &view, height) }
+            <path class="cp-now" d={line(view.frame.now)} />
+            if let Some(at) = difference { <path class="cp-line" d={line(at)} /> }
+        </>
+    };
     html! {
         <div class="lanes" style={format!("--lane:{}px;height:{}px", px(view.lane), px(height))}>
             <div class="lm-labels">
                 { for view.frame.stores.iter().map(|store| log::label(cx, store)) }
             </div>
             <div class="ln-body is-past">
-                <div class="ln-clip">
-                    <svg width="1" height={px(height)} role="img"
-                        aria-label={cx.t("timeline-aria")}>
-                        { drawing(cx, &view, height) }
-                        <path class="cp-now" d={line(view.frame.now)} />
-                        if let Some(at) = difference { <path class="cp-line" d={line(at)} /> }
-                    </svg>
-                </div>
+                <div class="ln-clip">{ svg(cx, height, content) }</div>
             </div>
         </div>
     }
@@ -349,10 +359,15 @@ fn ground(view: &View<'_>, height: f64) -> Html {
             .to_owned();
         html! { <text class="ln-tick" x={px(view.x(*at))} y="12">{ text }</text> }
     };
+    // The labels of the playhead and of the right edge replace those that they would overlap.
+    let is_free = |at: &&VirtualTime| {
+        let is_near = |other| (view.x(**at) - view.x(other)).abs() < TICK_GAP;
+        view.is_live || !(is_near(view.frame.now) || is_near(view.edge))
+    };
     html! {
         <>
             <path class="ln-grid" d={lines} />
-            { for ticks.iter().map(label) }
+            { for ticks.iter().filter(is_free).map(label) }
         </>
     }
 }

@@ -30,8 +30,8 @@ use crate::{
 /// The width of a column, in pixels: usually, and if there is room for the values.
 const CELL: f64 = 26.0;
 const WIDE_CELL: f64 = 60.0;
-/// How many characters of a value a wide column has room for.
-const VALUE_MAX: usize = 5;
+/// The width available for a value in a wide column, in pixels.
+const VALUE_WIDTH: u32 = 33;
 const LEFT: f64 = 75.0;
 const TOP: f64 = 36.0;
 
@@ -138,12 +138,29 @@ fn values(frame: &Frame) -> SortedMap<LogPosition, String> {
     logged.filter_map(value_of).collect()
 }
 
+/// Truncates a value to [`VALUE_WIDTH`]. SVG text has no `text-overflow`.
 fn short(value: &str) -> String {
-    if value.chars().count() <= VALUE_MAX {
+    let fitting = |mut width: u32| {
+        value.chars().take_while(move |c| {
+            width += char_width(*c);
+            width <= VALUE_WIDTH
+        })
+    };
+    if fitting(0).eq(value.chars()) {
         return value.to_owned();
     }
-    let begin = value.chars().take(VALUE_MAX - 1);
-    begin.chain(['…']).collect()
+    fitting(char_width('…')).chain(['…']).collect()
+}
+
+/// The approximate width of a character in a 12 px sans-serif font, in pixels.
+const fn char_width(c: char) -> u32 {
+    match c {
+        'f' | 'i' | 'j' | 'l' | 'r' | 't' | ' ' | '.' | ',' | ':' | '-' => 4,
+        'm' | 'w' | 'M' | 'W' | '@' | '%' => 11,
+        'A'..='Z' => 9,
+        _ if c.is_ascii() => 7,
+        _ => 12,
+    }
 }
 
 fn broken(cx: ViewContext<'_>, terms: &SortedMap<u64, Term>) -> Option<(Option<StoreId>, u64)> {
@@ -282,12 +299,8 @@ fn axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> Html {
     let every = if window.last > 999 { 2 } else { 1 };
     let tick = |index: u64| {
         let x = window.x(index) + window.column / 2.0;
-        let lacks = cx.state.lacks(LogIndex::new(index));
-        let lacks = lacks.and_then(|lacks| joint::lacks(cx, lacks));
         let sign = match kinds.get(&index) {
-            _ if lacks.is_some() => html! {
-                <text class="lm-idx lm-lacks" x={px(x)} y="29">{ lacks }</text>
-            },
+            _ if missing(cx, index).is_some() => missing_majority(cx, window, index),
             Some(EntryKind::NoOp) => html! {
                 <g class="lm-kind" transform={format!("translate({} 25)", px(x))}>
                     <title>{ cx.t("entry-no-op") }</title>
@@ -315,10 +328,42 @@ fn axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> Html {
         <>
             <text class="lm-idx l" x="2" y="13">{ cx.t("log-before") }</text>
             if cx.state.joint().is_some() {
-                <text class="lm-idx l" x="2" y="29">{ cx.t("joint-lacks") }</text>
+                <text class="lm-idx l" x="2" y="27">{ cx.t("joint-lacks") }</text>
             }
             { for (window.first..=window.last).map(tick) }
         </>
+    }
+}
+
+/// The majorities that the entry at `index` lacks, or `None` if it lacks neither.
+fn missing(cx: ViewContext<'_>, index: u64) -> Option<(bool, bool)> {
+    let lacks = cx.state.lacks(LogIndex::new(index));
+    lacks.filter(|(old, new)| *old || *new)
+}
+
+/// A bracket over consecutive entries that lack the same majorities, drawn at the first of them.
+///
+/// A label can be wider than a column. Entries that lack one majority always precede those that
+/// lack both, so the two labels extend away from the boundary between them.
+fn missing_majority(cx: ViewContext<'_>, window: &Window, index: u64) -> Html {
+    let lacks = missing(cx, index);
+    if index > window.first && missing(cx, index - 1) == lacks {
+        return Html::default();
+    }
+    let entries = (index..=window.last).take_while(|next| missing(cx, *next) == lacks);
+    let left = window.x(index) + 2.0;
+    let right = window.x(index + entries.count() as u64) - 2.0;
+    let (x, anchor) = match lacks {
+        Some((true, true)) => (left, "start"),
+        _ => (right, "end"),
+    };
+    html! {
+        <g class="lm-lacks">
+            <text x={px(x)} y="27" text-anchor={anchor}>
+                { lacks.and_then(|lacks| joint::lacks(cx, lacks)) }
+            </text>
+            <path d={format!("M{} 35v-4H{}v4", px(left), px(right))} />
+        </g>
     }
 }
 
@@ -401,8 +446,10 @@ fn cell(window: &Window, store: &StoreFrame, entry: &EntryBrief) -> Html {
             <rect x={px(window.x(index) + 1.5)} y={px(window.cell.0)}
                 width={window.width()} height={px(window.cell.1)} rx="3" />
             <text x={px(window.x(index) + 13.0)} y={window.baseline()}>
-                // Beside a value, the number could be an index.
-                if window.column > CELL { <tspan class="lm-t">{ "T" }</tspan> }
+                // Beside a value, the number could be an index. Three digits leave no space.
+                if window.column > CELL && entry.term.get() < 100 {
+                    <tspan class="lm-t">{ "T" }</tspan>
+                }
                 { entry.term.get() }
             </text>
             if let Some(value) = value {
@@ -454,5 +501,17 @@ fn reach(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
             { dot }
             <path class="lm-next" d={format!("M{} {}l3.6 3l-3.6 3", px(to - 2.0), px(y - 3.0))} />
         </>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_are_truncated_by_width() {
+        let values = ["juice", "apple", "果汁", "yellow", "WWWWW", "冰镇绿豆汤"];
+        let expected = ["juice", "apple", "果汁", "yel…", "W…", "冰…"];
+        assert_eq!(values.map(short), expected);
     }
 }

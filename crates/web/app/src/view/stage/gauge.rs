@@ -15,7 +15,21 @@ use crate::{
     },
 };
 
-/// The gauge. Its background covers the links that cross the centre.
+/// The background of the commit gauge. It covers the links that cross the center, but not their
+/// messages.
+pub fn ground(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+    if cx.state.window.small || cx.state.setup.embed || cx.state.joint_progress().is_some() {
+        return Html::default();
+    }
+    let (at, size) = (geometry.center, size(geometry));
+    let reach = (cx.state.voting_stores().len() as f64 * 12.5 + 7.5).max(44.0);
+    html! {
+        <ellipse class="q-ground" cx={px(at.x)} cy={px(at.y - 2.0 * size)} rx={px(reach * size)}
+            ry={px(46.0 * size)} />
+    }
+}
+
+/// The gauge. It is drawn above the messages, so that it stays legible.
 pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     // An embed is plain, but a joint phase cannot be understood without its two majorities.
     if cx.state.window.small || cx.state.setup.embed && cx.state.joint_progress().is_none() {
@@ -31,7 +45,6 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let commit = cx.state.commit();
     let members = cx.state.voting_stores();
     let middle = (members.len() as f64 - 1.0) / 2.0;
-    let reach = (middle * 25.0 + 20.0).max(44.0);
     let size = size(geometry);
     let term = cx.state.leader().map_or(Term::ZERO, |leader| leader.term);
     let pip = |(place, id): (usize, StoreId)| {
@@ -58,7 +71,6 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
         <g class="quorum" data-testid="gauge" data-commit={commit.to_string()}
             style={format!("--gs:{}", decimals(size, 2))}
             transform={place}>
-            <ellipse class="q-ground" cy="-2" rx={px(reach)} ry="46" />
             <text class="q-k" y="-26">{ cx.t("gauge-committed") }</text>
             <text class="q-v" y="2">{ commit.get() }</text>
             { for members.into_iter().enumerate().map(pip) }

@@ -201,7 +201,7 @@ fn island(cx: ViewContext<'_>, at: usize, island: &Island) -> Html {
         <div class={class} data-testid="island" data-stores={numbers.join(" ")}
             data-quorum={yes(quorum)} title={names.join(" ")}
             style={format!("left:{}px;top:{}px;max-width:{}px", px(island.x + island.width / 2.0),
-                px(island.y), px(island.width - 20.0))}>
+                px(island.y), px(island.width))}>
             // If there is little space, the names are cut off first.
             if cx.state.is_stage_small() { <b>{ fate(cx, &island.stores) }</b> }
             <span>{ title }</span>

@@ -32,6 +32,7 @@ pub fn stage(cx: ViewContext<'_>) -> Html {
     let tool = cx.state.partition.tool;
     let (is_partitioning, is_choosing) = (tool == Tool::Partition, tool == Tool::Voters);
     let crowded = geometry.places.len() > CROWD;
+    let has_gauge = !torn && !is_partitioning;
     let is_drawing = cx.state.partition.line.is_some();
     // A run of the user's own servers has no present that it could differ from.
     let is_past = cx.state.past.is_some() && cx.state.watched.is_none();
@@ -59,10 +60,11 @@ pub fn stage(cx: ViewContext<'_>) -> Html {
                 { joint::bands(cx, &geometry) }
                 { links::ground(&geometry) }
                 { links::links(cx, &geometry) }
-                if !torn && !is_partitioning { { gauge::gauge(cx, &geometry) } }
+                if has_gauge { { gauge::ground(cx, &geometry) } }
                 // The painter fills this group.
                 <g id="messages" data-picked={cx.state.selected_message().map(name)}
                     onclick={(!is_partitioning).then(|| message(cx))}></g>
+                if has_gauge { { gauge::gauge(cx, &geometry) } }
                 { partition::line(cx) }
             </svg>
             { for geometry.places.iter().map(|place| store_card::store(cx, &geometry, *place)) }

@@ -44,6 +44,7 @@ pub fn store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
         Side::Left => "side-l",
         Side::Below => "side-b",
     };
+    let low = geometry.is_below_link(place).then_some("is-low");
     let stop = |event: &MouseEvent| {
         event.stop_propagation();
         event.prevent_default();
@@ -65,9 +66,9 @@ pub fn store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
     html! {
         <button type="button" key={id.get()} data-testid="store"
             class={classes!("store", side, selected.then_some("is-sel"), far.then_some("is-far"),
-                mark.map(mark_class))}
-            style={format!("transform:translate({}px,{}px);--ds:{}", px(place.at.x),
-                px(place.at.y), decimals(geometry.dial, 3))}
+                mark.map(mark_class), low)}
+            style={format!("transform:translate({}px,{}px);--ds:{};--card:{}px", px(place.at.x),
+                px(place.at.y), decimals(geometry.dial, 3), px(geometry.card_width(place)))}
             aria-pressed={yes(cx.state.is_pressed(id))}
             data-store={id.get().to_string()} data-far={yes(far)}
             data-mark={mark.map(mark_class)}
@@ -160,6 +161,7 @@ fn unseen(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Html {
 
 /// The name below the dial, on small stages.
 fn tag(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
+    let will_crash = frame.is_some_and(|store| store.crashes_at.is_some());
     html! {
         <span class="tag-under">
             <b>{ id.to_string() }</b>{ " " }{ role_words(cx, frame) }
@@ -167,7 +169,10 @@ fn tag(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
                 <span aria-hidden="true">{ injected_bugs::mark(cx, store) }</span>
             }
             if let Some((class, words)) = frame.and_then(|store| fault(cx, store)) {
-                <small class={classes!("p-state", class)}>{ words }</small>
+                // The full text of a planned crash would cover the dial.
+                <small class={classes!("p-state", class)} title={words.clone()}>
+                    { if will_crash { cx.t("store-card-crash-planned") } else { words } }
+                </small>
             }
             if let Some(store) = frame.filter(|_| cx.state.mark_of(id) == Some(Mark::Difference)) {
                 <small>
