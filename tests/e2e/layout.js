@@ -1,13 +1,18 @@
 // Returns the problems of the text on the page, one line each. Text must not be smaller than
-// `arguments[0]` pixels, cut off, covered by another text or control, or crossed by a link of the
-// stage. Shortened text is allowed if its `title` has the rest.
+// `arguments[0]` pixels, clipped, wider than its frame, covered by other text, a control or a dial,
+// or crossed by a link of the stage. No message may pass over the name of a store. An ellipsis is
+// allowed if a `title` has the full text.
 const least = arguments[0];
 const found = new Set();
 // Dialogs and menus cover the page on purpose. So do the label of the newest moment, and the
 // questions below a panel that scrolls.
 const OVER = '.dialog, .menu, .toast, .blocking-screen, .card, .about, .ln-now, .own-ask, .mobile .partition-preview';
-// These move by themselves: messages on the stage, and the background of the timeline.
+// Messages pass each other, and the live timeline scrolls below its labels and out of view.
 const MOVES = '#messages, #lanes-ground';
+// The distance of a message from its link (`geometry::LANE`), and half the size of one with a
+// two-digit label, in pixels.
+const LANE = 8;
+const PILL = { x: 22, y: 10 };
 const style = new Map();
 const look = (element) => {
   if (!style.has(element)) style.set(element, getComputedStyle(element));
@@ -18,6 +23,7 @@ const name = (element) => {
   return `${named?.dataset?.testid ?? ''}.${named?.getAttribute('class') ?? ''}`;
 };
 const seen = { opacityProperty: true, visibilityProperty: true };
+const isLarge = (one) => one.right - one.left > 1 && one.bottom - one.top > 1;
 
 // The part of a box that its parents do not clip. The text is cut off if scrolling cannot show the
 // rest. Only the window clips `fixed` boxes.
@@ -57,6 +63,32 @@ function scale(element) {
   return Math.abs(width - offsetWidth) < 1 ? 1 : width / Math.max(offsetWidth - 0.5, 0.5);
 }
 
+// The width that a `select` needs for its selected option, including the browser's arrow.
+function selectWidth(select) {
+  const copy = select.cloneNode();
+  copy.append(new Option(select.selectedOptions[0]?.text));
+  copy.style.cssText = 'position: fixed; width: auto; min-width: 0; max-width: none';
+  select.after(copy);
+  const width = copy.offsetWidth;
+  copy.remove();
+  return width;
+}
+
+// The width that an `input` needs for its placeholder.
+const canvas = document.createElement('canvas').getContext('2d');
+function placeholderWidth(input) {
+  const { fontWeight, fontSize, fontFamily } = getComputedStyle(input, '::placeholder');
+  canvas.font = `${fontWeight} ${fontSize} ${fontFamily}`;
+  const padding = parseFloat(look(input).paddingLeft) + parseFloat(look(input).paddingRight);
+  const border = input.offsetWidth - input.clientWidth;
+  return canvas.measureText(input.placeholder).width + padding + border;
+}
+
+// The shape that a text is drawn on: a button, or the rectangle of a log cell or a message.
+const frame = (element) =>
+  element.closest('.btn') ??
+  element.closest('.lm-c, .lm-before, .carry')?.querySelector('rect:last-of-type');
+
 const items = [];
 const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
 for (let node = walker.nextNode(); node; node = walker.nextNode()) {
@@ -76,24 +108,41 @@ for (let node = walker.nextNode(); node; node = walker.nextNode()) {
     if (box.width < 1 || box.height < 1) continue;
     const part = visible(element, box);
     const isShort = part.lost && look(part.lost).textOverflow === 'ellipsis';
-    if (part.lost && !(isShort && element.closest('[title]')) && !element.closest(MOVES)) {
+    // The page truncates very long values itself, before CSS does.
+    const hasTitle = element.closest('[title]')?.title.includes(text.split('…')[0]);
+    if (part.lost && !(isShort && hasTitle) && !element.closest(MOVES)) {
       found.add(`cut by ${name(part.lost)}: ${what}`);
+    }
+    const edge = frame(element)?.getBoundingClientRect();
+    if (edge && isLarge(part) && Math.max(edge.left - part.left, part.right - edge.right) > 1.5) {
+      found.add(`wider than its frame: ${what}`);
     }
     // Lines are higher than their letters.
     const slack = (part.bottom - part.top) * 0.18;
-    items.push({ element, what, ...part, top: part.top + slack, bottom: part.bottom - slack });
+    const item = { element, what, ...part, top: part.top + slack, bottom: part.bottom - slack };
+    // Two SVG labels that touch read as one word.
+    if (element instanceof SVGElement && isLarge(part)) item.right += 3;
+    items.push(item);
   }
 }
-for (const element of document.querySelectorAll('button, input, select, a[href], .ic')) {
+// Controls, icons, and panels on the stage hide what is below them.
+const SOLID = 'button, input, select, a[href], .ic, .isl-label, .head-tools';
+for (const element of document.querySelectorAll(SOLID)) {
   if (element.closest('.store') || !element.checkVisibility(seen)) continue;
   const part = visible(element, element.getBoundingClientRect());
   items.push({ element, what: `control (${name(element)})`, ...part });
+  // The text of a form control is not in a text node that has a box.
+  const [text, width] = element.matches('select')
+    ? [element.selectedOptions[0]?.text, selectWidth]
+    : [!element.value && element.placeholder, placeholderWidth];
+  if (text && width(element) > element.offsetWidth + 1.5) {
+    found.add(`cut by ${name(element)}: "${text}"`);
+  }
 }
 
-const isLarge = (one) => one.right - one.left > 1 && one.bottom - one.top > 1;
 const shown = items.filter(isLarge).sort((a, b) => a.left - b.left);
 const over = (one) => (one.over ??= one.element.closest(OVER) ?? document.body);
-const moves = (one) => one.element.closest(MOVES) !== null;
+const moves = (one) => one.element.closest(MOVES) && !one.element.closest('.ln-body.is-past');
 shown.forEach((a, at) => {
   for (let next = at + 1; next < shown.length && shown[next].left < a.right - 1.5; next += 1) {
     const b = shown[next];
@@ -104,7 +153,7 @@ shown.forEach((a, at) => {
   }
 });
 
-// Whether a text on the stage has its own background, which covers links.
+// Whether a text on the stage has its own background, which covers links and messages.
 function isOpaque(element) {
   for (let up = element; up && !up.matches('.store, .stage'); up = up.parentElement) {
     const ground = look(up).backgroundColor;
@@ -112,6 +161,12 @@ function isOpaque(element) {
   }
   return false;
 }
+
+// The horizontal and vertical distance from a box to a point.
+const distance = (box, { x, y }) => ({
+  x: Math.max(box.left - x, x - box.right, 0),
+  y: Math.max(box.top - y, y - box.bottom, 0),
+});
 
 // Links are straight lines.
 for (const link of document.querySelectorAll('#stage .link')) {
@@ -121,10 +176,37 @@ for (const link of document.querySelectorAll('#stage .link')) {
   const points = Array.from({ length: 41 }, (_, step) => at(step / 40));
   const named = (one) =>
     one.element.closest('.store-card, .tag-under, .isl-label') && !isOpaque(one.element);
+  // Every position that a message can have on this link, whether or not one is there now.
+  const [from, to] = [points[0], points[40]];
+  const side = { x: ((from.y - to.y) / length) * LANE, y: ((to.x - from.x) / length) * LANE };
+  const clear = Math.ceil(40 * Math.min((PILL.x + 5) / length, 0.3));
+  const pills = points
+    .slice(clear, -clear)
+    .flatMap(({ x, y }) => [-1, 1].map((way) => ({ x: x + way * side.x, y: y + way * side.y })));
+  for (const one of shown.filter((one) => one.element.matches('.p-name') && named(one))) {
+    const covers = (pill) => {
+      const { x, y } = distance(one, pill);
+      return x < PILL.x * matrix.a && y < PILL.y * matrix.a;
+    };
+    if (pills.some(covers)) found.add(`messages pass over ${one.what}`);
+  }
   for (const one of shown.filter(named)) {
     const inside = ({ x, y }) =>
       x > one.left + 1 && x < one.right - 1 && y > one.top + 1 && y < one.bottom - 1;
     if (points.some(inside)) found.add(`a link runs through ${one.what}`);
+  }
+}
+
+// Dials are opaque discs.
+const onStage = shown.filter((one) => one.element.closest('#stage') && over(one) === document.body);
+for (const disc of document.querySelectorAll('#stage .d-bg')) {
+  const { x, y, width } = disc.getBoundingClientRect();
+  const store = disc.closest('.store');
+  for (const one of onStage.filter((one) => !store.contains(one.element) && !moves(one))) {
+    const away = distance(one, { x: x + width / 2, y: y + width / 2 });
+    if (Math.hypot(away.x, away.y) < width / 2 - 3) {
+      found.add(`the dial of S${store.dataset.store} and ${one.what} overlap`);
+    }
   }
 }
 return [...found];

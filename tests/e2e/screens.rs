@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Context, Result, ensure};
+use protocol::SCENES;
 use serde_json::{Value, json};
 use tests::harness::{Kind, PATIENCE, Page, beside, by, until};
 use types::{
@@ -15,6 +16,7 @@ use crate::{
     own_log::{DROP, FREE_TEXT, REPLACED},
     own_raft::says,
     rows::{press, settled},
+    scenarios::choose,
 };
 
 const ESCAPE: &str = "\u{e00c}";
@@ -419,4 +421,162 @@ async fn other_windows_show_all_english_text_whole_and_large_enough() -> Result<
 #[ignore = "further windows"]
 async fn other_windows_show_all_chinese_text_whole_and_large_enough() -> Result<()> {
     walk_fits("zh", &[SIZES[2], SIZES[4]]).await
+}
+
+/// Scenarios with the longest labels, which the prepared scenes do not reach.
+const CROWDED: [(&str, &str); 3] = [
+    (
+        "joint-pending",
+        include_str!("../scenarios/joint-pending.toml"),
+    ),
+    (
+        "snapshot-chunks",
+        include_str!("../scenarios/snapshot-chunks.toml"),
+    ),
+    (
+        "planned-crashes",
+        include_str!("../scenarios/planned-crashes.toml"),
+    ),
+];
+
+/// Clicks the timeline at the fraction `a[0]` of the way from the playhead to the end of the run.
+const SEEK: &str = "const lanes = document.getElementById('lanes');
+    const from = lanes.querySelector('.ln-playhead path').getBoundingClientRect().x;
+    const clientX = from + (lanes.getBoundingClientRect().right - from) * a[0];
+    lanes.dispatchEvent(new MouseEvent('click', { bubbles: true, clientX }));";
+
+/// Waits until the page has drawn a moment of a recording later than `after`, and returns its time.
+async fn moment_after(page: &Page, after: u64) -> Result<u64> {
+    let script = "if (document.querySelector('.is-opening, .in-wait')) return 0;
+        const bar = document.querySelector('[data-testid=past][data-moving=false]');
+        return Number(bar?.dataset.now ?? 0);";
+    until("the moment is drawn", PATIENCE, || async {
+        let now: u64 = page.script(script, &[]).await?;
+        Ok((now > after).then_some(now))
+    })
+    .await
+}
+
+/// Checks the open scene at its key moment, halfway from there to its end, and at its end. Then
+/// closes the scene.
+async fn scene_fits(
+    page: &Page,
+    scene: &str,
+    sizes: &[(u32, u32)],
+    wrong: &mut BTreeSet<String>,
+) -> Result<()> {
+    let mut now = moment_after(page, 0).await?;
+    fits(page, scene, sizes, wrong).await?;
+    for fraction in [0.5, 1.0] {
+        // The narrow layout of the last check may still be shown.
+        page.find(&by("dock").inside("playhead")).await?;
+        let _: Value = page.task(SEEK, &[json!(fraction)]).await?;
+        now = moment_after(page, now).await?;
+        fits(page, &format!("{scene} at {now} µs"), sizes, wrong).await?;
+    }
+    page.click(&by("past-live")).await?;
+    until("the scene is closed", PATIENCE, || async {
+        Ok((!page.shows(&by("past")).await?).then_some(()))
+    })
+    .await
+}
+
+async fn scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {
+    beside(|bench| async move {
+        let page = bench.page(&format!("&lang={lang}")).await?;
+        page.pause().await?;
+        resize(&page, SIZES[0]).await?;
+        let _: Value = page.script(STILL, &[]).await?;
+        let mut wrong = BTreeSet::new();
+        for scene in SCENES {
+            page.click(&by("cluster-menu")).await?;
+            page.click(&by(&format!("scene-{scene}"))).await?;
+            scene_fits(&page, scene, sizes, &mut wrong).await?;
+        }
+        for (scene, file) in CROWDED {
+            choose(&page, file).await?;
+            moment_after(&page, 0).await?;
+            page.click(&by("dock-client")).await?;
+            fits(&page, &format!("{scene}, client"), sizes, &mut wrong).await?;
+            page.click(&by("dock-timeline")).await?;
+            // The inspector showed the leader. S3 is the store that receives a snapshot.
+            page.click(&by("store").with("store", "3")).await?;
+            page.data_is(&by("inspector"), "store", "3").await?;
+            scene_fits(&page, scene, sizes, &mut wrong).await?;
+        }
+        none(wrong)
+    })
+    .await
+}
+
+#[tokio::test]
+async fn scenes_fit_in_english() -> Result<()> {
+    scenes_fit("en", &[SIZES[0]]).await
+}
+
+#[tokio::test]
+async fn scenes_fit_in_chinese() -> Result<()> {
+    scenes_fit("zh", &[SIZES[0]]).await
+}
+
+#[tokio::test]
+#[ignore = "further windows"]
+async fn scenes_fit_small_windows_in_english() -> Result<()> {
+    scenes_fit("en", &[SIZES[2], SIZES[5]]).await
+}
+
+#[tokio::test]
+#[ignore = "further windows"]
+async fn scenes_fit_small_windows_in_chinese() -> Result<()> {
+    scenes_fit("zh", &[SIZES[2], SIZES[5]]).await
+}
+
+/// Lists the role bars and tick labels of the timeline that are in view, each with whether the
+/// screenshot `a[0]` has any pixel in its box that is much darker than the light background.
+const PAINTED: &str = "const image = new Image();
+    image.src = `data:image/png;base64,${a[0]}`;
+    await image.decode();
+    const canvas = new OffscreenCanvas(innerWidth, innerHeight).getContext('2d');
+    canvas.drawImage(image, 0, 0, innerWidth, innerHeight);
+    const lanes = document.getElementById('lanes');
+    const view = lanes.getBoundingClientRect();
+    return [...lanes.querySelectorAll('.ln-leader, .ln-follower, .ln-tick')].flatMap((shape) => {
+        const box = shape.getBoundingClientRect();
+        // The margin excludes the line and the clock at the right edge.
+        const [left, right] = [Math.max(box.left, view.left), Math.min(box.right, view.right - 30)];
+        if (right - left < 5) return [];
+        const { data } = canvas.getImageData(left, box.top, right - left, box.height);
+        return [[shape.getAttribute('class'), data.some((value) => value < 190)]];
+    });";
+
+/// Chromium used to skip the shapes that were out of view when the timeline was first painted.
+#[tokio::test]
+async fn timeline_is_painted_after_switching_tabs() -> Result<()> {
+    beside(|bench| async move {
+        let page = bench.page("&theme=light").await?;
+        page.leader().await?;
+        page.frame_with("the bars are long enough", |frame| {
+            (frame.now.get() > 2_000_000).then_some(())
+        })
+        .await?;
+        page.pause().await?;
+        // The bug depends on whether the first paint precedes the animation, so switch repeatedly.
+        for _ in 0..3 {
+            page.click(&by("dock-client")).await?;
+            page.find(&by("client-key")).await?;
+            page.click(&by("dock-timeline")).await?;
+            page.find(&by("timeline")).await?;
+            page.task::<Value>(THREE_FRAMES, &[]).await?;
+            let png = page.session.driver.screenshot_as_png_base64().await?;
+            let shapes: Vec<(String, bool)> = page.task(PAINTED, &[json!(png)]).await?;
+            ensure!(shapes.len() > 5, "too few shapes in view: {shapes:?}");
+            let blank: Vec<_> = shapes
+                .iter()
+                .filter(|(_, is_painted)| !is_painted)
+                .collect();
+            ensure!(blank.is_empty(), "not painted: {blank:?}");
+        }
+        Ok(())
+    })
+    .await
 }

@@ -65,6 +65,7 @@ const ONLY_IN_CHROMIUM: &[&str] = &[
     "releases::an_engine_that_is_gone",
     "scenarios::",
     "screens::axe_finds",
+    "screens::scenes_fit",
     "time::a_step",
     "time::while_paused_every_dot",
     "transfer::",
