@@ -427,15 +427,15 @@ async fn other_windows_show_all_chinese_text_whole_and_large_enough() -> Result<
 const CROWDED: [(&str, &str); 3] = [
     (
         "joint-pending",
-        include_str!("../scenarios/joint-pending.toml"),
+        include_str!("../fixtures/joint-pending.toml"),
     ),
     (
         "snapshot-chunks",
-        include_str!("../scenarios/snapshot-chunks.toml"),
+        include_str!("../fixtures/snapshot-chunks.toml"),
     ),
     (
         "planned-crashes",
-        include_str!("../scenarios/planned-crashes.toml"),
+        include_str!("../fixtures/planned-crashes.toml"),
     ),
 ];
 
