@@ -12,7 +12,7 @@ struct Step {
 }
 
 /// Waits until the script has prepared this step, and returns its state.
-async fn prepared(page: &Page, step: usize) -> Result<String> {
+pub(crate) async fn prepared(page: &Page, step: usize) -> Result<String> {
     // On a busy machine the script takes its time.
     until(format!("step {step} is ready"), PATIENCE * 3, || async {
         let shown: Vec<Step> = page.data(&by("lesson-step")).await?;

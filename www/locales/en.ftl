@@ -41,7 +41,10 @@ theme-dark = Dark
 # Stage
 
 stage-label = Cluster
-stage-summary = { $stores } stores, { $down ->
+stage-summary = { $stores ->
+    [one] 1 store
+   *[other] { $stores } stores
+}, { $down ->
     [0] all running.
     [one] one down.
    *[other] { $down } down.
@@ -75,7 +78,6 @@ scheduler-cut = isolated
 scheduler-balances = balancing
 store-card-last = last
 store-card-commit = commit
-store-card-behind = { $count } behind
 store-card-writes = { $rate } writes/s
 store-card-disk-full = disk full
 store-card-slow-clock = slow clock
@@ -274,6 +276,7 @@ field-of-ticks = of { $ticks } ticks
 field-on-disk = on disk
 progress-self = self
 progress-level = all acknowledged
+progress-silent = no reply for { $seconds } s
 progress-unknown = unknown
 progress-behind = { $count } behind
 progress-quorum = quorum { $quorum } of { $voters }
@@ -295,6 +298,9 @@ log-truncated = Compacted up to index { $index }, term { $term }.
 # Status bar
 
 status-label = State of the run
+status-yours = You:
+status-yours-last = Your last { $count }:
+status-workload = Workload:
 status-in-flight = in flight
 status-event = event
 status-segment = part { $segment }
@@ -347,6 +353,7 @@ blocked-wrong-build-text = A newer version was published while this page was ope
 blocked-reload = Reload
 blocked-died = The engine crashed
 blocked-died-text = All stores stopped with it, but their disks are intact. Restart to continue.
+blocked-died-unsaved = All stores stopped with it, and their disks were only in memory. Restart to run the cluster again.
 blocked-restart = Restart
 blocked-cannot-open = This cluster cannot be opened
 blocked-cannot-open-text = Its disks are unchanged.
@@ -425,7 +432,7 @@ checks-hold = invariants hold · { $count ->
 checks-begin = invariants: no checks yet
 checks-broken = violated: { $name }
 checks-explained = Checks what the stores report, send and write
-history-none = nothing to check yet
+history-none = no new operations to check
 progress-none = { $store } makes no progress
 history-yes = linearizable · { $count } checked
 history-behind = { $count ->
@@ -435,7 +442,7 @@ history-behind = { $count ->
 history-undecided = undecided for { $key }
 history-no = not linearizable
 history-unwatched = history not checked
-history-explained = Whether one order of all operations explains every reply
+history-explained = Whether one order of all operations explains every reply. Counts your operations and those of workloads since the cluster was opened.
 verdict-label = Verdict
 
 # Injected bugs

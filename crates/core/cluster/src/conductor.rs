@@ -549,6 +549,12 @@ impl Conductor {
         self.now = self.now.max(now);
     }
 
+    /// Whether the next round boots the stores of a resumed cluster.
+    #[must_use]
+    pub fn is_restarting(&self) -> bool {
+        self.event.segment > 1 && self.event.seq == 0 && self.next_at() == Some(whole_ms(self.now))
+    }
+
     /// The time of the next event.
     #[must_use]
     pub fn next_at(&self) -> Option<VirtualTime> {

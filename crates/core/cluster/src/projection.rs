@@ -9,14 +9,14 @@ use types::{
     event::EventId,
     frame::{
         ARRIVED_SHOWN, ENTRIES_SHOWN, FACTS_SHOWN, FactFrame, LOST_SHOWN_US, Life, LoggedOperation,
-        LossReason, LostMessage, MessageFrame, OPERATIONS_SHOWN, RegionFrame, StoreFrame,
+        LossReason, LostMessage, Members, MessageFrame, OPERATIONS_SHOWN, RegionFrame, StoreFrame,
     },
     id::{Cycle, Incarnation, PeerId, RegionId, StoreId},
     joint::JointVoters,
-    raft::{EntryBrief, LogIndex, LogPosition, RaftFact, Role, Term, VoteVerdict},
+    raft::{ConfState, EntryBrief, LogIndex, LogPosition, RaftFact, Role, Term, VoteVerdict},
     scheduler::RegionHeartbeat,
     sort,
-    sorted::SortedMap,
+    sorted::{SortedMap, SortedSet},
     store::Region,
     time::{ClockRate, StoreClock, VirtualTime},
     until::{Occurrence, Until, UntilEvent},
@@ -62,7 +62,7 @@ struct View {
     peers: SortedMap<StoreId, Known>,
     /// The bytes of its keys and values, from the leader's last heartbeat to the scheduler.
     size: Option<u64>,
-    /// The peers without a vote, from the same heartbeat.
+    /// The peers without a vote.
     learners: Vec<PeerId>,
     /// The voters during joint consensus.
     joint: Option<JointVoters>,
@@ -88,6 +88,8 @@ impl View {
 #[derive(Debug, Clone)]
 struct Known {
     frame: StoreFrame,
+    /// The membership that the peer has applied.
+    members: Option<ConfState>,
 }
 
 impl View {
@@ -102,8 +104,8 @@ impl View {
         is_newest
     }
 
-    /// Updates `joint` from a fact. `is_newest` is true if the fact contains the newest version of
-    /// the region.
+    /// Updates `joint` and `learners` from a fact. `is_newest` is true if the fact contains the
+    /// newest version of the region.
     fn learn_members(&mut self, store: StoreId, body: &FactBody, is_newest: bool) {
         let members = match body {
             FactBody::RegionChanged { members, .. } if is_newest => &**members,
@@ -119,6 +121,7 @@ impl View {
             _ => return,
         };
         self.joint = JointVoters::of(members, &self.region);
+        self.learners.clone_from(&members.learners);
     }
 
     fn leader(&self) -> Option<&StoreFrame> {
@@ -281,14 +284,13 @@ impl Projection {
         self.is_reached |= self.until.is_some_and(|until| until.is_met(&occurrence));
     }
 
-    /// Takes size and learners from a leader's heartbeat to the scheduler.
+    /// Takes the size from a leader's heartbeat to the scheduler.
     pub(crate) fn on_region_heartbeat(&mut self, heartbeat: &RegionHeartbeat) {
         let Some(view) = self.regions.get_mut(&heartbeat.region.id) else {
             return;
         };
         if heartbeat.region.epoch == view.region.epoch {
             view.size = heartbeat.approximate_size;
-            view.learners.clone_from(&heartbeat.learners);
         }
     }
 
@@ -317,7 +319,15 @@ impl Projection {
         drop_old(instants, at);
     }
 
-    pub(crate) fn arrived(&mut self, message: MessageFrame) {
+    pub(crate) fn arrived(&mut self, message: MessageFrame, at: VirtualTime) {
+        let view = self.regions.get_mut(&message.region);
+        if let Some(known) = view.and_then(|view| view.peers.get_mut(&message.to))
+            && known.frame.role == Role::Leader
+        {
+            let received_at = &mut known.frame.received_at;
+            received_at.retain(|(from, _)| *from != message.from);
+            received_at.push((message.from, at));
+        }
         self.occurred(Until {
             event: UntilEvent::Received(message.kind),
             store: Some(message.to),
@@ -387,14 +397,18 @@ impl Projection {
     pub(crate) fn store(&mut self, store: StoreId, now: VirtualTime) -> StoreFrame {
         let known = self.shown().and_then(|view| view.peers.get(&store));
         let mut frame = known.map_or_else(|| unknown_store(store), |known| shown(&known.frame));
+        frame.members = known.and_then(|known| known.members(&self.store_of));
         if let Some(instants) = self.durable_at.get_mut(&store) {
             drop_old(instants, now);
             frame.writes_per_second = u32::try_from(instants.len()).unwrap_or(u32::MAX);
         }
-        let peers = self.regions.values();
-        for peer in peers.filter_map(|view| view.peers.get(&store)) {
-            frame.regions += 1;
-            frame.leads += u64::from(peer.frame.role == Role::Leader);
+        for view in self.regions.values() {
+            // The first region has placeholders for stores that have not reported a peer.
+            let known = view.peers.get(&store);
+            if let Some(known) = known.filter(|known| known.frame.peer.is_some()) {
+                frame.regions += 1;
+                frame.roles.push((view.region.id, known.frame.role));
+            }
         }
         frame.rules_in_force = self.rules.get(&store).cloned().flatten();
         frame
@@ -429,6 +443,7 @@ impl Projection {
                 frame.timer = None;
                 frame.votes.clear();
                 frame.progress.clear();
+                frame.received_at.clear();
             }
         }
     }
@@ -441,6 +456,9 @@ fn shown(frame: &StoreFrame) -> StoreFrame {
         entries: frame.entries[surplus..].to_vec(),
         votes: frame.votes.clone(),
         progress: frame.progress.clone(),
+        received_at: frame.received_at.clone(),
+        roles: Vec::new(),
+        members: None,
         life: frame.life.clone(),
         rules: frame.rules.clone(),
         rules_in_force: frame.rules_in_force.clone(),
@@ -487,7 +505,8 @@ const fn unknown_store(id: StoreId) -> StoreFrame {
         rules_in_force: None,
         peer: None,
         regions: 0,
-        leads: 0,
+        roles: Vec::new(),
+        members: None,
         role: Role::Follower,
         term: Term::ZERO,
         vote: None,
@@ -502,6 +521,7 @@ const fn unknown_store(id: StoreId) -> StoreFrame {
         timer: None,
         votes: Vec::new(),
         progress: Vec::new(),
+        received_at: Vec::new(),
         writing: None,
         writes_per_second: 0,
         disk_full: false,
@@ -514,7 +534,25 @@ impl Known {
     const fn new(store: StoreId) -> Self {
         Self {
             frame: unknown_store(store),
+            members: None,
         }
+    }
+
+    fn members(&self, store_of: &SortedMap<PeerId, StoreId>) -> Option<Members> {
+        let (members, peer) = (self.members.as_ref()?, self.frame.peer?);
+        let stores = |lists: &[&[PeerId]]| {
+            let peers = lists.iter().copied().flatten();
+            let stores = peers.filter_map(|peer| store_of.get(peer).copied());
+            stores.collect::<SortedSet<_>>().into_iter().collect()
+        };
+        Some(Members {
+            voters: stores(&[&members.voters, &members.outgoing]),
+            joint: members.is_joint().then(|| JointVoters {
+                old: stores(&[&members.outgoing]),
+                new: stores(&[&members.voters]),
+            }),
+            is_learner: members.learners.contains(&peer),
+        })
     }
 
     fn fold(&mut self, body: &FactBody, clock: &StoreClock, store_of: &SortedMap<PeerId, StoreId>) {
@@ -529,6 +567,7 @@ impl Known {
                 ..
             } => {
                 *frame = unknown_store(frame.id);
+                self.members = None;
                 frame.peer = Some(*peer);
                 frame.term = hard_state.term;
                 frame.vote = hard_state
@@ -545,8 +584,8 @@ impl Known {
             FactBody::Raft(fact) => self.fold_raft(fact, store_of),
             FactBody::Applied { to, .. } => frame.applied = *to,
             FactBody::Flushed { to } => frame.flushed = *to,
+            FactBody::RegionChanged { members, .. } => self.members = Some((**members).clone()),
             FactBody::Proposed { .. }
-            | FactBody::RegionChanged { .. }
             | FactBody::PeerRemoved { .. }
             | FactBody::RulesChanged { .. }
             | FactBody::Crashed(_) => {}
@@ -572,6 +611,7 @@ impl Known {
                 frame.term = *term;
                 frame.leader = leader.as_ref().and_then(store);
                 frame.progress.clear();
+                frame.received_at.clear();
                 if *role == Role::Candidate {
                     frame.vote = Some(frame.id);
                 }
@@ -615,8 +655,8 @@ impl Known {
                 frame.last = *last;
             }
             RaftFact::Compacted { to } => drop_until(frame, *to),
+            RaftFact::ConfChanged { conf_state } => self.members = Some(conf_state.clone()),
             RaftFact::AppendRefused { .. }
-            | RaftFact::ConfChanged { .. }
             | RaftFact::SnapshotSent { .. }
             | RaftFact::TransferStarted { .. }
             | RaftFact::TransferEnded { .. }

@@ -129,7 +129,7 @@ pub struct RegionFrame {
     pub term: Term,
     /// The size of its keys and values in bytes, from the leader's last heartbeat to the scheduler.
     pub size: Option<u64>,
-    /// The learners in the leader's last heartbeat to the scheduler.
+    /// The learners in the newest membership that a peer has applied.
     pub learners: Vec<PeerId>,
     /// Present during joint consensus.
     pub joint: Option<JointVoters>,
@@ -151,8 +151,10 @@ pub struct StoreFrame {
     pub peer: Option<PeerId>,
     /// The number of regions with a peer on this store.
     pub regions: u64,
-    /// The number of regions that it leads.
-    pub leads: u64,
+    /// Those regions, by id, with the role of the store's own peer in each.
+    pub roles: Vec<(RegionId, Role)>,
+    /// The membership that its peer has applied, or `None` if the peer has not reported one.
+    pub members: Option<Members>,
     pub role: Role,
     pub term: Term,
     /// The store that it voted for in this term.
@@ -177,6 +179,8 @@ pub struct StoreFrame {
     pub votes: Vec<(StoreId, bool)>,
     /// For a leader: the match index and the next index of each store.
     pub progress: Vec<(StoreId, LogIndex, LogIndex)>,
+    /// For a leader: when it last received a message of this region from each store.
+    pub received_at: Vec<(StoreId, VirtualTime)>,
     /// The open disk transaction.
     pub writing: Option<Cycle>,
     /// Disk transactions in the last second of virtual time.
@@ -186,6 +190,17 @@ pub struct StoreFrame {
     pub clock_rate: ClockRate,
     /// The moment of the store's planned crash, if it has one.
     pub crashes_at: Option<CrashMoment>,
+}
+
+/// The membership of a region as one peer has applied it. It may be older than the region's.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Members {
+    /// The stores of all voters, old and new, sorted by id.
+    pub voters: Vec<StoreId>,
+    /// Present during joint consensus.
+    pub joint: Option<JointVoters>,
+    /// Whether the peer itself is a learner.
+    pub is_learner: bool,
 }
 
 /// A message in flight, from the conductor's queue.

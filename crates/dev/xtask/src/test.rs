@@ -66,6 +66,7 @@ const ONLY_IN_CHROMIUM: &[&str] = &[
     "scenarios::",
     "screens::axe_finds",
     "screens::scenes_fit",
+    "store_state::",
     "time::a_step",
     "time::while_paused_every_dot",
     "transfer::",

@@ -92,7 +92,7 @@ impl TraceRun {
             let server = servers.and_then(|servers| servers.get(*id as usize));
             let mut frame = draw_server(*id, server.unwrap_or(&Server::default()));
             frame.regions = count(world, *id, |server| server.starts > 0);
-            frame.leads = count(world, *id, |server| server.is_up && server.leads);
+            frame.roles = roles(world, *id);
             if frame.life == Life::Starting && frame.regions > 0 {
                 // It runs, but has no peer of this region.
                 frame.peer = None;
@@ -231,12 +231,25 @@ fn bytes(digits: &[u8]) -> Bytes {
         .collect()
 }
 
-fn draw_server(id: u32, server: &Server) -> StoreFrame {
-    let role = match () {
+fn role(server: &Server) -> Role {
+    match () {
         () if server.leads => Role::Leader,
         () if server.is_candidate() => Role::Candidate,
         () => Role::Follower,
-    };
+    }
+}
+
+/// The regions with a peer on a store, and the role of each peer.
+fn roles(world: &World, store: u32) -> Vec<(RegionId, Role)> {
+    let peers = world.groups.iter().filter_map(|(id, group)| {
+        let server = group.servers.get(store as usize)?;
+        (server.starts > 0).then(|| (region_id(*id), role(server)))
+    });
+    peers.collect()
+}
+
+fn draw_server(id: u32, server: &Server) -> StoreFrame {
+    let role = role(server);
     let life = match (server.starts, server.is_up) {
         (0, _) => Life::Starting,
         (_, true) => Life::Up,
@@ -252,7 +265,8 @@ fn draw_server(id: u32, server: &Server) -> StoreFrame {
         rules_in_force: None,
         peer: Some(peer(id).id),
         regions: 1,
-        leads: 0,
+        roles: Vec::new(),
+        members: None,
         role,
         term: Term::new(safe(server.term)),
         vote: server.vote.map(store),
@@ -277,6 +291,7 @@ fn draw_server(id: u32, server: &Server) -> StoreFrame {
             .map(|(from, yes)| (store(*from), *yes))
             .collect(),
         progress: Vec::new(),
+        received_at: Vec::new(),
         writing: None,
         writes_per_second: 0,
         disk_full: false,

@@ -213,7 +213,9 @@ impl Player {
                 Some(place) => run.moment(place),
                 None => whole(now),
             },
-            Goal::Event(event) => run.moment(usize::try_from(event.seq).unwrap_or(run.end())),
+            Goal::Event(event) | Goal::Moment(protocol::ReplayMoment { event, .. }) => {
+                run.moment(usize::try_from(event.seq).unwrap_or(run.end()))
+            }
             Goal::Forward => run.moment(run.next_step(before.place).unwrap_or(run.end())),
             Goal::Back => run.moment(run.step_before(before.place)),
             Goal::Search { until, is_later } => {

@@ -355,6 +355,8 @@ pub enum Goal {
     AfterStep(VirtualTime, StoreId),
     /// The end of the round that contains this event.
     Event(EventId),
+    /// Exactly the moment of an earlier frame, with the user's actions up to it.
+    Moment(ReplayMoment),
     /// One round back.
     Back,
     /// One round forward.

@@ -373,6 +373,7 @@ const fn goal(to: protocol::Goal) -> Goal {
         | protocol::Goal::Toward(now)
         | protocol::Goal::AfterStep(now, _) => Goal::Time(now),
         protocol::Goal::Event(event) => Goal::Event { event, now: None },
+        protocol::Goal::Moment(moment) => exactly(moment),
         protocol::Goal::Back => Goal::Back,
         protocol::Goal::Forward => Goal::Forward,
         protocol::Goal::Search { until, is_later } => Goal::Search { until, is_later },

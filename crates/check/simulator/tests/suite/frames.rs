@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use cluster::sim::HostConfig;
+use cluster::sim::{HostConfig, SimulationConfig};
 use types::{
     frame::{Life, OPERATIONS_SHOWN, StoreFrame},
     id::StoreId,
@@ -9,7 +9,9 @@ use types::{
     view::PeerView,
 };
 
-use crate::support::{Sim, all, frame, led, peer, put, submit, write};
+use crate::support::{
+    Sim, admin, all, frame, isolate, led, peer, put, split_at, submit, wait_for_leader, write,
+};
 
 #[test]
 fn what_is_shown_of_a_store_is_what_its_memory_holds() {
@@ -179,4 +181,33 @@ fn a_frame_tells_which_entry_of_the_log_an_operation_is() {
     let entry = entries.iter().find(|entry| entry.index == logged.at.index);
     assert_eq!(entry.map(|entry| entry.term), Some(logged.at.term));
     assert_eq!(logged.region, frame.region.id);
+}
+
+#[test]
+fn isolated_leader_is_shown_with_only_its_own_knowledge() {
+    let mut config = SimulationConfig::without_faults(1);
+    config.cluster.settings.scheduler = true;
+    let mut sim = Sim::new(config);
+    let old = wait_for_leader(&mut sim, &[]);
+    write(&mut sim, "a", "1");
+    isolate(&mut sim, &[old]);
+    let isolated_at = sim.conductor().now();
+    let new = wait_for_leader(&mut sim, &[old]);
+    sim.run_ms(1_000);
+    admin(&mut sim, new, split_at("m"));
+    sim.run_ms(3_000);
+
+    let frame = frame(&mut sim);
+    assert_eq!(frame.regions.len(), 2);
+    for store in &frame.stores {
+        let members = store.members.as_ref().expect("it has a membership");
+        assert_eq!(members.voters, all(&sim));
+        if store.id == old {
+            assert_eq!(store.roles, [(frame.region.id, Role::Leader)]);
+            assert_eq!(store.received_at.len(), 4);
+            assert!(store.received_at.iter().all(|(_, at)| *at <= isolated_at));
+        } else {
+            assert_eq!(store.roles.len(), 2);
+        }
+    }
 }

@@ -340,7 +340,7 @@ impl Conductor {
         } else if up {
             self.counter.arrived(&frame);
             self.deliver(frame.to, Input::Message(flight.message), parcels);
-            self.projection.arrived(frame);
+            self.projection.arrived(frame, self.now);
         } else {
             self.lose(frame, LossReason::Down);
         }

@@ -19,6 +19,8 @@ pub enum DisabledReason {
     NoScheduler,
     /// The scheduler is down.
     SchedulerDown,
+    /// The scheduler is loading its disk.
+    SchedulerStarting,
     /// The scheduler is paused.
     SchedulerPaused,
     /// The network between the scheduler and the region's leader is blocked.
@@ -31,6 +33,8 @@ pub enum DisabledReason {
     EnoughReplicas,
     /// The store has no peer of the region.
     NoPeer,
+    /// The store is a member of the region, but has not created its peer yet.
+    PeerPending,
     /// The store has a peer of the region.
     HasPeer,
     /// The store leads the region.
@@ -43,6 +47,8 @@ pub enum DisabledReason {
     Needed,
     /// If this peer were removed, too few of the other voters would run.
     TooFewLeft,
+    /// The same, and no restart helps, because their stores were wiped or removed.
+    VotersGone,
     /// Two configurations count, so the next change has to wait.
     Changing,
     /// The chosen stores vote already.
@@ -53,6 +59,8 @@ pub enum DisabledReason {
     FixedMembers,
     /// The store is down.
     Down,
+    /// The store is loading its disk.
+    Starting,
     /// The store is paused.
     Paused,
     /// The store runs.
@@ -61,7 +69,7 @@ pub enum DisabledReason {
     NoPartition,
     /// The scheduler does not replace replicas.
     NoRepair,
-    /// Every other store already has a replica of the same region.
+    /// No running store can take the replica.
     NowhereToGo,
     /// No link connects the store with another one.
     Alone,
@@ -120,23 +128,27 @@ impl DisabledReason {
             Self::NotAllowed => "why-not-allowed",
             Self::NoScheduler => "why-no-scheduler",
             Self::SchedulerDown => "why-scheduler-down",
+            Self::SchedulerStarting => "why-scheduler-starting",
             Self::SchedulerPaused => "why-scheduler-paused",
             Self::SchedulerCut => "why-scheduler-cut",
             Self::NoLeader => "why-no-leader",
             Self::NoQuorum => "why-no-quorum",
             Self::EnoughReplicas => "why-enough-replicas",
             Self::NoPeer => "why-no-peer",
+            Self::PeerPending => "why-peer-pending",
             Self::HasPeer => "why-has-peer",
             Self::Leads => "why-leads",
             Self::OnlyPeer => "why-only-peer",
             Self::Learner => "why-learner",
             Self::Needed => "why-needed",
             Self::TooFewLeft => "why-too-few-left",
+            Self::VotersGone => "why-voters-gone",
             Self::Changing => "why-changing",
             Self::SameVoters => "why-same-voters",
             Self::NoVoters => "why-no-voters",
             Self::FixedMembers => "why-fixed-members",
             Self::Down => "menu-is-down",
+            Self::Starting => "why-starting",
             Self::Paused => "why-paused",
             Self::Up => "menu-is-up",
             Self::NoPartition => "menu-no-partition",

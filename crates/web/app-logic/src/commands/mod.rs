@@ -388,7 +388,7 @@ impl State {
                     false => Err(DisabledReason::OwnServers),
                 }
             }
-            Needs::Present if self.past.is_some() => Err(DisabledReason::InThePast),
+            Needs::Present if self.is_read_only() => Err(DisabledReason::InThePast),
             _ => (definition.run)(self, about),
         }
     }

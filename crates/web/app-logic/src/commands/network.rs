@@ -71,6 +71,7 @@ pub static ISOLATE: StoreCommand = StoreCommand {
     shortcut: "X",
     ..Definition::new(|state, store| match state.parted(|other| *other == store) {
         Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
+        None if state.stores().len() < 2 => Err(DisabledReason::LastStore),
         None => Err(DisabledReason::Alone),
     })
 };

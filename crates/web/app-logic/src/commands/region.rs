@@ -9,13 +9,14 @@ use types::{
     action::Action,
     frame::Life,
     id::{RegionId, StoreId},
+    raft::Role,
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, AdminRequest, PeerMeta, Region},
 };
 
 use super::{CANCEL_OPERATOR, CHANGE_VOTERS, Definition, DisabledReason, Permission, StoreCommand};
 use crate::{
-    state::{State, is_alive, page::Overlay},
+    state::{State, is_alive, is_majority, page::Overlay},
     update::Msg,
 };
 
@@ -91,8 +92,10 @@ pub static CAMPAIGN: StoreCommand = StoreCommand {
         let region = state.shown_region()?;
         state.voter_on(region, store)?;
         state.must_be_awake(store)?;
-        match state.must_not_lead(store) {
-            Err(DisabledReason::Leads) => Err(DisabledReason::Leads),
+        // A deposed leader may not know of its successor.
+        match state.store(store).map(|own| (own.peer, own.role)) {
+            Some((None, _)) => Err(DisabledReason::PeerPending),
+            Some((_, Role::Leader)) => Err(DisabledReason::Leads),
             _ => Ok(Msg::Act(admin(store, region.id, AdminCommand::Campaign))),
         }
     })
@@ -142,8 +145,14 @@ pub static MOVE_PEER: StoreCommand = StoreCommand {
     label: "region-move-from",
     ..Definition::new(|state, from| {
         let others = state.stores().into_iter().filter(|to| *to != from);
-        let moves = others.map(|to| state.move_peer(from, to));
-        moves.fold(Err(DisabledReason::OnlyPeer), Result::or)?;
+        let mut moves = others.map(|to| state.move_peer(from, to));
+        peer_on(state.shown_region()?, from)?;
+        state.members_change()?;
+        state.scheduler_up()?;
+        // All other reasons are about a target, but the menu would show them for `from`.
+        moves
+            .find(Result::is_ok)
+            .ok_or(DisabledReason::NowhereToGo)??;
         let (x, y) = state.menu_position(from);
         Ok(Msg::Open(Overlay::StoreMenu(from, x, y)))
     })
@@ -267,7 +276,16 @@ impl State {
     fn others_stay_available(&self, store: StoreId) -> Result<(), DisabledReason> {
         let mut others = self.voting_stores();
         others.retain(|other| *other != store);
-        match self.votes_at_hand(&others) > others.len() / 2 {
+        self.majority_runs(&others)
+    }
+
+    /// Checks that a majority of `voters` is running.
+    pub(super) fn majority_runs(&self, voters: &[StoreId]) -> Result<(), DisabledReason> {
+        let existing = voters.iter().filter(|voter| self.store(**voter).is_some());
+        if !is_majority(existing.count(), voters.len()) {
+            return Err(DisabledReason::VotersGone);
+        }
+        match is_majority(self.votes_at_hand(voters), voters.len()) {
             true => Ok(()),
             false => Err(DisabledReason::TooFewLeft),
         }
@@ -284,6 +302,7 @@ impl State {
         match self.life(StoreId::SCHEDULER) {
             None => Err(DisabledReason::NoScheduler),
             Some(life) if is_alive(&life) => Ok(()),
+            Some(Life::Starting) => Err(DisabledReason::SchedulerStarting),
             Some(_) => Err(DisabledReason::SchedulerDown),
         }
     }
@@ -318,6 +337,7 @@ impl State {
     pub(super) fn must_be_up(&self, store: StoreId) -> Result<(), DisabledReason> {
         match self.life(store) {
             Some(life) if is_alive(&life) => Ok(()),
+            Some(Life::Starting) => Err(DisabledReason::Starting),
             Some(_) | None => Err(DisabledReason::Down),
         }
     }

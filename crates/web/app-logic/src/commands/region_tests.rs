@@ -410,3 +410,38 @@ fn a_store_that_was_wiped_stands_where_it_stood_and_its_lost_vote_beside_it() {
     assert!(state.voting_stores().contains(&S2));
     assert_eq!(state.ring.place_of(S2), Some(StoreId::new(6)));
 }
+
+#[test]
+fn remove_peer_does_not_advise_restarting_wiped_stores() {
+    let mut frame = frame(1_000);
+    for wiped in &mut frame.stores[2..] {
+        *wiped = store(wiped.id.get() + 3);
+        wiped.peer = None;
+    }
+    let reason = page(frame).availability(commands::REMOVE_PEER.on(S2));
+    assert_eq!(reason, Err(DisabledReason::VotersGone));
+}
+
+#[test]
+fn disabled_reasons_describe_the_store_of_the_menu() {
+    let mut frame = two_regions();
+    frame.stores[1].peer = None;
+    frame.stores[1].regions = 0;
+    frame.stores[3].life = Life::Starting;
+    frame.stores[4].life = Life::Crashed;
+    (frame.stores[2].role, frame.stores[2].term) = (Role::Leader, Term::new(5));
+    let state = page(frame);
+    for (command, reason) in [
+        (commands::MOVE_PEER.on(S1), DisabledReason::NowhereToGo),
+        (commands::START.on(S4), DisabledReason::Starting),
+        (commands::PAUSE.on(S4), DisabledReason::Starting),
+        (commands::CAMPAIGN.on(S2), DisabledReason::PeerPending),
+        (
+            commands::CAMPAIGN.on(StoreId::new(3)),
+            DisabledReason::Leads,
+        ),
+        (commands::REMOVE_STORE.on(S2), DisabledReason::HoldsPeers),
+    ] {
+        assert_eq!(state.availability(command), Err(reason), "{command:?}");
+    }
+}

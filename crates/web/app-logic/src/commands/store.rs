@@ -265,10 +265,14 @@ pub static REMOVE_STORE: StoreCommand = StoreCommand {
         if state.stores().len() < 2 {
             return Err(DisabledReason::LastStore);
         }
-        match state.store(store) {
-            Some(frame) if frame.regions == 0 => Ok(Msg::Act(Action::RemoveStore { store })),
-            _ => Err(DisabledReason::HoldsPeers),
+        // Membership decides. A store that is down may keep peers that were removed, and after a
+        // reload it has reported none of its peers.
+        let mut regions = state.frame.iter().flat_map(|frame| &frame.regions);
+        if state.is_member(store) || regions.any(|one| one.region.peer_on(store).is_some()) {
+            state.members_change()?;
+            return Err(DisabledReason::HoldsPeers);
         }
+        Ok(Msg::Act(Action::RemoveStore { store }))
     })
 };
 
@@ -312,6 +316,7 @@ impl State {
     fn must_be_down(&self, store: StoreId) -> Result<(), DisabledReason> {
         match self.life(store) {
             Some(Life::Crashed | Life::Stopped(_)) => Ok(()),
+            Some(Life::Starting) => Err(DisabledReason::Starting),
             _ => Err(DisabledReason::Up),
         }
     }

@@ -109,7 +109,7 @@ fn what_cannot_be_done_to_a_store_says_why() {
 fn nothing_is_taken_away_for_good_before_a_person_was_asked_twice() {
     let mut frame = scheduled();
     frame.stores[0].life = Life::Crashed;
-    frame.stores[1].regions = 0;
+    frame.region.peers.retain(|peer| peer.store != S2);
     let mut state = page(frame);
     let (store, identity) = (S1, Identity::New);
     for (command, action) in [

@@ -5,7 +5,7 @@ use types::{action::Action, id::StoreId, store::AdminCommand};
 
 use super::{Definition, DisabledReason, Permission, region::admin};
 use crate::{
-    state::{State, is_majority, page::Tool},
+    state::{State, page::Tool},
     update::{Msg, NetworkMsg},
 };
 
@@ -56,8 +56,8 @@ impl State {
             return Err(DisabledReason::NoQuorum);
         }
         let stays: Vec<StoreId> = old.into_iter().filter(|one| chosen.contains(one)).collect();
-        if !stays.is_empty() && !is_majority(self.votes_at_hand(&stays), stays.len()) {
-            return Err(DisabledReason::TooFewLeft);
+        if !stays.is_empty() {
+            self.majority_runs(&stays)?;
         }
         let region = self.shown_region()?;
         let needs_ids = chosen.iter().any(|store| region.peer_on(*store).is_none());
@@ -73,7 +73,7 @@ impl State {
 mod tests {
     use protocol::{Run, ToConductor};
     use types::{
-        frame::{Frame, Life, RegionFrame},
+        frame::{Frame, Life, Members, RegionFrame},
         joint::JointVoters,
         raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Term},
         until::UntilEvent,
@@ -105,6 +105,10 @@ mod tests {
         if joint.is_none() {
             frame.region.peers.truncate(3);
         }
+        frame.stores[0].members = Some(Members {
+            joint: joint.clone(),
+            ..Members::default()
+        });
         frame.regions = vec![RegionFrame {
             region: frame.region.clone(),
             leader: Some(StoreId::new(1)),

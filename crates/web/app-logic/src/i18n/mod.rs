@@ -5,6 +5,7 @@ mod catalog;
 pub mod facts;
 pub mod format;
 pub mod injected_bugs;
+mod situations;
 pub mod variants;
 pub mod verdicts;
 

@@ -1,6 +1,7 @@
 //! What the inspector knows of one store, and when it asks for updates.
 
 use protocol::{Answer, AskId, Hashes, Query, QueryError};
+use serde::{Deserialize, Serialize};
 use types::{
     event::EventId,
     id::StoreId,
@@ -19,7 +20,7 @@ const GIVE_UP_MS: f64 = 2_000.0;
 const HICCUPS: u32 = 8;
 
 /// A tab of the inspector.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Tab {
     /// Process state, clock, processing time, hash.
     Store,

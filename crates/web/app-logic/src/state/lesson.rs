@@ -3,7 +3,7 @@
 use protocol::lesson::{Entry, Index, LessonView, StepState, Text};
 use types::frame::Frame;
 
-use super::{State, appearance::Lang, page::Panel};
+use super::{State, appearance::Lang, files::parameter, page::Panel};
 
 /// The state of the lessons.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -34,6 +34,15 @@ impl State {
             Lang::En => &text.en,
             Lang::Zh => &text.zh,
         }
+    }
+
+    /// The URL parameters that open the lesson at its current step.
+    #[must_use]
+    pub fn lesson_parameters(&self) -> String {
+        let open = self.lessons.open.as_ref();
+        let step = open.map_or(self.setup.step, |view| view.step);
+        let step = (step > 0).then(|| step.saturating_add(1).to_string());
+        parameter("lesson", self.setup.lesson.as_deref()) + &parameter("step", step.as_deref())
     }
 
     /// Whether the page shows the panel of a lesson.

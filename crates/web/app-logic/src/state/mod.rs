@@ -26,6 +26,7 @@ pub mod partition;
 pub mod past;
 pub(crate) mod pending_actions;
 pub mod permission;
+pub mod place;
 pub mod presenter;
 pub mod region;
 pub mod ring;
@@ -36,6 +37,7 @@ pub mod setup;
 pub mod speed;
 pub mod spots;
 pub mod stalls;
+pub mod store_state;
 pub mod timeline;
 pub mod until;
 pub mod viewport;
@@ -80,6 +82,7 @@ use crate::{
         page::{Dock, Forms, Overlay, Panel, PartitionTool, Share, Verdict, Window},
         past::Past,
         pending_actions::{PendingAction, PendingSpeed},
+        place::Reload,
         presenter::Presenter,
         ring::Ring,
         setup::{Setup, SetupError},
@@ -220,6 +223,8 @@ pub enum Purpose {
     FilmAgain,
     /// To make a link to a moment.
     Share,
+    /// To save the run of an exercise for a reload.
+    Exercise,
     /// To save a run as a scenario.
     Scenario,
     /// To find another schedule for an injected bug.
@@ -383,6 +388,8 @@ pub struct State {
     pub host: embed::Host,
     /// A lecturer's files.
     pub files: files::Files,
+    /// What a reload restores.
+    pub(crate) reload: Reload,
     /// Whether virtual time passes again when the user leaves *Run your own Raft*.
     pub(crate) resumes_after_own_raft: bool,
     /// Actions that no frame shows yet.
@@ -470,6 +477,7 @@ impl State {
             presenter: Presenter::default(),
             host: embed::Host::default(),
             files: files::Files::default(),
+            reload: Reload::default(),
             resumes_after_own_raft: false,
             pending_actions: Vec::new(),
             pending_speed: PendingSpeed::default(),
@@ -707,7 +715,8 @@ pub(crate) mod tests {
             rules_in_force: None,
             peer: Some(PeerId::new(id)),
             regions: 1,
-            leads: u64::from(id == 1),
+            roles: Vec::new(),
+            members: None,
             role: if id == 1 {
                 Role::Leader
             } else {
@@ -726,6 +735,7 @@ pub(crate) mod tests {
             timer: None,
             votes: Vec::new(),
             progress: Vec::new(),
+            received_at: Vec::new(),
             writing: None,
             writes_per_second: 0,
         }

@@ -1,5 +1,6 @@
 //! What is open on the page: panels, dialogs and tools.
 
+use serde::{Deserialize, Serialize};
 use types::{id::StoreId, sorted::SortedSet, workload::Workload};
 
 use super::{
@@ -120,7 +121,7 @@ pub enum Tool {
 
 /// A panel of the dock, or of the small layout. The dock always shows the log and the inspector
 /// beside them.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Panel {
     /// The timeline.
     #[default]

@@ -337,9 +337,21 @@ impl Setup {
     /// several times, so it has a cluster of its own.
     #[must_use]
     pub fn lesson_address(&self, lesson: Option<&str>) -> String {
-        let name = lesson.map_or(DEFAULT_CLUSTER, |_| "lesson");
+        match lesson {
+            Some(_) => self.lessons_address() + &parameter("lesson", lesson),
+            None => self.plain_address(DEFAULT_CLUSTER),
+        }
+    }
+
+    /// The address of the cluster of lessons, without a lesson.
+    #[must_use]
+    pub fn lessons_address(&self) -> String {
+        self.plain_address("lesson")
+    }
+
+    fn plain_address(&self, name: &str) -> String {
         let cluster = cluster_named(name).unwrap_or_else(|_| self.named.clone());
-        self.without_exercise().address(&cluster, usual()) + &parameter("lesson", lesson)
+        self.without_exercise().address(&cluster, usual())
     }
 
     /// The address that plays a course test.

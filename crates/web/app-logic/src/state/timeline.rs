@@ -153,7 +153,7 @@ impl Timeline {
             let process = self.processes.entry(store.id).or_default();
             process.set(frame.now, process_state(&store.life));
             let track = self.roles.entry((frame.region.id, store.id)).or_default();
-            track.set(frame.now, role_of(frame, store));
+            track.set(frame.now, role_of(store));
         }
         self.follow_messages(frame);
         let known = self.load.back().map(|sample| sample.number);
@@ -263,7 +263,7 @@ impl Timeline {
         for ((region, store), track) in self.roles.iter_mut() {
             let now = frame.stores.iter().find(|now| now.id == *store);
             let now = now.filter(|_| *region == frame.region.id);
-            let stayed = now.map(|now| role_of(frame, now));
+            let stayed = now.map(role_of);
             if stayed.as_ref() != track.newest() {
                 track.set(before, RegionRole::Unknown);
             }
@@ -354,16 +354,14 @@ fn is_milestone(what: &What) -> bool {
     }
 }
 
-fn role_of(frame: &Frame, store: &StoreFrame) -> RegionRole {
-    let Some(peer) = store.peer else {
+fn role_of(store: &StoreFrame) -> RegionRole {
+    if store.peer.is_none() {
         return RegionRole::None;
-    };
-    let mut regions = frame.regions.iter();
-    let shown = regions.find(|one| one.region.id == frame.region.id);
+    }
     RegionRole::Peer {
         role: store.role,
         term: store.term,
-        learns: shown.is_some_and(|one| one.learners.contains(&peer)),
+        learns: super::store_state::is_learner(store),
     }
 }
 

@@ -12,6 +12,7 @@ use super::{
     State, is_alive, is_majority,
     log::{Slot, slot},
     page::Tool,
+    store_state,
 };
 
 /// What needs two majorities, and who gave its part.
@@ -97,10 +98,12 @@ impl State {
     /// What needs two majorities now, and how far it is.
     #[must_use]
     pub fn joint_progress(&self) -> Option<JointProgress> {
-        let joint = self.joint()?;
+        self.joint()?;
         let frame = self.frame.as_ref()?;
         let asks = |store: &&StoreFrame| {
-            is_alive(&store.life) && matches!(store.role, Role::Candidate | Role::PreCandidate)
+            is_alive(&store.life)
+                && matches!(store.role, Role::Candidate | Role::PreCandidate)
+                && store_state::joint(store).is_some()
         };
         let leader = self.leader();
         let candidate = frame
@@ -110,6 +113,8 @@ impl State {
             .max_by_key(|store| store.term);
         let candidate =
             candidate.filter(|candidate| leader.is_none_or(|leader| leader.term < candidate.term));
+        // Each peer counts by the configuration that it has applied.
+        let joint = store_state::joint(candidate.or(leader)?)?;
         let (of, holds): (_, &dyn Fn(StoreId) -> bool) = match (candidate, leader) {
             (Some(candidate), _) => (JointSubject::Election(candidate.id), &|voter| {
                 voter == candidate.id || candidate.votes.contains(&(voter, true))
@@ -133,7 +138,8 @@ impl State {
     /// that of the new voters. Absent unless two configurations count and it is not committed.
     #[must_use]
     pub fn lacks(&self, index: LogIndex) -> Option<(bool, bool)> {
-        let (joint, leader) = (self.joint()?, self.leader()?);
+        let leader = self.joint().and(self.leader())?;
+        let joint = store_state::joint(leader)?;
         if index <= leader.commit || index > leader.last.index {
             return None;
         }

@@ -248,6 +248,12 @@ impl State {
         self.setup.settings = settings;
         let names_some = !self.setup.asked.is_empty() || std::mem::take(&mut self.setup.is_new);
         self.host.is_ready = false;
+        self.queries
+            .retain(|_, purpose| *purpose != Purpose::Exercise);
+        if std::mem::take(&mut self.reload).replays_exercise {
+            // This worker would replay the saved run again.
+            return self.boot();
+        }
         let is_paused = self.begins_paused();
         let renew = Effect::send(ToConductor::Renew {
             settings,
@@ -278,6 +284,9 @@ impl State {
         let setup = &self.setup;
         let options = &setup.options;
         let address = || match (&self.files.live, &options.file, &options.playlist) {
+            _ if setup.lesson.is_some() => {
+                setup.address(&setup.named, setup.settings) + &self.lesson_parameters()
+            }
             (Some(_), Some(file), _) => setup.exercise_address(file),
             (.., None) => setup.address(&setup.named, setup.settings),
             (.., Some(playlist)) => format!(

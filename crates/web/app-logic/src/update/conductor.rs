@@ -50,11 +50,18 @@ impl State {
         self.queries.clear();
         self.pending_actions.clear();
         self.past = None;
+        if self.reload.pending.is_some() {
+            // The place is restored on a frame of the new worker.
+            self.frame = None;
+        }
         self.inspector.forget();
         vec![Effect::StartWorker]
     }
 
     pub(crate) fn on_death(&mut self, error: String) -> Vec<Effect> {
+        if self.is_replaying_exercise() {
+            return self.lose_exercise(error);
+        }
         if self.setup.is_continued() && !self.host.is_ready {
             // A store of the recorded run may have ended its worker.
             self.lose_run(error);
@@ -194,6 +201,9 @@ impl State {
         }
         let recording = match &self.setup.run {
             Some(OtherRun::Recording(run)) if self.setup.is_continued() => Some(run.clone()),
+            _ if self.reload.replays_exercise => {
+                self.reload.exercise.clone().map(|run| run.recording)
+            }
             _ => None,
         };
         vec![Effect::send(ToConductor::Open {
@@ -214,9 +224,14 @@ impl State {
         for chosen in [&mut tool.far_side, &mut tool.voters] {
             chosen.retain(|store| stores.contains(store));
         }
-        if self.selected.is_some_and(|store| !stores.contains(&store)) {
-            self.selected = None;
+        if self
+            .selected
+            .take_if(|store| !stores.contains(store))
+            .is_some()
+        {
+            self.inspector.forget();
         }
+        self.client.via.take_if(|store| !stores.contains(store));
         if self.selected.is_none() {
             self.selected = self.leader().map(|store| store.id);
         }
@@ -330,6 +345,7 @@ impl State {
     fn acted(&mut self, ask: AskId, result: Result<Acted, Misuse>) {
         let asked = self.queries.remove(&ask);
         self.order_answered(ask, result.is_ok());
+        self.reload.request = None;
         match (asked, result) {
             (Some(Purpose::Submit), Err(misuse)) => self.client.error = Some(misuse),
             (Some(Purpose::Setting(name)), Err(misuse)) => {
@@ -366,7 +382,11 @@ impl State {
                 let runs = |store| matches!(self.life(store), Some(Life::Up | Life::Late));
                 let is_hiccup =
                     matches!(&result, Err(QueryError::Silent { store }) if runs(*store));
-                self.inspector.answer(ask, result, is_hiccup);
+                let is_down = result.is_err() && !is_hiccup;
+                if self.inspector.answer(ask, result, is_hiccup) && is_down && self.past.is_some() {
+                    // The last answer may be from a later moment than the shown one.
+                    self.inspector.view = None;
+                }
                 Vec::new()
             }
         }
@@ -415,12 +435,13 @@ impl State {
             };
         }
         let is_for_own_servers = self.acts_on_own_servers();
-        if self.past.is_some() && !is_for_own_servers {
+        if self.is_read_only() && !is_for_own_servers {
             self.notify(PageNotice::InThePast);
             return Vec::new();
         }
         let turned = match is_for_own_servers {
             true => Vec::new(),
+            false if self.shows_moment_before_reload() => self.go_live(),
             false => self.turn_away(),
         };
         // From here on, it is the reader's run.

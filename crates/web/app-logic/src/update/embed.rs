@@ -38,7 +38,8 @@ impl State {
 
     /// Shows that the cluster of an embed is still on its way to the end of its recorded run.
     pub(super) fn wait_for_run(&mut self) {
-        if self.setup.is_continued() && !self.is_opening_run() {
+        let is_continued = self.setup.is_continued() || self.reload.replays_exercise;
+        if is_continued && !self.is_opening_run() {
             self.ask(Purpose::Film);
         }
     }
@@ -81,8 +82,13 @@ impl State {
     }
 
     /// Whether a cluster opens paused. Nothing may happen before its scene begins.
-    pub(super) const fn begins_paused(&self) -> bool {
-        self.host.scene.is_some() || self.setup.options.is_paused
+    pub(super) fn begins_paused(&self) -> bool {
+        let was_paused = self
+            .reload
+            .pending
+            .as_ref()
+            .is_some_and(|place| place.is_paused);
+        self.host.scene.is_some() || self.setup.options.is_paused || was_paused
     }
 
     /// Whether the cluster is still on its way to its scene. A step or an action at this time would
@@ -96,6 +102,7 @@ impl State {
         (self.host.is_ready, self.host.is_reached) = (false, None);
         self.wait_for_run();
         match &self.host.scene {
+            _ if self.reload.replays_exercise => Vec::new(),
             Some(scene) => vec![Effect::send(ToConductor::Script {
                 lines: scene.lines.clone(),
                 sequel: scene.sequel.clone(),
@@ -112,7 +119,16 @@ impl State {
     /// moment that the scene is about.
     pub(super) fn begin_after(&mut self, result: Result<bool, String>) -> Vec<Effect> {
         if self.setup.cluster.is_branch() {
-            return self.run(Run::Play);
+            self.reload.is_replayed = true;
+            return match self
+                .reload
+                .pending
+                .as_ref()
+                .is_some_and(|place| place.is_paused)
+            {
+                true => Vec::new(),
+                false => self.run(Run::Play),
+            };
         }
         let is_after = result == Ok(true);
         match result {
@@ -124,6 +140,7 @@ impl State {
                     None => ScenePart::Subject,
                 });
             }
+            Err(reason) if self.is_replaying_exercise() => return self.lose_exercise(reason),
             Err(reason) if self.setup.is_continued() => self.lose_run(reason),
             Err(reason) => self.lose_scene(&reason),
         }
@@ -147,7 +164,13 @@ impl State {
 
     /// Begins as the address says: with this region, speed and goal, paused or not.
     fn begin_as_asked(&mut self) -> Vec<Effect> {
-        let options = self.setup.options.clone();
+        let options = self.options_to_begin();
+        let restored = self
+            .reload
+            .exercise
+            .as_ref()
+            .filter(|_| self.reload.replays_exercise);
+        self.host.is_reached = restored.and_then(|run| run.is_reached);
         let ready = self.get_ready();
         let mut effects = Vec::new();
         if let Some(region) = options.region {
@@ -168,10 +191,10 @@ impl State {
         if self.host.is_away {
             effects.extend(self.run(Run::Pause));
             self.host.resumes = (run != Run::Pause).then_some(run);
-        } else if run != Run::Play || self.setup.is_scenario_live() {
+        } else if run != Run::Play || self.setup.is_scenario_live() || self.begins_paused() {
             effects.extend(self.run(run));
         }
-        if let Some(goal) = options.goal {
+        if let Some(goal) = options.goal.filter(|_| self.host.is_reached.is_none()) {
             effects.push(Effect::Lesson(Box::new(ToLesson::Goal(goal))));
         }
         effects.extend(ready);

@@ -149,7 +149,9 @@ impl State {
                 let last = self.lessons.open.as_deref().map(stage);
                 let is_new = last.is_some_and(|last| last != stage(&view));
                 self.lessons.has_news |= is_new && self.dock.panel != Panel::Lesson;
+                let has_moved = last.is_some_and(|(step, _)| step != view.step);
                 self.lessons.open = Some(view);
+                effects.extend(self.update_address().filter(|_| has_moved));
                 if was_preparing && !self.is_preparing_step() {
                     self.show_since_election();
                 }

@@ -19,6 +19,7 @@ mod own_log;
 mod own_raft;
 mod page;
 mod past;
+mod place;
 mod presenter;
 mod region;
 mod search;
@@ -274,6 +275,13 @@ impl State {
     /// Handles an event at the real instant `real_ms`, in milliseconds, and returns the effects to
     /// carry out.
     pub fn update(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
+        let mut effects = self.handle(event, real_ms);
+        effects.extend(self.finish_restore());
+        effects.extend(self.save_exercise(real_ms));
+        effects
+    }
+
+    fn handle(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
         match event {
             Event::Msg(msg) => {
                 let welcomed = self.leave_welcome(&msg);
@@ -319,7 +327,12 @@ impl State {
             }
             Event::Hidden => vec![Effect::StopWorker],
             Event::Restored if self.phase == Phase::BadUrl => Vec::new(),
-            Event::Restored => self.boot(),
+            Event::Restored => {
+                if let Some(place) = self.place() {
+                    self.restore(place);
+                }
+                self.boot()
+            }
         }
     }
 

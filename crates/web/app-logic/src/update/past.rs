@@ -159,11 +159,16 @@ impl State {
     }
 
     pub(crate) fn go_to(&mut self, goal: Goal) -> Vec<Effect> {
+        self.go_to_region(goal, None)
+    }
+
+    /// Shows a moment with `region` in front, or with the region that is shown.
+    pub(super) fn go_to_region(&mut self, goal: Goal, region: Option<RegionId>) -> Vec<Effect> {
         self.comparison = None;
         let Some(frame) = self.frame.clone().filter(|_| self.phase == Phase::Open) else {
             return Vec::new();
         };
-        let region = frame.region.id;
+        let region = region.unwrap_or(frame.region.id);
         if let Some(past) = self.past.as_mut().filter(|past| past.asked.is_some()) {
             past.next = Some(goal);
             return Vec::new();
@@ -181,7 +186,7 @@ impl State {
         self.dock.viewport.hold(frame.now);
         // A step or a search is relative to the present, so the replay must go there first.
         let (first, next) = match goal {
-            Goal::Time(_) | Goal::Event(_) => (goal, None),
+            Goal::Time(_) | Goal::Event(_) | Goal::Moment(_) => (goal, None),
             _ => (Goal::Event(frame.event), Some(goal)),
         };
         self.past = Some(Past {
@@ -552,6 +557,7 @@ impl State {
         self.job_at = None;
         match self.queries.get(&ask) {
             Some(Purpose::Share) => self.shared(result),
+            Some(Purpose::Exercise) => self.saved_exercise(result),
             Some(Purpose::Compare) => match result.map(|result| result.compared) {
                 Ok(compared) if self.shown_bug.is_some() => {
                     let compared = compared.map(|compared| Comparison::new(*compared, self));
@@ -647,6 +653,7 @@ impl State {
         if let Some(step) = self.failed_step() {
             effects.extend(self.go_to(Goal::Time(step)));
         }
+        effects.extend(self.restore_recording());
         effects
     }
 

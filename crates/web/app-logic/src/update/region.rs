@@ -1,6 +1,6 @@
 //! Updates which region is shown, and the form that splits it.
 
-use protocol::{Goal, Run, ToConductor};
+use protocol::{Goal, ReplayMoment, Run, ToConductor};
 use types::{
     id::RegionId,
     until::{Until, UntilEvent},
@@ -72,7 +72,17 @@ impl State {
         // The page's own cluster may have no such region.
         let is_own = !self.shows_recording();
         let show = is_own.then(|| Effect::send(ToConductor::Show(region)));
-        let here = self.frame.as_ref().map(|frame| Goal::Time(frame.now));
+        let here = self
+            .frame
+            .as_ref()
+            .map(|frame| match self.shows_moment_before_reload() {
+                // The restart has the same time.
+                true => Goal::Moment(ReplayMoment {
+                    event: frame.event,
+                    now: Some(frame.now),
+                }),
+                false => Goal::Time(frame.now),
+            });
         let again = here.filter(|_| self.past.is_some());
         let again = again.and_then(|here| self.ask_for_moment(here, region));
         show.into_iter().chain(again).collect()

@@ -46,6 +46,11 @@ impl State {
             TimeMsg::PlayOrPause if self.past.is_some() => self.resume(),
             TimeMsg::PlayOrPause if self.running() => self.run(Run::Pause),
             TimeMsg::PlayOrPause => self.run(Run::Play),
+            TimeMsg::Step if self.shows_moment_before_reload() => {
+                let mut effects = self.go_live();
+                effects.extend(self.run(Run::Step));
+                effects
+            }
             TimeMsg::Step if self.past.is_some() => self.go_to(Goal::Forward),
             TimeMsg::Step => self.run(Run::Step),
             TimeMsg::Speed(permille) => self.run(Run::Speed(permille)),
@@ -53,9 +58,9 @@ impl State {
             TimeMsg::Slower => self.run_at(self.slower()),
             TimeMsg::Until(until) => {
                 self.overlay = None;
-                match self.past {
-                    Some(_) => self.go_to(self.moment_of(until, true)),
-                    None => self.run_on(until),
+                match self.is_read_only() {
+                    true => self.go_to(self.moment_of(until, true)),
+                    false => self.run_on(until),
                 }
             }
             TimeMsg::Last(until) => {

@@ -9,6 +9,7 @@ pub mod helper;
 pub mod hooks;
 pub mod measure;
 pub mod own_raft;
+pub mod place;
 pub mod reveal;
 pub mod touch;
 pub mod worker;

@@ -22,7 +22,7 @@ use crate::{
     motion::PLAY_MS,
     platform::{
         browser, embed::Around, explain, focus, helper::Helper, hooks::Hooks, measure, own_raft,
-        reveal::Revealed, touch, worker::Link,
+        place, reveal::Revealed, touch, worker::Link,
     },
     state::{
         Phase, State,
@@ -179,6 +179,9 @@ impl Component for App {
         };
         browser::project(app.state.appearance.projector);
         app.state.welcome = browser::first_welcome(&app.state.setup);
+        if let Some(place) = (!embed).then(place::load).flatten() {
+            app.state.restore(place);
+        }
         app.fit();
         app.set_language(lang);
         listen(ctx);
@@ -235,6 +238,8 @@ impl Component for App {
                 false
             }
             AppMsg::Seen => {
+                // The browser may discard a hidden tab without a `pagehide` event.
+                place::save(self.state.place());
                 self.pay_credit();
                 !browser::document().hidden()
             }
@@ -299,6 +304,7 @@ impl App {
     fn on_page(&mut self, ctx: &Context<Self>, event: PageEvent) -> bool {
         match &event {
             PageEvent::Finder(_) => self.finder.answered(),
+            PageEvent::Hidden => place::save(self.state.place()),
             PageEvent::Lesson(FromLesson::Refused(reason)) => browser::warn(reason),
             _ => {}
         }
@@ -479,7 +485,7 @@ impl App {
                         page.emit(PageEvent::Recording(result));
                     });
                 }
-                Effect::StartWorker => self.link.start(self.state.setup.role()),
+                Effect::StartWorker => self.link.start(self.state.role()),
                 Effect::StopWorker => self.link.stop(),
                 Effect::Lang(lang) => {
                     self.set_language(*lang);

@@ -166,7 +166,7 @@ fn open_full(cx: ViewContext<'_>) -> Html {
         }
         _ if let Some(file) = &setup.options.file => setup.exercise_address(file),
         (Some(scenario), _) => format!("?scenario={scenario}{at}"),
-        (None, Some(lesson)) => setup.lesson_address(Some(lesson)),
+        (None, Some(_)) => setup.lessons_address() + &cx.state.lesson_parameters(),
         (None, None) => setup.address(&setup.cluster, cx.state.settings()) + "&take_over=1",
     };
     let words = cx.t("embed-open-full");

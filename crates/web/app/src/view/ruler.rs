@@ -1,7 +1,7 @@
 //! The key space: every region in key order, and the scheduler.
 
 use types::{
-    frame::{Frame, Life, RegionFrame},
+    frame::{Frame, Life, RegionFrame, StoreFrame},
     id::{RegionId, StoreId},
     raft::Role,
     store::Region,
@@ -203,7 +203,7 @@ fn bar(frame: &Frame, one: &RegionFrame) -> Html {
 }
 
 /// Whether the region's last known leader still runs.
-fn leads_still(cx: ViewContext<'_>, leader: StoreId) -> bool {
+pub(super) fn leads_still(cx: ViewContext<'_>, leader: StoreId) -> bool {
     let store = cx.state.store(leader);
     store.is_some_and(|store| is_alive(&store.life))
 }
@@ -255,7 +255,7 @@ const BARS: usize = 16;
 
 /// The regions that have a peer on a store, as chips; none if there is only one region. On a
 /// crowded stage they are bars, which are higher if the store leads the region.
-pub fn chips(cx: ViewContext<'_>, store: StoreId) -> Html {
+pub fn chips(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(frame) = cx
         .state
         .frame
@@ -264,29 +264,27 @@ pub fn chips(cx: ViewContext<'_>, store: StoreId) -> Html {
     else {
         return Html::default();
     };
-    let here = |one: &&RegionFrame| one.region.peer_on(store).is_some();
-    let here: Vec<&RegionFrame> = frame.regions.iter().filter(here).collect();
+    let here = cx.state.regions_on(store);
     let is_crowded = frame.stores.len() > CROWD;
-    let chip = |one: &&RegionFrame| {
-        let id = one.region.id;
+    let chip = |&(id, leads): &(RegionId, bool)| {
         let selected = (id == frame.region.id).then_some("is-sel");
         if is_crowded {
-            let leads = (one.leader == Some(store)).then_some("is-led");
+            let leads = leads.then_some("is-led");
             return html! {
                 <i class={classes!("bit", cx.state.region_class(id), selected, leads)}></i>
             };
         }
         html! {
-            <span class={classes!("chip", cx.state.region_class(id), selected)}>
-                if one.leader == Some(store) { { role_icon(Role::Leader) } }
+            <span class={classes!("chip", cx.state.region_class(id), selected)} data-testid="chip">
+                if leads { { role_icon(Role::Leader) } }
                 { id.get() }
             </span>
         }
     };
-    let fit = fitting(here.iter().map(|one| {
-        let digits = one.region.id.to_string().len() - 1;
-        (digits, one.leader == Some(store))
-    }));
+    let fit = fitting(
+        here.iter()
+            .map(|(id, leads)| (id.to_string().len() - 1, *leads)),
+    );
     let shown = if is_crowded { BARS } else { fit };
     html! {
         <span class="chips" aria-hidden="true">

@@ -1,7 +1,7 @@
 //! The status bar at the bottom: counts, seed, disks, hash.
 
 use protocol::DiskKind;
-use types::frame::OperationState;
+use types::frame::{Frame, OperationState};
 use yew::prelude::*;
 
 use crate::{
@@ -22,6 +22,7 @@ pub fn status_bar(cx: ViewContext<'_>) -> Html {
     html! {
         <footer {class} aria-label={cx.t("status-label")}>
             { operations(cx) }
+            { workload(cx, frame) }
             <span class="st-cell" data-testid="in-flight"
                 data-value={frame.messages.len().to_string()}>
                 <b>{ frame.messages.len() }</b>{ explanation::term(cx, "status-in-flight") }
@@ -71,15 +72,32 @@ fn operations(cx: ViewContext<'_>) -> Html {
             </span>
         }
     };
+    // A frame has only the newest operations, and their ids count from 1.
+    let scope = match operations.first().is_some_and(|oldest| oldest.id.get() > 1) {
+        true => cx.tr("status-yours-last", [("count", operations.len().into())]),
+        false => cx.t("status-yours"),
+    };
     html! {
         <span class="st-cell ops-cell">
-            { icon("client") }
+            { icon("client") }<span data-testid="ops-scope">{ scope }</span>
             { cell("ops-open", "open", "operation-open", true) }
             { cell("ops-done", "done", "operation-done", true) }
             { cell("ops-failed", "failed", "operation-failed", false) }
             { cell("ops-unknown", "unknown", "operation-unknown", false) }
             { cell("ops-never-sent", "never-sent", "operation-never-sent", false) }
         </span>
+    }
+}
+
+/// The operations of workloads, which the history check counts along with the user's.
+fn workload(cx: ViewContext<'_>, frame: &Frame) -> Html {
+    let done = frame.load.done;
+    html! {
+        if done > 0 || frame.load.running.is_some() {
+            <span class="st-cell" data-testid="workload-done" data-value={done.to_string()}>
+                { cx.t("status-workload") }<b>{ grouped(done) }</b>{ cx.t("operation-done") }
+            </span>
+        }
     }
 }
 

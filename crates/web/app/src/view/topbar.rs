@@ -71,10 +71,11 @@ pub fn settings_button(cx: ViewContext<'_>) -> Html {
 }
 
 /// The button that opens the cluster's menu. It shows the name of the page, and that of the cluster
-/// unless it is the default one or that of the lessons.
+/// unless it is the default one, or the page chose it for a lesson or an exercise.
 pub fn cluster_button(cx: ViewContext<'_>) -> Html {
     let open = cx.state.overlay == Some(Overlay::ClusterMenu);
     let cluster = cx.state.setup.cluster.as_str();
+    let is_prepared = cx.state.shows_lesson() || cx.state.setup.is_scenario_live();
     html! {
         <div class="anchor">
             <button type="button" class="picker" data-testid="cluster-menu"
@@ -82,7 +83,7 @@ pub fn cluster_button(cx: ViewContext<'_>) -> Html {
                 onclick={cx.on(Msg::Open(Overlay::ClusterMenu))}>
                 { logo() }
                 <b class="brand">{ cx.t("brand-name") }</b>
-                if cluster != DEFAULT_CLUSTER && !cx.state.shows_lesson() {
+                if cluster != DEFAULT_CLUSTER && !is_prepared {
                     <span class="pk-n" data-testid="cluster-name" title={cluster.to_owned()}>
                         { cluster.to_owned() }
                     </span>

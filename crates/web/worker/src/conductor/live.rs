@@ -516,6 +516,10 @@ impl Live {
             Followed::Until(until) => self.conductor.next(until),
             Followed::None if self.clock.is_running() => self.conductor.next(self.clock.target()),
             Followed::None if self.steps > 0 => self.conductor.step_one(),
+            // A resumed cluster starts its stores even while paused, so that they can be inspected.
+            Followed::None if self.conductor.is_restarting() => self
+                .conductor
+                .next(self.conductor.next_at().unwrap_or_default()),
             Followed::None => {
                 // The last round before a pause may have left entries here.
                 self.waits.clear();

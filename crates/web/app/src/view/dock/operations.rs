@@ -68,18 +68,8 @@ fn operation(cx: ViewContext<'_>, one: &OperationFrame) -> Html {
 /// When the operation started, which store got it, and how often it was sent.
 fn detail(cx: ViewContext<'_>, one: &OperationFrame) -> String {
     let when = format!("{} s", seconds(one.submitted.get()));
-    let asked = match (one.asked, one.sendings) {
-        _ if one.state == OperationState::Open && !cx.state.running() => cx.t("operation-paused"),
-        (None, _) => cx.t("operation-looks-for-leader"),
-        (Some(store), sendings) if sendings > 1 => cx.tr(
-            "operation-asked-often",
-            [
-                ("store", store.to_string().into()),
-                ("times", sendings.to_string().into()),
-            ],
-        ),
-        (Some(store), _) => cx.tr("operation-asked", [("store", store.to_string().into())]),
-    };
+    let asked = cx.state.operation_detail(one);
+    let asked = asked.map_or_else(String::new, |asked| format!(" · {}", cx.say(&asked)));
     let took = match &one.state {
         OperationState::Done { at, .. } | OperationState::Failed { at, .. } => {
             let ms = at.since(one.submitted) / 1_000;
@@ -89,7 +79,7 @@ fn detail(cx: ViewContext<'_>, one: &OperationFrame) -> String {
         | OperationState::Unknown { .. }
         | OperationState::NeverSent { .. } => String::new(),
     };
-    format!("{when} · {asked}{took}")
+    format!("{when}{asked}{took}")
 }
 
 fn result(cx: ViewContext<'_>, one: &OperationFrame) -> Html {

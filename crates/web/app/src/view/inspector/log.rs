@@ -2,7 +2,6 @@
 
 use types::{
     frame::{StoreFrame, WhyTopic},
-    id::StoreId,
     raft::LogIndex,
     store::{Command, Proposal},
     view::{LogEntryView, PeerView, ProgressView, StoreView},
@@ -14,7 +13,7 @@ use crate::{
         format::{clip, shown},
         variants,
     },
-    state::client::command_name,
+    state::{client::command_name, is_alive},
     update::PastMsg,
     view::{
         context::{ViewContext, term_pill, yes},
@@ -42,7 +41,7 @@ pub fn log(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
     html! {
         <>
             { list(cx, "log-list", count, head, |at| {
-                entry(cx, (store.id, peer), &peer.log[count - 1 - at])
+                entry(cx, (store, peer), &peer.log[count - 1 - at])
             }) }
             <p class="vl-foot" data-testid="log-truncated"
                 data-index={peer.truncated.index.to_string()}>
@@ -55,8 +54,12 @@ pub fn log(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
     }
 }
 
-fn entry(cx: ViewContext<'_>, (store, peer): (StoreId, &PeerView), view: &LogEntryView) -> Html {
-    let entry = &view.entry;
+fn entry(
+    cx: ViewContext<'_>,
+    (frame, peer): (&StoreFrame, &PeerView),
+    view: &LogEntryView,
+) -> Html {
+    let (store, entry) = (frame.id, &view.entry);
     let command = match &view.proposal {
         Some(Proposal::Request(request)) => Some(&request.command),
         _ => None,
@@ -92,7 +95,7 @@ fn entry(cx: ViewContext<'_>, (store, peer): (StoreId, &PeerView), view: &LogEnt
                     data-store={store.get().to_string()} data-index={entry.index.to_string()}
                     aria-label={cx.t("why-ask")} aria-describedby="about"
                     onclick={cx.on(PastMsg::WhyThis(WhyTopic::Entry(store, entry.index)))}>
-                    { held(cx, peer, entry.index, committed) }
+                    { held(cx, frame, peer, entry.index) }
                 </button>
             </span>
         </div>
@@ -109,17 +112,21 @@ fn operand(command: &Command) -> String {
 
 /// A tick if the entry is committed. Otherwise, how many voters have it as far as this leader
 /// knows.
-fn held(cx: ViewContext<'_>, peer: &PeerView, index: LogIndex, committed: bool) -> Html {
-    if committed {
+fn held(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView, index: LogIndex) -> Html {
+    if index <= peer.hard_state.commit {
         return html! { <span class="ok-t">{ icon("check") }</span> };
     }
-    if peer.progress.is_empty() {
+    if peer.progress.is_empty() || !is_alive(&store.life) {
         return html! { <span class="warn-t">{ "–" }</span> };
     }
-    let learners = cx.state.learners();
+    let voters = cx.state.voters_seen_by(store);
+    let votes = |id| {
+        peer.region
+            .peer(id)
+            .is_some_and(|one| voters.contains(&one.store))
+    };
     // The leader's own disk counts, but the leader does not track itself.
-    let is_other =
-        |known: &&ProgressView| known.peer != peer.peer && !learners.contains(&known.peer);
+    let is_other = |known: &&ProgressView| known.peer != peer.peer && votes(known.peer);
     let others = peer.progress.iter().filter(is_other);
     let voters = others.clone().count() + 1;
     let holders = others.filter(|known| known.matched >= index).count()

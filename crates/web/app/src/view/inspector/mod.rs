@@ -18,7 +18,7 @@ use yew::prelude::*;
 use crate::{
     commands,
     i18n::variants,
-    state::{inspector::Tab, is_alive},
+    state::{inspector::Tab, is_alive, store_state::is_learner},
     update::{Msg, PastMsg, StoreMsg},
     view::{
         button::button,
@@ -43,7 +43,7 @@ pub fn inspector(cx: ViewContext<'_>) -> Html {
             aria-label={cx.t("inspector-label")}>
             <div class="in-head">
                 <h2 class="in-who">{ id.to_string() }</h2>
-                { peer(cx) }
+                { peer(cx, store) }
                 <span class="spacer"></span>
                 if let Some(store) = store { { role(cx, store) }{ power(cx, store) } }
             </div>
@@ -53,13 +53,11 @@ pub fn inspector(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn peer(cx: ViewContext<'_>) -> Html {
-    let region = cx.state.frame.as_ref().map(|frame| &frame.region);
-    let peer = cx.state.selected.and_then(|store| region?.peer_on(store));
-    match peer {
+fn peer(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
+    match store.and_then(|store| store.peer) {
         Some(peer) => html! {
             <span class="in-peer">
-                { cx.tr("inspector-peer", [("peer", peer.id.get().to_string().into())]) }
+                { cx.tr("inspector-peer", [("peer", peer.get().to_string().into())]) }
             </span>
         },
         None => Html::default(),
@@ -73,7 +71,7 @@ fn role(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
                 title={cx.t("why-label")} onclick={cx.on(PastMsg::Why)}>{ cx.t("why-ask") }</button>
             if is_alive(&store.life) && store.peer.is_none() {
                 { cx.t("role-none") }
-            } else if is_alive(&store.life) && cx.state.is_learner(store.id) {
+            } else if is_alive(&store.life) && is_learner(store) {
                 { icon("r-learner") }{ cx.t("role-learner") }
             } else if is_alive(&store.life) {
                 { role_icon(store.role) }{ cx.t(variants::role_key(store.role)) }
@@ -91,7 +89,7 @@ fn power(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         Life::Crashed | Life::Stopped(_) if !allows(Permission::Restart) => Html::default(),
         Life::Crashed | Life::Stopped(_) => html! {
             <button type="button" class="btn sm" data-testid="inspector-start"
-                title={format!("{} (R)", cx.t("action-start"))} disabled={cx.state.past.is_some()}
+                title={format!("{} (R)", cx.t("action-start"))} disabled={cx.state.is_read_only()}
                 onclick={cx.on(Msg::RunOnSelected(commands::START.on(id)))}>
                 { icon("restart") }{ cx.t("action-start") }
             </button>
@@ -99,7 +97,7 @@ fn power(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         _ if !allows(Permission::Crash) => Html::default(),
         Life::Starting | Life::Up | Life::Late | Life::Paused => html! {
             <button type="button" class="btn sm danger" data-testid="inspector-crash"
-                title={format!("{} (K)", cx.t("action-crash"))} disabled={cx.state.past.is_some()}
+                title={format!("{} (K)", cx.t("action-crash"))} disabled={cx.state.is_read_only()}
                 onclick={cx.on(Msg::RunOnSelected(commands::CRASH.on(id)))}>
                 { icon("power") }{ cx.t("action-crash") }
             </button>

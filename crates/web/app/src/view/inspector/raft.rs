@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::variants,
-    state::{few, is_alive},
+    state::{few, is_alive, store_state},
     view::{
         context::{ViewContext, term_pill, yes},
         explanation,
@@ -34,8 +34,11 @@ pub fn raft(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -
         <>
             { heading(cx.t("heading-peer"), String::new()) }
             { fields(cx, false, state(cx, store, peer)) }
-            { progress(cx, peer) }
-            { votes(cx, store, peer) }
+            // Both are only in memory.
+            if is_alive(&store.life) {
+                { progress(cx, store, peer) }
+                { votes(cx, store, peer) }
+            }
             { heading(cx.t("heading-region"), peer.region.id.to_string()) }
             { fields(cx, true, shape(cx, peer)) }
             { heading(cx.t("heading-apply"), String::new()) }
@@ -173,7 +176,7 @@ fn snapshot(cx: ViewContext<'_>, state: SnapshotState) -> Field {
     Field::drawn("snapshot", "field-snapshot", &name, html! { { words } })
 }
 
-fn progress(cx: ViewContext<'_>, peer: &PeerView) -> Html {
+fn progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) -> Html {
     if peer.role != Role::Leader {
         return Html::default();
     }
@@ -189,14 +192,10 @@ fn progress(cx: ViewContext<'_>, peer: &PeerView) -> Html {
     let row = |known: &ProgressView| {
         let store = store_of(&peer.region, Some(known.peer));
         let own = known.peer == peer.peer;
-        let (class, words) = match (own, known_lag(peer.last.index, known.matched)) {
-            (true, _) => ("pst self", cx.t("progress-self")),
-            (false, None) => ("pst", cx.t("progress-unknown")),
-            (false, Some(0)) => ("pst ok", cx.t("progress-level")),
-            (false, Some(lacks)) => (
-                "pst warn",
-                cx.tr("progress-behind", [("count", lacks.to_string().into())]),
-            ),
+        let silence_us = store.and_then(|store| cx.state.silence_us(leader, store));
+        let (class, words) = match own {
+            true => ("pst self", cx.t("progress-self")),
+            false => follower_state(cx, known_lag(peer.last.index, known.matched), silence_us),
         };
         html! {
             <tr class={own.then_some("self")} data-testid="progress"
@@ -213,7 +212,7 @@ fn progress(cx: ViewContext<'_>, peer: &PeerView) -> Html {
         <>
             { heading(
                 cx.t("heading-progress"),
-                needed(cx, "progress-quorum"),
+                needed(cx, leader, "progress-quorum"),
             ) }
             <table class="tbl">
                 <thead><tr>
@@ -225,6 +224,29 @@ fn progress(cx: ViewContext<'_>, peer: &PeerView) -> Html {
                 <tbody>{ for all.into_iter().map(row) }</tbody>
             </table>
         </>
+    }
+}
+
+/// The class and the text of a follower's state in the progress table.
+fn follower_state(
+    cx: ViewContext<'_>,
+    lag: Option<u64>,
+    silence_us: Option<u64>,
+) -> (&'static str, String) {
+    match (silence_us, lag) {
+        (Some(us), _) => {
+            let seconds = format!("{}.{}", us / 1_000_000, us / 100_000 % 10);
+            (
+                "pst lost",
+                cx.tr("progress-silent", [("seconds", seconds.into())]),
+            )
+        }
+        (None, None) => ("pst", cx.t("progress-unknown")),
+        (None, Some(0)) => ("pst ok", cx.t("progress-level")),
+        (None, Some(lacks)) => (
+            "pst warn",
+            cx.tr("progress-behind", [("count", lacks.to_string().into())]),
+        ),
     }
 }
 
@@ -267,25 +289,23 @@ fn votes(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Html {
         <>
             { heading(
                 cx.tr(heading_key, [("term", term.get().to_string().into())]),
-                needed(cx, "votes-needed"),
+                needed(cx, store, "votes-needed"),
             ) }
             <table class="tbl"><tbody>
-                { for peer.region.peers.iter().map(|peer| row(peer.store)) }
+                { for cx.state.voters_seen_by(store).into_iter().map(row) }
             </tbody></table>
         </>
     }
 }
 
-/// How many voters are needed.
-fn needed(cx: ViewContext<'_>, key: &str) -> String {
-    if cx.state.joint().is_some() {
+/// How many voters the store's peer needs.
+fn needed(cx: ViewContext<'_>, store: &StoreFrame, key: &str) -> String {
+    if store_state::joint(store).is_some() {
         return cx.t("joint-majorities");
     }
-    let voters = ("voters", cx.state.voters().to_string().into());
-    cx.tr(
-        key,
-        [("quorum", cx.state.quorum().to_string().into()), voters],
-    )
+    let voters = cx.state.voters_seen_by(store).len();
+    let quorum = ("quorum", (voters / 2 + 1).to_string().into());
+    cx.tr(key, [quorum, ("voters", voters.to_string().into())])
 }
 
 /// How many entries up to `last` a follower lacks, as far as its leader knows. Absent for a new

@@ -10,6 +10,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::format::{clip, hex, hex_short, shown_in},
+    state::is_alive,
     view::{
         context::ViewContext,
         inspector::{
@@ -37,12 +38,18 @@ pub fn storage(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>
     let peer = view.and_then(|view| shown_peer(cx, view));
     let applied = peer.map_or(store.applied, |peer| peer.applied);
     let flushed = peer.map_or(store.flushed, |peer| peer.flushed);
-    let top = vec![
+    let mut top = vec![
         Field::plain("applied", "field-applied", &applied),
         Field::plain("on-disk", "field-on-disk", &flushed),
         Field::plain("last", "field-last-on-disk", &store.durable),
         Field::plain("rows", "field-rows", &rows.rows.len()),
     ];
+    // The applied index is only in memory, and a store without a peer has reported no indexes.
+    top.retain(|field| match field.id {
+        "rows" => true,
+        "applied" => store.peer.is_some() && is_alive(&store.life),
+        _ => store.peer.is_some(),
+    });
     let head = html! {
         <div class="vl-head st-row" role="row">
             { column(cx, "column-key", "") }{ column(cx, "column-meaning", "") }

@@ -11,10 +11,11 @@ use crate::{
         format::{grouped, seconds},
         variants,
     },
+    state::is_alive,
     update::RegionMsg,
     view::{
         context::{ViewContext, term_pill},
-        icons::role_icon,
+        icons::{icon, role_icon},
         injected_bugs,
         inspector::fields::{Field, fields, heading},
         ruler::range,
@@ -56,19 +57,32 @@ pub fn store(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) 
         <>
             { heading(cx.t("heading-store"), String::new()) }
             { fields(cx, false, list) }
-            { heading(cx.t("heading-regions"), cx.tr("regions-led", [
-                ("regions", store.regions.to_string().into()),
-                ("leads", store.leads.to_string().into()),
-            ])) }
-            if let Some(view) = view { { regions(cx, view) } }
+            { heading(cx.t("heading-regions"), region_counts(cx, store)) }
+            if let Some(view) = view { { regions(cx, store, view) } }
             { injected_bugs::choice(cx, store, "inspector-rules") }
             { hashes(cx, store) }
         </>
     }
 }
 
+/// Empty for a store that is down and has reported no peer: its disk may still hold some.
+fn region_counts(cx: ViewContext<'_>, store: &StoreFrame) -> String {
+    let regions = cx.state.regions_on(store);
+    if regions.is_empty() && !is_alive(&store.life) {
+        return String::new();
+    }
+    let leads = regions.iter().filter(|(_, leads)| *leads).count();
+    cx.tr(
+        "regions-led",
+        [
+            ("regions", regions.len().to_string().into()),
+            ("leads", leads.to_string().into()),
+        ],
+    )
+}
+
 /// Every peer of the store. A click shows the peer's region.
-fn regions(cx: ViewContext<'_>, view: &StoreView) -> Html {
+fn regions(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
     let row = |peer: &PeerView| {
         let id = peer.region.id;
         html! {
@@ -80,7 +94,9 @@ fn regions(cx: ViewContext<'_>, view: &StoreView) -> Html {
                 <td><code>{ range(cx, &peer.region) }</code></td>
                 <td>
                     <span class="st-role">
-                        { role_icon(peer.role) }{ term_pill(peer.hard_state.term) }
+                        if is_alive(&store.life) { { role_icon(peer.role) } }
+                        else { { icon("power") } }
+                        { term_pill(peer.hard_state.term) }
                     </span>
                 </td>
                 <td class="n">{ peer.applied.get() }</td>

@@ -66,7 +66,10 @@ pub fn blocking_screen(cx: ViewContext<'_>) -> Html {
         }
     };
     let title = format!("blocked-{}", cx.state.phase.name());
-    let text = cx.t(&format!("{title}-text"));
+    let text = match cx.state.phase {
+        Phase::Died(_) if !cx.state.is_saved() => cx.t("blocked-died-unsaved"),
+        _ => cx.t(&format!("{title}-text")),
+    };
     card(cx, cx.t(&title), text, &message, buttons)
 }
 

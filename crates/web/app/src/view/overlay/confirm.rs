@@ -13,13 +13,11 @@ use crate::{
 pub fn confirm(cx: ViewContext<'_>, command: Command) -> Html {
     let view = cx.state.command(command);
     let store = command.store().map(|store| store.to_string());
-    let text = cx.tr(
-        view.question.unwrap_or_default(),
-        [
-            ("cluster", cx.state.setup.cluster.as_str().to_owned().into()),
-            ("store", store.unwrap_or_default().into()),
-        ],
-    );
+    let question = match command == commands::RESET.command() {
+        true => cx.state.reset_question(),
+        false => view.question.unwrap_or_default(),
+    };
+    let text = cx.tr(question, [("store", store.unwrap_or_default().into())]);
     // The label ends with an ellipsis because it opens this dialog.
     let label = cx.t(view.label).trim_end_matches('…').to_owned();
     let class = match command {

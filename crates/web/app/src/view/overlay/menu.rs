@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::{
     commands::{self, Definition, StoreCommand},
     i18n::variants,
-    state::{decimals::px, is_alive},
+    state::{decimals::px, is_alive, store_state::is_learner},
     update::Msg,
     view::{
         command_buttons,
@@ -47,8 +47,7 @@ pub fn store(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Html {
     let Some(store) = cx.state.store(id) else {
         return Html::default();
     };
-    let region = cx.state.region();
-    let peer = region.and_then(|region| region.peer_on(id));
+
     let entries = |commands: &[&'static StoreCommand]| -> Html {
         let entry = |one: &&'static StoreCommand| command_buttons::entry(cx, one.on(id));
         commands.iter().map(entry).collect()
@@ -59,9 +58,9 @@ pub fn store(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Html {
                 <b>{ id.to_string() }</b>
                 { head(cx, store) }
                 <span class="spacer"></span>
-                if let Some(peer) = peer {
+                if let Some(peer) = store.peer {
                     <span class="mut">
-                        { cx.tr("inspector-peer", [("peer", peer.id.get().to_string().into())]) }
+                        { cx.tr("inspector-peer", [("peer", peer.get().to_string().into())]) }
                     </span>
                 }
             </div>
@@ -86,6 +85,10 @@ pub fn store(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Html {
 fn head(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     if is_alive(&store.life) && store.peer.is_none() {
         html! { <span class="mut">{ cx.t("role-none") }</span> }
+    } else if is_alive(&store.life) && is_learner(store) {
+        html! {
+            <span>{ icon("r-learner") }{ cx.t("role-learner") }{ term_pill(store.term) }</span>
+        }
     } else if is_alive(&store.life) {
         html! {
             <span>{ role_icon(store.role) }{ cx.t(variants::role_key(store.role)) }

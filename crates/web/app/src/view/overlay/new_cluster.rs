@@ -63,12 +63,15 @@ fn start(cx: ViewContext<'_>) -> Html {
 
 /// The choice whether the present cluster stays in this browser.
 fn keep(cx: ViewContext<'_>) -> Html {
-    let cluster = cx.state.setup.cluster.as_str().to_owned();
+    let key = match cx.state.is_saved() {
+        true => "dialog-keep",
+        false => "dialog-separate",
+    };
     html! {
         <label class="tick">
             <input type="checkbox" data-testid="keep-cluster" checked={cx.state.forms.keeps_cluster}
                 onchange={cx.ticked(ClusterMsg::KeepCurrent)} />
-            { cx.tr("dialog-keep", [("cluster", cluster.into())]) }
+            { cx.t(key) }
         </label>
     }
 }

@@ -17,7 +17,7 @@ use crate::{
             dialog,
             menu::{item, item_with},
         },
-        ruler::range,
+        ruler::{leads_still, range},
         select::Select,
     },
 };
@@ -60,7 +60,9 @@ fn choice(cx: ViewContext<'_>, shown: RegionId, one: &RegionFrame) -> Html {
             onclick={cx.on(RegionMsg::Show(id))}>
             <i></i>
             <span><b>{ id.to_string() }</b>{ " " }<code>{ range(cx, &one.region) }</code></span>
-            if let Some(leader) = one.leader { <span class="mut">{ leader.to_string() }</span> }
+            if let Some(leader) = one.leader.filter(|leader| leads_still(cx, *leader)) {
+                <span class="mut">{ leader.to_string() }</span>
+            }
         </button>
     }
 }

@@ -9,7 +9,7 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
-    state::{angle, decimals::px, is_alive},
+    state::{angle, decimals::px, is_alive, store_state::is_learner},
     view::context::{ViewContext, term_class},
 };
 
@@ -24,7 +24,7 @@ pub fn dial(cx: ViewContext<'_>, id: StoreId, store: Option<&StoreFrame>, scale:
             if cx.state.mark_of(id).is_some() { <circle r="56" class="d-mark" /> }
             <circle r="48" class="d-bg" />
             { ring(id, store) }
-            { core(store, cx.state.is_learner(id)) }
+            { core(store) }
             { votes(cx, store) }
             { badge(cx.state.life(id).as_ref()) }
         </svg>
@@ -65,7 +65,7 @@ fn ring(id: StoreId, store: Option<&StoreFrame>) -> Html {
     }
 }
 
-fn core(store: Option<&StoreFrame>, is_learner: bool) -> Html {
+fn core(store: Option<&StoreFrame>) -> Html {
     let Some(store) = store.filter(|store| store.incarnation.get() > 0 && store.peer.is_some())
     else {
         return html! {
@@ -81,7 +81,7 @@ fn core(store: Option<&StoreFrame>, is_learner: bool) -> Html {
         Role::Leader if dead.is_none() => ("role-leader", leader(), "12"),
         Role::Candidate if dead.is_none() => ("role-candidate", candidate(term), "6.5"),
         Role::PreCandidate if dead.is_none() => ("role-pre-candidate", pre_candidate(), "6.5"),
-        Role::Follower if is_learner => (
+        Role::Follower if is_learner(store) => (
             "role-learner",
             html! { <rect x="-29" y="-29" width="58" height="58" rx="7" class="c-ring" /> },
             "8",
@@ -133,8 +133,7 @@ fn votes(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
     let Some(store) = store.filter(asks) else {
         return Html::default();
     };
-    let mut voters = cx.state.stores();
-    voters.retain(|voter| cx.state.votes_of(&[*voter]) == 1);
+    let voters = cx.state.voters_seen_by(store);
     let middle = (voters.len() as f64 - 1.0) / 2.0;
     let pip = |(at, voter): (usize, StoreId)| {
         let angle = (at as f64 - middle) * 0.26;
@@ -142,7 +141,6 @@ fn votes(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
         let class = match vote {
             Some((_, true)) => "pip yes",
             Some((_, false)) => "pip no",
-            None if walled(cx, store.id, voter) => "pip lost",
             None => "pip",
         };
         html! {

@@ -1,7 +1,7 @@
 //! The texts and tools above the stage: the region, the tools, the labels of islands, the legend.
 
 use types::{
-    frame::MessageFrame,
+    frame::{Life, MessageFrame},
     id::StoreId,
     permission::Permission,
     raft::{MessageKind, Preset, Role},
@@ -14,8 +14,8 @@ use crate::{
     state::{
         decimals::px,
         geometry::{Geometry, Island},
-        is_alive,
         page::Tool,
+        store_state::is_learner,
     },
     update::{Msg, NetworkMsg},
     view::{
@@ -274,13 +274,11 @@ pub fn legend(cx: ViewContext<'_>) -> Html {
         let name = explanation::term(cx, variants::role_key(role));
         html! { <span>{ role_icon(role) }{ name }</span> }
     };
-    let down = cx.state.frame.iter().flat_map(|frame| &frame.stores);
-    let down = down.filter(|store| !is_alive(&store.life)).count();
-    let has_learners = cx
-        .state
-        .stores()
-        .into_iter()
-        .any(|store| cx.state.is_learner(store));
+    let stores = cx.state.frame.iter().flat_map(|frame| &frame.stores);
+    let has_learners = stores.clone().any(is_learner);
+    let down = stores
+        .filter(|store| matches!(store.life, Life::Crashed | Life::Stopped(_)))
+        .count();
     html! {
         <div class="head-legend">
             <div class="lgd">

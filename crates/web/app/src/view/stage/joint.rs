@@ -10,6 +10,7 @@ use crate::{
         decimals::{decimals, px},
         geometry::Geometry,
         page::Tool,
+        store_state,
         voters::{JointProgress, JointSubject, VoterSet},
     },
     update::{Msg, NetworkMsg, RegionMsg},
@@ -68,9 +69,13 @@ pub fn bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     }
 }
 
-/// In which of the two groups a store is.
+/// In which of the two groups a store is: by the user's choice, or else by the configuration that
+/// the store has applied.
 pub fn voter(cx: ViewContext<'_>, store: StoreId) -> Option<String> {
-    let joint = cx.state.shown_voters()?;
+    let joint = match cx.state.partition.tool {
+        Tool::Voters => cx.state.shown_voters()?,
+        Tool::Select | Tool::Partition => store_state::joint(cx.state.store(store)?)?.clone(),
+    };
     let is_in = [joint.old, joint.new].map(|voters| voters.contains(&store));
     let names = NAMES.into_iter().zip(is_in).filter(|(_, is_in)| *is_in);
     let names: Vec<String> = names.map(|(name, _)| cx.t(name)).collect();

@@ -113,15 +113,14 @@ fn link(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId) -> Htm
     let cut = walled(cx, a, b);
     let to_cut = cx.state.partition.tool == Tool::Partition
         && cx.state.partition.far_side.contains(&a) != cx.state.partition.far_side.contains(&b);
-    let both = cx.state.votes_of(&[a, b]) == 2;
-    let leads = both
-        && [a, b].into_iter().any(|id| {
-            cx.state.store(id).is_some_and(|store| {
-                store.peer.is_some()
-                    && store.role == Role::Leader
-                    && matches!(store.life, Life::Up | Life::Late)
-            })
-        });
+    let leads = [(a, b), (b, a)].into_iter().any(|(id, other)| {
+        cx.state.store(id).is_some_and(|store| {
+            store.peer.is_some()
+                && store.role == Role::Leader
+                && matches!(store.life, Life::Up | Life::Late)
+                && cx.state.voters_seen_by(store).contains(&other)
+        })
+    });
     let down = [a, b].into_iter().any(|id| {
         cx.state
             .store(id)

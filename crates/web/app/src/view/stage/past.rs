@@ -22,6 +22,12 @@ pub fn bar(cx: ViewContext<'_>) -> Html {
         return Html::default();
     }
     let ago = past.live.now.since(frame.now);
+    let is_reload = cx.state.shows_moment_before_reload();
+    let note = if is_reload {
+        "past-reload-note"
+    } else {
+        "past-note"
+    };
     // A narrow bar has only space for the distance.
     let (title, live) = match (past.is_file(), cx.state.window.small) {
         (true, true) if ago == 0 => ("timeline-end", "close"),
@@ -29,6 +35,7 @@ pub fn bar(cx: ViewContext<'_>) -> Html {
         (true, false) if ago == 0 => ("past-file-end", "past-close"),
         (true, false) => ("past-file", "past-close"),
         (false, true) => ("past-ago", "past-live"),
+        (false, false) if is_reload => ("past-reload", "past-live"),
         (false, false) => ("past-title", "past-live"),
     };
     let beside = |id: &'static str, sign: &'static str, key: &str, sign_key: &str, to: Goal| {
@@ -44,7 +51,7 @@ pub fn bar(cx: ViewContext<'_>) -> Html {
             data-moving={yes(cx.state.is_moving())} role="group" aria-label={cx.t("past-label")}>
             <p>
                 <b>{ cx.tr(title, [("seconds", seconds(ago).into())]) }</b>
-                if !past.is_file() { <span>{ cx.t("past-note") }</span> }
+                if !past.is_file() { <span>{ cx.t(note) }</span> }
             </p>
             { beside("past-back", "earlier", "past-back", ",", Goal::Back) }
             { beside("past-forward", "step", "past-forward", ".", Goal::Forward) }

@@ -6,7 +6,6 @@ use types::{
     action::CrashMoment,
     frame::{Life, StoreFrame},
     id::StoreId,
-    raft::Role,
     time::ClockRate,
 };
 use yew::prelude::*;
@@ -20,6 +19,7 @@ use crate::{
         is_alive,
         log::{Slot, slot},
         page::{Overlay, Tool},
+        store_state::is_learner,
         violation::Mark,
     },
     update::{Msg, StoreMsg},
@@ -72,7 +72,7 @@ pub fn store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
             aria-pressed={yes(cx.state.is_pressed(id))}
             data-store={id.get().to_string()} data-far={yes(far)}
             data-mark={mark.map(mark_class)}
-            data-role={frame.map(|store| role_name(cx, store))}
+            data-role={frame.map(role_name)}
             data-peer={frame.map(|store| {
                 store.peer.map(|peer| peer.get().to_string()).unwrap_or_default()
             })}
@@ -129,23 +129,19 @@ fn optional(store: Option<StoreId>) -> String {
 }
 
 /// The role in attributes; `none` for a store without a peer of the region.
-fn role_name(cx: ViewContext<'_>, store: &StoreFrame) -> &'static str {
+fn role_name(store: &StoreFrame) -> &'static str {
     match store.peer {
-        Some(_) if learns(cx, store) => "learner",
+        Some(_) if is_learner(store) => "learner",
         Some(_) => variants::role(store.role),
         None => "none",
     }
-}
-
-fn learns(cx: ViewContext<'_>, store: &StoreFrame) -> bool {
-    store.role == Role::Follower && cx.state.is_learner(store.id)
 }
 
 fn role_words(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> String {
     match frame {
         None => cx.t("life-starting"),
         Some(store) if is_alive(&store.life) && store.peer.is_none() => cx.t("role-none"),
-        Some(store) if is_alive(&store.life) && learns(cx, store) => cx.t("role-learner"),
+        Some(store) if is_alive(&store.life) && is_learner(store) => cx.t("role-learner"),
         Some(store) if is_alive(&store.life) => cx.t(variants::role_key(store.role)),
         Some(store) => cx.t(variants::life_key(&store.life)),
     }
@@ -184,9 +180,9 @@ fn tag(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
     }
 }
 
-fn sign(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn sign(store: &StoreFrame) -> Html {
     match store.peer {
-        Some(_) if learns(cx, store) => icon("r-learner"),
+        Some(_) if is_learner(store) => icon("r-learner"),
         Some(_) => role_icon(store.role),
         None => icon("r-none"),
     }
@@ -199,7 +195,7 @@ fn card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
             <span class="p-top">
                 <b class="p-name">{ id.to_string() }</b>
                 <span class="p-role">
-                    if let Some(store) = frame.filter(|_| alive) { { sign(cx, store) } }
+                    if let Some(store) = frame.filter(|_| alive) { { sign(store) } }
                     if alive { { role_words(cx, frame) } }
                 </span>
                 if let Some((class, words)) = status(cx, frame) {
@@ -221,14 +217,16 @@ fn card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
             // Nothing is known of disks elsewhere.
             if let Some(store) = frame.filter(|_| cx.state.watched.is_none()) {
                 <span class="p-more" aria-hidden="true">
-                    { ruler::chips(cx, id) }
+                    { ruler::chips(cx, store) }
                     { last_word(cx, store) }
                     { injected_bugs::mark(cx, store) }
                     { disk(cx, store) }
                 </span>
             } else {
                 <span class="p-more" aria-hidden="true">
-                    if cx.state.scheduler().is_some() { { ruler::chips(cx, id) } }
+                    if let Some(store) = frame.filter(|_| cx.state.scheduler().is_some()) {
+                        { ruler::chips(cx, store) }
+                    }
                     // *Run your own Raft* fills it.
                     <span class="p-own"></span>
                 </span>
@@ -247,7 +245,7 @@ fn status(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Option<(&'static s
         .life(store.id)
         .unwrap_or_else(|| store.life.clone());
     let class = match life {
-        Life::Up => return fault(cx, store).or_else(|| behind(cx, store)),
+        Life::Up => return fault(cx, store),
         Life::Starting => "",
         Life::Late | Life::Paused => "warn",
         Life::Crashed | Life::Stopped(_) => "bad",
@@ -281,16 +279,6 @@ fn clock(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, Strin
         Ordering::Greater => "store-card-fast-clock",
     };
     Some(("warn", cx.t(key)))
-}
-
-/// How many committed entries a store lacks; absent if it lacks none.
-fn behind(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
-    let lacking = cx.state.commit().since(cx.state.holds_up_to(store));
-    if lacking < 2 || store.peer.is_none() {
-        return None;
-    }
-    let words = cx.tr("store-card-behind", [("count", lacking.to_string().into())]);
-    Some(("warn", words))
 }
 
 fn last_word(cx: ViewContext<'_>, store: &StoreFrame) -> Html {

@@ -1,0 +1,94 @@
+//! Texts that are only true in some situations, and the choice between them.
+
+use types::frame::{OperationFrame, OperationState};
+
+use super::Sentence;
+use crate::state::State;
+
+impl State {
+    /// Where an operation was sent, or what it waits for. `None` if that is not known.
+    #[must_use]
+    pub fn operation_detail(&self, operation: &OperationFrame) -> Option<Sentence> {
+        let is_open = |one: &OperationFrame| one.state == OperationState::Open;
+        if is_open(operation) && !self.running() {
+            return Some(Sentence::plain("operation-paused"));
+        }
+        if let Some(store) = operation.asked {
+            let key = match operation.sendings {
+                0 | 1 => "operation-asked",
+                _ => "operation-asked-often",
+            };
+            let sentence = Sentence::plain(key).with("store", store.to_string());
+            return Some(sentence.with("times", operation.sendings.to_string()));
+        }
+        let mut all = self.frame.iter().flat_map(|frame| &frame.operations);
+        let is_queued =
+            self.settings().has_sessions() && all.any(|one| one.id < operation.id && is_open(one));
+        match operation.state {
+            OperationState::Open if is_queued => Some(Sentence::plain("operation-queued")),
+            OperationState::Open => Some(Sentence::plain("operation-looks-for-leader")),
+            _ => None,
+        }
+    }
+
+    /// The locale key of the question before a reset, which says where the cluster starts again.
+    #[must_use]
+    pub fn reset_question(&self) -> &'static str {
+        if self.setup.lesson.is_some() {
+            "confirm-reset-step"
+        } else if self.host.scene.is_some() || self.setup.is_continued() {
+            "confirm-reset-scene"
+        } else {
+            "confirm-reset"
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::{action::OperationId, id::StoreId, store::Command, time::VirtualTime};
+
+    use super::*;
+    use crate::{commands::tests::page, state::tests::frame};
+
+    fn operation(id: u64, state: OperationState, sendings: u32) -> OperationFrame {
+        OperationFrame {
+            id: OperationId::new(id),
+            command: Command::get("key".to_owned()),
+            via: None,
+            asked: (sendings > 0).then_some(StoreId::new(2)),
+            sendings,
+            submitted: VirtualTime::ZERO,
+            state,
+        }
+    }
+
+    #[test]
+    fn ended_operation_does_not_look_for_the_leader() {
+        let (state, at) = (page(frame(1_000)), VirtualTime::ZERO);
+        for end in [
+            OperationState::NeverSent { at },
+            OperationState::Unknown { since: at },
+        ] {
+            assert!(state.operation_detail(&operation(1, end, 0)).is_none());
+        }
+    }
+
+    #[test]
+    fn operation_of_a_session_waits_for_the_previous_one() {
+        let mut frame = frame(1_000);
+        frame.settings.set("sessions", "on").expect("a setting");
+        let queued = operation(2, OperationState::Open, 0);
+        frame.operations = vec![operation(1, OperationState::Open, 1), queued.clone()];
+        let detail = page(frame).operation_detail(&queued);
+        assert_eq!(detail, Some(Sentence::plain("operation-queued")));
+    }
+
+    #[test]
+    fn reset_of_an_exercise_starts_at_its_scene() {
+        let mut state = page(frame(1_000));
+        assert_eq!(state.reset_question(), "confirm-reset");
+        state.host.scene = protocol::scene::Scene::read("\"campaign S1\"");
+        assert_eq!(state.reset_question(), "confirm-reset-scene");
+    }
+}

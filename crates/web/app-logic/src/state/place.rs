@@ -1,0 +1,197 @@
+//! The user's place in the page, which a reload restores.
+
+use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
+use protocol::DiskKind;
+use serde::{Deserialize, Serialize};
+use types::{
+    codec,
+    event::EventId,
+    id::{RegionId, StoreId},
+    time::{US_PER_MS, VirtualTime},
+};
+
+use super::{State, inspector::Tab, page::Panel};
+
+/// What the user was looking at. It comes from the browser's storage, so it is untrusted.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Place {
+    pub(crate) layout: Layout,
+    pub(crate) selected: Option<StoreId>,
+    pub(crate) is_presenting: bool,
+    /// This and the next three fields describe the page's own cluster, even behind a recording.
+    pub(crate) is_paused: bool,
+    /// In thousandths of real time.
+    pub(crate) speed: u32,
+    pub(crate) region: RegionId,
+    pub(crate) now: VirtualTime,
+    /// The shown moment, or `None` if the user was watching the running cluster.
+    pub(crate) moment: Option<ShownMoment>,
+    pub(crate) exercise: Option<ExerciseRun>,
+}
+
+/// The open panels.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Layout {
+    pub(crate) tab: Tab,
+    pub(crate) panel: Panel,
+    pub(crate) folded: Option<bool>,
+    pub(crate) details: bool,
+}
+
+/// The position of the shown frame.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct ShownMoment {
+    pub(crate) event: EventId,
+    pub(crate) now: VirtualTime,
+    pub(crate) region: RegionId,
+    /// `None` for a moment of the page's own cluster.
+    pub(crate) recording: Option<ShownRecording>,
+}
+
+/// A scene, link or other recorded run.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct ShownRecording {
+    /// The id of a built-in scene. Other runs are reopened only if the URL names them.
+    pub(crate) scene: Option<String>,
+    /// The hash at its end, which identifies it.
+    pub(crate) run_hash: u64,
+    /// The playback speed that the user chose, in thousandths of real time.
+    pub(crate) speed: Option<u32>,
+}
+
+/// An exercise has no disks in the browser, so a reload replays its recording.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct ExerciseRun {
+    pub(crate) recording: Vec<u8>,
+    /// Whether the goal was reached or missed by the end of the recording.
+    pub(crate) is_reached: Option<bool>,
+}
+
+/// The progress of restoring a place, and of saving an exercise for the next reload.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub(crate) struct Reload {
+    /// The place to restore as soon as the cluster is ready.
+    pub(crate) pending: Option<Place>,
+    /// The moment to show as soon as its recording is open.
+    pub(crate) moment: Option<ShownMoment>,
+    /// The newest saved run of the exercise.
+    pub(crate) exercise: Option<ExerciseRun>,
+    /// Whether the conductor's worker begins by replaying `exercise`.
+    pub(crate) replays_exercise: bool,
+    /// Whether the replay of a branch has reached its end.
+    pub(crate) is_replayed: bool,
+    /// The last request for the exercise's recording, or `None` if the user has acted since.
+    pub(crate) request: Option<SaveRequest>,
+    /// The result of the goal at that request.
+    pub(crate) is_reached: Option<bool>,
+}
+
+/// The state of an exercise when the page requested its recording.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct SaveRequest {
+    pub(crate) moment: (EventId, VirtualTime),
+    pub(crate) real_ms: f64,
+}
+
+impl Place {
+    /// The text for the browser's storage.
+    #[must_use]
+    pub fn encode(&self) -> String {
+        BASE64_URL_SAFE_NO_PAD.encode(codec::encode(self))
+    }
+
+    /// Reads the result of [`Place::encode`]. Returns `None` for any other text.
+    #[must_use]
+    pub fn decode(text: &str) -> Option<Self> {
+        codec::decode(&BASE64_URL_SAFE_NO_PAD.decode(text).ok()?).ok()
+    }
+}
+
+/// Whether a cluster at `now` has not run since `then`. Its stores restart at the next whole
+/// millisecond.
+pub(crate) fn is_same_instant(then: VirtualTime, now: VirtualTime) -> bool {
+    then <= now && now.since(then) < US_PER_MS
+}
+
+impl State {
+    /// The place to restore after a reload. An embed has none: it always begins as its author says.
+    #[must_use]
+    pub fn place(&self) -> Option<Place> {
+        if self.setup.embed || self.reload.pending.is_some() {
+            return self.reload.pending.clone();
+        }
+        let frame = self.frame.as_ref()?;
+        let recording = self.past.as_ref().filter(|past| past.is_file());
+        let own = match recording.and_then(|past| past.own.as_ref()) {
+            Some(own) => own.frame.as_ref()?,
+            None => self.live_frame()?,
+        };
+        let is_running = match recording {
+            Some(past) => past.resumes,
+            None => self.past.is_none() && own.pace.running,
+        };
+        let is_paused = !is_running && !self.resumes_after_own_raft;
+        let moment = ShownMoment {
+            event: frame.event,
+            now: frame.now,
+            region: frame.region.id,
+            recording: recording.map(|past| ShownRecording {
+                scene: self.scene.map(str::to_owned),
+                run_hash: past.live.run_hash,
+                speed: past.speed,
+            }),
+        };
+        Some(Place {
+            layout: Layout {
+                tab: self.inspector.tab,
+                panel: self.dock.panel,
+                folded: self.dock.folded,
+                details: self.details,
+            },
+            selected: self.selected,
+            is_presenting: self.presenter.on,
+            is_paused,
+            speed: own.pace.asked_permille,
+            region: own.region.id,
+            now: own.now,
+            moment: (is_paused || recording.is_some()).then_some(moment),
+            exercise: self.reload.exercise.clone(),
+        })
+    }
+
+    /// Whether the browser's storage holds the cluster, so that it outlives the page.
+    #[must_use]
+    pub fn is_saved(&self) -> bool {
+        match self.disks {
+            Some(DiskKind::Memory { .. }) => false,
+            _ => !self.setup.is_simulated() || self.setup.cluster.is_branch(),
+        }
+    }
+
+    /// The role of the conductor's worker.
+    #[must_use]
+    pub fn role(&self) -> &'static str {
+        match self.reload.replays_exercise {
+            true => "continued",
+            false => self.setup.role(),
+        }
+    }
+
+    /// Whether the page shows the last moment before a reload, and the cluster has not run since.
+    /// The reload restarted every store, so the present has no leader and no messages in flight.
+    #[must_use]
+    pub fn shows_moment_before_reload(&self) -> bool {
+        let (Some(past), Some(frame)) = (&self.past, &self.frame) else {
+            return false;
+        };
+        !past.is_file()
+            && frame.event.segment < past.live.event.segment
+            && is_same_instant(frame.now, past.live.now)
+    }
+
+    /// Whether the shown moment is in the past, where commands cannot change the cluster.
+    #[must_use]
+    pub fn is_read_only(&self) -> bool {
+        self.past.is_some() && !self.shows_moment_before_reload()
+    }
+}

@@ -1,0 +1,152 @@
+//! What a store itself knows. A partitioned or crashed store may not have seen the newest regions
+//! and members, so the page must not describe it with those.
+
+use types::{
+    frame::StoreFrame,
+    id::{RegionId, StoreId},
+    joint::JointVoters,
+    raft::Role,
+    time::US_PER_MS,
+};
+
+use super::{State, is_alive};
+
+/// A leader counts a follower as silent after this many heartbeat intervals without a message.
+const SILENT_HEARTBEATS: u64 = 3;
+
+/// Whether the store's peer has applied a membership in which it is a learner.
+#[must_use]
+pub fn is_learner(store: &StoreFrame) -> bool {
+    let members = store.members.as_ref();
+    store.role == Role::Follower && members.is_some_and(|members| members.is_learner)
+}
+
+/// The old and the new voters, if the store's peer has applied a joint configuration.
+#[must_use]
+pub fn joint(store: &StoreFrame) -> Option<&JointVoters> {
+    store.members.as_ref()?.joint.as_ref()
+}
+
+impl State {
+    /// The regions with a peer on the store, in key order, and whether that peer acts as a leader.
+    #[must_use]
+    pub fn regions_on(&self, store: &StoreFrame) -> Vec<(RegionId, bool)> {
+        let regions = self.frame.iter().flat_map(|frame| &frame.regions);
+        let own = regions.filter_map(|one| {
+            let (id, role) = store.roles.iter().find(|(id, _)| *id == one.region.id)?;
+            Some((*id, *role == Role::Leader && is_alive(&store.life)))
+        });
+        own.collect()
+    }
+
+    /// The voters that the store's peer counts. Traces of a student's servers do not report them,
+    /// so there they are those of the region.
+    #[must_use]
+    pub fn voters_seen_by(&self, store: &StoreFrame) -> Vec<StoreId> {
+        let members = store.members.as_ref();
+        members.map_or_else(|| self.voting_stores(), |members| members.voters.clone())
+    }
+
+    /// How long `leader` has received nothing from `follower`, in virtual microseconds, or `None`
+    /// while the replies arrive on time.
+    #[must_use]
+    pub fn silence_us(&self, leader: &StoreFrame, follower: StoreId) -> Option<u64> {
+        let frame = self.frame.as_ref()?;
+        let mut received = leader.received_at.iter();
+        let (_, at) = received.find(|(from, _)| *from == follower)?;
+        let settings = frame.settings;
+        let heartbeats_ms = SILENT_HEARTBEATS * settings.heartbeat_ticks * settings.tick_ms;
+        let limit_us = (heartbeats_ms + 2 * settings.latency_ms_max) * US_PER_MS;
+        Some(frame.now.since(*at)).filter(|silence| *silence > limit_us)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::{
+        frame::{Frame, Life, Members, RegionFrame},
+        raft::Term,
+        store::Region,
+        time::VirtualTime,
+    };
+
+    use super::*;
+    use crate::{
+        commands::tests::page,
+        state::{tests::frame, voters::JointSubject},
+    };
+
+    const R1: RegionId = RegionId::new(1);
+    const R2: RegionId = RegionId::new(2);
+
+    fn stores(ids: &[u64]) -> Vec<StoreId> {
+        ids.iter().copied().map(StoreId::new).collect()
+    }
+
+    /// Two regions that list all five stores as members.
+    fn split() -> Frame {
+        let mut frame = frame(10_000_000);
+        let region = |id| RegionFrame {
+            region: Region {
+                id,
+                ..frame.region.clone()
+            },
+            leader: Some(StoreId::new(1)),
+            term: Term::new(6),
+            size: None,
+            learners: Vec::new(),
+            joint: None,
+        };
+        frame.regions = vec![region(R1), region(R2)];
+        frame
+    }
+
+    #[test]
+    fn store_lists_only_its_own_peers_and_roles() {
+        let mut frame = split();
+        frame.stores[0].roles = vec![(R1, Role::Leader), (R2, Role::Leader)];
+        frame.stores[0].life = Life::Crashed;
+        frame.stores[4].roles = vec![(R1, Role::Leader)];
+        let state = page(frame.clone());
+        let crashed = state.regions_on(&frame.stores[0]);
+        assert_eq!(crashed, [(R1, false), (R2, false)]);
+        assert_eq!(state.regions_on(&frame.stores[4]), [(R1, true)]);
+    }
+
+    #[test]
+    fn follower_is_silent_after_missed_heartbeats() {
+        let mut frame = split();
+        let [recent, silent] = [2, 3].map(StoreId::new);
+        frame.stores[0].received_at = vec![
+            (recent, VirtualTime::new(9_950_000)),
+            (silent, VirtualTime::new(7_000_000)),
+        ];
+        let state = page(frame.clone());
+        assert_eq!(state.silence_us(&frame.stores[0], recent), None);
+        assert_eq!(state.silence_us(&frame.stores[0], silent), Some(3_000_000));
+    }
+
+    #[test]
+    fn stale_candidate_needs_one_majority() {
+        let mut frame = split();
+        let joint = Some(JointVoters {
+            old: stores(&[1, 2, 3]),
+            new: stores(&[3, 4, 5]),
+        });
+        frame.regions[0].joint.clone_from(&joint);
+        frame.stores[0].members = Some(Members {
+            joint,
+            ..Members::default()
+        });
+        let stale = &mut frame.stores[1];
+        (stale.role, stale.term) = (Role::Candidate, Term::new(9));
+        stale.members = Some(Members {
+            voters: stores(&[1, 2, 3]),
+            ..Members::default()
+        });
+        let state = page(frame.clone());
+        assert_eq!(state.voters_seen_by(&frame.stores[1]), stores(&[1, 2, 3]));
+        let subject = state.joint_progress().map(|progress| progress.of);
+        assert!(matches!(subject, Some(JointSubject::Entry(_))));
+    }
+}

@@ -1,0 +1,189 @@
+//! Restores the user's place after a reload, and saves the run of an exercise for the next one.
+
+use protocol::{
+    Goal, OtherRun, ReplayError, ReplayJob, ReplayMoment, ReplayResult, SCENES, ToConductor,
+};
+
+use super::Effect;
+use crate::state::{
+    PageNotice, Phase, Purpose, State,
+    embed::Options,
+    page::Panel,
+    place::{ExerciseRun, Place, Reload, SaveRequest, ShownMoment, is_same_instant},
+};
+
+/// Real milliseconds between two saves of an exercise while only time passes.
+const SAVE_INTERVAL_MS: f64 = 2_000.0;
+
+fn valid_speed(permille: u32) -> u32 {
+    permille.clamp(10, 10_000)
+}
+
+impl State {
+    /// Begins to restore `place`. Call this before the conductor's worker starts.
+    pub fn restore(&mut self, mut place: Place) {
+        if self.setup.embed {
+            return;
+        }
+        let layout = place.layout;
+        self.inspector.open(layout.tab);
+        (self.dock.folded, self.details) = (layout.folded, layout.details);
+        if layout.panel != Panel::Lesson {
+            self.dock.panel = layout.panel;
+        }
+        // The URL has the step of a lesson, and the step determines the cluster.
+        if self.setup.lesson.is_some() {
+            return;
+        }
+        let moment = place.moment.take_if(|moment| moment.recording.is_some());
+        let scene = moment.as_ref().and_then(|moment| moment.recording.as_ref());
+        let scene = scene.and_then(|recording| recording.scene.clone());
+        if let Some(scene) = scene.filter(|scene| SCENES.contains(&scene.as_str()))
+            && self.setup.options.playlist.is_none()
+            && !self.setup.is_scenario_live()
+        {
+            self.setup.run = Some(OtherRun::Scene(scene));
+        }
+        let exercise = place.exercise.clone().filter(|_| self.is_exercise());
+        self.reload = Reload {
+            pending: Some(place),
+            moment,
+            replays_exercise: exercise.is_some(),
+            exercise,
+            ..Reload::default()
+        };
+    }
+
+    fn is_exercise(&self) -> bool {
+        let setup = &self.setup;
+        let has_file = setup.options.file.is_some() && setup.is_scenario_live();
+        has_file && setup.is_simulated() && !setup.embed
+    }
+
+    /// The URL's options for how the cluster begins, overridden by the place that is restored.
+    pub(super) fn options_to_begin(&self) -> Options {
+        let mut options = self.setup.options.clone();
+        let Some(place) = &self.reload.pending else {
+            return options;
+        };
+        options.speed = Some(valid_speed(place.speed));
+        if self.resumed || self.reload.replays_exercise || self.setup.cluster.is_branch() {
+            (options.is_paused, options.until) = (place.is_paused, None);
+            options.region = Some(place.region);
+        }
+        options
+    }
+
+    /// Whether the cluster is still replaying the saved run of its exercise.
+    pub(super) const fn is_replaying_exercise(&self) -> bool {
+        self.reload.replays_exercise && !self.host.is_ready
+    }
+
+    /// Starts the exercise from its beginning, because its saved run cannot be replayed.
+    pub(super) fn lose_exercise(&mut self, reason: String) -> Vec<Effect> {
+        self.reload = Reload::default();
+        self.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
+        self.boot()
+    }
+
+    /// Restores the rest of the place once the cluster is ready.
+    pub(super) fn finish_restore(&mut self) -> Vec<Effect> {
+        let is_replayed = self.reload.is_replayed || !self.setup.cluster.is_branch();
+        let is_ready = self.phase == Phase::Open && self.host.is_ready && is_replayed;
+        let Some(frame) = self.frame.clone().filter(|_| is_ready) else {
+            return Vec::new();
+        };
+        let Some(place) = self.reload.pending.take() else {
+            return Vec::new();
+        };
+        self.presenter.on |= place.is_presenting && !self.setup.own_raft;
+        let selected = place.selected.filter(|store| self.store(*store).is_some());
+        if selected.is_some() && selected != self.selected {
+            self.selected = selected;
+            self.inspector.forget();
+        }
+        // Another tab may have run or reset the cluster since.
+        let is_same_run = is_same_instant(place.now, frame.now) && !self.is_opening_run();
+        let is_earlier = |moment: &ShownMoment| {
+            let is_present = (moment.event, moment.now) == (frame.event, frame.now);
+            moment.event <= frame.event && moment.now <= frame.now && !is_present
+        };
+        match place.moment.filter(is_earlier) {
+            Some(moment) if is_same_run => self.return_to(&moment),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Returns to the moment of the recording that has just opened, if the user was watching it.
+    pub(super) fn restore_recording(&mut self) -> Vec<Effect> {
+        let (Some(moment), Some(past)) = (self.reload.moment.take(), &mut self.past) else {
+            return Vec::new();
+        };
+        match &moment.recording {
+            Some(shown) if shown.run_hash == past.live.run_hash && moment.now <= past.live.now => {
+                (past.speed, past.played_ms) = (shown.speed.map(valid_speed), None);
+                self.return_to(&moment)
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    fn return_to(&mut self, moment: &ShownMoment) -> Vec<Effect> {
+        let goal = Goal::Moment(ReplayMoment {
+            event: moment.event,
+            now: Some(moment.now),
+        });
+        self.go_to_region(goal, Some(moment.region))
+    }
+
+    /// Requests the recording of an exercise if the saved one is outdated. A page that is being
+    /// unloaded cannot wait for a worker, so it needs the recording in advance.
+    pub(super) fn save_exercise(&mut self, real_ms: f64) -> Option<Effect> {
+        let scene = self.host.scene.as_ref().filter(|_| self.is_exercise())?;
+        // A replay would not continue the rest of the script.
+        let is_scripted = self.host.part.is_some() && !scene.sequel.is_empty();
+        let is_busy =
+            self.job().is_some() || self.queries.values().any(|one| *one == Purpose::Exercise);
+        let is_live = self.phase == Phase::Open && self.host.is_ready && self.past.is_none();
+        if !is_live || is_busy || is_scripted && self.reload.exercise.is_none() {
+            return None;
+        }
+        let frame = self.frame.as_ref()?;
+        let request = SaveRequest {
+            moment: (frame.event, frame.now),
+            real_ms,
+        };
+        let is_saved = self.reload.request.is_some_and(|last| {
+            let is_recent = frame.pace.running && real_ms < last.real_ms + SAVE_INTERVAL_MS;
+            self.reload.is_reached == self.host.is_reached
+                && (last.moment == request.moment || is_recent)
+        });
+        if is_saved {
+            return None;
+        }
+        self.reload.request = Some(request);
+        self.reload.is_reached = self.host.is_reached;
+        let (ask, job) = (
+            self.ask(Purpose::Exercise),
+            ReplayJob::Share { is_live: true },
+        );
+        Some(Effect::send(ToConductor::Replay { ask, job }))
+    }
+
+    /// Keeps the recording that [`State::save_exercise`] requested.
+    pub(super) fn saved_exercise(&mut self, result: Result<ReplayResult, ReplayError>) {
+        // While another run is open, the replay worker answers about that one.
+        if let Ok(result) = result
+            && !self.is_opening_run()
+            && !self.shows_recording()
+        {
+            self.reload.exercise = Some(ExerciseRun {
+                recording: result.link,
+                is_reached: self.reload.is_reached,
+            });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

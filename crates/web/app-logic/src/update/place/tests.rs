@@ -1,0 +1,234 @@
+//! Tests of what a reload restores.
+
+use protocol::{
+    DiskKind, FromConductor, Run,
+    lesson::{FromLesson, StepState},
+    scene::Scene,
+};
+use types::{
+    action::Action,
+    event::EventId,
+    frame::Frame,
+    id::{RegionId, StoreId},
+    time::VirtualTime,
+};
+
+use super::*;
+use crate::{
+    commands::{
+        self,
+        tests::{acts, page},
+    },
+    state::{
+        appearance::{Lang, Theme},
+        inspector::Tab,
+        lesson::tests::in_lesson,
+        setup::Setup,
+        tests::frame,
+    },
+    update::{Event, Msg},
+};
+
+const S3: StoreId = StoreId::new(3);
+const EXERCISE: [(&str, &str); 3] = [
+    ("cluster", "exercise"),
+    ("disks", "simulated"),
+    ("scenario", "a.toml"),
+];
+
+fn load(pairs: &[(&str, &str)], place: Option<Place>) -> State {
+    let pairs = pairs
+        .iter()
+        .map(|&(name, text)| (name.to_owned(), text.to_owned()));
+    let mut state = State::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
+    if let Some(place) = place {
+        state.restore(Place::decode(&place.encode()).expect("a valid text"));
+    }
+    state
+}
+
+fn sent(effects: Vec<Effect>) -> Vec<ToConductor> {
+    let message = |effect| match effect {
+        Effect::Send(message) => Some(*message),
+        _ => None,
+    };
+    effects.into_iter().filter_map(message).collect()
+}
+
+fn receive(state: &mut State, message: FromConductor) -> Vec<ToConductor> {
+    sent(state.update(Event::Conductor(Box::new(message)), 0.0))
+}
+
+/// Opens the cluster, and returns what the page sends up to its first frame.
+fn open(state: &mut State, resumed: bool, first: Frame) -> Vec<ToConductor> {
+    let (cluster, disks) = (state.setup.cluster.clone(), DiskKind::IndexedDb);
+    let mut all = sent(state.open(false));
+    all.extend(receive(
+        state,
+        FromConductor::Opened {
+            cluster,
+            resumed,
+            disks,
+        },
+    ));
+    all.extend(receive(state, FromConductor::Frame(Box::new(first))));
+    all
+}
+
+fn paused(now: u64) -> Frame {
+    let mut frame = frame(now);
+    frame.pace.running = false;
+    frame
+}
+
+/// The first frame after a reload of a cluster that was paused at `now`.
+fn restarted(now: u64) -> Frame {
+    let event = EventId { segment: 2, seq: 0 };
+    Frame {
+        event,
+        ..paused(now)
+    }
+}
+
+fn job(all: &[ToConductor]) -> Option<(u32, &ReplayJob)> {
+    all.iter().find_map(|message| match message {
+        ToConductor::Replay {
+            ask,
+            job: job @ (ReplayJob::Go { .. } | ReplayJob::Share { .. }),
+        } => Some((*ask, job)),
+        _ => None,
+    })
+}
+
+#[test]
+fn paused_cluster_shows_its_last_moment_and_takes_commands() {
+    let mut before = paused(5_000);
+    (before.pace.asked_permille, before.region.id) = (100, RegionId::new(4));
+    let mut old = page(before.clone());
+    (old.selected, old.inspector.tab, old.dock.panel) = (Some(S3), Tab::Log, Panel::Client);
+
+    let mut state = load(&[], old.place());
+    let all = open(&mut state, true, restarted(5_000));
+    assert!(matches!(
+        all[0],
+        ToConductor::Open {
+            is_paused: true,
+            ..
+        }
+    ));
+    assert!(all.contains(&ToConductor::Run(Run::Speed(100))));
+    assert!(all.contains(&ToConductor::Show(before.region.id)));
+    assert!(!all.contains(&ToConductor::Run(Run::Play)));
+    let (ask, go) = job(&all).expect("the page requests the moment");
+    let to = Goal::Moment(ReplayMoment {
+        event: before.event,
+        now: Some(before.now),
+    });
+    assert_eq!(
+        *go,
+        ReplayJob::Go {
+            to,
+            region: before.region.id
+        }
+    );
+    assert_eq!(
+        (state.selected, state.inspector.tab, state.dock.panel),
+        (Some(S3), Tab::Log, Panel::Client)
+    );
+
+    let result = Ok(ReplayResult {
+        frame: Some(Box::new(before)),
+        ..ReplayResult::default()
+    });
+    receive(&mut state, FromConductor::Replay { ask, result });
+    assert!(state.shows_moment_before_reload());
+    let crash = acts(&mut state, Msg::Run(commands::CRASH.on(S3)));
+    assert_eq!(crash, [Action::Crash { store: S3 }]);
+    assert!(state.past.is_none());
+}
+
+#[test]
+fn place_of_another_run_is_not_applied() {
+    let place = page(paused(5_000)).place();
+    let all = open(&mut load(&[], place.clone()), true, restarted(9_000_000));
+    assert_eq!(job(&all), None, "another tab has run the cluster");
+    let all = open(&mut load(&[], place.clone()), false, frame(0));
+    assert!(all.contains(&ToConductor::Run(Run::Play)), "it is new");
+    assert_eq!(load(&[("embed", "1")], place).place(), None);
+}
+
+#[test]
+fn hostile_place_is_harmless() {
+    let mut place = page(paused(5_000)).place().expect("a place");
+    let text = place.encode();
+    for end in 0..text.len() {
+        assert_eq!(Place::decode(&text[..end]), None);
+    }
+    (place.speed, place.selected) = (u32::MAX, Some(StoreId::new(1 << 50)));
+    place.moment.as_mut().expect("a moment").now = VirtualTime::new(1 << 50);
+    let mut state = load(&[], Some(place));
+    let all = open(&mut state, true, restarted(5_000));
+    assert!(all.contains(&ToConductor::Run(Run::Speed(10_000))));
+    assert_eq!((job(&all), state.selected), (None, Some(StoreId::new(1))));
+}
+
+#[test]
+fn lesson_step_is_kept_in_the_url() {
+    let mut state = in_lesson(StepState::Reading);
+    let mut view = state.lessons.open.clone().expect("a lesson");
+    view.step = 2;
+    let effects = state.update(Event::Lesson(FromLesson::Show(view)), 0.0);
+    let url = "?cluster=default&lesson=partition&step=3".to_owned();
+    assert!(effects.contains(&Effect::Address(url)), "{effects:?}");
+}
+
+fn exercise(place: Option<Place>) -> (State, Vec<ToConductor>) {
+    let mut state = load(&EXERCISE, place);
+    state.host.scene = Scene::read("\"campaign S1\"");
+    let all = open(&mut state, false, paused(5_000));
+    (state, all)
+}
+
+fn solved_exercise() -> Option<Place> {
+    let (mut state, _) = exercise(None);
+    let all = receive(&mut state, FromConductor::Scripted(Ok(false)));
+    let (ask, _) = job(&all).expect("the page requests the recording");
+    let result = Ok(ReplayResult {
+        link: vec![7],
+        ..ReplayResult::default()
+    });
+    receive(&mut state, FromConductor::Replay { ask, result });
+    let mut place = state.place()?;
+    place.exercise.as_mut()?.is_reached = Some(true);
+    Some(place)
+}
+
+#[test]
+fn exercise_continues_after_a_reload_until_it_is_reset() {
+    let (mut state, all) = exercise(solved_exercise());
+    assert_eq!(state.role(), "continued");
+    assert!(matches!(&all[0], ToConductor::Open { recording: Some(run), .. } if *run == [7]));
+    assert!(
+        !all.iter()
+            .any(|one| matches!(one, ToConductor::Script { .. }))
+    );
+    receive(&mut state, FromConductor::Scripted(Ok(true)));
+    assert!(state.can_hand_in());
+
+    let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
+    assert_eq!(effects, [Effect::StartWorker]);
+    assert_eq!((state.role(), state.reload.exercise), ("simulated", None));
+}
+
+#[test]
+fn exercise_restarts_if_its_saved_run_is_damaged() {
+    let refused = FromConductor::Scripted(Err("damaged".to_owned()));
+    for event in [
+        Event::Conductor(Box::new(refused)),
+        Event::Died("panic".to_owned()),
+    ] {
+        let (mut state, _) = exercise(solved_exercise());
+        assert_eq!(state.update(event, 0.0), [Effect::StartWorker]);
+        assert_eq!((state.role(), state.notices.len()), ("simulated", 1));
+    }
+}

@@ -1,0 +1,123 @@
+//! Tests that a reload keeps the user's place.
+
+use anyhow::{Result, ensure};
+use serde_json::Value;
+use tests::harness::{Options, PATIENCE, Page, beside, by, until};
+use types::{action::Action, id::StoreId, store::AdminCommand, store::AdminRequest};
+
+use crate::{lessons::prepared, rows::press};
+
+async fn reload(page: &Page) -> Result<()> {
+    page.session.driver.refresh().await?;
+    page.opened().await
+}
+
+/// The data attributes of all stores on the stage.
+async fn stores(page: &Page) -> Result<Vec<Value>> {
+    page.data(&by("store")).await
+}
+
+async fn shows_stores(page: &Page, wanted: &[Value]) -> Result<()> {
+    until("the stage is as before", PATIENCE, || async {
+        Ok((stores(page).await? == wanted).then_some(()))
+    })
+    .await
+}
+
+#[tokio::test]
+async fn paused_joint_phase_survives_reloads() -> Result<()> {
+    beside(|bench| async move {
+        let page = bench.live_page("&replicas=3").await?;
+        page.put("kept", "1").await?;
+        press(&page, "j1245\u{e007}").await?;
+        page.find(&by("joint")).await?;
+        page.pause().await?;
+        page.click(&by("tab-log")).await?;
+        let before = stores(&page).await?;
+        for _ in 0..2 {
+            reload(&page).await?;
+            shows_stores(&page, &before).await?;
+            page.find(&by("joint")).await?;
+            page.find(&by("log-list")).await?;
+            ensure!(!page.frame().await?.pace.running);
+        }
+        page.click(&by("transport-play")).await?;
+        ensure!(page.get("kept").await?.as_deref() == Some("1"));
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn lesson_step_and_scene_moment_survive_a_reload() -> Result<()> {
+    beside(|bench| async move {
+        let page = bench.page("&lesson=three-of-five").await?;
+        prepared(&page, 0).await?;
+        page.click(&by("lesson-do")).await?;
+        prepared(&page, 1).await?;
+        reload(&page).await?;
+        prepared(&page, 1).await?;
+
+        let page = Page::new(page.session.clone(), &bench.address("&disks=simulated"));
+        page.open().await?;
+        page.click(&by("cluster-menu")).await?;
+        page.click(&by("scene-figure-8")).await?;
+        page.find(&by("scene")).await?;
+        page.click(&by("past-back")).await?;
+        page.data_is(&by("past"), "moving", "false").await?;
+        let before: Vec<Value> = page.data(&by("past")).await?;
+        reload(&page).await?;
+        let now = before[0]["now"].as_str().unwrap_or_default();
+        page.data_is(&by("past"), "now", now).await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
+    beside(|bench| async move {
+        let url = "/?cluster=exercise&disks=simulated&hooks=1&scenario=examples/week5.toml";
+        let session = bench.browser(&Options::default()).await?;
+        let page = Page::new(session, &bench.server.url(url));
+        let begun = || {
+            page.frame_with("the exercise begins", |frame| {
+                (frame.pace.running && frame.cut.is_empty()).then_some(())
+            })
+        };
+        page.open().await?;
+        begun().await?;
+        let [s1, s2, s3, s4, store] = [1, 2, 3, 4, 5].map(StoreId::new);
+        page.cut(&[vec![s1, s2], vec![s3, s4, store]]).await?;
+        let (region, command) = (page.frame().await?.region.id, AdminCommand::Campaign);
+        let request = AdminRequest { region, command };
+        page.act(Action::Admin { store, request }).await?;
+        page.data_is(&by("goal"), "reached", "true").await?;
+        let paused = page.pause().await?;
+        // The replay worker answers in order, so this waits until the page has saved the run.
+        for _ in 0..2 {
+            page.replay(protocol::ReplayJob::Share { is_live: true })
+                .await??;
+        }
+        let before = stores(&page).await?;
+        reload(&page).await?;
+        page.find(&by("hand-in")).await?;
+        shows_stores(&page, &before).await?;
+        let after = page.frame().await?;
+        ensure!((after.run_hash, after.now) == (paused.run_hash, paused.now));
+        ensure!(!after.pace.running);
+
+        let driver = &page.session.driver;
+        let first = driver.window().await?;
+        driver.switch_to_window(driver.new_tab().await?).await?;
+        page.open().await?;
+        begun().await?;
+        driver.close_window().await?;
+        driver.switch_to_window(first).await?;
+
+        page.click(&by("do-reset")).await?;
+        ensure!(!page.text(&by("dialog")).await?.contains("exercise"));
+        page.click(&by("confirm-yes")).await?;
+        begun().await
+    })
+    .await
+}
