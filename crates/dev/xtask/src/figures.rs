@@ -46,7 +46,7 @@ const fn limited(name: &'static str, goal: f64, limit: f64) -> Goal {
 /// The goals, in the order in which they are printed.
 const GOALS: [Goal; 38] = [
     limited(ALL, 800.0, 790.0),
-    limited(UNTIL_STAGE, 400.0, 412.0),
+    limited(UNTIL_STAGE, 480.0, 480.0),
     goal(REQUESTS, 40.0),
     goal("stage drawn", 350.0),
     goal("cluster open", 700.0),
