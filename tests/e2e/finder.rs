@@ -1,74 +1,17 @@
-//! Tests of the symptom finder: from a pasted line to its cause, and to the injected bug that shows
-//! it.
+//! Tests of *My test fails*: pasted lines, the catalog, and demos.
 
-use anyhow::{Context, Result, ensure};
-use serde_json::json;
-use symptoms::{Answer, Lang, Library, Question};
+use anyhow::{Result, ensure};
 use tests::harness::{PATIENCE, beside, by, until};
-use types::codec::{decode, encode};
 use types::frame::Frame;
 
 use crate::rows::press;
-
-/// Sends each question in `a[0]` to a new worker, one after the other.
-const ASK: &str = "
-    const worker = new Worker('./worker.js', { type: 'module', name: 'finder' });
-    worker.postMessage(null);
-    const next = () => new Promise((resolve, reject) => {
-        worker.onmessage = (message) => resolve(Array.from(new Uint8Array(message.data)));
-        worker.onerror = (error) => reject(new Error(error.message || 'no worker'));
-    });
-    await next();
-    const answers = [];
-    for (const question of a[0]) {
-        const answer = next();
-        const { buffer } = new Uint8Array(question);
-        worker.postMessage(buffer, [buffer]);
-        answers.push(await answer);
-    }
-    worker.terminate();
-    return answers;";
 
 /// The files of the finder that the page has loaded so far.
 const LOADED: &str = "return performance.getEntriesByType('resource')
     .map((entry) => entry.name).filter((name) => /finder(_bg)?\\.(js|wasm)/.test(name));";
 
 #[tokio::test]
-async fn the_worker_finds_the_symptom_of_every_example_first() -> Result<()> {
-    beside(|bench| async move {
-        let page = bench.page("").await?;
-        let library = Library::read()?;
-        let examples: Vec<(&str, &str)> = library.examples().collect();
-        let question = |(nth, (text, _)): (usize, &(&str, &str))| {
-            encode(&Question {
-                number: u32::try_from(nth).expect("some hundred") + 1,
-                lang: Lang::En,
-                text: (*text).to_owned(),
-            })
-        };
-        let questions: Vec<Vec<u8>> = examples.iter().enumerate().map(question).collect();
-        let mut answers: Vec<Vec<u8>> = Vec::new();
-        // A script may run for half a minute, and a development build searches slowly.
-        for some in questions.chunks(25) {
-            let more: Vec<Vec<u8>> = page.task(ASK, &[json!(some)]).await?;
-            answers.extend(more);
-        }
-        ensure!(answers.len() == examples.len());
-        for ((text, symptom), bytes) in examples.iter().zip(answers) {
-            let answer: Answer = decode(&bytes).context("not an answer")?;
-            let first = answer
-                .found
-                .first()
-                .with_context(|| format!("{text}: nothing"))?;
-            ensure!(first.id == *symptom, "{text}: {}", first.id);
-        }
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
-async fn a_pasted_line_leads_to_its_cause_and_the_bug_can_be_tried() -> Result<()> {
+async fn pasted_line_opens_checklist_and_bug_can_be_tried() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
@@ -80,8 +23,10 @@ async fn a_pasted_line_leads_to_its_cause_and_the_bug_can_be_tried() -> Result<(
         page.fill(&by("finder-text"), line).await?;
         let found = by("finder-found").with("symptom", "last-below-applied");
         page.find(&found).await?;
-        let cause = by("finder-details").with("cause", "snapshot-keeps-log");
-        page.find(&cause).await?;
+        let is_preselected = page.shows(&by("finder-details")).await?;
+        ensure!(!is_preselected, "a cause is preselected");
+        page.click(&by("finder-cause").with("cause", "snapshot-keeps-log"))
+            .await?;
 
         page.click(&by("finder-show")).await?;
         let bug = "snapshot_keeps_the_old_log";
@@ -109,6 +54,8 @@ async fn show_me_plays_a_run_with_the_bug_up_to_the_broken_invariant() -> Result
     beside(|bench| async move {
         let line = "lastIndex%209%20%3C%20appliedIndex%2026";
         let page = bench.page(&format!("&stores=5&symptom={line}")).await?;
+        page.click(&by("finder-cause").with("cause", "snapshot-keeps-log"))
+            .await?;
         page.click(&by("finder-watch")).await?;
         page.data_is(&by("past"), "moving", "false").await?;
         let card = by("verdict").with("kind", "invariant");
@@ -153,20 +100,39 @@ async fn the_user_guesses_which_of_the_causes_a_run_shows() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_link_opens_the_finder_and_a_reply_to_its_question_finds_causes() -> Result<()> {
+async fn unmatched_text_leads_to_catalog_and_own_raft() -> Result<()> {
     beside(|bench| async move {
         let page = bench
-            .page("&symptom=removed%20peer%20comes%20back&lang=zh")
+            .page("&symptom=nothing%20works%20today&lang=zh")
             .await?;
-        page.find(&by("finder-found").with("symptom", "removed-peer-returns"))
+        page.find(&by("finder-none")).await?;
+        ensure!(
+            !page.shows(&by("finder-symptom")).await?,
+            "no course is selected"
+        );
+
+        page.click(&by("finder-course").with("course", "mit"))
+            .await?;
+        page.find(&by("finder-symptom").with("symptom", "no-leader"))
+            .await?;
+        let select = "const list = document.querySelector('[data-testid=finder-tests]');
+            list.value = 'TestSpeed3A';
+            return list.dispatchEvent(new Event('change', { bubbles: true }));";
+        let _: bool = page.script(select, &[]).await?;
+        page.data_is(&by("finder-tests"), "value", "TestSpeed3A")
+            .await?;
+        let unrelated = by("finder-symptom").with("symptom", "no-leader");
+        ensure!(
+            !page.shows(&unrelated).await?,
+            "the catalog is not filtered"
+        );
+        page.click(&by("finder-symptom").with("symptom", "too-slow"))
+            .await?;
+        page.find(&by("finder-found").with("symptom", "too-slow"))
             .await?;
 
-        page.fill(&by("finder-text"), "my raft is slow").await?;
-        page.find(&by("finder-none")).await?;
-        page.click(&by("finder-reply")).await?;
-        page.find(&by("finder-found").with("symptom", "likely"))
-            .await?;
-        Ok(())
+        page.click(&by("finder-own-raft")).await?;
+        page.find(&by("own-raft-leave")).await.map(drop)
     })
     .await
 }

@@ -138,12 +138,15 @@ async fn walk(page: &Page, mut look: impl AsyncFnMut(&str, &str) -> Result<()>) 
         .await?;
     look("store menu", ".menu").await?;
     press(page, ESCAPE).await?;
-    for (key, name) in [("?", "shortcuts"), ("w", "finder")] {
-        press(page, key).await?;
-        page.find(&by("dialog").with("dialog", name)).await?;
-        look(name, ".dialog").await?;
-        press(page, ESCAPE).await?;
-    }
+    press(page, "?").await?;
+    page.find(&by("dialog").with("dialog", "shortcuts")).await?;
+    look("shortcuts", ".dialog").await?;
+    press(page, ESCAPE).await?;
+    press(page, "w").await?;
+    page.fill(&by("finder-text"), "find no region").await?;
+    page.find(&by("finder-found")).await?;
+    look("finder", ".dialog").await?;
+    press(page, ESCAPE).await?;
     page.click(&by("search-open")).await?;
     page.find(&by("search")).await?;
     look("search", ".dialog").await?;
@@ -278,10 +281,7 @@ const RUNS: [(&str, &str); 6] = [
     ("scene", "&theme=light&scenario=figure-8"),
     ("guesses", "&theme=light&symptom=find%20no%20region"),
     ("compare", "&theme=light&bug=half_commits"),
-    (
-        "guide",
-        "&theme=light&symptom=lastIndex%209%20%3C%20appliedIndex%2026",
-    ),
+    ("guide", "&theme=light&symptom=snapshot_keeps_the_old_log"),
     (
         "log",
         "&theme=light&embed=1&scenario=figure-8&show=stage+log",

@@ -484,7 +484,7 @@ welcome-crash-more = The other { $others ->
     [8] eight
    *[other] { $others }
 } elect a new leader.
-welcome-finder-more = Paste the error to find its cause
+welcome-finder-more = Look up an error and its possible causes
 
 # Presentation view
 present-action = { $who } { $what }.

@@ -444,7 +444,7 @@ welcome-title = 标签页里的 Raft 集群
 welcome-text = { $stores } 个节点保存同一份数据，有节点宕机也不受影响。
 welcome-crash = { $store } 是 Leader，试试让它宕机。
 welcome-crash-more = 其余 { $others } 个节点会选出新的 Leader。
-welcome-finder-more = 粘贴报错，查找原因
+welcome-finder-more = 查询报错及可能的原因
 
 # 演示视图
 present-action = { $who }{ $what }。

@@ -247,20 +247,19 @@ fn a_test_has_the_names_that_other_years_give_it() {
 }
 
 #[test]
-fn the_symptom_finder_names_the_same_bug() {
-    let finder = symptoms::Library::read().unwrap_or_else(|error| panic!("{error}"));
-    let mut count = 0;
+fn symptom_catalog_lists_every_course_test() {
+    let library = symptoms::Library::read().unwrap_or_else(|error| panic!("{error}"));
     for test in every_test() {
-        let bugs = finder.bugs_of_test(&test.name);
-        let bug = test.bug.as_ref().map_or("", |bug| bug.name.as_str());
-        count += usize::from(!bugs.is_empty());
-        assert!(
-            bugs.is_empty() || bugs.contains(&bug),
-            "{}: {bug} is none of {bugs:?}",
-            test.name
+        let answer = library.answer(&symptoms::Question {
+            text: test.name.clone(),
+            ..Default::default()
+        });
+        assert_eq!(answer.test, test.name);
+        assert_eq!(
+            answer.course.map(symptoms::Course::name),
+            Some(test.course.as_str())
         );
     }
-    assert!(count > 4, "the finder names bugs for {count} tests only");
 }
 
 #[test]

@@ -9,7 +9,7 @@ use protocol::lesson::{Answer, Entry, Index, Lesson, Text};
 use scenario::{Condition, Line, Scenario, Step};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use symptoms::{Lang, Library};
+use symptoms::Library;
 
 /// No word of praise, and none that calls something easy or hard.
 const UNWANTED: [&str; 9] = [
@@ -222,10 +222,7 @@ fn the_links_for_lectures_lead_somewhere() {
                 .map(|(_, value)| value)
         };
         if let Some(bug) = value("bug") {
-            let found = library.search(bug, Lang::En);
-            assert_eq!(found.len(), 1, "{link}");
-            let demo = found[0].causes[0].demo.as_ref();
-            assert_eq!(demo.map(|demo| demo.bug.as_str()), Some(bug), "{link}");
+            assert!(library.demo(bug).is_some(), "{link}");
         } else {
             let all = lessons();
             let lesson = all

@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::demo::Demo;
+
 /// The language of an answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Lang {
@@ -12,61 +14,131 @@ pub enum Lang {
     Zh,
 }
 
-/// A question from the page.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Question {
-    /// Grows with each question, so that the page can ignore late answers.
-    pub number: u32,
-    /// The language of the answer. The text may be in any language.
-    pub lang: Lang,
-    /// The text that the user pasted or typed, unchanged.
-    pub text: String,
+impl Lang {
+    pub(crate) fn pick<T>(self, en: T, zh: T) -> T {
+        match self {
+            Self::En => en,
+            Self::Zh => zh,
+        }
+    }
 }
 
-/// The worker's answer.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// A course or library with its own catalog.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Course {
+    /// PingCAP's TinyKV.
+    TinyKv,
+    /// MIT 6.824 and 6.5840.
+    Mit,
+    /// The libraries etcd/raft and raft-rs.
+    Etcd,
+}
+
+impl Course {
+    /// All courses, in display order.
+    pub const ALL: [Self; 3] = [Self::TinyKv, Self::Mit, Self::Etcd];
+
+    /// The identifier used in the data files.
+    #[must_use]
+    pub const fn id(self) -> &'static str {
+        match self {
+            Self::TinyKv => "tinykv",
+            Self::Mit => "mit",
+            Self::Etcd => "etcd",
+        }
+    }
+
+    /// The display name. It equals `course` in `www/scenarios/course/*.toml`.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::TinyKv => "TinyKV",
+            Self::Mit => "MIT 6.824 / 6.5840",
+            Self::Etcd => "etcd/raft, raft-rs",
+        }
+    }
+}
+
+/// A request from the page.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Question {
+    /// Increases with each question, so that the page can ignore stale answers.
+    pub number: u32,
+    /// The language of the answer.
+    pub lang: Lang,
+    /// Pasted output, words to look up, or the name of an injected bug.
+    pub text: String,
+    /// The selected course, or `None` to use the course that `text` identifies.
+    pub course: Option<Course>,
+    /// The selected test, or `None` to use the test that `text` names. Empty selects all tests.
+    pub test: Option<String>,
+}
+
+/// The worker's response.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Answer {
     /// The number of the question. Zero means that the worker is ready for the first one.
     pub number: u32,
-    /// The recognised symptoms, most likely first; empty if nothing fits well.
+    /// The course of everything in `found` and `tests`, or `None` if the user has to select one.
+    pub course: Option<Course>,
+    /// Other courses with better results for the text. If `course` is `None`, the candidates.
+    pub other_courses: Vec<Course>,
+    /// How `found` relates to the text.
+    pub outcome: Outcome,
+    /// Matched symptoms or catalog entries.
     pub found: Vec<Found>,
-    /// Questions that help to choose between the causes.
-    pub asks: Vec<Ask>,
+    /// The tests that the catalog can be filtered by. Empty unless `found` is the catalog.
+    pub tests: Vec<TestGroup>,
+    /// The test that the catalog is filtered by, or empty for all tests.
+    pub test: String,
 }
 
-/// A question about what the user can see.
+/// The result of a lookup, from worst to best.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize)]
+pub enum Outcome {
+    /// The text is empty. The answer lists the catalog.
+    #[default]
+    Empty,
+    /// Nothing matches the text. The answer lists the catalog.
+    NoMatch,
+    /// No error line matches. The answer lists the entries that contain every word of the text.
+    Keywords,
+    /// The text contains known error lines, or is the name of an injected bug.
+    Match,
+}
+
+/// The tests of one part of a course.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ask {
-    /// The question.
-    pub question: String,
-    /// The possible replies. The chosen one is added to the text.
-    pub replies: Vec<String>,
+pub struct TestGroup {
+    /// The lab numbers and topic, such as `2B / 3B: log replication`.
+    pub title: String,
+    /// Test names, with the lab number of the oldest edition of the course.
+    pub tests: Vec<String>,
 }
 
-/// A recognised symptom.
+/// A symptom and its checklist.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Found {
     /// The stable name of the symptom.
     pub id: String,
-    /// The pasted line that was recognised, without colour codes. If the symptom was found by
-    /// words, this is an example line that a test prints; empty if there is none.
+    /// The matched line or a sample of it. Empty for symptoms without an error line.
     pub line: Vec<Piece>,
-    /// Whether the user pasted this line.
+    /// Whether `line` comes from the user's text.
     pub is_pasted: bool,
-    /// The file that prints such a line; empty if unknown.
+    /// The file that prints the line, or empty if unknown.
     pub seen_in: String,
     /// What the line means.
     pub meaning: String,
-    /// A question that helps to choose between the causes; empty if there is none.
+    /// A question that tells the causes apart, answered by [`Cause::sign`]. May be empty.
     pub ask: String,
-    /// The likely causes, most likely first.
+    /// The possible causes, in the order of the data file. This is not a ranking.
     pub causes: Vec<Cause>,
 }
 
 /// A part of a line.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Piece {
-    /// Whether the part helps to choose between the causes.
+    /// Whether this is a variable part, such as an index or a key.
     pub is_marked: bool,
     /// The text.
     pub text: String,
@@ -75,27 +147,25 @@ pub struct Piece {
 /// A possible mistake in a student's code.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cause {
-    /// Its stable name.
+    /// The stable name of the cause.
     pub id: String,
-    /// What is wrong, as one sentence.
+    /// What is wrong, in one sentence.
     pub title: String,
-    /// The evidence for this cause and against the others; empty if it is the only cause.
+    /// What distinguishes this cause from the others. May be empty if there are no others.
     pub sign: String,
-    /// Whether the pasted text contains that evidence.
-    pub fits: bool,
-    /// How to check this in the student's own code.
+    /// How to confirm it or rule it out.
     pub check: String,
     /// What to change.
     pub fix: String,
-    /// The change as code; empty if no code is needed.
+    /// The fix as code. May be empty.
     pub code: Vec<CodeLine>,
-    /// How to see the effect in a cluster; absent if no steps show it every time.
+    /// The steps that reproduce it in a cluster, or `None` if no steps do so reliably.
     pub demo: Option<Demo>,
-    /// The injected bug that is this mistake; empty if there is none.
+    /// The injected bug that makes this mistake. May be empty.
     pub bug: String,
-    /// The id of a lesson about it; empty if there is none.
+    /// The id of a related lesson. May be empty.
     pub lesson: String,
-    /// The id of a scene that shows the situation; empty if there is none.
+    /// The id of a related scene. May be empty.
     pub scene: String,
 }
 
@@ -106,129 +176,4 @@ pub struct CodeLine {
     pub mark: char,
     /// The line.
     pub text: String,
-}
-
-/// A demonstration: an injected bug, and the steps that make its effect visible in a running
-/// cluster.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Demo {
-    /// The bug's stable name, as in the crate `mutants`.
-    pub bug: String,
-    /// The store that the steps are about.
-    pub target: Target,
-    /// Whether every store gets the bug, or only the target.
-    pub is_everywhere: bool,
-    /// Whether the bug makes a store panic. Only a live cluster survives that, because each of its
-    /// stores has a worker of its own.
-    pub is_fatal: bool,
-    /// The steps, in order.
-    pub steps: Vec<Step>,
-    /// What the user then sees, as one sentence.
-    pub effect: String,
-    /// What is so at the end of the run that is shown, as conditions of scenarios. The run ends as
-    /// soon as they hold. Empty if an invariant breaks.
-    pub sees: Vec<String>,
-    /// The number of the store to look at then; 0 if an invariant breaks.
-    pub store: u64,
-    /// The panel or the tab of the inspector that shows it; empty if the stage does.
-    pub panel: String,
-    /// The seed of the run that is shown: [`FIRST_SEED`], or another one for another schedule.
-    pub seed: u64,
-}
-
-/// The usual seed of a demonstration.
-pub const FIRST_SEED: u64 = 1;
-
-/// The store that the steps are about.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Target {
-    /// The leader of the region that is shown.
-    Leader,
-    /// One of its followers.
-    Follower,
-}
-
-/// A step of a demonstration.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Step {
-    /// Crash the store.
-    Crash,
-    /// Restart the store.
-    Restart,
-    /// Crash the present leader.
-    CrashLeader,
-    /// Block all links between the store and the others.
-    CutOff,
-    /// Remove every partition and unblock every link.
-    Heal,
-    /// Write a few keys.
-    Write,
-    /// Write a few keys through this store only.
-    WriteHere,
-    /// Read a key through this store only.
-    ReadHere,
-    /// Fill the disk of the store, so that its writes wait.
-    FillDisk,
-    /// Make room on the disk of the store.
-    FreeDisk,
-    /// Compact the log.
-    Compact,
-    /// Transfer leadership to the store.
-    Lead,
-    /// Start an election on the store.
-    Campaign,
-    /// Start an election on the store that only the present leader hears, and hold its vote back.
-    HoldVote,
-    /// Remove the peer on the store.
-    Remove,
-    /// Remove the peer on the present leader.
-    RemoveLeader,
-    /// Remove the peers on both followers at the same time.
-    RemoveTwo,
-    /// Remove the peer on the present leader, and lose its last messages.
-    RemoveUnheard,
-    /// Add a peer on the store.
-    Add,
-    /// Split the region in halves.
-    Split,
-}
-
-impl Step {
-    /// Every step with its name. The data files and the page use these names.
-    pub const ALL: [(&'static str, Self); 20] = [
-        ("crash", Self::Crash),
-        ("restart", Self::Restart),
-        ("crash-leader", Self::CrashLeader),
-        ("cut-off", Self::CutOff),
-        ("heal", Self::Heal),
-        ("write", Self::Write),
-        ("write-here", Self::WriteHere),
-        ("read-here", Self::ReadHere),
-        ("fill-disk", Self::FillDisk),
-        ("free-disk", Self::FreeDisk),
-        ("compact", Self::Compact),
-        ("lead", Self::Lead),
-        ("campaign", Self::Campaign),
-        ("hold-vote", Self::HoldVote),
-        ("remove", Self::Remove),
-        ("remove-leader", Self::RemoveLeader),
-        ("remove-two", Self::RemoveTwo),
-        ("remove-unheard", Self::RemoveUnheard),
-        ("add", Self::Add),
-        ("split", Self::Split),
-    ];
-
-    /// The step with this name.
-    #[must_use]
-    pub fn named(name: &str) -> Option<Self> {
-        let found = Self::ALL.into_iter().find(|(known, _)| *known == name);
-        found.map(|(_, step)| step)
-    }
-
-    /// Its name.
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        let found = Self::ALL.into_iter().find(|(_, step)| *step == self);
-        found.map_or("", |(name, _)| name)
-    }
 }

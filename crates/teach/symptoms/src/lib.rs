@@ -1,29 +1,26 @@
-//! The symptom finder. Its input is an error line, the output of a test, or a few words. It finds
-//! the likely causes, how to choose between them, the fix, and an injected bug that shows the
-//! effect.
+//! The catalog behind *My test fails*: known test failures of each [`Course`], their possible
+//! causes, and [`Demo`]s that reproduce those causes with an injected bug.
 //!
-//! [`Library`] holds the texts of `data/` and searches them. The program `finder` runs it in a web
-//! worker: the page sends a [`Question`] and gets an [`Answer`].
+//! The entry point is [`Library::answer`], which the `finder` program runs in a web worker. It
+//! matches pasted output against the testers' exact error lines, and otherwise returns catalog
+//! entries to browse. It does not interpret prose or rank causes: an error line rarely identifies
+//! its cause, so every symptom comes with its full checklist.
 //!
-//! Deliberately absent: the page, and the injected bugs themselves. Only their names are known
-//! here.
-
-#![deny(clippy::float_arithmetic)]
+//! The content is in `data/`, and `docs/symptoms.md` describes the format. Injected bugs are
+//! implemented in the `mutants` crate; this crate only refers to them by name.
 
 mod answer;
+mod catalog;
 mod data;
-mod evidence;
-mod index;
+mod demo;
 mod input;
 mod library;
-mod ranking;
-mod search;
-mod sense;
 mod show;
 mod template;
 
 pub use answer::{
-    Answer, Ask, Cause, CodeLine, Demo, FIRST_SEED, Found, Lang, Piece, Question, Step, Target,
+    Answer, Cause, CodeLine, Course, Found, Lang, Outcome, Piece, Question, TestGroup,
 };
 pub use data::DataError;
-pub use library::{Library, demo};
+pub use demo::{Demo, FIRST_SEED, Step, Target, demo};
+pub use library::Library;

@@ -1,212 +1,184 @@
-//! The texts of `data/`.
+//! Answers a question from the catalog of exactly one course.
 
 use std::collections::BTreeMap;
 
 use crate::{
-    answer::{Demo, Lang},
-    data::{Course, DataError, Entry, Symptom, entries, read_demo, symptom},
-    index::{Index, TEXT, TITLE},
+    answer::{Answer, Course, Found, Lang, Outcome, Question},
+    catalog::{Catalog, Symptom},
+    data::{DataError, entries},
+    demo::{DEMOS, Demo},
+    input::Input,
 };
 
-/// The data files, with the course that prints the lines. Files with error lines come first, in
-/// order of priority, and then those without.
-const SYMPTOMS: [(Option<Course>, &str); 6] = [
-    (None, include_str!("../data/errors-go.txt")),
-    (None, include_str!("../data/errors-raft.txt")),
-    (
-        Some(Course::TinyKv),
-        include_str!("../data/errors-tinykv.txt"),
-    ),
-    (Some(Course::Mit), include_str!("../data/errors-mit.txt")),
-    (None, include_str!("../data/errors-library.txt")),
-    (None, include_str!("../data/phrases.txt")),
-];
-const CAUSES: [&str; 6] = [
-    include_str!("../data/causes-go.txt"),
-    include_str!("../data/causes-raft.txt"),
-    include_str!("../data/causes-store.txt"),
-    include_str!("../data/causes-service.txt"),
-    include_str!("../data/causes-library.txt"),
-    include_str!("../data/causes-normal.txt"),
-];
-const DEMOS: &str = include_str!("../data/demos.txt");
-const CIRCUMSTANCES: &str = include_str!("../data/circumstances.txt");
+/// Maximum length in bytes of a text that is looked up as keywords.
+const KEYWORDS_MAX: usize = 200;
 
-/// All symptoms, causes and demonstrations.
-#[derive(Debug, Default)]
+/// The catalogs of all courses, and all demos.
+#[derive(Debug)]
 pub struct Library {
-    pub(crate) symptoms: Vec<Symptom>,
-    pub(crate) causes: BTreeMap<&'static str, Entry>,
-    pub(crate) demos: BTreeMap<&'static str, Demo>,
-    pub(crate) effects: BTreeMap<&'static str, Entry>,
-    /// What can be seen when a failure happens, for example a restart.
-    pub(crate) circumstances: Vec<Entry>,
-    /// Of all symptoms, and after them of all causes.
-    pub(crate) index: Index,
+    catalogs: Vec<Catalog>,
+    demos: BTreeMap<&'static str, Demo>,
+}
+
+/// The result of looking up a text in one catalog.
+struct Lookup<'a> {
+    catalog: &'a Catalog,
+    outcome: Outcome,
+    found: Vec<Found>,
+    /// The test of this course that the text names.
+    test: Option<&'a str>,
 }
 
 impl Library {
-    /// Reads the data files.
+    /// Parses the data files.
     ///
     /// # Errors
     ///
-    /// The first invalid entry.
+    /// Returns the first invalid line or field.
     pub fn read() -> Result<Self, DataError> {
-        let mut library = Self {
-            circumstances: entries(CIRCUMSTANCES)?,
-            ..Self::default()
-        };
-        for entry in entries(DEMOS)? {
-            library.demos.insert(entry.name, read_demo(&entry)?);
-            library.effects.insert(entry.name, entry);
-        }
-        for file in CAUSES {
-            for entry in entries(file)? {
-                library.causes.insert(entry.name, entry);
-            }
-        }
-        for (course, file) in SYMPTOMS {
-            for entry in entries(file)? {
-                library.add(symptom(entry, course)?)?;
-            }
-        }
-        for (nth, entry) in library.causes.values().enumerate() {
-            let document = library.symptoms.len() + nth;
-            for saying in entry.all("typed") {
-                library.index.add_saying(document, saying);
-            }
-            for title in ["en", "zh"] {
-                library.index.add_saying(document, entry.get(title));
-            }
-            for text in ["en.check", "zh.check"] {
-                library.index.add(document, TEXT, entry.get(text));
-            }
-        }
-        library.index.weigh();
-        Ok(library)
+        let demos = entries(DEMOS, None)?;
+        let catalogs = Course::ALL.map(|course| Catalog::read(course, &demos));
+        let demos = demos
+            .iter()
+            .map(|entry| Ok((entry.name, Demo::read(entry, Lang::En)?)));
+        Ok(Self {
+            catalogs: catalogs.into_iter().collect::<Result<_, _>>()?,
+            demos: demos.collect::<Result<_, DataError>>()?,
+        })
     }
 
-    fn add(&mut self, symptom: Symptom) -> Result<(), DataError> {
-        let (document, entry) = (self.symptoms.len(), &symptom.entry);
-        let mut causes = symptom.causes.iter().map(|link| link.cause);
-        if let Some(cause) = causes.find(|cause| !self.causes.contains_key(cause)) {
-            return Err(entry.error(format!("no cause {cause}")));
-        }
-        for saying in entry.all("typed") {
-            self.index.add_saying(document, saying);
-        }
-        for template in &symptom.templates {
-            let texts: Vec<&str> = template.texts().collect();
-            self.index.add_saying(document, &texts.join(" "));
-        }
-        for text in [entry.get("en"), entry.get("zh"), entry.name] {
-            self.index.add(document, TITLE, text);
-        }
-        self.symptoms.push(symptom);
-        Ok(())
-    }
-
-    /// The injected bugs that belong to a test by its name; empty if no cause names the test.
+    /// Looks up the text in the selected course. If none is selected, the text has to identify
+    /// one. Otherwise the answer only lists the candidates.
     #[must_use]
-    pub fn bugs_of_test(&self, test: &str) -> Vec<&'static str> {
-        let links = self.symptoms.iter().flat_map(|symptom| &symptom.causes);
-        let links = links.filter(|link| link.names_test() && link.sign.is_about(test));
-        let bugs = links.map(|link| self.bug(&self.causes[link.cause]));
-        bugs.filter(|bug| !bug.is_empty()).collect()
+    pub fn answer(&self, question: &Question) -> Answer {
+        let mut answer = self.bug(question).unwrap_or_else(|| self.search(question));
+        answer.number = question.number;
+        answer
     }
 
-    /// The injected bug that is this mistake.
-    pub(crate) fn bug(&self, cause: &Entry) -> &'static str {
-        let demo = self.effects.get(cause.get("demo"));
-        demo.map_or(cause.get("bug"), |demo| {
-            demo.all("bug").next().unwrap_or(demo.name)
-        })
-    }
-
-    /// What all causes have in this field, for example `lesson`.
-    pub fn values(&self, field: &str) -> impl Iterator<Item = &'static str> {
-        self.causes.values().flat_map(move |cause| cause.all(field))
-    }
-
-    /// Each example in the data files, with the symptom that must be found first for it.
-    pub fn examples(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
-        self.symptoms.iter().flat_map(|symptom| {
-            let entry = &symptom.entry;
-            let examples = entry.all("sample").chain(entry.all("typed"));
-            examples.map(|example| (example, entry.name))
-        })
-    }
-
-    /// The names of all demonstrations.
+    /// The names of all injected bugs that have a demo.
     pub fn demos(&self) -> impl Iterator<Item = &'static str> {
         self.demos.keys().copied()
     }
 
-    /// The demonstration of an injected bug; absent if there is none with this name.
+    /// The demo of an injected bug in English, or `None` if it has none.
     #[must_use]
-    pub fn demo(&self, name: &str) -> Option<&Demo> {
-        self.demos.get(name)
+    pub fn demo(&self, bug: &str) -> Option<&Demo> {
+        self.demos.get(bug)
     }
 
-    /// Missing and inconsistent fields in the data files; empty if there are none.
-    #[must_use]
-    pub fn complaints(&self) -> Vec<DataError> {
-        let mut found = Vec::new();
-        for entry in self.causes.values() {
-            let texts = ["en", "en.check", "en.fix", "zh", "zh.check", "zh.fix"];
-            found.extend(entry.lacks(&texts));
-            let is_known = |name: &&str| self.circumstances.iter().any(|one| one.name == *name);
-            let unknown = entry.words("when").filter(|name| !is_known(name));
-            found.extend(unknown.map(|name| entry.error(format!("no circumstance {name}"))));
-            let demos = entry
-                .all("demo")
-                .filter(|demo| !self.demos.contains_key(demo));
-            found.extend(demos.map(|demo| entry.error(format!("no demo {demo}"))));
+    /// If the text is the name of a demo, as for `?bug=NAME`, the cause that the demo reproduces.
+    fn bug(&self, question: &Question) -> Option<Answer> {
+        let bug = &self.demo(&question.text)?.bug;
+        let is_selected = |course| question.course.is_none_or(|selected| selected == course);
+        let mut catalogs = self.catalogs.iter().filter(|one| is_selected(one.course));
+        catalogs.find_map(|catalog| {
+            let mut symptoms = catalog.symptoms.iter();
+            let symptom = symptoms.find(|symptom| {
+                symptom
+                    .links
+                    .iter()
+                    .any(|link| link.cause.get("demo") == bug)
+            })?;
+            let mut found = symptom.show_sample(question.lang);
+            found
+                .causes
+                .retain(|cause| cause.demo.is_some() && cause.bug == *bug);
+            found.causes.truncate(1);
+            Some(Answer {
+                course: Some(catalog.course),
+                outcome: Outcome::Match,
+                found: vec![found],
+                ..Answer::default()
+            })
+        })
+    }
+
+    fn search(&self, question: &Question) -> Answer {
+        let (input, lang) = (Input::new(&question.text), question.lang);
+        let lookup = |catalog| Lookup::new(catalog, &input, lang);
+        let lookups: Vec<Lookup<'_>> = self.catalogs.iter().map(lookup).collect();
+        let best = lookups.iter().map(Lookup::evidence).max();
+        let candidates = lookups.iter().filter(|lookup| match question.course {
+            Some(course) => lookup.catalog.course == course,
+            None => Some(lookup.evidence()) == best,
+        });
+        let candidates: Vec<&Lookup<'_>> = candidates.collect();
+        let has_results = |lookup: &&Lookup<'_>| !lookup.found.is_empty();
+        let course = |lookup: &Lookup<'_>| lookup.catalog.course;
+        let [chosen] = candidates[..] else {
+            return Answer {
+                outcome: candidates
+                    .first()
+                    .map(|one| one.outcome)
+                    .unwrap_or_default(),
+                other_courses: candidates
+                    .into_iter()
+                    .filter(has_results)
+                    .map(course)
+                    .collect(),
+                ..Answer::default()
+            };
+        };
+        let better = lookups
+            .iter()
+            .filter(|lookup| lookup.outcome > chosen.outcome);
+        let mut answer = Answer {
+            course: Some(course(chosen)),
+            other_courses: better.map(course).collect(),
+            outcome: chosen.outcome,
+            found: chosen.found.clone(),
+            ..Answer::default()
+        };
+        if answer.found.is_empty() {
+            let catalog = chosen.catalog;
+            let test = question.test.as_deref().or(chosen.test);
+            let test = test.and_then(|name| catalog.test(name));
+            let is_listed = |symptom: &&Symptom| test.is_none_or(|test| symptom.applies_to(test));
+            let listed = catalog.symptoms.iter().filter(is_listed);
+            answer.found = listed.map(|symptom| symptom.show_sample(lang)).collect();
+            answer.tests = catalog.test_groups(lang);
+            answer.test = test.map(|test| test.name.clone()).unwrap_or_default();
         }
-        for entry in self.effects.values() {
-            found.extend(entry.lacks(&["en", "zh"]));
-        }
-        for entry in &self.circumstances {
-            let texts = ["ask.en", "ask.zh", "yes.en", "yes.zh", "no.en", "no.zh"];
-            let is_asked = texts.iter().any(|text| !entry.get(text).is_empty());
-            found.extend(entry.lacks(if is_asked { &texts } else { &[] }));
-        }
-        for symptom in &self.symptoms {
-            let entry = &symptom.entry;
-            found.extend(entry.lacks(&["en", "zh", "cause"]));
-            let asks = ["ask.en", "ask.zh"].map(|ask| symptom.entry.get(ask).is_empty());
-            let mut signs = symptom.causes.iter().flat_map(|link| link.words);
-            let has_signs = symptom.causes.len() == 1 || signs.all(|sign| !sign.is_empty());
-            if asks[0] != asks[1] || !has_signs {
-                let reason = "asks in one language only, or a cause has no sign";
-                found.push(symptom.entry.error(reason));
-            }
-        }
-        for cause in self.causes.keys() {
-            let mut links = self.symptoms.iter().flat_map(|symptom| &symptom.causes);
-            let is_found = links.any(|link| link.cause == *cause);
-            if !is_found && self.causes[cause].all("typed").next().is_none() {
-                found.push(self.causes[cause].error("no symptom, and nothing typed"));
-            }
-        }
-        found
+        answer
     }
 }
 
-/// The demonstration of an injected bug, without the rest of the library. Absent if there is none
-/// with this name.
-#[must_use]
-pub fn demo(name: &str, lang: Lang) -> Option<Demo> {
-    let entries = entries(DEMOS).ok()?;
-    let entry = entries.iter().find(|entry| entry.name == name)?;
-    let mut demo = read_demo(entry).ok()?;
-    demo.effect = entry.get(pick(lang, "en", "zh")).to_owned();
-    Some(demo)
-}
+impl<'a> Lookup<'a> {
+    fn new(catalog: &'a Catalog, input: &Input, lang: Lang) -> Self {
+        let matches = catalog.matches(input).into_iter();
+        let mut found: Vec<Found> = matches
+            .map(|(symptom, fit)| symptom.show(input, Some(&fit), lang))
+            .collect();
+        let outcome = if input.text.trim().is_empty() {
+            Outcome::Empty
+        } else if !found.is_empty() {
+            Outcome::Match
+        } else {
+            if input.text.len() <= KEYWORDS_MAX {
+                let symptoms = catalog.with_keywords(input).into_iter();
+                found.extend(symptoms.map(|symptom| symptom.show_sample(lang)));
+            }
+            if found.is_empty() {
+                Outcome::NoMatch
+            } else {
+                Outcome::Keywords
+            }
+        };
+        let test = catalog.test_in(&input.text).map(|test| test.name.as_str());
+        Self {
+            catalog,
+            outcome,
+            found,
+            test,
+        }
+    }
 
-pub(crate) fn pick<T>(lang: Lang, en: T, zh: T) -> T {
-    match lang {
-        Lang::En => en,
-        Lang::Zh => zh,
+    /// How clearly the text belongs to this course. A test name outweighs error lines, because
+    /// students copy panic messages from etcd. The line count separates a course's own error lines
+    /// from Go panics, which every course shares.
+    fn evidence(&self) -> (bool, Outcome, usize) {
+        let lines = self.found.iter().filter(|found| found.is_pasted).count();
+        (self.test.is_some(), self.outcome, lines)
     }
 }

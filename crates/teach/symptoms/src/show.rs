@@ -1,121 +1,83 @@
-//! Symptoms and causes as the page shows them.
+//! Converts catalog entries into the values that the page displays.
 
 use crate::{
     answer::{Cause, CodeLine, Found, Lang, Piece},
-    evidence::Evidence,
+    catalog::{Link, Symptom},
+    demo::Demo,
     input::Input,
-    library::{Library, pick},
-    ranking::{Candidate, Case},
-    template::{Fit, Gap},
+    template::Fit,
 };
 
-/// At most this many causes are shown together. The others follow as a symptom of their own.
-pub(crate) const CAUSES_MAX: usize = 5;
-const RARER: [&str; 2] = [
-    "The same failure has rarer causes, too.",
-    "同一问题还有较少见的原因。",
-];
-/// At most this many characters are shown of a pasted line, and of a gap in it.
+/// Maximum characters shown of a pasted line, and of one gap in it.
 const LINE_MAX: usize = 240;
 const GAP_MAX: usize = 48;
 
-/// An answer without an error line.
-pub(crate) fn group(id: &str, meaning: String, causes: Vec<Cause>) -> Found {
-    Found {
-        id: id.to_owned(),
-        line: Vec::new(),
-        is_pasted: false,
-        seen_in: String::new(),
-        meaning,
-        ask: String::new(),
-        causes,
+impl Symptom {
+    /// The symptom as a catalog entry, illustrated by its sample line if it has one.
+    pub(crate) fn show_sample(&self, lang: Lang) -> Found {
+        let sample = Input::new(self.entry.get("sample"));
+        Found {
+            is_pasted: false,
+            ..self.show(&sample, self.find(&sample).as_ref(), lang)
+        }
+    }
+
+    /// The symptom with the line of `input` that it matched.
+    pub(crate) fn show(&self, input: &Input, fit: Option<&Fit>, lang: Lang) -> Found {
+        let text = |en, zh| self.entry.get(lang.pick(en, zh));
+        Found {
+            id: self.entry.name.to_owned(),
+            line: fit.map_or_else(Vec::new, |fit| pieces(input, fit)),
+            is_pasted: true,
+            seen_in: self.entry.get("seen").to_owned(),
+            meaning: fill(text("en", "zh"), input, fit),
+            ask: text("ask.en", "ask.zh").to_owned(),
+            causes: self.links.iter().map(|link| link.show(lang)).collect(),
+        }
     }
 }
 
-impl Library {
-    /// The symptom with its likeliest causes, and once more with the others if there are many.
-    pub(crate) fn found(
-        &self,
-        nth: usize,
-        case: &Case<'_>,
-        fit: Option<&Fit>,
-        lang: Lang,
-    ) -> Vec<Found> {
-        let symptom = &self.symptoms[nth];
-        let (entry, input) = (&symptom.entry, case.input);
-        let gap = |gap: &Gap| &input.text[gap.at.clone()];
-        let gaps = fit.map_or_else(Vec::new, |fit| fit.gaps.iter().map(gap).collect());
-        let at = fit.map_or(0, |fit| fit.all.start);
-        let evidence = Evidence::new(input, at, gaps, &self.index, &case.sense);
-        let candidates = self.candidates(nth, case, &evidence);
-        // If the user typed only a few words, the answer shows an example line.
-        let sample = Input::new(entry.get("sample"));
-        let mut templates = symptom.templates.iter();
-        let example = templates.find_map(|template| template.find(&sample.lower));
-        let (source, shown) = match fit {
-            Some(fit) => (input, Some(fit)),
-            None => (&sample, example.as_ref()),
+impl Link {
+    fn show(&self, lang: Lang) -> Cause {
+        let cause = &self.cause;
+        let text = |en, zh| cause.get(lang.pick(en, zh)).to_owned();
+        let code = |line: &str| CodeLine {
+            mark: line
+                .chars()
+                .next()
+                .filter(|mark| "+-".contains(*mark))
+                .unwrap_or(' '),
+            text: line
+                .strip_prefix(['+', '-', ' '])
+                .unwrap_or(line)
+                .to_owned(),
         };
-        let group = |(nth, causes): (usize, &[Candidate])| Found {
-            id: entry.name.to_owned(),
-            line: shown.map_or_else(Vec::new, |fit| pieces(source, fit)),
-            is_pasted: fit.is_some(),
-            seen_in: entry.get("seen").to_owned(),
-            meaning: match nth {
-                0 => fill(entry.get(pick(lang, "en", "zh")), source, shown),
-                _ => RARER[pick(lang, 0, 1)].to_owned(),
-            },
-            ask: match case.test {
-                // The text has told what the test does.
-                Some(_) if entry.get("ask.en").contains("test") => String::new(),
-                _ => entry.get(pick(lang, "ask.en", "ask.zh")).to_owned(),
-            },
-            causes: causes.iter().map(|one| self.cause(one, lang)).collect(),
-        };
-        candidates
-            .chunks(CAUSES_MAX)
-            .enumerate()
-            .map(group)
-            .collect()
-    }
-
-    /// The cause with its texts.
-    pub(crate) fn cause(&self, one: &Candidate, lang: Lang) -> Cause {
-        let entry = &self.causes[one.cause];
-        let text = |en, zh| entry.get(pick(lang, en, zh)).to_owned();
-        let code = |line: &str| {
-            let mark = line.chars().next().filter(|mark| "+-".contains(*mark));
-            let text = line.strip_prefix(['+', '-', ' ']).unwrap_or(line);
-            let mark = mark.unwrap_or(' ');
-            CodeLine {
-                mark,
-                text: text.to_owned(),
-            }
-        };
-        let demo = self.demos.get(entry.get("demo")).cloned().map(|mut demo| {
-            let effect = &self.effects[entry.get("demo")];
-            demo.effect = effect.get(pick(lang, "en", "zh")).to_owned();
-            demo
-        });
+        // `Library::read` has validated every demo.
+        let demo = self
+            .demo
+            .as_ref()
+            .and_then(|demo| Demo::read(demo, lang).ok());
         Cause {
-            id: one.cause.to_owned(),
+            id: cause.name.to_owned(),
             title: text("en", "zh"),
-            sign: one.sign[pick(lang, 0, 1)].to_owned(),
-            fits: one.is_proven,
+            sign: lang.pick(self.sign[0], self.sign[1]).to_owned(),
             check: text("en.check", "zh.check"),
             fix: text("en.fix", "zh.fix"),
-            code: entry.all("code").map(code).collect(),
+            code: cause.all("code").map(code).collect(),
+            bug: demo
+                .as_ref()
+                .map_or(cause.get("bug"), |demo| &demo.bug)
+                .to_owned(),
             demo,
-            bug: self.bug(entry).to_owned(),
-            lesson: entry.get("lesson").to_owned(),
-            scene: entry.get("scene").to_owned(),
+            lesson: cause.get("lesson").to_owned(),
+            scene: cause.get("scene").to_owned(),
         }
     }
 }
 
 /// Inserts the content of the gaps into a text: `{1}` is the first gap. If the line was pasted
 /// without it, the text goes without it, too.
-pub(crate) fn fill(text: &str, input: &Input, fit: Option<&Fit>) -> String {
+fn fill(text: &str, input: &Input, fit: Option<&Fit>) -> String {
     let mut text = text.to_owned();
     for (nth, gap) in fit.iter().flat_map(|fit| &fit.gaps).enumerate() {
         let shown = &input.text[gap.at.clone()];
@@ -149,7 +111,7 @@ fn readable(gap: &str) -> String {
 }
 
 /// The matching line with its gaps marked. Long lines are shortened.
-pub(crate) fn pieces(input: &Input, fit: &Fit) -> Vec<Piece> {
+fn pieces(input: &Input, fit: &Fit) -> Vec<Piece> {
     let (begin, end) = input.line(fit.all.start);
     let mut pieces: Vec<Piece> = Vec::new();
     let mut left = LINE_MAX;

@@ -63,17 +63,6 @@ impl Template {
         Some(Self { runs })
     }
 
-    /// The text of the template without its gaps.
-    pub(crate) fn texts(&self) -> impl Iterator<Item = &str> {
-        self.runs.iter().flat_map(|run| {
-            let rest = run.rest.iter().filter_map(|part| match part {
-                Part::Text(text) => Some(text.as_str()),
-                _ => None,
-            });
-            std::iter::once(run.text.as_str()).chain(rest)
-        })
-    }
-
     /// The first match in `lower`.
     pub(crate) fn find(&self, lower: &str) -> Option<Fit> {
         let (first, others) = self.runs.split_first()?;

@@ -24,12 +24,7 @@ mod worker {
             }
         });
         scope.set_onmessage(Some(on_message.into_js_value().unchecked_ref()));
-        let ready = Answer {
-            number: 0,
-            found: Vec::new(),
-            asks: Vec::new(),
-        };
-        send(&scope, &ready);
+        send(&scope, &Answer::default());
     }
 
     fn send(scope: &DedicatedWorkerGlobalScope, answer: &Answer) {

@@ -1,6 +1,7 @@
 //! The course tests that the page can play, and the one that is shown.
 
 use protocol::course::{CourseRun, CourseTest};
+use symptoms::Course;
 use types::time::VirtualTime;
 
 use super::State;
@@ -52,11 +53,12 @@ impl State {
             .map(|test| (open, test))
     }
 
-    /// The first course test that fails with this injected bug, by its position in the list.
+    /// The position of the first test of `course` that fails with this injected bug.
     #[must_use]
-    pub fn test_with(&self, bug: &str) -> Option<usize> {
-        let mut bugs = self.course.all.iter().map(|test| test.bug.as_ref());
-        bugs.position(|known| known.is_some_and(|known| known.name == bug))
+    pub fn test_with(&self, bug: &str, course: Course) -> Option<usize> {
+        let has_bug = |test: &CourseTest| test.bug.as_ref().is_some_and(|known| known.name == bug);
+        let mut tests = self.course.all.iter();
+        tests.position(|test| test.course == course.name() && has_bug(test))
     }
 
     /// The step of the course test at the shown moment, counted from 0.

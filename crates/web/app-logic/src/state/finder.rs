@@ -1,7 +1,6 @@
-//! The state of the symptom finder: the pasted text, the answer, and the injected bug that is
-//! demonstrated.
+//! The state of *My test fails*: the query, the checklist, and the running demo.
 
-use symptoms::{Answer, Cause, Demo, Found};
+use symptoms::{Answer, Cause, Course, Demo, Found, Outcome};
 use types::id::StoreId;
 
 /// The state of the finder.
@@ -9,14 +8,20 @@ use types::id::StoreId;
 pub struct Finder {
     /// The text that the user pasted or typed.
     pub text: String,
+    /// The course that the user selected. With `None`, the text may still identify one.
+    pub(crate) course: Option<Course>,
+    /// The test that the user selected. Empty selects all tests.
+    pub(crate) test: Option<String>,
     /// The newest answer; absent until the worker has answered once.
     pub answer: Option<Answer>,
     /// The browser's error if the worker could not start.
     pub failure: Option<String>,
-    /// The selected symptom, by its position in the answer.
-    pub symptom: usize,
-    /// The selected cause, by its position in the symptom.
-    pub cause: usize,
+    /// The expanded symptom, by its position in the answer.
+    pub symptom: Option<usize>,
+    /// The cause whose fix is expanded, by its position in the symptom.
+    pub cause: Option<usize>,
+    /// The ids of the causes that the user has ruled out.
+    pub ruled_out: Vec<String>,
     /// The demonstration that runs now.
     pub guide: Option<Guide>,
     /// The title and the steps of the demonstration that begins as soon as there is a leader.
@@ -45,22 +50,45 @@ pub struct Guide {
 }
 
 impl Finder {
-    /// The selected symptom.
+    /// The course of the answer on display.
+    #[must_use]
+    pub fn shown_course(&self) -> Option<Course> {
+        self.answer.as_ref()?.course
+    }
+
+    /// The expanded symptom.
     #[must_use]
     pub fn found(&self) -> Option<&Found> {
-        self.answer.as_ref()?.found.get(self.symptom)
+        self.answer.as_ref()?.found.get(self.symptom?)
     }
 
-    /// The selected cause.
+    /// The expanded cause.
     #[must_use]
     pub fn cause(&self) -> Option<&Cause> {
-        self.found()?.causes.get(self.cause)
+        self.found()?.causes.get(self.cause?)
     }
 
-    /// The text with the reply to a question, as a sentence of its own.
-    #[must_use]
-    pub fn with_reply(&self, reply: &str) -> String {
-        format!("{}\n{reply}", self.text.trim_end())
+    /// Stores an answer. The checklist survives if the symptoms are the same, for example when the
+    /// user returns from a demo. Otherwise only an exact match is expanded.
+    pub(crate) fn set_answer(&mut self, answer: Answer) {
+        let is_new = self
+            .answer
+            .as_ref()
+            .is_none_or(|old| old.found != answer.found);
+        let symptom = (answer.outcome == Outcome::Match).then_some(0);
+        self.answer = Some(answer);
+        if is_new {
+            self.ruled_out.clear();
+            self.expand(symptom);
+        }
+    }
+
+    /// Expands a symptom. If it has several causes, none is preselected.
+    pub(crate) fn expand(&mut self, symptom: Option<usize>) {
+        self.symptom = symptom;
+        self.cause = self
+            .found()
+            .and_then(|found| (found.causes.len() == 1).then_some(0));
     }
 
     /// The causes of the selected symptom that a run can show, each with its position.
@@ -90,23 +118,37 @@ impl Finder {
 
 #[cfg(test)]
 mod tests {
-    use symptoms::Library;
+    use symptoms::{Library, Question};
 
+    use super::*;
     use crate::i18n::Locale;
 
     #[test]
-    fn what_a_cause_refers_to_exists() {
-        let library = Library::read().expect("it is complete");
+    fn lessons_scenes_and_bugs_of_causes_exist() {
+        let library = Library::read().expect("valid data");
         let lessons = include_str!("../../../../../www/scenarios/index.toml");
-        for lesson in library.values("lesson") {
-            assert!(lessons.contains(&format!("id = \"{lesson}\"")), "{lesson}");
-        }
-        for scene in library.values("scene") {
-            assert!(protocol::SCENES.contains(&scene), "{scene}");
-        }
         let english = Locale::english();
-        for bug in library.values("bug") {
-            assert!(!english.symptom(bug).is_empty(), "no text for {bug}");
+        let catalogs = Course::ALL.map(|course| {
+            let course = Some(course);
+            library
+                .answer(&Question {
+                    course,
+                    ..Question::default()
+                })
+                .found
+        });
+        for cause in catalogs.iter().flatten().flat_map(|found| &found.causes) {
+            let Cause {
+                lesson, scene, bug, ..
+            } = cause;
+            let has_lesson = lessons.contains(&format!("id = \"{lesson}\""));
+            assert!(lesson.is_empty() || has_lesson, "{lesson}");
+            assert!(
+                scene.is_empty() || protocol::SCENES.contains(&scene.as_str()),
+                "{scene}"
+            );
+            let is_described = cause.demo.is_some() || !english.symptom(bug).is_empty();
+            assert!(bug.is_empty() || is_described, "{bug}");
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use protocol::{OtherRun, Run};
-use symptoms::{Answer, Cause, Demo, Lang as AnswerLang, Question, Step, Target};
+use symptoms::{Answer, Cause, Course, Demo, Lang as AnswerLang, Question, Step, Target};
 use types::{
     action::Action,
     id::StoreId,
@@ -31,10 +31,18 @@ const USUAL: u32 = 1_000;
 pub enum FinderMsg {
     /// The user pasted or typed a text, which replaces the old one.
     Ask(String),
-    /// The user selected another symptom, by its position.
-    Symptom(usize),
-    /// The user selected another cause, by its position.
-    Cause(usize),
+    /// Selects a course.
+    Course(Course),
+    /// Filters the catalog by a test. An empty name selects all tests.
+    Test(String),
+    /// Clears the text to show the catalog of the current course.
+    Browse,
+    /// Expands a symptom by its position, or collapses it with `None`.
+    Symptom(Option<usize>),
+    /// Expands the fix of a cause by its position, or collapses it with `None`.
+    Cause(Option<usize>),
+    /// Marks the cause with this id as ruled out, or removes the mark.
+    RuleOut(String, bool),
     /// Injects the bug of the selected cause and shows the steps of its demonstration.
     Show,
     /// Opens a recorded run in which the bug of the selected cause does harm.
@@ -59,16 +67,15 @@ impl State {
             number: self.finder.asked,
             lang,
             text: self.finder.text.clone(),
+            course: self.finder.course,
+            test: self.finder.test.clone(),
         })]
     }
 
     /// Takes the worker's answer, or the error if there is no worker.
     pub(crate) fn finder_answered(&mut self, answer: Result<Answer, String>) {
         match answer {
-            Ok(answer) if answer.number == self.finder.asked => {
-                self.finder.answer = Some(answer);
-                (self.finder.symptom, self.finder.cause) = (0, 0);
-            }
+            Ok(answer) if answer.number == self.finder.asked => self.finder.set_answer(answer),
             // The answer is outdated: the user has changed the text.
             Ok(_) => {}
             Err(reason) => self.finder.failure = Some(reason),
@@ -82,7 +89,19 @@ impl State {
                 self.finder.text = text;
                 return self.ask_finder();
             }
-            FinderMsg::Symptom(nth) => (self.finder.symptom, self.finder.cause) = (nth, 0),
+            FinderMsg::Course(course) => return self.filter_catalog(Some(course), None),
+            FinderMsg::Test(test) => {
+                return self.filter_catalog(self.finder.shown_course(), Some(test));
+            }
+            FinderMsg::Browse => {
+                self.finder.text.clear();
+                return self.filter_catalog(self.finder.shown_course(), None);
+            }
+            FinderMsg::RuleOut(id, is_ruled_out) => {
+                self.finder.ruled_out.retain(|other| *other != id);
+                self.finder.ruled_out.extend(is_ruled_out.then_some(id));
+            }
+            FinderMsg::Symptom(nth) => self.finder.expand(nth),
             FinderMsg::Cause(nth) => self.finder.cause = nth,
             FinderMsg::Show => return self.show_bug(real_ms),
             FinderMsg::Watch => return self.watch_bug(),
@@ -91,6 +110,11 @@ impl State {
             FinderMsg::Remove => return self.remove_bug(real_ms),
         }
         Vec::new()
+    }
+
+    fn filter_catalog(&mut self, course: Option<Course>, test: Option<String>) -> Vec<Effect> {
+        (self.finder.course, self.finder.test) = (course, test);
+        self.ask_finder()
     }
 
     /// Opens a run with the bug of the selected cause.
@@ -120,7 +144,7 @@ impl State {
         };
         let guesses = causes.iter().map(guess).collect();
         // The finder must not show the answer when the user returns to it.
-        let selected = std::mem::replace(&mut self.finder.cause, nth);
+        let selected = self.finder.cause.replace(nth);
         let effects = self.watch_bug();
         self.finder.cause = selected;
         if let Some(bug) = &mut self.shown_bug {
@@ -394,13 +418,64 @@ mod tests {
     }
 
     /// Sends the page's question, and answers like the worker.
-    fn ask(state: &mut State, text: &str) {
-        let effects = does(state, Msg::Finder(FinderMsg::Ask(text.to_owned())));
+    fn query(state: &mut State, msg: Msg) {
+        let effects = does(state, msg);
         let [Effect::Finder(question)] = &effects[..] else {
             panic!("{effects:?}");
         };
-        let answer = Library::read().expect("it is complete").answer(question);
+        let answer = Library::read().expect("valid data").answer(question);
         state.update(Event::Finder(Ok(answer)), 0.0);
+    }
+
+    fn ask(state: &mut State, text: &str) {
+        query(state, Msg::Finder(FinderMsg::Ask(text.to_owned())));
+    }
+
+    fn expand_cause(state: &mut State, text: &str, id: &str) {
+        ask(state, text);
+        let causes = &state.finder.found().expect("a match").causes;
+        let nth = causes.iter().position(|cause| cause.id == id);
+        does(state, Msg::Finder(FinderMsg::Cause(nth)));
+    }
+
+    #[test]
+    fn only_exact_matches_expand_and_no_cause_is_preselected() {
+        let mut state = open();
+        ask(&mut state, "request timeout");
+        assert_eq!(state.finder.found(), None);
+        ask(&mut state, "panic: request timeout");
+        assert!(state.finder.found().is_some());
+        assert_eq!(state.finder.cause(), None);
+    }
+
+    #[test]
+    fn checklist_survives_reopening_but_not_a_new_symptom() {
+        let mut state = open();
+        expand_cause(&mut state, "panic: request timeout", "last-two");
+        let id = "slow-machine".to_owned();
+        does(
+            &mut state,
+            Msg::Finder(FinderMsg::RuleOut(id.clone(), true)),
+        );
+        query(&mut state, Msg::Open(Overlay::Finder));
+        assert_eq!(state.finder.ruled_out, [id]);
+        assert!(
+            state
+                .finder
+                .cause()
+                .is_some_and(|cause| cause.id == "last-two")
+        );
+        ask(&mut state, "find no region");
+        assert!(state.finder.ruled_out.is_empty() && state.finder.cause.is_none());
+    }
+
+    #[test]
+    fn browsing_keeps_the_course_of_the_pasted_line() {
+        let mut state = open();
+        ask(&mut state, "one(101) failed to reach agreement");
+        query(&mut state, Msg::Finder(FinderMsg::Browse));
+        assert_eq!(state.finder.shown_course(), Some(Course::Mit));
+        assert_eq!(state.finder.found(), None);
     }
 
     #[test]
@@ -420,7 +495,11 @@ mod tests {
     fn showing_a_cause_injects_its_bug_and_ending_it_removes_the_bug() {
         let mut state = open();
         does(&mut state, Msg::Open(Overlay::Finder));
-        ask(&mut state, "lastIndex 9 < appliedIndex 26");
+        expand_cause(
+            &mut state,
+            "lastIndex 9 < appliedIndex 26",
+            "snapshot-keeps-log",
+        );
         let bug = Some("snapshot_keeps_the_old_log".to_owned());
         let shown = actions(&does(&mut state, Msg::Finder(FinderMsg::Show)));
         let store = StoreId::new(1);
@@ -444,7 +523,11 @@ mod tests {
         early.stores[0].role = Role::Follower;
         state.frame = Some(early.into());
         does(&mut state, Msg::Open(Overlay::Finder));
-        ask(&mut state, "lastIndex 9 < appliedIndex 26");
+        expand_cause(
+            &mut state,
+            "lastIndex 9 < appliedIndex 26",
+            "snapshot-keeps-log",
+        );
         let shown = does(&mut state, Msg::Finder(FinderMsg::Show));
         assert_eq!(actions(&shown), []);
         let frame = FromConductor::Frame(Box::new(frame(2_000)));
@@ -456,7 +539,11 @@ mod tests {
     #[test]
     fn after_a_run_with_a_bug_it_can_be_injected_into_the_own_cluster() {
         let mut state = open();
-        ask(&mut state, "lastIndex 9 < appliedIndex 26");
+        expand_cause(
+            &mut state,
+            "lastIndex 9 < appliedIndex 26",
+            "snapshot-keeps-log",
+        );
         let effects = does(&mut state, Msg::Finder(FinderMsg::Watch));
         let watched = effects.iter().find_map(|effect| match effect {
             Effect::Send(message) => match **message {
@@ -483,7 +570,10 @@ mod tests {
         let mut state = open();
         ask(&mut state, "find no region");
         does(&mut state, Msg::Finder(FinderMsg::Guess));
-        assert_eq!(state.finder.cause, 0, "the finder does not show the answer");
+        assert_eq!(
+            state.finder.cause, None,
+            "the finder does not show the answer"
+        );
         let bug = state.shown_bug.clone().expect("a run was opened");
         let is_right = |guess: &Guess| guess.title == bug.title;
         let right = bug.guesses.iter().position(is_right).expect("one is right");
@@ -502,7 +592,7 @@ mod tests {
     #[test]
     fn a_vote_is_held_back_while_only_the_leader_hears_the_election() {
         let mut state = open();
-        ask(&mut state, "term 3 has 2 (>1) leaders");
+        expand_cause(&mut state, "term 3 has 2 (>1) leaders", "late-vote-counted");
         does(&mut state, Msg::Finder(FinderMsg::Show));
         let store = state.finder.guide.as_ref().map(|guide| guide.store);
         let leader = state.leader().map(|leader| leader.id);
@@ -524,7 +614,7 @@ mod tests {
     #[test]
     fn a_step_that_cannot_be_done_says_why() {
         let mut state = open();
-        ask(&mut state, "add node and nothing happens");
+        ask(&mut state, "heartbeat_tells_the_raw_commit");
         does(&mut state, Msg::Finder(FinderMsg::Show));
         let guide = state.finder.guide.clone().expect("a bug is shown");
         let heal = guide.demo.steps.iter().position(|step| *step == Step::Heal);

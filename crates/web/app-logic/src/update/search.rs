@@ -16,7 +16,7 @@ pub enum SearchMsg {
     /// Opens a symptom, by its position in the finder's answer.
     Symptom(usize),
     /// Opens the symptom finder with this text.
-    Diagnose(String),
+    Lookup(String),
 }
 
 /// The finder is asked from this many characters on. A single letter matches half of all symptoms.
@@ -40,14 +40,14 @@ impl State {
                 }
             }
             SearchMsg::Choose(at) => self.forms.search.at = at,
-            SearchMsg::Diagnose(text) => {
+            SearchMsg::Lookup(text) => {
                 self.finder.text = text;
                 self.overlay = Some(Overlay::Finder);
                 return self.ask_finder();
             }
             SearchMsg::Symptom(nth) => {
                 self.overlay = Some(Overlay::Finder);
-                return self.update_finder(FinderMsg::Symptom(nth), real_ms);
+                return self.update_finder(FinderMsg::Symptom(Some(nth)), real_ms);
             }
         }
         Vec::new()

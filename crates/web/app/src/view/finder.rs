@@ -1,11 +1,12 @@
-//! The symptom finder, and the steps that demonstrate an injected bug.
+//! The *My test fails* dialog, and the steps that demonstrate an injected bug.
 
 use protocol::OtherRun;
-use symptoms::{Ask, Cause, CodeLine, Found, Piece, Step};
+use symptoms::{Answer, Cause, CodeLine, Course, Found, Outcome, Piece, Step, TestGroup};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 use crate::{
+    commands,
     i18n::injected_bugs::is_offered,
     state::{Phase, finder::Guide, page::Overlay},
     update::{FinderMsg, Msg, PastMsg, PlayTest},
@@ -15,10 +16,11 @@ use crate::{
         icons::icon,
         overlay::dialog,
         run_heading,
+        select::Select,
     },
 };
 
-/// The whole finder.
+/// The dialog.
 pub fn finder(cx: ViewContext<'_>) -> Html {
     let finder = &cx.state.finder;
     let typed = cx.send.reform(|event: InputEvent| {
@@ -27,197 +29,201 @@ pub fn finder(cx: ViewContext<'_>) -> Html {
         Msg::Finder(FinderMsg::Ask(text))
     });
     // A short text is fully visible; a long one scrolls.
-    let width = if cx.state.window.small { 34 } else { 130 };
+    let width = if cx.state.window.small { 34 } else { 100 };
     let lines = finder.text.lines().take(6);
     let rows: usize = lines
         .map(|line| line.len().min(6 * width) / width + 1)
         .sum();
     let rows = rows.clamp(2, 6);
     let content = html! {
-        <div class="dg-body fi">
-            <p>{ cx.t("finder-explained") }</p>
-            <textarea class="in fi-text" data-first="" data-testid="finder-text"
-                rows={rows.to_string()} spellcheck="false" autocapitalize="off"
-                aria-label={cx.t("finder-label")} placeholder={cx.t("finder-hint")}
-                value={finder.text.clone()} oninput={typed} />
-            { answer(cx) }
-        </div>
+        <>
+            <div class="dg-body fi">
+                <p>{ cx.t("finder-explained") }</p>
+                <textarea class="in fi-text" data-first="" data-testid="finder-text"
+                    rows={rows.to_string()} spellcheck="false" autocapitalize="off"
+                    aria-label={cx.t("finder-label")} placeholder={cx.t("finder-hint")}
+                    value={finder.text.clone()} oninput={typed} />
+                if let Some(reason) = &finder.failure {
+                    <p class="cl-error" role="alert">
+                        { cx.tr("finder-failed", [("reason", reason.clone().into())]) }
+                    </p>
+                } else if let Some(answer) = &finder.answer {
+                    { filters(cx, answer) }
+                    { status(cx, answer) }
+                    { symptoms(cx, answer) }
+                } else {
+                    <p class="fi-status mut" role="status">{ cx.t("finder-loading") }</p>
+                }
+            </div>
+            { own_raft(cx) }
+        </>
     };
     dialog::frame(cx, "finder", cx.t("finder-title"), content)
 }
 
-fn answer(cx: ViewContext<'_>) -> Html {
-    let finder = &cx.state.finder;
-    if let Some(reason) = &finder.failure {
-        let words = cx.tr("finder-failed", [("reason", reason.clone().into())]);
-        return html! { <p class="cl-error" role="alert">{ words }</p> };
-    }
-    let is_empty = finder.text.trim().is_empty();
-    match (finder.found(), finder.cause()) {
-        (Some(found), Some(cause)) if !is_empty => found_symptom(cx, found, cause),
-        _ if is_empty => examples(cx),
-        _ if finder.is_waiting() => html! {
-            <p class="fi-none mut" role="status">{ cx.t("finder-searching") }</p>
-        },
-        _ => html! {
-            <>
-                <p class="fi-none" role="status" data-testid="finder-none">
-                    <b>{ cx.t("finder-none") }</b>{ " " }{ cx.t("finder-none-more") }
-                </p>
-                { asks(cx) }
-                { examples(cx) }
-            </>
-        },
+/// The offer to run the user's code. An embed cannot do that, so it links to the full page.
+fn own_raft(cx: ViewContext<'_>) -> Html {
+    html! {
+        <div class="dg-foot fi-own">
+            <span>{ cx.t("finder-own-raft") }</span>
+            if cx.state.setup.embed {
+                <a class="btn primary" data-testid="finder-own-raft" target="_blank" rel="noopener"
+                    href={format!("?own_raft=1&lang={}", cx.state.appearance.lang.name())}>
+                    { icon("full") }{ cx.t("own-raft-title") }
+                </a>
+            } else {
+                { button(cx, "btn primary", "finder-own-raft", "play", "own-raft-title",
+                    Msg::Run(commands::OWN_RAFT.command())) }
+            }
+        </div>
     }
 }
 
-/// Example questions.
-fn examples(cx: ViewContext<'_>) -> Html {
-    let all = cx.t("finder-examples");
-    let texts = all.split('|').map(|text| text.trim().to_owned());
-    let examples = texts.map(|text| (text.clone(), text));
-    offers(
-        cx,
-        &cx.t("finder-examples-title"),
-        "finder-example",
-        examples,
-    )
-}
-
-/// Questions that tell the causes apart. A reply is added to the text.
-fn asks(cx: ViewContext<'_>) -> Html {
-    let finder = &cx.state.finder;
-    let asks = finder.answer.iter().flat_map(|answer| &answer.asks);
-    let ask = |ask: &Ask| {
-        let replies = ask.replies.iter();
-        let replies = replies.map(|reply| (reply.clone(), finder.with_reply(reply)));
-        offers(cx, &ask.question, "finder-reply", replies)
-    };
-    html! { <>{ for asks.map(ask) }</> }
-}
-
-/// Buttons that replace the text, each with its label.
-fn offers(
-    cx: ViewContext<'_>,
-    title: &str,
-    testid: &'static str,
-    texts: impl Iterator<Item = (String, String)>,
-) -> Html {
-    let button = |(label, text)| {
+fn filters(cx: ViewContext<'_>, answer: &Answer) -> Html {
+    let course = |course: Course| {
         html! {
-            <li><button type="button" data-testid={testid}
-                onclick={cx.on(FinderMsg::Ask(text))}>{ label }</button></li>
+            <button type="button" data-testid="finder-course" data-course={course.id()}
+                aria-pressed={yes(answer.course == Some(course))}
+                onclick={cx.on(FinderMsg::Course(course))}>{ course.name() }</button>
+        }
+    };
+    let option = |test: &String| html! { <option value={test.clone()}>{ test.clone() }</option> };
+    let group = |group: &TestGroup| {
+        html! {
+            <optgroup label={group.title.clone()}>{ for group.tests.iter().map(option) }</optgroup>
         }
     };
     html! {
-        <section class="fi-examples">
-            <h2>{ title }</h2>
-            <ul>{ for texts.map(button) }</ul>
-        </section>
-    }
-}
-
-fn found_symptom(cx: ViewContext<'_>, found: &Found, cause: &Cause) -> Html {
-    html! {
-        <>
-            { line(cx, found) }
-            <p class="fi-says" role="status" data-testid="finder-found"
-                data-symptom={found.id.clone()}>
-                <b>{ prose(&found.meaning) }</b>
-                if !found.seen_in.is_empty() { <code>{ found.seen_in.clone() }</code> }
-            </p>
-            <div class="fi-grid">
-                <section class="fi-list">
-                    { causes(cx, found) }
-                    { others(cx) }
-                </section>
-                { details(cx, cause) }
+        <div class="fi-filters">
+            <div class="seg" role="group" aria-label={cx.t("finder-course")}>
+                { for Course::ALL.into_iter().map(course) }
             </div>
-            { asks(cx) }
-        </>
+            if !answer.tests.is_empty() {
+                <label>
+                    { cx.t("finder-test") }
+                    <Select id="finder-tests" value={answer.test.clone()}
+                        onchange={cx.chosen(FinderMsg::Test)}>
+                        <option value="">{ cx.t("finder-all-tests") }</option>
+                        { for answer.tests.iter().map(group) }
+                    </Select>
+                </label>
+            } else if answer.outcome >= Outcome::Keywords {
+                { button(cx, "btn", "finder-browse", "", "finder-browse", FinderMsg::Browse) }
+            }
+        </div>
     }
 }
 
-/// The line that the finder recognised. It is left out if it is the whole text.
-fn line(cx: ViewContext<'_>, found: &Found) -> Html {
-    let is_in_sight = found.is_pasted && !cx.state.finder.text.trim().contains('\n');
-    if found.line.is_empty() || is_in_sight {
-        return Html::default();
-    }
+/// Says whether an error line matched, and what the user can do next.
+fn status(cx: ViewContext<'_>, answer: &Answer) -> Html {
+    let next = match (answer.course, answer.outcome) {
+        (None, Outcome::Empty | Outcome::NoMatch) => "finder-select-course",
+        (None, _) => "finder-several-courses",
+        (Some(_), Outcome::Empty | Outcome::NoMatch) => "finder-select-symptom",
+        (Some(_), Outcome::Keywords) => "finder-keywords",
+        (Some(_), Outcome::Match) => "finder-matched",
+    };
+    let others: Vec<&str> = answer.other_courses.iter().map(|one| one.name()).collect();
     html! {
-        <p class="fi-line">
-            if !found.is_pasted { <small>{ cx.t("finder-sample") }</small> }
-            <code>{ for found.line.iter().map(piece) }</code>
+        <p class="fi-status" role="status">
+            if matches!(answer.outcome, Outcome::NoMatch | Outcome::Keywords) {
+                <b data-testid="finder-none">{ cx.t("finder-none") }</b>{ " " }
+            }
+            if answer.course.is_some() && !others.is_empty() {
+                { cx.tr("finder-other-course", [("courses", others.join("; ").into())]) }{ " " }
+            }
+            { cx.t(next) }
         </p>
     }
 }
 
-fn piece(piece: &Piece) -> Html {
-    match piece.is_marked {
+/// The symptoms of the answer. The catalog lists those without an error line separately.
+fn symptoms(cx: ViewContext<'_>, answer: &Answer) -> Html {
+    let list = |has_line: bool| {
+        let all = answer.found.iter().enumerate();
+        let listed = all.filter(|(_, found)| found.line.is_empty() != has_line);
+        let items: Vec<Html> = listed.map(|(nth, found)| symptom(cx, nth, found)).collect();
+        html! {
+            if !items.is_empty() {
+                <h2>{ cx.t(if has_line { "finder-lines" } else { "finder-behaviors" }) }</h2>
+                <ul class="fi-list">{ for items }</ul>
+            }
+        }
+    };
+    html! { <>{ list(true) }{ list(false) }</> }
+}
+
+fn symptom(cx: ViewContext<'_>, nth: usize, found: &Found) -> Html {
+    let is_open = cx.state.finder.symptom == Some(nth);
+    let piece = |piece: &Piece| match piece.is_marked && found.is_pasted {
         true => html! { <mark>{ piece.text.clone() }</mark> },
         false => html! { { piece.text.clone() } },
+    };
+    html! {
+        <li>
+            <button type="button" class="fi-symptom" data-testid="finder-symptom"
+                data-symptom={found.id.clone()} aria-expanded={yes(is_open)}
+                onclick={cx.on(FinderMsg::Symptom((!is_open).then_some(nth)))}>
+                { icon("chevron") }
+                <div>
+                    if !found.line.is_empty() { <samp>{ for found.line.iter().map(piece) }</samp> }
+                    <span>{ prose(&found.meaning) }</span>
+                </div>
+            </button>
+            if is_open { { checklist(cx, found) } }
+        </li>
     }
 }
 
-fn causes(cx: ViewContext<'_>, found: &Found) -> Html {
-    let title = match (found.causes.len(), found.ask.is_empty()) {
-        (1, _) => cx.t("finder-cause"),
-        (_, true) => cx.t("finder-order"),
-        (_, false) => found.ask.clone(),
-    };
-    let button = |(nth, cause): (usize, &Cause)| {
-        let on = nth == cx.state.finder.cause;
-        html! {
-            <li><button type="button" class="fi-cause" data-testid="finder-cause"
-                data-cause={cause.id.clone()} aria-pressed={yes(on)}
-                onclick={cx.on(FinderMsg::Cause(nth))}>
-                if !cause.sign.is_empty() { <small>{ cause.sign.clone() }</small> }
-                <b>{ prose(&cause.title) }</b>
-                if cause.fits { <em>{ cx.t("finder-fits") }</em> }
-            </button></li>
-        }
-    };
+fn checklist(cx: ViewContext<'_>, found: &Found) -> Html {
+    let has_several = found.causes.len() > 1;
+    let causes = found.causes.iter().enumerate();
     html! {
-        <>
-            <h2>{ title }</h2>
-            <ol>{ for found.causes.iter().enumerate().map(button) }</ol>
-            if cx.state.finder.demonstrable().len() > 1 && !cx.state.setup.embed {
-                { button_unless(cx, cx.state.phase != Phase::Open, "btn sm fi-guess",
-                    "finder-guess", "", "finder-guess", FinderMsg::Guess) }
+        <div class="fi-checklist" data-testid="finder-found" data-symptom={found.id.clone()}>
+            <h3>{ cx.t("finder-causes") }</h3>
+            <p>{ cx.t("finder-causes-note") }</p>
+            if has_several && !found.ask.is_empty() {
+                <p><b>{ cx.t("finder-ask") }</b>{ " " }{ prose(&found.ask) }</p>
             }
-        </>
+            <ul>{ for causes.map(|(nth, one)| cause(cx, nth, one, has_several)) }</ul>
+            <footer>
+                if cx.state.finder.demonstrable().len() > 1 && !cx.state.setup.embed {
+                    { button_unless(cx, cx.state.phase != Phase::Open, "btn sm", "finder-guess", "",
+                        "finder-guess", FinderMsg::Guess) }
+                }
+                if !found.seen_in.is_empty() { <code>{ found.seen_in.clone() }</code> }
+            </footer>
+        </div>
     }
 }
 
-/// The other symptoms in the answer.
-fn others(cx: ViewContext<'_>) -> Html {
-    let finder = &cx.state.finder;
-    let all = finder
-        .answer
-        .iter()
-        .flat_map(|answer| &answer.found)
-        .enumerate();
-    let all: Vec<(usize, &Found)> = all.filter(|(nth, _)| *nth != finder.symptom).collect();
-    if all.is_empty() {
-        return Html::default();
-    }
-    let button = |(nth, found): (usize, &Found)| {
-        html! {
-            <li><button type="button" data-testid="finder-other" data-symptom={found.id.clone()}
-                onclick={cx.on(FinderMsg::Symptom(nth))}>
-                { prose(&found.meaning) }
-            </button></li>
-        }
-    };
+fn cause(cx: ViewContext<'_>, nth: usize, cause: &Cause, has_sign: bool) -> Html {
+    let is_open = cx.state.finder.cause == Some(nth);
+    let id = cause.id.clone();
     html! {
-        <>
-            <h2 class="fi-sub">{ cx.t("finder-others") }</h2>
-            <ul class="fi-others">{ for all.into_iter().map(button) }</ul>
-        </>
+        <li class="fi-cause">
+            <label class="tick">
+                <input type="checkbox" data-testid="finder-rule-out" data-cause={cause.id.clone()}
+                    checked={cx.state.finder.ruled_out.contains(&cause.id)}
+                    onchange={cx.ticked(move |on| FinderMsg::RuleOut(id.clone(), on))} />
+                <b>{ prose(&cause.title) }</b>
+            </label>
+            <dl>
+                if has_sign { <dt>{ cx.t("finder-sign") }</dt><dd>{ cause.sign.clone() }</dd> }
+                <dt>{ cx.t("finder-check") }</dt><dd>{ prose(&cause.check) }</dd>
+            </dl>
+            <button type="button" class="fi-toggle" data-testid="finder-cause"
+                data-cause={cause.id.clone()} aria-expanded={yes(is_open)}
+                onclick={cx.on(FinderMsg::Cause((!is_open).then_some(nth)))}>
+                { icon("chevron") }
+                { cx.t(if cause.demo.is_some() { "finder-fix-and-demo" } else { "finder-fix" }) }
+            </button>
+            if is_open { { fix(cx, cause) } }
+        </li>
     }
 }
 
-fn details(cx: ViewContext<'_>, cause: &Cause) -> Html {
+fn fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
     let is_everywhere = cause.demo.as_ref().is_some_and(|demo| demo.is_everywhere);
     let shows = match (&cx.state.finder.waiting, is_everywhere) {
         (Some((_, demo)), _) => match cx.state.store_for(demo.target) {
@@ -228,37 +234,25 @@ fn details(cx: ViewContext<'_>, cause: &Cause) -> Html {
         (None, false) => cx.t("finder-shows"),
     };
     html! {
-        <article class="fi-main" data-testid="finder-details" data-cause={cause.id.clone()}>
-            <header>
-                <h2>{ prose(&cause.title) }</h2>
-                { show_button(cx, cause) }
-            </header>
-            <div class="fi-text-of">
-                <h3>{ cx.t("finder-check") }</h3>
-                <p>{ prose(&cause.check) }</p>
-                <h3>{ cx.t("finder-fix") }</h3>
-                <p>{ prose(&cause.fix) }</p>
-                if !cause.code.is_empty() {
-                    <pre tabindex="0" aria-label={cx.t("finder-code")}><code>
-                        { for cause.code.iter().map(code) }
-                    </code></pre>
-                }
-            </div>
-            <footer>
+        <div class="fi-fix" data-testid="finder-details" data-cause={cause.id.clone()}>
+            <p>{ prose(&cause.fix) }</p>
+            if !cause.code.is_empty() {
+                <pre tabindex="0" aria-label={cx.t("finder-code")}><code>
+                    { for cause.code.iter().map(code) }
+                </code></pre>
+            }
+            // An embed has no space for a demo.
+            if !cx.state.setup.embed {
+                <div>{ show_button(cx, cause) }{ more(cx, cause) }</div>
                 if cause.demo.is_some() {
-                    { icon("bolt") }
-                    <span role="status">
-                        <b>{ cx.t("finder-show") }</b>{ " " }{ shows }
-                    </span>
+                    <small role="status"><b>{ cx.t("finder-show") }</b>{ " " }{ shows }</small>
                 } else if is_offered(&cause.bug) {
-                    { icon("bolt") }
-                    <span>
+                    <small>
                         { cx.tr("finder-bug", [("bug", cx.words.rule(&cause.bug).into())]) }
-                    </span>
+                    </small>
                 }
-                if !cx.state.setup.embed { { more(cx, cause) } }
-            </footer>
-        </article>
+            }
+        </div>
     }
 }
 
@@ -267,12 +261,12 @@ fn more(cx: ViewContext<'_>, cause: &Cause) -> Html {
     html! {
         <>
             if !cause.scene.is_empty() {
-                { button_unless(cx, cx.state.phase != Phase::Open, "btn sm", "finder-scene", "play",
+                { button_unless(cx, cx.state.phase != Phase::Open, "btn", "finder-scene", "play",
                     &format!("scene-{}", cause.scene),
                     PastMsg::Open(OtherRun::Scene(cause.scene.clone()))) }
             }
             if !cause.lesson.is_empty() {
-                <a class="btn sm" data-testid="finder-lesson"
+                <a class="btn" data-testid="finder-lesson"
                     href={cx.state.setup.lesson_address(Some(&cause.lesson))}>
                     { icon("lesson") }{ cx.t("lesson-label") }
                 </a>
@@ -290,18 +284,15 @@ fn code(line: &CodeLine) -> Html {
     }
 }
 
-/// The buttons that show the bug. An embed has no space for the steps.
+/// The buttons that show the bug.
 fn show_button(cx: ViewContext<'_>, cause: &Cause) -> Html {
-    if cx.state.setup.embed {
-        return Html::default();
-    }
     let Some(demo) = &cause.demo else {
         return failing_test(cx, cause);
     };
     html! {
         <>
             if !demo.is_fatal {
-                { button_unless(cx, cx.state.phase != Phase::Open, "btn primary", "finder-watch",
+                { button_unless(cx, cx.state.phase != Phase::Open, "btn", "finder-watch",
                     "play", "finder-watch", FinderMsg::Watch) }
             }
             <button type="button" class="btn" data-testid="finder-show"
@@ -317,11 +308,13 @@ fn show_button(cx: ViewContext<'_>, cause: &Cause) -> Html {
 fn failing_test(cx: ViewContext<'_>, cause: &Cause) -> Html {
     let has_bug = true;
     let play = |nth| cx.on(Msg::CourseTest(PlayTest { nth, has_bug }));
-    let Some(click) = cx.state.test_with(&cause.bug).map(play) else {
+    let course = cx.state.finder.shown_course();
+    let test = course.and_then(|course| cx.state.test_with(&cause.bug, course));
+    let Some(click) = test.map(play) else {
         return Html::default();
     };
     html! {
-        <button type="button" class="btn primary" data-testid="finder-test"
+        <button type="button" class="btn" data-testid="finder-test"
             disabled={cx.state.phase != Phase::Open} onclick={click}>
             { icon("play") }{ cx.t("finder-watch") }
         </button>

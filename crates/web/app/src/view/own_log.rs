@@ -115,7 +115,7 @@ fn report(cx: ViewContext<'_>, report: &Report) -> Html {
             if let Some(reason) = &report.reason {
                 <p class="ol-open">
                     { button(cx, "btn", "own-log-finder", "warn", "own-log-finder",
-                        Msg::Search(SearchMsg::Diagnose(reason.clone()))) }
+                        Msg::Search(SearchMsg::Lookup(reason.clone()))) }
                 </p>
             }
             { report.sections.iter().map(section).collect::<Html>() }

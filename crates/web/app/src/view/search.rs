@@ -2,6 +2,7 @@
 //! finder.
 
 use protocol::{OtherRun, SCENES, course::CourseTest, lesson::Entry};
+use symptoms::{Found, Outcome};
 use types::sorted::SortedSet;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
@@ -258,25 +259,45 @@ fn tests(cx: ViewContext<'_>) -> Vec<Hit> {
     all.filter_map(hit).take(TESTS).collect()
 }
 
-/// The symptoms in the finder's answer.
+/// The matching symptoms. If the user has to select a course first, one result that opens the
+/// finder.
 fn symptoms(cx: ViewContext<'_>) -> Vec<Hit> {
     let finder = &cx.state.finder;
     let typed = &cx.state.forms.search.text;
-    if typed.trim().is_empty() || finder.text != *typed {
+    let is_current = !typed.trim().is_empty() && finder.text == *typed;
+    let Some(answer) = finder.answer.as_ref().filter(|_| is_current) else {
         return Vec::new();
-    }
-    let found = finder.answer.iter().flat_map(|answer| &answer.found);
-    let hit = |(nth, found): (usize, &symptoms::Found)| Hit {
-        id: found.id.clone(),
-        sign: "warn",
-        words: found.meaning.replace('`', ""),
-        more: String::new(),
-        key: "",
-        msg: Some(Msg::Search(SearchMsg::Symptom(nth))),
     };
-    // The finder itself shows causes without a symptom.
-    let known = found.enumerate().filter(|(_, found)| found.id != "likely");
-    known.take(SYMPTOMS).map(hit).collect()
+    let hit = |id: &str, words, more: &str, msg| Hit {
+        id: id.to_owned(),
+        sign: "warn",
+        words,
+        more: more.to_owned(),
+        key: "",
+        msg: Some(Msg::Search(msg)),
+    };
+    match answer.course {
+        Some(course) if answer.outcome >= Outcome::Keywords => {
+            let symptom = |(nth, found): (usize, &Found)| {
+                let words = found.meaning.replace('`', "");
+                hit(&found.id, words, course.name(), SearchMsg::Symptom(nth))
+            };
+            answer
+                .found
+                .iter()
+                .enumerate()
+                .take(SYMPTOMS)
+                .map(symptom)
+                .collect()
+        }
+        _ if answer.other_courses.is_empty() => Vec::new(),
+        _ => vec![hit(
+            "lookup",
+            cx.t("search-lookup"),
+            "",
+            SearchMsg::Lookup(typed.clone()),
+        )],
+    }
 }
 
 /// Closes the search and carries out the selected result.
@@ -322,7 +343,7 @@ fn paste(cx: ViewContext<'_>) -> Callback<Event> {
         let text = browser::pasted(event.unchecked_ref());
         if text.split_whitespace().nth(1).is_some() {
             event.prevent_default();
-            send.emit(Msg::Search(SearchMsg::Diagnose(text)));
+            send.emit(Msg::Search(SearchMsg::Lookup(text)));
         }
     })
 }

@@ -1,0 +1,282 @@
+//! The symptoms and tests of one course. Each course is parsed separately, so a catalog cannot
+//! contain entries, advice or code that the data files mark as belonging to another course.
+
+use std::collections::BTreeMap;
+
+use crate::{
+    answer::{Course, Lang, TestGroup},
+    data::{DataError, Entry, entries},
+    input::Input,
+    template::{Fit, Template},
+};
+
+const TINYKV_RAFT: &str = include_str!("../data/errors-raft.txt");
+const TINYKV_STORE: &str = include_str!("../data/errors-tinykv.txt");
+const MIT: &str = include_str!("../data/errors-mit.txt");
+const ETCD: &str = include_str!("../data/errors-etcd.txt");
+const GO: &str = include_str!("../data/errors-go.txt");
+const BEHAVIORS: &str = include_str!("../data/behaviors.txt");
+const TESTS: &str = include_str!("../data/tests.txt");
+const CAUSES: [&str; 6] = [
+    include_str!("../data/causes-go.txt"),
+    include_str!("../data/causes-raft.txt"),
+    include_str!("../data/causes-store.txt"),
+    include_str!("../data/causes-service.txt"),
+    include_str!("../data/causes-etcd.txt"),
+    include_str!("../data/causes-normal.txt"),
+];
+
+/// Markers of a line that ends a test. Other lines may be harmless log output.
+const FATAL: [&str; 3] = ["panic", "fatal", "_test.go:"];
+
+#[derive(Debug)]
+pub(crate) struct Catalog {
+    pub(crate) course: Course,
+    pub(crate) symptoms: Vec<Symptom>,
+    groups: Vec<Entry>,
+    /// Every test, by its name in each edition of the course.
+    tests: BTreeMap<String, Test>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Test {
+    group: &'static str,
+    /// The name in the oldest edition of the course.
+    pub(crate) name: String,
+}
+
+#[derive(Debug)]
+pub(crate) struct Symptom {
+    pub(crate) entry: Entry,
+    rank: Rank,
+    templates: Vec<Template>,
+    pub(crate) links: Vec<Link>,
+}
+
+/// Where a symptom is listed when the output contains several error lines.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    /// Other failures follow from this one.
+    First,
+    Usual,
+    /// Often printed when nothing is wrong.
+    Last,
+}
+
+/// One possible cause of a symptom.
+#[derive(Debug)]
+pub(crate) struct Link {
+    pub(crate) cause: Entry,
+    /// What distinguishes it from the symptom's other causes, in English and Chinese.
+    pub(crate) sign: [&'static str; 2],
+    pub(crate) demo: Option<Entry>,
+}
+
+impl Catalog {
+    pub(crate) fn read(course: Course, demos: &[Entry]) -> Result<Self, DataError> {
+        let read = |files: &[&'static str]| {
+            let files = files.iter().map(|file| entries(file, Some(course)));
+            Ok(files.collect::<Result<Vec<_>, DataError>>()?.concat())
+        };
+        let causes = read(&CAUSES)?;
+        let mut symptoms = read(match course {
+            Course::TinyKv => &[TINYKV_STORE, TINYKV_RAFT, GO, BEHAVIORS],
+            Course::Mit => &[MIT, GO, BEHAVIORS],
+            Course::Etcd => &[ETCD],
+        })?;
+        // In a shared file, all causes of a symptom can belong to another course.
+        symptoms.retain(|entry| !entry.get("cause").is_empty());
+        let symptoms = symptoms
+            .into_iter()
+            .map(|entry| Symptom::read(entry, &causes, demos));
+        let mut groups = read(&[TESTS])?;
+        groups.retain(|group| !group.get("labs").is_empty());
+        let mut tests = BTreeMap::new();
+        for group in &groups {
+            for (stem, name) in group.words("test").zip(test_names(group)) {
+                for lab in group.words("labs") {
+                    let (group, name) = (group.name, name.clone());
+                    tests.insert(format!("{stem}{lab}"), Test { group, name });
+                }
+            }
+        }
+        Ok(Self {
+            course,
+            symptoms: symptoms.collect::<Result<_, _>>()?,
+            groups,
+            tests,
+        })
+    }
+
+    /// The symptoms whose error line is in the text, at most one per line. They are ordered by
+    /// rank, then fatal lines first, then by position.
+    pub(crate) fn matches(&self, input: &Input) -> Vec<(&Symptom, Fit)> {
+        let mut by_line = BTreeMap::new();
+        for symptom in &self.symptoms {
+            if let Some(fit) = symptom.find(input) {
+                by_line
+                    .entry(input.line(fit.all.start))
+                    .or_insert((symptom, fit));
+            }
+        }
+        let mut matches: Vec<_> = by_line.into_iter().collect();
+        matches.sort_by_key(|((start, end), (symptom, _))| {
+            let line = &input.lower[*start..*end];
+            (symptom.rank, !FATAL.iter().any(|word| line.contains(word)))
+        });
+        matches.into_iter().map(|(_, found)| found).collect()
+    }
+
+    /// The symptoms whose name, samples or description contain every word of the text.
+    pub(crate) fn with_keywords(&self, input: &Input) -> Vec<&Symptom> {
+        let has_words = |symptom: &&Symptom| {
+            let entry = &symptom.entry;
+            let texts = ["sample", "en", "zh"]
+                .into_iter()
+                .flat_map(|field| entry.all(field));
+            let text = texts.chain([entry.name]).collect::<Vec<_>>().join("\n");
+            let text = text.to_ascii_lowercase();
+            input
+                .lower
+                .split_whitespace()
+                .all(|word| text.contains(word))
+        };
+        self.symptoms.iter().filter(has_words).collect()
+    }
+
+    pub(crate) fn test(&self, name: &str) -> Option<&Test> {
+        self.tests.get(name)
+    }
+
+    /// The first test that Go reports as failed. After a panic there may be no such report, so this
+    /// falls back to the last test that the text names.
+    pub(crate) fn test_in(&self, text: &str) -> Option<&Test> {
+        let is_separator = |char: char| !char.is_ascii_alphanumeric() && char != '_';
+        match text.split_once("--- FAIL: ") {
+            Some((_, rest)) => self.test(rest.split(is_separator).next()?),
+            None => text.rsplit(is_separator).find_map(|word| self.test(word)),
+        }
+    }
+
+    pub(crate) fn test_groups(&self, lang: Lang) -> Vec<TestGroup> {
+        let group = |group: &Entry| {
+            let labs = group.get("labs").replace(' ', " / ");
+            TestGroup {
+                title: format!("{labs}: {}", group.get(lang.pick("en", "zh"))),
+                tests: test_names(group).collect(),
+            }
+        };
+        self.groups.iter().map(group).collect()
+    }
+}
+
+fn test_names(group: &Entry) -> impl Iterator<Item = String> {
+    let lab = group.words("labs").next().unwrap_or_default();
+    group.words("test").map(move |stem| format!("{stem}{lab}"))
+}
+
+impl Symptom {
+    fn read(entry: Entry, causes: &[Entry], demos: &[Entry]) -> Result<Self, DataError> {
+        let rank = match entry.get("rank") {
+            "first" => Rank::First,
+            "" => Rank::Usual,
+            "last" => Rank::Last,
+            other => return Err(entry.invalid("rank", other)),
+        };
+        let template = |text| Template::read(text).ok_or_else(|| entry.invalid("match", text));
+        let named = |all: &[Entry], field, name: &'static str| {
+            let found = all.iter().find(|entry| entry.name == name);
+            found.cloned().ok_or_else(|| entry.invalid(field, name))
+        };
+        let link = |line: &'static str| {
+            let mut parts = line.split('|').map(str::trim);
+            let [name, en, zh] = [(); 3].map(|()| parts.next().unwrap_or_default());
+            let cause = named(causes, "cause", name)?;
+            let demo = cause
+                .all("demo")
+                .next()
+                .map(|name| named(demos, "demo", name));
+            Ok(Link {
+                demo: demo.transpose()?,
+                cause,
+                sign: [en, zh],
+            })
+        };
+        Ok(Self {
+            rank,
+            templates: entry.all("match").map(template).collect::<Result<_, _>>()?,
+            links: entry.all("cause").map(link).collect::<Result<_, _>>()?,
+            entry,
+        })
+    }
+
+    /// The first occurrence of the error line in the text.
+    pub(crate) fn find(&self, input: &Input) -> Option<Fit> {
+        let fits = self
+            .templates
+            .iter()
+            .filter_map(|template| template.find(&input.lower));
+        fits.min_by_key(|fit| fit.all.start)
+    }
+
+    /// Whether the catalog lists this symptom for a test. A symptom without `tests` applies to all.
+    pub(crate) fn applies_to(&self, test: &Test) -> bool {
+        let path = format!("{}/{}", test.group, test.name);
+        self.entry.get("tests").is_empty()
+            || self.entry.words("tests").any(|part| path.contains(part))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::demo::DEMOS;
+
+    fn catalogs() -> [Catalog; 3] {
+        let demos = entries(DEMOS, None).expect("valid demos");
+        Course::ALL.map(|course| Catalog::read(course, &demos).expect("valid data"))
+    }
+
+    #[test]
+    fn every_sample_matches_only_its_symptom() {
+        for catalog in catalogs() {
+            for symptom in &catalog.symptoms {
+                let name = symptom.entry.name;
+                let has_sample = !symptom.entry.get("sample").is_empty();
+                assert_eq!(has_sample, !symptom.templates.is_empty(), "{name}");
+                for sample in symptom.entry.all("sample") {
+                    let matches = catalog.matches(&Input::new(sample));
+                    let names: Vec<_> = matches.iter().map(|(one, _)| one.entry.name).collect();
+                    assert_eq!(names, [name], "{sample}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn every_cause_belongs_to_a_symptom() {
+        let catalogs = catalogs();
+        let symptoms = catalogs.iter().flat_map(|catalog| &catalog.symptoms);
+        let links = symptoms.flat_map(|symptom| &symptom.links);
+        let linked: Vec<&str> = links.map(|link| link.cause.name).collect();
+        for cause in CAUSES
+            .iter()
+            .flat_map(|file| entries(file, None).expect("valid causes"))
+        {
+            assert!(linked.contains(&cause.name), "{}", cause.name);
+        }
+    }
+
+    #[test]
+    fn every_symptom_is_listed_for_some_test() {
+        for catalog in catalogs()
+            .iter()
+            .filter(|catalog| !catalog.tests.is_empty())
+        {
+            for symptom in &catalog.symptoms {
+                let is_listed = catalog.tests.values().any(|test| symptom.applies_to(test));
+                assert!(is_listed, "{:?}: {}", catalog.course, symptom.entry.name);
+            }
+        }
+    }
+}
