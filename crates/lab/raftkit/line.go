@@ -1,6 +1,7 @@
 package raftkit
 
 import (
+	"math"
 	"reflect"
 	"strconv"
 	"unsafe"
@@ -102,7 +103,7 @@ func short(l line, v reflect.Value, depth int) line {
 		return strconv.AppendInt(l, v.Int(), 10)
 	case v.CanUint():
 		return strconv.AppendUint(l, v.Uint(), 10)
-	case v.CanFloat():
+	case v.CanFloat() && !math.IsNaN(v.Float()) && !math.IsInf(v.Float(), 0): // not valid in JSON
 		return strconv.AppendFloat(l, v.Float(), 'g', 4, 64)
 	case kind == reflect.Bool:
 		return strconv.AppendBool(l, v.Bool())

@@ -12,18 +12,29 @@ use serde::Deserialize;
 use crate::exec;
 
 /// Crates that may use only these of our crates.
-const ONLY: [(&str, &[&str]); 11] = [
+const ONLY: [(&str, &[&str]); 12] = [
     ("raft", &["types"]),
     ("protocol", &["symptoms", "types"]),
-    ("log-check", &["symptoms", "types", "linearizability"]),
+    ("trace", &[]),
+    (
+        "log-check",
+        &["symptoms", "types", "linearizability", "trace"],
+    ),
     ("wasi-host", &[]),
     (
         "lab",
-        &["symptoms", "types", "log-check", "protocol", "wasi-host"],
+        &[
+            "symptoms",
+            "types",
+            "trace",
+            "log-check",
+            "protocol",
+            "wasi-host",
+        ],
     ),
     (
         "lab-worker",
-        &["symptoms", "types", "log-check", "protocol", "lab"],
+        &["symptoms", "types", "trace", "protocol", "lab"],
     ),
     ("app-logic", &["symptoms", "types", "log-check", "protocol"]),
     (
@@ -35,6 +46,7 @@ const ONLY: [(&str, &[&str]); 11] = [
         &[
             "symptoms",
             "types",
+            "trace",
             "log-check",
             "protocol",
             "lab",

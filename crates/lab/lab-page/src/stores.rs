@@ -22,16 +22,6 @@ pub struct Stores {
     pub disks: DiskHistory,
 }
 
-impl Stores {
-    /// Reads the next lines of the run.
-    pub fn extend(&mut self, lines: &[u8]) {
-        for line in log_check::trace::lines(lines) {
-            self.history.read(line);
-            self.disks.read(line);
-        }
-    }
-}
-
 /// What the user has typed and chosen beside the stage.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct StoreForm {

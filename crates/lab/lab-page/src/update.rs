@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use app_logic::i18n::format::clip;
-use lab::{Cause, Program, Refusal, RunResult, SavedRun, Schedule, UnreadableRun, printed};
+use lab::{Cause, Program, Refusal, RunResult, SavedRun, Schedule, UnreadableRun};
 use log_check::{
     LoggedRun,
     trace::{
@@ -13,6 +13,7 @@ use log_check::{
 };
 use protocol::watched::{FromOwnRaft, WatchedMoment};
 use symptoms::Lang;
+use trace::Timed;
 use types::{id::StoreId, time::VirtualTime};
 
 use crate::lesson::{self, Lesson};
@@ -158,16 +159,20 @@ impl Shown {
     }
 
     fn read_more(&mut self, lines: &[u8]) {
-        self.actions.extend(lines);
-        self.fields.extend(lines);
-        self.stores.extend(lines);
         // New lines may begin between two lines of the trace.
-        let before = self.output.last().map_or(0, |(us, _)| *us);
-        let line = |(us, line): (u64, &[u8])| {
-            let text = clip(&String::from_utf8_lossy(line), LINE_MAX);
-            (us.max(before), text)
-        };
-        self.output.extend(printed(lines).map(line));
+        let mut us = self.output.last().map_or(0, |(us, _)| *us);
+        for line in trace::lines(lines).filter(|line| !line.is_empty()) {
+            let Some(timed) = Timed::read(line) else {
+                let text = clip(&String::from_utf8_lossy(line), LINE_MAX);
+                self.output.push((us, text));
+                continue;
+            };
+            us = us.max(timed.us);
+            self.actions.take(&timed);
+            self.fields.take(&timed);
+            self.stores.history.take(&timed);
+            self.stores.disks.take(&timed);
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! What the test did: crashes, starts and cuts. The timeline marks them.
 
-use log_check::trace::Line;
+use trace::Line;
 use types::{action::Action, frame::Happening, sorted::SortedSet};
 
 use crate::{
@@ -27,7 +27,9 @@ impl TraceRun {
                 Some(Line::Start { server, .. }) if !started.insert(server) => Action::Start {
                     store: store(server),
                 },
-                Some(Line::Link { from, to, is_up }) if from != to => {
+                Some(Line::Link {
+                    from, to, is_up, ..
+                }) if from != to => {
                     let link = (store(from), store(to));
                     let is_new = match is_up {
                         true => blocked.remove(&link),

@@ -1,6 +1,7 @@
 //! Frames: what the page draws of one moment.
 
 use bytes::Bytes;
+use trace::from_hex;
 use types::{
     frame::{
         ARRIVED_SHOWN, ENTRIES_SHOWN, Frame, LOST_SHOWN_US, Life, LostMessage, MessageFrame, Pace,
@@ -198,8 +199,8 @@ fn draw_region(id: u32, group: &Group) -> RegionFrame {
     let (conf_ver, version) = group.epoch;
     RegionFrame {
         region: Region {
-            start: bytes(&group.keys.0),
-            end: bytes(&group.keys.1),
+            start: from_hex(&group.keys.0).into(),
+            end: from_hex(&group.keys.1).into(),
             epoch: RegionEpoch {
                 conf_ver: safe(conf_ver),
                 version: safe(version),
@@ -220,15 +221,6 @@ fn peer(id: u32) -> PeerMeta {
         id: PeerId::new(u64::from(id)),
         store: store(id),
     }
-}
-
-/// The bytes that hexadecimal digits stand for.
-fn bytes(digits: &[u8]) -> Bytes {
-    let digit = |digit: &u8| char::from(*digit).to_digit(16).unwrap_or(0) as u8;
-    let pairs = digits.chunks_exact(2);
-    pairs
-        .map(|pair| digit(&pair[0]) << 4 | digit(&pair[1]))
-        .collect()
 }
 
 fn role(server: &Server) -> Role {

@@ -1,6 +1,6 @@
 //! Messages as the page draws them.
 
-use log_check::trace::{Fields, Kind, Line, Request, Step, store_of};
+use trace::{Fields, Kind, Line, Request, Step, store_of};
 use types::{
     event::{EventId, MadeBy},
     frame::{Held, Holder, LostMessage, MessageDetail, MessageFrame},
@@ -40,8 +40,8 @@ impl TraceRun {
         });
         let kind = Kind::of(request.call);
         let has_entries = !request.fields.entries().is_empty();
-        let says_yes = reply.and_then(|fields| fields.says_yes(kind));
-        let term = reply.and_then(Fields::term);
+        let says_yes = reply.as_ref().and_then(|fields| fields.says_yes(kind));
+        let term = reply.as_ref().and_then(Fields::term);
         let term = term.or_else(|| request.fields.term()).unwrap_or(0);
         // After the end of a run, nobody knows when a message arrives.
         let takes_us = way.takes_us.unwrap_or(QUICK_US);
@@ -52,8 +52,8 @@ impl TraceRun {
             to: store(way.to),
             region: region_id(self.group(way.request)),
             kind: match request.call {
-                b"MsgTimeoutNow" => MessageKind::TimeoutNow,
-                b"MsgTransferLeader" => MessageKind::TransferLeader,
+                "MsgTimeoutNow" => MessageKind::TimeoutNow,
+                "MsgTransferLeader" => MessageKind::TransferLeader,
                 _ => shown_kind(kind, way.is_answer, has_entries),
             },
             term: Term::new(safe(term)),
@@ -115,7 +115,7 @@ fn detail(
     is_answer: bool,
     says_yes: Option<bool>,
 ) -> MessageDetail {
-    let entries = request.fields.entries().into_iter();
+    let entries = request.fields.entries().iter().copied();
     let entries = entries.fold(0, |sum, (count, _)| safe(safe(count) + sum));
     let before = request.fields.previous();
     let before = before.and_then(|index| u64::try_from(index).ok()).map(safe);

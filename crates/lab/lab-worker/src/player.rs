@@ -1,11 +1,11 @@
 //! Answers the page's questions about a run, in the words of the conductor.
 
 use lab::{Begin, Schedule};
-use log_check::trace::Line;
 use protocol::{
     FromConductor, Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor,
     watched::JUMP_US,
 };
+use trace::Line;
 use types::{
     action::{Acted, Action, Misuse},
     frame::Frame,

@@ -1,7 +1,7 @@
 //! A run by the lines of its trace, and how to get to any moment of it.
 
 use lab::StoreHistory;
-use log_check::trace::{Kind, Line, Request, STORES_MAX, Step, Timed, lines_with_ends, store_of};
+use trace::{Kind, Line, Request, STORES_MAX, Step, Timed, lines_with_ends, store_of};
 use types::{
     frame::LossReason,
     sorted::{SortedMap, SortedSet},
@@ -118,18 +118,20 @@ impl TraceRun {
         for part in lines_with_ends(&text) {
             let end = begin + part.len();
             let line = part.strip_suffix(b"\n").unwrap_or(part);
-            if let Some(timed) = Timed::read(line) {
-                self.reader.take(&timed, self.lines.len(), &mut self.ways);
-                let us = self.reader.us;
-                let is_heeded = World::heeds(&timed.line);
-                self.lines.push(LineAt {
-                    begin,
-                    end,
-                    us,
-                    is_heeded,
-                });
-            } else {
-                self.history.read(line);
+            match Timed::read(line) {
+                Some(timed) if timed.line.is_auxiliary() => self.history.take(&timed),
+                Some(timed) => {
+                    self.reader.take(&timed, self.lines.len(), &mut self.ways);
+                    let us = self.reader.us;
+                    let is_heeded = World::heeds(&timed.line);
+                    self.lines.push(LineAt {
+                        begin,
+                        end,
+                        us,
+                        is_heeded,
+                    });
+                }
+                None => {}
             }
             begin = end;
         }
@@ -320,7 +322,9 @@ impl Reader {
             Line::Crash { server, .. } => {
                 self.down.insert(*server);
             }
-            Line::Link { from, to, is_up } => {
+            Line::Link {
+                from, to, is_up, ..
+            } => {
                 if *is_up {
                     self.blocked.remove(&(*from, *to));
                 } else {

@@ -1,6 +1,6 @@
 //! The state of all servers after a part of the trace.
 
-use log_check::trace::{Applied, Kind, Line, Saved, State, Step, StoreLine, store_of};
+use trace::{Applied, Kind, Line, Saved, State, Step, StoreLine, store_of};
 use types::sorted::{SortedMap, SortedSet};
 
 use crate::{
@@ -98,7 +98,7 @@ impl Server {
 }
 
 /// The first key and the one after the last, as hexadecimal digits.
-type Keys = (Vec<u8>, Vec<u8>);
+type Keys = (String, String);
 /// The versions of a region's members and of its keys.
 type Epoch = (u64, u64);
 
@@ -171,7 +171,9 @@ impl World {
                 }
             }
             Line::Crash { server, .. } => self.server(group, *server).is_up = false,
-            Line::Link { from, to, is_up } => {
+            Line::Link {
+                from, to, is_up, ..
+            } => {
                 if *is_up || from == to {
                     self.blocked.remove(&(*from, *to));
                 } else {
@@ -214,11 +216,11 @@ impl World {
                 let region = self.groups.entry(group).or_default();
                 if (version, conf) >= (region.epoch.1, region.epoch.0) {
                     if region.epoch.1 > 0 && region.keys.1 != to {
-                        let given = (to.to_vec(), std::mem::take(&mut region.keys.1));
+                        let given = (to.to_owned(), std::mem::take(&mut region.keys.1));
                         self.split = Some((given, (conf, version)));
                     }
                     region.epoch = (conf, version);
-                    region.keys = (from.to_vec(), to.to_vec());
+                    region.keys = (from.to_owned(), to.to_owned());
                 }
             }
             Saved::Applied { index, .. } => {

@@ -1,25 +1,13 @@
 //! Who has the lock that others wait for. Go lists only those who wait, so the kit tells it.
 
-use log_check::trace::Code;
-use serde::Deserialize;
+use trace::{Code, Line, Timed};
 
 use crate::go_output::{KEEPS_LOCK, Waiting};
 
-/// How the kit's line begins, after its time.
-const HOLDS: &[u8] = b"\"holds\":";
 /// The kit looks at all locks after each such time, in microseconds.
 const LOOK_US: u64 = 20_000_000;
 /// A server has few locks, and a test has few servers.
 const HOLDERS_MAX: usize = 16;
-
-/// The kit's line about a lock that was held at two looks in a row.
-#[derive(Deserialize)]
-struct Held {
-    goroutine: u64,
-    at: String,
-    #[serde(rename = "in")]
-    function: String,
-}
 
 /// A goroutine that keeps a lock.
 #[derive(Debug)]
@@ -64,16 +52,21 @@ pub(crate) struct Holders {
 }
 
 impl Holders {
-    /// Takes in a line of the trace. `rest` follows its time `us`.
-    pub(crate) fn read(&mut self, us: u64, rest: &[u8]) {
-        if !rest.starts_with(HOLDS) {
+    /// Applies the next event of a run.
+    pub(crate) fn take(&mut self, timed: &Timed<'_>) {
+        let (us, Line::LockHeld { goroutine, causes }) = (timed.us, &timed.line) else {
             return;
-        }
+        };
         if us > self.us.saturating_add(LOOK_US / 2) {
             (self.us, self.all) = (us, Vec::new());
         }
         if self.all.len() < HOLDERS_MAX {
-            self.all.extend(holder(rest));
+            self.all.extend(causes.place().map(|locked| Holder {
+                goroutine: *goroutine,
+                locked,
+                waits: None,
+                is_inside: false,
+            }));
         }
     }
 
@@ -90,20 +83,4 @@ impl Holders {
         let all = self.all.into_iter().filter(move |_| is_kept);
         all.flat_map(Holder::places)
     }
-}
-
-fn holder(fields: &[u8]) -> Option<Holder> {
-    let held: Held = serde_json::from_slice(&[b"{", fields].concat()).ok()?;
-    let (file, line) = held.at.rsplit_once(':')?;
-    Some(Holder {
-        goroutine: held.goroutine,
-        locked: Code {
-            file: file.to_owned(),
-            line: line.parse().ok()?,
-            function: held.function,
-            callers: Vec::new(),
-        },
-        waits: None,
-        is_inside: false,
-    })
 }

@@ -39,11 +39,10 @@ pub use self::module::limit_memory;
 #[cfg(target_arch = "wasm32")]
 pub use self::open::open;
 pub use self::program::{Program, SECTION, SourceFile};
-pub use self::run::{Observer, RunResult, SLICE_US, printed};
+pub use self::run::{Observer, RunResult, SLICE_US};
 pub use self::saved::{RUN_MAGIC, SavedRun, UnreadableRun};
 pub use self::schedule::Schedule;
 pub use self::search::{Bug, BugTest, Progress, Search, TestCount};
-pub use self::stores::{
-    DiskHistory, DiskRow, LifeChange, Operation, OperationEnd, Outcome, StoreHistory,
-};
+pub use self::stores::{DiskHistory, DiskRow, LifeChange, Operation, OperationEnd, StoreHistory};
 pub use self::verdict::Verdict;
+pub use trace::Outcome;

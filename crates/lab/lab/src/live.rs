@@ -3,13 +3,14 @@
 //! A run follows from where it begins and from the orders with their times. So to go back is to run
 //! it again, up to a moment.
 
-use log_check::trace::{BrokenRule, Judge, Line, Timed};
+use log_check::trace::{BrokenRule, Judge};
 use serde::{Deserialize, Serialize};
+use trace::{Line, OperationStep};
 use wasi_host::{End, Settings};
 
-use crate::run::{SLICE_US, TRACE, files_of};
+use crate::run::{SLICE_US, files_of};
 use crate::schedule::settings_without_test;
-use crate::{Cause, Observer, Program, Schedule, stores};
+use crate::{Cause, Observer, Program, Schedule};
 
 mod order;
 
@@ -356,38 +357,33 @@ impl Run {
     /// Takes in one line without its end.
     fn read(&mut self, line: &[u8]) {
         self.count += 1;
-        self.judge.read(line);
-        if !line.starts_with(TRACE) {
+        let event = self.judge.read(line).map(|timed| (timed.group, timed.line));
+        if event.is_none() {
             if self.printed.len() > PRINTED_MAX {
                 self.printed.drain(..PRINTED_MAX / 2);
             }
             self.printed.extend_from_slice(line);
             self.printed.push(b'\n');
         }
-        if stores::ends_operation(line) {
+        if let Some((_, Line::Operation { step, .. })) = &event
+            && matches!(step, OperationStep::End { .. })
+        {
             self.judge.judge_answers();
         }
         if self.broken_at.is_none() && self.judge.is_broken() {
             self.broken_at = Some(self.count);
         }
         // The peers of a TinyKV do not tell whether their store runs.
-        let of_lab = Timed::read(line).filter(|timed| timed.group == 0);
-        let (server, is_up) = match of_lab.map(|timed| timed.line) {
-            Some(Line::Start { server, size, .. }) => {
-                let size = usize::try_from(size.min(SERVERS_MAX)).unwrap_or(0);
-                self.is_up.resize(size.max(self.is_up.len()), false);
-                (server, true)
+        let (server, is_up, size) = match event {
+            Some((0, Line::Start { server, size, .. })) => (server, true, size.min(SERVERS_MAX)),
+            Some((0, Line::Crash { server, .. })) => (server, false, 0),
+            Some((_, Line::StoreStatus { store, is_up })) if store < SERVERS_MAX => {
+                (store, is_up, store + 1)
             }
-            Some(Line::Crash { server, .. }) => (server, false),
-            _ => match stores::life_change(line) {
-                Some(change) if change.store < SERVERS_MAX => {
-                    let size = self.is_up.len().max(change.store as usize + 1);
-                    self.is_up.resize(size, false);
-                    (change.store, change.is_up)
-                }
-                _ => return,
-            },
+            _ => return,
         };
+        self.is_up
+            .resize(self.is_up.len().max(size as usize), false);
         let server = usize::try_from(server).ok();
         if let Some(known) = server.and_then(|server| self.is_up.get_mut(server)) {
             *known = is_up;

@@ -2,6 +2,7 @@
 
 use log_check::trace::{BrokenRule, Judge, TestActions};
 use serde::{Deserialize, Serialize};
+use trace::{Line, Timed};
 use types::codec;
 use wasi_host::End;
 
@@ -10,8 +11,6 @@ use crate::flood::FloodGauge;
 use crate::go_output::{Crash, GoOutput, Waiting};
 use crate::{Length, Program, Schedule};
 
-/// The beginning of each line of the trace. All other lines are the program's output.
-pub(crate) const TRACE: &[u8] = b"{\"us\":";
 /// A program runs for so many virtual microseconds at a time.
 pub const SLICE_US: u32 = 100_000;
 /// So many bytes of all lines are kept on request.
@@ -75,15 +74,14 @@ impl<'a> Observer<'a> {
 
     /// Takes in whole lines.
     pub fn read(&mut self, lines: &[u8]) {
-        for line in log_check::trace::lines(lines).filter(|line| !line.is_empty()) {
+        for line in trace::lines(lines).filter(|line| !line.is_empty()) {
             self.hash = codec::chain(self.hash, line);
-            self.judge.read(line);
-            if let Some((us, rest)) = traced(line) {
-                self.flood.read(us, rest);
-                self.go.holders.read(us, rest);
-                self.actions.extend(line);
-                if rest.starts_with(b"\"answer\":") {
-                    self.answered_ms = Some(us / 1_000);
+            if let Some(timed) = self.judge.read(line) {
+                self.flood.take(&timed);
+                self.go.holders.take(&timed);
+                self.actions.take(&timed);
+                if matches!(timed.line, Line::Answer(_)) {
+                    self.answered_ms = Some(timed.us / 1_000);
                 }
             } else {
                 self.go.read(self.program, &String::from_utf8_lossy(line));
@@ -178,30 +176,6 @@ pub(crate) fn files_of(program: &Program) -> Vec<(String, String)> {
         .collect()
 }
 
-/// The time of a line of the trace, and what follows it; `None` for the program's output.
-pub(crate) fn traced(line: &[u8]) -> Option<(u64, &[u8])> {
-    let rest = line.strip_prefix(TRACE)?;
-    let digits = rest.iter().take_while(|byte| byte.is_ascii_digit()).count();
-    let us = rest[..digits].iter().fold(0_u64, |us, digit| {
-        us.saturating_mul(10)
-            .saturating_add(u64::from(digit - b'0'))
-    });
-    Some((us, rest.get(digits + 1..).unwrap_or_default()))
-}
-
-/// What a program printed, each line with the time of the trace's line before it in microseconds.
-pub fn printed(lines: &[u8]) -> impl Iterator<Item = (u64, &[u8])> {
-    let mut us = 0;
-    let lines = log_check::trace::lines(lines).filter(|line| !line.is_empty());
-    lines.filter_map(move |line| {
-        let Some((now, _)) = traced(line) else {
-            return Some((us, line));
-        };
-        us = now;
-        None
-    })
-}
-
 /// Whether the test ran out of time without a deadlock.
 fn is_timeout(cause: &Cause) -> bool {
     matches!(cause, Cause::Crash(Crash::NoEnd(all)) if !all.iter().any(Waiting::wants_lock))
@@ -234,7 +208,15 @@ impl RunResult {
     /// What the program printed, each line with its virtual time in microseconds. This is the time
     /// of the trace's line before it.
     pub fn output(&self) -> impl Iterator<Item = (u64, &[u8])> {
-        printed(&self.lines)
+        let mut us = 0;
+        let lines = trace::lines(&self.lines).filter(|line| !line.is_empty());
+        lines.filter_map(move |line| {
+            let Some(timed) = Timed::read(line) else {
+                return Some((us, line));
+            };
+            us = timed.us;
+            None
+        })
     }
 }
 

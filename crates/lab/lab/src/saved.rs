@@ -3,6 +3,7 @@
 //! is in it only if its owner wants that.
 
 use serde::{Deserialize, Serialize};
+use trace::Timed;
 use types::codec;
 
 use crate::{RunResult, SourceFile};
@@ -11,8 +12,6 @@ use crate::{RunResult, SourceFile};
 pub const RUN_MAGIC: &[u8] = b"RPrn";
 /// The version of the format.
 const VERSION: u8 = 1;
-/// The beginning of each line of the trace.
-const TRACE: &[u8] = b"{\"us\":";
 
 /// A run from a file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,7 +43,7 @@ impl SavedRun {
         if !has_output {
             let lines = run.result.lines.split_inclusive(|byte| *byte == b'\n');
             run.result.lines = lines
-                .filter(|line| line.starts_with(TRACE))
+                .filter(|line| Timed::read(line).is_some())
                 .flatten()
                 .copied()
                 .collect();

@@ -4,22 +4,19 @@
 mod disks;
 pub(crate) mod operation;
 
-use serde::Deserialize;
+use trace::{Line, OperationStep, Outcome, Timed, from_hex};
 use types::action::Action;
 
 pub use self::disks::{DiskHistory, DiskRow};
 
-use crate::run::traced;
-
 /// A store starts or stops.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LifeChange {
     /// When, in virtual microseconds.
     pub us: u64,
     /// The store.
     pub store: u32,
     /// Whether it runs from now on.
-    #[serde(rename = "up")]
     pub is_up: bool,
 }
 
@@ -49,44 +46,6 @@ pub struct OperationEnd {
     pub rows: Vec<DiskRow>,
 }
 
-/// How an [`Operation`] ended.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Outcome {
-    /// A store has answered, or the change has happened.
-    Done,
-    /// The store that was asked last has answered with an error.
-    Refused,
-    /// Nothing was seen in time. It may still take effect.
-    Unknown,
-    /// The response does not have what was asked for.
-    Malformed,
-    /// The store has no peer of the region.
-    NoPeer,
-    /// The store does not run.
-    Down,
-    /// No leader was known.
-    NoLeader,
-    /// The region has too few keys for a split in its middle.
-    NoKeys,
-    /// The log has no applied entries to remove.
-    NoEntries,
-}
-
-/// A line about an operation. It has one of `order`, `sent` and `outcome`.
-#[derive(Deserialize)]
-struct OperationLine<'a> {
-    us: u64,
-    /// Counts from 1.
-    operation: usize,
-    order: Option<&'a str>,
-    sent: Option<u32>,
-    outcome: Option<Outcome>,
-    error: Option<&'a str>,
-    #[serde(default, borrow)]
-    rows: Vec<disks::RowText<'a>>,
-}
-
 /// The starts and stops of the stores in one run, and the operations of a person.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StoreHistory {
@@ -97,35 +56,46 @@ pub struct StoreHistory {
 }
 
 impl StoreHistory {
-    /// Reads the next line of a run. Lines about anything else are skipped.
-    pub fn read(&mut self, line: &[u8]) {
-        self.lives.extend(life_change(line));
-        if let Some(line) = line_with(line, b"\"operation\":") {
-            self.take(&line);
+    /// Applies the next event of a run.
+    pub fn take(&mut self, timed: &Timed<'_>) {
+        let us = timed.us;
+        match timed.line {
+            Line::StoreStatus { store, is_up } => self.lives.push(LifeChange { us, store, is_up }),
+            Line::Operation { number, ref step } if number > 0 => self.step(number - 1, us, step),
+            _ => {}
         }
     }
 
-    fn take(&mut self, line: &OperationLine<'_>) -> Option<()> {
-        let nth = line.operation.checked_sub(1)?;
-        if let Some(order) = line.order.filter(|_| nth == self.operations.len()) {
-            self.operations.push(Operation {
-                action: operation::action(order)?,
-                begun_us: line.us,
-                sendings: Vec::new(),
-                end: None,
-            });
+    fn step(&mut self, nth: usize, us: u64, step: &OperationStep<'_>) {
+        let is_next = nth == self.operations.len();
+        match (step, self.operations.get_mut(nth)) {
+            (OperationStep::Begin(order), _) if is_next => {
+                let begun = operation::action(order).map(|action| Operation {
+                    action,
+                    begun_us: us,
+                    sendings: Vec::new(),
+                    end: None,
+                });
+                self.operations.extend(begun);
+            }
+            (OperationStep::Sent(store), Some(operation)) => operation.sendings.push((us, *store)),
+            (
+                OperationStep::End {
+                    outcome,
+                    error,
+                    rows,
+                },
+                Some(operation),
+            ) => {
+                operation.end = Some(OperationEnd {
+                    us,
+                    outcome: *outcome,
+                    error: String::from_utf8_lossy(&from_hex(error)).into_owned(),
+                    rows: rows.iter().filter_map(DiskRow::of).collect(),
+                });
+            }
+            _ => {}
         }
-        let operation = self.operations.get_mut(nth)?;
-        let sending = line.sent.map(|store| (line.us, store));
-        operation.sendings.extend(sending);
-        let error = from_hex(line.error.unwrap_or_default());
-        operation.end = Some(OperationEnd {
-            us: line.us,
-            outcome: line.outcome?,
-            error: String::from_utf8_lossy(&error).into_owned(),
-            rows: line.rows.iter().filter_map(DiskRow::of).collect(),
-        });
-        Some(())
     }
 
     /// Whether a store runs at a moment in microseconds; absent until its first start has ended.
@@ -146,32 +116,6 @@ impl StoreHistory {
     }
 }
 
-/// Reads a line about a start or a stop.
-pub(crate) fn life_change(line: &[u8]) -> Option<LifeChange> {
-    line_with(line, b"\"store\":")
-}
-
-/// Whether an operation ends with this line.
-pub(crate) fn ends_operation(line: &[u8]) -> bool {
-    let line: Option<OperationLine<'_>> = line_with(line, b"\"operation\":");
-    line.is_some_and(|line| line.outcome.is_some())
-}
-
-/// Reads a line of the trace if it has this field after its time.
-fn line_with<'a, T: Deserialize<'a>>(line: &'a [u8], field: &[u8]) -> Option<T> {
-    traced(line).filter(|(_, rest)| rest.starts_with(field))?;
-    serde_json::from_slice(line).ok()
-}
-
-/// The bytes that hexadecimal digits stand for.
-fn from_hex(digits: &str) -> Vec<u8> {
-    let digit = |digit: u8| char::from(digit).to_digit(16).unwrap_or(0) as u8;
-    let pairs = digits.as_bytes().chunks_exact(2);
-    pairs
-        .map(|pair| digit(pair[0]) << 4 | digit(pair[1]))
-        .collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -187,7 +131,7 @@ mod tests {
     #[test]
     fn an_operation_has_its_requests_and_its_answer() {
         let mut history = StoreHistory::default();
-        RUN.lines().for_each(|line| history.read(line.as_bytes()));
+        trace::events(RUN.as_bytes()).for_each(|timed| history.take(&timed));
         let [get, transfer] = &history.operations[..] else {
             panic!("{history:?}");
         };

@@ -4,7 +4,6 @@
 //! The patterns are literal texts with holes. They may stand anywhere in a line.
 
 use crate::claim::{Claim, Source};
-use crate::json::number;
 
 /// Reads a line of a core. Absent if it is none, or tells nothing that can be judged.
 pub(crate) fn read(text: &[u8]) -> Option<Claim<'_>> {
@@ -129,7 +128,7 @@ fn last_word(text: &str) -> &str {
 
 fn first_number(text: &str) -> Option<u64> {
     let end = text.find(|sign: char| !sign.is_ascii_digit());
-    number(&text.as_bytes()[..end.unwrap_or(text.len())])
+    text[..end.unwrap_or(text.len())].parse().ok()
 }
 
 #[cfg(test)]

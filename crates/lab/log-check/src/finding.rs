@@ -1,10 +1,11 @@
 //! What a log can prove: two lines that cannot both be true, or one that cannot be true alone.
 
 use serde::{Deserialize, Serialize};
+use trace::ResponseFlaw;
 use types::verdict::Invariant;
 
 use crate::place::Place;
-use crate::trace::{ResponseFlaw, StoreViolation};
+use crate::trace::StoreViolation;
 
 /// How sure a finding is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

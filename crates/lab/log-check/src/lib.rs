@@ -17,7 +17,6 @@ mod answer;
 mod claim;
 mod core_line;
 mod finding;
-mod json;
 mod judge;
 mod logged_run;
 mod place;
@@ -30,7 +29,6 @@ pub mod trace;
 
 use types::sorted::SortedMap;
 
-use self::claim::Claim;
 use self::place::LineSplitter;
 use self::run::Runs;
 use self::state_line::Json;
@@ -77,8 +75,6 @@ pub struct LogCheck {
     counts: LineCounts,
     /// Fields of state lines that have no meaning here: perhaps misspelt.
     unknown: SortedMap<Box<[u8]>, u64>,
-    /// The memory of the last log.
-    spare: Vec<(u64, u64)>,
     /// Judges the trace of the kit; absent if there is none in the log.
     trace: Option<Box<trace::Judge>>,
 }
@@ -134,12 +130,11 @@ impl LogCheck {
 
     fn line(&mut self, place: Place, text: &[u8]) {
         self.counts.all += 1;
-        let is_timed = text.starts_with(b"{\"us\":");
-        if self.trace.is_none() && is_timed && trace::begins_trace(text) {
+        if self.trace.is_none() && trace::begins_trace(text) {
             self.trace = Some(Box::default());
         }
         if let Some(judge) = &mut self.trace {
-            judge.read(text);
+            let is_timed = judge.read(text).is_some();
             self.counts.traced += u64::from(is_timed);
             if !is_timed {
                 self.test(place, text);
@@ -161,32 +156,23 @@ impl LogCheck {
 
     /// Reads the JSON objects of a line. Returns whether there was one that is used.
     fn objects(&mut self, place: Place, text: &[u8]) -> bool {
-        let (mut left, mut is_used) = (text, false);
-        while left.starts_with(b"{") {
-            self.spare.clear();
-            let log = claim::Log {
-                terms: std::mem::take(&mut self.spare),
-                last: 0,
-            };
-            let claim = Claim {
-                log,
-                ..Claim::default()
-            };
+        let text = String::from_utf8_lossy(text);
+        let (mut left, mut is_used) = (&*text, false);
+        while left.starts_with('{') {
             let unknown = &mut self.unknown;
-            let read = state_line::read(left, claim, |name| {
+            let read = state_line::read(left, |name| {
                 if let Some(count) = unknown.get_mut(name) {
                     *count += 1;
                 } else if unknown.len() < UNKNOWN_MAX {
                     unknown.insert(name.into(), 1);
                 }
             });
-            let Some((length, object)) = read else {
+            let Some((object, rest)) = read else {
                 return is_used;
             };
             match object {
                 Json::Claim(claim) => {
                     self.runs.take(&claim, place);
-                    self.spare = claim.log.terms;
                     is_used = true;
                 }
                 Json::Lifeless => {
@@ -199,7 +185,7 @@ impl LogCheck {
                 }
                 Json::Other => {}
             }
-            left = left[length..].trim_ascii_start();
+            left = rest.trim_ascii_start();
         }
         is_used
     }

@@ -1,12 +1,12 @@
 //! Runs: what one test wrote. The servers of the next test have the same names and begin with the
 //! same terms, so nothing may be compared across the end of a run.
 
+use trace::hash;
 use types::sorted::SortedMap;
 
 use crate::claim::Claim;
 use crate::judge::{Doubt, Group, OldLife};
 use crate::place::Place;
-use crate::state_line::hash;
 use crate::tester::TestLine;
 
 /// So many finished runs are remembered.

@@ -1,7 +1,8 @@
 //! JSON lines: state lines, the state trace of etcd's core, and messages of structured loggers.
 
+use trace::json::{Object, Raw};
+
 use crate::claim::{Claim, Source};
-use crate::json::{Value, object};
 
 /// What a JSON object is.
 #[derive(Debug)]
@@ -16,46 +17,38 @@ pub(crate) enum Json<'a> {
     Other,
 }
 
-/// Reads the object at the start of `text`, and gives the names of unknown fields of a state line
-/// to `unknown`. Absent if it is no whole object.
+/// Reads the object at the start of `text`, and returns it with the text that follows. Passes the
+/// names of a state line's unknown fields to `unknown`. Returns `None` if the object is invalid.
 pub(crate) fn read<'a>(
-    text: &'a [u8],
-    claim: Claim<'a>,
-    mut unknown: impl FnMut(&'a [u8]),
-) -> Option<(usize, Json<'a>)> {
-    let (mut claim, mut event, mut message) = (claim, None, None);
-    let (mut is_whole, mut others) = (true, 0);
-    let mut strange = [None; 4];
-    let length = object(text, |key, value| match key {
-        b"event" => event = Some(value),
-        b"msg" => message = value.name(),
-        _ => match field(&mut claim, key, value) {
+    text: &'a str,
+    unknown: impl FnMut(&'a [u8]),
+) -> Option<(Json<'a>, &'a str)> {
+    let (object, rest) = Object::parse_prefix(text)?;
+    let json = match (object.raw("event"), object.raw("msg").and_then(name)) {
+        (Some(event), _) => core_event(event, &object).unwrap_or(Json::Other),
+        (None, Some(message)) => Json::Message(message),
+        (None, None) => state_line(&object, unknown),
+    };
+    Some((json, rest))
+}
+
+fn state_line<'a>(object: &Object<'a>, unknown: impl FnMut(&'a [u8])) -> Json<'a> {
+    let (mut claim, mut others) = (Claim::default(), Vec::new());
+    for (key, value) in object.iter() {
+        match field(&mut claim, key, value) {
             Field::Read => {}
-            Field::Wrong => is_whole = false,
-            Field::Unknown => {
-                if let Some(place) = strange.get_mut(others) {
-                    *place = Some(key);
-                }
-                others += 1;
-            }
-        },
-    })?;
-    if let Some(event) = event {
-        return Some((length, trace(event, claim)));
+            Field::Wrong => return Json::Other,
+            Field::Unknown => others.push(key.as_bytes()),
+        }
     }
-    if let Some(message) = message {
-        return Some((length, Json::Message(message)));
-    }
-    if claim.server.is_empty() || claim.term.is_none() || !is_whole {
-        return Some((length, Json::Other));
+    if claim.server.is_empty() || claim.term.is_none() {
+        return Json::Other;
     }
     if claim.life.is_none() {
-        return Some((length, Json::Lifeless));
+        return Json::Lifeless;
     }
-    strange.into_iter().flatten().for_each(&mut unknown);
-    claim.source = Source::State;
-    finish(&mut claim);
-    Some((length, Json::Claim(Box::new(claim))))
+    others.into_iter().take(4).for_each(unknown);
+    finish(claim, Source::State)
 }
 
 /// What became of a field.
@@ -65,85 +58,76 @@ enum Field {
     Wrong,
 }
 
-fn field<'a>(claim: &mut Claim<'a>, key: &[u8], value: Value<'a>) -> Field {
+fn field<'a>(claim: &mut Claim<'a>, key: &str, value: Raw<'a>) -> Field {
     let read = match key {
-        b"id" => value.name().map(|name| claim.server = name),
-        b"group" => value.name().map(|name| claim.group = name),
-        b"life" => value.name().map(|life| claim.life = Some(life)),
-        b"vote" => value.name().map(|vote| claim.vote = Some(vote)),
-        b"term" => number(value, &mut claim.term),
-        b"commit" => number(value, &mut claim.commit),
-        b"last" => number(value, &mut claim.last),
-        b"applied" => number(value, &mut claim.applied),
-        b"us" => number(value, &mut claim.us),
-        b"leads" => value.flag().map(|leads| claim.leads = Some(leads)),
-        b"log" => value.pairs(&mut claim.log.terms),
-        b"sum" => {
-            claim.sum = Some(hash(value.text()));
+        "id" => name(value).map(|name| claim.server = name),
+        "group" => name(value).map(|name| claim.group = name),
+        "life" => name(value).map(|life| claim.life = Some(life)),
+        "vote" => name(value).map(|vote| claim.vote = Some(vote)),
+        "term" => number(value, &mut claim.term),
+        "commit" => number(value, &mut claim.commit),
+        "last" => number(value, &mut claim.last),
+        "applied" => number(value, &mut claim.applied),
+        "us" => number(value, &mut claim.us),
+        "leads" => value.scalar().map(|leads| claim.leads = Some(leads)),
+        "log" => value.decode().map(|terms| claim.log.terms = terms),
+        "sum" => {
+            claim.sum = Some(trace::hash(value.source().as_bytes()));
             Some(())
         }
+        "event" | "msg" => Some(()),
         _ => return Field::Unknown,
     };
     read.map_or(Field::Wrong, |()| Field::Read)
 }
 
-fn number(value: Value<'_>, place: &mut Option<u64>) -> Option<()> {
+fn name(value: Raw<'_>) -> Option<&[u8]> {
+    value.text().map(str::as_bytes)
+}
+
+fn number(value: Raw<'_>, place: &mut Option<u64>) -> Option<()> {
     // Some count from -1 where nothing is there.
-    *place = match value.name()? {
-        b"-1" | b"null" => None,
-        _ => Some(value.number()?),
+    *place = match value.text()? {
+        "-1" | "null" => None,
+        _ => Some(value.scalar()?),
     };
     Some(())
 }
 
 /// Without the last index, a log is known up to where its last term begins.
-fn finish(claim: &mut Claim<'_>) {
+fn finish(mut claim: Claim<'_>, source: Source) -> Json<'_> {
     let begins = claim.log.terms.last().map_or(0, |(index, _)| *index);
     claim.log.last = claim.last.unwrap_or(begins);
     claim.log.check();
+    Json::Claim(Box::new(Claim { source, ..claim }))
 }
 
 /// An event of the state trace of etcd's core. An event carries the state of its node.
-fn trace<'a>(event: Value<'a>, mut claim: Claim<'a>) -> Json<'a> {
-    let (mut name, mut state, mut properties) = (None, None, None);
-    let read = object(event.text(), |key, value| match key {
-        b"name" => name = value.name(),
-        b"nid" => claim.server = value.name().unwrap_or_default(),
-        b"role" => claim.leads = value.name().map(|role| role == b"StateLeader"),
-        b"log" => claim.last = value.number(),
-        b"state" => state = Some(value),
-        b"prop" => properties = Some(value),
-        _ => {}
-    });
-    let (Some(_), Some(name), Some(state)) = (read, name, state) else {
-        return Json::Other;
-    };
-    // What is told before the state was loaded says term 0.
-    claim.starts = name == b"InitState";
-    let is_early = claim.starts || name == b"ApplyConfChange";
-    if !is_early {
-        object(state.text(), |key, value| {
-            field(&mut claim, key, value);
-        });
-        if let Some(properties) = properties {
-            object(properties.text(), |key, value| {
-                if key == b"log" {
-                    field(&mut claim, key, value);
-                }
-            });
-        }
-    } else {
-        (claim.leads, claim.last) = (None, None);
+fn core_event<'a>(event: Raw<'a>, line: &Object<'a>) -> Option<Json<'a>> {
+    let event = event.object()?;
+    let (kind, state) = (event.raw("name")?.text()?, event.raw("state")?);
+    let mut claim = Claim::default();
+    for (key, value) in line.iter() {
+        field(&mut claim, key, value);
     }
-    claim.source = Source::Core;
-    finish(&mut claim);
-    Json::Claim(Box::new(claim))
-}
-
-/// FNV-1a.
-pub(crate) fn hash(text: &[u8]) -> u64 {
-    let add = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
-    text.iter().fold(0xcbf2_9ce4_8422_2325, add)
+    claim.server = event.raw("nid").and_then(name).unwrap_or(claim.server);
+    claim.starts = kind == "InitState";
+    // Events from before the state was loaded report term 0.
+    if claim.starts || kind == "ApplyConfChange" {
+        (claim.leads, claim.last) = (None, None);
+    } else {
+        let role = event.raw("role").and_then(Raw::text);
+        claim.leads = role.map(|role| role == "StateLeader");
+        claim.last = event.get("log");
+        for (key, value) in state.object().iter().flat_map(Object::iter) {
+            field(&mut claim, key, value);
+        }
+        let properties = event.raw("prop").and_then(Raw::object);
+        if let Some(log) = properties.and_then(|properties| properties.raw("log")) {
+            field(&mut claim, "log", log);
+        }
+    }
+    Some(finish(claim, Source::Core))
 }
 
 #[cfg(test)]
@@ -151,8 +135,8 @@ mod tests {
     use super::*;
 
     fn claim(text: &str) -> Option<Claim<'_>> {
-        match read(text.as_bytes(), Claim::default(), |_| {}) {
-            Some((_, Json::Claim(claim))) => Some(*claim),
+        match read(text, |_| {}) {
+            Some((Json::Claim(claim), _)) => Some(*claim),
             _ => None,
         }
     }

@@ -117,11 +117,22 @@ impl System {
     /// Ends the run, unless it has ended already.
     pub fn finish(&mut self, end: End) {
         self.end.get_or_insert(end);
-        for partial in &mut self.partial {
+        for mut partial in std::mem::take(&mut self.partial) {
             if !partial.is_empty() {
-                self.output.append(partial);
-                self.output.push(b'\n');
+                partial.push(b'\n');
+                self.print(&partial);
             }
+        }
+    }
+
+    /// Appends whole lines of standard output or standard error. A line that could be mistaken for
+    /// a trace event, such as a student's own JSON log with a `us` key, is indented by a space.
+    fn print(&mut self, lines: &[u8]) {
+        for line in lines.split_inclusive(|byte| *byte == b'\n') {
+            if line.starts_with(b"{") && line.windows(4).any(|key| key == b"\"us\"") {
+                self.output.push(b' ');
+            }
+            self.output.extend_from_slice(line);
         }
     }
 
@@ -334,6 +345,13 @@ mod tests {
         let output = String::from_utf8(system.take_output()).expect("text");
         assert_eq!(output, "one\n{\"us\":0,\"id\":3}\ntwo\nthree\n");
         assert_eq!(system.end(), Some(&End::Exit(0)));
+    }
+
+    #[test]
+    fn printed_json_cannot_pass_for_a_trace_event() {
+        let (mut system, _) = system();
+        system.print(b"{\"id\":3,\"us\":7}\n{1 2}\n");
+        assert_eq!(system.take_output(), b" {\"id\":3,\"us\":7}\n{1 2}\n");
     }
 
     #[test]

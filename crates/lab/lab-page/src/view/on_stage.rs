@@ -3,7 +3,7 @@
 
 use app::{platform::browser, view::context::term_class};
 use app_logic::i18n::format::seconds;
-use log_check::trace::STORES_MAX;
+use trace::STORES_MAX;
 use types::raft::Term;
 use yew::prelude::*;
 

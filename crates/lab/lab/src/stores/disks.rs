@@ -2,13 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use serde::Deserialize;
-
-use super::{from_hex, line_with};
-
-/// A row as the kit writes it: its key, its value, and the size of the value. A deleted row has no
-/// value.
-pub(super) type RowText<'a> = (&'a str, Option<&'a str>, u64);
+use trace::{Line, Row, Timed, from_hex};
 
 /// A row of a database.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,7 +17,7 @@ pub struct DiskRow {
 
 impl DiskRow {
     /// Absent if the row is deleted.
-    pub(super) fn of((key, value, size): &RowText<'_>) -> Option<Self> {
+    pub(super) fn of((key, value, size): &Row<'_>) -> Option<Self> {
         Some(Self {
             key: from_hex(key).into(),
             value: from_hex((*value)?).into(),
@@ -38,21 +32,6 @@ impl DiskRow {
     }
 }
 
-/// A write to a database.
-#[derive(Deserialize)]
-struct DiskLine<'a> {
-    us: u64,
-    /// The store.
-    disk: u32,
-    /// Whether this is the database for logs, and not the one for data.
-    raft: bool,
-    #[serde(borrow)]
-    rows: Vec<RowText<'a>>,
-    /// Whether the database has no other rows.
-    #[serde(default)]
-    whole: bool,
-}
-
 /// What one key was: since when in microseconds, and the row unless it was deleted.
 type Versions = Vec<(u64, Option<DiskRow>)>;
 /// A key, and whether it is in the database for logs.
@@ -65,20 +44,25 @@ pub struct DiskHistory {
 }
 
 impl DiskHistory {
-    /// Reads the next line of a run. Lines about anything else are skipped.
-    pub fn read(&mut self, line: &[u8]) {
-        let Some(line): Option<DiskLine<'_>> = line_with(line, b"\"disk\":") else {
+    /// Applies the next event of a run.
+    pub fn take(&mut self, timed: &Timed<'_>) {
+        let Line::DiskWrite {
+            store,
+            is_raft,
+            ref rows,
+            is_whole,
+        } = timed.line
+        else {
             return;
         };
-        let keys = self.stores.entry(line.disk).or_default();
-        if line.whole {
-            let old = keys.iter_mut().filter(|((_, raft), _)| *raft == line.raft);
-            old.for_each(|(_, versions)| versions.push((line.us, None)));
+        let keys = self.stores.entry(store).or_default();
+        if is_whole {
+            let old = keys.iter_mut().filter(|((_, raft), _)| *raft == is_raft);
+            old.for_each(|(_, versions)| versions.push((timed.us, None)));
         }
-        for row in &line.rows {
-            let key = (from_hex(row.0).into(), line.raft);
-            let versions = keys.entry(key).or_default();
-            versions.push((line.us, DiskRow::of(row)));
+        for row in rows {
+            let versions = keys.entry((from_hex(row.0).into(), is_raft)).or_default();
+            versions.push((timed.us, DiskRow::of(row)));
         }
     }
 
@@ -108,7 +92,7 @@ mod tests {
     #[test]
     fn each_moment_has_the_rows_that_were_written_until_then() {
         let mut history = DiskHistory::default();
-        RUN.lines().for_each(|line| history.read(line.as_bytes()));
+        trace::events(RUN.as_bytes()).for_each(|timed| history.take(&timed));
         let at = |us| {
             let rows = history.at(2, us).expect("a known store");
             let text = |(row, _): &(&DiskRow, bool)| [&row.key[..], &row.value].concat();

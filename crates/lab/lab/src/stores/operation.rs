@@ -4,6 +4,7 @@
 
 use std::fmt::Write as _;
 
+use trace::from_hex;
 use types::{
     action::Action,
     id::{MAX_SAFE, RegionId, StoreId},
@@ -11,7 +12,6 @@ use types::{
     store::{AdminCommand, AdminRequest, ColumnFamily, Command},
 };
 
-use super::from_hex;
 use crate::{COMMAND_MAX, RefusedOrder};
 
 /// The parts of the text. Those that a verb does not use are zero or empty.

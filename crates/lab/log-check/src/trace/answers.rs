@@ -5,11 +5,12 @@
 
 use serde::{Deserialize, Serialize};
 use symptoms::Lang;
+use trace::Call;
 
 use crate::texts::{Text, texts};
 
 use super::outcome::{BrokenRule, Event, Moment};
-use super::request::{Call, ClientRequest, Outcome};
+use super::request::{ClientRequest, Outcome};
 
 /// An answer that cannot be right.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

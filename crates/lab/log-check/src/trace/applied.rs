@@ -1,9 +1,10 @@
 //! What servers send to their services: every entry once, in order, and the same on all servers.
 
+use trace::Applied;
+
 use crate::finding::Broken;
 
 use super::cluster::Cluster;
-use super::line::Applied;
 use super::server::Now;
 
 /// So many indexes are remembered.

@@ -6,13 +6,13 @@
 
 use std::collections::BTreeMap;
 
+use trace::{Disk, Field, Kind, Line, Saved, State, StoreLine, Timed};
+
 use crate::claim::{Claim, Source};
 use crate::finding::Broken;
 use crate::judge::Group;
 use crate::place::Place;
 
-use super::line::{Disk, Line, Saved, State, StoreLine, Timed};
-use super::message::Kind;
 use super::messages::Message;
 use super::server::{LateAnswer, Now, Server};
 use super::steps::{Handled, Steps};
@@ -136,32 +136,34 @@ impl Cluster {
     }
 
     /// Takes in the next line. `text` is the line as it stands.
-    pub(super) fn take(&mut self, timed: Timed<'_>, text: &[u8]) {
+    pub(super) fn take(&mut self, timed: &Timed<'_>, text: &[u8]) {
         self.advance(timed.us);
         // A line about a server that is not judged says nothing.
-        let _ = self.line(timed.line, text);
+        let _ = self.line(&timed.line, text);
     }
 
-    fn line(&mut self, line: Line<'_>, text: &[u8]) -> Option<()> {
-        match line {
-            Line::State(state) => {
+    fn line(&mut self, line: &Line<'_>, text: &[u8]) -> Option<()> {
+        match *line {
+            Line::State(ref state) => {
                 let id = self.server(state.server)?;
                 if self.servers[id].hears(state.life) {
-                    self.state(id, &state, text);
+                    self.state(id, state, text);
                 }
             }
-            Line::Request(request) => {
+            Line::Request(ref request) => {
                 let ends = (self.server(request.from)?, self.server(request.to)?);
-                self.request(ends, &request, text);
+                self.request(ends, request, text);
             }
-            Line::Progress { rpc, step } => self.message(rpc, step, text),
-            Line::Start { server, life, size } => {
+            Line::Progress { rpc, ref step } => self.message(rpc, step, text),
+            Line::Start {
+                server, life, size, ..
+            } => {
                 let id = self.server(server)?;
                 self.size = self.size.max(usize::try_from(size).ok()?);
                 self.start(id, life, text);
                 self.servers[id].began_outside = size == 0;
             }
-            Line::Crash { server, life } => {
+            Line::Crash { server, life, .. } => {
                 let id = self.server(server)?;
                 if self.servers[id].life == life {
                     self.settle(id);
@@ -174,6 +176,7 @@ impl Cluster {
                 server,
                 index,
                 term,
+                ..
             } => {
                 let id = self.server(server)?;
                 self.command(id, (index, term));
@@ -194,7 +197,7 @@ impl Cluster {
                     self.saved(id, disk);
                 }
             }
-            other => return self.rare_line(&other, text),
+            _ => return self.rare_line(line, text),
         }
         Some(())
     }
@@ -231,7 +234,7 @@ impl Cluster {
             } => {
                 let id = self.server(server)?;
                 if self.servers[id].hears(life) {
-                    self.restarts_timer(id, causes.function_name(), text);
+                    self.restarts_timer(id, causes.function, text);
                 }
             }
             Line::Store(StoreLine {
@@ -243,9 +246,11 @@ impl Cluster {
                 self.servers[id].is_removed = true;
                 self.progress.stops(id, self.now);
             }
-            Line::Kit(fields) => self.has_commit_field = fields.text("commit").is_some(),
+            Line::Kit(ref names) => self.has_commit_field = names.get(Field::Commit).is_some(),
             Line::Shift { .. } => self.forget_indexes(),
-            Line::Link { from, to, is_up } => {
+            Line::Link {
+                from, to, is_up, ..
+            } => {
                 let link = (self.server(from)?, self.server(to)?);
                 if is_up {
                     self.cut.remove(&link);
@@ -300,7 +305,7 @@ impl Cluster {
 
     /// A server tells its state.
     fn state(&mut self, id: usize, state: &State<'_>, text: &[u8]) {
-        let handled = self.handled_by(id, state.causes.function_name());
+        let handled = self.handled_by(id, state.causes.function);
         let before = self.servers[id].now().map_or(0, |now| now.step);
         let step = self.steps.push((self.now, id), before, handled, text);
         let mut now = Now::of(state, step, self.now);

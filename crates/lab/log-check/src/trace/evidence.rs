@@ -3,11 +3,13 @@
 
 mod lines;
 
+use trace::{
+    Applied, Field, FieldNames, Fields, Line, Request, Saved, State, Step, Value, store_of,
+};
+
 use self::lines::{Lines, Place};
-use super::history::{SavedDifference, names};
-use super::line::{Applied, Field, Line, Request, Saved, State, Step};
-use super::message::{Fields, Value};
-use super::outcome::{Event, Moment, store_of};
+use super::history::{SavedDifference, differences};
+use super::outcome::{Event, Moment};
 
 /// So many of the messages to the service are shown before the one in question, and after it.
 const APPLIED_BEFORE: usize = 2;
@@ -135,7 +137,7 @@ pub fn evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
         return Vec::new();
     }
     let lines = Lines::of(trace);
-    let names = names(lines.kit());
+    let names = lines.field_names();
     let compares_logs = moments
         .iter()
         .any(|it| matches!(it.event, Event::LogEnds { .. }));
@@ -179,8 +181,10 @@ enum Source {
     Request,
     OwnAnswer,
     OthersAnswer,
-    /// A line of its own, with this key.
-    Keyed(&'static [u8]),
+    Counted,
+    Timer,
+    Start,
+    Applied,
     Store,
 }
 
@@ -202,10 +206,10 @@ const fn source(event: &Event) -> Source {
             Source::OwnAnswer
         }
         Event::HasAnswer { .. } => Source::OthersAnswer,
-        Event::Believes { .. } => Source::Keyed(b"counted"),
-        Event::RestartsTimer => Source::Keyed(b"timer"),
-        Event::Restarts => Source::Keyed(b"start"),
-        Event::Applies { .. } | Event::AppliesSnapshot { .. } => Source::Keyed(b"apply"),
+        Event::Believes { .. } => Source::Counted,
+        Event::RestartsTimer => Source::Timer,
+        Event::Restarts => Source::Start,
+        Event::Applies { .. } | Event::AppliesSnapshot { .. } => Source::Applied,
         Event::Saves { .. } => Source::Store,
         _ => Source::State(Field::Term),
     }
@@ -228,7 +232,7 @@ const fn entry(event: &Event) -> Option<u64> {
 /// Reads the lines around one moment.
 struct Reader<'a> {
     lines: &'a Lines<'a>,
-    names: &'a [(Field, String)],
+    names: &'a FieldNames,
     server: u32,
     /// The line of the moment, and its kind.
     place: Place,
@@ -239,7 +243,7 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     /// Finds the line of a moment. Several lines of a server can have the same time.
-    fn find(lines: &'a Lines<'a>, names: &'a [(Field, String)], moment: &Moment) -> Option<Self> {
+    fn find(lines: &'a Lines<'a>, names: &'a FieldNames, moment: &Moment) -> Option<Self> {
         moment.store()?;
         let reader = |(place, source)| Self {
             lines,
@@ -291,10 +295,11 @@ impl<'a> Reader<'a> {
                 }),
             )
             | (Source::Request, Some(Line::Request(_)))
+            | (Source::Counted, Some(Line::Counted { .. }))
+            | (Source::Timer, Some(Line::Timer { .. }))
+            | (Source::Start, Some(Line::Start { .. }))
+            | (Source::Applied, Some(Line::Applied { .. }))
             | (Source::Store, Some(Line::Store(_))) => lines.actor(place) == Some(self.server),
-            (Source::Keyed(key), _) => {
-                lines.key(place) == key && lines.actor(place) == Some(self.server)
-            }
             _ => false,
         }
     }
@@ -383,7 +388,7 @@ impl<'a> Reader<'a> {
         evidence.role = Some((now.term, now.leads));
         evidence.log = log(now);
         let disk = self.lines.disk_before(self.place, self.server);
-        evidence.saved = disk.map_or_else(Vec::new, |disk| disk.differences(now, self.names));
+        evidence.saved = disk.map_or_else(Vec::new, |disk| differences(disk, now, self.names));
         let (Some(before), Some(now), Source::State(subject)) = (&before, &own, self.source) else {
             return;
         };
@@ -395,7 +400,7 @@ impl<'a> Reader<'a> {
         let fields = [Field::Term, Field::Vote, Field::Commit, Field::Applied];
         let change = |field: Field| {
             let (from, to) = (number(field, before)?, value_after(field, now)?);
-            let name = field.named(self.names).to_owned();
+            let name = self.names.label(field).to_owned();
             (from != to).then_some(Change {
                 name,
                 from,
@@ -443,7 +448,7 @@ impl<'a> Reader<'a> {
         };
         let (us, request) = self.lines.request(place, rpc)?;
         Some(match step {
-            Step::Back(reply) => answer_message(us, &request, request.to, Some(reply)),
+            Step::Back(reply) => answer_message(us, &request, request.to, Some(&reply)),
             _ => request_message(us, &request, request.from),
         })
     }
@@ -452,7 +457,7 @@ impl<'a> Reader<'a> {
     fn answer(&self, rpc: u64) -> Option<TracedMessage> {
         let (us, request) = self.lines.request(self.place, rpc)?;
         let reply = self.lines.reply(self.place, rpc);
-        Some(answer_message(us, &request, request.from, reply))
+        Some(answer_message(us, &request, request.from, reply.as_ref()))
     }
 }
 
@@ -505,9 +510,10 @@ fn log(state: &State<'_>) -> Option<TermRuns> {
 }
 
 fn request_message(us: u64, request: &Request<'_>, other: u32) -> TracedMessage {
-    let mut has_entries = false;
-    let fields = request.fields;
-    fields.for_each(&mut |_, value| has_entries |= matches!(value, Value::Entries(_)));
+    let fields = &request.fields;
+    let has_entries = fields
+        .iter()
+        .any(|(_, value)| matches!(value, Value::Entries(_)));
     let previous = fields.previous().and_then(|it| u64::try_from(it).ok());
     let entries = previous.filter(|_| has_entries).map(|mut last| {
         let run = |(count, term): (u64, u64)| {
@@ -515,7 +521,7 @@ fn request_message(us: u64, request: &Request<'_>, other: u32) -> TracedMessage 
             last = last.saturating_add(count);
             (first, last, term)
         };
-        let runs = fields.entries().into_iter().map(run).collect();
+        let runs = fields.entries().iter().copied().map(run).collect();
         TermRuns { snapshot: 0, runs }
     });
     TracedMessage {
@@ -529,27 +535,23 @@ fn answer_message(
     us: u64,
     request: &Request<'_>,
     other: u32,
-    fields: Option<Fields<'_>>,
+    fields: Option<&Fields<'_>>,
 ) -> TracedMessage {
     let mut all = Vec::new();
-    let mut add = |name: &[u8], value: Value| {
-        let name = String::from_utf8_lossy(name).into_owned();
+    for (name, value) in fields.into_iter().flat_map(Fields::iter) {
         let is_id = name.ends_with("Id") || name.ends_with("ID");
-        match value {
+        match *value {
             // The sender is named anyway.
             Value::Number(number) if is_id && number == i64::from(request.from) => {}
             // The kit writes this for bytes.
             Value::Number(_) if name == "size" => {}
-            Value::Number(number) => all.push((name, number.to_string())),
-            Value::Flag(flag) => all.push((name, flag.to_string())),
+            Value::Number(number) => all.push((name.to_owned(), number.to_string())),
+            Value::Flag(flag) => all.push((name.to_owned(), flag.to_string())),
             Value::Entries(_) | Value::Other => {}
         }
-    };
-    if let Some(fields) = fields {
-        fields.for_each(&mut add);
     }
     TracedMessage {
-        call: String::from_utf8_lossy(request.call).into_owned(),
+        call: request.call.to_owned(),
         is_answer: true,
         other: store_of(other),
         asked_us: us,

@@ -1,11 +1,11 @@
 //! From two lines that cannot both be right to moments with their code, and what lies between them.
 
+use trace::{Applied, Code, Field, Kind, Line, Request, Response, State};
+
 use crate::finding::Broken;
 
 use super::cluster::{Cluster, Violation};
-use super::line::{Applied, Field, Line, Request, Response, State};
-use super::message::Kind;
-use super::outcome::{BrokenRule, Cause, Code, Event, Moment};
+use super::outcome::{BrokenRule, Cause, Event, Moment};
 use super::server::Now;
 use super::steps::{Handled, Step};
 use super::stores::StoreViolation;
@@ -50,7 +50,7 @@ impl Cluster {
                     field
                 };
                 let assignment = assignment.or_else(|| causes.assignment(field));
-                assignment.or_else(|| causes.function())
+                assignment.or_else(|| Code::of_function(causes.function))
             }
             Line::Store(saved) => saved.causes.place(),
             Line::Request(Request { causes, .. })
@@ -105,7 +105,7 @@ impl Cluster {
         // What is wrong with a request is in the code that makes it.
         let request = self.steps.get(story.blamed).and_then(Step::line);
         let call = match request {
-            Some(Line::Request(request)) => String::from_utf8_lossy(request.call).into_owned(),
+            Some(Line::Request(request)) => request.call.to_owned(),
             _ => String::new(),
         };
         BrokenRule::new(violation.broken, servers, moments, blamed, call)

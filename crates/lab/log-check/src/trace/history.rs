@@ -2,10 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::line::{Disk, Field, Line, State, Timed, command_of};
-use super::message::Fields;
-use super::outcome::Code;
-use super::split::with_keys;
+use trace::{Code, Disk, Field, FieldNames, Line, State, Timed};
 
 /// At least so many of the newest entries of a log are known. Each can have another term.
 const ENTRIES_MAX: usize = 8;
@@ -46,7 +43,7 @@ pub struct SavedDifference {
 /// How all fields of all servers change in a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct FieldHistory {
-    names: Vec<(Field, String)>,
+    names: FieldNames,
     /// The changes of each field of a server, in the order of time.
     changes: BTreeMap<(u32, Field), Vec<FieldChange>>,
     /// The logs of each server, in the order of time.
@@ -80,33 +77,32 @@ impl FieldHistory {
     #[must_use]
     pub fn read(lines: &[u8]) -> Self {
         let mut history = Self::default();
-        history.extend(lines);
+        trace::events(lines).for_each(|timed| history.take(&timed));
         history
     }
 
-    /// Reads the next lines of the same run.
-    pub fn extend(&mut self, lines: &[u8]) {
-        for text in with_keys(lines, &[b"id", b"saved", b"command", b"kit"]) {
-            let Some(Timed { us, group, line }) = Timed::read(text) else {
-                continue;
-            };
-            match line {
-                Line::Command { index, term, .. } => {
-                    let command = command_of(text);
-                    let known = self.commands.entry((index, term));
-                    let known = known.or_insert_with(|| command.clone());
-                    known.take_if(|known| Some(&*known) != command.as_ref());
-                }
-                Line::Kit(fields) if self.names.is_empty() => self.names = names(fields),
-                Line::State(state) => self.take(us, &state),
-                // A TinyKV tells its disk only when a store stops.
-                Line::Saved { server, disk, .. } if group == 0 => {
-                    self.disks.insert(server, disk);
-                    // The state that it saves may be told later.
-                    self.set_differences(server, us, Vec::new());
-                }
-                _ => {}
+    /// Applies the next event of the same run.
+    pub fn take(&mut self, timed: &Timed<'_>) {
+        match timed.line {
+            Line::Command {
+                index,
+                term,
+                command,
+                ..
+            } => {
+                let known = self.commands.entry((index, term));
+                let known = known.or_insert_with(|| command.map(str::to_owned));
+                known.take_if(|known| Some(known.as_str()) != command);
             }
+            Line::Kit(ref names) if self.names.0.is_empty() => self.names = names.clone(),
+            Line::State(ref state) => self.state(timed.us, state),
+            // A TinyKV tells its disk only when a store stops.
+            Line::Saved { server, disk, .. } if timed.group == 0 => {
+                self.disks.insert(server, disk);
+                // The state that it saves may be told later.
+                self.set_differences(server, timed.us, Vec::new());
+            }
+            _ => {}
         }
     }
 
@@ -124,7 +120,7 @@ impl FieldHistory {
                 code: change.code.clone(),
             })
         };
-        self.names.iter().filter_map(field).collect()
+        self.names.0.iter().filter_map(field).collect()
     }
 
     /// The newest entries of a server at a moment, at most `count`, the oldest first. There are
@@ -165,9 +161,9 @@ impl FieldHistory {
         }
     }
 
-    fn take(&mut self, us: u64, state: &State<'_>) {
+    fn state(&mut self, us: u64, state: &State<'_>) {
         if let Some(disk) = self.disks.get(&state.server) {
-            self.set_differences(state.server, us, disk.differences(state, &self.names));
+            self.set_differences(state.server, us, differences(*disk, state, &self.names));
         }
         let logs = self.logs.entry(state.server).or_default();
         let terms = &state.log[state.log.len().saturating_sub(ENTRIES_MAX)..];
@@ -205,59 +201,32 @@ impl FieldHistory {
     }
 }
 
-impl Disk {
-    /// The saved values that are not those of a state.
-    pub(super) fn differences(
-        self,
-        state: &State<'_>,
-        names: &[(Field, String)],
-    ) -> Vec<SavedDifference> {
-        let term = (self.term != state.term).then(|| self.term.to_string());
-        let vote = self
-            .vote
-            .filter(|_| state.vote.is_some() && state.vote != self.vote);
-        let newest = state.log.last().map(|(_, term)| *term);
-        let log = self.last.zip(state.last).and_then(|((index, term), last)| {
-            let is_other = index != last || term > 0 && newest.is_some_and(|it| it != term);
-            is_other.then(|| match (index, term) {
-                (0, _) => "[]".to_owned(),
-                (_, 0) => format!("… {index}"),
-                _ => format!("… {index}: T{term}"),
-            })
-        });
-        let vote = vote.map(|vote| vote.to_string());
-        let all = [(Field::Term, term), (Field::Vote, vote), (Field::Log, log)];
-        let difference = |(field, value): (Field, Option<String>)| {
-            let (value, name) = (value?, field.named(names).to_owned());
-            Some(SavedDifference { name, value })
-        };
-        all.into_iter().filter_map(difference).collect()
-    }
-}
-
-impl Field {
-    /// The student's name of the field, or else that of the trace.
-    pub(super) fn named(self, names: &[(Self, String)]) -> &str {
-        let own = names.iter().find(|(field, _)| *field == self);
-        own.map_or(self.name(), |(_, name)| name)
-    }
-}
-
-/// The student's names. The kit calls the field that tells whether a server leads `role`.
-pub(super) fn names(fields: Fields<'_>) -> Vec<(Field, String)> {
-    let mut names = Vec::new();
-    let text = |name| fields.text(name);
-    for (field, name) in [
-        (Field::Term, "term"),
-        (Field::Vote, "vote"),
-        (Field::Leads, "role"),
-        (Field::Log, "log"),
-        (Field::Commit, "commit"),
-        (Field::Applied, "applied"),
-    ] {
-        names.extend(text(name).map(|name| (field, name)));
-    }
-    names
+/// The saved values that differ from a state.
+pub(super) fn differences(
+    disk: Disk,
+    state: &State<'_>,
+    names: &FieldNames,
+) -> Vec<SavedDifference> {
+    let term = (disk.term != state.term).then(|| disk.term.to_string());
+    let vote = disk
+        .vote
+        .filter(|_| state.vote.is_some() && state.vote != disk.vote);
+    let newest = state.log.last().map(|(_, term)| *term);
+    let log = disk.last.zip(state.last).and_then(|((index, term), last)| {
+        let is_other = index != last || term > 0 && newest.is_some_and(|it| it != term);
+        is_other.then(|| match (index, term) {
+            (0, _) => "[]".to_owned(),
+            (_, 0) => format!("… {index}"),
+            _ => format!("… {index}: T{term}"),
+        })
+    });
+    let vote = vote.map(|vote| vote.to_string());
+    let all = [(Field::Term, term), (Field::Vote, vote), (Field::Log, log)];
+    let difference = |(field, value): (Field, Option<String>)| {
+        let (value, name) = (value?, names.label(field).to_owned());
+        Some(SavedDifference { name, value })
+    };
+    all.into_iter().filter_map(difference).collect()
 }
 
 /// A log by its terms: `1–4: term 1, 5: term 3`.

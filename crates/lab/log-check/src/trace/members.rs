@@ -1,48 +1,12 @@
 //! Who belongs to a group. In TinyKV members come and go, and each server counts by those that it
 //! knows.
 
+use trace::Members;
+
 use crate::finding::Broken;
 
 use super::cluster::Cluster;
 use super::server::Now;
-
-/// The members of a group, as one of them knows them.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Members {
-    /// How many there are.
-    pub count: usize,
-    /// Their numbers, one bit each. Some have none: those that never started, and those whose
-    /// number is too high.
-    pub known: u64,
-}
-
-impl Members {
-    /// Reads `[0,1,3]`, where 0 is a member without a number.
-    pub(super) fn read(text: &[u8]) -> Option<Self> {
-        let list = text.strip_prefix(b"[")?.strip_suffix(b"]")?;
-        let mut members = Self::default();
-        for number in list.split(|byte| *byte == b',').filter(|it| !it.is_empty()) {
-            let number = crate::json::number(number.trim_ascii())?;
-            members.count += 1;
-            if (1..64).contains(&number) {
-                members.known |= 1 << number;
-            }
-        }
-        Some(members)
-    }
-
-    pub(super) const fn has(self, id: usize) -> bool {
-        id < 64 && self.known & 1 << id != 0
-    }
-
-    /// How many there are. 0 if one has no number, because nothing is known of its votes.
-    const fn size(self) -> usize {
-        match self.known.count_ones() as usize == self.count {
-            true => self.count,
-            false => 0,
-        }
-    }
-}
 
 impl Cluster {
     /// The fewest members that a server has known since it entered its term. 0 if that is unknown:
@@ -90,8 +54,10 @@ impl Cluster {
         let Some(members) = server.now().and_then(|now| now.members) else {
             return;
         };
-        let (size, before) = (members.size(), server.fewest_members);
-        let before = before.filter(|_| !is_new_term);
+        // The votes of a member without a number are unknown, so no majority can be checked.
+        let is_complete = members.known.count_ones() as usize == members.count;
+        let size = if is_complete { members.count } else { 0 };
+        let before = server.fewest_members.filter(|_| !is_new_term);
         server.fewest_members = Some(before.map_or(size, |before| before.min(size)));
     }
 }

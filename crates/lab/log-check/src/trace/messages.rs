@@ -1,11 +1,10 @@
 //! What messages prove: who was asked for a vote, who sends as a leader, and what was promised.
 
+use trace::{Code, Fields, Kind, Request, Step};
+
 use crate::finding::Broken;
 
 use super::cluster::Cluster;
-use super::line::{Request, Step};
-use super::message::{Fields, Kind};
-use super::outcome::Code;
 use super::server::{LateAnswer, Now};
 use super::steps::Handled;
 
@@ -13,7 +12,7 @@ use super::steps::Handled;
 const MESSAGES_MAX: usize = 50_000;
 
 /// In a TinyKV, all messages come to this function.
-const TINYKV_HANDLER: &[u8] = b"Step";
+const TINYKV_HANDLER: &str = "Step";
 
 /// A request on its way.
 #[derive(Debug)]
@@ -21,7 +20,7 @@ pub(super) struct Message {
     pub(super) from: usize,
     pub(super) to: usize,
     pub(super) kind: Kind,
-    pub(super) call: Box<[u8]>,
+    pub(super) call: Box<str>,
     /// The sender's term in it, if it is certain.
     pub(super) term: Option<u64>,
     is_empty: bool,
@@ -82,7 +81,7 @@ impl Cluster {
         request: &Request<'_>,
         text: &[u8],
     ) {
-        let fields = request.fields;
+        let fields = &request.fields;
         let kind = match Kind::of(request.call) {
             Kind::Vote if fields.is_pre_vote() => Kind::Other,
             kind => kind,
@@ -175,7 +174,7 @@ impl Cluster {
     }
 
     /// How far a request came.
-    pub(super) fn message(&mut self, rpc: u64, step: Step<'_>, text: &[u8]) {
+    pub(super) fn message(&mut self, rpc: u64, step: &Step<'_>, text: &[u8]) {
         match step {
             Step::There => {
                 if let Some(message) = self.messages.get_mut(&rpc) {
@@ -268,7 +267,7 @@ impl Cluster {
     }
 
     /// The sender has an answer.
-    fn back(&mut self, message: &Message, reply: Fields<'_>, text: &[u8]) {
+    fn back(&mut self, message: &Message, reply: &Fields<'_>, text: &[u8]) {
         let (sender, receiver) = (message.from, message.to);
         let yes = reply.says_yes(message.kind);
         self.progress.answer(message, yes, self.now);
@@ -331,7 +330,7 @@ impl Cluster {
     }
 
     /// A server restarts its election timer in a function that handles requests for votes.
-    pub(super) fn restarts_timer(&mut self, id: usize, function: &[u8], text: &[u8]) {
+    pub(super) fn restarts_timer(&mut self, id: usize, function: &str, text: &[u8]) {
         let open = self.servers[id].open.iter().copied();
         let mut open = open.filter(|rpc| {
             let message = self.messages.get(rpc);
@@ -402,7 +401,7 @@ impl Cluster {
     }
 
     /// What an answer promises must survive a restart.
-    fn promise(&mut self, message: &Message, yes: Option<bool>, reply: Fields<'_>) {
+    fn promise(&mut self, message: &Message, yes: Option<bool>, reply: &Fields<'_>) {
         let Some(answer) = message.answer else {
             return;
         };
@@ -436,10 +435,10 @@ impl Cluster {
     }
 
     /// The request that a server is handling in a function. Absent if it is not certain.
-    pub(super) fn handled_by(&self, id: usize, function: &[u8]) -> Option<Handled> {
+    pub(super) fn handled_by(&self, id: usize, function: &str) -> Option<Handled> {
         let open = self.servers[id].open.iter();
         let open = open.filter_map(|rpc| self.messages.get(rpc));
-        let is_called = |call: &[u8]| call == function || function == TINYKV_HANDLER;
+        let is_called = |call: &str| call == function || function == TINYKV_HANDLER;
         let mut open = open.filter(|message| is_called(&message.call));
         match (open.next(), open.next()) {
             (Some(message), None) => Some(message.handled()),

@@ -10,9 +10,7 @@ mod evidence;
 mod explain;
 mod history;
 mod lagging;
-mod line;
 mod members;
-mod message;
 mod messages;
 mod outages;
 mod outcome;
@@ -21,7 +19,6 @@ mod request;
 mod requests;
 mod server;
 mod sources;
-mod split;
 mod standstill;
 mod steps;
 mod stores;
@@ -31,23 +28,19 @@ pub mod why;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use trace::{Line, Timed, store_of};
+
 use self::cluster::Cluster;
-use self::line::is_traced;
 use self::outages::Outages;
 use self::requests::Requests;
 use self::stores::Stores;
 
+// The types of the trace that appear in verdicts and evidence.
+pub use trace::{Applied, Code};
+
 pub use self::evidence::{Change, Effect, Evidence, Subject, TermRuns, TracedMessage, evidence};
 pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
-pub use self::line::{
-    Applied, Causes, Disk, Line, Request, Response, ResponseFlaw, Saved, State, Step, StoreLine,
-    Timed, Unserved, WaitingWorker,
-};
-pub use self::members::Members;
-pub use self::message::{Fields, Kind, Value};
-pub use self::outcome::{BrokenRule, Code, Moment, Outcome, STORES_MAX, Standstill, store_of};
-pub use self::request::{Answer, Ask, Call, Text};
-pub use self::split::{lines, lines_with_ends};
+pub use self::outcome::{BrokenRule, Moment, Outcome, Standstill};
 pub use self::test_actions::{Fault, TestAction, TestActions};
 
 pub(crate) use self::report::report;
@@ -87,15 +80,19 @@ impl Judge {
         Self::default()
     }
 
-    /// Reads one line without its end: of the trace, or what a test prints.
-    pub fn read(&mut self, line: &[u8]) {
-        if !is_traced(line) {
-            self.output(line);
-            return;
+    /// Checks one line of a run, without its line break. Returns the event, so that the caller need
+    /// not parse it again, or `None` if the line is program output.
+    pub fn read<'a>(&mut self, line: &'a [u8]) -> Option<Timed<'a>> {
+        let timed = Timed::read(line);
+        match &timed {
+            Some(timed) if timed.line.is_auxiliary() => {}
+            Some(timed) => self.event(timed, line),
+            None => self.output(line),
         }
-        let Some(timed) = Timed::read(line) else {
-            return;
-        };
+        timed
+    }
+
+    fn event(&mut self, timed: &Timed<'_>, line: &[u8]) {
         self.has_states |= matches!(timed.line, Line::State(_));
         // Clients belong to no region of a TinyKV, and a new region is no new cluster.
         if timed.group == 0 {
@@ -121,7 +118,7 @@ impl Judge {
             // Stores are cut off for all of their regions.
             Line::Link { .. } | Line::Network { .. } if self.has_regions() => {
                 for region in self.groups.values_mut() {
-                    region.take(timed.clone(), line);
+                    region.take(timed, line);
                 }
             }
             _ => self.take(timed, line),
@@ -136,7 +133,7 @@ impl Judge {
     }
 
     /// Takes in a line about one group.
-    fn take(&mut self, timed: Timed<'_>, line: &[u8]) {
+    fn take(&mut self, timed: &Timed<'_>, line: &[u8]) {
         let number = timed.group;
         if !self.groups.contains_key(&number) && self.groups.len() < GROUPS_MAX {
             let other = self.groups.values().next();
@@ -253,11 +250,8 @@ impl Judge {
 
 /// Whether a line is one with which the trace of the kit begins.
 pub(crate) fn begins_trace(line: &[u8]) -> bool {
-    let is_start = |word: &[u8]| word == b"\"start\":";
-    let mut words = line.windows(8).take(64);
-    words.any(is_start)
-        && matches!(
-            Timed::read(line).map(|timed| timed.line),
-            Some(Line::Start { .. })
-        )
+    // The search avoids parsing each line of a large JSON log twice.
+    line.starts_with(b"{")
+        && memchr::memmem::find(line, b"\"start\"").is_some()
+        && Timed::read(line).is_some_and(|timed| matches!(timed.line, Line::Start { .. }))
 }

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use symptoms::Lang;
+use trace::{Unserved, store_of};
 
 use crate::texts::{Text, texts};
 
 use super::cluster::Cluster;
-use super::line::Unserved;
-use super::outcome::{Standstill, Still, name, store_of};
+use super::outcome::{Standstill, Still, name};
 
 /// A client waits at most five seconds for an answer. After a longer silence, in microseconds,
 /// clients have left the region: a split gave their keys to another one.
@@ -38,7 +38,7 @@ impl Outages {
             region,
             store: line.store,
             times: line.times,
-            error: String::from_utf8_lossy(line.error).into_owned(),
+            error: line.error.to_owned(),
             leader: None,
         };
         let since = us.saturating_sub(line.since);

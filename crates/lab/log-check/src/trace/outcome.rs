@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use symptoms::Lang;
+use trace::{Code, Kind, ResponseFlaw, WaitingWorker, store_of};
 use types::verdict::Invariant;
 
 use crate::finding::Broken;
@@ -10,8 +11,6 @@ use crate::texts::Text;
 
 use super::answers::{Exchange, WrongAnswer};
 use super::lagging::Lagging;
-use super::line::ResponseFlaw;
-use super::message::Kind;
 use super::outages::Outage;
 use super::stores::StoreViolation;
 use super::{sources, texts};
@@ -217,15 +216,6 @@ impl BrokenRule {
     }
 }
 
-/// The trace can tell so many stores of a TinyKV apart. No lab has that many servers.
-pub const STORES_MAX: u32 = 16;
-
-/// The store of a peer. The second peer of a region on store 3 is number 19.
-#[must_use]
-pub const fn store_of(peer: u32) -> u32 {
-    peer % STORES_MAX
-}
-
 /// The name of a server, or of the store of a peer.
 pub(super) fn name(server: u32) -> String {
     format!("S{}", store_of(server))
@@ -370,44 +360,6 @@ impl Moment {
     }
 }
 
-/// A place in the student's code.
-#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Code {
-    /// The name of the file, without folders: "raft.go". Empty if only the function is known.
-    pub file: String,
-    /// The number of the line, from 1; 0 if only the function is known.
-    pub line: u32,
-    /// The function; empty if it is unknown.
-    pub function: String,
-    /// The lines that called the function, the nearest first: "raft.go:593".
-    pub callers: Vec<String>,
-}
-
-impl Code {
-    /// A function in which something is missing; absent if its name is empty.
-    pub(super) fn of_function(name: &[u8]) -> Option<Self> {
-        let function = String::from_utf8_lossy(name).into_owned();
-        (!function.is_empty()).then(|| Self {
-            function,
-            ..Self::default()
-        })
-    }
-
-    /// The line that called the function of this one; this one itself if nobody did.
-    pub(super) fn decided_by(mut self) -> Self {
-        let caller = self.callers.first().and_then(|caller| {
-            let (file, line) = caller.rsplit_once(':')?;
-            Some((file.to_owned(), line.parse().ok()?))
-        });
-        if let Some((file, line)) = caller {
-            (self.file, self.line) = (file, line);
-            self.function.clear();
-            self.callers.remove(0);
-        }
-        self
-    }
-}
-
 /// What stands still, if no rule broke and the test fails.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Standstill {
@@ -473,15 +425,14 @@ pub(super) enum Still {
 
 impl Standstill {
     /// The worker of a store waits.
-    pub(super) fn of_worker(us: u64, still: &super::line::WaitingWorker<'_>) -> Self {
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+    pub(super) fn of_worker(us: u64, still: &WaitingWorker<'_>) -> Self {
         Self {
             since_us: us.saturating_sub(still.since),
             moments: Vec::new(),
             still: Still::WorkerWaits {
                 store: still.store,
-                state: text(still.state),
-                calls: text(still.calls),
+                state: still.state.to_owned(),
+                calls: still.calls.to_owned(),
             },
             code: still.causes.place(),
         }

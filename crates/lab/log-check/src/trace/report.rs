@@ -1,12 +1,13 @@
 //! The verdict on a trace as a report, for `check-log`.
 
 use symptoms::Lang;
+use trace::Code;
 
 use crate::finding::Grade;
 use crate::report::{Proof, Report, Section, Verdict};
 use crate::texts;
 
-use super::outcome::{BrokenRule, Code, Moment, Outcome, Standstill};
+use super::outcome::{BrokenRule, Moment, Outcome, Standstill};
 use super::texts::{STANDSTILL, STEPS};
 
 /// "raft.go:187 RequestVote".

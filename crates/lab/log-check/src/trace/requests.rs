@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use linearizability::{Action, Budget, History, Operation, Verdict, check};
+use trace::{Answer, Ask, Call, Line, State, Text};
 
 use super::answers;
 use super::cluster::SERVERS_MAX;
-use super::line::{Line, State};
 use super::outcome::BrokenRule;
-use super::request::{Answer, Ask, Call, ClientRequest, Instant, Outcome, Text};
+use super::request::{ClientRequest, Instant, Outcome};
 
 /// So many requests are judged, with so many bytes. Later ones are left out.
 const REQUESTS_MAX: usize = 50_000;
@@ -50,7 +50,9 @@ impl Requests {
         match line {
             Line::Ask(ask) => self.ask(now, ask),
             Line::Answer(answer) => self.answer(now, answer),
-            Line::Start { server, life, size } if is_judged(*server) => {
+            Line::Start {
+                server, life, size, ..
+            } if is_judged(*server) => {
                 self.starting.insert(*server, *life);
                 self.size = usize::try_from(*size).unwrap_or(usize::MAX);
             }
@@ -106,17 +108,15 @@ impl Requests {
         let request = &mut self.all[nth];
         let has_versions = request.version.or(answer.version).is_some();
         request.outcome = match (request.call, answer.error) {
-            (_, b"OK") | (Call::Get, b"ErrNoKey") => Outcome::Done,
-            (_, b"") if !has_versions => Outcome::Done,
-            (Call::Put, b"ErrVersion" | b"ErrNoKey") if request.version.is_some() => {
-                Outcome::Refused
-            }
+            (_, "OK") | (Call::Get, "ErrNoKey") => Outcome::Done,
+            (_, "") if !has_versions => Outcome::Done,
+            (Call::Put, "ErrVersion" | "ErrNoKey") if request.version.is_some() => Outcome::Refused,
             _ => Outcome::Unknown,
         };
         if request.outcome != Outcome::Unknown {
             request.answered = Some(now);
         }
-        if request.call == Call::Get && answer.error == b"ErrNoKey" {
+        if request.call == Call::Get && answer.error == "ErrNoKey" {
             request.version = Some(0);
         } else if request.call == Call::Get {
             request.version = answer.version;

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use trace::{Disk, Members, State};
+
 use crate::claim::Log;
 use crate::finding::Broken;
-
-use super::line::{Disk, State};
-use super::members::Members;
 
 /// The voters of so many terms are remembered.
 const VOTED_TERMS_MAX: usize = 8;
@@ -187,7 +186,7 @@ pub(super) struct Server {
     /// Whether an append has cut its log below its commit index, and the log is still too short.
     pub(super) has_cut_committed: bool,
     /// The function that handled the newest snapshot from a leader; empty if it got none.
-    pub(super) snapshot_handler: Box<[u8]>,
+    pub(super) snapshot_handler: Box<str>,
     /// The term that it led when it entered the current one, if it did not step down.
     pub(super) led_before: Option<u64>,
     /// The lines that told its term and its vote.

@@ -1,6 +1,6 @@
 //! What the student's sources add to a place in the code.
 
-use super::outcome::Code;
+use trace::Code;
 
 /// Adds the function of a line, or the line of a function.
 pub(super) fn complete(code: Option<&mut Code>, files: &[(String, String)]) {
@@ -206,7 +206,7 @@ pub(super) const SAVER: &str = "SaveReadyState";
 
 /// Where [`SAVER`] is declared. Absent in the labs.
 pub(super) fn saver(files: &[(String, String)]) -> Option<Code> {
-    let mut code = Code::of_function(SAVER.as_bytes());
+    let mut code = Code::of_function(SAVER);
     complete(code.as_mut(), files);
     code.filter(|code| code.line > 0)
 }

@@ -4,12 +4,12 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use trace::{Code, Field, Kind, STORES_MAX};
 use types::sorted::SortedSet;
 
 use super::cluster::Cluster;
-use super::message::Kind;
 use super::messages::Message;
-use super::outcome::{Code, Event, Moment, STORES_MAX, Standstill, Still};
+use super::outcome::{Event, Moment, Standstill, Still};
 use super::server::Server;
 
 /// A pause of so many microseconds is no accident: leaders send every 100 ms or so.
@@ -39,7 +39,7 @@ struct Refusals {
     since: u64,
     last: u64,
     count: u64,
-    function: Box<[u8]>,
+    function: Box<str>,
     code: Option<Code>,
 }
 
@@ -55,7 +55,7 @@ struct Election {
     /// When each server last asked.
     last: BTreeMap<usize, u64>,
     /// The function that answers.
-    function: Box<[u8]>,
+    function: Box<str>,
 }
 
 /// How far a group came.
@@ -294,7 +294,7 @@ impl Cluster {
 
     fn lead(&self, leader: &Leader) -> Moment {
         let event = Event::Leads { term: leader.term };
-        self.moment(leader.step, event, super::line::Field::Leads, false)
+        self.moment(leader.step, event, Field::Leads, false)
     }
 
     /// A leader that does not commit what it was given.

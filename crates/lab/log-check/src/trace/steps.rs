@@ -2,8 +2,7 @@
 
 use std::collections::VecDeque;
 
-use super::line::{Line, State, Timed};
-use super::message::Kind;
+use trace::{Kind, Line, State, Timed};
 
 /// So many bytes of lines are kept. Of older ones, a moment has its time only.
 const BYTES_MAX: usize = 32 << 20;

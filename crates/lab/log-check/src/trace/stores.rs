@@ -6,13 +6,12 @@ mod violation;
 
 use std::collections::BTreeMap;
 
+use trace::{Members, Response, ResponseFlaw, Saved, State, StoreLine, store_of};
+
 use crate::finding::Broken;
 
 use self::violation::MembersSource;
 use super::cluster::Cluster;
-use super::line::{Response, ResponseFlaw, Saved, State, StoreLine};
-use super::members::Members;
-use super::outcome::store_of;
 
 pub(crate) use self::violation::StoreViolation;
 
@@ -26,9 +25,9 @@ struct Region {
     version: u64,
     conf: u64,
     /// The first key, and the one after the last: hexadecimal digits. No end is empty.
-    keys: (Box<[u8]>, Box<[u8]>),
+    keys: (Box<str>, Box<str>),
     /// The ids of its peers, and their stores.
-    members: Box<[u8]>,
+    members: (Vec<u64>, Option<Vec<u64>>),
     /// The stores of its peers; absent in traces of older kits.
     stores: Option<Members>,
     told: Told,
@@ -216,16 +215,16 @@ impl Stores {
                 version,
                 conf,
                 keys,
-                members,
-                stores,
+                ref members,
+                ref stores,
                 ..
             } => {
                 let new = Region {
                     version,
                     conf,
                     keys: (keys.0.into(), keys.1.into()),
-                    members: [members, stores].concat().into(),
-                    stores: Members::read(stores),
+                    members: (members.clone(), stores.clone()),
+                    stores: stores.as_deref().map(Members::of),
                     told,
                 };
                 let found = peer

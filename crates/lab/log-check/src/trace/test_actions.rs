@@ -2,9 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::line::{Line, Timed, code_of};
-use super::outcome::{Code, store_of};
-use super::split::with_keys;
+use trace::{Code, Line, Timed, store_of};
 
 /// A test needs a few microseconds to cut all links of a server. Changes that are at most so far
 /// apart, and come from the same line, are one action.
@@ -48,15 +46,10 @@ pub struct TestActions {
 }
 
 impl TestActions {
-    /// Reads the next lines of a run. Most lines are skipped after a look at their first bytes.
-    pub fn extend(&mut self, lines: &[u8]) {
-        for text in with_keys(lines, &[b"kill", b"start", b"link", b"net"]) {
-            let Some(Timed { us, group, line }) = Timed::read(text) else {
-                continue;
-            };
-            if let Some(fault) = self.fault(&line, group) {
-                self.push(us, fault, code_of(text));
-            }
+    /// Applies the next event of a run.
+    pub fn take(&mut self, timed: &Timed<'_>) {
+        if let Some(fault) = self.fault(&timed.line, timed.group) {
+            self.push(timed.us, fault, timed.line.test_code());
         }
     }
 
@@ -84,8 +77,14 @@ impl TestActions {
                     .remove(&store)
                     .then(|| Fault::Restart([store].into()))
             }
-            Line::Link { from, to, is_up } if from != to => self.link((from, to), is_up),
-            Line::Network { setting, is_on } if setting == b"Reliable" => {
+            Line::Link {
+                from, to, is_up, ..
+            } if from != to => self.link((from, to), is_up),
+            Line::Network {
+                setting: "Reliable",
+                is_on,
+                ..
+            } => {
                 let was = std::mem::replace(&mut self.is_unreliable, !is_on);
                 (was == is_on).then_some(Fault::Unreliable(!is_on))
             }
@@ -149,7 +148,7 @@ mod tests {
     #[test]
     fn what_one_line_of_a_test_does_at_once_is_one_action_and_the_set_up_is_none() {
         let mut actions = TestActions::default();
-        actions.extend(RUN.as_bytes());
+        trace::events(RUN.as_bytes()).for_each(|timed| actions.take(&timed));
         let tell = |action: &TestAction| {
             let line = action.code.as_ref().map(|code| code.line);
             (action.fault.clone(), line)

@@ -1,12 +1,12 @@
 //! What the verdict on a trace says, in both languages.
 
 use symptoms::Lang;
+use trace::Kind;
 
 use crate::finding::Broken;
 use crate::report::texts_of;
 use crate::texts::{Text, texts};
 
-use super::message::Kind;
 use super::outcome::{Cause, Event, Still};
 
 /// What all runs of one bug have in common, and what to change.

@@ -8,8 +8,9 @@ mod election;
 mod past;
 mod texts;
 
+use trace::Code;
+
 use self::past::Past;
-use super::outcome::Code;
 
 pub use self::texts::Sentence;
 

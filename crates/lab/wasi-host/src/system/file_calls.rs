@@ -39,7 +39,7 @@ impl System {
         memory.write_u32(told, length(bytes.len() - before));
         let whole = bytes.iter().rposition(|byte| *byte == b'\n');
         let rest = bytes.split_off(whole.map_or(0, |last| last + 1));
-        self.output.append(&mut bytes);
+        self.print(&bytes);
         self.partial[nth] = rest;
         gathered
     }

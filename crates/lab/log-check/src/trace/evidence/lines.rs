@@ -1,10 +1,8 @@
-//! Searches a trace from a line on, in both directions. Only lines of the right kind are parsed.
+//! Searches a trace from a line on, in both directions.
 
 use std::ops::Range;
 
-use crate::json::number;
-use crate::trace::line::{Applied, Disk, Line, Request, State, Step, Timed, is_traced};
-use crate::trace::message::Fields;
+use trace::{Applied, Disk, FieldNames, Fields, Line, Request, State, Step, Timed};
 
 /// The place of a line in the trace.
 pub(super) type Place = usize;
@@ -15,22 +13,46 @@ const STEP_LINES: usize = 64;
 const RIGHT_BEFORE_US: u64 = 1_000;
 
 /// The lines of a trace, without what the program printed.
-pub(super) struct Lines<'a>(Vec<&'a [u8]>);
+pub(super) struct Lines<'a>(Vec<Indexed<'a>>);
 
-/// The keys and the values at the begin of a line, as they are written.
-fn head(line: &[u8]) -> impl Iterator<Item = &[u8]> {
-    let parts = line.split(|byte| matches!(byte, b'{' | b'"' | b':' | b','));
-    parts.filter(|part| !part.is_empty())
+/// What a search needs to know about a line. Parsed events would take several times the memory.
+struct Indexed<'a> {
+    text: &'a [u8],
+    us: u64,
+    group: u32,
+    key: Option<Key>,
 }
 
-fn time(line: &[u8]) -> u64 {
-    head(line).nth(1).and_then(number).unwrap_or(0)
+/// The server or the request that a line is about.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Key {
+    State(u32),
+    Saved(u32),
+    Applied(u32),
+    Rpc(u64),
 }
 
 impl<'a> Lines<'a> {
     pub(super) fn of(trace: &'a [u8]) -> Self {
-        let lines = crate::trace::lines(trace);
-        Self(lines.filter(|line| is_traced(line)).collect())
+        let index = |text| {
+            let Timed { us, group, line } = Timed::read(text)?;
+            let key = match line {
+                Line::State(state) => Some(Key::State(state.server)),
+                Line::Saved { server, .. } => Some(Key::Saved(server)),
+                Line::Applied { server, .. } => Some(Key::Applied(server)),
+                Line::Request(Request { rpc, .. }) | Line::Progress { rpc, .. } => {
+                    Some(Key::Rpc(rpc))
+                }
+                _ => None,
+            };
+            Some(Indexed {
+                text,
+                us,
+                group,
+                key,
+            })
+        };
+        Self(trace::lines(trace).filter_map(index).collect())
     }
 
     pub(super) const fn end(&self) -> Place {
@@ -38,61 +60,39 @@ impl<'a> Lines<'a> {
     }
 
     pub(super) fn us(&self, place: Place) -> u64 {
-        time(self.0[place])
+        self.0[place].us
     }
 
     /// The lines of an instant.
     pub(super) fn at(&self, us: u64) -> Range<Place> {
-        let first = self.0.partition_point(|line| time(line) < us);
-        first..self.0.partition_point(|line| time(line) <= us)
+        let first = self.0.partition_point(|line| line.us < us);
+        first..self.0.partition_point(|line| line.us <= us)
     }
 
     pub(super) fn line(&self, place: Place) -> Option<Line<'a>> {
-        Timed::read(self.0.get(place)?).map(|timed| timed.line)
+        Timed::read(self.0.get(place)?.text).map(|timed| timed.line)
     }
 
-    /// The Raft group of a line, and its first other key with the number after it.
-    fn begin(&self, place: Place) -> (Option<u64>, &'a [u8], Option<u64>) {
-        let mut parts = head(self.0[place]).skip(2);
-        let mut pair = || {
-            (
-                parts.next().unwrap_or_default(),
-                parts.next().and_then(number),
-            )
-        };
-        match pair() {
-            (b"group", group) => {
-                let (key, value) = pair();
-                (group, key, value)
-            }
-            (key, value) => (None, key, value),
-        }
-    }
-
-    /// The key that says which kind of line this is.
-    pub(super) fn key(&self, place: Place) -> &'a [u8] {
-        self.begin(place).1
-    }
-
-    /// The lines that begin with a key and a number, in the group of the line `near`.
+    /// The lines with a key, in the group of the line `near`.
     fn with(
         &self,
         places: impl Iterator<Item = Place>,
         near: Place,
-        (key, value): (&'static [u8], u64),
+        key: Key,
     ) -> impl Iterator<Item = (Place, Line<'a>)> {
-        let wanted = (self.begin(near).0, key, Some(value));
-        let places = places.filter(move |place| self.begin(*place) == wanted);
+        let wanted = (self.0[near].group, Some(key));
+        let places =
+            places.filter(move |place| (self.0[*place].group, self.0[*place].key) == wanted);
         places.filter_map(|place| Some((place, self.line(place)?)))
     }
 
-    /// The names of the student's fields. The kit tells them when the first server starts.
-    pub(super) fn kit(&self) -> Fields<'a> {
-        let place = (0..self.end().min(STEP_LINES)).find(|place| self.key(*place) == b"kit");
-        match place.and_then(|place| self.line(place)) {
-            Some(Line::Kit(fields)) => fields,
-            _ => Fields::of(b"{}"),
-        }
+    /// The names of the student's fields. The kit reports them when the first server starts.
+    pub(super) fn field_names(&self) -> FieldNames {
+        let names = (0..STEP_LINES).find_map(|place| match self.line(place)? {
+            Line::Kit(names) => Some(names),
+            _ => None,
+        });
+        names.unwrap_or_default()
     }
 
     /// The server that does what a line tells. For a message, it is the one that gets or sends it.
@@ -118,7 +118,7 @@ impl<'a> Lines<'a> {
     /// The newest state of a server before a line.
     pub(super) fn state_before(&self, place: Place, server: u32) -> Option<State<'a>> {
         match self
-            .with((0..place).rev(), place, (b"id", server.into()))
+            .with((0..place).rev(), place, Key::State(server))
             .next()?
         {
             (_, Line::State(state)) => Some(state),
@@ -129,10 +129,10 @@ impl<'a> Lines<'a> {
     /// What a server saved last before a line. A TinyKV tells that only when a store stops.
     pub(super) fn disk_before(&self, place: Place, server: u32) -> Option<Disk> {
         match self
-            .with((0..place).rev(), place, (b"saved", server.into()))
+            .with((0..place).rev(), place, Key::Saved(server))
             .next()?
         {
-            (_, Line::Saved { disk, .. }) if self.begin(place).0.is_none() => Some(disk),
+            (_, Line::Saved { disk, .. }) if self.0[place].group == 0 => Some(disk),
             _ => None,
         }
     }
@@ -144,8 +144,7 @@ impl<'a> Lines<'a> {
         server: u32,
         of_life: u64,
     ) -> impl Iterator<Item = Applied> {
-        let wanted = (None, &b"apply"[..], Some(u64::from(server)));
-        let places = places.filter(move |place| self.begin(*place) == wanted);
+        let places = places.filter(move |place| self.0[*place].key == Some(Key::Applied(server)));
         let messages = places.map_while(move |place| match self.line(place)? {
             Line::Applied { life, message, .. } if life == of_life => Some(message),
             _ => None,
@@ -155,7 +154,7 @@ impl<'a> Lines<'a> {
 
     /// The request with this number before a line, and when it left.
     pub(super) fn request(&self, place: Place, rpc: u64) -> Option<(u64, Request<'a>)> {
-        let mut lines = self.with((0..place).rev(), place, (b"rpc", rpc));
+        let mut lines = self.with((0..place).rev(), place, Key::Rpc(rpc));
         lines.find_map(|(place, line)| match line {
             Line::Request(request) => Some((self.us(place), request)),
             _ => None,
@@ -169,7 +168,7 @@ impl<'a> Lines<'a> {
         near: Place,
         rpc: u64,
     ) -> impl Iterator<Item = (Place, Step<'a>)> {
-        let lines = self.with(places, near, (b"rpc", rpc));
+        let lines = self.with(places, near, Key::Rpc(rpc));
         lines.map_while(|(place, line)| match line {
             Line::Progress { step, .. } => Some((place, step)),
             _ => None,
@@ -212,13 +211,13 @@ impl<'a> Lines<'a> {
         near: Place,
         server: u32,
     ) -> Option<(Place, Line<'a>)> {
-        let group = self.begin(near).0;
+        let group = self.0[near].group;
         let places = places
             .take(STEP_LINES)
-            .filter(|place| self.begin(*place).0 == group);
-        let mut own = places.filter(|place| self.actor(*place) == Some(server));
-        let place = own.find(|place| self.key(*place) != b"timer")?;
-        Some((place, self.line(place)?))
+            .filter(|place| self.0[*place].group == group);
+        let own = places.filter(|place| self.actor(*place) == Some(server));
+        let mut own = own.filter_map(|place| Some((place, self.line(place)?)));
+        own.find(|(_, line)| !matches!(line, Line::Timer { .. }))
     }
 
     /// The request that a server answers right after a line.

@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 use symptoms::Lang;
+use trace::ResponseFlaw;
 use types::verdict::Invariant;
 
 use crate::texts::{Text, texts};
-use crate::trace::line::ResponseFlaw;
 
 /// A broken rule of a store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,15 +61,15 @@ pub(crate) enum MembersSource {
 
 impl StoreViolation {
     /// The function of the course in which something is missing. Empty if a line is to blame.
-    pub(crate) const fn function(self) -> &'static [u8] {
+    pub(crate) const fn function(self) -> &'static str {
         match self {
             Self::MembersDiffer { source, .. } => match source {
-                MembersSource::Start => b"newRaft",
-                MembersSource::Snapshot => b"handleSnapshot",
-                MembersSource::Change => b"",
+                MembersSource::Start => "newRaft",
+                MembersSource::Snapshot => "handleSnapshot",
+                MembersSource::Change => "",
             },
-            Self::LogBeforeSnapshot { .. } => b"ApplySnapshot",
-            _ => b"",
+            Self::LogBeforeSnapshot { .. } => "ApplySnapshot",
+            _ => "",
         }
     }
 

@@ -1,10 +1,10 @@
 //! Why a commit index is as high as it is, and no higher.
 
+use trace::{Field, Kind};
+
 use super::past::{Past, Position, Rpc, Seen};
 use super::texts::{self, Name, Names, say};
 use super::{Explanation, Reason};
-use crate::trace::line::Field;
-use crate::trace::message::Kind;
 
 pub(super) fn commit(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
     let name = now.name();

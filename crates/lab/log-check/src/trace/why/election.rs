@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use trace::{Field, Kind};
+
 use super::past::{Past, Position, Rpc, Seen};
 use super::texts::{self, Name, Names, say};
 use super::{Explanation, Reason};
-use crate::trace::line::Field;
-use crate::trace::message::Kind;
 
 pub(super) fn role(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
     let server = now.state.server;
@@ -57,7 +57,7 @@ fn by_voter<'p, 'a>(asked: &[&'p Rpc<'a>], end: Position) -> Vec<&'p Rpc<'a>> {
 }
 
 fn has_yes(rpc: &Rpc<'_>, end: Position) -> bool {
-    rpc.is_granted() == Some(true) && rpc.reply.is_some_and(|(at, _)| at < end)
+    rpc.is_granted() == Some(true) && rpc.reply.as_ref().is_some_and(|(at, _)| *at < end)
 }
 
 fn leader(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanation {
@@ -124,7 +124,7 @@ fn late_votes(past: &Past<'_>, won: Seen<'_, '_>) -> Vec<Reason> {
     let (entered, _) = past.change(won, |state| state.term);
     let late = |rpc: &Rpc<'_>| {
         let term = rpc.term.filter(|term| *term < won.state.term)?;
-        let (at, _) = rpc.reply.filter(|(at, _)| *at > entered.at)?;
+        let &(at, _) = rpc.reply.as_ref().filter(|(at, _)| *at > entered.at)?;
         let sentence = say(texts::LATE_VOTE, &[&Name(rpc.request.to), &term]);
         let reason = past.reason((at, rpc.request.from), sentence, None, rpc.evidence());
         has_yes(rpc, won.at).then_some(reason)
@@ -144,7 +144,9 @@ fn newer_term(past: &Past<'_>, now: Seen<'_, '_>) -> Option<Reason> {
     let told = past.rpcs.iter().find_map(|rpc| {
         let (at, newer, by) = match rpc.reply {
             _ if rpc.request.to == server => (rpc.answered?, rpc.term?, rpc.request.from),
-            Some((at, reply)) if rpc.request.from == server => (at, reply.term()?, rpc.request.to),
+            Some((at, ref reply)) if rpc.request.from == server => {
+                (at, reply.term()?, rpc.request.to)
+            }
             _ => return None,
         };
         (newer > term).then_some((rpc, at, newer, by))
@@ -194,8 +196,8 @@ fn enters_term(past: &Past<'_>, before: Seen<'_, '_>, entered: Seen<'_, '_>) -> 
     let request = past.handled(entered).filter(|rpc| rpc.term == Some(term));
     let is_between = |at: Position| (before.at..entered.at).contains(&at);
     let has_term = |rpc: &&Rpc<'_>| {
-        let reply = rpc.reply.filter(|_| rpc.request.from == server);
-        reply.is_some_and(|(at, reply)| is_between(at) && reply.term() == Some(term))
+        let reply = rpc.reply.as_ref().filter(|_| rpc.request.from == server);
+        reply.is_some_and(|(at, reply)| is_between(*at) && reply.term() == Some(term))
     };
     let (text, other, rpc) = match (request, past.rpcs.iter().rfind(has_term)) {
         (Some(rpc), _) => (texts::TERM_BY_REQUEST, rpc.request.from, Some(rpc)),

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use trace::{Code, Field, Fields, Kind, Line, Request, State, Step, Timed, store_of};
+
 use super::Reason;
 use super::texts::{self, Name, Sentence, say};
-use crate::trace::line::{Field, Line, Request, State, Step, Timed, code_of};
-use crate::trace::message::{Fields, Kind};
-use crate::trace::outcome::{Code, store_of};
 
 /// So many lines before the moment are read. That is several minutes of five servers.
 const LINES_MAX: usize = 100_000;
@@ -42,7 +41,7 @@ impl Rpc<'_> {
     /// Whether the receiver says yes; absent if no line tells. An answer is in the trace only when
     /// it has arrived. Until then, a vote is known from the voter's state.
     pub(super) fn is_granted(&self) -> Option<bool> {
-        match self.reply {
+        match &self.reply {
             Some((_, reply)) => reply.says_yes(self.kind),
             None => self.vote.map(|_| true),
         }
@@ -50,7 +49,7 @@ impl Rpc<'_> {
 
     /// Its lines.
     pub(super) fn evidence(&self) -> Vec<Position> {
-        let reply = self.reply.map(|(at, _)| at);
+        let reply = self.reply.as_ref().map(|(at, _)| *at);
         let all = [Some(self.sent), self.arrived, self.vote, reply, self.lost];
         all.into_iter().flatten().collect()
     }
@@ -67,7 +66,8 @@ impl<'a> Past<'a> {
         let read = |line: &'a [u8]| Some((Timed::read(line)?, line));
         // Links belong to stores, and so to all regions.
         let belongs = |timed: &Timed<'_>| {
-            timed.group.max(1) == region || matches!(timed.line, Line::Link { .. })
+            let is_link = matches!(timed.line, Line::Link { .. });
+            is_link || timed.group.max(1) == region && !timed.line.is_auxiliary()
         };
         let newest_first = text.rsplit(|byte| *byte == b'\n').filter_map(read);
         let past = newest_first.filter(|(timed, _)| timed.us <= until_us && belongs(timed));
@@ -157,7 +157,9 @@ impl<'a> Past<'a> {
     pub(super) fn cut(&self, link: (u32, u32), end: Position) -> Option<Position> {
         let link = (store_of(link.0), store_of(link.1));
         let newest = self.before(end).find_map(|(at, line)| match line {
-            Line::Link { from, to, is_up } if (*from, *to) == link => Some((!is_up).then_some(at)),
+            Line::Link {
+                from, to, is_up, ..
+            } if (*from, *to) == link => Some((!is_up).then_some(at)),
             _ => None,
         });
         newest.flatten()
@@ -173,9 +175,9 @@ impl<'a> Past<'a> {
         members.or(size).filter(|voters| *voters > 0)
     }
 
-    /// The line of code or of the test that a line of the trace names.
+    /// The line of the test that caused a fault.
     pub(super) fn code(&self, at: Position) -> Option<Code> {
-        code_of(self.lines.get(at)?.1)
+        self.lines.get(at)?.0.line.test_code()
     }
 
     /// A reason that happened at the line `at`, and rests on it and on `more`.
@@ -272,7 +274,7 @@ fn rpcs<'a>(lines: &[(Timed<'a>, &'a [u8])]) -> Vec<Rpc<'a>> {
                 match step {
                     Step::There => rpc.arrived = Some(at),
                     Step::Answered => rpc.answered = Some(at),
-                    Step::Back(fields) => rpc.reply = Some((at, *fields)),
+                    Step::Back(fields) => rpc.reply = Some((at, fields.clone())),
                     Step::Lost => rpc.lost = Some(at),
                     Step::Unsaved | Step::Takes(_) | Step::Later(_) | Step::Held(_) => {}
                 }

@@ -54,3 +54,19 @@ fn trace_without_states_has_no_verdict() {
     assert_eq!(starts.len(), 3);
     assert_eq!(report(&starts.join("\n")).verdict, Verdict::Nothing);
 }
+
+#[test]
+fn report_does_not_depend_on_key_order() {
+    let mut trace = cluster(3);
+    trace.elect(0, &[1, 2]);
+    trace.restart(1, |server| server.vote = -1);
+    let sort_keys = |line: &String| {
+        let value: serde_json::Value = serde_json::from_str(line).expect("JSON");
+        value.to_string()
+    };
+    let sorted: Vec<_> = trace.lines().iter().map(sort_keys).collect();
+    assert!(!sorted[0].starts_with(r#"{"us""#), "{}", sorted[0]);
+    let expected = report(&trace.lines().join("\n"));
+    assert!(expected.proof.is_some());
+    assert_eq!(report(&sorted.join("\n")), expected);
+}

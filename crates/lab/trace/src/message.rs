@@ -2,14 +2,23 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::json::object;
+use crate::json::Raw;
 
 /// So deep are objects within each other.
 const DEPTH_MAX: u8 = 3;
 
 /// The fields of a request or an answer, with the student's names.
-#[derive(Debug, Clone, Copy)]
-pub struct Fields<'a>(&'a [u8]);
+#[derive(Debug, Clone, Default)]
+pub struct Fields<'a>(Vec<Leaf<'a>>);
+
+/// A field that is not a struct itself.
+#[derive(Debug, Clone)]
+struct Leaf<'a> {
+    name: &'a str,
+    /// How many structs of the message enclose it.
+    depth: u8,
+    value: Value,
+}
 
 /// The value of a field.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,9 +49,9 @@ pub enum Kind {
 impl Kind {
     /// By the name of the function that the request calls.
     #[must_use]
-    pub fn of(call: &[u8]) -> Self {
+    pub fn of(call: &str) -> Self {
         // Nearly all requests of nearly all runs have this name, and the search is slow.
-        if call == b"AppendEntries" {
+        if call == "AppendEntries" {
             return Self::Append;
         }
         let has = |word| contains(call, word);
@@ -59,155 +68,131 @@ impl Kind {
 }
 
 /// Whether a name has a word in it, in any case.
-fn contains(name: &[u8], word: &str) -> bool {
+fn contains(name: &str, word: &str) -> bool {
     let is_word = |part: &[u8]| part.eq_ignore_ascii_case(word.as_bytes());
-    name.windows(word.len()).any(is_word)
+    name.as_bytes().windows(word.len()).any(is_word)
 }
 
 /// Whether a number with this name is a server, as in `VotedFor`, `VotedTo` or `VoterId`.
-fn names_server(name: &[u8]) -> bool {
+fn names_server(name: &str) -> bool {
     let words = ["for", "to", "id", "voter", "from"];
     words.iter().any(|word| contains(name, word))
 }
 
 impl<'a> Fields<'a> {
-    pub(crate) const fn of(text: &'a [u8]) -> Self {
-        Self(text)
+    pub(crate) fn of(message: Option<Raw<'a>>) -> Self {
+        let mut fields = Self::default();
+        if let Some(message) = message {
+            fields.flatten(message, 0);
+        }
+        fields
     }
 
-    /// Gives each field to `each`, also those of structures within it.
-    pub fn for_each(self, each: &mut dyn FnMut(&'a [u8], Value)) {
-        self.walk(DEPTH_MAX, each);
-    }
-
-    fn walk(self, depth: u8, each: &mut dyn FnMut(&'a [u8], Value)) {
-        object(self.0, |name, value| {
-            if value.text().starts_with(b"{") {
-                if depth > 0 {
-                    Self(value.text()).walk(depth - 1, each);
+    fn flatten(&mut self, message: Raw<'a>, depth: u8) {
+        let Some(object) = message.object().filter(|_| depth <= DEPTH_MAX) else {
+            return;
+        };
+        for (name, raw) in object.iter() {
+            let value = match raw.source().as_bytes() {
+                [b'{', ..] => {
+                    self.flatten(raw, depth + 1);
+                    continue;
                 }
-                return;
-            }
-            let mut pairs = Vec::new();
-            let value = if let Some(flag) = value.flag() {
-                Value::Flag(flag)
-            } else if let Some(number) = value.signed() {
-                Value::Number(number)
-            } else if value.pairs(&mut pairs).is_some() {
-                Value::Entries(pairs)
-            } else {
-                Value::Other
+                [b'[', ..] => raw.decode().map(Value::Entries),
+                [b't' | b'f', ..] => raw.scalar().map(Value::Flag),
+                _ => raw.scalar().map(Value::Number),
             };
-            each(name, value);
-        });
+            let value = value.unwrap_or(Value::Other);
+            self.0.push(Leaf { name, depth, value });
+        }
     }
 
-    /// The text of a field with this name.
-    pub(super) fn text(self, name: &str) -> Option<String> {
-        let mut found = None;
-        object(self.0, |key, value| {
-            if key == name.as_bytes() {
-                found = value
-                    .name()
-                    .map(|text| String::from_utf8_lossy(text).into_owned());
-            }
+    /// The names and values of all fields, including those of nested structs.
+    pub fn iter(&self) -> impl Iterator<Item = (&'a str, &Value)> {
+        self.0.iter().map(|leaf| (leaf.name, &leaf.value))
+    }
+
+    /// The value of the only integer field that matches, or `None` if none or several do.
+    fn only_number(&self, matches: impl Fn(&Leaf<'_>) -> bool) -> Option<i64> {
+        let mut numbers = self.0.iter().filter_map(|leaf| match leaf.value {
+            Value::Number(number) if matches(leaf) => Some(number),
+            _ => None,
         });
-        found
+        numbers.next().filter(|_| numbers.next().is_none())
     }
 
     /// The term of the sender. Absent unless exactly one field can be it. A structure within the
     /// message counts only if the message has none itself: it may be the sender's last entry.
     #[must_use]
-    pub fn term(self) -> Option<u64> {
+    pub fn term(&self) -> Option<u64> {
         self.term_within(0).or_else(|| self.term_within(DEPTH_MAX))
     }
 
-    fn term_within(self, depth: u8) -> Option<u64> {
+    fn term_within(&self, depth: u8) -> Option<u64> {
         const OTHERS: [&str; 10] = [
             "last", "prev", "log", "entr", "incl", "snap", "conf", "xterm", "first", "match",
         ];
-        let mut found = None;
-        let mut count = 0;
-        self.walk(depth, &mut |name, value| {
-            let is_term = contains(name, "term") && !OTHERS.iter().any(|word| contains(name, word));
-            if let Value::Number(term) = value
-                && is_term
-            {
-                count += 1;
-                found = u64::try_from(term).ok();
-            }
+        let term = self.only_number(|leaf| {
+            let has = |word| contains(leaf.name, word);
+            leaf.depth <= depth && has("term") && !OTHERS.into_iter().any(has)
         });
-        found.filter(|_| count == 1)
+        term?.try_into().ok()
     }
 
     /// The index before the entries of a request. Absent unless exactly one field can be it.
     #[must_use]
-    pub fn previous(self) -> Option<i64> {
+    pub fn previous(&self) -> Option<i64> {
         self.index("prev")
     }
 
     /// The last index of a candidate's log. Absent unless exactly one field can be it.
-    pub(crate) fn last(self) -> Option<u64> {
+    #[must_use]
+    pub fn last(&self) -> Option<u64> {
         u64::try_from(self.index("last")?).ok()
     }
 
     /// The only index with this in its name.
-    fn index(self, word: &str) -> Option<i64> {
-        let mut found = Vec::new();
-        self.for_each(&mut |name, value| {
-            if let Value::Number(index) = value
-                && contains(name, word)
-                && !contains(name, "term")
-            {
-                found.push(index);
-            }
-        });
-        <[i64; 1]>::try_from(found).ok().map(|[index]| index)
+    fn index(&self, word: &str) -> Option<i64> {
+        self.only_number(|leaf| contains(leaf.name, word) && !contains(leaf.name, "term"))
     }
 
     /// The entries of a request, by their terms.
     #[must_use]
-    pub fn entries(self) -> Vec<(u64, u64)> {
-        let mut found = Vec::new();
-        self.for_each(&mut |_, value| {
-            if let Value::Entries(entries) = value
-                && found.is_empty()
-            {
-                found = entries;
-            }
+    pub fn entries(&self) -> &[(u64, u64)] {
+        let entries = self.iter().find_map(|(_, value)| match value {
+            Value::Entries(entries) if !entries.is_empty() => Some(&entries[..]),
+            _ => None,
         });
-        found
+        entries.unwrap_or_default()
     }
 
     /// Whether there is any flag, as in a request that only asks whether a vote would be given.
-    pub(crate) fn has_flag(self) -> bool {
-        let mut has_flag = false;
-        self.for_each(&mut |_, value| has_flag |= matches!(value, Value::Flag(_)));
-        has_flag
+    #[must_use]
+    pub fn has_flag(&self) -> bool {
+        self.iter()
+            .any(|(_, value)| matches!(value, Value::Flag(_)))
     }
 
     /// Whether a flag such as `PreVote` says that the request only asks whether a vote would be
     /// given.
-    pub(crate) fn is_pre_vote(self) -> bool {
-        let mut is_set = false;
-        self.for_each(&mut |name, value| {
-            is_set |= value == Value::Flag(true) && contains(name, "pre");
-        });
-        is_set
+    #[must_use]
+    pub fn is_pre_vote(&self) -> bool {
+        self.iter()
+            .any(|(name, value)| *value == Value::Flag(true) && contains(name, "pre"))
     }
 
     /// Whether an answer says yes. Absent if no flag says so for certain.
     #[must_use]
-    pub fn says_yes(self, kind: Kind) -> Option<bool> {
+    pub fn says_yes(&self, kind: Kind) -> Option<bool> {
         const NO: [&str; 5] = ["reject", "refuse", "denied", "fail", "conflict"];
         let words: &[&str] = match kind {
             Kind::Vote => &["grant", "vote"],
             _ => &["succ", "ok", "accept"],
         };
         let (mut named, mut all, mut is_clear) = (Vec::new(), Vec::new(), true);
-        self.for_each(&mut |name, value| {
+        for (name, value) in self.iter() {
             let is_named = words.iter().any(|word| contains(name, word));
-            match value {
+            match *value {
                 // One of these is true for a no.
                 Value::Flag(_) if NO.iter().any(|word| contains(name, word)) => is_clear = false,
                 Value::Flag(flag) => {
@@ -220,7 +205,7 @@ impl<'a> Fields<'a> {
                 }
                 _ => {}
             }
-        });
+        }
         match (named.as_slice(), all.as_slice()) {
             ([flag], _) => Some(*flag),
             ([], [flag]) if is_clear => Some(*flag),
@@ -234,7 +219,7 @@ mod tests {
     use super::*;
 
     fn fields(text: &str) -> Fields<'_> {
-        Fields::of(text.as_bytes())
+        Fields::of(Some(Raw(text)))
     }
 
     #[test]
@@ -270,10 +255,10 @@ mod tests {
 
     #[test]
     fn requests_are_known_by_name() {
-        assert_eq!(Kind::of(b"RequestVote"), Kind::Vote);
-        assert_eq!(Kind::of(b"PreVote"), Kind::Other);
-        assert_eq!(Kind::of(b"RequestVoteReply"), Kind::Other);
-        assert_eq!(Kind::of(b"HeartBeat"), Kind::Append);
-        assert_eq!(Kind::of(b"InstallSnapshot"), Kind::Snapshot);
+        assert_eq!(Kind::of("RequestVote"), Kind::Vote);
+        assert_eq!(Kind::of("PreVote"), Kind::Other);
+        assert_eq!(Kind::of("RequestVoteReply"), Kind::Other);
+        assert_eq!(Kind::of("HeartBeat"), Kind::Append);
+        assert_eq!(Kind::of("InstallSnapshot"), Kind::Snapshot);
     }
 }

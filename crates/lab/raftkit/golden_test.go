@@ -1,0 +1,131 @@
+package raftkit
+
+import (
+	"flag"
+	"fmt"
+	"math"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+// goldenFile is the contract with the Rust parser, whose tests read the same file.
+const goldenFile = "../trace/tests/golden.jsonl"
+
+var update = flag.Bool("update", false, "rewrite "+goldenFile)
+
+// unstable replaces the values that depend on the kit's own source code or on real time.
+var unstable = map[*regexp.Regexp]string{
+	regexp.MustCompile(`\w+\.go:\d+( \w+\.go:\d+)*`): "raft.go:7",
+	regexp.MustCompile(`"in":"\w+"`):                 `"in":"run"`,
+	regexp.MustCompile(`"(ago|since)":\d+`):          `"$1":9`,
+}
+
+func TestGoldenTrace(t *testing.T) {
+	if os.Getenv("RAFTKIT_GOLDEN") == "" {
+		// The kit's state is global, so this test needs a process of its own.
+		child := exec.Command(os.Args[0], "-test.run=^TestGoldenTrace$", fmt.Sprint("-update=", *update))
+		child.Env = append(os.Environ(), "RAFTKIT_GOLDEN=1")
+		if output, err := child.CombinedOutput(); err != nil {
+			t.Fatalf("%s", output)
+		}
+		return
+	}
+	traceLab()
+	traceTinyKV()
+	var got string
+	for i, line := range hostLines {
+		// The WASI host adds the time.
+		got += fmt.Sprintf("{\"us\":%d,%s\n", i+1, line[1:])
+	}
+	for pattern, replacement := range unstable {
+		got = pattern.ReplaceAllString(got, replacement)
+	}
+	if *update {
+		if err := os.WriteFile(goldenFile, []byte(got), 0666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if want, err := os.ReadFile(goldenFile); err != nil || string(want) != got {
+		t.Fatalf("the trace changed; run `go test . -update`, then `cargo test -p trace`:\n%s", got)
+	}
+}
+
+type goldenEntry struct {
+	Term    int
+	Command any
+}
+
+type goldenRaft struct {
+	currentTerm, votedFor, commitIndex, lastApplied int
+	log                                             []goldenEntry
+}
+
+func (r *goldenRaft) RaftkitGetState() (int, bool)       { return r.currentTerm, r.votedFor == 0 }
+func (r *goldenRaft) RaftkitGetLockedState() (int, bool) { return r.RaftkitGetState() }
+
+func traceLab() {
+	type appendArgs struct {
+		Term, PrevLogIndex int
+		Entries            []goldenEntry
+		Load               float64
+	}
+	type applyMsg struct {
+		CommandValid bool
+		Command      any
+		CommandIndex int
+	}
+	ends, disk, applyCh := []*int{new(int), new(int)}, new(int), make(chan applyMsg)
+	EndMade(nil, ends[1], "0-1")
+	raft := &goldenRaft{votedFor: -1, log: []goldenEntry{{}}}
+	MakeCalled(ends, 0, disk, applyCh).MakeReturned(raft)
+	NetworkSet("Reliable", false)
+	LinkEnabled("0-1", true)
+	raft.currentTerm, raft.votedFor = 3, 0
+	raft.log = append(raft.log, goldenEntry{3, `say "hi"`})
+	Saved(disk)
+	StartReturned(raft, `say "hi"`, 1, 3, true)
+	call := CallBegins(ends[1], "Raft.AppendEntries", appendArgs{3, 0, raft.log[1:], math.NaN()})
+	orders := newMessageOrders()
+	for _, order := range []string{"hold", "release", "postpone"} {
+		orders.handle(order, call, 50)
+	}
+	RequestArrives(call)
+	ReplyLeaves(call)
+	CallEnds(call, true, struct{ Success bool }{true})
+	CallEnds(CallBegins(ends[1], "Raft.RequestVote", struct{ Term int }{3}), false, nil)
+	raft.commitIndex, raft.lastApplied = 1, 1
+	Applied(applyCh, applyMsg{true, `say "hi"`, 1})
+	SnapshotReturned(raft, 1)
+	KillReturned(raft)
+	long := strings.Repeat("a", textMax+1)
+	Answered(Asked("client", "Put", `"k"`, long, 4), "OK")
+	Answered(Asked("client", "Get", `"k"`), long+"b", 5, "OK")
+}
+
+func traceTinyKV() {
+	data := new(int)
+	DisksOf(1, data, new(int))
+	PeerMade(1, 1, 2, 1, regionOf(1, "a", "m", 2))
+	tellStore(1, true)
+	rows := []Row{{[]byte("default_b"), []byte("1")}, {[]byte("default_c"), nil}}
+	Commits(data, append(rows, Row{stateKey(raftPrefix, 1, applyState), proto(1, 6)}))
+	RowsChange(data, rows)
+	peer := Peer{Members: func() []uint64 { return []uint64{2} }, awaitsSnapshot: true}
+	peer.tell(PeerNumbers{ID: 2, Term: 5, Commit: 6, Applied: 6})
+	Message{To: 9, Term: 5, Kind: heartbeatKind}.tell(replicas[2], nil)
+	callback := Callback{replica: replicas[2]}
+	callback.Done(Response{})
+	callback.Done(Response{})
+	StoreReplied(1, 1, false, nil)
+	outages[1].since = time.Now().Add(-unservedTime)
+	StoreReplied(1, 1, true, &protocolError{NotLeader: &struct{}{}})
+	StoreReplied(1, 1, true, (*protocolError)(nil))
+	workers[1] = &worker{isStill: true}
+	replicas[2].works()
+	PeerMade(1, 2, 2, 0, nil)
+	StoreStopped(1)
+}

@@ -1,0 +1,92 @@
+//! Locations in the student's code.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{Field, json::Raw};
+
+/// A location in the student's code.
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Code {
+    /// The file name without directories: "raft.go". Empty if only the function is known.
+    pub file: String,
+    /// The line number, from 1; 0 if only the function is known.
+    pub line: u32,
+    /// The function; empty if it is unknown.
+    pub function: String,
+    /// The lines that called the function, the nearest first: "raft.go:593".
+    pub callers: Vec<String>,
+}
+
+impl Code {
+    /// Parses `raft.go:187`, optionally followed by a space and a function.
+    fn parse(text: &str) -> Option<Self> {
+        let (place, function) = text.split_once(' ').unwrap_or((text, ""));
+        let (file, line) = place.rsplit_once(':')?;
+        Some(Self {
+            file: file.to_owned(),
+            line: line.parse().ok()?,
+            function: function.to_owned(),
+            callers: Vec::new(),
+        })
+    }
+
+    /// A whole function, or `None` if the name is empty.
+    #[must_use]
+    pub fn of_function(name: &str) -> Option<Self> {
+        (!name.is_empty()).then(|| Self {
+            function: name.to_owned(),
+            ..Self::default()
+        })
+    }
+
+    /// The line that called this function, or `self` if no caller is known.
+    #[must_use]
+    pub fn decided_by(mut self) -> Self {
+        match self.callers.first().and_then(|caller| Self::parse(caller)) {
+            Some(caller) => Self {
+                callers: self.callers.split_off(1),
+                ..caller
+            },
+            None => self,
+        }
+    }
+}
+
+/// The code that caused an event. It is decoded on demand, because few events ever need it.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Causes<'a> {
+    pub(crate) at: &'a str,
+    /// The function that was running; empty if it is unknown.
+    pub function: &'a str,
+    pub(crate) by: Option<Raw<'a>>,
+    pub(crate) via: Option<Raw<'a>>,
+}
+
+impl Causes<'_> {
+    /// The assignment that changed a field, if the event names it.
+    #[must_use]
+    pub fn assignment(&self, field: Field) -> Option<Code> {
+        let mut code = Code::parse(self.by?.object()?.text(field.name()))?;
+        code.callers = self.callers(field.name());
+        if code.function.is_empty() && code.callers.is_empty() {
+            // Without callers, the assignment is in the function that was running.
+            self.function.clone_into(&mut code.function);
+        }
+        Some(code)
+    }
+
+    /// The line that was running, if the event names it.
+    #[must_use]
+    pub fn place(&self) -> Option<Code> {
+        let mut code = Code::parse(self.at)?;
+        self.function.clone_into(&mut code.function);
+        code.callers = self.callers("at");
+        Some(code)
+    }
+
+    fn callers(&self, key: &str) -> Vec<String> {
+        let via = self.via.and_then(Raw::object);
+        let callers = via.map_or("", |via| via.text(key));
+        callers.split_whitespace().map(str::to_owned).collect()
+    }
+}

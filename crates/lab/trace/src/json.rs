@@ -1,0 +1,150 @@
+//! A borrowed JSON object whose values are decoded on demand, on top of `serde_json`.
+//!
+//! Derived structs do not fit traces: the type of `is`, `by`, `in` and `to` depends on the event,
+//! messages have the student's field names, and one bad value must not discard the whole line.
+
+use std::{fmt, str::FromStr};
+
+use serde::{
+    Deserialize, Deserializer,
+    de::{MapAccess, Visitor},
+};
+use serde_json::value::RawValue;
+
+/// The keys and values of a JSON object, in source order.
+#[derive(Debug)]
+pub struct Object<'a>(Vec<(&'a str, Raw<'a>)>);
+
+/// A JSON value that has not been decoded.
+#[derive(Debug, Clone, Copy)]
+pub struct Raw<'a>(pub(crate) &'a str);
+
+impl<'a> Object<'a> {
+    /// Parses the object at the start of `text`, and returns it with the text that follows.
+    #[must_use]
+    pub fn parse_prefix(text: &'a str) -> Option<(Self, &'a str)> {
+        let mut stream = serde_json::Deserializer::from_str(text).into_iter();
+        let object = stream.next()?.ok()?;
+        Some((object, &text[stream.byte_offset()..]))
+    }
+
+    /// All keys and values.
+    pub fn iter(&self) -> impl Iterator<Item = (&'a str, Raw<'a>)> {
+        self.0.iter().copied()
+    }
+
+    /// The first value with this key.
+    #[must_use]
+    pub fn raw(&self, key: &str) -> Option<Raw<'a>> {
+        Some(self.iter().find(|(name, _)| *name == key)?.1)
+    }
+
+    /// An integer or a boolean, or `None` if it is missing or does not fit `T`.
+    #[must_use]
+    pub fn get<T: FromStr>(&self, key: &str) -> Option<T> {
+        self.raw(key)?.scalar()
+    }
+
+    /// An array or an enum, or `None` if it is missing or does not fit `T`.
+    #[must_use]
+    pub fn decode<T: Deserialize<'a>>(&self, key: &str) -> Option<T> {
+        self.raw(key)?.decode()
+    }
+
+    /// See [`Raw::text`]. Empty if the key is missing.
+    #[must_use]
+    pub fn text(&self, key: &str) -> &'a str {
+        self.raw(key).and_then(Raw::text).unwrap_or_default()
+    }
+}
+
+impl<'a> Raw<'a> {
+    /// The JSON source of the value.
+    #[must_use]
+    pub const fn source(self) -> &'a str {
+        self.0
+    }
+
+    /// An integer or a boolean. Faster than [`Raw::decode`], which allocates an error on mismatch.
+    #[must_use]
+    pub fn scalar<T: FromStr>(self) -> Option<T> {
+        self.0.parse().ok()
+    }
+
+    /// Deserializes the value.
+    #[must_use]
+    pub fn decode<T: Deserialize<'a>>(self) -> Option<T> {
+        serde_json::from_str(self.0).ok()
+    }
+
+    /// The value as an object.
+    #[must_use]
+    pub fn object(self) -> Option<Object<'a>> {
+        self.0.starts_with('{').then(|| self.decode())?
+    }
+
+    /// A scalar without quotes, so `1` and `"1"` are equal. Escape sequences are not decoded.
+    #[must_use]
+    pub fn text(self) -> Option<&'a str> {
+        match self.0.as_bytes() {
+            [b'"', .., b'"'] => Some(&self.0[1..self.0.len() - 1]),
+            [b'[' | b'{', ..] => None,
+            _ => Some(self.0),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Object<'de> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        // Enough for the longest event of a trace.
+        deserializer.deserialize_map(Self(Vec::with_capacity(16)))
+    }
+}
+
+impl<'de> Visitor<'de> for Object<'de> {
+    type Value = Self;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("an object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<Self, A::Error> {
+        // A key with an escape sequence cannot be borrowed as `&str`.
+        while let Some((key, value)) = map.next_entry::<&RawValue, &RawValue>()? {
+            let key = Raw(key.get()).text().unwrap_or_default();
+            self.0.push((key, Raw(value.get())));
+        }
+        Ok(self)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parse_prefix_returns_the_rest_of_the_line() {
+        let text = r#"{"id":0, "\u4e2d" : [[1,2]],"s":"q\"}","t":true} and more"#;
+        let (object, rest) = Object::parse_prefix(text).expect("an object");
+        assert_eq!(rest, " and more");
+        assert_eq!(object.decode(r"\u4e2d"), Some(vec![(1, 2)]));
+        assert_eq!((object.text("id"), object.text("s")), ("0", r#"q\"}"#));
+        assert_eq!(
+            (object.get("t"), object.get::<u64>("t")),
+            (Some(true), None)
+        );
+    }
+
+    #[test]
+    fn interleaved_and_truncated_lines_are_rejected() {
+        for text in [
+            r#"{"id":0,"te{"id":1,"term":2}"#,
+            r#"{"id":0,"term":1{"id":1}"#,
+            r#"{"id":0,"log":[[0,0],[1"#,
+            "{",
+            "",
+        ] {
+            assert!(Object::parse_prefix(text).is_none(), "{text}");
+        }
+    }
+}

@@ -1,0 +1,321 @@
+//! Turns a line of text into an event.
+
+use crate::json::{Object, Raw};
+use crate::{
+    Answer, Applied, Ask, Causes, Disk, Field, FieldNames, Fields, Line, Members, OperationStep,
+    Request, Response, ResponseFlaw, Saved, State, Step, StoreLine, Text, Timed, Unserved,
+    WaitingWorker,
+};
+
+impl<'a> Timed<'a> {
+    /// Parses a line. Returns `None` for program output: anything but a JSON object with a
+    /// timestamp in `us`.
+    ///
+    /// An invalid optional field is treated as missing. An invalid required field makes the event
+    /// [`Line::Unknown`].
+    #[must_use]
+    pub fn read(text: &'a [u8]) -> Option<Self> {
+        if !text.starts_with(b"{") {
+            return None;
+        }
+        let (fields, _) = Object::parse_prefix(str::from_utf8(text).ok()?)?;
+        let line = fields
+            .iter()
+            .find_map(|(key, tag)| event(key, tag, &fields));
+        Some(Self {
+            us: fields.get("us")?,
+            group: fields.get("group").unwrap_or(0),
+            line: line.unwrap_or(Line::Unknown),
+        })
+    }
+}
+
+/// Each kind of event has one key that no other kind uses. `tag` is the value of that key.
+fn event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
+    Some(match key {
+        "us" | "group" => return None,
+        "rpc" => rpc(tag.scalar()?, fields)?,
+        "id" => Line::State(state(tag.scalar()?, fields)?),
+        "saved" => Line::Saved {
+            server: tag.scalar()?,
+            life: fields.get("life")?,
+            disk: Disk {
+                term: fields.get("term")?,
+                vote: fields.get("vote"),
+                last: fields.get("last").zip(fields.get("of").or(Some(0))),
+            },
+        },
+        "command" => Line::Command {
+            server: fields.get("to")?,
+            index: tag.scalar()?,
+            term: fields.get("in")?,
+            command: fields.raw("is").map(|is| is.text().unwrap_or(is.source())),
+        },
+        "apply" => Line::Applied {
+            server: tag.scalar()?,
+            life: fields.get("life")?,
+            message: applied(&fields.raw("is")?.object()?),
+        },
+        "snapshot" => Line::Snapshot {
+            server: fields.get("by")?,
+            index: tag.scalar()?,
+        },
+        "counted" => Line::Counted {
+            server: fields.get("by")?,
+            life: fields.get("life")?,
+            term: fields.get("term")?,
+            follower: tag.scalar()?,
+            of: fields.get("of")?,
+            index: fields.get("match")?,
+            causes: causes(fields),
+        },
+        "timer" => Line::Timer {
+            server: tag.scalar()?,
+            life: fields.get("life")?,
+            causes: causes(fields),
+        },
+        "holds" => Line::LockHeld {
+            goroutine: fields.get("goroutine")?,
+            causes: causes(fields),
+        },
+        "shift" => Line::Shift {
+            by: tag.scalar()?,
+            has_snapshot: fields.get::<u64>("snapshots")? > 0,
+        },
+        "kit" => Line::Kit(field_names(&tag.object()?)),
+        _ => return tester_event(key, tag, fields).or_else(|| tinykv_event(key, tag, fields)),
+    })
+}
+
+fn tester_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
+    Some(match key {
+        "start" => Line::Start {
+            server: tag.scalar()?,
+            life: fields.get("life")?,
+            size: fields.get("of")?,
+            causes: causes(fields),
+        },
+        "kill" => Line::Crash {
+            server: tag.scalar()?,
+            life: fields.get("life")?,
+            causes: causes(fields),
+        },
+        "link" => {
+            let (from, to) = tag.decode()?;
+            Line::Link {
+                from,
+                to,
+                is_up: fields.get("up")?,
+                causes: causes(fields),
+            }
+        }
+        "net" => Line::Network {
+            setting: tag.text()?,
+            is_on: fields.get("on")?,
+            causes: causes(fields),
+        },
+        "ask" => Line::Ask(Ask {
+            ask: tag.scalar()?,
+            client: fields.get("client")?,
+            call: fields.decode("call")?,
+            key: fields.text("key").as_bytes(),
+            text: value(fields)?,
+            version: fields.get("version"),
+            causes: causes(fields),
+        }),
+        "answer" => Line::Answer(Answer {
+            ask: tag.scalar()?,
+            text: value(fields)?,
+            version: fields.get("version"),
+            error: fields.text("error"),
+        }),
+        _ => return None,
+    })
+}
+
+fn tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
+    Some(match key {
+        "region" | "wrote" => Line::Store(StoreLine {
+            server: tag.scalar()?,
+            saved: saved(key, fields)?,
+            causes: causes(fields),
+        }),
+        "responds" => Line::Response(Response {
+            server: tag.scalar()?,
+            flaw: match fields.text("flaw") {
+                "second" => Some(ResponseFlaw::Second),
+                "header" => Some(ResponseFlaw::NoHeader),
+                "results" => Some(ResponseFlaw::OtherResults),
+                "txn" => Some(ResponseFlaw::NoTxn),
+                _ => None,
+            },
+            ago: fields.get("ago").unwrap_or(0),
+            causes: causes(fields),
+        }),
+        "still" => Line::WaitingWorker(WaitingWorker {
+            store: tag.scalar()?,
+            since: fields.get("since")?,
+            state: fields.text("state"),
+            calls: fields.text("calls"),
+            causes: causes(fields),
+        }),
+        "moves" => Line::Moves(tag.scalar()?),
+        "unserved" => Line::Unserved(Unserved {
+            store: tag.scalar()?,
+            since: fields.get("since")?,
+            times: fields.get("times")?,
+            error: fields.text("error"),
+        }),
+        "served" => Line::Served,
+        "shared" => Line::SharedId,
+        "store" => Line::StoreStatus {
+            store: tag.scalar()?,
+            is_up: fields.get("up")?,
+        },
+        "disk" => Line::DiskWrite {
+            store: tag.scalar()?,
+            is_raft: fields.get("raft")?,
+            rows: fields.decode("rows")?,
+            is_whole: fields.get("whole").unwrap_or(false),
+        },
+        "operation" => Line::Operation {
+            number: tag.scalar()?,
+            step: operation_step(fields)?,
+        },
+        _ => return None,
+    })
+}
+
+fn causes<'a>(fields: &Object<'a>) -> Causes<'a> {
+    Causes {
+        at: fields.text("at"),
+        function: fields.text("in"),
+        by: fields.raw("by"),
+        via: fields.raw("via"),
+    }
+}
+
+fn state<'a>(server: u32, fields: &Object<'a>) -> Option<State<'a>> {
+    // If the kit miscounts, indexes can be negative. The other fields are still valid.
+    let log = fields.raw("log").map_or(Some(Vec::new()), Raw::decode);
+    let members: Option<Vec<u64>> = fields.decode("peers");
+    Some(State {
+        server,
+        life: fields.get("life")?,
+        term: fields.get("term")?,
+        vote: fields.get("vote"),
+        leads: fields.get("leads"),
+        commit: fields.get("commit"),
+        applied: fields.get("applied"),
+        last: fields.get("last").filter(|_| log.is_some()),
+        log: log.unwrap_or_default(),
+        members: members.as_deref().map(Members::of),
+        causes: causes(fields),
+    })
+}
+
+fn rpc<'a>(rpc: u64, fields: &Object<'a>) -> Option<Line<'a>> {
+    if let Some(call) = fields.raw("call") {
+        let call = call.text()?;
+        let Some(to) = fields.get("to") else {
+            return Some(Line::Undeliverable { call });
+        };
+        return Some(Line::Request(Request {
+            rpc,
+            from: fields.get("from")?,
+            to,
+            call,
+            fields: Fields::of(fields.raw("args")),
+            causes: causes(fields),
+        }));
+    }
+    let step = match fields.text("is") {
+        "there" => Step::There,
+        "answered" => Step::Answered,
+        "back" => Step::Back(Fields::of(fields.raw("reply"))),
+        "lost" => Step::Lost,
+        "unsaved" => Step::Unsaved,
+        "held" => Step::Held(true),
+        "released" => Step::Held(false),
+        _ => match fields.get("takes") {
+            Some(us) => Step::Takes(us),
+            None => Step::Later(fields.get("later")?),
+        },
+    };
+    Some(Line::Progress { rpc, step })
+}
+
+/// Interprets an `ApplyMsg` of any edition of the lab.
+fn applied(message: &Object<'_>) -> Applied {
+    if message.get("SnapshotValid") == Some(true) {
+        let index = message.get("SnapshotIndex");
+        return Applied::Snapshot { index };
+    }
+    if message.get("UseSnapshot") == Some(true) {
+        return Applied::Snapshot { index: None };
+    }
+    let index = message.get("CommandIndex").or_else(|| message.get("Index"));
+    let Some(index) = index.filter(|_| message.get("CommandValid") != Some(false)) else {
+        return Applied::Other;
+    };
+    let command = message.raw("Command").map_or("", Raw::source);
+    let hash = crate::hash(command.as_bytes());
+    Applied::Command { index, hash }
+}
+
+fn field_names(kit: &Object<'_>) -> FieldNames {
+    let keys = [
+        (Field::Term, "term"),
+        (Field::Vote, "vote"),
+        (Field::Leads, "role"),
+        (Field::Log, "log"),
+        (Field::Commit, "commit"),
+        (Field::Applied, "applied"),
+    ];
+    let name = |(field, key)| Some((field, kit.raw(key)?.text()?.to_owned()));
+    FieldNames(keys.into_iter().filter_map(name).collect())
+}
+
+fn value<'a>(fields: &Object<'a>) -> Option<Text<'a>> {
+    Some(match fields.raw("value") {
+        None => Text::Absent,
+        Some(value) if value.source() == "null" => Text::Unknown,
+        Some(value) => Text::Told {
+            after: fields.raw("after").map_or(Some(None), Raw::decode)?,
+            rest: value.text()?.as_bytes(),
+        },
+    })
+}
+
+fn saved<'a>(key: &str, fields: &Object<'a>) -> Option<Saved<'a>> {
+    Some(match key {
+        "wrote" => Saved::Applied {
+            index: fields.get("index"),
+            commit: fields.get("commit"),
+            rows: fields.get("rows")?,
+            digest: fields.get("keys").zip(fields.get("sum")),
+            has_strays: fields.raw("strays").is_some(),
+            last: fields.get("last"),
+        },
+        _ => Saved::Region {
+            version: fields.get("version")?,
+            conf: fields.get("conf")?,
+            keys: (fields.text("from"), fields.text("to")),
+            members: fields.decode("members").unwrap_or_default(),
+            stores: fields.decode("stores"),
+            is_removed: fields.get("removed")?,
+        },
+    })
+}
+
+fn operation_step<'a>(fields: &Object<'a>) -> Option<OperationStep<'a>> {
+    Some(match (fields.raw("order"), fields.get("sent")) {
+        (Some(order), _) => OperationStep::Begin(order.text()?),
+        (_, Some(store)) => OperationStep::Sent(store),
+        _ => OperationStep::End {
+            outcome: fields.decode("outcome")?,
+            error: fields.text("error"),
+            rows: fields.decode("rows").unwrap_or_default(),
+        },
+    })
+}

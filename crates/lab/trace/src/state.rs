@@ -1,0 +1,125 @@
+//! The state of a server, in memory and on disk.
+
+use crate::Causes;
+
+/// The state of a server. Fields that the kit did not find in the student's code are `None`.
+#[derive(Debug, Clone, Default)]
+pub struct State<'a> {
+    /// The server.
+    pub server: u32,
+    /// The incarnation. It differs for each start.
+    pub life: u64,
+    /// The current term.
+    pub term: u64,
+    /// The number in the student's field. Any number that is not a server means "no vote".
+    pub vote: Option<i64>,
+    /// Whether the server is the leader.
+    pub leads: Option<bool>,
+    /// The commit index.
+    pub commit: Option<u64>,
+    /// The last applied index.
+    pub applied: Option<u64>,
+    /// The index of the last entry.
+    pub last: Option<u64>,
+    /// Where each term begins in the log: pairs of an index and a term.
+    pub log: Vec<(u64, u64)>,
+    /// The server's configuration, if membership can change.
+    pub members: Option<Members>,
+    /// The code that changed the state.
+    pub causes: Causes<'a>,
+}
+
+/// The state that a server has persisted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Disk {
+    /// The term.
+    pub term: u64,
+    /// The number in the student's field, as in [`State`].
+    pub vote: Option<i64>,
+    /// The index and the term of the last entry.
+    pub last: Option<(u64, u64)>,
+}
+
+/// The members of a group, according to one of them.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Members {
+    /// How many there are.
+    pub count: usize,
+    /// Their numbers, one bit each. Members that never started or have a number above 63 are missing.
+    pub known: u64,
+}
+
+impl Members {
+    /// Collects member numbers. 0 stands for a member without a number.
+    #[must_use]
+    pub fn of(numbers: &[u64]) -> Self {
+        let known = numbers.iter().filter(|number| (1..64).contains(*number));
+        Self {
+            count: numbers.len(),
+            known: known.fold(0, |bits, number| bits | 1 << number),
+        }
+    }
+
+    /// Whether a server is known to be a member.
+    #[must_use]
+    pub const fn has(self, id: usize) -> bool {
+        id < 64 && self.known & 1 << id != 0
+    }
+}
+
+/// A part of the state that an assignment can change.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Field {
+    /// The current term.
+    Term,
+    /// The vote.
+    Vote,
+    /// The role.
+    Leads,
+    /// The commit index.
+    Commit,
+    /// The applied index.
+    Applied,
+    /// The log.
+    Log,
+    /// The log, when it was truncated.
+    Cut,
+    /// The vote, when it was cleared within its term before the next vote.
+    Clear,
+    /// The applied index, when it decreased before it increased again.
+    Back,
+}
+
+impl Field {
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::Term => "term",
+            Self::Vote => "vote",
+            Self::Leads => "leads",
+            Self::Commit => "commit",
+            Self::Applied => "applied",
+            Self::Log => "log",
+            Self::Cut => "cut",
+            Self::Clear => "clear",
+            Self::Back => "back",
+        }
+    }
+}
+
+/// The fields that the kit found in the student's code with their names there, in display order.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct FieldNames(pub Vec<(Field, String)>);
+
+impl FieldNames {
+    /// The student's name for a field, or `None` if the kit did not find the field.
+    #[must_use]
+    pub fn get(&self, field: Field) -> Option<&str> {
+        Some(&self.0.iter().find(|(one, _)| *one == field)?.1)
+    }
+
+    /// The student's name for a field, or else its name in the trace.
+    #[must_use]
+    pub fn label(&self, field: Field) -> &str {
+        self.get(field).unwrap_or(field.name())
+    }
+}

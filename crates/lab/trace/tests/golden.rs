@@ -1,0 +1,120 @@
+//! The contract with the Go kit. `raftkit/golden_test.go` checks that the kit writes this file.
+
+use trace::json::Object;
+use trace::{
+    Answer, Applied, Ask, Call, Disk, Field, Line, Members, Response, ResponseFlaw, Saved, State,
+    Step, StoreLine, Text, Timed, Unserved,
+};
+
+const GOLDEN: &str = include_str!("golden.jsonl");
+
+fn read(text: &str) -> Line<'_> {
+    Timed::read(text.as_bytes()).expect(text).line
+}
+
+/// Asserts that some line of the golden file matches each pattern.
+macro_rules! assert_events {
+    ($($pattern:pat $(if $guard:expr)?,)*) => {$(
+        let found = GOLDEN.lines().any(|text| matches!(read(text), $pattern $(if $guard)?));
+        assert!(found, "no event matches {}", stringify!($pattern));
+    )*};
+}
+
+#[test]
+fn every_event_is_known() {
+    for text in GOLDEN.lines() {
+        assert!(!matches!(read(text), Line::Unknown), "{text}");
+    }
+}
+
+#[test]
+fn key_order_has_no_meaning() {
+    for text in GOLDEN.lines() {
+        let (object, _) = Object::parse_prefix(text).expect(text);
+        let field =
+            |(key, value): (_, trace::json::Raw<'_>)| format!("\"{key}\": {}", value.source());
+        let mut fields: Vec<_> = object.iter().map(field).collect();
+        let parsed = |text: &str| format!("{:?}", Timed::read(text.as_bytes()));
+        for _ in 0..fields.len() {
+            fields.rotate_left(1);
+            assert_eq!(parsed(&format!("{{{}}}", fields.join(", "))), parsed(text));
+        }
+    }
+}
+
+#[test]
+fn server_events_have_their_values() {
+    assert_events! {
+        Line::Start { server: 0, life: 1, size: 2, .. },
+        Line::Kit(names) if names.label(Field::Term) == "currentTerm",
+        Line::State(State { term: 0, vote: Some(-1), leads: Some(false), last: Some(0), .. }),
+        Line::State(State { commit: Some(1), applied: Some(1), log, .. }) if log == [(1, 3)],
+        Line::State(state) if state.causes.place().is_some_and(|code| code.function == "run"),
+        Line::Saved { disk: Disk { term: 3, vote: Some(0), last: Some((1, 3)) }, .. },
+        Line::Command { server: 0, index: 1, term: 3, command: Some(r#"say \"hi\""#) },
+        Line::Applied { server: 0, life: 1, message: Applied::Command { index: 1, .. } },
+        Line::Snapshot { server: 0, index: 1 },
+        line @ Line::Crash { server: 0, life: 1, .. } if line.test_code().is_some(),
+    }
+}
+
+#[test]
+fn network_and_client_events_have_their_values() {
+    assert_events! {
+        Line::Network { setting: "Reliable", is_on: false, .. },
+        Line::Link { from: 0, to: 1, is_up: true, .. },
+        Line::Request(it) if (it.to, it.call) == (1, "RequestVote") && it.fields.term() == Some(3),
+        Line::Request(it) if it.fields.entries() == [(1, 3)] && it.fields.previous() == Some(0),
+        Line::Progress { rpc: 1, step: Step::Held(true) },
+        Line::Progress { rpc: 1, step: Step::Later(50) },
+        Line::Progress { rpc: 1, step: Step::Back(reply) } if reply.has_flag(),
+        Line::Progress { rpc: 2, step: Step::Lost },
+        Line::Ask(Ask { ask: 1, client: 1, call: Call::Put, key: b"%22k%22", version: Some(4), .. }),
+        Line::Answer(Answer { ask: 1, text: Text::Absent, error: "OK", .. }),
+        Line::Answer(Answer { text: Text::Told { after: Some((1, 41)), rest: b"b" }, .. }),
+    }
+}
+
+#[test]
+fn tinykv_events_have_their_values() {
+    assert_events! {
+        Line::State(State { last: None, members: Some(Members { count: 1, known: 2 }), .. }),
+        Line::Store(StoreLine { saved: Saved::Region { version: 2, keys: ("61", "6d"), .. }, .. }),
+        Line::Store(StoreLine { saved: Saved::Region { stores: Some(all), .. }, .. }) if all == [1],
+        Line::Store(StoreLine { saved: Saved::Applied { index: Some(6), rows: 1, .. }, .. }),
+        Line::StoreStatus { store: 1, is_up: false },
+        Line::DiskWrite { store: 1, is_raft: false, rows, .. } if rows[1].1.is_none(),
+        Line::Undeliverable { call: "MsgHeartbeat" },
+        Line::Response(Response { flaw: None, ago: 9, .. }),
+        Line::Response(Response { flaw: Some(ResponseFlaw::Second), .. }),
+        Line::Unserved(Unserved { store: 1, since: 9, times: 1, error: "NotLeader" }),
+    }
+}
+
+#[test]
+fn invalid_optional_fields_are_ignored() {
+    let text = r#"{"us":1,"id":0,"life":1,"term":2,"commit":-1,"last":4,"log":[[-1,1]],"new":{}}"#;
+    let Line::State(state) = read(text) else {
+        panic!("not a state");
+    };
+    assert_eq!((state.term, state.commit, state.last), (2, None, None));
+}
+
+#[test]
+fn invalid_lines_are_unknown_events_or_output() {
+    for text in [
+        r#"{"us":1,"id":0,"life":1,"term":-1}"#,
+        r#"{"us":1,"new":2}"#,
+    ] {
+        assert!(matches!(read(text), Line::Unknown), "{text}");
+    }
+    let deep = [&br#"{"us":1,"rpc":"#[..], &[b'['; 100_000]].concat();
+    let invalid: [&[u8]; 5] = [
+        b"{1 2}",
+        b"{\"us\":1,\"id\"",
+        b"{\"us\":-1}",
+        b"{\"\xff",
+        &deep,
+    ];
+    assert!(invalid.into_iter().all(|text| Timed::read(text).is_none()));
+}
