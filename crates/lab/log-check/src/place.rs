@@ -44,7 +44,7 @@ impl LineSplitter {
     /// Gives each line that ends in `slice` to `each`.
     pub(crate) fn read(&mut self, slice: &[u8], mut each: impl FnMut(Place, &[u8])) {
         let mut left = slice;
-        while let Some(end) = left.iter().position(|byte| *byte == b'\n') {
+        while let Some(end) = memchr::memchr(b'\n', left) {
             let (line, after) = left.split_at(end);
             if self.rest.is_empty() {
                 self.place.length = length(line);

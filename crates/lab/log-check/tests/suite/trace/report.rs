@@ -1,5 +1,7 @@
 //! `check-log` judges a trace as it comes, with what the tests print between its lines.
 
+use std::collections::BTreeMap;
+
 use log_check::Verdict;
 use types::verdict::Invariant;
 
@@ -61,8 +63,8 @@ fn report_does_not_depend_on_key_order() {
     trace.elect(0, &[1, 2]);
     trace.restart(1, |server| server.vote = -1);
     let sort_keys = |line: &String| {
-        let value: serde_json::Value = serde_json::from_str(line).expect("JSON");
-        value.to_string()
+        let fields: BTreeMap<&str, serde_json::Value> = serde_json::from_str(line).expect("JSON");
+        serde_json::to_string(&fields).expect("JSON")
     };
     let sorted: Vec<_> = trace.lines().iter().map(sort_keys).collect();
     assert!(!sorted[0].starts_with(r#"{"us""#), "{}", sorted[0]);
