@@ -247,7 +247,7 @@ fn draw_server(id: u32, server: &Server) -> StoreFrame {
         (_, true) => Life::Up,
         (_, false) => Life::Crashed,
     };
-    let last_term = server.log.last().filter(|(first, _)| *first <= server.last);
+    let last_term = server.log.reported_term(server.log.last);
     let first = server.first();
     StoreFrame {
         id: store(id),
@@ -268,10 +268,10 @@ fn draw_server(id: u32, server: &Server) -> StoreFrame {
             term: Term::ZERO,
         },
         last: LogPosition {
-            index: index(server.last),
-            term: Term::new(safe(last_term.map_or(0, |(_, term)| *term))),
+            index: index(server.log.last),
+            term: Term::new(safe(last_term.unwrap_or(0))),
         },
-        durable: index(server.saved.unwrap_or(server.last)),
+        durable: index(server.saved.unwrap_or(server.log.last)),
         commit: index(server.commit),
         applied: index(server.applied),
         flushed: LogIndex::ZERO,
@@ -294,22 +294,18 @@ fn draw_server(id: u32, server: &Server) -> StoreFrame {
 
 /// The newest entries of a log, and before them those around the index `about`, unless it is 0.
 fn entries(server: &Server, about: u64) -> Vec<EntryBrief> {
-    let newest = server.last.saturating_sub(ENTRIES_SHOWN as u64 - 1);
+    let newest = server.log.last.saturating_sub(ENTRIES_SHOWN as u64 - 1);
     let first = newest.max(server.first());
     let around = about.saturating_sub(AROUND)..about.saturating_add(AROUND).min(first);
     let around = around.filter(|_| about > 0);
-    let term = |at: u64| {
-        let runs = server.log.partition_point(|(from, _)| *from <= at);
-        server.log[..runs].last().map(|(_, term)| *term)
-    };
     let entry = |at: u64| {
         Some(EntryBrief {
             index: index(at),
-            term: Term::new(safe(term(at)?)),
+            term: Term::new(safe(server.log.reported_term(at)?)),
             kind: EntryKind::Normal,
         })
     };
     // A file may say anything, but only so many are drawn.
-    let all = (first..=server.last).take(ENTRIES_SHOWN);
+    let all = (first..=server.log.last).take(ENTRIES_SHOWN);
     around.chain(all).filter_map(entry).collect()
 }

@@ -1,7 +1,9 @@
 //! A run by the lines of its trace, and how to get to any moment of it.
 
 use lab::StoreHistory;
-use trace::{Kind, Line, Request, STORES_MAX, Step, Timed, lines_with_ends, store_of};
+use trace::{
+    Kind, Line, Request, STORES_MAX, Step, Timed, VoteEncoding, lines_with_ends, store_of,
+};
 use types::{
     frame::LossReason,
     sorted::{SortedMap, SortedSet},
@@ -51,27 +53,6 @@ pub(crate) struct MessageWay {
     pub(crate) end: Option<(Place, u64)>,
     /// Present if it is lost.
     pub(crate) loss: Option<LossReason>,
-}
-
-/// How a student writes for whom a server voted: by the number of the server, or by the next one.
-#[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Ballot {
-    own: u32,
-    next: u32,
-}
-
-impl Ballot {
-    /// The server that a number in the student's field means.
-    pub(crate) fn server(self, vote: i64) -> Option<u32> {
-        let first = i64::from(self.next > self.own);
-        u32::try_from(vote - first).ok()
-    }
-
-    /// Learns from a candidate, which votes for itself.
-    fn learn(&mut self, candidate: u32, vote: i64) {
-        self.own += u32::from(vote == i64::from(candidate));
-        self.next += u32::from(vote == i64::from(candidate) + 1);
-    }
 }
 
 /// A run of a student's servers. It can grow.
@@ -235,7 +216,7 @@ impl TraceRun {
                     let is_of_other = |way: &usize| self.ways[*way].caller() != *server;
                     world.flying.retain(is_of_other);
                 }
-                world.take(group, &line, self.reader.ballot);
+                world.take(group, &line, self.reader.vote_encoding);
             }
             None => {}
         }
@@ -296,7 +277,7 @@ struct Reader {
     /// The newest message of each request, as its place in `ways`, and whether its link was cut
     /// when it left.
     open: SortedMap<u64, (usize, bool)>,
-    ballot: Ballot,
+    vote_encoding: VoteEncoding,
     stores: SortedSet<u32>,
     us: u64,
     blocked: SortedSet<(u32, u32)>,
@@ -341,7 +322,7 @@ impl Reader {
                 if let Some((term, vote)) = self.votes.get(&request.from)
                     && asks == (Kind::Vote, Some(*term))
                 {
-                    self.ballot.learn(request.from, *vote);
+                    self.vote_encoding.learn(request.from, *vote);
                 }
                 let way = MessageWay {
                     request: here.0,

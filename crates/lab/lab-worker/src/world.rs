@@ -1,12 +1,9 @@
 //! The state of all servers after a part of the trace.
 
-use trace::{Applied, Kind, Line, Saved, State, Step, StoreLine, store_of};
+use trace::{Applied, Kind, Line, Log, Saved, State, Step, StoreLine, VoteEncoding, store_of};
 use types::sorted::{SortedMap, SortedSet};
 
-use crate::{
-    message::safe,
-    run::{Ballot, MessageWay},
-};
+use crate::{message::safe, run::MessageWay};
 
 /// The state of a server, as its newest line told it.
 #[derive(Debug, Clone, Default)]
@@ -25,9 +22,7 @@ pub(crate) struct Server {
     pub(crate) votes: Vec<(u32, bool)>,
     pub(crate) commit: u64,
     pub(crate) applied: u64,
-    pub(crate) last: u64,
-    /// Where each term begins in its log: pairs of an index and a term.
-    pub(crate) log: Vec<(u64, u64)>,
+    pub(crate) log: Log,
     /// The last entry that it has saved; absent if the trace does not tell it.
     pub(crate) saved: Option<u64>,
 }
@@ -47,8 +42,8 @@ impl Server {
 
     /// The first index in its log. Those before it are in its snapshot.
     pub(crate) fn first(&self) -> u64 {
-        let first = self.log.first().map(|(index, _)| *index);
-        first.unwrap_or(self.last + 1).max(1)
+        let first = self.log.terms.first().map(|(index, _)| *index);
+        first.unwrap_or(self.log.last + 1).max(1)
     }
 
     fn start(&mut self) {
@@ -57,15 +52,14 @@ impl Server {
             is_up: true,
             term: self.term,
             vote: self.vote,
-            last: self.last,
             log: std::mem::take(&mut self.log),
             saved: self.saved,
             ..Self::default()
         };
     }
 
-    fn take(&mut self, id: u32, state: &State<'_>, ballot: Ballot) {
-        let vote = state.vote.and_then(|vote| ballot.server(vote));
+    fn take(&mut self, id: u32, state: &State<'_>, encoding: VoteEncoding) {
+        let vote = state.vote.and_then(|vote| encoding.server(vote));
         let (id, vote) = (store_of(id), vote.map(store_of));
         let is_new = state.term != self.term || vote != self.vote;
         if is_new && vote == Some(id) {
@@ -78,15 +72,14 @@ impl Server {
         self.leads = state.leads == Some(true);
         self.commit = state.commit.map_or(self.commit, safe);
         self.applied = state.applied.map_or(self.applied, safe);
-        if let Some(last) = state.last {
-            self.last = safe(last);
-            let log = state.log.iter();
-            self.log = log.map(|(index, term)| (safe(*index), *term)).collect();
+        if let Some(log) = &state.log {
+            let terms = log.terms.iter().map(|(index, term)| (safe(*index), *term));
+            (self.log.terms, self.log.last) = (terms.collect(), safe(log.last));
         }
     }
 
     fn has_grown(&self, state: &State<'_>) -> bool {
-        state.last > Some(self.last) || state.commit > Some(self.commit)
+        state.last() > Some(self.log.last) || state.commit > Some(self.commit)
     }
 
     fn campaign(&mut self, term: u64) {
@@ -154,13 +147,13 @@ impl World {
     }
 
     /// Carries out a line.
-    pub(crate) fn take(&mut self, group: u32, line: &Line<'_>, ballot: Ballot) {
+    pub(crate) fn take(&mut self, group: u32, line: &Line<'_>, encoding: VoteEncoding) {
         match line {
             Line::State(state) => {
                 let server = self.server(group, state.server);
-                server.take(state.server, state, ballot);
+                server.take(state.server, state, encoding);
                 // The log of a peer begins with the end of its snapshot, which is no entry.
-                server.log.retain(|(_, term)| group == 0 || *term > 0);
+                server.log.terms.retain(|(_, term)| group == 0 || *term > 0);
             }
             Line::Start { server, .. } => {
                 self.server(group, *server).start();

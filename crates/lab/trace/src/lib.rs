@@ -8,6 +8,7 @@ mod client;
 mod code;
 pub mod json;
 mod line;
+mod log;
 mod message;
 mod parse;
 mod state;
@@ -18,8 +19,9 @@ pub use self::line::{
     Applied, Line, Request, Response, ResponseFlaw, Saved, Step, StoreLine, Timed, Unserved,
     WaitingWorker,
 };
+pub use self::log::{Log, TermSpan};
 pub use self::message::{Fields, Kind, Value};
-pub use self::state::{Disk, Field, FieldNames, Members, State};
+pub use self::state::{Disk, Field, FieldNames, Members, State, VoteEncoding};
 
 /// Maximum number of TinyKV stores that a trace can distinguish. No lab has that many servers.
 pub const STORES_MAX: u32 = 16;

@@ -2,9 +2,9 @@
 
 use crate::json::{Object, Raw};
 use crate::{
-    Answer, Applied, Ask, Causes, Disk, Field, FieldNames, Fields, Line, Members, OperationStep,
-    Request, Response, ResponseFlaw, Saved, State, Step, StoreLine, Text, Timed, Unserved,
-    WaitingWorker,
+    Answer, Applied, Ask, Causes, Disk, Field, FieldNames, Fields, Line, Log, Members,
+    OperationStep, Request, Response, ResponseFlaw, Saved, State, Step, StoreLine, Text, Timed,
+    Unserved, WaitingWorker,
 };
 
 impl<'a> Timed<'a> {
@@ -197,7 +197,7 @@ fn causes<'a>(fields: &Object<'a>) -> Causes<'a> {
 
 fn state<'a>(server: u32, fields: &Object<'a>) -> Option<State<'a>> {
     // If the kit miscounts, indexes can be negative. The other fields are still valid.
-    let log = fields.raw("log").map_or(Some(Vec::new()), Raw::decode);
+    let terms = fields.raw("log").map_or(Some(Vec::new()), Raw::decode);
     let members: Option<Vec<u64>> = fields.decode("peers");
     Some(State {
         server,
@@ -207,8 +207,9 @@ fn state<'a>(server: u32, fields: &Object<'a>) -> Option<State<'a>> {
         leads: fields.get("leads"),
         commit: fields.get("commit"),
         applied: fields.get("applied"),
-        last: fields.get("last").filter(|_| log.is_some()),
-        log: log.unwrap_or_default(),
+        log: terms
+            .zip(fields.get("last"))
+            .map(|(terms, last)| Log { terms, last }),
         members: members.as_deref().map(Members::of),
         causes: causes(fields),
     })

@@ -1,6 +1,6 @@
 //! The state of a server, in memory and on disk.
 
-use crate::Causes;
+use crate::{Causes, Log};
 
 /// The state of a server. Fields that the kit did not find in the student's code are `None`.
 #[derive(Debug, Clone, Default)]
@@ -19,14 +19,48 @@ pub struct State<'a> {
     pub commit: Option<u64>,
     /// The last applied index.
     pub applied: Option<u64>,
-    /// The index of the last entry.
-    pub last: Option<u64>,
-    /// Where each term begins in the log: pairs of an index and a term.
-    pub log: Vec<(u64, u64)>,
+    /// The log.
+    pub log: Option<Log>,
     /// The server's configuration, if membership can change.
     pub members: Option<Members>,
     /// The code that changed the state.
     pub causes: Causes<'a>,
+}
+
+impl State<'_> {
+    /// The index of the last entry, or `None` if the log is unknown.
+    #[must_use]
+    pub fn last(&self) -> Option<u64> {
+        self.log.as_ref().map(|log| log.last)
+    }
+
+    /// See [`Log::terms`]. Empty if the log is unknown.
+    #[must_use]
+    pub fn terms(&self) -> &[(u64, u64)] {
+        self.log.as_ref().map_or(&[], |log| &log.terms)
+    }
+}
+
+/// Infers whether a student stores a vote as the server's number or as that number plus one.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct VoteEncoding {
+    exact: u64,
+    plus_one: u64,
+}
+
+impl VoteEncoding {
+    /// Records the value that a candidate stored when it voted for itself.
+    pub fn learn(&mut self, candidate: u32, vote: i64) {
+        self.exact += u64::from(vote == i64::from(candidate));
+        self.plus_one += u64::from(vote == i64::from(candidate) + 1);
+    }
+
+    /// The server that a stored value stands for. The caller checks that the server exists.
+    #[must_use]
+    pub fn server(self, vote: i64) -> Option<u32> {
+        let offset = u32::from(self.plus_one > self.exact);
+        u32::try_from(vote).ok()?.checked_sub(offset)
+    }
 }
 
 /// The state that a server has persisted.
@@ -45,7 +79,7 @@ pub struct Disk {
 pub struct Members {
     /// How many there are.
     pub count: usize,
-    /// Their numbers, one bit each. Members that never started or have a number above 63 are missing.
+    /// Their numbers, one bit each. Omits members that never started, and numbers above 63.
     pub known: u64,
 }
 

@@ -47,8 +47,9 @@ fn server_events_have_their_values() {
     assert_events! {
         Line::Start { server: 0, life: 1, size: 2, .. },
         Line::Kit(names) if names.label(Field::Term) == "currentTerm",
-        Line::State(State { term: 0, vote: Some(-1), leads: Some(false), last: Some(0), .. }),
-        Line::State(State { commit: Some(1), applied: Some(1), log, .. }) if log == [(1, 3)],
+        Line::State(State { term: 0, vote: Some(-1), leads: Some(false), .. }),
+        Line::State(State { commit: Some(1), applied: Some(1), .. }),
+        Line::State(State { log: Some(log), .. }) if log.terms == [(1, 3)] && log.last == 1,
         Line::State(state) if state.causes.place().is_some_and(|code| code.function == "run"),
         Line::Saved { disk: Disk { term: 3, vote: Some(0), last: Some((1, 3)) }, .. },
         Line::Command { server: 0, index: 1, term: 3, command: Some(r#"say \"hi\""#) },
@@ -69,7 +70,7 @@ fn network_and_client_events_have_their_values() {
         Line::Progress { rpc: 1, step: Step::Later(50) },
         Line::Progress { rpc: 1, step: Step::Back(reply) } if reply.has_flag(),
         Line::Progress { rpc: 2, step: Step::Lost },
-        Line::Ask(Ask { ask: 1, client: 1, call: Call::Put, key: b"%22k%22", version: Some(4), .. }),
+        Line::Ask(Ask { client: 1, call: Call::Put, key: b"%22k%22", version: Some(4), .. }),
         Line::Answer(Answer { ask: 1, text: Text::Absent, error: "OK", .. }),
         Line::Answer(Answer { text: Text::Told { after: Some((1, 41)), rest: b"b" }, .. }),
     }
@@ -78,7 +79,7 @@ fn network_and_client_events_have_their_values() {
 #[test]
 fn tinykv_events_have_their_values() {
     assert_events! {
-        Line::State(State { last: None, members: Some(Members { count: 1, known: 2 }), .. }),
+        Line::State(State { log: None, members: Some(Members { count: 1, known: 2 }), .. }),
         Line::Store(StoreLine { saved: Saved::Region { version: 2, keys: ("61", "6d"), .. }, .. }),
         Line::Store(StoreLine { saved: Saved::Region { stores: Some(all), .. }, .. }) if all == [1],
         Line::Store(StoreLine { saved: Saved::Applied { index: Some(6), rows: 1, .. }, .. }),
@@ -97,7 +98,7 @@ fn invalid_optional_fields_are_ignored() {
     let Line::State(state) = read(text) else {
         panic!("not a state");
     };
-    assert_eq!((state.term, state.commit, state.last), (2, None, None));
+    assert_eq!((state.term, state.commit, state.log), (2, None, None));
 }
 
 #[test]

@@ -1,7 +1,9 @@
 //! Rules about entries. A log is told by its terms, which is enough: entries of one index and one
 //! term are the same entry.
 
-use crate::claim::{Claim, Log, TermSpan};
+use trace::{Log, TermSpan};
+
+use crate::claim::Claim;
 use crate::finding::Broken;
 
 use super::{Group, LogLine, State};

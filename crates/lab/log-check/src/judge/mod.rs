@@ -11,9 +11,10 @@ mod progress;
 mod timeline;
 mod traced;
 
+use trace::Log;
 use types::sorted::SortedMap;
 
-use crate::claim::{Claim, Log, Source};
+use crate::claim::{Claim, Source};
 use crate::finding::{Broken, Finding, Grade};
 use crate::place::Place;
 

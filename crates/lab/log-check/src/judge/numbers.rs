@@ -3,7 +3,9 @@
 //! A state line that counts entries anew after a snapshot looks like a broken log. Here this is
 //! noticed.
 
-use crate::claim::{Claim, Log, Source};
+use trace::Log;
+
+use crate::claim::{Claim, Source};
 use crate::finding::{Broken, Grade};
 
 use super::{Group, LogLine, State};

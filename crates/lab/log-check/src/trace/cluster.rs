@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use trace::{Disk, Field, Kind, Line, Saved, State, StoreLine, Timed};
+use trace::{Disk, Field, Kind, Line, Saved, State, StoreLine, Timed, VoteEncoding};
 
 use crate::claim::{Claim, Source};
 use crate::finding::Broken;
@@ -32,13 +32,6 @@ pub(super) struct Violation {
     has_snapshot: bool,
 }
 
-/// How a student writes whom a server voted for: by its number, or by the next one.
-#[derive(Debug, Default)]
-struct Ballots {
-    /// How often a candidate wrote its own number, and the one after it.
-    seen: [u32; 2],
-}
-
 /// A Raft group.
 #[derive(Debug)]
 pub(super) struct Cluster {
@@ -50,7 +43,7 @@ pub(super) struct Cluster {
     /// Whether there are further servers, whose numbers are too high. One of them may lead.
     pub(super) has_unjudged: bool,
     pub(super) steps: Steps,
-    ballots: Ballots,
+    vote_encoding: VoteEncoding,
     pub(super) messages: BTreeMap<u64, Message>,
     pub(super) violations: Vec<Violation>,
     pub(super) now: u64,
@@ -93,7 +86,7 @@ impl Cluster {
             servers: Vec::new(),
             has_unjudged: false,
             steps: Steps::default(),
-            ballots: Ballots::default(),
+            vote_encoding: VoteEncoding::default(),
             messages: BTreeMap::new(),
             violations: Vec::new(),
             now: 0,
@@ -498,8 +491,9 @@ impl Cluster {
             None => self.servers[id].service.jump == Some(commit),
         };
         let state = |number| self.steps.get(number)?.state();
-        let goes_back =
-            |(old, new): (State<'_>, State<'_>)| new.applied < old.applied || new.last < old.last;
+        let goes_back = |(old, new): (State<'_>, State<'_>)| {
+            new.applied < old.applied || new.last() < old.last()
+        };
         has_snapshot && state(before).zip(state(step)).is_some_and(goes_back)
     }
 
@@ -622,7 +616,8 @@ impl Cluster {
 
     /// The server that a value of the vote's field names; absent if it names nobody.
     pub(super) fn ballot(&self, vote: Option<i64>) -> Option<usize> {
-        self.ballots.read(vote, self.servers.len())
+        let server = self.vote_encoding.server(vote?)? as usize;
+        (server < self.servers.len()).then_some(server)
     }
 
     /// A candidate writes down its own vote. One that it gave to somebody else says nothing: a
@@ -630,10 +625,8 @@ impl Cluster {
     pub(super) fn learn_ballot(&mut self, id: usize) {
         let server = &self.servers[id];
         let now = server.now().filter(|_| server.chose_vote);
-        let vote = now.and_then(|now| now.vote);
-        let after = vote.and_then(|vote| usize::try_from(vote).ok()?.checked_sub(id));
-        if let Some(seen) = after.and_then(|after| self.ballots.seen.get_mut(after)) {
-            *seen = seen.saturating_add(1);
+        if let Some(vote) = now.and_then(|now| now.vote) {
+            self.vote_encoding.learn(id as u32, vote);
         }
     }
 
@@ -713,15 +706,6 @@ impl Cluster {
         let holders = size.checked_sub(count)?;
         let is_certain = is_prompt && !self.has_late_logs && size > 0;
         (is_certain && holders * 2 <= size).then_some(holders as u64)
-    }
-}
-
-impl Ballots {
-    /// The server that got a vote; absent if nobody did.
-    fn read(&self, vote: Option<i64>, size: usize) -> Option<usize> {
-        let after = usize::from(self.seen[1] > self.seen[0]);
-        let server = usize::try_from(vote?).ok()?.checked_sub(after)?;
-        (server < size).then_some(server)
     }
 }
 

@@ -464,7 +464,7 @@ impl<'a> Reader<'a> {
 fn differs(field: Field, one: &State<'_>, other: &State<'_>) -> bool {
     match field {
         Field::Leads => one.leads != other.leads,
-        Field::Log => (one.last, &one.log) != (other.last, &other.log),
+        Field::Log => one.log != other.log,
         _ => number(field, one) != number(field, other),
     }
 }
@@ -491,21 +491,15 @@ fn number(field: Field, state: &State<'_>) -> Option<String> {
 }
 
 fn log(state: &State<'_>) -> Option<TermRuns> {
-    let last = state.last?;
-    let ends = state
-        .log
-        .iter()
-        .skip(1)
-        .map(|(next, _)| next.saturating_sub(1));
-    let runs = state.log.iter().zip(ends.chain([last]));
+    let log = state.log.as_ref()?;
     // The log of a peer begins with the end of its snapshot, which has term 0.
-    let runs = runs.filter(|((_, term), _)| *term > 0);
-    let runs: Vec<_> = runs
-        .map(|((first, term), last)| (*first, last, *term))
+    let runs: Vec<_> = log
+        .reported_spans()
+        .filter(|(.., term)| *term > 0)
         .collect();
     let snapshot = runs
         .first()
-        .map_or(last, |(first, ..)| first.saturating_sub(1));
+        .map_or(log.last, |(first, ..)| first.saturating_sub(1));
     Some(TermRuns { snapshot, runs })
 }
 

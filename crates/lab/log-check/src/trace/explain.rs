@@ -175,7 +175,7 @@ impl Story<'_> {
                 self.proof(second, Event::Sends { term }, Field::Term);
             }
             Broken::SentNewerEntry { term, of } => {
-                let has = |state: &State<'_>| state.log.iter().any(|(_, has)| *has == of);
+                let has = |state: &State<'_>| state.terms().iter().any(|(_, has)| *has == of);
                 // The request can leave while the lock is held under which the entry came.
                 let told = self.cluster.steps.get(first).and_then(Step::state);
                 if told.is_some_and(|state| has(&state)) {
@@ -243,14 +243,14 @@ impl Story<'_> {
             Broken::TermBeginsTwice { term, at } => {
                 self.blamed = 0;
                 for (number, index) in [(first, at.0), (second, at.1)] {
-                    let has = |state: &State<'_>| state.log.contains(&(index, term));
+                    let has = |state: &State<'_>| state.terms().contains(&(index, term));
                     let number = self.cluster.since(number, has);
                     self.proof(number, Event::HasEntry { index, term }, Field::Log);
                     self.blamed = self.blamed.max(number);
                 }
             }
             Broken::CommitBeyondLog { commit, last } => {
-                let ends = |state: &State<'_>| state.last == Some(last);
+                let ends = |state: &State<'_>| state.last() == Some(last);
                 let ended = self.cluster.since(second, ends);
                 self.proof(ended, Event::LogEndsAt { last }, Field::Log);
                 let index = commit;
@@ -617,7 +617,7 @@ impl Story<'_> {
         let has = |state: &State<'_>| Now::of(state, 0, 0).has_entry(index, term);
         for server in (0..self.cluster.servers.len()).filter(|id| *id != leader) {
             let newest = self.cluster.newest_state(server, commit);
-            let lacks = |state: &State<'_>| state.last.is_some() && !has(state);
+            let lacks = |state: &State<'_>| state.last().is_some() && !has(state);
             let cut = self.cluster.since(newest, lacks);
             let state = |number| self.cluster.steps.get(number).and_then(Step::state);
             let had = state(self.before(cut)).is_some_and(|state| has(&state));

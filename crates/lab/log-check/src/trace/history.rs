@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trace::{Code, Disk, Field, FieldNames, Line, State, Timed};
+use trace::{Code, Disk, Field, FieldNames, Line, Log, State, Timed};
 
 /// At least so many of the newest entries of a log are known. Each can have another term.
 const ENTRIES_MAX: usize = 8;
@@ -46,8 +46,8 @@ pub struct FieldHistory {
     names: FieldNames,
     /// The changes of each field of a server, in the order of time.
     changes: BTreeMap<(u32, Field), Vec<FieldChange>>,
-    /// The logs of each server, in the order of time.
-    logs: BTreeMap<u32, Vec<LogChange>>,
+    /// The logs of each server in order of time, each with its timestamp in microseconds.
+    logs: BTreeMap<u32, Vec<(u64, Log)>>,
     /// The commands by the index and the term of their entries. Absent if two leaders of one term
     /// gave it different ones.
     commands: BTreeMap<(u64, u64), Option<String>>,
@@ -55,14 +55,6 @@ pub struct FieldHistory {
     disks: BTreeMap<u32, Disk>,
     /// Where the disk of each server differs from its memory, each time with its microseconds.
     differences: BTreeMap<u32, Vec<(u64, Vec<SavedDifference>)>>,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq)]
-struct LogChange {
-    us: u64,
-    /// Where each term begins: pairs of an index and a term.
-    terms: Vec<(u64, u64)>,
-    last: u64,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -128,13 +120,12 @@ impl FieldHistory {
     #[must_use]
     pub fn entries(&self, server: u32, us: u64, count: u64) -> Vec<LogEntry> {
         let logs = self.logs.get(&server).map_or(&[][..], Vec::as_slice);
-        let log = logs[..logs.partition_point(|log| log.us <= us)].last();
-        let Some(log) = log.filter(|_| self.commands.values().any(Option::is_some)) else {
+        let log = logs[..logs.partition_point(|(since, _)| *since <= us)].last();
+        let Some((_, log)) = log.filter(|_| self.commands.values().any(Option::is_some)) else {
             return Vec::new();
         };
         let entry = |index: u64| {
-            let runs = log.terms.partition_point(|(first, _)| *first <= index);
-            let (_, term) = *log.terms[..runs].last()?;
+            let term = log.reported_term(index)?;
             let command = self.commands.get(&(index, term)).cloned().flatten();
             Some(LogEntry {
                 index,
@@ -166,20 +157,19 @@ impl FieldHistory {
             self.set_differences(state.server, us, differences(*disk, state, &self.names));
         }
         let logs = self.logs.entry(state.server).or_default();
-        let terms = &state.log[state.log.len().saturating_sub(ENTRIES_MAX)..];
-        let is_known = |last, log: &LogChange| log.last == last && log.terms == terms;
-        if let Some(last) = state.last
-            && !logs.last().is_some_and(|log| is_known(last, log))
-        {
-            let terms = terms.to_vec();
-            logs.push(LogChange { us, terms, last });
+        if let Some(Log { terms, last }) = &state.log {
+            let terms = terms[terms.len().saturating_sub(ENTRIES_MAX)..].to_vec();
+            let log = Log { terms, last: *last };
+            if logs.last().is_none_or(|(_, newest)| *newest != log) {
+                logs.push((us, log));
+            }
         }
         let number = |number: Option<u64>| number.map(|number| number.to_string());
         let leads = state.leads.map(|leads| match leads {
             true => "leader".to_owned(),
             false => "not leader".to_owned(),
         });
-        let log = state.last.map(|last| log(&state.log, last));
+        let log = state.log.as_ref().map(log);
         for (field, value) in [
             (Field::Term, Some(state.term.to_string())),
             (Field::Vote, state.vote.map(|vote| vote.to_string())),
@@ -211,15 +201,18 @@ pub(super) fn differences(
     let vote = disk
         .vote
         .filter(|_| state.vote.is_some() && state.vote != disk.vote);
-    let newest = state.log.last().map(|(_, term)| *term);
-    let log = disk.last.zip(state.last).and_then(|((index, term), last)| {
-        let is_other = index != last || term > 0 && newest.is_some_and(|it| it != term);
-        is_other.then(|| match (index, term) {
-            (0, _) => "[]".to_owned(),
-            (_, 0) => format!("… {index}"),
-            _ => format!("… {index}: T{term}"),
-        })
-    });
+    let log = disk
+        .last
+        .zip(state.log.as_ref())
+        .and_then(|((index, term), log)| {
+            let newest = log.terms.last().map(|(_, term)| *term);
+            let is_other = index != log.last || term > 0 && newest.is_some_and(|it| it != term);
+            is_other.then(|| match (index, term) {
+                (0, _) => "[]".to_owned(),
+                (_, 0) => format!("… {index}"),
+                _ => format!("… {index}: T{term}"),
+            })
+        });
     let vote = vote.map(|vote| vote.to_string());
     let all = [(Field::Term, term), (Field::Vote, vote), (Field::Log, log)];
     let difference = |(field, value): (Field, Option<String>)| {
@@ -230,20 +223,15 @@ pub(super) fn differences(
 }
 
 /// A log by its terms: `1–4: term 1, 5: term 3`.
-fn log(terms: &[(u64, u64)], last: u64) -> String {
+fn log(log: &Log) -> String {
     /// Older terms are left out.
     const TERMS: usize = 3;
-    let run = |(nth, (first, term)): (usize, &(u64, u64))| {
-        let end = terms
-            .get(nth + 1)
-            .map_or(last, |(next, _)| next.saturating_sub(1));
-        match *first == end {
-            true => format!("{end}: T{term}"),
-            false => format!("{first}–{end}: T{term}"),
-        }
+    let run = |(first, end, term)| match first == end {
+        true => format!("{end}: T{term}"),
+        false => format!("{first}–{end}: T{term}"),
     };
-    let older = terms.len().saturating_sub(TERMS);
-    let runs: Vec<String> = terms.iter().enumerate().skip(older).map(run).collect();
+    let older = log.terms.len().saturating_sub(TERMS);
+    let runs: Vec<String> = log.reported_spans().skip(older).map(run).collect();
     let begin = if older > 0 { "… " } else { "" };
     match runs.is_empty() {
         true => "[]".to_owned(),

@@ -68,7 +68,7 @@ impl Requests {
             return;
         }
         self.starting.remove(&state.server);
-        if state.term > 0 || state.last > Some(0) {
+        if state.term > 0 || state.last() > Some(0) {
             self.blank.clear();
             return;
         }

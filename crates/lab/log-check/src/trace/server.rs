@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use trace::{Disk, Members, State};
+use trace::{Disk, Log, Members, State};
 
-use crate::claim::Log;
 use crate::finding::Broken;
 
 /// The voters of so many terms are remembered.
@@ -29,11 +28,10 @@ pub(super) struct Now {
 
 impl Now {
     pub(super) fn of(state: &State<'_>, step: u32, us: u64) -> Self {
-        let last = state.last.unwrap_or(0);
-        let mut terms = state.log.clone();
+        let Log { mut terms, last } = state.log.clone().unwrap_or_default();
         // Nothing is before entry 1, so it can be compared.
         let is_from_begin = terms.first().is_none_or(|(index, _)| *index == 1);
-        if state.last.is_some() && is_from_begin && (last > 0) != terms.is_empty() {
+        if state.log.is_some() && is_from_begin && (last > 0) != terms.is_empty() {
             terms.insert(0, (0, 0));
         }
         let falls = terms.windows(2).any(|pair| pair[1].1 < pair[0].1);
@@ -46,9 +44,9 @@ impl Now {
             vote: state.vote,
             leads: state.leads,
             commit: state.commit,
-            last: state.last,
+            last: state.last(),
             log,
-            unordered_last: state.last.filter(|_| falls),
+            unordered_last: state.last().filter(|_| falls),
             members: state.members,
         }
     }

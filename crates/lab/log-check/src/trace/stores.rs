@@ -360,7 +360,7 @@ impl SavedPeer {
 
     fn compare_members(&mut self, us: u64, state: &State<'_>) -> Option<StoreViolation> {
         // The kit tells no log while a snapshot waits to be saved.
-        if state.last.is_none() {
+        if state.last().is_none() {
             (self.members_source, self.differs_since) = (MembersSource::Snapshot, None);
             return None;
         }
@@ -379,7 +379,7 @@ impl SavedPeer {
         };
         // No lag explains a Raft that has a snapshot and knows nobody.
         let knows_nobody =
-            counted == 0 && source == MembersSource::Snapshot && state.last > Some(0);
+            counted == 0 && source == MembersSource::Snapshot && state.last() > Some(0);
         (lag > MEMBERS_LAG_MAX || knows_nobody).then_some(violation)
     }
 

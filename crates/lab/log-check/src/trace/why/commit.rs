@@ -72,7 +72,7 @@ fn last_commit(past: &Past<'_>, now: Seen<'_, '_>, index: u64) -> Reason {
 fn holders<'p, 'a>(past: &'p Past<'a>, end: Position, entry: (u64, u64)) -> Vec<Seen<'p, 'a>> {
     let has = |seen: &Seen<'_, '_>| match seen.term_at(entry.0) {
         Some(term) => term == entry.1,
-        None => seen.state.last >= Some(entry.0),
+        None => seen.state.last() >= Some(entry.0),
     };
     past.all_states(end).into_iter().filter(has).collect()
 }

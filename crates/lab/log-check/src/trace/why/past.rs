@@ -296,15 +296,13 @@ impl Seen<'_, '_> {
 
     /// The term of an entry; absent if the log does not have it.
     pub(super) fn term_at(self, index: u64) -> Option<u64> {
-        let log = &self.state.log;
-        let (_, term) = log[..log.partition_point(|(first, _)| *first <= index)].last()?;
-        (index <= self.state.last?).then_some(*term)
+        self.state.log.as_ref()?.reported_term(index)
     }
 
     /// The term and the index of the last entry, by which voters compare logs (paper, 5.4.1).
     /// Absent if that entry is in a snapshot.
     pub(super) fn log_end(self) -> Option<(u64, u64)> {
-        match self.state.last? {
+        match self.state.last()? {
             0 => Some((0, 0)),
             last => Some((self.term_at(last)?, last)),
         }

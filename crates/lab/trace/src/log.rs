@@ -1,0 +1,169 @@
+//! A Raft log, summarized by its terms.
+
+/// A log by its terms: where each one begins, and where the log ends.
+///
+/// The first entry is compared with nothing. After a snapshot many keep a placeholder there, with
+/// any term. No real entry has the term 0. The `reported_` methods ignore this and are for display.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Log {
+    /// From which index on each term holds, in order. Empty if the line does not tell the log.
+    pub terms: Vec<(u64, u64)>,
+    /// The index of the last entry.
+    pub last: u64,
+}
+
+/// Entries that follow each other and have one term.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TermSpan {
+    /// The first index.
+    pub from: u64,
+    /// The last index.
+    pub to: u64,
+    /// Their term.
+    pub term: u64,
+    /// Whether the entry before it is known, and has another term.
+    pub is_whole: bool,
+}
+
+impl Log {
+    /// Whether the line told the log, and the numbers make sense.
+    #[must_use]
+    pub fn is_told(&self) -> bool {
+        !self.terms.is_empty()
+    }
+
+    /// Forgets a log that cannot be one.
+    pub fn check(&mut self) {
+        let is_ordered = self.terms.windows(2).all(|pair| pair[0].0 < pair[1].0);
+        let has_next = self.last < u64::MAX;
+        if !is_ordered || !has_next || self.terms.last().is_some_and(|(from, _)| *from > self.last)
+        {
+            self.terms.clear();
+        }
+    }
+
+    /// The index of the first entry, which is compared with nothing.
+    #[must_use]
+    pub fn first(&self) -> u64 {
+        self.terms.first().map_or(0, |(index, _)| *index)
+    }
+
+    /// The entries that can be compared, up to `to`.
+    pub fn runs(&self, to: u64) -> impl DoubleEndedIterator<Item = TermSpan> + '_ {
+        let (first, to) = (self.first(), to.min(self.last));
+        let run = move |(nth, (from, term)): (usize, &(u64, u64))| {
+            let next = self.terms.get(nth + 1).map(|(next, _)| next - 1);
+            let is_before_real = nth > 0 && self.terms[nth - 1].1 > 0;
+            let run = TermSpan {
+                from: (*from).max(first + 1),
+                to: next.unwrap_or(self.last).min(to),
+                term: *term,
+                is_whole: *from > first + 1 && is_before_real,
+            };
+            (run.from <= run.to && run.term > 0).then_some(run)
+        };
+        self.terms.iter().enumerate().filter_map(run)
+    }
+
+    /// The first index, the last index and the term of each span, including placeholders.
+    pub fn reported_spans(&self) -> impl Iterator<Item = (u64, u64, u64)> {
+        let ends = self
+            .terms
+            .iter()
+            .skip(1)
+            .map(|(next, _)| next.saturating_sub(1));
+        let spans = self.terms.iter().zip(ends.chain([self.last]));
+        spans.map(|((from, term), to)| (*from, to, *term))
+    }
+
+    /// The term at an index, even of a placeholder. `None` if the index is outside the log.
+    #[must_use]
+    pub fn reported_term(&self, index: u64) -> Option<u64> {
+        let after = self.terms.partition_point(|(from, _)| *from <= index);
+        let (_, term) = self.terms[..after].last()?;
+        (index <= self.last).then_some(*term)
+    }
+
+    /// The term of an entry, if it can be compared.
+    #[must_use]
+    pub fn term(&self, index: u64) -> Option<u64> {
+        self.reported_term(index)
+            .filter(|term| index > self.first() && *term > 0)
+    }
+
+    /// The first index at which both logs have an entry, of different terms.
+    #[must_use]
+    pub fn conflict(&self, other: &Self) -> Option<u64> {
+        let first = self.first().max(other.first()) + 1;
+        let differs = |index: &u64| {
+            let terms = (self.term(*index), other.term(*index));
+            *index >= first && matches!(terms, (Some(own), Some(others)) if own != others)
+        };
+        // Terms can only begin to differ where one of the logs has a new one.
+        let begins = |log: &Self| log.terms.iter().map(|(from, _)| *from).find(&differs);
+        let places = [Some(first).filter(&differs), begins(self), begins(other)];
+        places.into_iter().flatten().min()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn log(terms: &[(u64, u64)], last: u64) -> Log {
+        let terms = terms.to_vec();
+        let mut log = Log { terms, last };
+        log.check();
+        log
+    }
+
+    #[test]
+    fn the_first_entry_is_never_compared() {
+        let log = log(&[(100, 0), (101, 5), (104, 7)], 104);
+        assert_eq!(log.term(100), None);
+        assert_eq!(log.term(101), Some(5));
+        assert_eq!(log.term(104), Some(7));
+        assert_eq!(log.term(105), None);
+        assert_eq!(
+            [99, 100, 105].map(|index| log.reported_term(index)),
+            [None, Some(0), None]
+        );
+        assert!(
+            log.reported_spans()
+                .eq([(100, 100, 0), (101, 103, 5), (104, 104, 7)])
+        );
+        let runs: Vec<TermSpan> = log.runs(u64::MAX).collect();
+        let run = |from, to, term, is_whole| TermSpan {
+            from,
+            to,
+            term,
+            is_whole,
+        };
+        assert_eq!(runs, [run(101, 103, 5, false), run(104, 104, 7, true)]);
+        assert_eq!(log.runs(102).collect::<Vec<_>>(), [run(101, 102, 5, false)]);
+        assert_eq!(log.runs(100).count(), 0);
+    }
+
+    #[test]
+    fn a_placeholder_of_the_same_term_hides_where_the_term_begins() {
+        let log = log(&[(10, 5), (14, 7)], 20);
+        let first = log.runs(u64::MAX).next().expect("a run");
+        assert_eq!((first.from, first.to, first.is_whole), (11, 13, false));
+    }
+
+    #[test]
+    fn logs_differ_at_the_first_entry_that_both_have() {
+        let one = log(&[(0, 0), (1, 1), (4, 2)], 6);
+        assert_eq!(one.conflict(&log(&[(0, 0), (1, 1), (5, 3)], 5)), Some(4));
+        assert_eq!(one.conflict(&log(&[(0, 0), (1, 1)], 3)), None);
+        assert_eq!(one.conflict(&log(&[(4, 9), (5, 2)], 9)), None);
+        assert_eq!(one.conflict(&log(&[(4, 9)], 9)), Some(5));
+    }
+
+    #[test]
+    fn impossible_logs_are_forgotten() {
+        assert!(!log(&[(0, 0), (7, 1)], 3).is_told());
+        assert!(!log(&[(0, 0), (7, 1), (7, 2)], 9).is_told());
+        assert!(!log(&[(u64::MAX, 1)], u64::MAX).is_told());
+    }
+}
