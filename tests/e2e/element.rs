@@ -1,18 +1,13 @@
 //! Tests of the element `<raft-playground>` in a course page on another origin.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use protocol::{Goal, ReplayJob};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tests::harness::{Bench, Hosting, Kind, Options, PATIENCE, Page, Server, beside, by, until};
+use tests::harness::{Bench, Hosting, Options, PATIENCE, Page, Server, beside, by, until};
 
-use crate::figures::{Measured, measure, write, writing_time};
-
-/// How long processor use is measured.
-const SPAN: Duration = Duration::from_secs(6);
 /// Embeds on one page.
 const MANY: usize = 10;
 
@@ -340,10 +335,9 @@ async fn a_phone_shows_the_whole_text_of_a_lesson_the_tools_and_the_key_space() 
     .await
 }
 
-/// `cargo xtask bench embed` measures this. In other runs it is a test like any other.
 #[tokio::test]
 async fn ten_embeds_on_one_page_each_answer_a_request() -> Result<()> {
-    measure(|bench| async move {
+    beside(|bench| async move {
         // Static hosts let browsers use a file again, so the ten frames load it once.
         let playground = Hosting {
             copies: true,
@@ -359,38 +353,13 @@ async fn ten_embeds_on_one_page_each_answer_a_request() -> Result<()> {
             "{NOTE_READY}<div style=\"display: grid; grid-template-columns: repeat(5, 1fr)\">\
              {embeds}</div><p style=\"height: 9000px\">"
         );
-        let options = Options {
-            sleepy: true,
-            ..Options::default()
-        };
-        let (_outer, page) = course(&bench, &body, &options).await?;
+        let (_outer, page) = course(&bench, &body, &Options::default()).await?;
         let crash = "const all = [...document.querySelectorAll('raft-playground')];
             await Promise.all(all.map((cluster) => cluster.ask('crash S2')));
             return window.ready;";
         let ready: Vec<f64> = page.task(crash, &[]).await?;
         ensure!(ready.len() == MANY, "{ready:?}");
-        if writing_time().is_none() || bench.kind != Kind::Chromium {
-            return Ok(());
-        }
-        let session = &page.session;
-        let first = ready.iter().copied().fold(f64::MAX, f64::min);
-        let last = ready.iter().copied().fold(0.0, f64::max);
-        tokio::time::sleep(SPAN).await;
-        let seen = session.load(SPAN).await;
-        let memory = session.page_memory().unwrap_or_default();
-        page.script::<Value>("scrollTo(0, 9000); return null", &[])
-            .await?;
-        tokio::time::sleep(Duration::from_secs(2)).await;
-        let unseen = session.load(SPAN).await;
-        let figures = [
-            Measured::ms("first of ten embeds ready", first),
-            Measured::ms("last of ten embeds ready", last),
-            Measured::new("memory of the whole page", memory, "MB"),
-            Measured::new("memory of each embed", memory / MANY as f64, "MB"),
-            Measured::new("processors, ten embeds in view", seen, "% of a core"),
-            Measured::new("processors, ten embeds out of view", unseen, "% of a core"),
-        ];
-        write(&bench, "-embed", &figures)
+        Ok(())
     })
     .await
 }

@@ -188,7 +188,7 @@ pub(crate) fn writing_time() -> Option<Duration> {
 }
 
 /// Runs a test alone if times are measured.
-pub(crate) async fn measure<F, Fut>(body: F) -> Result<()>
+async fn measure<F, Fut>(body: F) -> Result<()>
 where
     F: FnOnce(Arc<Bench>) -> Fut,
     Fut: Future<Output = Result<()>>,

@@ -1,6 +1,6 @@
 //! Tests of the page *Check hand-ins*, with links from real embeds.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use mutants::RULE_REGISTRIES;
@@ -9,12 +9,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{Bench, Options, PATIENCE, Page, beside, by, until};
 
-use crate::{
-    element::course,
-    figures::{Measured, measure, write, writing_time},
-    own_raft::says,
-    screens,
-};
+use crate::{element::course, own_raft::says, screens};
 
 /// Replaces the embed by the element `a[0]`, and asks it for the lines `a[1]`. Returns what it says
 /// of its goal, with the link of that event; or the link that the last line asks for.
@@ -258,13 +253,13 @@ const WEEK: &str = "settings = { scheduler = 'on' }
     allow = 'crash restart client bugs'
     before = ['campaign S1', 'leads(S1)'";
 
-/// A run of so many seconds with a crash of the leader, a restart and five writes.
-fn different_run(nth: u64, seconds: u64) -> Result<String> {
+/// A run with a crash of the leader, a restart and five writes.
+fn different_run(nth: u64) -> Result<String> {
     // The simulator, unlike an embed, can lose a write that is open at the crash.
     let calm = 100 + nth;
     let mut lines = format!("'run {calm} ms', 'crash S1', 'leaders = 1', 'restart S1'");
     for key in 0..5 {
-        lines += &format!(", 'run {} ms', 'put k{key} = {nth}'", seconds * 200);
+        lines += &format!(", 'run 200 ms', 'put k{key} = {nth}'");
     }
     line(nth, &lines)
 }
@@ -281,36 +276,27 @@ fn line(nth: u64, lines: &str) -> Result<String> {
     Ok(format!("Student {nth},https://course.example/{fragment}\n"))
 }
 
-/// `cargo xtask bench handins` measures with 200 runs of a minute.
 #[tokio::test]
 async fn many_different_runs_are_checked_in_the_order_of_a_dropped_list() -> Result<()> {
-    let (count, seconds) = writing_time().map_or((6, 1), |_| (200, 60));
-    let list = (1..=count).map(|nth| different_run(nth, seconds));
+    let count = 6;
+    let list = (1..=count).map(different_run);
     let list: String = [line(0, PANICS)]
         .into_iter()
         .chain(list)
         .collect::<Result<_>>()?;
-    measure(|bench| async move {
+    beside(|bench| async move {
         let page = Page::new(bench.browser(&Options::default()).await?, "");
         open(&bench, &page, "lang=zh").await?;
         let files = json!({ "list.csv": list, "week5.toml": format!("{WEEK}]") });
         fill(&page, json!({}), files).await?;
         says(&page, "file-name", "week5.toml").await?;
-        let begun = Instant::now();
         let rows = check(&page, 20 * PATIENCE).await?;
-        let taken = begun.elapsed().as_secs_f64();
         let names: Vec<String> = (0..=count).map(|nth| format!("Student {nth}")).collect();
         ensure!(column(&rows, 0) == names, "{rows:?}");
         let is_missed = |cells: &Vec<String>| cells[1] == "未达到" && !cells[3].contains("相同");
         ensure!(rows[0][3].contains("panic"), "{rows:?}");
         ensure!(rows[1..].iter().all(is_missed), "{rows:?}");
-        match writing_time() {
-            Some(_) => {
-                let figure = Measured::new("200 hand-ins of a minute", taken, "s");
-                write(&bench, "-handins", &[figure])
-            }
-            None => screens::check(&page, bench.kind, "hand-ins in Chinese").await,
-        }
+        screens::check(&page, bench.kind, "hand-ins in Chinese").await
     })
     .await
 }

@@ -1,7 +1,7 @@
 //! Compares our raft core with raft-rs (the crate `raft` on crates.io). Both do the same work
 //! through one trait and one loop, and the program prints what each needed.
 //!
-//! `cargo xtask bench core` builds this natively and for Node, runs every case in both, and makes
+//! `cargo xtask bench` builds this natively and for Node, runs every case in both, and makes
 //! the table. Both cores have these in common:
 //!
 //! - the cases with their numbers of passes, the settings ([`core`]), the allocator and the

@@ -4,13 +4,12 @@
 //! * [`random_config`] and [`draw_plan`] make a run from a seed. [`run_hash`] is its hash.
 //! * [`group`] is a *raw group*: Raft peers alone, without the store layer and its regions.
 //! * [`soak`] runs many seeds and counts rare events. [`mod@shrink`] makes a failing run smaller.
-//! * [`golden`], [`fresh`] and [`cost`] are runs that are the same on every platform.
+//! * [`golden`] and [`fresh`] are runs that are the same on every platform.
 //!
 //! This crate has no clocks, threads or files. The web app does not use it.
 
 #![deny(clippy::float_arithmetic)]
 
-pub mod cost;
 mod fault;
 pub mod fresh;
 pub mod golden;

@@ -1,16 +1,10 @@
-//! `cargo xtask bench NAME`: measures, compares with a reference, prints a table and saves the
-//! figures.
-//!
-//! Each name has a module that makes its figures. They are saved in `target/bench/NAME.json`, where
-//! `cargo xtask figures` finds them.
+//! `cargo xtask bench`: compares our Raft core with raft-rs, prints a table and saves the figures
+//! in `target/bench/core.json`.
 
 mod core;
-mod page;
 mod program;
-mod sim;
-mod store;
 
-use anyhow::{Result, anyhow};
+use anyhow::Result;
 use clap::Args;
 
 use crate::figures::{self, Figure};
@@ -19,41 +13,18 @@ use crate::steps::Steps;
 /// Options of `bench`.
 #[derive(Debug, Args)]
 pub(crate) struct Bench {
-    /// What to measure: `core`, `embed`, `handins`, `sim` or `store`.
-    name: String,
     /// Rounds of each case. The result is their median.
     #[arg(long, default_value_t = 7, value_parser = clap::value_parser!(u32).range(5..))]
     rounds: u32,
 }
 
-/// Makes the figures of a bench.
-type Make = fn(&Bench, &mut Steps) -> Result<Vec<Figure>>;
-
-/// Everything that can be measured.
-const BENCHES: [(&str, Make); 5] = [
-    ("core", core::run),
-    ("embed", page::embed),
-    ("handins", page::handins),
-    ("sim", sim::run),
-    ("store", store::run),
-];
-
 /// Measures, prints and saves the figures.
 pub(crate) fn run(options: &Bench, steps: &mut Steps) -> Result<()> {
-    let make = find(&options.name)?;
-    let figures = make(options, steps)?;
-    let path = figures::write(&options.name, &figures)?;
+    let figures = core::run(options, steps)?;
+    let path = figures::write("core", &figures)?;
     println!("\n{}", table(&figures));
     println!("written to {}", path.display());
     Ok(())
-}
-
-fn find(name: &str) -> Result<Make> {
-    let found = BENCHES.iter().find(|(known, _)| *known == name);
-    found.map(|(_, make)| *make).ok_or_else(|| {
-        let names: Vec<&str> = BENCHES.iter().map(|(name, _)| *name).collect();
-        anyhow!("there is no bench `{name}`; there is: {}", names.join(", "))
-    })
 }
 
 /// The figures as a table: ours, the reference, and how many times better ours is.
@@ -98,16 +69,6 @@ fn number(value: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn an_unknown_name_is_an_error_that_lists_the_names() {
-        let error = find("cores").expect_err("there is none").to_string();
-        assert!(
-            error.contains("`cores`") && error.ends_with("core, embed, handins, sim, store"),
-            "{error}"
-        );
-        assert!(find("core").is_ok());
-    }
 
     #[test]
     fn large_numbers_are_grouped_and_small_ones_keep_two_digits() {

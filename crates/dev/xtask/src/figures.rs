@@ -173,7 +173,7 @@ pub(crate) fn write(name: &str, figures: &[Figure]) -> Result<PathBuf> {
 }
 
 /// Reads figures that a measurement saved.
-pub(crate) fn read<T: serde::de::DeserializeOwned>(name: &str) -> Result<T> {
+fn read<T: serde::de::DeserializeOwned>(name: &str) -> Result<T> {
     let path = exec::report_dir("bench")?.join(format!("{name}.json"));
     let text = std::fs::read_to_string(&path).with_context(|| {
         format!(

@@ -85,7 +85,7 @@ enum Command {
     Clean(clean::Clean),
     /// Take screenshots of the page into `target/shots/`.
     Shots(shots::Shots),
-    /// Measure, and compare with a reference.
+    /// Compare the Raft core with raft-rs.
     Bench(bench::Bench),
     /// Trunk calls this at the end of a build, to do what `cargo xtask build` also does at its end.
     #[command(hide = true)]

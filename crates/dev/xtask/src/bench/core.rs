@@ -55,11 +55,11 @@ pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
     let mut figures = Vec::new();
     for place in PLACES {
         let measure = |count: &[&str], rounds: u32, steps: &mut Steps| {
-            let program = Program::build("core-bench", place, count, &tools, steps)?;
+            let program = Program::build(place, count, &tools, steps)?;
             steps.run(place.name(), |progress| {
                 let samples = ROWS.iter().map(|(name, case, reference, _)| {
                     progress.detail(name);
-                    program.samples::<Sample>("run", &[case, reference, &rounds.to_string()])
+                    program.samples::<Sample>(&[case, reference, &rounds.to_string()])
                 });
                 samples.collect::<Result<Vec<_>>>()
             })

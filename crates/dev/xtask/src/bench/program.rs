@@ -1,5 +1,4 @@
-//! The programs that measure. Each is a package in `tests/` with a workspace of its own. It runs
-//! natively or under Node, and prints its samples as JSON.
+//! Builds and runs `tests/core-bench`, natively or under Node. It prints its samples as JSON.
 
 use std::path::PathBuf;
 use std::process::Stdio;
@@ -11,9 +10,10 @@ use crate::exec;
 use crate::steps::Steps;
 use crate::tools::{Ready, WASM_TARGET};
 
-/// Loads a module and prints what one of its functions returns.
-const NODE_SCRIPT: &str = "const [path, name, ...words] = process.argv.slice(1); \
-    console.log(require(path)[name](...words.map((word) => isNaN(word) ? word : Number(word))));";
+const PACKAGE: &str = "core-bench";
+/// Loads the module and prints what its `run` function returns.
+const NODE_SCRIPT: &str = "const [path, name, reference, rounds] = process.argv.slice(1); \
+    console.log(require(path).run(name, reference, Number(rounds)));";
 
 /// Where a case runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,20 +37,19 @@ impl Place {
 /// A program that was built.
 #[derive(Debug)]
 pub(super) struct Program {
-    pub(super) place: Place,
+    place: Place,
     path: PathBuf,
 }
 
 impl Program {
-    /// Builds the package with this name. `more` are additional arguments of cargo.
+    /// Builds the benchmark. `more` are additional arguments for cargo.
     pub(super) fn build(
-        name: &str,
         place: Place,
         more: &[&str],
         tools: &Ready,
         steps: &mut Steps,
     ) -> Result<Self> {
-        let step = format!("build {name}, {}{}", place.name(), more.concat());
+        let step = format!("build {PACKAGE}, {}{}", place.name(), more.concat());
         let path = steps.run(&step, |progress| {
             let (target, log) = (
                 exec::target_dir(),
@@ -70,13 +69,13 @@ impl Program {
                 ]),
             };
             cargo.args(more).args(["--release", "--manifest-path"]);
-            cargo.arg(format!("tests/{name}/Cargo.toml"));
+            cargo.arg(format!("tests/{PACKAGE}/Cargo.toml"));
             cargo.env("CARGO_TARGET_DIR", &target);
             exec::logged(&mut cargo, &log, progress)?;
             if place == Place::Native {
-                return Ok(target.join("release").join(name));
+                return Ok(target.join("release").join(PACKAGE));
             }
-            let module = name.replace('-', "_");
+            let module = PACKAGE.replace('-', "_");
             let folder = target.join("bench-programs").join(step.replace(' ', "-"));
             let mut bindgen = exec::command(tools.program("wasm-bindgen")?);
             bindgen.args(["--target", "nodejs", "--no-typescript", "--out-dir"]);
@@ -92,18 +91,8 @@ impl Program {
         Ok(Self { place, path })
     }
 
-    /// The module that runs under Node.
-    pub(super) fn module(&self) -> PathBuf {
-        let script = self.path.to_string_lossy();
-        PathBuf::from(script.replace(".js", "_bg.wasm"))
-    }
-
-    /// Calls a function of the program, and reads its samples.
-    pub(super) fn samples<T: DeserializeOwned>(
-        &self,
-        function: &str,
-        arguments: &[&str],
-    ) -> Result<Vec<T>> {
+    /// Runs a case and reads its samples.
+    pub(super) fn samples<T: DeserializeOwned>(&self, arguments: &[&str]) -> Result<Vec<T>> {
         let mut command = match self.place {
             Place::Native => exec::command(&self.path),
             Place::Wasm => {
@@ -113,10 +102,6 @@ impl Program {
                 command
             }
         };
-        // Natively, `run` is the only function with arguments.
-        if self.place == Place::Wasm || arguments.is_empty() {
-            command.arg(function);
-        }
         let words = exec::shown(command.args(arguments));
         let output = command.stderr(Stdio::inherit()).output();
         let output = output.with_context(|| format!("cannot start `{words}`"))?;
