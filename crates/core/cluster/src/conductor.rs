@@ -121,7 +121,6 @@ pub struct Conductor {
 
 /// What the host must still do for one store. A host that takes over a run needs this.
 pub(crate) struct Owes {
-    pub(crate) incarnation: Incarnation,
     /// Whether the store is starting or running.
     pub(crate) is_alive: bool,
     /// Present if its disk must be loaded; true if the whole image is needed.
@@ -603,7 +602,6 @@ impl Conductor {
             };
             let write = slot.write.filter(|write| write.due.is_none());
             let owes = Owes {
-                incarnation: slot.incarnation,
                 is_alive: slot.is_alive(),
                 load: load.then_some(!slot.image_known),
                 is_late,

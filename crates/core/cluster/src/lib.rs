@@ -1,8 +1,8 @@
 //! The conductor: one event loop in virtual time that drives a cluster.
 //!
 //! * [`Conductor`] owns the clock, the network, the duration of disk writes, and the clients. It
-//!   decides what happens next, and its host does it. Hosts are the web workers of the page, the
-//!   simulator ([`sim`]), and a replay ([`replay`]).
+//!   decides what happens next, and its host does it. Hosts are the web workers of the page,
+//!   [`MemoryHost`], the simulator ([`sim`]), and a replay ([`replay`]).
 //! * [`Recording`] holds the external inputs of a run. A replay gives the same run, with the same
 //!   hashes.
 //! * [`Node`] is what runs on a host: a store, or a substitute in a test.
@@ -23,6 +23,7 @@ mod fault_counts;
 mod host_event;
 mod id_allocator;
 mod invariant_monitor;
+mod memory_host;
 mod network;
 mod node;
 pub mod parts;
@@ -42,8 +43,9 @@ pub use crate::conductor::{ClientInput, ClusterConfig, Conductor, PAGE_CLIENT, h
 pub use crate::fault_counts::FaultCounts;
 pub use crate::host_event::{HostEvent, Observed};
 pub use crate::id_allocator::IdAllocator;
+pub use crate::memory_host::{MemoryHost, Report, report_late};
 pub use crate::network::NetworkCounts;
-pub use crate::node::{Node, RuleRegistries, Server, check_rules};
+pub use crate::node::{Node, RuleRegistries, Server, call_node, check_rules};
 pub use crate::recording::{
     AnswerHash, CHUNK_BYTES_MAX, CYCLE_MAX, Checkpoint, ENGINE_VERSION, ExternalInput, INSTANT_MAX,
     Position, RECORDING_VERSION, RecordedInput, Recording, RecordingError, Segment,

@@ -161,6 +161,36 @@ pub fn check_rules<N: Node>(setup: &N::Setup, action: &Action) -> Result<(), Mis
     }
 }
 
+/// Boots `node` from the disk that `image` returns, or passes it an envelope. `output` must be
+/// empty.
+///
+/// # Panics
+///
+/// If an envelope arrives before the node has booted.
+pub fn call_node<N: Node>(
+    node: &mut Option<N>,
+    request: &StoreRequest,
+    setup: &N::Setup,
+    image: impl FnOnce() -> DiskImage,
+    output: &mut Output,
+) {
+    match request {
+        StoreRequest::Boot { config, now, event } => {
+            match N::boot(config, setup, &image(), *now, *event, output) {
+                Ok(booted) => *node = Some(booted),
+                Err(stop) => {
+                    output.clear();
+                    output.stop = Some(stop);
+                }
+            }
+        }
+        StoreRequest::Handle(envelope) => {
+            let node = node.as_mut().expect("a node boots before it handles");
+            node.handle(envelope, output);
+        }
+    }
+}
+
 /// A node, its disk, and its pending writes.
 #[derive(Debug, Clone)]
 pub(crate) struct Machine<N> {
@@ -205,9 +235,12 @@ impl<N: Node> Machine<N> {
         self.node.iter_mut().for_each(Node::shrink_copies);
     }
 
-    /// The node, its disk, and the writes that are not on disk yet.
-    pub(crate) fn into_parts(self) -> (Option<N>, MemoryDisk, Vec<Arc<DiskWrite>>) {
-        (self.node, self.disk, self.writing)
+    pub(crate) fn queue_write(&mut self, write: Arc<DiskWrite>) {
+        self.writing.push(write);
+    }
+
+    pub(crate) fn unqueue_write(&mut self, cycle: Cycle) {
+        self.writing.retain(|write| write.cycle != cycle);
     }
 
     /// The number of writes that are not on disk yet.
@@ -234,33 +267,19 @@ impl<N: Node> Machine<N> {
         self.disk.corrupt_row(nth)
     }
 
-    /// Calls the node and returns its answer in `output`, which must be empty.
-    ///
-    /// # Panics
-    ///
-    /// If the node has not booted yet.
+    /// See [`call_node`]. The caller decides what happens to the write in `output`.
+    pub(crate) fn run(&mut self, request: &StoreRequest, setup: &N::Setup, output: &mut Output) {
+        call_node(&mut self.node, request, setup, || self.disk.image(), output);
+    }
+
+    /// As [`Machine::run`], and queues the write.
     pub(crate) fn call(
         &mut self,
         request: &StoreRequest,
         setup: &N::Setup,
         mut output: Box<Output>,
     ) -> Box<Output> {
-        match request {
-            StoreRequest::Boot { config, now, event } => {
-                let image = self.disk.image();
-                match N::boot(config, setup, &image, *now, *event, &mut output) {
-                    Ok(node) => self.node = Some(node),
-                    Err(stop) => {
-                        output.clear();
-                        output.stop = Some(stop);
-                    }
-                }
-            }
-            StoreRequest::Handle(envelope) => {
-                let node = self.node.as_mut().expect("a node boots before it handles");
-                node.handle(envelope, &mut output);
-            }
-        }
+        self.run(request, setup, &mut output);
         self.writing.extend(output.write.clone());
         output
     }
@@ -307,18 +326,23 @@ impl<N: Node> Machine<N> {
         Ok(())
     }
 
+    /// Puts all pending writes on the disk, and passes each to `done`.
+    pub(crate) fn flush_all(&mut self, mut done: impl FnMut(&DiskWrite)) {
+        for write in self.writing.drain(..) {
+            done(&write);
+            self.disk.take(Arc::unwrap_or_clone(write));
+        }
+    }
+
     /// Ends the process. The first `durable` pending writes still reach the disk. The others are
     /// lost, and returned.
     pub(crate) fn crash(
         &mut self,
         durable: usize,
-        mut done: impl FnMut(&DiskWrite),
+        done: impl FnMut(&DiskWrite),
     ) -> Vec<Arc<DiskWrite>> {
         let lost = self.writing.split_off(durable.min(self.writing.len()));
-        for write in self.writing.drain(..) {
-            done(&write);
-            self.disk.take(Arc::unwrap_or_clone(write));
-        }
+        self.flush_all(done);
         self.node = None;
         lost
     }

@@ -28,7 +28,7 @@ use crate::{
     saved::made_by_other,
 };
 
-pub use continuation::{Continuation, Continued, ContinuedMachine, ContinuedProcess};
+pub use continuation::{Continuation, Continued};
 pub use playback::{Goal, Playback, SeekError};
 pub use why::LINKS_MAX;
 

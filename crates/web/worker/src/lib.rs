@@ -29,7 +29,6 @@ mod handins;
 pub mod js;
 pub mod locks;
 pub mod port;
-mod process;
 mod replay;
 mod store;
 mod stored_clusters;

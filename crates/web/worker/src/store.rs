@@ -11,13 +11,14 @@ use std::{
     sync::Arc,
 };
 
-use cluster::{StoreRequest, has_voted};
+use cluster::{Node as _, Report, Server, StoreRequest, call_node, has_voted};
 use gloo_timers::future::TimeoutFuture;
+use mutants::RULE_REGISTRIES;
 use raftstore::rows;
 use types::{
     disk::{DiskImage, DiskWrite},
     id::Cycle,
-    io::Stop,
+    io::{Output, Stop},
 };
 use wasm_bindgen::{JsCast, closure::Closure};
 use wasm_bindgen_futures::spawn_local;
@@ -27,7 +28,6 @@ use crate::{
     disk::{Disk, DiskError, Durability},
     locks::{self, Lock},
     port,
-    process::Process,
     stored_clusters::lock_disk,
     wire::{FromStore, Open, StoreDisk, ToStore},
 };
@@ -65,7 +65,9 @@ thread_local! {
 
 #[derive(Default)]
 struct StoreWorker {
-    process: RefCell<Process>,
+    /// The content of the disk, from loading it until the store boots.
+    image: Cell<Option<DiskImage>>,
+    server: RefCell<Option<Server>>,
     disk: RefCell<Option<Rc<OpenDisk>>>,
     queue: RefCell<VecDeque<Arc<DiskWrite>>>,
     writing: Cell<bool>,
@@ -88,12 +90,17 @@ impl StoreWorker {
                 let worker = Rc::clone(self);
                 spawn_local(async move { worker.open(open).await });
             }
-            ToStore::Call(request) => self.call(request, false),
-            ToStore::CallAndCrashAtVote(request) => self.call(request, true),
-            ToStore::View(_) | ToStore::Hash(_) => {
-                if let Some(answer) = self.process.borrow().answer(&message) {
-                    port::post_to_conductor(&answer);
-                }
+            ToStore::Call(request) => self.call(&request, false),
+            ToStore::CallAndCrashAtVote(request) => self.call(&request, true),
+            ToStore::View(question) => {
+                let server = self.server.borrow();
+                let store = server.as_ref().and_then(Server::store);
+                let view = store.map(|store| Box::new(store.view()));
+                port::post_to_conductor(&FromStore::View(question, view));
+            }
+            ToStore::Hash(question) => {
+                let hash = self.server.borrow().as_ref().map(Server::state_hash);
+                port::post_to_conductor(&FromStore::Hash(question, hash));
             }
             ToStore::Fill(full) => self.is_full.set(full),
             ToStore::BusyLoop { ms, then_write } => self.busy_loop(ms, then_write),
@@ -109,14 +116,12 @@ impl StoreWorker {
                 self.open_database(name, may_create).await
             }
         };
-        let told = match image {
-            Ok(image) => self.process.borrow_mut().load(image, open.wants_image),
-            Err(stop) => {
-                self.process.replace(Process::Over);
-                FromStore::LoadFailed(stop)
-            }
-        };
-        port::post_to_conductor(&told);
+        let report = image.map_or_else(Report::LoadFailed, |image| {
+            let report = Report::of_load(&image, open.wants_image);
+            self.image.set(Some(image));
+            report
+        });
+        port::post_to_conductor(&FromStore::Report(report));
     }
 
     async fn open_database(&self, name: String, may_create: bool) -> Result<DiskImage, Stop> {
@@ -138,11 +143,23 @@ impl StoreWorker {
         }
     }
 
-    fn call(self: &Rc<Self>, request: StoreRequest, crashes_at_vote: bool) {
-        let output = self.process.borrow_mut().call(request);
+    fn call(self: &Rc<Self>, request: &StoreRequest, crashes_at_vote: bool) {
+        let mut output = Box::<Output>::default();
+        let image = || {
+            self.image
+                .take()
+                .expect("a store boots once, after loading")
+        };
+        call_node(
+            &mut self.server.borrow_mut(),
+            request,
+            &RULE_REGISTRIES,
+            image,
+            &mut output,
+        );
         let write = output.write.clone();
         let crashes = crashes_at_vote && has_voted(&output);
-        port::post_to_conductor(&FromStore::Answer(output));
+        port::post_to_conductor(&FromStore::Report(Report::Answer(output)));
         if crashes {
             return port::scope().close();
         }
@@ -170,7 +187,7 @@ impl StoreWorker {
                 match disk.write(&write).await {
                     Ok(()) => port::post_to_conductor(&FromStore::Durable(write.cycle)),
                     Err(stop) => {
-                        worker.process.replace(Process::Over);
+                        worker.server.take();
                         port::post_to_conductor(&FromStore::Ended(stop));
                         return;
                     }

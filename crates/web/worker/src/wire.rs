@@ -1,7 +1,7 @@
 //! The messages between the conductor and its workers: the stores and the replay worker.
 
 use bytes::Bytes;
-use cluster::{HistoryEvent, StoreRequest};
+use cluster::{HistoryEvent, Report, StoreRequest};
 use protocol::{AskId, ClusterName, FromConductor, ReplayError, ReplayJob, ReplayResult};
 use serde::{Deserialize, Serialize};
 use symptoms::Demo;
@@ -9,7 +9,7 @@ use types::{
     codec,
     disk::DiskImage,
     id::{Cycle, Incarnation, StoreId},
-    io::{Output, Stop},
+    io::Stop,
     time::VirtualTime,
     verdict::HistoryCheck,
     view::StoreView,
@@ -23,7 +23,7 @@ pub type Question = u32;
 pub enum ToStore {
     /// The first message: the identity of the store and the location of its disk.
     Open(Open),
-    /// A call of [`raftstore::Store`]. The store answers it with one [`FromStore::Answer`].
+    /// A call of [`raftstore::Store`]. The store answers it with one [`Report::Answer`].
     Call(StoreRequest),
     /// Like [`ToStore::Call`]. But if the store votes in it, its worker ends before it writes.
     CallAndCrashAtVote(StoreRequest),
@@ -175,17 +175,8 @@ pub enum StoreDisk {
 /// A message from a store to the conductor.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromStore {
-    /// The disk has been loaded.
-    Loaded {
-        /// The last cycle on the disk.
-        cycle: Cycle,
-        /// The content of the disk; absent if the conductor did not ask for it.
-        image: Option<DiskImage>,
-    },
-    /// The disk cannot be loaded, and another try will not help.
-    LoadFailed(Stop),
-    /// The result of a call. The write in it has been queued.
-    Answer(Output),
+    /// The result of loading the disk, or of a call. The write of an answer has been queued.
+    Report(Report),
     /// The write of this cycle is durable.
     Durable(Cycle),
     /// The browser has no storage left. The store tries again.

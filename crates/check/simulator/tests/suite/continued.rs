@@ -1,143 +1,44 @@
 //! Another host continues a recorded run from its last moment.
 
-use std::collections::BTreeMap;
-
 use cluster::{
-    Conductor, HostEffect, Next, Node, Recording, RuleRegistries, Server, StoreRequest,
-    replay::{Continuation, Continued, ContinuedProcess, Goal, Playback, replay},
+    Conductor, MemoryHost, Node, Recording, RuleRegistries, Server,
+    replay::{Continuation, Continued, Goal, Playback, replay},
     sim::{HostConfig, SimulationConfig},
 };
-use raftstore::{image::MemoryDisk, rows};
-use types::{
-    action::Action, frame::Owed, id::StoreId, io::Output, raft::Role, store::Command,
-    time::VirtualTime,
-};
+use types::{action::Action, raft::Role, store::Command, time::VirtualTime};
 
 use crate::support::{Sim, crash, seconds, store};
 
-/// A host like that of the page for simulated clusters. All stores answer at once, and an answer
-/// that is still missing counts as late.
 struct Host {
     conductor: Conductor,
+    stores: MemoryHost<Server>,
     earlier: Vec<u8>,
-    machines: BTreeMap<StoreId, (Option<Server>, MemoryDisk)>,
 }
 
 impl Host {
     fn take_over(run: Continued<Server>) -> Self {
-        let mut host = Self {
+        Self {
             conductor: run.conductor,
+            stores: run.host,
             earlier: run.earlier,
-            machines: BTreeMap::new(),
-        };
-        for machine in run.machines {
-            let store = machine.store;
-            let (node, wants_image) = match machine.process {
-                ContinuedProcess::Up(node) => (Some(node), None),
-                ContinuedProcess::Starts { wants_image } => (None, Some(wants_image)),
-                ContinuedProcess::Loaded | ContinuedProcess::Down => (None, None),
-            };
-            host.machines.insert(store, (node, machine.disk));
-            for write in machine.writes {
-                host.write(store, &write);
-            }
-            if let Some(output) = machine.late {
-                host.answer(store, output);
-            }
-            if let Some(wants_image) = wants_image {
-                host.load(store, wants_image);
-            }
         }
-        host
-    }
-
-    fn write(&mut self, store: StoreId, write: &types::disk::DiskWrite) {
-        if !self.conductor.is_disk_full(store) {
-            self.disk(store).apply(write);
-            self.conductor.disk_done(store, write.cycle);
-        }
-    }
-
-    fn disk(&mut self, store: StoreId) -> &mut MemoryDisk {
-        &mut self.machines.entry(store).or_default().1
-    }
-
-    fn answer(&mut self, store: StoreId, output: Box<Output>) {
-        let write = output.write.clone();
-        self.conductor.answer(store, output);
-        self.carry_out();
-        if let Some(write) = write {
-            self.write(store, &write);
-        }
-    }
-
-    fn load(&mut self, store: StoreId, wants_image: bool) {
-        let image = self.disk(store).image();
-        let cycle = rows::last_cycle(&image).expect("a disk of our own");
-        let image = wants_image.then_some(image);
-        self.conductor.loaded(store, cycle, image);
-    }
-
-    fn carry_out(&mut self) {
-        for effect in self.conductor.take_effects() {
-            match effect {
-                HostEffect::Crash { store } => self.machines.entry(store).or_default().0 = None,
-                HostEffect::Load { store, image, .. } => self.load(store, image),
-                other => panic!("no test asks for {other:?}"),
-            }
-        }
-    }
-
-    fn call(&mut self, store: StoreId, request: &StoreRequest) -> Box<Output> {
-        let (node, disk) = self.machines.get_mut(&store).expect("it has a machine");
-        let mut output = Box::<Output>::default();
-        match request {
-            StoreRequest::Boot { config, now, event } => {
-                let (rules, image) = (RuleRegistries::default(), disk.image());
-                let booted = Server::boot(config, &rules, &image, *now, *event, &mut output);
-                *node = Some(booted.expect("its disk is whole"));
-            }
-            StoreRequest::Handle(envelope) => {
-                let node = node.as_mut().expect("it runs");
-                node.handle(envelope, &mut output);
-            }
-        }
-        output
     }
 
     fn run_until(&mut self, until: VirtualTime) {
-        loop {
-            match self.conductor.next(until) {
-                Next::Idle { .. } => return,
-                Next::Held(owed) => {
-                    for owed in owed {
-                        match owed {
-                            Owed::Answer { store } => self.conductor.store_late(store),
-                            Owed::Disk { store, cycle } => self.conductor.disk_late(store, cycle),
-                            Owed::Load { store } => self.conductor.load_late(store),
-                        }
-                    }
-                }
-                Next::Round(round) => {
-                    self.carry_out();
-                    for delivery in &round.deliveries {
-                        let output = self.call(delivery.store, &delivery.request);
-                        self.answer(delivery.store, output);
-                    }
-                }
-            }
-            self.carry_out();
+        let next = |conductor: &mut Conductor| conductor.next(until);
+        while self.stores.open_round(&mut self.conductor, next) {
+            self.stores.close_round(&mut self.conductor);
         }
     }
 
     fn act(&mut self, action: Action) {
         self.conductor.act(action).expect("it is possible");
-        self.carry_out();
+        self.stores.settle(&mut self.conductor);
     }
 
     fn hashes(&self) -> (u64, u64, Vec<u64>) {
         let running = self.conductor.running().into_iter();
-        let state = |(store, _)| self.machines[&store].0.as_ref().map(Node::state_hash);
+        let state = |(store, _)| self.stores.node(store).map(Node::state_hash);
         let stores = running.map(|one| state(one).expect("it runs")).collect();
         (
             self.conductor.run_hash(),
@@ -171,8 +72,6 @@ fn a_continued_run_makes_progress_and_its_whole_recording_replays() {
     for seed in 0..24 {
         let mut config = simulator::random_config(seed, seconds(4));
         config.host = HostConfig::unreliable(seed);
-        // This host does not retry writes of full disks.
-        config.script.clear();
         let mut sim = Sim::new(config);
         sim.run_until(VirtualTime::new(2_000_000 + seed * 31_415));
         if seed % 3 == 0 {

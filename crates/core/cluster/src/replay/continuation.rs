@@ -4,16 +4,7 @@
 //! Meanwhile the conductor records the run again. So the recording of the continued run begins
 //! where the original one began, and each of its moments can be replayed.
 
-use std::sync::Arc;
-
-use types::{
-    action::Action,
-    disk::DiskWrite,
-    frame::Frame,
-    id::{Incarnation, StoreId},
-    io::Output,
-    time::VirtualTime,
-};
+use types::{action::Action, frame::Frame, time::VirtualTime};
 
 use super::{
     Divergence, check_engine,
@@ -21,10 +12,10 @@ use super::{
 };
 use crate::{
     conductor::Conductor,
-    node::{Machine, Node},
+    memory_host::MemoryHost,
+    node::Node,
     recording::{ExternalInput, INSTANT_MAX, Recording, Segment},
 };
-use raftstore::image::MemoryDisk;
 
 /// A run that is being replayed to the end of its recording.
 pub struct Continuation<N: Node> {
@@ -37,38 +28,13 @@ pub struct Continuation<N: Node> {
 }
 
 /// A run that another host takes over.
-pub struct Continued<N> {
+pub struct Continued<N: Node> {
     /// The conductor. No round is open.
     pub conductor: Conductor,
-    /// Its machines, by store.
-    pub machines: Vec<ContinuedMachine<N>>,
+    /// Its stores and disks. Late answers and pending loads are queued as reports.
+    pub host: MemoryHost<N>,
     /// The chunks of the segments before this one. The conductor has the rest of the recording.
     pub earlier: Vec<u8>,
-}
-
-/// A machine of a run that another host takes over.
-pub struct ContinuedMachine<N> {
-    pub store: StoreId,
-    pub incarnation: Incarnation,
-    pub process: ContinuedProcess<N>,
-    pub disk: MemoryDisk,
-    /// Writes that are not on disk yet, in order.
-    pub writes: Vec<Arc<DiskWrite>>,
-    /// An answer that came too late for its round. The conductor does not have it yet.
-    pub late: Option<Box<Output>>,
-}
-
-/// The process of a [`ContinuedMachine`].
-pub enum ContinuedProcess<N> {
-    Down,
-    /// The disk has to be loaded.
-    Starts {
-        /// Whether the conductor wants the disk's image.
-        wants_image: bool,
-    },
-    /// The disk was loaded, and the process will be booted.
-    Loaded,
-    Up(N),
 }
 
 impl<N: Node> Continuation<N> {
@@ -141,41 +107,13 @@ impl<N: Node> Continuation<N> {
     #[must_use]
     pub fn finish(self) -> Continued<N> {
         let Keyframe {
-            conductor,
-            mut machines,
-            mut late,
+            mut conductor,
+            machines,
+            late,
             ..
         } = self.here;
-        let owes = conductor.owes().into_iter();
-        let machines = owes.map(|(store, owes)| {
-            let machine = machines.remove(&store).unwrap_or_else(Machine::new);
-            let (node, disk, mut writes) = machine.into_parts();
-            let late = late.remove(&store);
-            if let Some(write) = late.as_ref().and_then(|late| late.write.as_ref()) {
-                // The next host gets this write with the late answer, and must not get it twice.
-                writes.retain(|known| known.cycle != write.cycle);
-            }
-            let process = match (owes.load, node) {
-                (Some(wants_image), _) => ContinuedProcess::Starts { wants_image },
-                (None, Some(node)) => ContinuedProcess::Up(node),
-                (None, None) if owes.is_alive => ContinuedProcess::Loaded,
-                (None, None) => ContinuedProcess::Down,
-            };
-            if !matches!(process, ContinuedProcess::Up(_)) {
-                // Writes of an earlier process are lost.
-                writes.clear();
-            }
-            ContinuedMachine {
-                store,
-                incarnation: owes.incarnation,
-                process,
-                disk,
-                writes,
-                late,
-            }
-        });
         Continued {
-            machines: machines.collect(),
+            host: MemoryHost::take_over(self.setup, &mut conductor, machines, late),
             earlier: self.earlier.encode(),
             conductor,
         }

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use cluster::{
     Recording, Server,
-    replay::{Continuation, Continued, ContinuedMachine, ContinuedProcess},
+    replay::{Continuation, Continued},
 };
 use gloo_timers::future::TimeoutFuture;
 use mutants::RULE_REGISTRIES;
@@ -17,7 +17,7 @@ use types::settings::Settings;
 use wasm_bindgen_futures::spawn_local;
 
 use super::{ConductorWorker, Phase, live::Live, open::ClusterHandle};
-use crate::{disk::DiskError, port, process::Process, wire::FromStore};
+use crate::{disk::DiskError, port};
 
 /// At most about this many frames show the run on the way to its end.
 const FRAMES: u64 = 200;
@@ -110,9 +110,7 @@ impl Live {
         let mut live = Self::new(Rc::downgrade(host), handle, run.conductor);
         live.run(Run::Pause);
         live.autosave.begin_after(run.earlier);
-        for machine in run.machines {
-            live.take_machine(host, machine);
-        }
+        live.memory = run.host;
         live
     }
 
@@ -124,27 +122,5 @@ impl Live {
         self.keep_chunk();
         let chunks = self.autosave.chunks.make_contiguous();
         db.create(&self.conductor.saved(), chunks).await
-    }
-
-    fn take_machine(&mut self, host: &Rc<ConductorWorker>, machine: ContinuedMachine<Server>) {
-        let (store, incarnation) = (machine.store, machine.incarnation);
-        let image = machine.disk.image();
-        self.memory.insert(store, machine.disk);
-        let adopt = |process| host.pool.borrow_mut().adopt(store, incarnation, process);
-        match machine.process {
-            ContinuedProcess::Up(server) => adopt(Process::Booted(server)),
-            ContinuedProcess::Loaded => adopt(Process::Loaded(image)),
-            ContinuedProcess::Starts { wants_image } => self.load(store, incarnation, wants_image),
-            ContinuedProcess::Down => {}
-        }
-        for write in machine.writes {
-            if self.keep(store, Some(&write)) {
-                self.durable(store, write.cycle);
-            }
-        }
-        if let Some(output) = machine.late {
-            let answer = FromStore::Answer(*output);
-            host.pool.borrow_mut().add_answer(store, answer);
-        }
     }
 }

@@ -35,8 +35,6 @@ pub(super) enum DiskFault {
 #[derive(Debug, Default)]
 pub(super) struct DiskFaults {
     work: SortedMap<StoreId, DiskWork>,
-    /// Writes that a full disk in memory refused.
-    refused: SortedMap<StoreId, DiskWrite>,
     /// Why the disks of these stores could not be copied into memory. They start again only after
     /// their disk is wiped.
     pub(super) unreadable: SortedMap<StoreId, Stop>,
@@ -67,9 +65,8 @@ impl DiskFaults {
         is_open
     }
 
-    /// Forgets the refused write of a store, because its process has ended.
-    pub(super) fn forget_write(&mut self, store: StoreId) {
-        self.refused.remove(&store);
+    /// Cancels a start that waits for the store's disk, because the store has crashed again.
+    pub(super) fn cancel_start(&mut self, store: StoreId) {
         if let Some(work) = self.work.get_mut(&store) {
             work.load = None;
         }
@@ -81,7 +78,7 @@ impl Live {
     pub(super) fn take_copies(&mut self, copies: SortedMap<StoreId, Result<MemoryDisk, Stop>>) {
         for (store, copy) in copies {
             match copy {
-                Ok(disk) => drop(self.memory.insert(store, disk)),
+                Ok(disk) => self.memory.insert_disk(store, disk),
                 Err(stop) => drop(self.disk_faults.unreadable.insert(store, stop)),
             }
         }
@@ -95,16 +92,9 @@ impl Live {
         fault: DiskFault,
     ) {
         if self.handle.disks != DiskKind::IndexedDb {
-            match fault {
-                DiskFault::Spoil(nth) => {
-                    if let Some(disk) = self.memory.get_mut(&store) {
-                        disk.corrupt_row(nth);
-                    }
-                }
-                DiskFault::Wipe => {
-                    self.memory.remove(&store);
-                    self.disk_faults.unreadable.remove(&store);
-                }
+            // `self.memory` carries out the fault itself.
+            if matches!(fault, DiskFault::Wipe) {
+                self.disk_faults.unreadable.remove(&store);
             }
             return;
         }
@@ -138,28 +128,6 @@ impl Live {
             self.load(replacement, incarnation, wants_image);
         }
         self.drive();
-    }
-
-    /// Carries out a write on a disk in memory. Returns whether it is durable.
-    pub(super) fn keep(&mut self, store: StoreId, write: Option<&DiskWrite>) -> bool {
-        let (Some(disk), Some(write)) = (self.memory.get_mut(&store), write) else {
-            return false;
-        };
-        if self.conductor.is_disk_full(store) {
-            self.disk_faults.refused.insert(store, write.clone());
-            return false;
-        }
-        disk.apply(write);
-        true
-    }
-
-    /// Ends the *disk full* fault: carries out the write that the disk in memory had refused.
-    pub(super) fn make_room(&mut self, store: StoreId) {
-        let refused = self.disk_faults.refused.remove(&store);
-        if let (Some(disk), Some(write)) = (self.memory.get_mut(&store), refused) {
-            disk.apply(&write);
-            self.durable(store, write.cycle);
-        }
     }
 }
 

@@ -5,17 +5,18 @@
 
 use std::rc::{Rc, Weak};
 
-use cluster::Server;
-use cluster::{Conductor, HostEffect, Next, Round, StoreRequest, check_rules, has_voted};
+use cluster::{
+    Conductor, HostEffect, MemoryHost, Next, Report, Round, Server, StoreRequest, check_rules,
+    report_late,
+};
 use gloo_timers::callback::Timeout;
 use mutants::RULE_REGISTRIES;
 use protocol::{DiskKind, FromConductor, Hook, Notice, Run, ToConductor};
-use raftstore::image::MemoryDisk;
 use types::{
     action::{Acted, Action, Misuse},
     frame::{ARRIVED_SHOWN, FactFrame, MessageFrame, Owed, Pace},
-    id::{Cycle, Incarnation, StoreId},
-    io::{Output, Stop},
+    id::{Incarnation, StoreId},
+    io::Stop,
     sorted::{SortedMap, SortedSet},
     time::VirtualTime,
     view::{Fact, FactBody},
@@ -80,8 +81,9 @@ pub(super) struct Live {
     pub(super) replay: ReplayWorker,
     /// Whether the page was informed of a violation.
     is_violated: bool,
-    /// The disks if they are in memory. They must survive the workers of their stores.
-    pub(super) memory: SortedMap<StoreId, MemoryDisk>,
+    /// The stores and disks of a simulated cluster. Otherwise only the disks that are not in
+    /// IndexedDB, because they must survive the workers of their stores.
+    pub(super) memory: MemoryHost<Server>,
     pub(super) disk_faults: DiskFaults,
     /// The stores for which the browser has no storage left, and the cluster itself (`None`).
     pub(super) starved: SortedSet<Option<StoreId>>,
@@ -146,7 +148,7 @@ impl Live {
             autosave,
             replay,
             is_violated: false,
-            memory: SortedMap::new(),
+            memory: MemoryHost::new(RULE_REGISTRIES),
             disk_faults: DiskFaults::default(),
             starved: SortedSet::new(),
             clock,
@@ -213,7 +215,7 @@ impl Live {
             }
             ToConductor::Hook(hook) => {
                 if let Some((store, message)) = hook_of(hook) {
-                    self.send(store, message);
+                    self.send(store, &message);
                 }
             }
             // The page has opened the cluster already.
@@ -285,9 +287,9 @@ impl Live {
         self.frames.stale = true;
     }
 
-    pub(super) fn send(&mut self, store: StoreId, message: ToStore) -> bool {
+    pub(super) fn send(&self, store: StoreId, message: &ToStore) -> bool {
         let host = self.host.upgrade();
-        host.is_some_and(|host| host.pool.borrow_mut().send(store, message))
+        host.is_some_and(|host| host.pool.borrow().send(store, message))
     }
 
     /// The incarnation of a store's worker; `None` if the store has no worker.
@@ -302,28 +304,19 @@ impl Live {
             host.pool.borrow_mut().terminate(store);
         }
         self.queries.silence(store);
-        self.disk_faults.forget_write(store);
+        self.memory.crash(store);
+        self.disk_faults.cancel_start(store);
         self.note_storage(Some(store), false);
     }
 
     /// Handles a message from a store's worker.
     pub(super) fn on_store_message(&mut self, store: StoreId, message: FromStore) {
-        self.take(store, message);
-        self.drive();
-    }
-
-    fn take(&mut self, store: StoreId, message: FromStore) {
         match message {
-            FromStore::Loaded { cycle, image } => {
-                self.conductor.loaded(store, cycle, image);
-                self.frames.stale = true;
+            FromStore::Report(report) => self.deliver(store, report),
+            FromStore::Durable(cycle) => {
+                self.conductor.disk_done(store, cycle);
+                self.note_storage(Some(store), false);
             }
-            FromStore::LoadFailed(stop) => {
-                self.conductor.load_failed(store, stop.clone());
-                self.on_store_stopped(store, stop);
-            }
-            FromStore::Answer(output) => self.answer(store, output),
-            FromStore::Durable(cycle) => self.durable(store, cycle),
             FromStore::StorageFull => self.note_storage(Some(store), true),
             FromStore::DiskRefused { reason } => notice(Notice::DiskRefused { store, reason }),
             FromStore::Ended(stop) => self.die(store, stop),
@@ -331,44 +324,22 @@ impl Live {
             FromStore::View(question, view) => self.queries.view(question, view),
             FromStore::Hash(question, hash) => self.queries.hash(question, hash),
         }
+        self.drive();
     }
 
-    /// Handles the next answer of a simulated store. Returns false if there is none.
-    fn take_answer(&mut self) -> bool {
-        let host = self.host.upgrade().filter(|_| self.is_simulated);
-        let answer = host.and_then(|host| host.pool.borrow_mut().next_answer());
-        let is_there = answer.is_some();
-        if let Some((store, message)) = answer {
-            self.take(store, message);
-        }
-        is_there
-    }
-
-    fn answer(&mut self, store: StoreId, output: Output) {
-        let cycle = output.write.as_ref().map(|write| write.cycle);
-        let is_lost = self.conductor.crashes_at_vote(store) && has_voted(&output);
-        let is_kept = !is_lost && self.keep(store, output.write.as_deref());
-        let stop = output.stop.clone();
+    fn deliver(&mut self, store: StoreId, report: Report) {
         // Each heartbeat resets timers.
         let is_news = |fact: &Fact| !matches!(fact.body, FactBody::TimerReset { .. });
-        if output.facts.iter().any(is_news) {
+        if matches!(&report, Report::Answer(output) if output.facts.iter().any(is_news)) {
             self.news_at = self.conductor.now();
         }
-        self.conductor.answer(store, output);
+        let stop = self.memory.deliver(&mut self.conductor, store, report);
         let effects = self.conductor.take_effects();
         self.carry_out(effects);
-        if let (Some(cycle), true) = (cycle, is_kept) {
-            self.durable(store, cycle);
-        }
         if let Some(stop) = stop {
             self.on_store_stopped(store, stop);
         }
         self.frames.stale = true;
-    }
-
-    pub(super) fn durable(&mut self, store: StoreId, cycle: Cycle) {
-        self.conductor.disk_done(store, cycle);
-        self.note_storage(Some(store), false);
     }
 
     fn die(&mut self, store: StoreId, stop: Stop) {
@@ -394,12 +365,13 @@ impl Live {
                     store,
                     incarnation,
                     image,
-                } => self.load(store, incarnation, image),
+                } if !self.is_simulated => {
+                    self.load(store, incarnation, image);
+                    continue;
+                }
+                HostEffect::Load { .. } => {}
                 HostEffect::Fill { store, full } => {
-                    self.send(store, ToStore::Fill(full));
-                    if !full {
-                        self.make_room(store);
-                    }
+                    self.send(store, &ToStore::Fill(full));
                 }
                 HostEffect::Corrupt { store, nth } => {
                     self.inject_disk_fault(store, store, DiskFault::Spoil(nth));
@@ -408,9 +380,11 @@ impl Live {
                     self.inject_disk_fault(store, replacement, DiskFault::Wipe);
                 }
             }
+            self.memory.carry_out(&mut self.conductor, effect);
         }
     }
 
+    /// Starts a store's worker on its disk.
     pub(super) fn load(&mut self, store: StoreId, incarnation: Incarnation, wants_image: bool) {
         if self
             .disk_faults
@@ -423,7 +397,7 @@ impl Live {
                 may_create: self.conductor.now() == VirtualTime::ZERO,
             },
             DiskKind::Memory { .. } | DiskKind::Simulated => {
-                StoreDisk::Memory(self.memory.entry(store).or_default().image())
+                StoreDisk::Memory(self.memory.open_disk(store).image())
             }
         };
         let open = Open {
@@ -444,21 +418,17 @@ impl Live {
             }
         };
         if self.conductor.is_disk_full(store) {
-            self.send(store, ToStore::Fill(true));
+            self.send(store, &ToStore::Fill(true));
         }
         if let Err(stop) = assigned {
-            self.conductor.load_failed(store, stop.clone());
-            self.on_store_stopped(store, stop);
+            self.deliver(store, Report::LoadFailed(stop));
         }
     }
 
     /// Does everything that is possible now, and sets the timer for what comes next.
     pub(super) fn drive(&mut self) {
         let real = port::real_us();
-        // Simulated stores always answer, on a busy machine later.
-        if !self.is_simulated {
-            self.queries.give_up(real);
-        }
+        self.queries.give_up(real);
         if self.passes() && real >= self.beat_us {
             self.begin_beat(real);
         }
@@ -491,7 +461,8 @@ impl Live {
 
     /// Does one thing. Returns whether there may be more to do at once.
     fn turn(&mut self, real: u64) -> bool {
-        if self.take_answer() {
+        if let Some((store, report)) = self.memory.next_report() {
+            self.deliver(store, report);
             return true;
         }
         if self.conductor.is_round_open() {
@@ -508,8 +479,7 @@ impl Live {
         self.show(real, BUSY_FRAMES_APART_US);
         // Hashes must belong to one moment, so nothing starts until all of them have arrived.
         if self.ask_for_hashes(real) {
-            // Simulated stores have answered already.
-            return self.is_simulated;
+            return false;
         }
         let next = match self.follow_script() {
             Followed::Acted => return true,
@@ -571,6 +541,12 @@ impl Live {
         self.frames.stale = true;
         let effects = self.conductor.take_effects();
         self.carry_out(effects);
+        let boots = |request: &StoreRequest| matches!(request, StoreRequest::Boot { .. });
+        // The user waits for a booting store, so the page gets a frame as soon as it is up.
+        self.frames.credit |= round.deliveries.iter().any(|it| boots(&it.request));
+        if self.is_simulated {
+            return self.memory.hand_out(&mut self.conductor, round);
+        }
         for delivery in round.deliveries {
             let store = delivery.store;
             assert_eq!(
@@ -578,15 +554,11 @@ impl Live {
                 Some(delivery.incarnation),
                 "the worker of {store} is of another life"
             );
-            if matches!(delivery.request, StoreRequest::Boot { .. }) {
-                // The user waits for this store, so the page gets a frame as soon as it is up.
-                self.frames.credit = true;
-            }
             let call = match self.conductor.crashes_at_vote(store) {
                 true => ToStore::CallAndCrashAtVote,
                 false => ToStore::Call,
             };
-            self.send(store, call(delivery.request));
+            self.send(store, &call(delivery.request));
         }
     }
 
@@ -604,11 +576,7 @@ impl Live {
         let late: Vec<Owed> = late.map(|(owed, _)| *owed).collect();
         for owed in &late {
             self.waits.remove(owed);
-            match *owed {
-                Owed::Answer { store } => self.conductor.store_late(store),
-                Owed::Disk { store, cycle } => self.conductor.disk_late(store, cycle),
-                Owed::Load { store } => self.conductor.load_late(store),
-            }
+            report_late(&mut self.conductor, *owed);
             self.frames.stale = true;
         }
         let effects = self.conductor.take_effects();

@@ -3,6 +3,7 @@
 
 use std::{collections::VecDeque, rc::Rc};
 
+use cluster::{Node as _, Server};
 use protocol::{
     Answer, AskId, ClusterName, DiskKind, FromConductor, Hashes, Query, QueryError, StoreHash,
 };
@@ -127,7 +128,11 @@ impl Live {
         let running = self.conductor.running();
         let question = self.queries.next();
         let here = running.iter().any(|(running, _)| *running == store);
-        if !here || !self.send(store, ToStore::View(question)) {
+        let simulated = self.memory.node(store).and_then(Server::store);
+        if let Some(simulated) = simulated.filter(|_| here) {
+            return answer(ask, Ok(Answer::Store(Box::new(simulated.view()))));
+        }
+        if !here || !self.send(store, &ToStore::View(question)) {
             return answer(ask, Err(QueryError::Silent { store }));
         }
         let until_us = port::real_us() + VIEW_US;
@@ -145,7 +150,7 @@ impl Live {
         let show = move |image: DiskImage| Answer::Rows(scheduler::rows_view(store, image));
         match self.handle.disks {
             DiskKind::Memory { .. } | DiskKind::Simulated => {
-                answer(ask, Ok(show(self.memory_image(store))));
+                answer(ask, Ok(show(self.memory.open_disk(store).image())));
             }
             DiskKind::IndexedDb => {
                 let handle = self.handle();
@@ -162,7 +167,7 @@ impl Live {
         match self.handle.disks {
             DiskKind::Memory { .. } | DiskKind::Simulated => {
                 let disks = stores.into_iter();
-                let disks = disks.map(|store| (store, self.memory_image(store)));
+                let disks = disks.map(|store| (store, self.memory.open_disk(store).image()));
                 answer(ask, Ok(Answer::Disks(disks.collect())));
             }
             DiskKind::IndexedDb => {
@@ -204,12 +209,6 @@ impl Live {
                 port::post_to_parent(&FromConductor::StorageFull(used));
             });
         });
-    }
-
-    fn memory_image(&self, store: StoreId) -> DiskImage {
-        let disk = self.memory.get(&store);
-        disk.map(raftstore::image::MemoryDisk::image)
-            .unwrap_or_default()
     }
 
     fn ask_recording(&mut self, ask: AskId) {
@@ -272,7 +271,7 @@ impl Live {
             let Some(ask) = self.queries.wanted.pop_front() else {
                 return false;
             };
-            let mut open = SortedMap::new();
+            let (mut open, mut told) = (SortedMap::new(), Vec::new());
             for (store, incarnation) in self.conductor.running() {
                 let question = self.queries.next();
                 let asked = StoreHash {
@@ -280,14 +279,17 @@ impl Live {
                     incarnation,
                     state: 0,
                 };
-                if self.send(store, ToStore::Hash(question)) {
+                if let Some(simulated) = self.memory.node(store) {
+                    let state = simulated.state_hash();
+                    told.push(StoreHash { state, ..asked });
+                } else if self.send(store, &ToStore::Hash(question)) {
                     open.insert(question, asked);
                 }
             }
             self.queries.hashes = Some(PendingHash {
                 ask,
                 open,
-                told: Vec::new(),
+                told,
                 until_us: real + HASH_US,
             });
         }

@@ -1,7 +1,7 @@
-//! Starts the processes of stores, sends them messages, and ends them. In a live cluster each one
-//! has a worker of its own. In a simulated cluster all of them run in the conductor's worker.
+//! Starts the workers of stores, sends them messages, and ends them. A simulated cluster has none:
+//! its stores run in a [`cluster::MemoryHost`].
 
-use std::{collections::VecDeque, rc::Weak};
+use std::rc::Weak;
 
 use protocol::start;
 use types::id::{Incarnation, StoreId};
@@ -12,8 +12,7 @@ use web_sys::{ErrorEvent, Event, MessageEvent, Worker};
 use super::ConductorWorker;
 use crate::{
     js, port,
-    process::Process,
-    wire::{FromStore, Open, StoreDisk, ToStore},
+    wire::{Open, ToStore},
 };
 
 /// The id of a worker, unique in this conductor.
@@ -27,17 +26,9 @@ pub(super) struct WorkerPool {
     is_simulated: bool,
     last: WorkerId,
     spare: SortedMap<WorkerId, PoolWorker>,
-    assigned: SortedMap<StoreId, (Incarnation, Member)>,
-    /// What the processes in this worker have answered, oldest first.
-    answers: VecDeque<(StoreId, FromStore)>,
+    assigned: SortedMap<StoreId, (Incarnation, WorkerId, PoolWorker)>,
     /// The error handler for workers that have ended. It ignores their late errors.
     deaf: Closure<dyn FnMut(Event)>,
-}
-
-/// A process of a store.
-enum Member {
-    Worker(WorkerId, PoolWorker),
-    Here(Box<Process>),
 }
 
 struct PoolWorker {
@@ -59,7 +50,6 @@ impl WorkerPool {
             last: 0,
             spare: SortedMap::new(),
             assigned: SortedMap::new(),
-            answers: VecDeque::new(),
             deaf: Closure::new(|event: Event| event.prevent_default()),
         }
     }
@@ -122,53 +112,23 @@ impl WorkerPool {
     pub(super) fn assign(&mut self, open: Open) -> Result<(), String> {
         let (store, incarnation) = (open.store, open.incarnation);
         self.terminate(store);
-        let member = if self.is_simulated {
-            self.load_here(open)
-        } else {
-            let id = match self.spare.keys().next() {
-                Some(&id) => id,
-                None => self.start().map_err(|error| js::reason(&error))?,
-            };
-            let member = self.spare.remove(&id).expect("it is spare");
-            port::post_to_worker(&member.worker, &ToStore::Open(open));
-            Member::Worker(id, member)
+        let id = match self.spare.keys().next() {
+            Some(&id) => id,
+            None => self.start().map_err(|error| js::reason(&error))?,
         };
-        self.assigned.insert(store, (incarnation, member));
+        let member = self.spare.remove(&id).expect("it is spare");
+        port::post_to_worker(&member.worker, &ToStore::Open(open));
+        self.assigned.insert(store, (incarnation, id, member));
         Ok(())
     }
 
-    fn load_here(&mut self, open: Open) -> Member {
-        let StoreDisk::Memory(image) = open.disk else {
-            unreachable!("the disks of a simulated cluster are in memory");
-        };
-        let mut process = Box::<Process>::default();
-        let loaded = process.load(image, open.wants_image);
-        self.answers.push_back((open.store, loaded));
-        Member::Here(process)
-    }
-
-    /// Takes over a process that ran elsewhere.
-    pub(super) fn adopt(&mut self, store: StoreId, incarnation: Incarnation, process: Process) {
-        let member = Member::Here(Box::new(process));
-        self.assigned.insert(store, (incarnation, member));
-    }
-
-    /// Adds what such a process had answered.
-    pub(super) fn add_answer(&mut self, store: StoreId, answer: FromStore) {
-        self.answers.push_back((store, answer));
-    }
-
-    /// Ends a store's process. Messages that have not been handled yet are lost.
+    /// Ends a store's worker. Messages that have not been handled yet are lost.
     pub(super) fn terminate(&mut self, store: StoreId) {
-        match self.assigned.remove(&store) {
-            Some((_, Member::Worker(_, member))) => {
-                self.end(&member);
-                // The store will probably start again and need a worker. Starting one earlier would
-                // only use memory.
-                self.warm_up(1);
-            }
-            Some((_, Member::Here(_))) => self.answers.retain(|(from, _)| *from != store),
-            None => {}
+        if let Some((.., member)) = self.assigned.remove(&store) {
+            self.end(&member);
+            // The store will probably start again and need a worker. Starting one earlier would
+            // only use memory.
+            self.warm_up(1);
         }
     }
 
@@ -181,12 +141,9 @@ impl WorkerPool {
 
     /// Ends every process.
     pub(super) fn terminate_all(&mut self) {
-        for (_, member) in std::mem::take(&mut self.assigned).into_values() {
-            if let Member::Worker(_, member) = member {
-                self.end(&member);
-            }
+        for (.., member) in std::mem::take(&mut self.assigned).into_values() {
+            self.end(&member);
         }
-        self.answers.clear();
         self.terminate_spares();
     }
 
@@ -201,29 +158,12 @@ impl WorkerPool {
         worker.set_onerror(Some(self.deaf.as_ref().unchecked_ref()));
     }
 
-    /// Sends a message to a store's process. Returns false if the store has none.
-    pub(super) fn send(&mut self, store: StoreId, message: ToStore) -> bool {
-        let answer = match self.assigned.get_mut(&store) {
-            None => return false,
-            Some((_, Member::Worker(_, member))) => {
-                port::post_to_worker(&member.worker, &message);
-                None
-            }
-            Some((_, Member::Here(process))) => match message {
-                ToStore::Call(request) | ToStore::CallAndCrashAtVote(request) => {
-                    Some(FromStore::Answer(process.call(request)))
-                }
-                ToStore::Panic => panic!("a test asked {store} to panic"),
-                question => process.answer(&question),
-            },
-        };
-        self.answers.extend(answer.map(|answer| (store, answer)));
-        true
-    }
-
-    /// The oldest answer of a process in this worker.
-    pub(super) fn next_answer(&mut self) -> Option<(StoreId, FromStore)> {
-        self.answers.pop_front()
+    /// Sends a message to a store's worker. Returns false if the store has none.
+    pub(super) fn send(&self, store: StoreId, message: &ToStore) -> bool {
+        let assigned = self.assigned.get(&store);
+        assigned
+            .inspect(|(.., member)| port::post_to_worker(&member.worker, message))
+            .is_some()
     }
 
     /// Removes a worker that never got a store.
@@ -235,16 +175,17 @@ impl WorkerPool {
 
     /// The store of this worker; `None` for a spare one.
     pub(super) fn store_of(&self, id: WorkerId) -> Option<StoreId> {
-        let runs = |member: &Member| matches!(member, Member::Worker(worker, _) if *worker == id);
-        let mut assigned = self.assigned.iter();
-        let found = assigned.find(|(_, (_, member))| runs(member));
+        let found = self
+            .assigned
+            .iter()
+            .find(|(_, (_, worker, _))| *worker == id);
         found.map(|(store, _)| *store)
     }
 
     /// The incarnation of a store's process; `None` if the store has none.
     pub(super) fn incarnation(&self, store: StoreId) -> Option<Incarnation> {
         let assigned = self.assigned.get(&store);
-        assigned.map(|(incarnation, _)| *incarnation)
+        assigned.map(|(incarnation, ..)| *incarnation)
     }
 }
 

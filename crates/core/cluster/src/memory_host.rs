@@ -1,0 +1,273 @@
+//! The in-memory host: stores answer at once, and a write is durable as soon as its answer is
+//! delivered. A run on it therefore depends only on the actions and their positions.
+//!
+//! Simulated clusters in the page and submission checking both use this host, so an honest
+//! submission always replays to the same hash. [`crate::sim`] injects delays and lost writes
+//! instead, and [`crate::replay`] takes them from a recording.
+
+use std::collections::VecDeque;
+
+use raftstore::{image::MemoryDisk, rows};
+use serde::{Deserialize, Serialize};
+use types::{
+    disk::DiskImage,
+    frame::Owed,
+    id::{Cycle, StoreId},
+    io::{Output, Stop},
+    sorted::SortedMap,
+};
+
+use crate::{
+    conductor::{Conductor, has_voted},
+    node::{Machine, Node},
+    round::{HostEffect, Next, Round},
+};
+
+/// What a store's process sends to the conductor.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Report {
+    Loaded {
+        /// The last write on the disk.
+        cycle: Cycle,
+        /// The content of the disk, if [`HostEffect::Load`] asked for it.
+        image: Option<DiskImage>,
+    },
+    /// The disk is unusable, and a retry will not help.
+    LoadFailed(Stop),
+    /// The result of a [`StoreRequest`](crate::StoreRequest).
+    Answer(Box<Output>),
+}
+
+impl Report {
+    /// The result of loading a disk with this content.
+    #[must_use]
+    pub fn of_load(image: &DiskImage, wants_image: bool) -> Self {
+        rows::last_cycle(image).map_or_else(Self::LoadFailed, |cycle| Self::Loaded {
+            cycle,
+            image: wants_image.then(|| image.clone()),
+        })
+    }
+}
+
+/// The stores and disks of one [`Conductor`].
+///
+/// It can also keep only the disks of stores that run elsewhere: create each disk with
+/// [`open_disk`](Self::open_disk) and pass the store's reports to [`deliver`](Self::deliver).
+#[derive(Debug, Clone)]
+pub struct MemoryHost<N: Node> {
+    setup: N::Setup,
+    machines: SortedMap<StoreId, Machine<N>>,
+    /// Reports that the conductor has not received yet, oldest first.
+    reports: VecDeque<(StoreId, Report)>,
+}
+
+impl<N: Node> MemoryHost<N> {
+    #[must_use]
+    pub fn new(setup: N::Setup) -> Self {
+        Self {
+            setup,
+            machines: SortedMap::new(),
+            reports: VecDeque::new(),
+        }
+    }
+
+    /// Takes over the machines and the late answers at the end of a replay.
+    pub(crate) fn take_over(
+        setup: N::Setup,
+        conductor: &mut Conductor,
+        machines: SortedMap<StoreId, Machine<N>>,
+        mut late: SortedMap<StoreId, Box<Output>>,
+    ) -> Self {
+        let mut host = Self::new(setup);
+        host.machines = machines;
+        for (store, owes) in conductor.owes() {
+            let late = late.remove(&store);
+            let machine = host.machine(store);
+            if let Some(write) = late.as_ref().and_then(|late| late.write.as_ref()) {
+                // Delivering the late answer queues this write again.
+                machine.unqueue_write(write.cycle);
+            }
+            match owes.load {
+                Some(wants_image) => host.load(store, wants_image),
+                None if machine.node().is_none() => host.crash(store),
+                None => host.flush(conductor, store),
+            }
+            let late = late.map(|late| (store, Report::Answer(late)));
+            host.reports.extend(late);
+        }
+        host
+    }
+
+    /// `None` while the store is down.
+    #[must_use]
+    pub fn node(&self, store: StoreId) -> Option<&N> {
+        self.machines.get(&store)?.node()
+    }
+
+    /// The store's disk. An empty one is created if it has none.
+    pub fn open_disk(&mut self, store: StoreId) -> &MemoryDisk {
+        self.machine(store).disk()
+    }
+
+    pub fn insert_disk(&mut self, store: StoreId, disk: MemoryDisk) {
+        self.machines.insert(store, Machine::with_disk(disk));
+    }
+
+    pub fn carry_out(&mut self, conductor: &mut Conductor, effect: HostEffect) {
+        match effect {
+            HostEffect::Crash { store } => self.crash(store),
+            HostEffect::Load { store, image, .. } => self.load(store, image),
+            HostEffect::Fill { full: true, .. } => {}
+            HostEffect::Fill { store, full: false } => self.flush(conductor, store),
+            HostEffect::Corrupt { store, nth } => {
+                if let Some(machine) = self.machines.get_mut(&store) {
+                    machine.corrupt_row(nth);
+                }
+            }
+            HostEffect::Wipe { store, .. } => drop(self.machines.remove(&store)),
+        }
+    }
+
+    /// Ends the store's process. Its undelivered reports and pending writes are lost.
+    pub fn crash(&mut self, store: StoreId) {
+        self.reports.retain(|(from, _)| *from != store);
+        if let Some(machine) = self.machines.get_mut(&store) {
+            machine.crash(0, |_| {});
+        }
+    }
+
+    /// Calls the stores of a round and queues their answers.
+    pub fn hand_out(&mut self, conductor: &mut Conductor, round: Round) {
+        for delivery in &round.deliveries {
+            let (store, mut output) = (delivery.store, conductor.take_spare());
+            let machine = self.machines.get_mut(&store);
+            let machine = machine.expect("a store is loaded before it is called");
+            machine.run(&delivery.request, &self.setup, &mut output);
+            self.reports.push_back((store, Report::Answer(output)));
+        }
+        conductor.reuse(round);
+    }
+
+    /// Removes the oldest queued report. Pass it to [`deliver`](Self::deliver).
+    pub fn next_report(&mut self) -> Option<(StoreId, Report)> {
+        self.reports.pop_front()
+    }
+
+    /// Passes a report to the conductor, and persists its write if the store's disk is here.
+    /// Returns the reason if the store has stopped. Carry out the conductor's effects afterwards.
+    pub fn deliver(
+        &mut self,
+        conductor: &mut Conductor,
+        store: StoreId,
+        report: Report,
+    ) -> Option<Stop> {
+        let stop = match report {
+            Report::Loaded { cycle, image } => {
+                conductor.loaded(store, cycle, image);
+                None
+            }
+            Report::LoadFailed(stop) => {
+                conductor.load_failed(store, stop.clone());
+                Some(stop)
+            }
+            Report::Answer(output) => {
+                let is_lost = conductor.crashes_at_vote(store) && has_voted(&output);
+                let write = output.write.clone().filter(|_| !is_lost);
+                let stop = output.stop.clone();
+                conductor.answer(store, output);
+                if let (Some(machine), Some(write)) = (self.machines.get_mut(&store), write) {
+                    machine.queue_write(write);
+                    self.flush(conductor, store);
+                }
+                stop
+            }
+        };
+        stop.inspect(|_| self.crash(store))
+    }
+
+    fn load(&mut self, store: StoreId, wants_image: bool) {
+        self.crash(store);
+        let report = Report::of_load(&self.open_disk(store).image(), wants_image);
+        self.reports.push_back((store, report));
+    }
+
+    /// Persists the store's pending writes, unless its disk is full.
+    fn flush(&mut self, conductor: &mut Conductor, store: StoreId) {
+        if let Some(machine) = self.machines.get_mut(&store)
+            && !conductor.is_disk_full(store)
+        {
+            machine.flush_all(|write| conductor.disk_done(store, write.cycle));
+        }
+    }
+
+    fn machine(&mut self, store: StoreId) -> &mut Machine<N> {
+        self.machines.entry(store).or_insert_with(Machine::new)
+    }
+}
+
+/// A blocking driver, for callers without an event loop.
+impl<N: Node> MemoryHost<N> {
+    /// Opens the round that `next` returns. Returns false if there is none.
+    pub fn open_round(
+        &mut self,
+        conductor: &mut Conductor,
+        next: impl Fn(&mut Conductor) -> Next,
+    ) -> bool {
+        loop {
+            self.settle(conductor);
+            match next(conductor) {
+                Next::Round(round) => {
+                    // An event of this round may have ended a store.
+                    self.carry_out_all(conductor);
+                    self.hand_out(conductor, round);
+                    self.settle(conductor);
+                    return true;
+                }
+                // All reports are delivered, so waiting would not help.
+                Next::Held(owed) => owed.into_iter().for_each(|it| report_late(conductor, it)),
+                Next::Idle { .. } => return false,
+            }
+        }
+    }
+
+    /// Delivers all queued reports.
+    pub fn close_round(&mut self, conductor: &mut Conductor) {
+        while let Some((store, report)) = self.next_report() {
+            self.deliver(conductor, store, report);
+            self.carry_out_all(conductor);
+        }
+    }
+
+    /// Delivers the queued report of one store ahead of the others.
+    pub fn deliver_from(&mut self, conductor: &mut Conductor, store: StoreId) {
+        let nth = self.reports.iter().position(|(from, _)| *from == store);
+        if let Some((_, report)) = nth.and_then(|nth| self.reports.remove(nth)) {
+            self.deliver(conductor, store, report);
+            self.settle(conductor);
+        }
+    }
+
+    /// Carries out the conductor's effects and delivers the resulting reports. An open round stays
+    /// open. Call this after each action.
+    pub fn settle(&mut self, conductor: &mut Conductor) {
+        self.carry_out_all(conductor);
+        if !conductor.is_round_open() {
+            self.close_round(conductor);
+        }
+    }
+
+    fn carry_out_all(&mut self, conductor: &mut Conductor) {
+        for effect in conductor.take_effects() {
+            self.carry_out(conductor, effect);
+        }
+    }
+}
+
+/// Makes the conductor stop waiting for an answer, a write or a load.
+pub fn report_late(conductor: &mut Conductor, owed: Owed) {
+    match owed {
+        Owed::Answer { store } => conductor.store_late(store),
+        Owed::Disk { store, cycle } => conductor.disk_late(store, cycle),
+        Owed::Load { store } => conductor.load_late(store),
+    }
+}
