@@ -4,9 +4,11 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use protocol::Hook;
+use protocol::{Hook, ReplayError, ReplayJob};
 use serde_json::{Value, json};
-use tests::harness::{Database, PATIENCE, Page, alone, by, say, storage_name, until};
+use tests::harness::{
+    Database, Hosting, Options, PATIENCE, Page, alone, beside, by, say, storage_name, until,
+};
 use types::frame::{Life, OperationState};
 use types::id::StoreId;
 use types::store::Command;
@@ -238,6 +240,54 @@ async fn the_cluster_elects_and_commits_while_the_pages_main_thread_is_blocked()
         );
         let new = page.leader().await?;
         ensure!(new.id != old.id && new.term > old.term, "{} leads", new.id);
+        Ok(())
+    })
+    .await
+}
+
+/// Sends bytes that are not a request to a new worker of each role in `a[0]`. Returns the error
+/// that each one reports.
+const SEND_GARBAGE: &str = "
+    return await Promise.all(a[0].map((name) => new Promise((resolve) => {
+        const worker = new Worker('./worker.js', { type: 'module', name });
+        worker.onmessage = ({ data }) => typeof data === 'string' && resolve(data);
+        setTimeout(() => resolve('no error'), a[1]);
+        worker.postMessage(null);
+        worker.postMessage(new Uint8Array(16).fill(255).buffer);
+    })));";
+
+#[tokio::test]
+async fn workers_report_undecodable_requests() -> Result<()> {
+    beside(|bench| async move {
+        let session = bench.browser(&Options::default()).await?;
+        let page = Page::new(session, "");
+        let url = bench.server.url("/offline.js");
+        page.session.driver.goto(url).await?;
+        let roles = [
+            "store", "replay", "finder", "reader", "lesson", "runner", "trace",
+        ];
+        let arguments = [json!(roles), json!(PATIENCE.as_millis() / 2)];
+        let errors: Vec<String> = page.task(SEND_GARBAGE, &arguments).await?;
+        let is_reported = |error: &String| error.contains("invalid request");
+        ensure!(errors.iter().all(is_reported), "{roles:?}: {errors:?}");
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn replay_job_fails_when_its_worker_cannot_load() -> Result<()> {
+    beside(|bench| async move {
+        bench.server.change(Hosting {
+            pages: [("/replay_bg.wasm".to_owned(), b"no module".to_vec())].into(),
+            ..Hosting::default()
+        });
+        let page = bench.page("").await?;
+        let result = page.replay(ReplayJob::Film).await?;
+        ensure!(
+            matches!(result, Err(ReplayError::Ended { .. })),
+            "{result:?}"
+        );
         Ok(())
     })
     .await

@@ -6,6 +6,6 @@ mod source_hash;
 fn main() -> std::io::Result<()> {
     source_hash::set(
         "RAFT_PLAYGROUND_BUILD",
-        &["teach/symptoms", "core/types", "web/protocol"],
+        &["teach/symptoms", "core/types", "web/port", "web/protocol"],
     )
 }

@@ -14,6 +14,7 @@ fn main() -> std::io::Result<()> {
         "check/invariants",
         "core/cluster",
         "check/mutants",
+        "web/port",
         "web/protocol",
         "web/worker",
     ];

@@ -12,13 +12,14 @@ use serde::Deserialize;
 use crate::exec;
 
 /// Crates that may use only these of our crates.
-const ONLY: [(&str, &[&str]); 12] = [
+const ONLY: [(&str, &[&str]); 13] = [
     ("raft", &["types"]),
+    ("port", &["types"]),
     ("protocol", &["symptoms", "types"]),
     ("trace", &[]),
     (
         "log-check",
-        &["symptoms", "types", "linearizability", "trace"],
+        &["symptoms", "types", "port", "linearizability", "trace"],
     ),
     ("wasi-host", &[]),
     (
@@ -27,19 +28,26 @@ const ONLY: [(&str, &[&str]); 12] = [
             "symptoms",
             "types",
             "trace",
+            "port",
             "log-check",
-            "protocol",
             "wasi-host",
         ],
     ),
     (
         "lab-worker",
-        &["symptoms", "types", "trace", "protocol", "lab"],
+        &["symptoms", "types", "trace", "port", "protocol", "lab"],
     ),
     ("app-logic", &["symptoms", "types", "log-check", "protocol"]),
     (
         "app",
-        &["symptoms", "types", "log-check", "protocol", "app-logic"],
+        &[
+            "symptoms",
+            "types",
+            "log-check",
+            "port",
+            "protocol",
+            "app-logic",
+        ],
     ),
     (
         "lab-page",
@@ -48,6 +56,7 @@ const ONLY: [(&str, &[&str]); 12] = [
             "types",
             "trace",
             "log-check",
+            "port",
             "protocol",
             "lab",
             "app-logic",
@@ -63,7 +72,7 @@ const ONLY: [(&str, &[&str]); 12] = [
 const IN_BROWSERS: [&str; 12] = [
     "symptoms",
     "log-check",
-    "protocol",
+    "port",
     "wasi-host",
     "lab",
     "lab-worker",

@@ -9,7 +9,8 @@ use lab::{
     RUN_MAGIC, SavedRun,
     pool::{Event as PoolEvent, Pool},
 };
-use protocol::{memory, watched::FromOwnRaft};
+use port::memory;
+use protocol::watched::FromOwnRaft;
 use types::codec;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use web_sys::{Blob, Element, HtmlElement};

@@ -5,12 +5,11 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Interval;
 use js_sys::WebAssembly::{self, Module};
-use js_sys::{Array, ArrayBuffer, Date, Uint8Array};
-use protocol::start;
-use types::codec;
-use wasm_bindgen::{JsCast, JsValue, closure::Closure};
+use js_sys::{Date, Uint8Array};
+use port::Client;
+use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{Blob, ErrorEvent, MessageEvent};
+use web_sys::Blob;
 
 use crate::{
     FromRunner, Program, Progress, Refusal, RunResult, Schedule, Search, ToRunner, limit_memory,
@@ -37,7 +36,7 @@ pub enum Event {
     Progress,
     /// The run that the page wanted to see.
     Shown(Box<RunResult>),
-    /// A worker did not start: the browser's message.
+    /// A worker did not start, or a message could not be decoded.
     NoWorker(String),
 }
 
@@ -70,12 +69,10 @@ struct State {
 
 /// A worker, and what it does.
 struct Worker {
-    worker: web_sys::Worker,
+    client: Client<ToRunner, FromRunner>,
     /// Distinguishes workers that had the same place.
     id: u32,
     run: Option<Running>,
-    _on_message: Closure<dyn FnMut(MessageEvent)>,
-    _on_error: Closure<dyn FnMut(ErrorEvent)>,
 }
 
 #[derive(Clone, Copy)]
@@ -85,14 +82,6 @@ struct Running {
     /// How often the pool has looked since the worker's last word.
     looks: u32,
     virtual_ms: u64,
-}
-
-impl Drop for Worker {
-    fn drop(&mut self) {
-        self.worker.set_onmessage(None);
-        self.worker.set_onerror(None);
-        self.worker.terminate();
-    }
 }
 
 impl Pool {
@@ -248,18 +237,10 @@ impl Inner {
         let Some(module) = self.state.borrow().module.clone() else {
             return false;
         };
-        let started = start::by_address(ROLE, &self.script)
-            .or_else(|_| start::by_import(ROLE, &self.script))
-            .and_then(|worker| {
-                // The first message could carry the compiled runner, but there is none yet.
-                worker.post_message(&JsValue::NULL)?;
-                worker.post_message(&module)?;
-                Ok(worker)
-            });
-        let worker = match started {
+        let worker = match port::spawn(ROLE, &self.script) {
             Ok(worker) => worker,
             Err(error) => {
-                (self.tell)(Event::NoWorker(format!("{error:?}")));
+                (self.tell)(Event::NoWorker(error.to_string()));
                 return false;
             }
         };
@@ -271,26 +252,16 @@ impl Inner {
             .max()
             .unwrap_or(0);
         let inner = Rc::downgrade(self);
-        let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |message: MessageEvent| {
+        let client = Client::new(worker, move |message| {
             if let Some(inner) = inner.upgrade() {
-                inner.hear(id, &message.data());
+                inner.on_message(id, message);
             }
         });
-        let inner = Rc::downgrade(self);
-        let on_error = Closure::<dyn FnMut(ErrorEvent)>::new(move |error: ErrorEvent| {
-            error.prevent_default();
-            if let Some(inner) = inner.upgrade() {
-                inner.lose(id);
-            }
-        });
-        worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-        worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
+        client.send_value(&module);
         state.workers.push(Worker {
-            worker,
+            client,
             id,
             run: None,
-            _on_message: on_message,
-            _on_error: on_error,
         });
         if state.watch.is_none() {
             let inner = Rc::downgrade(self);
@@ -303,13 +274,8 @@ impl Inner {
         true
     }
 
-    fn hear(self: &Rc<Self>, id: u32, data: &JsValue) {
-        let Some(buffer) = data.dyn_ref::<ArrayBuffer>() else {
-            // The script sends a text if the worker did not start.
-            (self.tell)(Event::NoWorker(data.as_string().unwrap_or_default()));
-            return;
-        };
-        match codec::decode::<FromRunner>(&Uint8Array::new(buffer).to_vec()) {
+    fn on_message(self: &Rc<Self>, id: u32, message: Result<FromRunner, port::Error>) {
+        match message {
             Ok(FromRunner::Opened(Ok(program))) => self.opened(id, program),
             Ok(FromRunner::Opened(Err(refusal))) => {
                 self.state.borrow_mut().workers.clear();
@@ -323,8 +289,8 @@ impl Inner {
                 }
             }
             Ok(FromRunner::Done(result)) => self.done(id, *result),
-            // Both sides are from one build.
-            Err(_) => self.lose(id),
+            Err(port::Error::Crashed(_)) => self.lose(id),
+            Err(error) => (self.tell)(Event::NoWorker(error.to_string())),
         }
     }
 
@@ -375,11 +341,7 @@ impl Inner {
         let Some(order) = wanted.or_else(next) else {
             return;
         };
-        let buffer = Uint8Array::from(codec::encode(&order).as_slice()).buffer();
-        // A worker that cannot be reached stays silent, and is ended.
-        let _ = worker
-            .worker
-            .post_message_with_transfer(&buffer, &Array::of1(&buffer));
+        worker.client.send(&order);
         worker.run = Some(Running {
             order,
             began_ms: Date::now(),

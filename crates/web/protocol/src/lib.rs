@@ -1,17 +1,12 @@
 //! The messages between the page and the conductor's worker.
 //!
-//! Both sides compare [`BUILD`] first. Messages are postcard bytes in transferred buffers. The page
-//! holds nothing that the cluster needs: it sends actions and queries, and shows the answers.
-//!
-//! Both sides also free the memory of messages with [`memory`]. Deliberately absent: other
-//! behaviour, and everything about how stores work inside.
+//! Both sides compare [`BUILD`] first. The `port` crate carries the messages. The page holds
+//! nothing that the cluster needs: it sends actions and queries, and shows the answers.
 
 pub mod course;
 pub mod lesson;
 pub mod link;
-pub mod memory;
 pub mod scene;
-pub mod start;
 pub mod watched;
 
 use course::{CourseRun, CourseTest};

@@ -1,15 +1,9 @@
 //! The role of a worker that checks hand-ins. Its page is a script (`www/handins.js`), so messages
 //! are plain objects. Each request gets one [`Reply`].
 
-use std::cell::RefCell;
-
 use serde::{Deserialize, Serialize};
 use submissions::{Exercise, HandIn, Outcome, Row, SECONDS_MAX, Task, Unchecked};
 use symptoms::Lang;
-use wasm_bindgen::{JsCast, closure::Closure};
-use web_sys::MessageEvent;
-
-use crate::port;
 
 #[derive(Deserialize)]
 enum Request {
@@ -50,17 +44,15 @@ enum Reply {
 
 /// Starts the role.
 pub(crate) fn run() {
-    std::panic::set_hook(Box::new(|panic| post(&Reply::Panicked(panic.to_string()))));
-    let exercise = RefCell::new(None);
-    let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-        let request = serde_wasm_bindgen::from_value(event.data());
-        let answer = request
+    port::on_panic(|message| post(&Reply::Panicked(message.to_owned())));
+    let mut exercise = None;
+    port::listen(move |data| {
+        let answer = serde_wasm_bindgen::from_value(data.clone())
             .map_err(|error| error.to_string())
-            .and_then(|(request, lang)| answer(&mut exercise.borrow_mut(), request, lang));
+            .and_then(|(request, lang)| answer(&mut exercise, request, lang));
         post(&answer.map(Box::new).map_or_else(Reply::Err, Reply::Ok));
+        Ok(())
     });
-    port::scope().set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-    on_message.forget();
 }
 
 fn answer(exercise: &mut Option<Exercise>, request: Request, lang: Lang) -> Result<Answer, String> {
@@ -97,6 +89,5 @@ fn answer(exercise: &mut Option<Exercise>, request: Request, lang: Lang) -> Resu
 
 fn post(reply: &Reply) {
     let value = serde_wasm_bindgen::to_value(reply).expect("a reply has only texts and lists");
-    // It fails only for what cannot be cloned, which plain objects never are.
-    let _ = port::scope().post_message(&value);
+    port::post_value(&value);
 }

@@ -16,9 +16,7 @@
 //! * `handins`, started by the page *Check hand-ins*, checks links. It shares the module of the
 //!   replay worker, and has a script of its own (`www/handins.worker.js`).
 //!
-//! `www/worker.js` starts the others. The worker's name is its role. Workers that run from a blob
-//! (in sandboxed frames) also have the absolute URL of that script after a `|`:
-//! `conductor|https://host/worker.js`.
+//! [`port`] starts the others and carries their messages.
 //!
 //! Deliberately absent: how stores, networks and clients behave, which is in `raftstore` and
 //! `cluster`, and everything about the page.
@@ -28,7 +26,6 @@ pub mod disk;
 mod handins;
 pub mod js;
 pub mod locks;
-pub mod port;
 mod replay;
 mod store;
 mod stored_clusters;
@@ -37,9 +34,12 @@ pub mod wire;
 /// The version of this engine: a hash over the sources of the crates that decide what a run is.
 pub const BUILD: &str = env!("RAFT_PLAYGROUND_ENGINE");
 
+/// After so many messages, a worker lets the browser collect garbage.
+const MESSAGES_KEPT: u32 = 600;
+
 /// Runs the role in the worker's name, in the module of the replay worker.
 pub fn start_replay() {
-    match role().0.as_str() {
+    match port::role().as_str() {
         "handins" => handins::run(),
         _ => replay::run(),
     }
@@ -47,27 +47,17 @@ pub fn start_replay() {
 
 /// Runs a simulated cluster that goes on with a recorded run.
 pub fn start_continued() {
-    conductor::run_continued(role().1);
+    conductor::run_continued();
 }
 
 /// Runs the role in the worker's name, in the module of a live cluster.
 pub fn start() {
-    let (role, script) = role();
-    match role.split(' ').next() {
-        Some("conductor") => conductor::run(script, false),
-        Some("simulated") => conductor::run(script, true),
-        Some("store") => store::run(),
-        _ => port::log(&format!(
-            "{role:?} is no role; use conductor, simulated or store"
+    match port::role().as_str() {
+        "conductor" => conductor::run(false),
+        "simulated" => conductor::run(true),
+        "store" => store::run(),
+        role => port::fail(&format!(
+            "unknown role {role:?}: use conductor, simulated or store"
         )),
-    }
-}
-
-/// The worker's role, and the URL of its script if it runs from a blob.
-fn role() -> (String, Option<String>) {
-    let name = port::scope().name();
-    match name.split_once('|') {
-        Some((role, script)) => (role.to_owned(), Some(script.to_owned())),
-        None => (name, None),
     }
 }

@@ -1,7 +1,7 @@
 //! The role of the replay worker. It replays, seeks and forks recordings, and checks histories, all
 //! in memory. The conductor may end it at any time without losing data.
 
-use std::cell::{Cell, RefCell};
+use std::cell::Cell;
 
 use cluster::{
     HistoryEvent, HistoryJudge, Recording, Server,
@@ -16,13 +16,11 @@ use protocol::{
 use scenario::{Scenario, bug};
 use symptoms::Demo;
 use types::{codec, frame::Frame, id::RegionId, time::VirtualTime, verdict::Violation};
-use wasm_bindgen::{JsCast, closure::Closure};
+use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
-use web_sys::MessageEvent;
 
 use crate::{
     disk::DiskError,
-    port,
     stored_clusters::{NewCluster, save_new},
     wire::{FromReplay, JobRecording, ToReplay},
 };
@@ -34,8 +32,9 @@ const SAVED_AFTER: usize = 2_048;
 /// How often the page hears how far a job is, in real microseconds.
 const REPORT_US: u64 = 200_000;
 
+const CONDUCTOR: port::Server<ToReplay, FromReplay> = port::Server::NEW;
+
 thread_local! {
-    static PANICKED: Cell<bool> = const { Cell::new(false) };
     /// The events that the judge has taken since it was saved.
     static UNSAVED: Cell<usize> = const { Cell::new(0) };
     static REPORTED_US: Cell<u64> = const { Cell::new(0) };
@@ -46,38 +45,23 @@ fn report(now: VirtualTime) {
     let real = port::real_us();
     if real >= REPORTED_US.get() + REPORT_US {
         REPORTED_US.set(real);
-        port::post_to_conductor(&FromReplay::At(now));
+        CONDUCTOR.send(&FromReplay::At(now));
     }
 }
 
 /// Starts the role.
 pub(crate) fn run() {
-    std::panic::set_hook(Box::new(|panic| {
-        PANICKED.set(true);
-        let message = panic.to_string();
-        port::log(&message);
-        port::post_to_conductor(&FromReplay::Panicked { message });
-    }));
-    let bench = RefCell::new((HistoryJudge::new(true), None, u32::MAX));
-    let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-        if PANICKED.get() {
-            return;
+    port::on_panic(port::fail);
+    port::memory::collect_garbage_every(crate::MESSAGES_KEPT);
+    let (mut judge, mut playback, mut memory) = (HistoryJudge::new(true), None, u32::MAX);
+    CONDUCTOR.serve(move |message| {
+        if let ToReplay::Begin { memory_max, .. } = message {
+            memory = memory_max;
         }
-        match port::read(&event) {
-            Ok(message) => {
-                let (judge, playback, memory) = &mut *bench.borrow_mut();
-                if let ToReplay::Begin { memory_max, .. } = message {
-                    *memory = memory_max;
-                }
-                on_message(message, judge, playback);
-                limit(memory, playback);
-            }
-            Err(reason) => port::log(&format!("the conductor sent what is no message: {reason}")),
-        }
+        on_message(message, &mut judge, &mut playback);
+        limit(&mut memory, &mut playback);
     });
-    port::scope().set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-    on_message.forget();
-    port::post_to_conductor(&FromReplay::Announce {
+    CONDUCTOR.send(&FromReplay::Announce {
         build: crate::BUILD.to_owned(),
     });
 }
@@ -111,7 +95,7 @@ fn on_message(
             let new = playback
                 .as_ref()
                 .and_then(|playback| new_cluster(job, playback));
-            let done = move |result| port::post_to_conductor(&FromReplay::done(ask, result));
+            let done = move |result| CONDUCTOR.send(&FromReplay::done(ask, result));
             match (result, new) {
                 (Ok(_), Some(new)) => spawn_local(async move { done(save(new).await) }),
                 (result, _) => done(result),
@@ -127,7 +111,7 @@ fn on_message(
                 None => HistoryJudge::new(is_fresh),
             };
         }
-        ToReplay::History(events) => port::post_to_conductor(&judged(judge, &events)),
+        ToReplay::History(events) => CONDUCTOR.send(&judged(judge, &events)),
         ToReplay::BusyLoop { ms } => {
             let end = port::real_us() + u64::from(ms) * 1_000;
             while port::real_us() < end {

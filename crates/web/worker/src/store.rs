@@ -20,14 +20,11 @@ use types::{
     id::Cycle,
     io::{Output, Stop},
 };
-use wasm_bindgen::{JsCast, closure::Closure};
 use wasm_bindgen_futures::spawn_local;
-use web_sys::MessageEvent;
 
 use crate::{
     disk::{Disk, DiskError, Durability},
     locks::{self, Lock},
-    port,
     stored_clusters::lock_disk,
     wire::{FromStore, Open, StoreDisk, ToStore},
 };
@@ -37,30 +34,14 @@ use crate::{
 const RETRY_MS_FIRST: u32 = 50;
 const RETRY_MS_MAX: u32 = 2_000;
 
+const CONDUCTOR: port::Server<ToStore, FromStore> = port::Server::NEW;
+
 /// Starts the role.
 pub(crate) fn run() {
-    std::panic::set_hook(Box::new(|panic| {
-        PANICKED.set(true);
-        let message = panic.to_string();
-        port::log(&message);
-        port::post_to_conductor(&FromStore::Panicked { message });
-    }));
+    port::on_panic(port::fail);
+    port::memory::collect_garbage_every(crate::MESSAGES_KEPT);
     let worker = Rc::new(StoreWorker::default());
-    let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-        if PANICKED.get() {
-            return;
-        }
-        match port::read(&event) {
-            Ok(message) => worker.on_message(message),
-            Err(reason) => port::log(&format!("the conductor sent what is no message: {reason}")),
-        }
-    });
-    port::scope().set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-    on_message.forget();
-}
-
-thread_local! {
-    static PANICKED: Cell<bool> = const { Cell::new(false) };
+    CONDUCTOR.serve(move |message| worker.on_message(message));
 }
 
 #[derive(Default)]
@@ -96,11 +77,11 @@ impl StoreWorker {
                 let server = self.server.borrow();
                 let store = server.as_ref().and_then(Server::store);
                 let view = store.map(|store| Box::new(store.view()));
-                port::post_to_conductor(&FromStore::View(question, view));
+                CONDUCTOR.send(&FromStore::View(question, view));
             }
             ToStore::Hash(question) => {
                 let hash = self.server.borrow().as_ref().map(Server::state_hash);
-                port::post_to_conductor(&FromStore::Hash(question, hash));
+                CONDUCTOR.send(&FromStore::Hash(question, hash));
             }
             ToStore::Fill(full) => self.is_full.set(full),
             ToStore::BusyLoop { ms, then_write } => self.busy_loop(ms, then_write),
@@ -121,7 +102,7 @@ impl StoreWorker {
             self.image.set(Some(image));
             report
         });
-        port::post_to_conductor(&FromStore::Report(report));
+        CONDUCTOR.send(&FromStore::Report(report));
     }
 
     async fn open_database(&self, name: String, may_create: bool) -> Result<DiskImage, Stop> {
@@ -159,7 +140,7 @@ impl StoreWorker {
         );
         let write = output.write.clone();
         let crashes = crashes_at_vote && has_voted(&output);
-        port::post_to_conductor(&FromStore::Report(Report::Answer(output)));
+        CONDUCTOR.send(&FromStore::Report(Report::Answer(output)));
         if crashes {
             return port::scope().close();
         }
@@ -185,10 +166,10 @@ impl StoreWorker {
             while let Some(write) = worker.next_write() {
                 worker.wait_for_room().await;
                 match disk.write(&write).await {
-                    Ok(()) => port::post_to_conductor(&FromStore::Durable(write.cycle)),
+                    Ok(()) => CONDUCTOR.send(&FromStore::Durable(write.cycle)),
                     Err(stop) => {
                         worker.server.take();
-                        port::post_to_conductor(&FromStore::Ended(stop));
+                        CONDUCTOR.send(&FromStore::Ended(stop));
                         return;
                     }
                 }
@@ -201,7 +182,7 @@ impl StoreWorker {
     async fn wait_for_room(&self) {
         if self.is_full.get() {
             let reason = "this disk was filled on purpose".to_owned();
-            port::post_to_conductor(&FromStore::DiskRefused { reason });
+            CONDUCTOR.send(&FromStore::DiskRefused { reason });
         }
         while self.is_full.get() {
             TimeoutFuture::new(RETRY_MS_FIRST).await;
@@ -316,7 +297,7 @@ impl Patience {
         }
         if self.told != reason {
             self.told.clone_from(&reason);
-            port::post_to_conductor(&match is_full {
+            CONDUCTOR.send(&match is_full {
                 true => FromStore::StorageFull,
                 false => FromStore::DiskRefused { reason },
             });

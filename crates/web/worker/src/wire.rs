@@ -124,11 +124,6 @@ pub enum FromReplay {
         /// From time to time: the encoded judge, which replaces all events that it has checked.
         judge: Option<Bytes>,
     },
-    /// The replay worker panicked.
-    Panicked {
-        /// The message of the panic.
-        message: String,
-    },
 }
 
 impl FromReplay {
@@ -192,9 +187,4 @@ pub enum FromStore {
     View(Question, Option<Box<StoreView>>),
     /// The answer to [`ToStore::Hash`]; absent before the store has booted.
     Hash(Question, Option<u64>),
-    /// The store panicked.
-    Panicked {
-        /// The message of the panic.
-        message: String,
-    },
 }

@@ -3,14 +3,12 @@
 
 #[cfg(target_arch = "wasm32")]
 mod worker {
-    use js_sys::WebAssembly::Module;
-    use js_sys::{Array, ArrayBuffer, Date, Uint8Array};
+    use js_sys::{Date, WebAssembly::Module};
     use lab::{FromRunner, Observer, Program, RunResult, SLICE_US, ToRunner, open};
-    use types::codec;
     use wasi_host::End;
-    use wasm_bindgen::{JsCast, closure::Closure};
-    use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
+    use wasm_bindgen::JsCast;
 
+    const OWNER: port::Server<ToRunner, FromRunner> = port::Server::NEW;
     /// A run tells this often that it goes on, in real milliseconds.
     const ALIVE_MS: f64 = 500.0;
 
@@ -22,29 +20,26 @@ mod worker {
 
     /// Waits for the module, and then for orders.
     pub(crate) fn start() {
-        let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
-        let to_owner = scope.clone();
         let mut opened = None;
-        let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |message: MessageEvent| {
-            let data = message.data();
+        port::listen(move |data| {
             if let Some(module) = data.dyn_ref::<Module>() {
                 let answer = open(module).map(|(module, program)| {
                     opened.insert(Opened { module, program }).program.clone()
                 });
-                tell(&to_owner, &FromRunner::Opened(answer));
-            } else if let Some(buffer) = data.dyn_ref::<ArrayBuffer>()
-                && let Ok(order) = codec::decode::<ToRunner>(&Uint8Array::new(buffer).to_vec())
-                && let Some(opened) = &mut opened
-            {
-                let result = opened.run(order, &to_owner);
-                tell(&to_owner, &FromRunner::Done(Box::new(result)));
+                OWNER.send(&FromRunner::Opened(answer));
+            } else {
+                let order = OWNER.decode(data)?;
+                match &mut opened {
+                    Some(opened) => OWNER.send(&FromRunner::Done(Box::new(opened.run(order)))),
+                    None => port::fail("no program is open"),
+                }
             }
+            Ok(())
         });
-        scope.set_onmessage(Some(on_message.into_js_value().unchecked_ref()));
     }
 
     impl Opened {
-        fn run(&mut self, order: ToRunner, owner: &DedicatedWorkerGlobalScope) -> RunResult {
+        fn run(&mut self, order: ToRunner) -> RunResult {
             let Self { module, program } = self;
             let mut observer = Observer::new(program, order.schedule, order.wants_lines);
             module.start(&order.schedule.settings(program));
@@ -58,16 +53,10 @@ mod worker {
                 }
                 if Date::now() - told > ALIVE_MS {
                     told = Date::now();
-                    tell(owner, &FromRunner::Alive(virtual_ms));
+                    OWNER.send(&FromRunner::Alive(virtual_ms));
                 }
             }
         }
-    }
-
-    fn tell(owner: &DedicatedWorkerGlobalScope, message: &FromRunner) {
-        let buffer = Uint8Array::from(codec::encode(message).as_slice()).buffer();
-        // This fails only for values that cannot be sent, and bytes always can.
-        let _ = owner.post_message_with_transfer(&buffer, &Array::of1(&buffer));
     }
 }
 

@@ -5,9 +5,11 @@ mod worker {
     use js_sys::{Array, ArrayBuffer, Date, Reflect, Uint8Array};
     use log_check::{Answer, LogCheck, Place};
     use symptoms::Lang;
-    use types::codec;
-    use wasm_bindgen::{JsCast, JsValue, closure::Closure, prelude::wasm_bindgen};
-    use web_sys::{Blob, DedicatedWorkerGlobalScope, MessageEvent};
+    use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
+    use web_sys::Blob;
+
+    /// Files cannot be encoded, so the request is a plain array.
+    const PAGE: port::Server<(), Answer> = port::Server::NEW;
 
     /// The log that shows what this does.
     const EXAMPLE: &str = include_str!("../../data/example.log");
@@ -30,12 +32,9 @@ mod worker {
 
     /// Waits for a list with a language and the files.
     pub(crate) fn start() {
-        let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
-        let to_page = scope.clone();
-        let on_message = Closure::<dyn Fn(MessageEvent)>::new(move |message: MessageEvent| {
-            let Ok(list) = message.data().dyn_into::<Array>() else {
-                return;
-            };
+        port::listen(|data| {
+            let list = data.dyn_ref::<Array>();
+            let list = list.ok_or_else(|| port::Error::Unreadable("not an array".to_owned()))?;
             let lang = match list.get(0).as_string().as_deref() {
                 Some("zh-CN") => Lang::Zh,
                 _ => Lang::En,
@@ -43,19 +42,19 @@ mod worker {
             let files = list.iter().skip(1);
             let files = files.filter_map(|file| file.dyn_into::<Blob>().ok());
             match files.collect::<Vec<_>>().as_slice() {
-                [] => read_example(&to_page, lang),
-                files => read(&to_page, lang, files),
+                [] => read_example(lang),
+                files => read(lang, files),
             }
+            Ok(())
         });
-        scope.set_onmessage(Some(on_message.into_js_value().unchecked_ref()));
     }
 
-    fn read_example(page: &DedicatedWorkerGlobalScope, lang: Lang) {
+    fn read_example(lang: Lang) {
         let mut check = LogCheck::new();
         check.start_file("example.log");
         check.read(EXAMPLE.as_bytes());
         check.finish_file();
-        answer(page, 100, &check, lang, |place: Place| {
+        answer(100, &check, lang, |place: Place| {
             let from = usize::try_from(place.at).unwrap_or(0);
             let line = EXAMPLE.as_bytes().iter().skip(from);
             line.take(place.length as usize).copied().collect()
@@ -63,9 +62,9 @@ mod worker {
     }
 
     /// Reads all files, and answers now and then.
-    fn read(page: &DedicatedWorkerGlobalScope, lang: Lang, logs: &[Blob]) {
+    fn read(lang: Lang, logs: &[Blob]) {
         let mut check = LogCheck::new();
-        let all: f64 = logs.iter().map(|log| log.size()).sum();
+        let all: f64 = logs.iter().map(Blob::size).sum();
         let (mut done, mut answered) = (0.0, Date::now());
         for log in logs {
             let mut at = 0.0;
@@ -75,14 +74,14 @@ mod worker {
                 at += SLICE;
                 if Date::now() - answered > ANSWER_MS {
                     let percent = (100.0 * (done + at) / all).min(99.0) as u8;
-                    answer(page, percent, &check, lang, |place| line(logs, place));
+                    answer(percent, &check, lang, |place| line(logs, place));
                     answered = Date::now();
                 }
             }
             done += log.size();
         }
         check.finish_file();
-        answer(page, 100, &check, lang, |place| line(logs, place));
+        answer(100, &check, lang, |place| line(logs, place));
     }
 
     fn name(file: &Blob) -> String {
@@ -105,18 +104,9 @@ mod worker {
         })
     }
 
-    fn answer(
-        page: &DedicatedWorkerGlobalScope,
-        percent: u8,
-        check: &LogCheck,
-        lang: Lang,
-        mut line: impl FnMut(Place) -> Vec<u8>,
-    ) {
+    fn answer(percent: u8, check: &LogCheck, lang: Lang, mut line: impl FnMut(Place) -> Vec<u8>) {
         let report = check.report(lang, &mut line);
-        let bytes = codec::encode(&Answer { percent, report });
-        let buffer = Uint8Array::from(bytes.as_slice()).buffer();
-        // This fails only for values that cannot be sent, and bytes always can.
-        let _ = page.post_message_with_transfer(&buffer, &Array::of1(&buffer));
+        PAGE.send(&Answer { percent, report });
     }
 }
 

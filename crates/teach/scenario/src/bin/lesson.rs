@@ -2,31 +2,19 @@
 
 #[cfg(target_arch = "wasm32")]
 mod worker {
-    use std::cell::RefCell;
-
-    use js_sys::{Array, ArrayBuffer, Uint8Array};
     use protocol::lesson::{FromLesson, ToLesson};
     use scenario::{Player, Reaction, Requests};
     use types::codec::{decode, encode};
-    use wasm_bindgen::{JsCast, closure::Closure};
-    use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-    /// Listens for as long as the worker lives.
+    const PAGE: port::Server<ToLesson, FromLesson> = port::Server::NEW;
+
     pub(crate) fn start() {
-        let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
-        let to_page = scope.clone();
-        let state = RefCell::new((None, Requests::default()));
-        let on_message = Closure::<dyn Fn(MessageEvent)>::new(move |message: MessageEvent| {
-            let buffer = message.data().dyn_into::<ArrayBuffer>().ok();
-            let bytes = buffer.map(|buffer| Uint8Array::new(&buffer).to_vec());
-            if let Some(message) = bytes.and_then(|bytes| decode::<ToLesson>(&bytes).ok()) {
-                let (player, requests) = &mut *state.borrow_mut();
-                for answer in on_message(player, requests, message) {
-                    send(&to_page, &answer);
-                }
+        let (mut player, mut requests) = (None, Requests::default());
+        PAGE.serve(move |message| {
+            for answer in on_message(&mut player, &mut requests, message) {
+                PAGE.send(&answer);
             }
         });
-        scope.set_onmessage(Some(on_message.into_js_value().unchecked_ref()));
     }
 
     fn on_message(
@@ -61,9 +49,9 @@ mod worker {
             }
             (Some(player), ToLesson::Press(press)) => player.press(press),
             (player, ToLesson::Heard(bytes)) => {
-                // What cannot be read is of another build, and the page says so.
-                let Ok(message) = decode(&bytes) else {
-                    return answers;
+                let message = match decode(&bytes) {
+                    Ok(message) => message,
+                    Err(error) => return vec![FromLesson::Refused(error.to_string())],
                 };
                 answers = requests.on_message(&message);
                 let player = player.as_mut();
@@ -80,12 +68,6 @@ mod worker {
         };
         answers.extend(reactions.into_iter().map(answer));
         answers
-    }
-
-    fn send(scope: &DedicatedWorkerGlobalScope, answer: &FromLesson) {
-        let buffer = Uint8Array::from(encode(answer).as_slice()).buffer();
-        // It fails only for what cannot be sent, which bytes never are.
-        let _ = scope.post_message_with_transfer(&buffer, &Array::of1(&buffer));
     }
 }
 

@@ -149,12 +149,6 @@ pub fn address_of_run(recording: Option<&str>) -> String {
     format!("?{}{run}", named.unwrap_or_default())
 }
 
-/// Whether the page's origin is opaque, as in a sandboxed frame.
-#[must_use]
-pub fn is_opaque() -> bool {
-    window().origin() == "null"
-}
-
 /// The parameters of the page's address.
 #[must_use]
 pub fn setup() -> Setup {
@@ -447,7 +441,7 @@ pub fn read_if_begins(
         };
         let copy = |buffer: JsValue| {
             let bytes = Uint8Array::new(&buffer).to_vec();
-            protocol::memory::free(buffer.unchecked_ref());
+            port::memory::free(buffer.unchecked_ref());
             bytes
         };
         then(bytes.map(copy).ok_or(file));

@@ -2,7 +2,8 @@
 //! module that converts the messages to JSON, `src/bin/hooks.rs`.
 
 use js_sys::{ArrayBuffer, Function, Object, Reflect};
-use protocol::{AskId, FromConductor, memory};
+use port::memory;
+use protocol::{AskId, FromConductor};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use yew::Callback;
 

@@ -2,12 +2,11 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use js_sys::{Array, ArrayBuffer, Function, Reflect, Uint8Array};
-use protocol::{FromConductor, ToConductor, memory, start};
-use serde::Serialize;
-use types::codec;
+use js_sys::{Array, ArrayBuffer, Function, Reflect};
+use port::{Client, memory};
+use protocol::{FromConductor, ToConductor};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
-use web_sys::{ErrorEvent, MessageEvent, Worker};
+use web_sys::Worker;
 use yew::Callback;
 
 use crate::{
@@ -20,15 +19,13 @@ const EARLY: &str = "conductor";
 const SCRIPT: &str = "worker.js";
 /// After so many messages, the page lets the browser collect garbage. It draws after each message,
 /// and leaves about a quarter of a megabyte behind.
-pub(super) const MESSAGES_KEPT: u32 = 30;
+const MESSAGES_KEPT: u32 = 30;
 /// The event that makes the page send [`ToConductor::Seen`].
 const SEEN: &str = "visibilitychange";
 
 struct Running {
-    worker: Worker,
+    client: Rc<Client<ToConductor, FromConductor>>,
     on_seen: Function,
-    _on_message: Closure<dyn FnMut(MessageEvent)>,
-    _on_error: Closure<dyn FnMut(ErrorEvent)>,
 }
 
 /// The connection to the conductor.
@@ -46,6 +43,7 @@ impl Link {
     /// Starts no worker yet. Its messages go to `events`, except those for the hooks.
     #[must_use]
     pub fn new(events: Callback<Event>, hooks: Option<Hooks>) -> Self {
+        memory::collect_garbage_every(MESSAGES_KEPT);
         Self {
             running: None,
             events,
@@ -59,8 +57,8 @@ impl Link {
         let early = started_early(role);
         self.stop();
         match early.map_or_else(|| spawn(role), Ok) {
-            Ok(worker) => self.running = Some(self.listen(worker)),
-            Err(error) => self.events.emit(Event::NoWorker(browser::words(&error))),
+            Ok(worker) => self.running = Some(self.listen(&worker)),
+            Err(error) => self.events.emit(Event::NoWorker(error.to_string())),
         }
     }
 
@@ -71,9 +69,6 @@ impl Link {
         if let Some(running) = self.running.take() {
             let (page, on_seen) = (browser::document(), &running.on_seen);
             let _ = page.remove_event_listener_with_callback(SEEN, on_seen);
-            running.worker.set_onmessage(None);
-            running.worker.set_onerror(None);
-            running.worker.terminate();
         }
     }
 
@@ -90,73 +85,50 @@ impl Link {
 
     /// Sends a message if the worker runs.
     pub fn send(&self, message: &ToConductor) {
-        self.send_bytes(&packed(message));
+        if let Some(running) = &self.running {
+            running.client.send(message);
+        }
     }
 
     /// Sends an encoded message if the worker runs.
-    pub fn send_bytes(&self, buffer: &ArrayBuffer) {
-        let Some(running) = &self.running else { return };
-        if let Err(error) = post(&running.worker, buffer) {
-            self.events.emit(Event::Died(browser::words(&error)));
+    pub fn send_bytes(&self, message: &[u8]) {
+        if let Some(running) = &self.running {
+            running.client.send_encoded(message);
         }
     }
 
-    fn listen(&self, worker: Worker) -> Running {
+    fn listen(&self, worker: &Worker) -> Running {
         let (events, hooks) = (self.events.clone(), self.hooks.clone());
         let tap = Rc::clone(&self.tap);
-        let on_message = Closure::new(move |message: MessageEvent| {
-            memory::collect_garbage_after(MESSAGES_KEPT);
-            let (bytes, hooks) = (message.data(), hooks.as_ref());
-            let buffer = bytes.dyn_ref::<ArrayBuffer>();
-            if let (Some(tap), Some(buffer)) = (&*tap.borrow(), buffer) {
+        let client = Rc::new(Client::with_buffers(worker.clone(), move |received| {
+            let (message, buffer) = match received {
+                Ok(received) => received,
+                Err(port::Error::Unreadable(why)) => return events.emit(Event::Unreadable(why)),
+                Err(error) => return events.emit(Event::Died(error.to_string())),
+            };
+            if let Some(tap) = &*tap.borrow() {
                 tap.emit(buffer.clone());
             }
-            let event = read(&bytes);
-            match (event, hooks) {
-                (Event::Conductor(message), Some(hooks)) if hooks.take(&message, &bytes) => {}
-                (event, Some(_)) => events.emit(event),
-                (event, None) => {
-                    buffer.inspect(|buffer| memory::free(buffer));
-                    events.emit(event);
-                }
+            match &hooks {
+                Some(hooks) if hooks.take(&message, &buffer) => return,
+                Some(_) => {}
+                None => memory::free(&buffer),
             }
-        });
-        let events = self.events.clone();
-        let on_error = Closure::new(move |error: ErrorEvent| {
-            error.prevent_default();
-            let words = match error.message() {
-                text if text.is_empty() => format!("{SCRIPT} could not be loaded"),
-                text => text,
-            };
-            events.emit(Event::Died(words));
-        });
-        worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-        worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
-        let told = worker.clone();
+            events.emit(Event::Conductor(Box::new(message)));
+        }));
+        let weak = Rc::downgrade(&client);
         let on_seen = Closure::<dyn Fn()>::new(move || {
-            let seen = !browser::document().hidden();
-            let _ = post(&told, &packed(&ToConductor::Seen(seen)));
+            if let Some(client) = weak.upgrade() {
+                client.send(&ToConductor::Seen(!browser::document().hidden()));
+            }
         });
         let on_seen: Function = on_seen.into_js_value().unchecked_into();
         let _ = browser::document().add_event_listener_with_callback(SEEN, &on_seen);
-        for event in early_messages(&worker) {
+        for event in early_messages(worker) {
             let _ = worker.dispatch_event(event.unchecked_ref());
         }
-        Running {
-            worker,
-            on_seen,
-            _on_message: on_message,
-            _on_error: on_error,
-        }
+        Running { client, on_seen }
     }
-}
-
-pub(super) fn packed(message: &impl Serialize) -> ArrayBuffer {
-    Uint8Array::from(codec::encode(message).as_slice()).buffer()
-}
-
-pub(super) fn post(worker: &Worker, buffer: &ArrayBuffer) -> Result<(), JsValue> {
-    worker.post_message_with_transfer(buffer, &Array::of1(buffer))
 }
 
 /// The worker that `early.js` started, so that the engine compiles at the same time as the page. It
@@ -181,28 +153,7 @@ fn early_messages(worker: &Worker) -> Vec<JsValue> {
     heard.map(|heard| heard.to_vec()).unwrap_or_default()
 }
 
-fn read(data: &JsValue) -> Event {
-    if let Some(buffer) = data.dyn_ref::<ArrayBuffer>() {
-        let bytes = Uint8Array::new(buffer).to_vec();
-        return match codec::decode::<FromConductor>(&bytes) {
-            Ok(message) => Event::Conductor(Box::new(message)),
-            Err(error) => Event::Unreadable(error.to_string()),
-        };
-    }
-    // The script sends a text if the engine did not start.
-    match data.as_string() {
-        Some(words) => Event::Died(words),
-        None => Event::Unreadable("not a buffer".to_owned()),
-    }
-}
-
-/// Starts a worker with this name from the script of all workers.
-pub(super) fn spawn(name: &str) -> Result<Worker, JsValue> {
-    let script = browser::address_of(SCRIPT)?;
-    let by_address = || start::by_address(name, &script).ok();
-    let worker = (!browser::is_opaque()).then(by_address).flatten();
-    let worker = worker.map_or_else(|| start::by_import(name, &script), Ok)?;
-    // The first message could carry a compiled module, but there is none yet.
-    worker.post_message(&JsValue::NULL)?;
-    Ok(worker)
+/// Starts a worker with this role from the script of all workers.
+pub(super) fn spawn(role: &str) -> Result<Worker, port::Error> {
+    port::spawn(role, &browser::address_of(SCRIPT)?)
 }

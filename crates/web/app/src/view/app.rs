@@ -11,7 +11,7 @@ use types::{
     id::{RegionId, StoreId},
     time::VirtualTime,
 };
-use wasm_bindgen::{JsCast, JsValue, closure::Closure};
+use wasm_bindgen::{JsCast, closure::Closure};
 use web_sys::{HtmlElement, KeyboardEvent, PageTransitionEvent};
 use yew::prelude::*;
 
@@ -104,11 +104,11 @@ pub struct App {
     page: Callback<PageEvent>,
     to_lesson: Callback<ToLesson>,
     link: Link,
-    finder: Helper,
-    own_log: Helper,
-    lesson: Helper,
+    finder: Helper<symptoms::Question, symptoms::Answer>,
+    own_log: Helper<(), Box<log_check::Answer>>,
+    lesson: Helper<ToLesson, FromLesson>,
     /// Shows runs of the user's own servers. It answers in place of the conductor.
-    watched: Helper,
+    watched: Helper<ToConductor, Box<FromConductor>>,
     /// The moment of such a run that *Run your own Raft* knows to be shown, and the selected
     /// server.
     shown_time: (Option<(VirtualTime, RegionId)>, Option<StoreId>),
@@ -141,6 +141,8 @@ impl Component for App {
         let hooks = setup
             .hooks
             .then(|| Hooks::install(ctx.link().callback(AppMsg::Hook)));
+        let page = ctx.link().callback(AppMsg::Page);
+        let lesson = |answer: Result<_, _>| answer.unwrap_or_else(FromLesson::Refused);
         let mut app = Self {
             state: State::new(setup, theme, lang),
             words: Locale::english(),
@@ -150,12 +152,12 @@ impl Component for App {
             fetched: ctx
                 .link()
                 .callback(|(lang, text)| AppMsg::Locale(lang, text)),
-            page: ctx.link().callback(AppMsg::Page),
-            link: Link::new(ctx.link().callback(AppMsg::Page), hooks),
-            finder: Helper::finder(ctx.link().callback(AppMsg::Page)),
-            own_log: Helper::log_reader(ctx.link().callback(AppMsg::Page)),
-            lesson: Helper::lesson(ctx.link().callback(AppMsg::Page)),
-            watched: Helper::watched(ctx.link().callback(AppMsg::Page)),
+            link: Link::new(page.clone(), hooks),
+            finder: Helper::new("finder", page.reform(PageEvent::Finder)),
+            own_log: Helper::new("reader", page.reform(PageEvent::OwnLog)),
+            lesson: Helper::new("lesson", page.reform(PageEvent::Lesson).reform(lesson)),
+            watched: Helper::new("trace", page.reform(PageEvent::Watched)),
+            page,
             shown_time: (None, None),
             to_lesson: ctx.link().callback(AppMsg::Lesson),
             around: None,
@@ -198,7 +200,7 @@ impl Component for App {
                 false
             }
             AppMsg::Page(PageEvent::Lesson(FromLesson::Tell(bytes))) => {
-                self.link.send_bytes(&Uint8Array::from(&bytes[..]).buffer());
+                self.link.send_bytes(&bytes);
                 self.pay_credit();
                 false
             }
@@ -253,7 +255,7 @@ impl Component for App {
             }
             AppMsg::Measure => self.fit(),
             AppMsg::Hook(bytes) => {
-                self.link.send_bytes(&bytes);
+                self.link.send_bytes(&Uint8Array::new(&bytes).to_vec());
                 self.pay_credit();
                 false
             }
@@ -433,10 +435,10 @@ impl App {
                     let send = Callback::from(move |msg| page.emit(PageEvent::Msg(msg)));
                     own_raft::open(files.as_ref(), self.state.setup.own_raft_lesson, &send);
                     // So the worker is ready when a run has ended.
-                    self.watched.send_value(&JsValue::NULL);
+                    self.watched.start();
                 }
                 Effect::OwnLines { lines, is_whole } => own_raft::show_lines(lines, *is_whole),
-                Effect::Finder(question) => self.finder.ask(question),
+                Effect::Finder(question) => self.finder.ask(question.clone()),
                 Effect::ReadLog(files) => {
                     let lang = self.state.appearance.lang.name();
                     self.own_log
@@ -508,8 +510,9 @@ impl App {
         }
         // The worker needs the trace at once, and the program when the user acts on its servers.
         if matches!(message, ToConductor::Watch { .. }) {
-            for name in ["program", "trace"] {
-                self.watched.send_value(&own_raft::shared(name));
+            let values = ["program", "trace"].map(own_raft::shared);
+            for value in values.iter().filter(|value| value.is_object()) {
+                self.watched.send_value(value);
             }
         }
         self.watched.send(message);

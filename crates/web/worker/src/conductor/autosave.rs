@@ -13,7 +13,7 @@ use super::{
     live::Live,
     notice,
 };
-use crate::{disk::DiskError, port};
+use crate::disk::DiskError;
 
 /// The shortest real time between two saves, in microseconds.
 const APART_US: u64 = 200_000;

@@ -16,8 +16,8 @@ use protocol::{FromConductor, OpenError, Run, ToConductor};
 use types::settings::Settings;
 use wasm_bindgen_futures::spawn_local;
 
-use super::{ConductorWorker, Phase, live::Live, open::ClusterHandle};
-use crate::{disk::DiskError, port};
+use super::{ConductorWorker, PAGE, Phase, live::Live, open::ClusterHandle};
+use crate::disk::DiskError;
 
 /// At most about this many frames show the run on the way to its end.
 const FRAMES: u64 = 200;
@@ -79,7 +79,7 @@ async fn replay(host: &ConductorWorker, recording: &[u8]) -> Result<Continued<Se
         if run.progress().0 >= end {
             return Ok(run.finish());
         }
-        port::post_to_parent(&FromConductor::Frame(Box::new(run.frame())));
+        PAGE.send(&FromConductor::Frame(Box::new(run.frame())));
         if port::real_us() >= turn_us + TURN_US {
             TimeoutFuture::new(0).await;
             if host.has_heard(&ToConductor::EndReplay) {

@@ -23,7 +23,7 @@ use types::{
 };
 
 use super::{
-    ConductorWorker,
+    ConductorWorker, PAGE,
     autosave::Autosave,
     clock::{Clock, Meter},
     disk_faults::{DiskFault, DiskFaults},
@@ -34,10 +34,7 @@ use super::{
     runs,
     script::{Followed, Scripts},
 };
-use crate::{
-    port,
-    wire::{FromReplay, FromStore, Open, StoreDisk, ToReplay, ToStore},
-};
+use crate::wire::{FromReplay, FromStore, Open, StoreDisk, ToReplay, ToStore};
 
 /// A store or disk that has not answered for this long is late, in real microseconds.
 const LATE_US: u64 = 100_000;
@@ -137,9 +134,7 @@ impl Live {
         let clock = Clock::new(conductor.now(), port::real_us(), is_simulated);
         let segment = conductor.event().segment;
         let autosave = Autosave::new(segment);
-        let script = host.upgrade();
-        let script = script.and_then(|host| host.pool.borrow().script());
-        let replay = ReplayWorker::new(host.clone(), script, segment == 1, is_simulated);
+        let replay = ReplayWorker::new(host.clone(), segment == 1, is_simulated);
         Self {
             host,
             handle,
@@ -198,9 +193,9 @@ impl Live {
             ToConductor::EndWatch => self.replay.end_watch(),
             ToConductor::Delete(cluster) => self.show_storage(Some(cluster)),
             ToConductor::Hook(Hook::BusyReplay { ms }) => {
-                self.replay.send_trick(&ToReplay::BusyLoop { ms });
+                self.replay.send(&ToReplay::BusyLoop { ms });
             }
-            ToConductor::Hook(Hook::PanicReplay) => self.replay.send_trick(&ToReplay::Panic),
+            ToConductor::Hook(Hook::PanicReplay) => self.replay.send(&ToReplay::Panic),
             ToConductor::Credit => self.frames.credit = true,
             ToConductor::Seen(seen) => self.see(seen),
             ToConductor::Script {
@@ -235,7 +230,7 @@ impl Live {
         self.frames.stale = true;
         // The action takes effect now, not at the end of this beat.
         self.beat_us = 0;
-        port::post_to_parent(&FromConductor::Acted { ask, result });
+        PAGE.send(&FromConductor::Acted { ask, result });
     }
 
     pub(super) fn carry_out_action(&mut self, action: Action) -> Result<Acted, Misuse> {
@@ -320,7 +315,6 @@ impl Live {
             FromStore::StorageFull => self.note_storage(Some(store), true),
             FromStore::DiskRefused { reason } => notice(Notice::DiskRefused { store, reason }),
             FromStore::Ended(stop) => self.die(store, stop),
-            FromStore::Panicked { message } => self.die(store, Stop::Panic { message }),
             FromStore::View(question, view) => self.queries.view(question, view),
             FromStore::Hash(question, hash) => self.queries.hash(question, hash),
         }
@@ -414,7 +408,9 @@ impl Live {
             Some(stop) => Err(stop.clone()),
             None => {
                 let assigned = host.pool.borrow_mut().assign(open);
-                assigned.map_err(|message| Stop::Panic { message })
+                assigned.map_err(|error| Stop::Panic {
+                    message: error.to_string(),
+                })
             }
         };
         if self.conductor.is_disk_full(store) {
@@ -513,8 +509,11 @@ impl Live {
     }
 
     /// Handles a message from the replay worker.
-    pub(super) fn on_replay_message(&mut self, number: u32, message: FromReplay) {
-        self.replay.on_message(number, message);
+    pub(super) fn on_replay_message(&mut self, message: Result<FromReplay, port::Error>) {
+        match message {
+            Ok(message) => self.replay.on_message(message),
+            Err(error) => self.replay.fail(&error.to_string()),
+        }
         self.frames.stale = true;
         self.drive();
     }
@@ -532,7 +531,7 @@ impl Live {
         let violation = Box::new(violation.clone());
         self.is_violated = true;
         self.run(Run::Pause);
-        port::post_to_parent(&FromConductor::Violated(violation));
+        PAGE.send(&FromConductor::Violated(violation));
     }
 
     fn hand_out(&mut self, round: Round) {
@@ -611,7 +610,7 @@ impl Live {
         frame.arrived.drain(..too_many);
         frame.pace = self.pace(real);
         frame.checks.history = self.replay.check();
-        port::post_to_parent(&FromConductor::Frame(Box::new(frame)));
+        PAGE.send(&FromConductor::Frame(Box::new(frame)));
     }
 
     /// Sends a frame now, even if the page has not processed the last one.

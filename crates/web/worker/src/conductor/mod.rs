@@ -25,76 +25,64 @@ mod worker_pool;
 
 pub(crate) use cluster_db::{Chunk, ClusterDb};
 
-use std::{
-    cell::{Cell, RefCell},
-    rc::Rc,
-};
+use std::{cell::RefCell, rc::Rc};
 
 use protocol::{FromConductor, Hook, Notice, OpenError, Run, ToConductor};
-use types::settings::Settings;
-use wasm_bindgen::{JsCast, closure::Closure};
+use types::{io::Stop, settings::Settings};
 use wasm_bindgen_futures::spawn_local;
-use web_sys::MessageEvent;
 
-use crate::{
-    port,
-    wire::{FromReplay, FromStore, ToStore},
-};
+use crate::wire::{FromReplay, FromStore, ToStore};
 use live::Live;
 use open::ClusterHandle;
 use worker_pool::{WorkerId, WorkerPool};
 
-thread_local! {
-    static PANICKED: Cell<bool> = const { Cell::new(false) };
-}
+const PAGE: port::Server<ToConductor, FromConductor> = port::Server::NEW;
 
 /// How many machines the page's default cluster has: five stores and a scheduler.
 const USUAL_MACHINES: usize = 6;
 
-/// Starts the role. `script` is the URL of the worker's script if it runs from a blob.
-/// `is_simulated` says whether the stores run in this worker, with their disks in memory.
-pub fn run(script: Option<String>, is_simulated: bool) {
-    start(script, is_simulated, None);
+/// Starts the role. `is_simulated` says whether the stores run in this worker, with their disks in
+/// memory.
+pub fn run(is_simulated: bool) {
+    start(is_simulated, None);
 }
 
 /// Like [`run`] with simulated stores. It can also go on with a recorded run.
-pub fn run_continued(script: Option<String>) {
-    start(script, true, Some(continued::open));
+pub fn run_continued() {
+    start(true, Some(continued::open));
 }
 
-fn start(script: Option<String>, is_simulated: bool, go_on: Option<GoOn>) {
-    std::panic::set_hook(Box::new(|panic| {
-        PANICKED.set(true);
-        let message = panic.to_string();
-        port::log(&message);
-        port::post_to_parent(&FromConductor::Fatal { message });
-    }));
+fn start(is_simulated: bool, go_on: Option<GoOn>) {
+    port::on_panic(|message| {
+        let message = message.to_owned();
+        PAGE.send(&FromConductor::Fatal { message });
+    });
+    port::memory::collect_garbage_every(crate::MESSAGES_KEPT);
     let host = Rc::new_cyclic(|weak| ConductorWorker {
-        pool: RefCell::new(WorkerPool::new(script, weak.clone(), is_simulated)),
+        pool: RefCell::new(WorkerPool::new(weak.clone(), is_simulated)),
         phase: RefCell::new(Phase::Waiting),
         go_on,
         recording: RefCell::default(),
     });
     // Starting workers takes the longest, so this does not wait until the page names a cluster.
     host.pool.borrow_mut().warm_up(USUAL_MACHINES);
-    let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-        if PANICKED.get() {
-            return;
-        }
-        match port::read(&event) {
+    port::listen(move |data| {
+        match PAGE.decode(data) {
             Ok(message) => host.on_page_message(message),
-            Err(reason) => notice(Notice::Refused { reason }),
+            // An invalid request is no reason to stop the cluster.
+            Err(error) => notice(Notice::Refused {
+                reason: error.to_string(),
+            }),
         }
+        Ok(())
     });
-    port::scope().set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-    on_message.forget();
-    port::post_to_parent(&FromConductor::Hello {
+    PAGE.send(&FromConductor::Hello {
         build: protocol::BUILD.to_owned(),
     });
 }
 
 fn notice(notice: Notice) {
-    port::post_to_parent(&FromConductor::Notice(notice));
+    PAGE.send(&FromConductor::Notice(notice));
 }
 
 /// Opens a cluster that goes on with a recording. The module of a live cluster has no such code.
@@ -178,7 +166,7 @@ impl ConductorWorker {
             ) => {
                 if build != protocol::BUILD {
                     let build = protocol::BUILD.to_owned();
-                    port::post_to_parent(&FromConductor::WrongBuild { build });
+                    PAGE.send(&FromConductor::WrongBuild { build });
                     return;
                 }
                 *phase = Phase::opening(is_paused);
@@ -234,46 +222,27 @@ impl ConductorWorker {
         }
     }
 
-    fn on_worker_message(&self, id: WorkerId, event: &MessageEvent) {
-        if PANICKED.get() {
-            return;
-        }
-        let store = self.pool.borrow().store_of(id);
-        match (port::read(event), store) {
-            (Ok(message), Some(store)) => {
-                self.with_live(|live| live.on_store_message(store, message));
-            }
-            (Ok(_), None) => {}
-            // The script sends a text if the engine did not start.
-            (Err(reason), _) => self.worker_failed(id, reason),
-        }
-    }
-
-    fn on_replay_message(&self, number: u32, event: &MessageEvent) {
-        if PANICKED.get() {
-            return;
-        }
-        match port::read(event) {
-            Ok(FromReplay::Announce { build }) if build != crate::BUILD => {
-                port::post_to_parent(&FromConductor::WrongBuild { build });
-            }
-            Ok(message) => drop(self.with_live(|live| live.on_replay_message(number, message))),
-            Err(reason) => port::log(&format!("the replay sent what is no message: {reason}")),
-        }
-    }
-
-    /// Handles an unexpected error that ended a worker.
-    fn worker_failed(&self, id: WorkerId, message: String) {
-        if PANICKED.get() {
-            return;
-        }
+    fn on_worker_message(&self, id: WorkerId, message: Result<FromStore, port::Error>) {
         let store = self.pool.borrow().store_of(id);
         match store {
             Some(store) => {
-                let message = FromStore::Panicked { message };
+                let message = message.unwrap_or_else(|error| {
+                    let message = error.to_string();
+                    FromStore::Ended(Stop::Panic { message })
+                });
                 self.with_live(|live| live.on_store_message(store, message));
             }
-            None => self.pool.borrow_mut().drop_spare(id),
+            None if message.is_err() => self.pool.borrow_mut().drop_spare(id),
+            None => {}
+        }
+    }
+
+    fn on_replay_message(&self, message: Result<FromReplay, port::Error>) {
+        match message {
+            Ok(FromReplay::Announce { build }) if build != crate::BUILD => {
+                PAGE.send(&FromConductor::WrongBuild { build });
+            }
+            message => drop(self.with_live(|live| live.on_replay_message(message))),
         }
     }
 }

@@ -14,11 +14,10 @@ use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{BroadcastChannel, MessageEvent};
 
-use super::{ConductorWorker, Phase, cluster_db::ClusterDb, live::Live};
+use super::{ConductorWorker, PAGE, Phase, cluster_db::ClusterDb, live::Live};
 use crate::{
     disk::{Disk, DiskError, Durability},
     locks::{self, How, Lock},
-    port,
     stored_clusters::{Leftovers, claim_new, is_taken, leftovers, lock_disk, wipe_all},
 };
 
@@ -66,7 +65,7 @@ impl ClusterHandle {
 
     /// Tells the page that the cluster is open. Frames follow.
     pub(super) fn tell_opened(&self, resumed: bool) {
-        port::post_to_parent(&FromConductor::Opened {
+        PAGE.send(&FromConductor::Opened {
             cluster: self.cluster.clone(),
             resumed,
             disks: self.disks.clone(),
@@ -132,7 +131,7 @@ impl ConductorWorker {
             Ok(Ok(handle)) => Rc::new(handle),
             Ok(Err(OpenElsewhere)) => {
                 self.phase.replace(Phase::Waiting);
-                port::post_to_parent(&FromConductor::OpenElsewhere);
+                PAGE.send(&FromConductor::OpenElsewhere);
                 return;
             }
             Err(error) => {
@@ -421,7 +420,7 @@ impl ConductorWorker {
                 handle.channel.take();
                 handle.lock.take();
             }
-            port::post_to_parent(&FromConductor::TakenOver);
+            PAGE.send(&FromConductor::TakenOver);
         });
     }
 }

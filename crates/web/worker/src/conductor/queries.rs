@@ -10,10 +10,10 @@ use protocol::{
 use types::{disk::DiskImage, id::StoreId, sort, sorted::SortedMap, view::StoreView};
 use wasm_bindgen_futures::spawn_local;
 
-use super::{live::Live, open::ClusterHandle};
+use super::{PAGE, live::Live, open::ClusterHandle};
 use crate::{
     disk::{Disk, DiskError, Durability},
-    locks, port,
+    locks,
     stored_clusters::{self, stores_of},
     wire::{Question, ToStore},
 };
@@ -50,7 +50,7 @@ struct PendingHash {
 }
 
 fn answer(ask: AskId, result: Result<Answer, QueryError>) {
-    port::post_to_parent(&FromConductor::Answer { ask, result });
+    PAGE.send(&FromConductor::Answer { ask, result });
 }
 
 impl PendingQueries {
@@ -206,7 +206,7 @@ impl Live {
             let Some(host) = host.upgrade() else { return };
             host.with_live(|live| {
                 let used = (!live.starved.is_empty()).then_some(used);
-                port::post_to_parent(&FromConductor::StorageFull(used));
+                PAGE.send(&FromConductor::StorageFull(used));
             });
         });
     }

@@ -5,17 +5,14 @@ use std::{collections::VecDeque, rc::Weak};
 
 use bytes::Bytes;
 use cluster::{History, HistoryEvent};
+use port::Client;
 use protocol::{AskId, FromConductor, OtherRun, ReplayError, ReplayJob};
 use types::sorted::SortedSet;
 use types::verdict::{HistoryCheck, HistoryVerdict};
-use wasm_bindgen::{JsCast, JsValue, closure::Closure};
-use web_sys::{Event, MessageEvent, Worker};
+use wasm_bindgen::JsValue;
 
-use super::{ConductorWorker, worker_pool};
-use crate::{
-    js, port,
-    wire::{FromReplay, JobRecording, ToReplay},
-};
+use super::{ConductorWorker, PAGE};
+use crate::wire::{FromReplay, JobRecording, ToReplay};
 
 /// At most this many events of the clients' history are kept for the next replay worker. If the
 /// check is further behind, it ends.
@@ -36,11 +33,8 @@ const MEMORY_MAX_SIMULATED: u32 = 12 << 20;
 /// The replay worker and its jobs.
 pub(super) struct ReplayWorker {
     host: Weak<ConductorWorker>,
-    script: Option<String>,
     is_simulated: bool,
-    running: Option<Running>,
-    /// The number of this worker. It distinguishes its messages from those of earlier workers.
-    number: u32,
+    running: Option<Client<ToReplay, FromReplay>>,
     recording: Loaded,
     /// The run that is shown instead of this cluster. If a worker ends, the next one opens it
     /// again.
@@ -101,29 +95,14 @@ impl NewChunks {
     }
 }
 
-/// A worker that runs.
-struct Running {
-    host: Weak<ConductorWorker>,
-    worker: Worker,
-    _on_message: Closure<dyn FnMut(MessageEvent)>,
-    _on_error: Closure<dyn FnMut(Event)>,
-}
-
 impl ReplayWorker {
     /// Starts no worker yet. `is_fresh` says whether the cluster is new, so that its history starts
     /// with empty stores.
-    pub(super) fn new(
-        host: Weak<ConductorWorker>,
-        script: Option<String>,
-        is_fresh: bool,
-        is_simulated: bool,
-    ) -> Self {
+    pub(super) fn new(host: Weak<ConductorWorker>, is_fresh: bool, is_simulated: bool) -> Self {
         Self {
             host,
-            script,
             is_simulated,
             running: None,
-            number: 0,
             recording: Loaded::None,
             file: None,
             follow_us: 0,
@@ -267,9 +246,7 @@ impl ReplayWorker {
             job,
             recording,
         };
-        if let Err(reason) = self.send(&say) {
-            self.give_up(&reason);
-        }
+        self.send(&say);
     }
 
     /// Answers a job whose recording cannot be read.
@@ -298,9 +275,7 @@ impl ReplayWorker {
         }
         self.is_judging = true;
         let events = self.history[self.judged..].to_vec();
-        if let Err(reason) = self.send(&ToReplay::History(events)) {
-            self.give_up(&reason);
-        }
+        self.send(&ToReplay::History(events));
     }
 
     /// Ends the worker, and with it its jobs. A new one starts when there is work for it.
@@ -314,11 +289,7 @@ impl ReplayWorker {
         }
     }
 
-    /// Handles a message from the worker with this number.
-    pub(super) fn on_message(&mut self, number: u32, message: FromReplay) {
-        if number != self.number || self.running.is_none() {
-            return;
-        }
+    pub(super) fn on_message(&mut self, message: FromReplay) {
         match message {
             FromReplay::Announce { .. } => {}
             FromReplay::Done {
@@ -335,10 +306,10 @@ impl ReplayWorker {
                     *demo = found;
                 }
                 if self.jobs.remove(&ask) && ask != FOLLOW {
-                    port::pass_to_parent(&answer);
+                    PAGE.send_encoded(&answer);
                 }
             }
-            FromReplay::At(now) => port::post_to_parent(&FromConductor::ReplayAt(now)),
+            FromReplay::At(now) => PAGE.send(&FromConductor::ReplayAt(now)),
             FromReplay::Judged {
                 taken,
                 check,
@@ -353,96 +324,48 @@ impl ReplayWorker {
                     self.judged = 0;
                 }
             }
-            FromReplay::Panicked { message } => self.fail(number, &message),
         }
     }
 
-    /// Handles a failure of the worker with this number.
-    pub(super) fn fail(&mut self, number: u32, reason: &str) {
-        if number == self.number && self.running.is_some() {
-            self.failures += 1;
-            self.end(reason);
-        }
-    }
-
-    /// Sends a fault for tests to the worker.
-    pub(super) fn send_trick(&mut self, trick: &ToReplay) {
-        if let Err(reason) = self.send(trick) {
-            self.give_up(&reason);
-        }
-    }
-
-    fn give_up(&mut self, reason: &str) {
-        port::log(&format!("the replay did not start: {reason}"));
-        self.failures = FAILURES_MAX;
+    /// Handles a failure of the worker.
+    pub(super) fn fail(&mut self, reason: &str) {
+        self.failures += 1;
         self.end(reason);
     }
 
-    fn send(&mut self, message: &ToReplay) -> Result<(), String> {
-        if self.running.is_none() {
-            self.start()?;
+    /// Sends a message. Starts the worker if it is not running.
+    pub(super) fn send(&mut self, message: &ToReplay) {
+        match self.running.take().map_or_else(|| self.start(), Ok) {
+            Ok(worker) => self.running.insert(worker).send(message),
+            Err(error) => {
+                port::log(&format!("the replay worker did not start: {error}"));
+                self.failures = FAILURES_MAX;
+                self.end(&error.to_string());
+            }
         }
-        if let Some(running) = &self.running {
-            port::post_to_worker(&running.worker, message);
-        }
-        Ok(())
     }
 
-    fn start(&mut self) -> Result<(), String> {
-        self.number += 1;
-        let number = self.number;
-        let worker = worker_pool::new_worker("replay", self.script.as_deref(), &JsValue::NULL);
-        let worker = worker.map_err(|error| js::reason(&error))?;
+    fn start(&self) -> Result<Client<ToReplay, FromReplay>, port::Error> {
         let host = self.host.clone();
-        let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
+        let worker = port::spawn_child("replay", &JsValue::NULL)?;
+        let worker = Client::new(worker, move |message| {
             if let Some(host) = host.upgrade() {
-                host.on_replay_message(number, &event);
+                host.on_replay_message(message);
             }
         });
-        let host = self.host.clone();
-        let on_error = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
-            event.prevent_default();
-            if let Some(host) = host.upgrade() {
-                let reason = worker_pool::error_message(&event);
-                host.with_live(|live| {
-                    live.replay.fail(number, &reason);
-                    live.drive();
-                });
-            }
-        });
-        worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-        worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
-        let is_fresh = self.is_fresh;
-        let memory_max = match self.is_simulated {
-            true => MEMORY_MAX_SIMULATED,
-            false => MEMORY_MAX,
-        };
-        let begin = ToReplay::Begin {
-            is_fresh,
+        worker.send(&ToReplay::Begin {
+            is_fresh: self.is_fresh,
             judge: self.judge.clone(),
-            memory_max,
-        };
-        port::post_to_worker(&worker, &begin);
-        self.running = Some(Running {
-            host: self.host.clone(),
-            worker,
-            _on_message: on_message,
-            _on_error: on_error,
+            memory_max: match self.is_simulated {
+                true => MEMORY_MAX_SIMULATED,
+                false => MEMORY_MAX,
+            },
         });
-        Ok(())
-    }
-}
-
-impl Drop for Running {
-    fn drop(&mut self) {
-        match self.host.upgrade() {
-            Some(host) => host.pool.borrow().terminate_worker(&self.worker),
-            None => self.worker.terminate(),
-        }
+        Ok(worker)
     }
 }
 
 fn answer_error(ask: AskId, error: ReplayError) {
     let result = Err(error);
-    port::post_to_parent(&FromConductor::Replay { ask, result });
+    PAGE.send(&FromConductor::Replay { ask, result });
 }

@@ -4,8 +4,7 @@ use protocol::{FromConductor, Run};
 use scenario::{Script, Todo};
 use types::time::VirtualTime;
 
-use super::live::Live;
-use crate::port;
+use super::{PAGE, live::Live};
 
 /// The scripts that are being carried out.
 #[derive(Debug, Default)]
@@ -114,7 +113,7 @@ impl Live {
                 match at {
                     None => self.end_script(Ok(false)),
                     Some(_) if is_preparing => {}
-                    Some(_) => port::post_to_parent(&FromConductor::Scripted(Ok(true))),
+                    Some(_) => PAGE.send(&FromConductor::Scripted(Ok(true))),
                 }
             }
             Err(reason) => self.end_script(Err(place + &reason)),
@@ -139,7 +138,7 @@ impl Live {
         if was_preparing {
             self.tell_scripted(result);
         } else if result.is_err() {
-            port::post_to_parent(&FromConductor::Scripted(result));
+            PAGE.send(&FromConductor::Scripted(result));
         }
     }
 
@@ -148,6 +147,6 @@ impl Live {
         self.run(Run::Pause);
         // The page sees the cluster before it hears that it is ready.
         self.show_at_once();
-        port::post_to_parent(&FromConductor::Scripted(result));
+        PAGE.send(&FromConductor::Scripted(result));
     }
 }

@@ -86,7 +86,7 @@ impl Database {
             let there = database.store_names();
             for table in tables.iter().filter(|table| !there.contains(table)) {
                 if let Err(error) = database.create_object_store(table, ObjectStoreParams::new()) {
-                    crate::port::log(&format!("{table} was not made: {error}"));
+                    port::log(&format!("{table} was not made: {error}"));
                 }
             }
             for row in first.iter().flatten().filter(|_| is_new) {

@@ -24,6 +24,7 @@ extern "C" {
 }
 
 thread_local! {
+    static INTERVAL: Cell<Option<u32>> = const { Cell::new(None) };
     static RECEIVED: Cell<u32> = const { Cell::new(0) };
     static PRESSURE: RefCell<Option<Buffer>> = const { RefCell::new(None) };
 }
@@ -34,10 +35,15 @@ pub fn free(buffer: &ArrayBuffer) {
     let _ = buffer.unchecked_ref::<Buffer>().transfer(0);
 }
 
-/// Counts a received message. After each `every` messages, it makes the browser collect garbage
-/// with a large buffer. This takes no memory, because nobody writes to it. The buffer stays for a
-/// while, because browsers collect step by step.
-pub fn collect_garbage_after(every: u32) {
+/// From now on, triggers a garbage collection each time that so many messages have been received.
+pub fn collect_garbage_every(messages: u32) {
+    INTERVAL.set(Some(messages));
+}
+
+/// A large buffer triggers the collection. It uses no memory, because it is never written. It is
+/// kept for a while, because browsers collect incrementally.
+pub(crate) fn count_message() {
+    let Some(every) = INTERVAL.get() else { return };
     let received = RECEIVED.get() + 1;
     RECEIVED.set(received % every);
     if received == every {

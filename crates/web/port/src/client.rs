@@ -1,0 +1,114 @@
+//! The owner's end of a worker.
+
+use std::{marker::PhantomData, rc::Rc};
+
+use js_sys::{ArrayBuffer, Function};
+use serde::{Serialize, de::DeserializeOwned};
+use types::codec;
+use wasm_bindgen::{JsCast, JsValue, closure::Closure};
+use web_sys::{Event, MessageEvent, Worker};
+
+use crate::{Error, consume, decode, log_refusal, message_of, post_bytes, server::accept_message};
+
+thread_local! {
+    /// Keeps a late error of a terminated worker from being reported as an error of its owner.
+    static IGNORE_ERROR: Function = {
+        let ignore = Closure::<dyn Fn(Event)>::new(|event: Event| event.prevent_default());
+        ignore.into_js_value().unchecked_into()
+    };
+}
+
+/// A worker that takes `Req` and sends `Resp`. Dropping the client terminates the worker.
+pub struct Client<Req, Resp> {
+    connection: Connection,
+    types: PhantomData<fn(Req) -> Resp>,
+}
+
+impl<Req: Serialize, Resp: DeserializeOwned> Client<Req, Resp> {
+    /// Passes each response and each error of `worker` to `on_message`.
+    pub fn new(worker: Worker, on_message: impl Fn(Result<Resp, Error>) + 'static) -> Self {
+        Self::connect(worker, move |data| {
+            on_message(data.and_then(|data| consume(&data)));
+        })
+    }
+
+    /// Like [`Client::new`], but also passes the `ArrayBuffer` of each response, without freeing
+    /// it.
+    pub fn with_buffers(
+        worker: Worker,
+        on_message: impl Fn(Result<(Resp, ArrayBuffer), Error>) + 'static,
+    ) -> Self {
+        Self::connect(worker, move |data| {
+            on_message(data.and_then(|data| Ok((decode(&data)?, data.unchecked_into()))));
+        })
+    }
+
+    fn connect(worker: Worker, on_data: impl Fn(Result<JsValue, Error>) + 'static) -> Self {
+        Self {
+            connection: Connection::new(worker, Rc::new(on_data)),
+            types: PhantomData,
+        }
+    }
+
+    pub fn send(&self, request: &Req) {
+        self.send_encoded(&codec::encode(request));
+    }
+
+    /// Forwards a request that is already encoded.
+    pub fn send_encoded(&self, request: &[u8]) {
+        let worker = &self.connection.worker;
+        post_bytes(request, |buffer, transfer| {
+            worker.post_message_with_transfer(buffer, transfer)
+        });
+    }
+
+    /// Sends a value that cannot be encoded. The worker must use [`listen`](crate::listen).
+    pub fn send_value(&self, value: &JsValue) {
+        log_refusal(self.connection.worker.post_message(value));
+    }
+}
+
+/// The part of [`Client`] that is not generic.
+struct Connection {
+    worker: Worker,
+    _on_message: Closure<dyn Fn(MessageEvent)>,
+    _on_error: Closure<dyn Fn(Event)>,
+}
+
+impl Connection {
+    fn new(worker: Worker, on_data: Rc<dyn Fn(Result<JsValue, Error>)>) -> Self {
+        let on_crash = Rc::clone(&on_data);
+        let on_message = Closure::<dyn Fn(MessageEvent)>::new(move |event: MessageEvent| {
+            if accept_message() {
+                let data = event.data();
+                on_data(data.as_string().map(Error::Failed).map_or(Ok(data), Err));
+            }
+        });
+        let on_error = Closure::<dyn Fn(Event)>::new(move |event: Event| {
+            // Otherwise the browser would also report it as an error of the owner.
+            event.prevent_default();
+            if accept_message() {
+                let message = message_of(&event);
+                let message = message.unwrap_or_else(|| "worker.js could not be loaded".to_owned());
+                on_crash(Err(Error::Crashed(message)));
+            }
+        });
+        worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
+        worker.set_onmessageerror(Some(on_message.as_ref().unchecked_ref()));
+        worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
+        Self {
+            worker,
+            _on_message: on_message,
+            _on_error: on_error,
+        }
+    }
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        self.worker.terminate();
+        self.worker.set_onmessage(None);
+        self.worker.set_onmessageerror(None);
+        IGNORE_ERROR.with(|ignore| self.worker.set_onerror(Some(ignore)));
+    }
+}

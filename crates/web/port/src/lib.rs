@@ -1,0 +1,90 @@
+//! Typed messaging with web workers. A worker runs a [`Server`]. Its owner, the page or another
+//! worker, starts it with [`spawn`] or [`spawn_child`] and holds a [`Client`].
+//!
+//! | `postMessage` value | meaning |
+//! | --- | --- |
+//! | `ArrayBuffer` | a request or response, encoded with [`types::codec`] |
+//! | string, from a worker | the worker failed: see [`Error::Failed`] |
+//! | anything else | a value that cannot be encoded, such as a file or a compiled module |
+//!
+//! Messages that cannot be decoded are never dropped: in both directions, the client receives an
+//! [`Error`].
+
+mod client;
+pub mod memory;
+mod server;
+mod spawn;
+
+use js_sys::{Array, ArrayBuffer, Reflect, Uint8Array};
+use serde::de::DeserializeOwned;
+use types::codec;
+use wasm_bindgen::{JsCast, JsValue};
+
+pub use client::Client;
+pub use server::{Server, fail, listen, log, on_panic, post_value, real_us, scope};
+pub use spawn::{role, spawn, spawn_child};
+
+/// Buffers up to this size are copied, in bytes. Transferring a small buffer takes twice as long.
+const COPIED_MAX: u32 = 16_384;
+
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum Error {
+    /// The worker did not start, could not decode a request, or called [`fail`].
+    #[error("{0}")]
+    Failed(String),
+    /// The worker's `error` event: its script did not load, or it threw an exception.
+    #[error("{0}")]
+    Crashed(String),
+    /// A received message could not be decoded.
+    #[error("{0}")]
+    Unreadable(String),
+}
+
+/// A thrown value.
+impl From<JsValue> for Error {
+    fn from(error: JsValue) -> Self {
+        let message = message_of(&error).or_else(|| error.as_string());
+        Self::Failed(message.unwrap_or_else(|| format!("{error:?}")))
+    }
+}
+
+/// The `message` of an exception or of an `error` event, unless it is empty.
+fn message_of(error: &JsValue) -> Option<String> {
+    let message = Reflect::get(error, &"message".into()).ok()?.as_string();
+    message.filter(|message| !message.is_empty())
+}
+
+fn decode<T: DeserializeOwned>(data: &JsValue) -> Result<T, Error> {
+    let buffer = data.dyn_ref::<ArrayBuffer>();
+    let buffer = buffer.ok_or_else(|| Error::Unreadable("not an ArrayBuffer".to_owned()))?;
+    let message = codec::decode(&Uint8Array::new(buffer).to_vec());
+    message.map_err(|error| Error::Unreadable(error.to_string()))
+}
+
+/// Decodes a message and frees its buffer.
+fn consume<T: DeserializeOwned>(data: &JsValue) -> Result<T, Error> {
+    let message = decode(data)?;
+    memory::free(data.unchecked_ref());
+    Ok(message)
+}
+
+/// Sends `bytes` with `post`, which is `postMessage` with a transfer list.
+fn post_bytes(bytes: &[u8], post: impl FnOnce(&JsValue, &JsValue) -> Result<(), JsValue>) {
+    let buffer = Uint8Array::from(bytes).buffer();
+    let is_copied = buffer.byte_length() <= COPIED_MAX;
+    let transfer = Array::new();
+    if !is_copied {
+        transfer.push(&buffer);
+    }
+    log_refusal(post(&buffer, &transfer));
+    if is_copied {
+        memory::free(&buffer);
+    }
+}
+
+/// `postMessage` throws only for values that cannot be cloned, which is a bug in the caller.
+fn log_refusal(posted: Result<(), JsValue>) {
+    if let Err(error) = posted {
+        log(&format!("postMessage failed: {}", Error::from(error)));
+    }
+}

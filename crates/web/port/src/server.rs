@@ -1,0 +1,109 @@
+//! The worker's end.
+
+use std::{cell::Cell, marker::PhantomData};
+
+use serde::{Serialize, de::DeserializeOwned};
+use types::codec;
+use wasm_bindgen::{JsCast, JsValue, closure::Closure};
+use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
+
+use crate::{Error, consume, log_refusal, memory, post_bytes};
+
+thread_local! {
+    static PANICKED: Cell<bool> = const { Cell::new(false) };
+}
+
+/// This worker's connection to its owner: it takes `Req` and sends `Resp`. It has no state, so
+/// declare it as a constant.
+pub struct Server<Req, Resp>(PhantomData<fn(Req) -> Resp>);
+
+impl<Req: DeserializeOwned, Resp: Serialize> Server<Req, Resp> {
+    pub const NEW: Self = Self(PhantomData);
+
+    /// Passes each request to `on_request` for as long as the worker runs. A request that cannot
+    /// be decoded is reported with [`fail`].
+    pub fn serve(&self, mut on_request: impl FnMut(Req) + 'static) {
+        listen(move |data| consume(data).map(&mut on_request));
+    }
+
+    /// Decodes a request that [`listen`] has received.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Unreadable`] if `data` is not an encoded `Req`.
+    pub fn decode(&self, data: &JsValue) -> Result<Req, Error> {
+        consume(data)
+    }
+
+    pub fn send(&self, response: &Resp) {
+        self.send_encoded(&codec::encode(response));
+    }
+
+    /// Forwards a response that is already encoded.
+    pub fn send_encoded(&self, response: &[u8]) {
+        post_bytes(response, |buffer, transfer| {
+            scope().post_message_with_transfer(buffer, transfer)
+        });
+    }
+}
+
+/// Like [`Server::serve`], for a worker that also receives values that are not encoded. An error
+/// of `on_data` is reported with [`fail`].
+pub fn listen(mut on_data: impl FnMut(&JsValue) -> Result<(), Error> + 'static) {
+    let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
+        if accept_message()
+            && let Err(error) = on_data(&event.data())
+        {
+            fail(&format!("the worker received an invalid request: {error}"));
+        }
+    });
+    let on_message = on_message.into_js_value();
+    scope().set_onmessage(Some(on_message.unchecked_ref()));
+    scope().set_onmessageerror(Some(on_message.unchecked_ref()));
+}
+
+/// Sends a value that is not encoded, for an owner written in JavaScript.
+pub fn post_value(value: &JsValue) {
+    log_refusal(scope().post_message(value));
+}
+
+/// Reports a failure of this worker. Its client receives [`Error::Failed`].
+pub fn fail(reason: &str) {
+    post_value(&reason.into());
+}
+
+/// Logs a panic and passes its message to `report`. After a panic this worker handles no more
+/// messages, because its state may be inconsistent.
+pub fn on_panic(report: fn(&str)) {
+    std::panic::set_hook(Box::new(move |panic| {
+        PANICKED.set(true);
+        let message = panic.to_string();
+        log(&message);
+        report(&message);
+    }));
+}
+
+/// Counts a received message, and returns whether it may be handled.
+pub(crate) fn accept_message() -> bool {
+    memory::count_message();
+    !PANICKED.get()
+}
+
+/// The global scope of this worker. The cast is unchecked, because Node also runs workers.
+#[must_use]
+pub fn scope() -> DedicatedWorkerGlobalScope {
+    js_sys::global().unchecked_into()
+}
+
+/// Writes an error to the browser's console.
+pub fn log(line: &str) {
+    web_sys::console::error_1(&line.into());
+}
+
+/// Microseconds of real time since this worker started.
+#[must_use]
+pub fn real_us() -> u64 {
+    let ms = scope().performance().map_or(0.0, |clock| clock.now());
+    // The value is never negative and far below 2^53.
+    (ms * 1_000.0) as u64
+}

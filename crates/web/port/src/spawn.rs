@@ -1,0 +1,73 @@
+//! Starts workers from `www/worker.js`, which loads the program for the role in the worker's name.
+//!
+//! A sandboxed frame has an opaque origin and cannot start a worker by URL. There a worker runs
+//! from a blob that imports the script, and its name also carries the script's URL:
+//! `conductor|https://host/worker.js`.
+
+use js_sys::{Array, Reflect};
+use wasm_bindgen::JsValue;
+use web_sys::{Blob, BlobPropertyBag, Url, Worker, WorkerOptions, WorkerType};
+
+use crate::{Error, scope};
+
+/// Starts a worker from the page. `script` is the absolute URL of `worker.js`.
+///
+/// # Errors
+///
+/// If the browser allows no worker.
+pub fn spawn(role: &str, script: &str) -> Result<Worker, Error> {
+    let is_opaque = Reflect::get(&js_sys::global(), &"origin".into())? == "null";
+    let worker = (!is_opaque).then(|| by_url(role, script).ok()).flatten();
+    let worker = worker.map_or_else(|| by_import(role, script), Ok)?;
+    load(worker, &JsValue::NULL)
+}
+
+/// Starts a worker from another worker, in the same way as that one was started. `module` is the
+/// role's compiled program, or null if the new worker must fetch and compile it.
+///
+/// # Errors
+///
+/// If the browser allows no worker.
+pub fn spawn_child(role: &str, module: &JsValue) -> Result<Worker, Error> {
+    let worker = match scope().name().split_once('|') {
+        Some((_, script)) => by_import(role, script)?,
+        None => by_url(role, &scope().location().href())?,
+    };
+    load(worker, module)
+}
+
+/// The role that this worker was started with.
+#[must_use]
+pub fn role() -> String {
+    let name = scope().name();
+    name.split('|').next().unwrap_or_default().to_owned()
+}
+
+/// `worker.js` takes the program from the first message, and queues the others until it runs.
+fn load(worker: Worker, module: &JsValue) -> Result<Worker, Error> {
+    worker.post_message(module)?;
+    Ok(worker)
+}
+
+fn by_url(role: &str, script: &str) -> Result<Worker, JsValue> {
+    let options = WorkerOptions::new();
+    options.set_type(WorkerType::Module);
+    options.set_name(role);
+    Worker::new_with_options(script, &options)
+}
+
+fn by_import(role: &str, script: &str) -> Result<Worker, JsValue> {
+    let quoted = js_sys::JSON::stringify(&JsValue::from_str(script))?;
+    let code = format!(
+        "kept=[];onmessage=(event)=>kept.push(event);import({quoted})\
+         .catch((error)=>postMessage(String(error)));"
+    );
+    let kind = BlobPropertyBag::new();
+    kind.set_type("text/javascript");
+    let parts = Array::of1(&JsValue::from_str(&code));
+    let blob = Blob::new_with_str_sequence_and_options(&parts, &kind)?;
+    let options = WorkerOptions::new();
+    options.set_name(&format!("{role}|{script}"));
+    // The URL is never revoked: some browsers read it only after the worker has started.
+    Worker::new_with_options(&Url::create_object_url_with_blob(&blob)?, &options)
+}
