@@ -3,10 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use anyhow::{Context, Result};
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use anyhow::{Context, Result, ensure};
+use bytes::Bytes;
+use http_body_util::Full;
+use hyper::{
+    Method, Response, StatusCode, body::Incoming, header, server::conn::http1, service::service_fn,
+};
+use hyper_util::rt::TokioIo;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinHandle;
 
@@ -49,24 +54,16 @@ pub struct Request {
 #[derive(Debug)]
 pub struct Server {
     address: SocketAddr,
-    hosting: Current,
-    requests: Arc<Mutex<Vec<Request>>>,
+    site: Arc<Site>,
     task: JoinHandle<()>,
 }
 
-/// How the page is hosted now.
-type Current = Arc<Mutex<Arc<Hosting>>>;
-
-struct Shared {
+/// The state that a [`Server`] shares with its connections.
+#[derive(Debug)]
+struct Site {
     dist: PathBuf,
-    hosting: Current,
-    requests: Arc<Mutex<Vec<Request>>>,
-}
-
-struct Answer {
-    status: u16,
-    mime: &'static str,
-    body: Vec<u8>,
+    hosting: Mutex<Arc<Hosting>>,
+    requests: Mutex<Vec<Request>>,
 }
 
 impl Server {
@@ -76,39 +73,34 @@ impl Server {
     ///
     /// If there is no free port, or no page in `dist`.
     pub async fn start(dist: &Path, hosting: Hosting) -> Result<Self> {
-        anyhow::ensure!(
+        ensure!(
             dist.join("index.html").exists(),
             "there is no page in {}: build it with `cargo xtask build`",
             dist.display()
         );
         let (listener, address) = fresh_origin().await?;
-        let requests = Arc::new(Mutex::new(Vec::new()));
-        let hosting = Arc::new(Mutex::new(Arc::new(hosting)));
-        let shared = Shared {
+        let site = Arc::new(Site {
             dist: dist.to_owned(),
-            hosting: Arc::clone(&hosting),
-            requests: Arc::clone(&requests),
-        };
-        let shared = Arc::new(shared);
+            hosting: Mutex::new(Arc::new(hosting)),
+            requests: Mutex::default(),
+        });
+        let shared = Arc::clone(&site);
         let task = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                let shared = Arc::clone(&shared);
-                // A browser may close the connection in the middle of an answer. This is no error
-                // of ours.
-                tokio::spawn(async move { drop(converse(stream, &shared).await) });
+                // Errors are ignored: a browser may close a connection at any time.
+                tokio::spawn(Arc::clone(&shared).serve(stream));
             }
         });
         Ok(Self {
             address,
-            hosting,
-            requests,
+            site,
             task,
         })
     }
 
     /// Hosts the page in another way from now on.
     pub fn change(&self, hosting: Hosting) {
-        *self.hosting.lock().unwrap_or_else(PoisonError::into_inner) = Arc::new(hosting);
+        *lock(&self.site.hosting) = Arc::new(hosting);
     }
 
     /// The address of `path`, which starts with a slash.
@@ -126,10 +118,7 @@ impl Server {
     /// All requests so far.
     #[must_use]
     pub fn requests(&self) -> Vec<Request> {
-        self.requests
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .clone()
+        lock(&self.site.requests).clone()
     }
 }
 
@@ -142,8 +131,7 @@ async fn fresh_origin() -> Result<(TcpListener, SocketAddr)> {
             .await
             .context("no free port")?;
         let address = listener.local_addr().context("no address")?;
-        let mut taken = TAKEN.lock().unwrap_or_else(PoisonError::into_inner);
-        if taken.insert(address.port()) {
+        if lock(&TAKEN).insert(address.port()) {
             return Ok((listener, address));
         }
     }
@@ -155,147 +143,78 @@ impl Drop for Server {
     }
 }
 
-/// Answers the requests on one connection, one after the other.
-async fn converse(stream: TcpStream, shared: &Shared) -> Result<()> {
-    // Otherwise a body waits until the browser has acknowledged its head.
-    stream.set_nodelay(true)?;
-    let (reader, mut writer) = stream.into_split();
-    let mut reader = BufReader::new(reader);
-    loop {
-        let mut line = String::new();
-        if reader.read_line(&mut line).await? == 0 {
-            return Ok(());
-        }
-        let mut words = line.split_whitespace();
-        let (method, target) = (words.next().unwrap_or(""), words.next().unwrap_or("/"));
-        let (method, target) = (method.to_owned(), target.to_owned());
-        let length = read_headers(&mut reader).await?;
-        let mut ignored = vec![0; length];
-        reader.read_exact(&mut ignored).await?;
-        let path = target.split(['?', '#']).next().unwrap_or("/").to_owned();
-        let hosting = shared.hosting();
-        if hosting.is_down {
-            return Ok(());
-        }
-        let answer = match method.as_str() {
-            "GET" | "HEAD" => shared.answer(&hosting, &path),
-            _ => Answer {
-                status: 405,
-                mime: "text/plain",
-                body: Vec::new(),
-            },
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Site {
+    async fn serve(self: Arc<Self>, stream: TcpStream) -> Result<()> {
+        // Otherwise a body waits until the browser has acknowledged the headers.
+        stream.set_nodelay(true)?;
+        let service = service_fn(|request| std::future::ready(self.respond(&request)));
+        let connection = http1::Builder::new().serve_connection(TokioIo::new(stream), service);
+        Ok(connection.await?)
+    }
+
+    /// An error closes the connection without a response.
+    fn respond(&self, request: &hyper::Request<Incoming>) -> Result<Response<Full<Bytes>>> {
+        let hosting = Arc::clone(&lock(&self.hosting));
+        ensure!(!hosting.is_down, "the server is down");
+        let path = request.uri().path();
+        let body = match *request.method() {
+            Method::GET | Method::HEAD => self.read(&hosting, path).ok_or(StatusCode::NOT_FOUND),
+            _ => Err(StatusCode::METHOD_NOT_ALLOWED),
         };
-        shared.note(Request {
-            path,
-            status: answer.status,
+        let (status, content_type, body) = match body {
+            Ok(body) => (StatusCode::OK, content_type(path), body),
+            Err(status) => (status, "text/plain".to_owned(), status.to_string().into()),
+        };
+        lock(&self.requests).push(Request {
+            path: path.to_owned(),
+            status: status.as_u16(),
         });
-        writer.write_all(head(&hosting, &answer).as_bytes()).await?;
-        if method != "HEAD" {
-            writer.write_all(&answer.body).await?;
-        }
-        writer.flush().await?;
-    }
-}
-
-/// Reads up to the empty line. Returns the length of the body after it.
-async fn read_headers(reader: &mut BufReader<tokio::net::tcp::OwnedReadHalf>) -> Result<usize> {
-    let mut length = 0;
-    loop {
-        let mut line = String::new();
-        reader.read_line(&mut line).await?;
-        let Some((name, value)) = line.trim_end().split_once(':') else {
-            return Ok(length);
+        let caching = match (hosting.always_asks, hosting.copies) {
+            (true, _) => "no-cache",
+            (false, true) => "max-age=600",
+            (false, false) => "no-store",
         };
-        if name.eq_ignore_ascii_case("content-length") {
-            length = value.trim().parse().context("a bad content-length")?;
+        let mut response = Response::builder()
+            .status(status)
+            .header(header::CONTENT_TYPE, content_type)
+            .header(header::CACHE_CONTROL, caching);
+        if let Some(policy) = &hosting.policy {
+            let policy = format!("{policy}; report-uri {REPORTS}");
+            response = response.header(header::CONTENT_SECURITY_POLICY, policy);
         }
-    }
-}
-
-/// The headers of an answer.
-fn head(hosting: &Hosting, answer: &Answer) -> String {
-    let Answer { status, mime, body } = answer;
-    let phrase = if *status == 200 { "OK" } else { "No" };
-    let mut head = format!(
-        "HTTP/1.1 {status} {phrase}\r\nContent-Type: {mime}\r\nContent-Length: {}\r\n",
-        body.len()
-    );
-    let caching = match (hosting.always_asks, hosting.copies) {
-        (true, _) => "no-cache",
-        (false, true) => "max-age=600",
-        (false, false) => "no-store",
-    };
-    head.push_str(&format!("Cache-Control: {caching}\r\n"));
-    if let Some(policy) = &hosting.policy {
-        let policy = format!("{policy}; report-uri {REPORTS}");
-        head.push_str(&format!("Content-Security-Policy: {policy}\r\n"));
-    }
-    if hosting.cors {
-        head.push_str("Access-Control-Allow-Origin: *\r\n");
-    }
-    head.push_str("\r\n");
-    head
-}
-
-impl Shared {
-    fn note(&self, request: Request) {
-        self.requests
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .push(request);
+        if hosting.cors {
+            response = response.header(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*");
+        }
+        Ok(response.body(body.into())?)
     }
 
-    fn hosting(&self) -> Arc<Hosting> {
-        Arc::clone(&self.hosting.lock().unwrap_or_else(PoisonError::into_inner))
-    }
-
-    fn answer(&self, hosting: &Hosting, path: &str) -> Answer {
+    fn read(&self, hosting: &Hosting, path: &str) -> Option<Vec<u8>> {
         if let Some(page) = hosting.pages.get(path) {
-            let path = Path::new(path);
-            return Answer {
-                status: 200,
-                mime: path.extension().map_or(HTML, |_| mime(path)),
-                body: page.clone(),
-            };
+            return Some(page.clone());
         }
-        let inside = path
-            .strip_prefix(SUB_PATH)
-            .or_else(|| path.strip_prefix('/'));
-        let missing = Answer {
-            status: 404,
-            mime: "text/plain",
-            body: b"not here\n".to_vec(),
+        let file = path.strip_prefix(SUB_PATH).or(path.strip_prefix('/'))?;
+        if file.split('/').any(|part| part == "..") {
+            return None;
+        }
+        let index = if path.ends_with('/') {
+            "index.html"
+        } else {
+            ""
         };
-        let Some(inside) = inside else { return missing };
-        if inside.split('/').any(|part| part == "..") {
-            return missing;
-        }
-        if let (PRELUDE, Some(script)) = (inside, &hosting.prelude) {
-            return Answer {
-                status: 200,
-                mime: JAVASCRIPT,
-                body: script.clone().into_bytes(),
-            };
-        }
-        let is_folder = inside.is_empty() || inside.ends_with('/');
-        let inside = format!("{inside}{}", if is_folder { "index.html" } else { "" });
-        let file = self.dist.join(&inside);
-        let Ok(mut body) = std::fs::read(&file) else {
-            return missing;
-        };
-        if inside == "index.html" && hosting.prelude.is_some() {
-            body = with_prelude(&body);
-        }
-        Answer {
-            status: 200,
-            mime: mime(&file),
-            body,
+        let file = format!("{file}{index}");
+        let read = || std::fs::read(self.dist.join(&file)).ok();
+        match (file.as_str(), &hosting.prelude) {
+            (PRELUDE, Some(script)) => Some(script.clone().into_bytes()),
+            ("index.html", Some(_)) => read().map(|page| with_prelude(&page)),
+            _ => read(),
         }
     }
 }
 
-const HTML: &str = "text/html; charset=utf-8";
-const JAVASCRIPT: &str = "text/javascript; charset=utf-8";
 const PRELUDE: &str = "e2e-prelude.js";
 
 fn with_prelude(page: &[u8]) -> Vec<u8> {
@@ -304,18 +223,13 @@ fn with_prelude(page: &[u8]) -> Vec<u8> {
     page.replacen("<head>", &tag, 1).into_bytes()
 }
 
-fn mime(file: &Path) -> &'static str {
-    match file.extension().and_then(|extension| extension.to_str()) {
-        Some("html") => HTML,
-        Some("js" | "mjs") => JAVASCRIPT,
-        Some("css") => "text/css; charset=utf-8",
-        Some("wasm") => "application/wasm",
-        Some("json") => "application/json",
-        Some("svg") => "image/svg+xml",
-        Some("png") => "image/png",
-        Some("ico") => "image/x-icon",
-        Some("woff2") => "font/woff2",
-        Some("ftl" | "txt" | "toml") => "text/plain; charset=utf-8",
-        _ => "application/octet-stream",
+/// A path without an extension is an HTML page. All text is UTF-8.
+fn content_type(path: &str) -> String {
+    let name = path.rsplit('/').next().unwrap_or_default();
+    let extension = name.rsplit_once('.').map_or("html", |(_, end)| end);
+    let mime = mime_guess::from_ext(extension).first_or_octet_stream();
+    match mime.type_().as_str() {
+        "text" => format!("{mime}; charset=utf-8"),
+        _ => mime.to_string(),
     }
 }
