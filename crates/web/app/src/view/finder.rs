@@ -186,13 +186,13 @@ fn checklist(cx: ViewContext<'_>, found: &Found) -> Html {
                 <p><b>{ cx.t("finder-ask") }</b>{ " " }{ prose(&found.ask) }</p>
             }
             <ul>{ for causes.map(|(nth, one)| cause(cx, nth, one, has_several)) }</ul>
-            <footer>
+            <div class="fi-checklist-end">
                 if cx.state.finder.demonstrable().len() > 1 && !cx.state.setup.embed {
                     { button_unless(cx, cx.state.phase != Phase::Open, "btn sm", "finder-guess", "",
                         "finder-guess", FinderMsg::Guess) }
                 }
                 if !found.seen_in.is_empty() { <code>{ found.seen_in.clone() }</code> }
-            </footer>
+            </div>
         </div>
     }
 }

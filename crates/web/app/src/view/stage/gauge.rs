@@ -15,6 +15,9 @@ use crate::{
     },
 };
 
+/// The smallest scale at which the gauge is legible.
+pub const SIZE_MIN: f64 = 0.55;
+
 /// The background of the commit gauge. It covers the links that cross the center, but not their
 /// messages.
 pub fn ground(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
@@ -80,7 +83,7 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
 
 /// The scale of the gauge. In a flat ring it would touch the dials.
 pub fn size(geometry: &Geometry) -> f64 {
-    (geometry.radius.y / 92.0).clamp(0.55, 1.0)
+    (geometry.radius.y / 92.0).clamp(SIZE_MIN, 1.0)
 }
 
 fn loading(cx: ViewContext<'_>, at: Point) -> Html {

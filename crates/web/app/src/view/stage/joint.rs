@@ -147,17 +147,37 @@ pub fn small_title(cx: ViewContext<'_>, progress: &JointProgress) -> Html {
     }
 }
 
+fn pill_width(set: &VoterSet) -> f64 {
+    set.voters.len() as f64 * 25.0 + 7.0
+}
+
+/// The largest scale at which the labels to the left of the pills stay clear of the dials.
+fn fitting_size(geometry: &Geometry, pill_width: f64) -> f64 {
+    // In pixels. Labels keep their minimum font size when the gauge shrinks.
+    const LABEL_WIDTH: f64 = 30.0;
+    const HALF_HEIGHT: f64 = 30.0;
+    let (center, radius) = (geometry.center, 66.0 * geometry.dial);
+    let gaps = geometry.places.iter().filter_map(|place| {
+        let left = center.x - place.at.x;
+        let above = ((center.y - place.at.y).abs() - HALF_HEIGHT).max(0.0);
+        (left > radius && above < radius).then(|| left - (radius * radius - above * above).sqrt())
+    });
+    let gap = gaps.fold(f64::INFINITY, f64::min);
+    ((gap - LABEL_WIDTH) / (pill_width / 2.0 + 8.0)).max(gauge::SIZE_MIN)
+}
+
 /// Which of the old and of the new voters have the entry, or voted for the candidate.
 pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry, progress: &JointProgress) -> Html {
     let at = geometry.center;
-    let size = gauge::size(geometry);
+    let widest = progress.sets.iter().map(pill_width).fold(0.0, f64::max);
+    let size = gauge::size(geometry).min(fitting_size(geometry, widest));
     let term = match progress.of {
         JointSubject::Entry(_) => cx.state.leader(),
         JointSubject::Election(store) => cx.state.store(store),
     };
     let term = term.map(|store| store.term).unwrap_or_default();
     let row = |(nth, (set, name)): (usize, (&VoterSet, &'static str))| {
-        let width = set.voters.len() as f64 * 25.0 + 7.0;
+        let width = pill_width(set);
         let class = if nth == 0 { "is-old" } else { "is-new" };
         let ok = (set.missing() == 0).then_some("ok");
         let pip = |(place, (store, has)): (usize, &(StoreId, bool))| {
