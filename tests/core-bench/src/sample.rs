@@ -19,8 +19,8 @@ const WARM_UP: usize = 8;
 pub enum Who {
     /// `crates/core/raft`, unwatched.
     Ours,
-    /// `crates/core/raft`, overseen: while it runs, it checks which rules are replaced and which facts
-    /// are wanted.
+    /// `crates/core/raft`, overseen: while it runs, it checks which rules are replaced and which
+    /// facts are wanted.
     Instrumented,
     /// The crate `raft` on crates.io, as its documentation shows it.
     RaftRs,

@@ -99,8 +99,8 @@ impl Checker {
             && self.has_full_history
             && !self.groups.contains_key(&region)
         {
-            // A region from a split starts with the members that the split gave it. Without the full
-            // history, other stores may have applied the split and later changes unobserved.
+            // A region from a split starts with the members that the split gave it. Without the
+            // full history, other stores may have applied the split and later changes unobserved.
             self.bootstrap(region, members);
         }
         let group = self.groups.entry(region).or_default();

@@ -1,5 +1,5 @@
-//! The commands that need the engine. They are in `crates/dev/cli`, which is built only for them, so
-//! that building the page does not wait for it.
+//! The commands that need the engine. They are in `crates/dev/cli`, which is built only for them,
+//! so that building the page does not wait for it.
 
 use std::ffi::OsString;
 use std::path::PathBuf;

@@ -49,7 +49,8 @@ impl LeaderSearch {
     }
 
     /// The most credible claim. A newer region beats an older one, then more supporters beat fewer.
-    /// For example, S1 was partitioned and S2 is the new leader: S1 names S1, but S2 and S3 name S2.
+    /// For example, S1 was partitioned and S2 is the new leader: S1 names S1, but S2 and S3 name
+    /// S2.
     fn best(&self, routes: &Routes, route: Option<&Route>) -> Option<(StoreId, &Region)> {
         let timed_out = route.and_then(|route| route.timed_out);
         let claims = self.claims.iter().map(|(store, region)| (*store, region));

@@ -1,5 +1,5 @@
-//! Makes `raftkit.go`, the one Go file that students run. It contains the builder of `crates/lab/raftkit`
-//! as code, and the packages that the builder's hooks call as texts.
+//! Makes `raftkit.go`, the one Go file that students run. It contains the builder of
+//! `crates/lab/raftkit` as code, and the packages that the builder's hooks call as texts.
 
 use std::collections::BTreeSet;
 
