@@ -1,5 +1,5 @@
 //! Typed messaging with web workers. A worker runs a [`Server`]. Its owner, the page or another
-//! worker, starts it with [`spawn`] or [`spawn_child`] and holds a [`Client`].
+//! worker, starts it with [`spawn()`] or [`spawn_child`] and holds a [`Client`].
 //!
 //! | `postMessage` value | meaning |
 //! | --- | --- |
