@@ -1,6 +1,6 @@
 // Starts a worker that checks hand-ins (crates/web/worker/src/handins.rs). The page waits for the first
 // message, because browsers drop messages that arrive before there is a listener.
-import init from "./replay.js";
+import init from "./replay-worker.js";
 
 init().then(
   () => postMessage({ Ok: null }),

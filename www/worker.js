@@ -2,8 +2,13 @@
 // that arrive before there is a listener, so this script keeps them for the worker's program. The
 // first message is the compiled program, or null if the worker must compile it.
 const role = self.name.split("|")[0];
-// Stores and simulated clusters run the same program as the conductor.
-const program = role === "store" || role === "simulated" ? "conductor" : role;
+const ROLES = {
+  "cluster-worker": ["conductor", "simulated", "store"],
+  "replay-worker": ["replay", "continued", "handins"],
+  "teach-worker": ["lesson", "finder"],
+  "lab-worker": ["runner", "trace", "reader"],
+};
+const program = Object.keys(ROLES).find((name) => ROLES[name].includes(role));
 const kept = (self.kept ??= []);
 const first = new Promise((resolve) => {
   if (kept.length > 0) resolve();

@@ -279,7 +279,7 @@ async fn workers_report_undecodable_requests() -> Result<()> {
 async fn replay_job_fails_when_its_worker_cannot_load() -> Result<()> {
     beside(|bench| async move {
         bench.server.change(Hosting {
-            pages: [("/replay_bg.wasm".to_owned(), b"no module".to_vec())].into(),
+            pages: [("/replay-worker_bg.wasm".to_owned(), b"no module".to_vec())].into(),
             ..Hosting::default()
         });
         let page = bench.page("").await?;

@@ -39,7 +39,7 @@ pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
 
 /// Builds the runner for Node, and runs `check-raft` with it.
 pub(crate) fn check_raft(mut arguments: Arguments, steps: &mut Steps) -> Result<ExitCode> {
-    let runner = page::build_program("runner", steps)?;
+    let runner = page::build_program("lab-worker", steps)?;
     arguments
         .all
         .splice(0..0, ["--runner".into(), runner.into()]);

@@ -35,7 +35,16 @@ const ONLY: [(&str, &[&str]); 13] = [
     ),
     (
         "lab-worker",
-        &["symptoms", "types", "trace", "port", "protocol", "lab"],
+        &[
+            "symptoms",
+            "types",
+            "trace",
+            "port",
+            "protocol",
+            "log-check",
+            "wasi-host",
+            "lab",
+        ],
     ),
     ("app-logic", &["symptoms", "types", "log-check", "protocol"]),
     (
@@ -69,14 +78,11 @@ const ONLY: [(&str, &[&str]); 13] = [
 ];
 
 /// The crates that may name a browser crate.
-const IN_BROWSERS: [&str; 12] = [
-    "symptoms",
-    "log-check",
+const IN_BROWSERS: [&str; 9] = [
     "port",
     "wasi-host",
     "lab",
     "lab-worker",
-    "scenario",
     "worker",
     "app-logic",
     "app",

@@ -13,10 +13,14 @@ mod frame;
 mod live;
 mod message;
 mod player;
+#[cfg(target_arch = "wasm32")]
+mod roles;
 mod run;
 mod stores;
 mod world;
 
 pub use self::live::UserProgram;
 pub use self::player::Player;
+#[cfg(target_arch = "wasm32")]
+pub use self::roles::start;
 pub use self::run::{NoTrace, TraceRun};

@@ -1,11 +1,9 @@
-// Gives a worker in Node what it gets in a browser: first the user's program, then messages. It is
-// the runner, or another worker that is named.
-// Here they come by standard input, and its answers leave by standard output, each as its length in
-// four bytes and its bytes.
+// Runs a role of `lab-worker` in Node. Standard input carries the user's program and then the
+// requests, and standard output the responses. Each message is preceded by its 4-byte length.
 import { readFileSync, readSync, writeSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 
-const [folder, name, worker = "runner"] = process.argv.slice(1);
+const [folder, name, role = "runner"] = process.argv.slice(1);
 
 function write(bytes) {
   for (let at = 0; at < bytes.length; ) at += writeSync(1, bytes, at);
@@ -28,13 +26,14 @@ function receive() {
   return head && read(new Uint32Array(head.buffer)[0]);
 }
 
+globalThis.name = role;
 globalThis.postMessage = (buffer) => {
   write(new Uint8Array(Uint32Array.of(buffer.byteLength).buffer));
   write(new Uint8Array(buffer));
 };
 
-const script = await import(pathToFileURL(`${folder}/${worker}.js`));
-script.initSync({ module: readFileSync(`${folder}/${worker}_bg.wasm`) });
+const script = await import(pathToFileURL(`${folder}/lab-worker.js`));
+script.initSync({ module: readFileSync(`${folder}/lab-worker_bg.wasm`) });
 let module;
 try {
   module = new WebAssembly.Module(receive());

@@ -20,9 +20,8 @@ const NAME: &str = "files.json";
 const PAGE: &str = "index.html";
 /// Files that only course pages with their embeds, tests, and browsers themselves load, or that
 /// belong to *Run your own Raft* or to *Check hand-ins*.
-const OTHERS: [&str; 12] = [
+const OTHERS: [&str; 9] = [
     "base.css",
-    "continued",
     "embed.",
     "examples/",
     "handins.",
@@ -30,9 +29,7 @@ const OTHERS: [&str; 12] = [
     "offline.js",
     "own-raft",
     "raftkit.go",
-    "runner",
     "tokens.css",
-    "trace",
 ];
 
 #[derive(Serialize)]

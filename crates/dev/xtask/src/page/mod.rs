@@ -37,9 +37,6 @@ const BINDGEN: &str = "bindgen";
 /// The package with the tests in WebAssembly.
 const TESTS: &str = "tests";
 
-/// The package with the workers that hold the engine.
-const WORKER: &str = "worker";
-
 /// The end of a module's name. Its script has `.js` there.
 const MODULE: &str = "_bg.wasm";
 
@@ -157,10 +154,10 @@ pub(crate) fn with_next_engine(mut page: Files, steps: &mut Steps) -> Result<Fil
     let text = read("index.html")?;
     let html = Html::parse(&text).context("cannot read index.html")?;
     let mut programs = html.programs();
-    programs.retain(|program| program.package == WORKER);
+    programs.retain(|program| ["cluster-worker", "replay-worker"].contains(&&*program.name));
     let mut command = page_build(Mode::NextEngine, &programs)?;
     select_tested(&mut command)?;
-    command.args(["--features", "worker/next-engine"]);
+    command.args(["--features", "programs/next-engine"]);
     steps.run("the next engine", |progress| {
         cargo("next-engine", &mut command, progress)?;
         for program in programs {

@@ -1,13 +1,14 @@
-//! The worker that shows a run of the user's own servers. It uses the conductor's protocol.
+//! Shows a run of the user's own servers on the stage. It uses the conductor's protocol.
 
-#[cfg(target_arch = "wasm32")]
-fn main() {
-    use js_sys::{Uint8Array, WebAssembly::Module};
-    use lab_worker::{Player, UserProgram};
-    use protocol::{FromConductor, ToConductor};
-    use wasm_bindgen::JsCast;
+use js_sys::{Uint8Array, WebAssembly::Module};
+use protocol::{FromConductor, ToConductor};
+use wasm_bindgen::JsCast;
 
-    const PAGE: port::Server<ToConductor, FromConductor> = port::Server::NEW;
+use crate::{Player, UserProgram};
+
+const PAGE: port::Server<ToConductor, FromConductor> = port::Server::NEW;
+
+pub(crate) fn run() {
     let mut player = Player::default();
     port::listen(move |data| {
         if let Some(Ok((machine, program))) = data.dyn_ref::<Module>().map(lab::open) {
@@ -22,6 +23,3 @@ fn main() {
         Ok(())
     });
 }
-
-#[cfg(not(target_arch = "wasm32"))]
-fn main() {}

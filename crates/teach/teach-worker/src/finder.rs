@@ -1,10 +1,10 @@
-//! The symptom finder's web worker. It reads its texts once, and then answers questions.
+//! Answers the queries of *My test fails*.
 
-#[cfg(target_arch = "wasm32")]
-fn main() {
-    use symptoms::{Answer, Library, Question};
+use symptoms::{Answer, Library, Question};
 
-    const PAGE: port::Server<Question, Answer> = port::Server::NEW;
+const PAGE: port::Server<Question, Answer> = port::Server::NEW;
+
+pub(crate) fn run() {
     let library = match Library::read() {
         Ok(library) => library,
         Err(error) => return port::fail(&error.to_string()),
@@ -13,6 +13,3 @@ fn main() {
     // An empty answer signals that the worker is ready.
     PAGE.send(&Answer::default());
 }
-
-#[cfg(not(target_arch = "wasm32"))]
-fn main() {}

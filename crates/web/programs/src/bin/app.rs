@@ -1,4 +1,4 @@
-//! Starts the page.
+//! The Yew application.
 
 fn main() {
     app::view::start();

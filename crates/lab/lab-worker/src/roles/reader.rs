@@ -1,0 +1,108 @@
+//! Checks the user's log files. The page starts a new worker for each log.
+
+use js_sys::{Array, ArrayBuffer, Date, Reflect, Uint8Array};
+use log_check::{Answer, LogCheck, Place};
+use symptoms::Lang;
+use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
+use web_sys::Blob;
+
+/// Files cannot be encoded, so the request is a plain array.
+const PAGE: port::Server<(), Answer> = port::Server::NEW;
+
+/// The log that shows what this does.
+const EXAMPLE: &str = include_str!("../../../log-check/data/example.log");
+/// So many bytes are read at once.
+const SLICE: f64 = 1_048_576.0;
+/// The page gets an answer this often, in real milliseconds.
+const ANSWER_MS: f64 = 200.0;
+
+#[wasm_bindgen]
+extern "C" {
+    /// Reads files without waiting, which only workers may do.
+    type FileReaderSync;
+
+    #[wasm_bindgen(constructor)]
+    fn new() -> FileReaderSync;
+
+    #[wasm_bindgen(method, catch, js_name = readAsArrayBuffer)]
+    fn read(this: &FileReaderSync, blob: &Blob) -> Result<ArrayBuffer, JsValue>;
+}
+
+/// Waits for a list with a language and the files.
+pub(crate) fn run() {
+    port::listen(|data| {
+        let list = data.dyn_ref::<Array>();
+        let list = list.ok_or_else(|| port::Error::Unreadable("not an array".to_owned()))?;
+        let lang = match list.get(0).as_string().as_deref() {
+            Some("zh-CN") => Lang::Zh,
+            _ => Lang::En,
+        };
+        let files = list.iter().skip(1);
+        let files = files.filter_map(|file| file.dyn_into::<Blob>().ok());
+        match files.collect::<Vec<_>>().as_slice() {
+            [] => read_example(lang),
+            files => read(lang, files),
+        }
+        Ok(())
+    });
+}
+
+fn read_example(lang: Lang) {
+    let mut check = LogCheck::new();
+    check.start_file("example.log");
+    check.read(EXAMPLE.as_bytes());
+    check.finish_file();
+    answer(100, &check, lang, |place: Place| {
+        let from = usize::try_from(place.at).unwrap_or(0);
+        let line = EXAMPLE.as_bytes().iter().skip(from);
+        line.take(place.length as usize).copied().collect()
+    });
+}
+
+/// Reads all files, and answers now and then.
+fn read(lang: Lang, logs: &[Blob]) {
+    let mut check = LogCheck::new();
+    let all: f64 = logs.iter().map(Blob::size).sum();
+    let (mut done, mut answered) = (0.0, Date::now());
+    for log in logs {
+        let mut at = 0.0;
+        let mut is_open = check.start_file(&name(log));
+        while is_open && at < log.size() {
+            is_open = check.read(&bytes(log, at, at + SLICE));
+            at += SLICE;
+            if Date::now() - answered > ANSWER_MS {
+                let percent = (100.0 * (done + at) / all).min(99.0) as u8;
+                answer(percent, &check, lang, |place| line(logs, place));
+                answered = Date::now();
+            }
+        }
+        done += log.size();
+    }
+    check.finish_file();
+    answer(100, &check, lang, |place| line(logs, place));
+}
+
+fn name(file: &Blob) -> String {
+    let name = Reflect::get(file, &JsValue::from_str("name")).ok();
+    name.and_then(|name| name.as_string()).unwrap_or_default()
+}
+
+/// A part of a file. One that cannot be read counts as empty.
+fn bytes(file: &Blob, from: f64, to: f64) -> Vec<u8> {
+    let slice = file.slice_with_f64_and_f64(from, to.min(file.size()));
+    let buffer = slice.and_then(|slice| FileReaderSync::new().read(&slice));
+    buffer.map_or_else(|_| Vec::new(), |buffer| Uint8Array::new(&buffer).to_vec())
+}
+
+fn line(logs: &[Blob], place: Place) -> Vec<u8> {
+    let from = place.at as f64;
+    let log = logs.get(usize::from(place.file));
+    log.map_or_else(Vec::new, |log| {
+        bytes(log, from, from + f64::from(place.length))
+    })
+}
+
+fn answer(percent: u8, check: &LogCheck, lang: Lang, mut line: impl FnMut(Place) -> Vec<u8>) {
+    let report = check.report(lang, &mut line);
+    PAGE.send(&Answer { percent, report });
+}

@@ -1,0 +1,57 @@
+//! Runs a student's program, one schedule at a time. It is a web worker in the page, and a Node
+//! process in `cargo xtask check-raft`.
+
+use js_sys::{Date, WebAssembly::Module};
+use lab::{FromRunner, Observer, Program, RunResult, SLICE_US, ToRunner, open};
+use wasi_host::End;
+use wasm_bindgen::JsCast;
+
+const OWNER: port::Server<ToRunner, FromRunner> = port::Server::NEW;
+/// A run tells this often that it goes on, in real milliseconds.
+const ALIVE_MS: f64 = 500.0;
+
+/// A program that can run.
+struct Opened {
+    module: wasi_host::Program,
+    program: Program,
+}
+
+/// Waits for the module, and then for orders.
+pub(crate) fn run() {
+    let mut opened = None;
+    port::listen(move |data| {
+        if let Some(module) = data.dyn_ref::<Module>() {
+            let answer = open(module)
+                .map(|(module, program)| opened.insert(Opened { module, program }).program.clone());
+            OWNER.send(&FromRunner::Opened(answer));
+        } else {
+            let order = OWNER.decode(data)?;
+            match &mut opened {
+                Some(opened) => OWNER.send(&FromRunner::Done(Box::new(opened.run(order)))),
+                None => port::fail("no program is open"),
+            }
+        }
+        Ok(())
+    });
+}
+
+impl Opened {
+    fn run(&mut self, order: ToRunner) -> RunResult {
+        let Self { module, program } = self;
+        let mut observer = Observer::new(program, order.schedule, order.wants_lines);
+        module.start(&order.schedule.settings(program));
+        let mut told = Date::now();
+        loop {
+            let end = module.step(SLICE_US);
+            observer.read(&module.take_output());
+            let virtual_ms = module.now_ns() / 1_000_000;
+            if let Some(end) = end.or_else(|| observer.is_enough().then_some(End::TimeOver)) {
+                return observer.finish(&end, virtual_ms);
+            }
+            if Date::now() - told > ALIVE_MS {
+                told = Date::now();
+                OWNER.send(&FromRunner::Alive(virtual_ms));
+            }
+        }
+    }
+}

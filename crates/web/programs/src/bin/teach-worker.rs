@@ -1,0 +1,5 @@
+//! The program for lessons and *My test fails*. It is fetched on demand.
+
+fn main() {
+    teach_worker::start();
+}
