@@ -6,7 +6,7 @@ use mutants::RULE_REGISTRIES;
 use types::{
     action::{Action, Misuse},
     frame::Frame,
-    id::StoreId,
+    id::{Cycle, StoreId},
     time::VirtualTime,
 };
 
@@ -68,6 +68,11 @@ impl Host {
     pub(crate) fn step(&mut self) -> bool {
         self.stores
             .open_round(&mut self.conductor, Conductor::step_one)
+    }
+
+    /// The last write on a store's disk.
+    pub(crate) fn last_write(&mut self, store: StoreId) -> Cycle {
+        self.stores.open_disk(store).cycle()
     }
 
     /// Gives the conductor all answers of the open round.

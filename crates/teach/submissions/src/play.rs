@@ -1,7 +1,7 @@
 //! Plays the actions of a link on an exercise.
 //!
 //! The link's settings, end and hash only have to agree with what the check finds itself. Its
-//! disks, late answers and failed processes are never read.
+//! disk images, late answers and failed processes are never used.
 
 use cluster::{ENGINE_VERSION, ExternalInput, Position, RecordedInput, Recording, Segment};
 use protocol::{
@@ -13,6 +13,7 @@ use types::{
     action::Action,
     codec,
     frame::{Frame, Life, StoreFrame},
+    id::StoreId,
     permission::Permission,
     raft::Role,
     settings::TABLE,
@@ -160,6 +161,9 @@ impl Player<'_> {
         match &first.input {
             ExternalInput::Act(action) => {
                 self.reach(first.at)?;
+                if let Action::FillDisk { store, full: true } = *action {
+                    self.answer_before_fill(store, inputs);
+                }
                 match self.of_sequel(inputs) {
                     Some((actions, used)) => {
                         count = used;
@@ -174,7 +178,7 @@ impl Player<'_> {
                     return Err(OTHER_RUN);
                 }
             }
-            // A busy worker takes a crash in the middle of a round, before or after this answer.
+            // Older embeds could take a crash mid-round, before or after this answer.
             ExternalInput::AnswerCame(store) if !self.is_past(first.at) => {
                 self.reach(first.at)?;
                 self.host.answer(*store);
@@ -183,6 +187,25 @@ impl Player<'_> {
         }
         self.look();
         Ok(count)
+    }
+
+    /// Older embeds could fill a disk mid-round, and did not record whether the store's write of
+    /// that round was already persisted. Both orders are honest. They differ only in what the store
+    /// loads at its next start, so the recorded load selects the order.
+    fn answer_before_fill(&mut self, store: StoreId, inputs: &[RecordedInput]) {
+        // The last answer would have closed the round.
+        if self.host.conductor.owed_answers().len() < 2 {
+            return;
+        }
+        let loaded = inputs.iter().find_map(|recorded| match recorded.input {
+            ExternalInput::Loaded {
+                store: id, cycle, ..
+            } if id == store => Some(cycle),
+            _ => None,
+        });
+        if loaded > Some(self.host.last_write(store)) {
+            self.host.answer(store);
+        }
     }
 
     /// The next actions of the sequel, if they are due and the inputs begin with them; and how many

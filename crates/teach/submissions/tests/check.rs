@@ -1,6 +1,9 @@
 //! Honest and forged links. The simulator makes them, and not the check's own host.
 
-use cluster::{ENGINE_VERSION, ExternalInput, Position, RecordedInput, Recording, Server, replay};
+use cluster::{
+    ClusterConfig, Conductor, ENGINE_VERSION, ExternalInput, MemoryHost, Position, RecordedInput,
+    Recording, Server, replay,
+};
 use mutants::RULE_REGISTRIES;
 use protocol::link::fragment;
 use scenario::{Changes, Line, Run, Scenario};
@@ -154,7 +157,7 @@ fn single_steps_and_every_moment_of_the_past_can_be_handed_in() {
     assert_eq!(early, Outcome::Refused(Refusal::EndsEarly));
 }
 
-/// A busy worker takes an action while it waits for the answers of a round.
+/// Older embeds could take an action between the answers of a round.
 #[test]
 fn a_crash_in_the_middle_of_a_round_counts_before_and_after_the_answer() {
     const FILE: &str = "settings = { stores = 3 }";
@@ -181,6 +184,61 @@ fn a_crash_in_the_middle_of_a_round_counts_before_and_after_the_answer() {
         link.segments[0].end.run_hash
     });
     assert_ne!(hashes[0], hashes[1]);
+}
+
+/// The link of an embed that fills S1's disk after `answers` answers of the first round, in which
+/// every store writes. S1 then restarts from that disk.
+fn filled_mid_round(file: &str, answers: usize) -> Recording {
+    let scenario = Scenario::read("file", file).expect("a scenario");
+    let settings = scenario.settings(&Changes::new()).expect("settings");
+    let workload = None;
+    let mut conductor = Conductor::create(ClusterConfig { settings, workload });
+    let mut host = MemoryHost::<Server>::new(RULE_REGISTRIES);
+    let next = |conductor: &mut Conductor| conductor.next(VirtualTime::new(1_000_000));
+    host.open_round(&mut conductor, next);
+    for _ in 0..answers {
+        let (store, report) = host.next_report().expect("an answer");
+        host.deliver(&mut conductor, store, report);
+    }
+    assert!(conductor.is_round_open());
+    let store = StoreId::new(1);
+    for action in [
+        Action::FillDisk { store, full: true },
+        Action::Crash { store },
+        Action::Start { store },
+        Action::FillDisk { store, full: false },
+    ] {
+        conductor.act(action).expect("a valid action");
+        host.settle(&mut conductor);
+        host.close_round(&mut conductor);
+    }
+    while host.open_round(&mut conductor, next) {
+        host.close_round(&mut conductor);
+    }
+    Recording::decode(&conductor.take_chunk()).expect("a recording")
+}
+
+#[test]
+fn disk_filled_mid_round_counts_before_and_after_the_write() {
+    const FILE: &str = "settings = { stores = 3 }";
+    let hashes = [0, 1].map(|answers| {
+        let link = filled_mid_round(FILE, answers);
+        played(check(&task(FILE, "regions = 99"), &link));
+        link.segments[0].end.run_hash
+    });
+    assert_ne!(hashes[0], hashes[1]);
+}
+
+#[test]
+fn loaded_cycle_cannot_restore_a_write_to_a_full_disk() {
+    const FILE: &str = "settings = { stores = 3 }";
+    // The write survives in this run. Claim that the disk was already full before the round.
+    let mut forged = filled_mid_round(FILE, 1);
+    let inputs = &mut forged.segments[0].inputs;
+    let is_action = |it: &RecordedInput| matches!(it.input, ExternalInput::Act(_));
+    let fill = inputs.iter().position(is_action).expect("an action");
+    inputs[fill].at = inputs[fill - 1].at;
+    assert_eq!(check(&task(FILE, "regions = 99"), &forged), OTHER_RUN);
 }
 
 #[test]

@@ -430,7 +430,10 @@ impl Live {
         }
         self.is_busy = false;
         while !self.is_busy && self.turn(real) {
-            self.is_busy = self.is_simulated && port::real_us() >= real + SIMULATED_TURNS_US;
+            // Yield only between rounds. An action between two answers would make the run depend on
+            // real time in a way that the recording does not capture.
+            let can_yield = self.is_simulated && !self.conductor.is_round_open();
+            self.is_busy = can_yield && port::real_us() >= real + SIMULATED_TURNS_US;
         }
         self.show(real, FRAMES_APART_US);
         self.set_timer(real);
