@@ -29,6 +29,7 @@ if (!root.dataset.failed) {
   if (location.pathname.includes(`/e${root.dataset.engine}/`)) versions().then((it) => it?.tell());
   const query = new URLSearchParams(location.search);
   if (query.get("embed") === "1") import("./embed.frame.js");
+  // Only the server of the end-to-end tests has this module.
   if (query.get("hooks") === "1") {
     const hooks = await import("./hooks.js");
     await hooks.default({ module_or_path: new URL("./hooks_bg.wasm", import.meta.url) });

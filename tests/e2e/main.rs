@@ -46,6 +46,7 @@ mod store_state;
 mod story;
 mod time;
 mod transfer;
+mod trunk_serve;
 mod verbs;
 mod weather;
 mod workers;

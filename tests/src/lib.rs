@@ -2,3 +2,5 @@
 
 #[cfg(not(target_arch = "wasm32"))]
 pub mod harness;
+#[cfg(target_arch = "wasm32")]
+pub mod hooks;

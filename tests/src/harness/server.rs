@@ -206,7 +206,12 @@ impl Site {
             ""
         };
         let file = format!("{file}{index}");
-        let read = || std::fs::read(self.dist.join(&file)).ok();
+        let path = match file.rsplit('/').next() {
+            // The page loads this test-only program for `?hooks=1`.
+            Some(name @ ("hooks.js" | "hooks_bg.wasm")) => super::root().join(HOOKS).join(name),
+            _ => self.dist.join(&file),
+        };
+        let read = || std::fs::read(&path).ok();
         match (file.as_str(), &hosting.prelude) {
             (PRELUDE, Some(script)) => Some(script.clone().into_bytes()),
             ("index.html", Some(_)) => read().map(|page| with_prelude(&page)),
@@ -215,6 +220,7 @@ impl Site {
     }
 }
 
+const HOOKS: &str = "target/page/hooks";
 const PRELUDE: &str = "e2e-prelude.js";
 
 fn with_prelude(page: &[u8]) -> Vec<u8> {

@@ -1,31 +1,38 @@
-//! `bindgen IN.wasm NAME FOLDER`: writes `NAME.js` and `NAME_bg.wasm`, which a page can load.
+//! The options of `wasm-bindgen` that Trunk and our benchmark use.
 //!
-//! It does what `wasm-bindgen --target web --no-typescript` does, with the library behind that
-//! program. `cargo xtask serve` builds it while the page compiles, instead of installing the tool.
+//! `cargo xtask serve` compiles this only if no prebuilt `wasm-bindgen` is available. The official
+//! package also contains the test runner, whose HTTP server and client would delay the first page.
 
-use std::process::ExitCode;
+use std::path::PathBuf;
 
+use clap::Parser;
 use wasm_bindgen_cli_support::Bindgen;
 
-fn main() -> ExitCode {
-    let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let [module, name, folder] = arguments.as_slice() else {
-        eprintln!("usage: bindgen IN.wasm NAME FOLDER");
-        return ExitCode::from(2);
-    };
-    match write(module, name, folder) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            eprintln!("error: {module}: {error:#}");
-            ExitCode::FAILURE
-        }
-    }
+#[derive(Parser)]
+#[command(name = "wasm-bindgen", version)]
+struct Options {
+    input: PathBuf,
+    #[arg(long, value_parser = ["web", "nodejs"])]
+    target: String,
+    #[arg(long)]
+    out_dir: PathBuf,
+    #[arg(long)]
+    out_name: Option<String>,
+    #[arg(long)]
+    no_typescript: bool,
 }
 
-fn write(module: &str, name: &str, folder: &str) -> anyhow::Result<()> {
+fn main() -> anyhow::Result<()> {
+    let options = Options::parse();
     let mut bindgen = Bindgen::new();
-    bindgen.input_path(module).out_name(name).web(true)?;
-    // The program's default, which is not the library's: scripts find their module beside them.
+    bindgen.input_path(options.input);
+    bindgen.web(options.target == "web")?;
+    bindgen.nodejs(options.target == "nodejs")?;
+    bindgen.typescript(!options.no_typescript);
+    // The default of the official program, but not of its library.
     bindgen.omit_default_module_path(false);
-    bindgen.generate(folder)
+    if let Some(name) = &options.out_name {
+        bindgen.out_name(name);
+    }
+    bindgen.generate(options.out_dir)
 }

@@ -9,7 +9,7 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 
 use crate::exec;
-use crate::page;
+use crate::page::{Profile, Trunk};
 use crate::steps::Steps;
 
 /// The name of the package and of its program.
@@ -37,9 +37,10 @@ pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
     Ok(code.map_or(ExitCode::FAILURE, ExitCode::from))
 }
 
-/// Builds the runner for Node, and runs `check-raft` with it.
+/// Builds the page, and runs `check-raft` with its lab worker in Node.
 pub(crate) fn check_raft(mut arguments: Arguments, steps: &mut Steps) -> Result<ExitCode> {
-    let runner = page::build_program("lab-worker", steps)?;
+    let runner = exec::report_dir("page/quick")?;
+    Trunk::prepare(Profile::Quick, steps)?.build(&runner, steps)?;
     arguments
         .all
         .splice(0..0, ["--runner".into(), runner.into()]);
@@ -48,10 +49,7 @@ pub(crate) fn check_raft(mut arguments: Arguments, steps: &mut Steps) -> Result<
 
 /// Builds the program from the crates that the native tests have compiled.
 pub(crate) fn build(steps: &mut Steps) -> Result<PathBuf> {
-    let log = exec::report_dir("logs")?.join("tools.log");
-    steps.run("tools of the engine", |progress| {
-        exec::logged(&mut cargo_build(), &log, progress)
-    })?;
+    steps.logged(PACKAGE, &mut cargo_build())?;
     Ok(program())
 }
 

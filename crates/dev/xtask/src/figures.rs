@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use crate::browsers::Browser;
 use crate::steps::Steps;
 use crate::tools::Ready;
-use crate::{build, engine_tools, exec, go_tests, test};
+use crate::{engine_tools, exec, go_tests, page, test};
 
 /// Prints the size of each file after Brotli at its highest level, which is Node's default.
 const COMPRESS: &str = "const { brotliCompressSync } = require('zlib'); \
@@ -45,8 +45,8 @@ const fn limited(name: &'static str, goal: f64, limit: f64) -> Goal {
 
 /// The goals, in the order in which they are printed.
 const GOALS: [Goal; 38] = [
-    limited(ALL, 800.0, 790.0),
     limited(UNTIL_STAGE, 480.0, 480.0),
+    limited(AFTER_STAGE, 378.0, 378.0),
     goal(REQUESTS, 40.0),
     goal("stage drawn", 350.0),
     goal("cluster open", 700.0),
@@ -85,7 +85,7 @@ const GOALS: [Goal; 38] = [
     goal("a log of 100 MB", 10_000.0),
 ];
 
-const ALL: &str = "all that is fetched, with Brotli";
+const AFTER_STAGE: &str = "fetched afterward, with Brotli";
 const UNTIL_STAGE: &str = "fetched until the stage is drawn, with Brotli";
 const REQUESTS: &str = "requests";
 
@@ -127,7 +127,7 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
     if !options.check {
         measure(options, steps)?;
     }
-    let mut figures = steps.run("sizes", |_| sizes(&build::dist()))?;
+    let mut figures = steps.run("sizes", |_| sizes(&page::dist()))?;
     // A test run measures no times.
     if !options.check {
         for more in ["", "-page", "-rest", "-own", "-stage", "-workload"] {
@@ -148,8 +148,9 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
 
 fn measure(options: &Figures, steps: &mut Steps) -> Result<()> {
     if !options.no_build {
-        build::build(steps)?;
+        page::build_release(steps)?;
     }
+    page::Trunk::prepare(page::Profile::Quick, steps)?.build_hooks(steps)?;
     let chromium = Browser::Chromium.prepare(&Ready::default(), steps)?;
     let go = go_tests::prepare(steps)?;
     let log = exec::report_dir("logs")?.join("figures.log");
@@ -199,7 +200,7 @@ fn sizes(dist: &Path) -> Result<Vec<Figure>> {
         bail!("the browser fetched nothing");
     }
     Ok(vec![
-        Figure::new(ALL, size(&all)?, "KB"),
+        Figure::new(AFTER_STAGE, size(&(&all - &until_stage))?, "KB"),
         Figure::new(UNTIL_STAGE, size(&until_stage)?, "KB"),
         Figure::new(REQUESTS, fetched.all.len() as f64, "in 30 s"),
     ])
@@ -275,13 +276,13 @@ mod tests {
     #[test]
     fn only_sizes_beyond_their_limit_fail() {
         let figures = [
-            Figure::new(ALL, 9_999.0, "KB"),
+            Figure::new(AFTER_STAGE, 9_999.0, "KB"),
             Figure::new(UNTIL_STAGE, 1.0, "KB"),
             Figure::new("stage drawn", 9_999.0, "ms"),
         ];
         let beyond = beyond_limits(&figures);
         assert_eq!(beyond.len(), 1, "{beyond:?}");
-        assert!(beyond[0].starts_with(ALL), "{beyond:?}");
+        assert!(beyond[0].starts_with(AFTER_STAGE), "{beyond:?}");
     }
 
     #[test]

@@ -9,13 +9,13 @@
 
 mod bench;
 mod browsers;
-mod build;
 mod clean;
 mod course;
 mod engine_tools;
 mod examples;
 mod exec;
 mod figures;
+mod files;
 mod go_tests;
 mod layering;
 mod lint;
@@ -51,12 +51,12 @@ struct Options {
 /// All commands, with one module each.
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Build the page and serve it on this machine.
+    /// Install the missing tools and run `trunk serve`.
     Serve(serve::Serve),
     /// Run the tests: native, in WebAssembly, and of the page in a browser.
     Test(test::Test),
-    /// Build the page for release into `dist/`.
-    Build(build::Build),
+    /// Install the missing tools and run `trunk build --release`, which writes `dist/`.
+    Build,
     /// Make a release in `target/release-files/`: a site with all engine versions, as an archive
     /// and as an npm package.
     Release(release::Release),
@@ -87,7 +87,10 @@ enum Command {
     Shots(shots::Shots),
     /// Compare the Raft core with raft-rs.
     Bench(bench::Bench),
-    /// Trunk calls this at the end of a build, to do what `cargo xtask build` also does at its end.
+    /// Trunk's `pre_build` hook: adds the WebAssembly target.
+    #[command(hide = true)]
+    AddTarget,
+    /// Trunk's `post_build` hook: adds the generated files.
     #[command(hide = true)]
     FinishPage,
     /// Print the sizes of the built page and everything that the tests measured.
@@ -117,10 +120,11 @@ fn run(options: Options, steps: &mut Steps) -> Result<ExitCode> {
         Command::CheckLog(arguments) => return engine_tools::run("check-log", &arguments),
         Command::CheckRaft(arguments) => return engine_tools::check_raft(arguments, steps),
         Command::Soak(arguments) => return engine_tools::run("soak", &arguments),
-        Command::FinishPage => build::finish_page(),
+        Command::FinishPage => page::finish(),
+        Command::AddTarget => tools::add_wasm_target(),
         Command::Serve(command) => serve::run(&command, steps),
         Command::Test(command) => test::run(&command, steps),
-        Command::Build(command) => build::run(&command, steps),
+        Command::Build => page::build_release(steps),
         Command::Release(command) => release::run(&command, steps),
         Command::Lint(command) => lint::run(&command, steps),
         Command::Course(command) => course::run(&command, steps),

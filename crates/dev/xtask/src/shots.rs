@@ -6,7 +6,7 @@ use clap::Args;
 use crate::browsers::Browser;
 use crate::steps::Steps;
 use crate::tools::Ready;
-use crate::{build, exec, test};
+use crate::{exec, page, test};
 
 /// Options of `shots`.
 #[derive(Debug, Args)]
@@ -20,8 +20,9 @@ pub(crate) struct Shots {
 pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
     let chromium = Browser::Chromium.prepare(&Ready::default(), steps)?;
     if !options.no_build {
-        build::build(steps)?;
+        page::build_release(steps)?;
     }
+    page::Trunk::prepare(page::Profile::Quick, steps)?.build_hooks(steps)?;
     let folder = exec::report_dir("shots")?;
     let log = exec::report_dir("logs")?.join("shots.log");
     let mut command = test::e2e("shots")?;

@@ -1,11 +1,14 @@
 //! The steps of a command: progress while a step runs, and a table of times at the end.
 
 use std::io::IsTerminal;
+use std::process::Command;
 use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, anyhow};
 use indicatif::{ProgressBar, ProgressStyle};
+
+use crate::exec;
 
 /// The finished steps of a command, with their times.
 #[derive(Debug)]
@@ -59,6 +62,12 @@ impl Steps {
         let meanwhile = |(name, took, ok)| (format!("{name} (meanwhile)"), took, ok);
         self.done.extend(beside.done.into_iter().map(meanwhile));
         Ok((one, other.map_err(|_| anyhow!("a thread panicked"))?))
+    }
+
+    /// Runs a command as one step. Its output goes to `target/logs/NAME.log`.
+    pub(crate) fn logged(&mut self, name: &str, command: &mut Command) -> Result<()> {
+        let log = exec::report_dir("logs")?.join(format!("{name}.log"));
+        self.run(name, |progress| exec::logged(command, &log, progress))
     }
 
     /// Prints the table of times. It prints nothing without steps, and nothing the second time.

@@ -3,6 +3,7 @@
 //! A group runs even after an earlier one failed, so that one run reports everything.
 
 use std::collections::BTreeSet;
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -13,11 +14,11 @@ use crate::browsers::{Browser, Installed};
 use crate::engine_tools;
 use crate::exec;
 use crate::go_tests;
-use crate::page::{self, Mode};
+use crate::page::{self, Profile, Trunk};
 use crate::results::{Failed, Results};
 use crate::steps::Steps;
-use crate::tools::{self, AXE, BINARYEN, GECKODRIVER, MDBOOK, REVEAL, Ready, TRUNK, WASM_TARGET};
-use crate::{build, examples, release};
+use crate::tools::{self, AXE, GECKODRIVER, MDBOOK, REVEAL, Ready, WASM_TARGET};
+use crate::{examples, release};
 
 /// The time limit for a suite in a browser and for the start of its driver, in seconds.
 const BROWSER_SECONDS_MAX: &str = "600";
@@ -70,6 +71,7 @@ const ONLY_IN_CHROMIUM: &[&str] = &[
     "time::a_step",
     "time::while_paused_every_dot",
     "transfer::",
+    "trunk_serve::",
     "verbs::",
     "weather::a_url",
     "workloads::",
@@ -78,8 +80,8 @@ const ONLY_IN_CHROMIUM: &[&str] = &[
 /// Options of `test`.
 #[derive(Debug, Args)]
 pub(crate) struct Test {
-    /// Also test in Firefox, run the tests that are marked as ignored (further seeds, tools that
-    /// few have), and compare the page with that of trunk.
+    /// Also test the release page in Firefox, and run the ignored tests: more seeds, and those that
+    /// need additional tools.
     #[arg(long)]
     all: bool,
     /// Run only these groups.
@@ -103,8 +105,6 @@ enum Group {
     Chromium,
     /// The page in Chromium.
     E2eChromium,
-    /// Compares the page for visitors with the one that trunk builds.
-    Page,
     /// The engine in a worker in Firefox.
     Firefox,
     /// The page for visitors in Firefox.
@@ -128,7 +128,7 @@ impl Group {
 
     fn browser(self) -> Option<Browser> {
         match self {
-            Self::Native | Self::Go | Self::Node | Self::Page => None,
+            Self::Native | Self::Go | Self::Node => None,
             Self::Chromium | Self::E2eChromium => Some(Browser::Chromium),
             Self::Firefox | Self::E2eFirefox => Some(Browser::Firefox),
         }
@@ -160,13 +160,42 @@ struct Outcome {
 struct Prepared {
     tools: Ready,
     browsers: Vec<Installed>,
-    /// The folder of the quick page.
-    page: PathBuf,
+    /// `None` if no end-to-end tests were chosen.
+    site: Option<TestSite>,
     /// The folder of Go, with which end-to-end tests build a student's program; absent if it is on
     /// `PATH`.
     go: Option<PathBuf>,
-    /// Whether Firefox gets the page for visitors, which the group `page` builds.
-    is_compared: bool,
+}
+
+/// The page and everything else that the end-to-end tests are served.
+struct TestSite {
+    /// The quick page.
+    page: PathBuf,
+    /// The environment variables that name the other folders.
+    folders: Vec<(&'static str, PathBuf)>,
+    /// `PATH` with Trunk and its tools.
+    trunk_path: OsString,
+}
+
+impl TestSite {
+    fn build(options: &Test, tools: &Ready, steps: &mut Steps) -> Result<Self> {
+        let trunk = Trunk::prepare(Profile::Quick, steps)?;
+        let page = exec::report_dir("page/quick")?;
+        trunk.build(&page, steps)?;
+        trunk.build_hooks(steps)?;
+        let mut folders = vec![
+            ("E2E_EXAMPLES", examples::build(&page, tools, steps)?),
+            ("E2E_AXE", tools.program(AXE.program)?),
+        ];
+        if options.all {
+            folders.push(("E2E_RELEASES", release::for_tests(&page, &trunk, steps)?));
+        }
+        Ok(Self {
+            page,
+            folders,
+            trunk_path: trunk.path()?,
+        })
+    }
 }
 
 /// Runs the chosen groups.
@@ -189,15 +218,13 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     };
     let go = go.as_deref();
     let has = |group| groups.contains(&group);
-    let ((), (in_go, prepared, mut outcomes)) = steps.both(
+    let ((), (in_go, prepared)) = steps.both(
         |steps| compile(&groups, steps),
         |steps| {
             // A filter chooses tests in Rust.
             let is_wanted = has(Group::Go) && options.rest.is_empty();
             let in_go = is_wanted.then(|| (Group::Go, in_go(go, steps)));
-            let prepared = prepare(options, &groups, go, steps);
-            let page = run_all(&[Group::Page], &prepared, &groups, options, steps);
-            (in_go, prepared, page)
+            (in_go, prepare(options, &groups, go, steps))
         },
     )?;
     let run =
@@ -211,7 +238,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
             others
         },
     )?;
-    outcomes.extend(in_go.into_iter().chain(of_page).chain(others));
+    let mut outcomes: Vec<_> = in_go.into_iter().chain(of_page).chain(others).collect();
     outcomes.sort_by_key(|(group, _)| *group);
     conclude(options, outcomes, steps)
 }
@@ -249,7 +276,6 @@ fn prepare(
     steps: &mut Steps,
 ) -> Result<Prepared> {
     let has = |wanted: &[Group]| wanted.iter().any(|group| groups.contains(group));
-    let page = exec::target_dir().join("page/tested");
     let mut needed = Vec::new();
     let needs_page = has(&[Group::E2eChromium, Group::E2eFirefox]);
     if needs_page {
@@ -259,9 +285,6 @@ fn prepare(
     if has(&[Group::Firefox, Group::E2eFirefox]) {
         needed.push(GECKODRIVER);
     }
-    if has(&[Group::Page]) {
-        needed.extend([TRUNK, BINARYEN]);
-    }
     let mut tools = tools::prepare(&needed, steps)?;
     let mut browsers = Vec::new();
     for browser in [Browser::Chromium, Browser::Firefox] {
@@ -269,20 +292,19 @@ fn prepare(
             browsers.push(browser.prepare(&tools, steps)?);
         }
     }
-    if needs_page {
-        let files = page::build(Mode::Tested, steps)?;
-        exec::remove(&page)?;
-        files.write(&page)?;
+    let site = needs_page.then(|| TestSite::build(options, &tools, steps));
+    let site = site.transpose()?;
+    if has(&[Group::E2eFirefox]) {
+        page::build_release(steps)?;
     }
-    if has(&[Group::Node, Group::Chromium, Group::Firefox, Group::Page]) {
-        tools = tools.with_wasm_bindgen(steps)?;
+    if has(&[Group::Node, Group::Chromium, Group::Firefox]) {
+        tools = tools.with_test_runner(steps)?;
     }
     Ok(Prepared {
         tools,
         browsers,
-        page,
+        site,
         go: go.map(Path::to_path_buf),
-        is_compared: has(&[Group::Page]),
     })
 }
 
@@ -324,13 +346,6 @@ impl Prepared {
             Group::Chromium => self.in_wasm(group, &["fresh::", "golden::"], options, steps),
             Group::Firefox => self.in_wasm(group, &["fresh::"], options, steps),
             Group::E2eChromium | Group::E2eFirefox => self.end_to_end(group, options, steps),
-            Group::Page => {
-                build::with_trunk(&self.tools, steps)?;
-                page::compare_with_trunk(&build::dist(), steps)?;
-                let mut outcome = Outcome::default();
-                outcome.results.passed = 1;
-                Ok(outcome)
-            }
         }
     }
 
@@ -353,7 +368,7 @@ impl Prepared {
         let mut command = exec::cargo();
         // The page's quick build has compiled most of it.
         command.args(["test", "--profile", "quick", "--target", WASM_TARGET]);
-        page::select_tested(&mut command)?;
+        command.args(page::WITH_TESTS);
         command.args(["--test", "wasm", "--"]);
         command.args(without.iter().flat_map(|module| ["--skip", module]));
         command.args(&options.rest);
@@ -373,20 +388,17 @@ impl Prepared {
     /// Runs the suite that drives the page. The tests that failed run once more, alone, because a
     /// busy machine can delay a browser for too long.
     fn end_to_end(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<Outcome> {
+        let site = self.site.as_ref().context("the page was not built")?;
         let page = match group {
-            Group::E2eFirefox if self.is_compared => build::dist(),
-            _ => self.page.clone(),
+            Group::E2eFirefox => page::dist(),
+            _ => site.page.clone(),
         };
-        let tools = engine_tools::build(steps)?;
-        let examples = examples::for_tests(&page, &self.tools, steps)?;
-        let axe = self.tools.program(AXE.program)?;
-        let releases = options.all.then(|| release::for_tests(&page, steps));
-        let releases = releases.transpose()?;
+        let cli = engine_tools::build(steps)?;
         let command = || -> Result<Command> {
             let mut command = e2e("e2e")?;
-            command.envs(releases.iter().map(|folder| ("E2E_RELEASES", folder)));
-            command.env("E2E_DIST", &page).env("E2E_TOOLS", &tools);
-            command.env("E2E_EXAMPLES", &examples).env("E2E_AXE", &axe);
+            command.env("E2E_DIST", &page).env("E2E_TOOLS", &cli);
+            command.env("E2E_TRUNK_PATH", &site.trunk_path);
+            command.envs(site.folders.iter().cloned());
             self.choose_browser(group, &mut command);
             go_tests::choose(self.go.as_deref(), &mut command)?;
             // The log then has the seconds of each test.
@@ -440,7 +452,7 @@ pub(crate) fn e2e(suite: &str) -> Result<Command> {
     command
         // All tests start at once, and then decide among themselves which one goes first.
         .env("RUST_TEST_THREADS", "200")
-        .env("E2E_DIST", build::dist())
+        .env("E2E_DIST", page::dist())
         .env("E2E_BENCH", exec::report_dir("bench")?);
     Ok(command)
 }

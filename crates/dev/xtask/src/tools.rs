@@ -11,7 +11,7 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result, anyhow, bail};
+use anyhow::{Context, Result, anyhow, bail, ensure};
 
 use crate::exec;
 use crate::steps::{Progress, Steps};
@@ -25,9 +25,12 @@ const MICROMAMBA: &str = "micromamba";
 /// How a tool is installed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Source {
-    /// `cargo install`, which compiles it for minutes. Where micromamba is, conda-forge's build of
-    /// the same version is tried first.
-    Cargo,
+    /// The first that works of: the official release, conda-forge (if micromamba is installed), and
+    /// `cargo install`, which takes minutes. The URL of the release has the placeholders of
+    /// [`release_url`].
+    Cargo(Option<&'static str>),
+    /// Only the official release.
+    Release(&'static str),
     /// conda-forge, with micromamba.
     Conda,
     /// `npm install`. The program is in this folder.
@@ -46,12 +49,25 @@ pub(crate) struct Tool {
     pub(crate) program: &'static str,
 }
 
-/// Builds the page that is compared with ours. `Trunk.toml` repeats the version of the next tool.
+/// Builds and serves the page.
 pub(crate) const TRUNK: Tool = Tool {
     name: "trunk",
     version: "0.21.14",
-    source: Source::Cargo,
+    source: Source::Cargo(Some(
+        "https://github.com/trunk-rs/trunk/releases/download/v{version}/trunk-{target}.tar.gz",
+    )),
     program: "trunk",
+};
+
+/// Its version must equal that of the crate `wasm-bindgen`.
+const WASM_BINDGEN: Tool = Tool {
+    name: "wasm-bindgen",
+    version: "0.2.126",
+    source: Source::Release(
+        "https://github.com/wasm-bindgen/wasm-bindgen/releases/download/{version}/\
+         wasm-bindgen-{version}-{target}.tar.gz",
+    ),
+    program: "wasm-bindgen",
 };
 
 /// It includes `wasm-opt`, which trunk calls `version_132`.
@@ -66,7 +82,7 @@ pub(crate) const BINARYEN: Tool = Tool {
 pub(crate) const GECKODRIVER: Tool = Tool {
     name: "geckodriver",
     version: "0.37.1",
-    source: Source::Cargo,
+    source: Source::Cargo(None),
     program: "geckodriver",
 };
 
@@ -90,7 +106,7 @@ pub(crate) const REVEAL: Tool = Tool {
 pub(crate) const MDBOOK: Tool = Tool {
     name: "mdbook",
     version: "0.5.2",
-    source: Source::Cargo,
+    source: Source::Cargo(None),
     program: "mdbook",
 };
 
@@ -128,7 +144,7 @@ pub(crate) struct Ready {
 /// Installs the wasm target and `tools` if they are missing. This is one step.
 pub(crate) fn prepare(tools: &[Tool], steps: &mut Steps) -> Result<Ready> {
     steps.run("tools", |progress| {
-        add_wasm_target(progress)?;
+        add_wasm_target()?;
         let folders = tools.iter().map(|tool| tool.ensure(progress));
         Ok(Ready {
             folders: folders.collect::<Result<_>>()?,
@@ -136,15 +152,20 @@ pub(crate) fn prepare(tools: &[Tool], steps: &mut Steps) -> Result<Ready> {
     })
 }
 
-/// Builds all programs of the package `bindgen`. With the whole workspace selected, they share
-/// their libraries with the native tests.
-pub(crate) fn wasm_bindgen_build() -> Command {
-    let mut command = exec::cargo();
-    command.args(["build", "--workspace"]);
-    for program in ["bindgen", "wasm-bindgen", "wasm-bindgen-test-runner"] {
-        command.args(["--bin", program]);
-    }
-    command
+/// Fills `{version}` and `{target}` into the URL of a release. Returns `None` on platforms for which
+/// the tools publish no `.tar.gz`.
+fn release_url(pattern: &str, version: &str) -> Option<String> {
+    let system = match std::env::consts::OS {
+        "linux" => "unknown-linux-musl",
+        "macos" => "apple-darwin",
+        _ => return None,
+    };
+    let target = format!("{}-{system}", std::env::consts::ARCH);
+    Some(
+        pattern
+            .replace("{version}", version)
+            .replace("{target}", &target),
+    )
 }
 
 pub(crate) fn has_micromamba() -> bool {
@@ -166,8 +187,7 @@ impl Tool {
     /// The folder with the tool's program. Installs the tool if it is missing.
     pub(crate) fn ensure(&self, progress: &Progress) -> Result<PathBuf> {
         if let Some(program) = exec::find(self.program)
-            && exec::output(&program, &["--version"])
-                .is_some_and(|text| names_version(&text, self.version))
+            && self.is_at(&program)
             && let Some(folder) = program.parent()
         {
             return Ok(folder.to_path_buf());
@@ -175,7 +195,7 @@ impl Tool {
         let all = folder()?;
         let own = all.join(format!("{}-{}", self.file_name(), self.version));
         let programs = own.join(match self.source {
-            Source::Cargo | Source::Conda => "bin",
+            Source::Cargo(_) | Source::Release(_) | Source::Conda => "bin",
             Source::Npm(folder) | Source::Pip(folder) => folder,
         });
         if programs.join(self.program).exists() {
@@ -198,7 +218,7 @@ impl Tool {
 
     fn install(&self, folder: &Path, progress: &Progress) -> Result<()> {
         let Self { name, version, .. } = self;
-        progress.say(&format!("  installing {name} {version}, once"));
+        progress.detail(&format!("installing {name} {version}"));
         let partial = folder.with_extension("partial");
         for stale in [&partial, folder] {
             exec::remove(stale)?;
@@ -206,11 +226,20 @@ impl Tool {
         let log = exec::report_dir("logs")?.join(format!("install-{}.log", self.file_name()));
         let run = |mut command: Command| exec::logged(&mut command, &log, progress);
         let installed = match self.source {
-            Source::Cargo if has_micromamba() => run(self.conda_install(&partial)).or_else(|_| {
-                exec::remove(&partial)?;
-                run(self.cargo_install(&partial))
-            }),
-            Source::Cargo => run(self.cargo_install(&partial)),
+            Source::Cargo(release) => {
+                let downloaded = release.and_then(|url| self.download(url, &partial).ok());
+                let is_prebuilt = downloaded.is_some() || {
+                    exec::remove(&partial)?;
+                    has_micromamba() && run(self.conda_install(&partial)).is_ok()
+                };
+                match is_prebuilt {
+                    true => Ok(()),
+                    false => {
+                        exec::remove(&partial).and_then(|()| run(self.cargo_install(&partial)))
+                    }
+                }
+            }
+            Source::Release(url) => self.download(url, &partial),
             Source::Conda => run(self.conda_install(&partial)),
             Source::Npm(_) => run(self.npm_install(&partial)?),
             Source::Pip(_) => run(self.pip_install(&partial)?),
@@ -218,6 +247,61 @@ impl Tool {
         installed.with_context(|| format!("cannot install {name} {version}"))?;
         std::fs::rename(&partial, folder)
             .with_context(|| format!("cannot move {name} to {}", folder.display()))
+    }
+
+    /// Unpacks an official release into `folder/bin`. Fails within seconds if the host is
+    /// unreachable, and if the program does not run on this machine.
+    fn download(&self, pattern: &str, folder: &Path) -> Result<()> {
+        let url =
+            release_url(pattern, self.version).context("there is no release for this system")?;
+        let (archive, programs) = (folder.join("release.tar.gz"), folder.join("bin"));
+        let mut curl = exec::command("curl");
+        curl.args([
+            "--fail",
+            "--location",
+            "--create-dirs",
+            "--connect-timeout",
+            "5",
+        ]);
+        curl.args([
+            "--speed-limit",
+            "10000",
+            "--speed-time",
+            "15",
+            &url,
+            "--output",
+        ]);
+        let status = curl.arg(&archive).output()?.status;
+        ensure!(status.success(), "cannot download {url}");
+        let mut tar = exec::command("tar");
+        let status = tar
+            .arg("-xzf")
+            .arg(&archive)
+            .arg("-C")
+            .arg(folder)
+            .output()?
+            .status;
+        ensure!(status.success(), "cannot unpack {url}");
+        // An archive has either the program alone, or one folder that is named like the archive.
+        let inner = url
+            .rsplit('/')
+            .next()
+            .unwrap_or_default()
+            .trim_end_matches(".tar.gz");
+        if std::fs::rename(folder.join(inner), &programs).is_err() {
+            std::fs::create_dir(&programs)?;
+            std::fs::rename(folder.join(self.program), programs.join(self.program))?;
+        }
+        ensure!(
+            self.is_at(&programs.join(self.program)),
+            "{url} does not run here"
+        );
+        Ok(std::fs::remove_file(archive)?)
+    }
+
+    /// Whether `program` runs and has the pinned version.
+    fn is_at(&self, program: &Path) -> bool {
+        exec::output(program, &["--version"]).is_some_and(|text| names_version(&text, self.version))
     }
 
     /// Default features download tools, check for updates and serve pages. We need none of this.
@@ -297,7 +381,7 @@ fn names_version(text: &str, version: &str) -> bool {
 }
 
 /// Installs the target of the page, unless it is there. A new installation of Rust lacks it.
-pub(crate) fn add_wasm_target(progress: &Progress) -> Result<()> {
+pub(crate) fn add_wasm_target() -> Result<()> {
     let sysroot = exec::output("rustc", &["--print", "sysroot"])
         .context("`rustc` does not run: install Rust from https://rustup.rs and try again")?;
     let library = Path::new(&sysroot).join("lib/rustlib").join(WASM_TARGET);
@@ -310,22 +394,41 @@ pub(crate) fn add_wasm_target(progress: &Progress) -> Result<()> {
              from https://rustup.rs, or your system's package of that target"
         );
     };
-    progress.say(&format!("  adding the target {WASM_TARGET}"));
-    let log = exec::report_dir("logs")?.join("install-target.log");
     let mut command = exec::command(rustup);
-    exec::logged(command.args(["target", "add", WASM_TARGET]), &log, progress)
+    let status = command.args(["target", "add", WASM_TARGET]).status()?;
+    ensure!(status.success(), "`rustup target add {WASM_TARGET}` failed");
+    Ok(())
 }
 
 impl Ready {
-    /// Builds `wasm-bindgen` and its test runner, from crates that the page's own tool has compiled
-    /// already.
-    pub(crate) fn with_wasm_bindgen(mut self, steps: &mut Steps) -> Result<Self> {
-        let log = exec::report_dir("logs")?.join("wasm-bindgen.log");
-        let mut command = wasm_bindgen_build();
-        steps.run("wasm-bindgen", |progress| {
-            exec::logged(&mut command, &log, progress)
-        })?;
-        self.folders.push(exec::target_dir().join("debug"));
+    /// Adds `wasm-bindgen`. If no prebuilt one is available, compiles ours in `crates/dev/bindgen`.
+    pub(crate) fn with_wasm_bindgen(self, steps: &mut Steps) -> Result<Self> {
+        let selection = ["--package", "bindgen", "--no-default-features"];
+        self.with_bindgen_program("wasm-bindgen", &selection, steps)
+    }
+
+    /// Adds `wasm-bindgen-test-runner` in the same way. It shares crates with the native tests.
+    pub(crate) fn with_test_runner(self, steps: &mut Steps) -> Result<Self> {
+        self.with_bindgen_program("wasm-bindgen-test-runner", &["--workspace"], steps)
+    }
+
+    fn with_bindgen_program(
+        mut self,
+        name: &str,
+        selection: &[&str],
+        steps: &mut Steps,
+    ) -> Result<Self> {
+        let log = exec::report_dir("logs")?.join(format!("{name}.log"));
+        self.folders.push(steps.run(name, |progress| {
+            let prebuilt = WASM_BINDGEN.ensure(progress).ok();
+            if let Some(folder) = prebuilt.filter(|folder| folder.join(name).exists()) {
+                return Ok(folder);
+            }
+            let mut cargo = exec::cargo();
+            cargo.arg("build").args(selection).args(["--bin", name]);
+            exec::logged(&mut cargo, &log, progress)?;
+            Ok(exec::target_dir().join("debug"))
+        })?);
         Ok(self)
     }
 
@@ -358,14 +461,47 @@ mod tests {
     }
 
     #[test]
-    fn trunk_is_told_the_same_versions() {
+    fn pinned_versions_match_the_manifests() {
         let read = |name| std::fs::read_to_string(exec::root().join(name)).expect(name);
         let (trunk, cargo) = (read("Trunk.toml"), read("Cargo.toml"));
         assert!(trunk.contains(&format!("wasm_opt = \"version_{}\"", BINARYEN.version)));
-        let (_, bindgen) = trunk.split_once("wasm_bindgen = ").expect("a version");
-        let bindgen = bindgen.lines().next().unwrap_or_default().trim_matches('"');
+        let bindgen = WASM_BINDGEN.version;
+        assert!(trunk.contains(&format!("wasm_bindgen = \"{bindgen}\"")));
         for library in ["wasm-bindgen = ", "wasm-bindgen-cli-support = "] {
             assert!(cargo.contains(&format!("\n{library}\"={bindgen}\"")));
         }
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn download_unpacks_both_archive_layouts_and_checks_the_version() {
+        use std::os::unix::fs::PermissionsExt;
+
+        let folder = exec::report_dir("tool-tests").expect("a folder");
+        exec::remove(&folder).expect("an empty folder");
+        for (name, program, version, is_valid) in [
+            ("flat", "trunk", TRUNK.version, true),
+            ("nested", "nested/trunk", TRUNK.version, true),
+            ("old", "trunk", "0.1.0", false),
+        ] {
+            let source = folder.join(name);
+            let mut files = crate::files::Files::default();
+            files.add(program, format!("#!/bin/sh\necho trunk {version}\n").into());
+            files.write(&source).expect("a script");
+            let executable = std::fs::Permissions::from_mode(0o755);
+            std::fs::set_permissions(source.join(program), executable).expect("permissions");
+            let archive = folder.join(format!("{name}.tar.gz"));
+            let mut tar = exec::command("tar");
+            tar.arg("-czf")
+                .arg(&archive)
+                .arg("-C")
+                .arg(&source)
+                .arg(program);
+            assert!(tar.status().expect("tar").success());
+            let url = format!("file://{}", archive.display());
+            let result = TRUNK.download(&url, &source.join("installed"));
+            assert_eq!(result.is_ok(), is_valid, "{name}: {result:?}");
+        }
+        assert!(TRUNK.download("file:///missing.tar.gz", &folder).is_err());
     }
 }

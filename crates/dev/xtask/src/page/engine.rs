@@ -3,7 +3,7 @@
 
 use anyhow::{Context, Result};
 
-use super::Files;
+use crate::files::Files;
 
 const PAGE: &str = "index.html";
 const ATTRIBUTE: &str = "data-engine=\"";
@@ -23,7 +23,7 @@ impl Files {
         Ok(())
     }
 
-    fn page(&self) -> Result<&str> {
+    pub(super) fn page(&self) -> Result<&str> {
         let page = self.get(PAGE).context("there is no index.html")?;
         str::from_utf8(page).context("index.html is no text")
     }

@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 
 use anyhow::{Context, Result, ensure};
 
-use super::Files;
-use crate::exec;
+use crate::{exec, files::Files};
 
 /// The name of the file on the page.
 const NAME: &str = "raftkit.go";
@@ -27,8 +26,7 @@ struct Source<'a> {
 impl Files {
     /// Adds the program that builds a student's Raft for the page.
     pub(super) fn add_raftkit(&mut self) -> Result<()> {
-        let mut sources = Self::default();
-        sources.copy_all(&exec::root().join("crates/lab/raftkit"))?;
+        let sources = Self::from_folder(&exec::root().join("crates/lab/raftkit"))?;
         self.add(NAME, sources.bundle()?.into_bytes());
         Ok(())
     }

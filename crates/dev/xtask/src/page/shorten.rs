@@ -1,13 +1,14 @@
-//! Makes the page smaller to download, without a change in what it does.
+//! Removes about 12 KB (Brotli) from the first visit. Trunk's own minifier cannot be used: it
+//! drops the quotes of `data-engine="…"`, which released pages search for (`www/versions.js`).
 //!
-//! The script and the module of a program know each other's functions by names that end in hashes.
-//! Chance cannot be compressed, so each hash costs eight bytes in both files. Numbers do the same,
-//! behind a few digits that all names of a program share. So files of two builds still do not fit
-//! together.
+//! wasm-bindgen ends the names of imports and exports in hashes, which do not compress. They are
+//! replaced by one hash for the whole program plus a counter, so a script still rejects the module
+//! of another build.
 
 use std::collections::BTreeSet;
 
-use super::{Files, MODULE};
+use super::MODULE;
+use crate::files::{Files, hex_digest};
 
 /// The length of a hash in a name, in hexadecimal digits.
 const HASH: usize = 16;
@@ -77,7 +78,7 @@ fn hashed(script: &[u8]) -> BTreeSet<Vec<u8>> {
 /// those that are equal before it. The length stays, so the module's own lengths are still right.
 fn number(bytes: &mut [u8], names: &BTreeSet<Vec<u8>>) {
     let all: Vec<u8> = names.iter().flatten().copied().collect();
-    let mut shared = super::hex_digest(&all);
+    let mut shared = hex_digest(&all);
     shared.truncate(HASH - NUMBER);
     for end in HASH..=bytes.len() {
         if !ends_in_hash(&bytes[..end]) {

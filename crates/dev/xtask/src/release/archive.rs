@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use anyhow::{Context, Result, ensure};
 
 use super::{NAME, VERSION, checksums};
-use crate::page::Files;
+use crate::files::Files;
 use crate::{exec, tools};
 
 /// Packs the site [`NAME`] in `folder`, and returns the archive beside it.

@@ -4,7 +4,7 @@ use std::path::{Component, Path};
 
 use anyhow::{Context, Result, ensure};
 
-use crate::page::{Files, hex_digest};
+use crate::files::{Files, hex_digest};
 
 /// The name of a list.
 pub(super) const FILE: &str = "SHA256SUMS";

@@ -13,9 +13,10 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 
 use self::site::Site;
-use crate::page::{self, Files};
+use crate::files::Files;
+use crate::page::Trunk;
 use crate::steps::Steps;
-use crate::{build, exec};
+use crate::{exec, page};
 
 /// The name of the npm package, and the start of the archive's name.
 const NAME: &str = "raft-playground";
@@ -52,9 +53,9 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
     });
     let earlier: Vec<Files> = earlier?;
     if options.page.is_none() {
-        build::build(steps)?;
+        page::build_release(steps)?;
     }
-    let page = read_page(&options.page.clone().unwrap_or_else(build::dist))?;
+    let page = Files::from_folder(&options.page.clone().unwrap_or_else(page::dist))?;
     let site = Site::new(page, &earlier)?;
     let folder = exec::report_dir("release-files")?;
     steps.run("archive and package", |_| write(&site.files()?, &folder))?;
@@ -65,12 +66,6 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
         folder.display()
     );
     Ok(())
-}
-
-fn read_page(folder: &Path) -> Result<Files> {
-    let mut page = Files::default();
-    page.copy_all(folder)?;
-    Ok(page)
 }
 
 /// Replaces `folder` by the site, its archive, its package, and the checksums of these two.
@@ -86,12 +81,12 @@ fn write(site: &Files, folder: &Path) -> Result<()> {
 
 /// Makes two sites for the end-to-end tests, and returns their folder. Both have the next engine.
 /// `both` also has the engine of `page`, from an archive. `newest` has lost it.
-pub(crate) fn for_tests(page: &Path, steps: &mut Steps) -> Result<PathBuf> {
-    let next = page::with_next_engine(read_page(page)?, steps)?;
+pub(crate) fn for_tests(page: &Path, trunk: &Trunk, steps: &mut Steps) -> Result<PathBuf> {
+    let next = trunk.build_next_engine(steps)?;
     let folder = exec::report_dir("releases")?;
     steps.run("releases", |_| {
         exec::remove(&folder)?;
-        let first = Site::new(read_page(page)?, &[])?;
+        let first = Site::new(Files::from_folder(page)?, &[])?;
         first.files()?.write(&folder.join(NAME))?;
         let earlier = archive::read(&archive::pack(&folder)?)?;
         let newest = Site::new(next.clone(), &[])?;

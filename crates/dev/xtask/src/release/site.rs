@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::{NAME, VERSION, checksums};
 use crate::exec;
-use crate::page::Files;
+use crate::files::Files;
 
 /// The first engine that had a folder. No address names an older one.
 const FIRST_ENGINE: u32 = 13;
@@ -96,7 +96,7 @@ impl Site {
         for (name, path) in OWN {
             files.read(name, &exec::root().join(path))?;
         }
-        files.add_list()?;
+        files.add_offline_manifest()?;
         Ok(files)
     }
 

@@ -69,7 +69,12 @@ fn the_archive_and_the_package_have_the_same_files_and_checksums() {
     assert_eq!(packed.names().count(), 2);
     for name in packed.names() {
         let read = archive::read(&folder.join(name)).expect(name);
-        assert_eq!(read.differences(&site), [checksums::FILE], "{name}");
+        let is_content = |(name, _): &(&str, &[u8])| *name != checksums::FILE;
+        let (read, site) = (read.iter(), site.iter());
+        assert!(
+            read.filter(is_content).eq(site.filter(is_content)),
+            "{name}"
+        );
     }
 }
 

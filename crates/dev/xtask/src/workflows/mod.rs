@@ -6,7 +6,7 @@ use std::process::Stdio;
 use clap::Parser;
 use serde::Deserialize;
 
-use crate::page::Files;
+use crate::files::Files;
 use crate::steps::Steps;
 use crate::tools::WORKFLOW_PARSER;
 use crate::{Options, exec};
@@ -66,9 +66,8 @@ fn find(line: &str) -> Result<(), String> {
 
 #[test]
 fn the_workflows_fit_the_schema_and_call_commands_that_exist() {
-    let mut files = Files::default();
     let folder = exec::root().join(".github/workflows");
-    files.copy_all(&folder).expect("the workflows");
+    let files = Files::from_folder(&folder).expect("the workflows");
     let mut lines = Vec::new();
     for (name, text) in files.iter() {
         let Workflow { errors, scripts } = parse(text);

@@ -1,5 +1,5 @@
 //! The page's side of `?hooks=1`, through which tests talk to the conductor. Only tests load the
-//! module that converts the messages to JSON, `src/bin/hooks.rs`.
+//! module that converts the messages to JSON, `tests/src/hooks.rs`.
 
 use js_sys::{ArrayBuffer, Function, Object, Reflect};
 use port::memory;

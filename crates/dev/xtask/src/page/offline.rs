@@ -1,7 +1,4 @@
-//! The list of the page's files with their hashes. From it, browsers keep a copy for visits without
-//! a network (`www/offline.js`).
-//!
-//! Trunk runs `cargo xtask finish-page` at the end of a build, so its page has the same list.
+//! `files.json`: the files that the service worker (`www/offline.js`) caches, with their hashes.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +7,7 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use serde::Serialize;
 use sha2::{Digest, Sha256};
 
-use super::Files;
+use crate::files::{Files, hex_digest};
 
 /// The number of a build has this many characters.
 const BUILD_LENGTH: usize = 16;
@@ -18,18 +15,13 @@ const BUILD_LENGTH: usize = 16;
 const NAME: &str = "files.json";
 /// The page itself. Some hosts redirect from this name to the folder.
 const PAGE: &str = "index.html";
-/// Files that only course pages with their embeds, tests, and browsers themselves load, or that
-/// belong to *Run your own Raft* or to *Check hand-ins*.
-const OTHERS: [&str; 9] = [
-    "base.css",
+/// Prefixes of the files that are not cached: those for course pages, and the lab's downloads.
+const OTHERS: [&str; 5] = [
     "embed.",
     "examples/",
-    "handins.",
-    "hooks",
     "offline.js",
     "own-raft",
     "raftkit.go",
-    "tokens.css",
 ];
 
 #[derive(Serialize)]
@@ -44,7 +36,7 @@ struct List<'a> {
 
 impl Files {
     /// Adds the list of all files, or replaces it.
-    pub(crate) fn add_list(&mut self) -> Result<()> {
+    pub(crate) fn add_offline_manifest(&mut self) -> Result<()> {
         let is_copied = |name: &&str| !OTHERS.iter().any(|other| name.starts_with(other));
         let names = self.names().filter(is_copied).filter(|name| *name != NAME);
         let hash = |name| {
@@ -53,7 +45,7 @@ impl Files {
         };
         let mut files: BTreeMap<&str, String> = names.map(|name| (name, hash(name))).collect();
         let all = serde_json::to_vec(&files).context("the hashes are no JSON")?;
-        let mut build = super::hex_digest(&all);
+        let mut build = hex_digest(&all);
         build.truncate(BUILD_LENGTH);
         let list = List {
             build,
@@ -75,9 +67,9 @@ mod tests {
         for (name, text) in files {
             all.add(name, text.as_bytes().to_vec());
         }
-        all.add_list().expect("a list");
+        all.add_offline_manifest().expect("a list");
         let first = all.get(NAME).expect("it is there").to_vec();
-        all.add_list().expect("a list");
+        all.add_offline_manifest().expect("a list");
         assert_eq!(all.get(NAME), Some(first.as_slice()), "it lists itself");
         serde_json::from_slice(&first).expect("JSON")
     }
@@ -89,7 +81,6 @@ mod tests {
             ("scenarios/a.toml", "abc"),
             ("examples/course.html", ""),
             ("embed.js", ""),
-            ("hooks_bg.wasm", ""),
             ("offline.js", ""),
             ("own-raft.open.js", ""),
         ]);

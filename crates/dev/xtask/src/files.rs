@@ -1,15 +1,23 @@
-//! The files of a built page, in memory. A server can only serve these.
+//! A directory tree in memory.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use anyhow::{Context, Result};
+use sha2::{Digest, Sha256};
 
 /// Files by their path relative to the page's address, with `/` between folders.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Files(BTreeMap<String, Vec<u8>>);
 
 impl Files {
+    /// Reads all files below `folder`.
+    pub(crate) fn from_folder(folder: &Path) -> Result<Self> {
+        let mut files = Self::default();
+        files.read_folder("", folder)?;
+        Ok(files)
+    }
+
     /// Adds a file, or replaces it.
     pub(crate) fn add(&mut self, name: &str, bytes: Vec<u8>) {
         self.0.insert(name.to_owned(), bytes);
@@ -30,32 +38,10 @@ impl Files {
         self.0.iter().map(|(name, bytes)| (&**name, &**bytes))
     }
 
-    /// The names of files that differ, or that only one side has.
-    pub(crate) fn differences(&self, other: &Self) -> Vec<String> {
-        let names: BTreeSet<&String> = self.0.keys().chain(other.0.keys()).collect();
-        let differ = |name: &&&String| self.0.get(**name) != other.0.get(**name);
-        names
-            .iter()
-            .filter(differ)
-            .map(|name| (*name).clone())
-            .collect()
-    }
-
     /// Adds a file under its own name.
     pub(crate) fn copy_file(&mut self, path: &Path) -> Result<()> {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         self.read(&name, path)
-    }
-
-    /// Adds a folder under its own name.
-    pub(crate) fn copy_folder(&mut self, path: &Path) -> Result<()> {
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        self.read_folder(&format!("{name}/"), path)
-    }
-
-    /// Adds everything in a folder.
-    pub(crate) fn copy_all(&mut self, path: &Path) -> Result<()> {
-        self.read_folder("", path)
     }
 
     /// Writes all files into an empty or new folder.
@@ -93,22 +79,8 @@ impl Files {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn files_that_differ_or_that_one_side_lacks_are_named() {
-        let of = |files: &[(&str, &str)]| {
-            let mut all = Files::default();
-            for (name, text) in files {
-                all.add(name, text.as_bytes().to_vec());
-            }
-            all
-        };
-        let ours = of(&[("a", "1"), ("b", "1"), ("c", "1")]);
-        let theirs = of(&[("a", "1"), ("b", "2"), ("d", "1")]);
-        assert_eq!(ours.differences(&theirs), ["b", "c", "d"]);
-        assert!(ours.differences(&ours).is_empty());
-    }
+/// The SHA-256 of `bytes`, in hexadecimal.
+pub(crate) fn hex_digest(bytes: &[u8]) -> String {
+    let digest = Sha256::digest(bytes);
+    digest.iter().map(|byte| format!("{byte:02x}")).collect()
 }

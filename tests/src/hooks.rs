@@ -1,12 +1,7 @@
-//! `?hooks=1`: lets tests talk to the conductor from scripts in the page. They exchange JSON text,
-//! so that 64-bit hashes stay exact.
-//!
-//! This is a separate module, which `boot.js` loads only if the address asks for it. It talks to
-//! the conductor through the page's [`app::platform::hooks`], in the bytes that page and conductor
-//! exchange.
+//! `?hooks=1`: lets scripts of end-to-end tests talk to the conductor. They exchange JSON text, so
+//! that 64-bit hashes stay exact. The page's side is [`app::platform::hooks`].
 
-use std::{cell::RefCell, rc::Rc};
-use types::sorted::SortedMap;
+use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
 use app::platform::hooks::{FIRST, PORT};
 use js_sys::{ArrayBuffer, Function, Object, Promise, Reflect, Uint8Array};
@@ -19,7 +14,7 @@ use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 #[derive(Default)]
 struct Waiting {
     next: AskId,
-    resolvers: SortedMap<AskId, Function>,
+    resolvers: BTreeMap<AskId, Function>,
 }
 
 /// The connection through the page.
@@ -30,8 +25,7 @@ struct Port {
 }
 
 /// Defines `window.playground`.
-fn main() {
-    console_error_panic_hook::set_once();
+pub fn install() {
     let window = js_sys::global();
     let page = get(&window, PORT);
     let port = Port {

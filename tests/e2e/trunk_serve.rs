@@ -1,0 +1,45 @@
+//! The development server.
+
+use std::net::{Ipv4Addr, TcpListener, TcpStream};
+use std::time::Duration;
+
+use anyhow::{Context, Result};
+use tests::harness::{Options, PATIENCE, Page, alone, root, until};
+
+/// Trunk may have to link the programs first.
+const BUILD_TIMEOUT: Duration = Duration::from_secs(600);
+
+#[tokio::test]
+#[ignore = "builds the page twice"]
+async fn trunk_serve_reloads_the_page_after_a_change() -> Result<()> {
+    alone(|bench| async move {
+        let (watched, dist) = (tempfile::tempdir()?, tempfile::tempdir()?);
+        let address = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
+        let path = std::env::var_os("E2E_TRUNK_PATH").context("E2E_TRUNK_PATH is not set")?;
+        let mut trunk = tokio::process::Command::new("trunk");
+        trunk.current_dir(root()).env("PATH", path);
+        trunk.env_remove("NO_COLOR").kill_on_drop(true);
+        trunk.args(["serve", "--skip-version-check", "--log", "error"]);
+        trunk.args(["--port", &address.port().to_string()]);
+        trunk.arg("--watch").arg(watched.path());
+        let _trunk = trunk.arg("--dist").arg(dist.path()).spawn()?;
+        until("Trunk listens", BUILD_TIMEOUT, async || {
+            Ok(TcpStream::connect(address).ok())
+        })
+        .await?;
+
+        let page = Page::new(bench.browser(&Options::default()).await?, "");
+        page.session
+            .driver
+            .goto(format!("http://{address}/"))
+            .await?;
+        let is_running = "return !window.isOld && document.querySelector('.store') !== null";
+        let running = async || Ok(page.script::<bool>(is_running, &[]).await?.then_some(()));
+        until("the stores are drawn", PATIENCE, running).await?;
+        page.script::<bool>("return window.isOld = true", &[])
+            .await?;
+        std::fs::write(watched.path().join("view.rs"), "changed")?;
+        until("the page reloads", BUILD_TIMEOUT, running).await
+    })
+    .await
+}

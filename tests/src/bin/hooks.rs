@@ -1,0 +1,6 @@
+//! The program that the tests' server adds to the page. See `tests::hooks`.
+
+fn main() {
+    #[cfg(target_arch = "wasm32")]
+    tests::hooks::install();
+}
