@@ -1117,3 +1117,4 @@ own-hand-broken = { $store } breaks a rule: { $rule }
 
 hand-in-text = Send this link to your teacher. It contains all that you did here. Nothing is uploaded.
 chapters-label = Chapters
+list-comma = { $head }, { $tail }

@@ -1094,3 +1094,4 @@ own-hand-broken = { $store } 违反了规则：{ $rule }
 
 hand-in-text = 把这个链接发给老师。它包含你在这里做过的全部操作，不会上传任何内容。
 chapters-label = 章节
+list-comma = { $head }，{ $tail }

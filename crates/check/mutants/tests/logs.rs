@@ -11,12 +11,12 @@ mod support;
 
 use std::collections::BTreeMap;
 
+use i18n::Lang;
 use log_check::{LogCheck, Report, Verdict};
 use mutants::InjectedBug;
 use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use simulator::group::trial::{self, Trial};
-use symptoms::Lang;
 use types::raft::Preset;
 
 use support::on_two_threads;

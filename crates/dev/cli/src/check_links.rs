@@ -14,8 +14,8 @@ use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
+use i18n::Lang;
 use submissions::{Exercise, File, HandIn, Outcome, Row, SECONDS_MAX, Status, Task, Unchecked};
-use symptoms::Lang;
 
 /// Options of `check-links`.
 #[derive(Debug, Args)]

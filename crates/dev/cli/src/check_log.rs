@@ -11,8 +11,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Args;
+use i18n::Lang;
 use log_check::{LogCheck, Place, Report, Verdict};
-use symptoms::Lang;
 
 /// Options of `check-log`.
 #[derive(Debug, Args)]

@@ -15,12 +15,12 @@ use std::time::Instant;
 
 use anyhow::{Context, Result, bail};
 use clap::Args;
+use i18n::Lang;
 use lab::{
     Bug, Cause, Program, Progress, Refusal, RunResult, SavedRun, Schedule, Search, ToRunner,
     Verdict,
 };
 use serde::Serialize;
-use symptoms::Lang;
 
 use self::runner::Runner;
 

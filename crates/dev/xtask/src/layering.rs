@@ -19,24 +19,24 @@ const ONLY: [(&str, &[&str]); 13] = [
     ("trace", &[]),
     (
         "log-check",
-        &["symptoms", "types", "port", "linearizability", "trace"],
+        &[
+            "i18n",
+            "symptoms",
+            "types",
+            "port",
+            "linearizability",
+            "trace",
+        ],
     ),
     ("wasi-host", &[]),
     (
         "lab",
-        &[
-            "symptoms",
-            "types",
-            "trace",
-            "port",
-            "log-check",
-            "wasi-host",
-        ],
+        &["i18n", "types", "trace", "port", "log-check", "wasi-host"],
     ),
     (
         "lab-worker",
         &[
-            "symptoms",
+            "i18n",
             "types",
             "trace",
             "port",
@@ -46,10 +46,14 @@ const ONLY: [(&str, &[&str]); 13] = [
             "lab",
         ],
     ),
-    ("app-logic", &["symptoms", "types", "log-check", "protocol"]),
+    (
+        "app-logic",
+        &["i18n", "symptoms", "types", "log-check", "protocol"],
+    ),
     (
         "app",
         &[
+            "i18n",
             "symptoms",
             "types",
             "log-check",
@@ -61,7 +65,7 @@ const ONLY: [(&str, &[&str]); 13] = [
     (
         "lab-page",
         &[
-            "symptoms",
+            "i18n",
             "types",
             "trace",
             "log-check",

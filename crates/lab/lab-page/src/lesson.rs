@@ -66,8 +66,8 @@ impl Lesson {
 
 #[cfg(test)]
 mod tests {
+    use i18n::Lang;
     use lab::SavedRun;
-    use symptoms::Lang;
 
     use super::*;
 

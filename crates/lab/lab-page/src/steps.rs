@@ -1,9 +1,9 @@
 //! What led to the failure of a run, step by step.
 
+use i18n::Lang;
 use lab::{Cause, Crash, Waiting};
 use log_check::trace::{Code, Moment};
 use protocol::watched::WatchedMoment;
-use symptoms::Lang;
 use types::{id::StoreId, time::VirtualTime};
 
 /// A part of the explanation.

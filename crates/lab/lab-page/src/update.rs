@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use app_logic::i18n::format::clip;
+use i18n::Lang;
 use lab::{Cause, Program, Refusal, RunResult, SavedRun, Schedule, UnreadableRun};
 use log_check::{
     LoggedRun,
@@ -12,7 +13,6 @@ use log_check::{
     },
 };
 use protocol::watched::{FromOwnRaft, WatchedMoment};
-use symptoms::Lang;
 use trace::Timed;
 use types::{id::StoreId, time::VirtualTime};
 

@@ -1,7 +1,7 @@
 //! Servers that are driven by hand: actions on the stage become orders to the user's program.
 
+use i18n::Lang;
 use lab::{Begin, COMMAND_MAX, Live, Machine, MessageOrder, Order, Program, RefusedOrder, Stopped};
-use symptoms::Lang;
 use types::{
     action::{Acted, Action, DELAY_MS_MAX, MessageAction, Misuse, OperationId},
     event::{EventId, MadeBy},

@@ -1,8 +1,8 @@
 //! Why a run is bad, and how this is said.
 
+use i18n::Lang;
 use log_check::trace::{BrokenRule, Code, Moment, Standstill};
 use serde::{Deserialize, Serialize};
-use symptoms::Lang;
 
 use crate::go_output::{Crash, KEEPS_LOCK, Waiting};
 

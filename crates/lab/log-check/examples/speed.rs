@@ -4,8 +4,8 @@
 
 use std::time::Instant;
 
+use i18n::Lang;
 use log_check::LogCheck;
-use symptoms::Lang;
 
 /// The size of each log in bytes.
 const SIZE: usize = 100_000_000;

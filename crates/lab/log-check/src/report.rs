@@ -2,8 +2,9 @@
 
 use std::fmt;
 
+use i18n::Lang;
 use serde::{Deserialize, Serialize};
-use symptoms::{Demo, Lang};
+use symptoms::Demo;
 use types::{codec, verdict::Invariant};
 
 use crate::finding::{Broken, Finding, Grade};

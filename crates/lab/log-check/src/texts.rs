@@ -1,7 +1,7 @@
 //! What the report says, in both languages. `{0}` is the first value, and so on. `{0|line|lines}`
 //! is the word that fits the first value, for one or for many.
 
-use symptoms::Lang;
+use i18n::Lang;
 
 /// A text in both languages.
 #[derive(Debug, Clone, Copy)]

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use cluster::ENGINE_VERSION;
+use i18n::Lang;
 use serde::{Deserialize, Serialize};
-use symptoms::Lang;
 use types::{permission::PERMISSIONS, time::VirtualTime};
 
 use crate::{

@@ -1,6 +1,6 @@
 //! What the check says, in both languages. `{0}` is the first value, and so on.
 
-use symptoms::Lang;
+use i18n::Lang;
 
 /// A text in English and in Chinese.
 #[derive(Debug, Clone, Copy)]

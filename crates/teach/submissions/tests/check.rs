@@ -4,6 +4,7 @@ use cluster::{
     ClusterConfig, Conductor, ENGINE_VERSION, ExternalInput, MemoryHost, Position, RecordedInput,
     Recording, Server, replay,
 };
+use i18n::Lang;
 use mutants::RULE_REGISTRIES;
 use protocol::link::fragment;
 use scenario::{Changes, Line, Run, Scenario};
@@ -11,7 +12,6 @@ use submissions::{
     Ending, Exercise, File, HandIn, Outcome, Played, Refusal, Row, Status, Task, Unchecked,
     note_duplicates, read_list, summary, table,
 };
-use symptoms::Lang;
 use types::{action::Action, id::StoreId, io::Stop, permission::Permission, time::VirtualTime};
 
 const WEEK: &str = r#"

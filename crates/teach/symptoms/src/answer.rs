@@ -1,27 +1,9 @@
 //! The messages between the page and the finder's worker.
 
+use i18n::Lang;
 use serde::{Deserialize, Serialize};
 
 use crate::demo::Demo;
-
-/// The language of an answer.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub enum Lang {
-    /// English.
-    #[default]
-    En,
-    /// Simplified Chinese.
-    Zh,
-}
-
-impl Lang {
-    pub(crate) fn pick<T>(self, en: T, zh: T) -> T {
-        match self {
-            Self::En => en,
-            Self::Zh => zh,
-        }
-    }
-}
 
 /// A course or library with its own catalog.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,8 +3,10 @@
 
 use std::collections::BTreeMap;
 
+use i18n::Lang;
+
 use crate::{
-    answer::{Course, Lang, TestGroup},
+    answer::{Course, TestGroup},
     data::{DataError, Entry, entries},
     input::Input,
     template::{Fit, Template},

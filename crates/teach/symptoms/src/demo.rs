@@ -2,10 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    answer::Lang,
-    data::{DataError, Entry, entries},
-};
+use i18n::Lang;
+
+use crate::data::{DataError, Entry, entries};
 
 pub(crate) const DEMOS: &str = include_str!("../data/demos.txt");
 

@@ -18,9 +18,7 @@ mod library;
 mod show;
 mod template;
 
-pub use answer::{
-    Answer, Cause, CodeLine, Course, Found, Lang, Outcome, Piece, Question, TestGroup,
-};
+pub use answer::{Answer, Cause, CodeLine, Course, Found, Outcome, Piece, Question, TestGroup};
 pub use data::DataError;
 pub use demo::{Demo, FIRST_SEED, Step, Target, demo};
 pub use library::Library;

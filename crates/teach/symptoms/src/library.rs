@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use i18n::Lang;
+
 use crate::{
-    answer::{Answer, Course, Found, Lang, Outcome, Question},
+    answer::{Answer, Course, Found, Outcome, Question},
     catalog::{Catalog, Symptom},
     data::{DataError, entries},
     demo::{DEMOS, Demo},

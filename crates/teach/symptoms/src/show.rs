@@ -1,7 +1,9 @@
 //! Converts catalog entries into the values that the page displays.
 
+use i18n::Lang;
+
 use crate::{
-    answer::{Cause, CodeLine, Found, Lang, Piece},
+    answer::{Cause, CodeLine, Found, Piece},
     catalog::{Link, Symptom},
     demo::Demo,
     input::Input,

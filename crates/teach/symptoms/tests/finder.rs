@@ -2,8 +2,9 @@
 
 use std::sync::LazyLock;
 
+use i18n::Lang;
 use proptest::prelude::*;
-use symptoms::{Answer, Course, Found, Lang, Library, Outcome, Question};
+use symptoms::{Answer, Course, Found, Library, Outcome, Question};
 
 static LIBRARY: LazyLock<Library> =
     LazyLock::new(|| Library::read().unwrap_or_else(|error| panic!("{error}")));

@@ -1,9 +1,9 @@
 //! The role of a worker that checks hand-ins. Its page is a script (`www/handins.js`), so messages
 //! are plain objects. Each request gets one [`Reply`].
 
+use i18n::Lang;
 use serde::{Deserialize, Serialize};
 use submissions::{Exercise, HandIn, Outcome, Row, SECONDS_MAX, Task, Unchecked};
-use symptoms::Lang;
 
 #[derive(Deserialize)]
 enum Request {

@@ -21,14 +21,11 @@ use app::{
     platform::browser,
     view::{finder::prose, icons::icon},
 };
-use app_logic::{
-    i18n::{Arg, Locale},
-    state::appearance,
-};
+use app_logic::i18n::{Arg, Locale};
+use i18n::Lang;
 use js_sys::Array;
 use lab::{Program, Refusal, UnreadableRun};
 use log_check::trace::Code;
-use symptoms::Lang;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -70,10 +67,7 @@ impl ViewContext<'_> {
 
     /// The language of the texts about runs.
     const fn lang(self) -> Lang {
-        match self.words.lang {
-            appearance::Lang::En => Lang::En,
-            appearance::Lang::Zh => Lang::Zh,
-        }
+        self.words.lang
     }
 }
 

@@ -1,7 +1,7 @@
 //! One run: what broke first, in which lines of the user's code, and what the program printed then.
 
 use app::view::{finder::prose, icons::icon};
-use app_logic::i18n::{Arg, Sentence, format::seconds};
+use app_logic::i18n::{Arg, Message, format::seconds};
 use lab::{Cause, Crash};
 use log_check::trace::Code;
 use yew::prelude::*;
@@ -251,9 +251,9 @@ fn ending(cx: ViewContext<'_>, build: &Build, shown: &Shown, last_us: Option<u64
 }
 
 /// A short duration in milliseconds, and a long one as elsewhere.
-fn short_time(ms: u64) -> Sentence {
+fn short_time(ms: u64) -> Message {
     match ms {
-        0..2_000 => Sentence::plain("time-ms").with("count", Arg::Count(ms)),
+        0..2_000 => Message::new("time-ms").with("count", Arg::Count(ms)),
         _ => tests::time(ms),
     }
 }

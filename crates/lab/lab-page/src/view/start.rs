@@ -190,9 +190,9 @@ fn example(cx: ViewContext<'_>) -> Html {
 
 #[cfg(test)]
 mod tests {
-    use app_logic::{i18n::Locale, state::appearance};
+    use app_logic::i18n::Locale;
+    use i18n::Lang;
     use lab::SavedRun;
-    use symptoms::Lang;
 
     use super::*;
     use crate::{source::quote, steps};
@@ -205,7 +205,7 @@ mod tests {
         let run = SavedRun::read(FILE).expect("record it again");
         let cause = run.result.cause.expect("it breaks a rule");
         let texts = include_str!("../../../../../www/locales/own-raft.en.ftl");
-        let words = Locale::read(appearance::Lang::En, texts);
+        let words = Locale::read(Lang::En, texts);
         assert_eq!(words.t("example-title"), cause.title(Lang::En));
         let program = lab::Program {
             files: run.files,

@@ -4,7 +4,7 @@ use app::{
     platform::browser,
     view::{finder::prose, icons::icon},
 };
-use app_logic::i18n::{Arg, Sentence, format::grouped};
+use app_logic::i18n::{Arg, Message, format::grouped};
 use lab::{Bug, BugTest, Cause, Crash, Schedule, TestCount, Verdict, Waiting};
 use log_check::trace::Code;
 use yew::prelude::*;
@@ -57,21 +57,21 @@ pub(super) fn tests(cx: ViewContext<'_>, build: &Build) -> Html {
 
 /// A duration in its largest unit, rounded.
 #[must_use]
-pub(crate) fn time(ms: u64) -> Sentence {
+pub(crate) fn time(ms: u64) -> Message {
     let seconds = ms.div_ceil(1_000);
     let (key, count) = match seconds {
         0..120 => ("time-seconds", seconds),
         120..7_200 => ("time-minutes", (seconds + 30) / 60),
         _ => ("time-hours", (seconds + 1_800) / 3_600),
     };
-    Sentence::plain(key).with("count", Arg::Count(count))
+    Message::new(key).with("count", Arg::Count(count))
 }
 
 /// The state in one sentence.
 #[must_use]
-pub(crate) fn title(search: &Search) -> Sentence {
+pub(crate) fn title(search: &Search) -> Message {
     let progress = &search.progress;
-    let counted = |key, count: usize| Sentence::plain(key).with("count", count);
+    let counted = |key, count: usize| Message::new(key).with("count", count);
     let not_run = progress.count(Verdict::NotRun);
     match progress.verdict() {
         _ if !progress.bugs.is_empty() => counted("tests-bugs", progress.bugs.len()),
@@ -80,11 +80,11 @@ pub(crate) fn title(search: &Search) -> Sentence {
         }
         Verdict::Passed if search.is_done() => {
             let passed = progress.tests.iter().map(|test| u64::from(test.passed));
-            Sentence::plain("tests-none").with("count", Arg::Count(passed.sum()))
+            Message::new("tests-none").with("count", Arg::Count(passed.sum()))
         }
         _ if not_run > 0 && !search.is_running => counted("tests-not-run", not_run),
-        _ if search.has_run_all() => Sentence::plain("tests-none-yet"),
-        _ => Sentence::plain("tests-first"),
+        _ if search.has_run_all() => Message::new("tests-none-yet"),
+        _ => Message::new("tests-first"),
     }
 }
 

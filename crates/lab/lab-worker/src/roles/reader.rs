@@ -1,8 +1,8 @@
 //! Checks the user's log files. The page starts a new worker for each log.
 
+use i18n::Lang;
 use js_sys::{Array, ArrayBuffer, Date, Reflect, Uint8Array};
 use log_check::{Answer, LogCheck, Place};
-use symptoms::Lang;
 use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
 use web_sys::Blob;
 

@@ -3,8 +3,8 @@
 //! `linearizability` has proved that no order of all requests explains the answers. A sentence here
 //! claims more only if a few requests prove it alone.
 
+use i18n::Lang;
 use serde::{Deserialize, Serialize};
-use symptoms::Lang;
 use trace::Call;
 
 use crate::texts::{Text, texts};

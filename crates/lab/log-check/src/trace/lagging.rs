@@ -1,8 +1,8 @@
 //! The followers of a TinyKV for which a leader waits, because without them no majority has its
 //! next entry.
 
+use i18n::Lang;
 use serde::{Deserialize, Serialize};
-use symptoms::Lang;
 
 use crate::texts::{Text, texts};
 

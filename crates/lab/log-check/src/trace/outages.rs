@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use i18n::Lang;
 use serde::{Deserialize, Serialize};
-use symptoms::Lang;
 use trace::{Unserved, store_of};
 
 use crate::texts::{Text, texts};

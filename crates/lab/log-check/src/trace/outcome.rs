@@ -1,7 +1,7 @@
 //! What a run shows, as data. The texts are made where they are shown.
 
+use i18n::Lang;
 use serde::{Deserialize, Serialize};
-use symptoms::Lang;
 use trace::{Code, Kind, ResponseFlaw, WaitingWorker, store_of};
 use types::verdict::Invariant;
 

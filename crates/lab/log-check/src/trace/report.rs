@@ -1,6 +1,6 @@
 //! The verdict on a trace as a report, for `check-log`.
 
-use symptoms::Lang;
+use i18n::Lang;
 use trace::Code;
 
 use crate::finding::Grade;

@@ -1,6 +1,6 @@
 //! What the verdict on a trace says, in both languages.
 
-use symptoms::Lang;
+use i18n::Lang;
 use trace::Kind;
 
 use crate::finding::Broken;

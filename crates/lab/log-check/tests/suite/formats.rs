@@ -1,7 +1,7 @@
 //! The lines of etcd, TiKV and TinyKV, and the page's example.
 
+use i18n::Lang;
 use log_check::{FILES_MAX, Grade, LogCheck, Verdict};
-use symptoms::Lang;
 
 use super::support::{broken, lines, report, report_in};
 

@@ -1,7 +1,7 @@
 //! What the tests have in common.
 
+use i18n::Lang;
 use log_check::{LogCheck, Place, Report};
-use symptoms::Lang;
 
 /// The lines of a text, without the indentation that the source gives them.
 pub(crate) fn lines(text: &str) -> String {

@@ -1,7 +1,7 @@
 //! Logs that leave a doubt. They neither accuse nor acquit anybody.
 
+use i18n::Lang;
 use log_check::{Report, Verdict};
-use symptoms::Lang;
 
 use super::support::{broken, lines, report, report_in};
 

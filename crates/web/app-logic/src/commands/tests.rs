@@ -12,7 +12,7 @@ use types::{
 
 use crate::{
     commands::{self, DisabledReason},
-    i18n::{Locale, variants},
+    i18n::{english, variants},
     state::{
         State,
         appearance::{Lang, Theme},
@@ -147,7 +147,7 @@ fn a_students_server_0_is_not_the_scheduler() {
     let start = page(frame).availability(commands::START.on(store));
     assert!(start.is_ok(), "{start:?}");
     let said = variants::action_on_servers(&Action::Crash { store });
-    assert_eq!(said.args, [("store", "S0".into())]);
+    assert_eq!(said.args, [("store".into(), "S0".into())]);
 }
 
 #[test]
@@ -546,12 +546,12 @@ fn whatever_is_done_to_a_store_is_found_and_has_a_text_and_a_permission() {
     let mut frame = scheduled();
     frame.stores[1].life = Life::Crashed;
     let state = page(frame);
-    let (mut found, words) = (BTreeSet::new(), Locale::english());
+    let (mut found, words) = (BTreeSet::new(), english());
     for command in state.commands(&[S1, S2]) {
         found.insert(command.id());
         if let Ok(Msg::Act(action)) = state.confirmed(command) {
             let key = variants::action(&action).key;
-            assert!(words.has(key), "{command:?} has no text: {key}");
+            assert!(words.has(&key), "{command:?} has no text: {key}");
             assert_eq!(command.allowed_by(), Some(action.permission()));
         }
     }

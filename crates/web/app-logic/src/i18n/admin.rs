@@ -9,13 +9,13 @@ use types::{
 };
 
 use super::{
-    Arg, Sentence,
+    Message,
     format::shown,
     variants::{self, named},
 };
 
 /// What the user asked a peer to do.
-pub(super) fn command(command: &AdminCommand, store: StoreId) -> Sentence {
+pub(super) fn command(command: &AdminCommand, store: StoreId) -> Message {
     match command {
         AdminCommand::TransferLeader { to } => {
             named("done-transfer", store).with("peer", to.to_string())
@@ -44,8 +44,8 @@ pub(super) fn command(command: &AdminCommand, store: StoreId) -> Sentence {
 }
 
 /// What the user asked the scheduler to do.
-pub(super) fn operator(request: &OperatorRequest) -> Sentence {
-    let about = |key, region: &RegionId| Sentence::plain(key).with("region", region.to_string());
+pub(super) fn operator(request: &OperatorRequest) -> Message {
+    let about = |key, region: &RegionId| Message::new(key).with("region", region.to_string());
     let on = |key, region: &RegionId, store: &StoreId| {
         about(key, region).with("store", store.to_string())
     };
@@ -68,7 +68,7 @@ pub(super) fn operator(request: &OperatorRequest) -> Sentence {
 }
 
 /// An operator step that the user asked a peer for.
-fn step(step: &OperatorStep, store: StoreId) -> Sentence {
+fn step(step: &OperatorStep, store: StoreId) -> Message {
     let about = |key, peer: &PeerMeta| {
         named(key, store)
             .with("peer", peer.id.to_string())
@@ -91,42 +91,42 @@ fn step(step: &OperatorStep, store: StoreId) -> Sentence {
 }
 
 /// The notice for a failed request: what was requested, and why it failed.
-pub(super) fn failure(action: &Action, error: AdminError) -> Vec<Sentence> {
+pub(super) fn failure(action: &Action, error: AdminError) -> Vec<Message> {
     let outcome = if error.may_take_effect() {
-        Sentence::plain("admin-unconfirmed")
+        Message::new("admin-unconfirmed")
     } else {
-        Sentence::plain("admin-rejected")
+        Message::new("admin-rejected")
     };
-    let request = Arg::List(vec![variants::action(action)]);
+    let request = variants::action(action);
     vec![outcome.with("request", request), reason(error)]
 }
 
-fn reason(error: AdminError) -> Sentence {
+fn reason(error: AdminError) -> Message {
     match error {
         AdminError::StoreDown(store) => named("admin-store-down", store),
-        AdminError::SchedulerUnavailable => Sentence::plain("admin-scheduler-unavailable"),
-        AdminError::SchedulerNotReady => Sentence::plain("admin-scheduler-not-ready"),
+        AdminError::SchedulerUnavailable => Message::new("admin-scheduler-unavailable"),
+        AdminError::SchedulerNotReady => Message::new("admin-scheduler-not-ready"),
         AdminError::NoPeer(store) => named("admin-no-peer", store),
         AdminError::HasPeer(store) => named("admin-has-peer", store),
         AdminError::NotLeader(store) => named("admin-not-leader", store),
-        AdminError::NoLeader => Sentence::plain("admin-no-leader"),
-        AdminError::NotVoter => Sentence::plain("admin-not-voter"),
-        AdminError::NoChange => Sentence::plain("admin-no-change"),
-        AdminError::ChangeInProgress => Sentence::plain("admin-change-in-progress"),
-        AdminError::TransferInProgress => Sentence::plain("admin-transfer-in-progress"),
-        AdminError::Busy => Sentence::plain("admin-busy"),
-        AdminError::UnsafeChange => Sentence::plain("admin-unsafe-change"),
+        AdminError::NoLeader => Message::new("admin-no-leader"),
+        AdminError::NotVoter => Message::new("admin-not-voter"),
+        AdminError::NoChange => Message::new("admin-no-change"),
+        AdminError::ChangeInProgress => Message::new("admin-change-in-progress"),
+        AdminError::TransferInProgress => Message::new("admin-transfer-in-progress"),
+        AdminError::Busy => Message::new("admin-busy"),
+        AdminError::UnsafeChange => Message::new("admin-unsafe-change"),
         AdminError::TransferredFirst(store) => named("admin-transferred-first", store),
-        AdminError::NoSuccessor => Sentence::plain("admin-no-successor"),
-        AdminError::BadSplitKey => Sentence::plain("admin-bad-split-key"),
-        AdminError::TooFewKeys => Sentence::plain("admin-too-few-keys"),
-        AdminError::NothingToCompact => Sentence::plain("admin-nothing-to-compact"),
-        AdminError::NoOperator => Sentence::plain("admin-no-operator"),
-        AdminError::Unsupported => Sentence::plain("admin-unsupported"),
-        AdminError::RegionChanged => Sentence::plain("admin-region-changed"),
-        AdminError::TargetUnreachable => Sentence::plain("admin-target-unreachable"),
-        AdminError::Canceled => Sentence::plain("admin-canceled"),
-        AdminError::Interrupted => Sentence::plain("admin-interrupted"),
-        AdminError::TimedOut => Sentence::plain("admin-timed-out"),
+        AdminError::NoSuccessor => Message::new("admin-no-successor"),
+        AdminError::BadSplitKey => Message::new("admin-bad-split-key"),
+        AdminError::TooFewKeys => Message::new("admin-too-few-keys"),
+        AdminError::NothingToCompact => Message::new("admin-nothing-to-compact"),
+        AdminError::NoOperator => Message::new("admin-no-operator"),
+        AdminError::Unsupported => Message::new("admin-unsupported"),
+        AdminError::RegionChanged => Message::new("admin-region-changed"),
+        AdminError::TargetUnreachable => Message::new("admin-target-unreachable"),
+        AdminError::Canceled => Message::new("admin-canceled"),
+        AdminError::Interrupted => Message::new("admin-interrupted"),
+        AdminError::TimedOut => Message::new("admin-timed-out"),
     }
 }

@@ -13,7 +13,7 @@ use types::{
     view::{FactBody, RegionChange},
 };
 
-use crate::i18n::{Arg, Sentence, format::ends};
+use crate::i18n::{Message, format::ends, injected_bugs};
 
 /// The name of a fact in attributes.
 #[must_use]
@@ -67,7 +67,7 @@ pub fn term(body: &FactBody) -> Option<Term> {
 /// What happened, as a sentence that follows the store's name. It calls each of `peers` by its
 /// store.
 #[must_use]
-pub fn sentence(fact: &FactFrame, frame: &Frame, peers: &[PeerMeta]) -> Sentence {
+pub fn sentence(fact: &FactFrame, frame: &Frame, peers: &[PeerMeta]) -> Message {
     // A tick is as long as the store's own clock says.
     let store = frame.stores.iter().find(|store| store.id == fact.store);
     let rate = store.map_or(ClockRate::TRUE, |store| store.clock_rate);
@@ -83,42 +83,40 @@ pub(super) fn peer_name(peers: &[PeerMeta], peer: PeerId) -> String {
 }
 
 /// What happened, as a sentence without the store.
-fn body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Sentence {
+fn body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
     match body {
         FactBody::Started {
             incarnation,
             hard_state,
             entries,
             ..
-        } => Sentence::plain("fact-started")
+        } => Message::new("fact-started")
             .with("life", incarnation.get().to_string())
             .with("term", hard_state.term.get().to_string())
             .with("entries", entries.len()),
         FactBody::Raft(fact) => raft(fact, peers, tick_us),
-        FactBody::Applied { to, .. } => {
-            Sentence::plain("fact-applied").with("index", to.to_string())
-        }
-        FactBody::Flushed { to } => Sentence::plain("fact-flushed").with("index", to.to_string()),
+        FactBody::Applied { to, .. } => Message::new("fact-applied").with("index", to.to_string()),
+        FactBody::Flushed { to } => Message::new("fact-flushed").with("index", to.to_string()),
         FactBody::Proposed { at, .. } => {
-            Sentence::plain("fact-proposed").with("index", at.index.to_string())
+            Message::new("fact-proposed").with("index", at.index.to_string())
         }
-        FactBody::TimerReset { .. } => Sentence::plain("fact-timer-reset"),
-        FactBody::TimerStopped => Sentence::plain("fact-timer-stopped"),
+        FactBody::TimerReset { .. } => Message::new("fact-timer-reset"),
+        FactBody::TimerStopped => Message::new("fact-timer-stopped"),
         FactBody::RegionChanged { region, by, .. } => region_changed(region, *by),
-        FactBody::PeerRemoved { .. } => Sentence::plain("fact-peer-removed"),
-        FactBody::Crashed(moment) => Sentence::plain(match moment {
+        FactBody::PeerRemoved { .. } => Message::new("fact-peer-removed"),
+        FactBody::Crashed(moment) => Message::new(match moment {
             CrashMoment::BeforeVote => "fact-crashed-vote",
             CrashMoment::AfterAppend => "fact-crashed-append",
             CrashMoment::InSnapshot => "fact-crashed-snapshot",
         }),
-        FactBody::RulesChanged { name: None } => Sentence::plain("fact-bug-removed"),
+        FactBody::RulesChanged { name: None } => Message::new("fact-bug-removed"),
         FactBody::RulesChanged { name: Some(name) } => {
-            Sentence::plain("fact-bug-injected").with("rule", Arg::Rule(name.clone()))
+            Message::new("fact-bug-injected").with("rule", injected_bugs::title(name))
         }
     }
 }
 
-fn region_changed(region: &Region, by: RegionChange) -> Sentence {
+fn region_changed(region: &Region, by: RegionChange) -> Message {
     let key = match by {
         RegionChange::Split => "fact-region-split",
         RegionChange::Membership => "fact-region-membership",
@@ -130,7 +128,7 @@ fn region_changed(region: &Region, by: RegionChange) -> Sentence {
         .map(|peer| peer.store.to_string())
         .collect();
     let (start, end) = ends(&region.start, &region.end);
-    Sentence::plain(key)
+    Message::new(key)
         .with("region", region.id.to_string())
         .with("start", start)
         .with("end", end)
@@ -138,10 +136,10 @@ fn region_changed(region: &Region, by: RegionChange) -> Sentence {
         .with("stores", stores.join(", "))
 }
 
-fn raft(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Sentence {
-    let about = |key, peer: &PeerId| Sentence::plain(key).with("store", peer_name(peers, *peer));
+fn raft(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Message {
+    let about = |key, peer: &PeerId| Message::new(key).with("store", peer_name(peers, *peer));
     match fact {
-        RaftFact::TermChanged { to, .. } => in_term(Sentence::plain("fact-term-changed"), *to),
+        RaftFact::TermChanged { to, .. } => in_term(Message::new("fact-term-changed"), *to),
         RaftFact::RoleChanged {
             role,
             leader,
@@ -175,10 +173,10 @@ fn raft(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Sentence {
             .with("yes", yes.to_string())
             .with("needed", needed.to_string()),
         RaftFact::Appended { entries, .. } => {
-            Sentence::plain("fact-appended").with("range", range(entries))
+            Message::new("fact-appended").with("range", range(entries))
         }
-        RaftFact::ConflictsDeleted { from } => at(Sentence::plain("fact-conflicts-deleted"), *from),
-        RaftFact::Durable { to } => at(Sentence::plain("fact-durable"), *to),
+        RaftFact::ConflictsDeleted { from } => at(Message::new("fact-conflicts-deleted"), *from),
+        RaftFact::Durable { to } => at(Message::new("fact-durable"), *to),
         RaftFact::Committed { to, evidence, .. } => at(committed(*to, evidence, peers), *to),
         RaftFact::Progressed {
             peer,
@@ -191,9 +189,9 @@ fn raft(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Sentence {
         RaftFact::ConfChanged { conf_state } => members(conf_state, peers),
         RaftFact::SnapshotSent { to, last } => at(about("fact-snapshot-sent", to), last.index),
         RaftFact::SnapshotRestored { last, .. } => {
-            at(Sentence::plain("fact-snapshot-restored"), last.index)
+            at(Message::new("fact-snapshot-restored"), last.index)
         }
-        RaftFact::Compacted { to } => at(Sentence::plain("fact-compacted"), to.index),
+        RaftFact::Compacted { to } => at(Message::new("fact-compacted"), to.index),
         RaftFact::TransferStarted { to } => about("fact-transfer-started", to),
         RaftFact::TransferEnded { to, end } => about(transfer_ended(*end), to),
         RaftFact::ReadAsked { from, commit, .. } => at(about("fact-read-asked", from), *commit),
@@ -209,23 +207,23 @@ fn raft(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Sentence {
     }
 }
 
-fn append_refused(reason: &AppendRefusal) -> Sentence {
+fn append_refused(reason: &AppendRefusal) -> Message {
     match reason {
         AppendRefusal::StaleTerm { term, own } => {
-            in_term(Sentence::plain("fact-append-stale-term"), *term)
+            in_term(Message::new("fact-append-stale-term"), *term)
                 .with("newer", own.get().to_string())
         }
-        AppendRefusal::Mismatch { prev, own } => Sentence::plain("fact-append-mismatch")
+        AppendRefusal::Mismatch { prev, own } => Message::new("fact-append-mismatch")
             .with("theirs", prev.to_string())
             .with("own", own.to_string()),
     }
 }
 
-pub(super) fn in_term(sentence: Sentence, term: Term) -> Sentence {
+pub(super) fn in_term(sentence: Message, term: Term) -> Message {
     sentence.with("term", term.get().to_string())
 }
 
-fn at(sentence: Sentence, index: LogIndex) -> Sentence {
+fn at(sentence: Message, index: LogIndex) -> Message {
     sentence.with("index", index.to_string())
 }
 
@@ -237,7 +235,7 @@ fn range(entries: &[EntryBrief]) -> String {
     }
 }
 
-fn role_changed(role: Role, leader: Option<String>, reason: RoleReason, tick_us: u64) -> Sentence {
+fn role_changed(role: Role, leader: Option<String>, reason: RoleReason, tick_us: u64) -> Message {
     let key = match (role, reason) {
         (Role::Leader, _) => "fact-leads",
         (Role::PreCandidate, RoleReason::ElectionTimeout { .. }) => "fact-asks-first",
@@ -271,52 +269,52 @@ fn role_changed(role: Role, leader: Option<String>, reason: RoleReason, tick_us:
         RoleReason::ElectionTimeout { ticks } => u64::from(ticks) * tick_us / US_PER_MS,
         _ => 0,
     };
-    Sentence::plain(key)
+    Message::new(key)
         .with("leader", leader.unwrap_or_default())
         .with("ms", silent.to_string())
 }
 
-fn vote(verdict: &VoteVerdict, pre_vote: bool, peers: &[PeerMeta]) -> Sentence {
-    let other = |key, peer: &PeerId| Sentence::plain(key).with("other", peer_name(peers, *peer));
+fn vote(verdict: &VoteVerdict, pre_vote: bool, peers: &[PeerMeta]) -> Message {
+    let other = |key, peer: &PeerId| Message::new(key).with("other", peer_name(peers, *peer));
     match (verdict, pre_vote) {
-        (VoteVerdict::Granted, false) => Sentence::plain("fact-vote-granted"),
-        (VoteVerdict::Granted, true) => Sentence::plain("fact-pre-vote-granted"),
+        (VoteVerdict::Granted, false) => Message::new("fact-vote-granted"),
+        (VoteVerdict::Granted, true) => Message::new("fact-pre-vote-granted"),
         (VoteVerdict::AlreadyVoted { vote }, false) => other("fact-vote-already", vote),
         (VoteVerdict::AlreadyVoted { vote }, true) => other("fact-pre-vote-already", vote),
         (VoteVerdict::HasLeader { leader }, false) => other("fact-vote-has-leader", leader),
         (VoteVerdict::HasLeader { leader }, true) => other("fact-pre-vote-has-leader", leader),
-        (VoteVerdict::LogBehind, false) => Sentence::plain("fact-vote-log-behind"),
-        (VoteVerdict::LogBehind, true) => Sentence::plain("fact-pre-vote-log-behind"),
+        (VoteVerdict::LogBehind, false) => Message::new("fact-vote-log-behind"),
+        (VoteVerdict::LogBehind, true) => Message::new("fact-pre-vote-log-behind"),
         (VoteVerdict::StaleTerm { own }, _) => {
-            Sentence::plain("fact-vote-stale-term").with("newer", own.get().to_string())
+            Message::new("fact-vote-stale-term").with("newer", own.get().to_string())
         }
         (VoteVerdict::LeaderLives { leader }, _) => match leader {
             Some(leader) => other("fact-vote-leader-lives", leader),
-            None => Sentence::plain("fact-vote-just-started"),
+            None => Message::new("fact-vote-just-started"),
         },
     }
 }
 
-fn vote_counted(granted: bool, pre_vote: bool, joint: Option<JointCount>) -> Sentence {
+fn vote_counted(granted: bool, pre_vote: bool, joint: Option<JointCount>) -> Message {
     match (granted, pre_vote, joint) {
         (true, false, Some(joint)) => counted_jointly("fact-vote-counted-joint", joint),
         (true, true, Some(joint)) => counted_jointly("fact-pre-vote-counted-joint", joint),
-        (true, false, None) => Sentence::plain("fact-vote-counted-yes"),
-        (true, true, None) => Sentence::plain("fact-pre-vote-counted-yes"),
-        (false, false, _) => Sentence::plain("fact-vote-counted-no"),
-        (false, true, _) => Sentence::plain("fact-pre-vote-counted-no"),
+        (true, false, None) => Message::new("fact-vote-counted-yes"),
+        (true, true, None) => Message::new("fact-pre-vote-counted-yes"),
+        (false, false, _) => Message::new("fact-vote-counted-no"),
+        (false, true, _) => Message::new("fact-pre-vote-counted-no"),
     }
 }
 
-fn counted_jointly(key: &'static str, JointCount { old, new }: JointCount) -> Sentence {
-    let add = |sentence: Sentence, (name, count): (_, u32)| sentence.with(name, count.to_string());
+fn counted_jointly(key: &'static str, JointCount { old, new }: JointCount) -> Message {
+    let add = |sentence: Message, (name, count): (_, u32)| sentence.with(name, count.to_string());
     let counts = [
         ("old", old.0),
         ("allold", old.1),
         ("new", new.0),
         ("allnew", new.1),
     ];
-    counts.into_iter().fold(Sentence::plain(key), add)
+    counts.into_iter().fold(Message::new(key), add)
 }
 
 const fn progressed(kind: ProgressKind) -> &'static str {
@@ -338,30 +336,30 @@ const fn transfer_ended(end: TransferEnd) -> &'static str {
 
 /// Why a read may be answered. An injected bug may allow a read without a valid reason. So the text
 /// states the evidence, not a conclusion.
-fn read_confirmed(evidence: &ReadEvidence) -> Sentence {
+fn read_confirmed(evidence: &ReadEvidence) -> Message {
     match evidence {
         ReadEvidence::Round { needed, answered } => counted(
             "fact-read-confirmed-round",
             answered.iter().map(|(_, round)| round >= needed),
         ),
         ReadEvidence::Lease { now_us, until_us } if now_us < until_us => {
-            Sentence::plain("fact-read-confirmed-lease")
+            Message::new("fact-read-confirmed-lease")
         }
-        ReadEvidence::Lease { .. } => Sentence::plain("fact-read-confirmed-no-lease"),
+        ReadEvidence::Lease { .. } => Message::new("fact-read-confirmed-no-lease"),
     }
 }
 
 /// How many of all voters fulfil a condition.
-fn counted(key: &'static str, voters: impl ExactSizeIterator<Item = bool>) -> Sentence {
+fn counted(key: &'static str, voters: impl ExactSizeIterator<Item = bool>) -> Message {
     let all = voters.len().to_string();
     let count = voters.filter(|fits| *fits).count();
-    Sentence::plain(key)
+    Message::new(key)
         .with("count", count.to_string())
         .with("voters", all)
 }
 
 /// The members of the group now.
-fn members(conf_state: &ConfState, peers: &[PeerMeta]) -> Sentence {
+fn members(conf_state: &ConfState, peers: &[PeerMeta]) -> Message {
     let list = |ids: &[PeerId]| {
         let names: Vec<String> = ids.iter().map(|peer| peer_name(peers, *peer)).collect();
         names.join(" ")
@@ -371,7 +369,7 @@ fn members(conf_state: &ConfState, peers: &[PeerMeta]) -> Sentence {
         (false, true) => "fact-conf-changed",
         (false, false) => "fact-conf-changed-learners",
     };
-    Sentence::plain(key)
+    Message::new(key)
         .with("voters", list(&conf_state.voters))
         .with("learners", list(&conf_state.learners))
         .with("outgoing", list(&conf_state.outgoing))
@@ -379,7 +377,7 @@ fn members(conf_state: &ConfState, peers: &[PeerMeta]) -> Sentence {
 
 /// The evidence for a commit. An injected bug may commit without a quorum, or beyond what the
 /// leader reported.
-fn committed(to: LogIndex, evidence: &CommitEvidence, peers: &[PeerMeta]) -> Sentence {
+fn committed(to: LogIndex, evidence: &CommitEvidence, peers: &[PeerMeta]) -> Message {
     match evidence {
         CommitEvidence::Quorum {
             joint: Some(joint), ..
@@ -389,13 +387,13 @@ fn committed(to: LogIndex, evidence: &CommitEvidence, peers: &[PeerMeta]) -> Sen
             matched.iter().map(|(_, matched)| *matched >= to),
         ),
         CommitEvidence::Leader { leader_commit, .. } if to > *leader_commit => {
-            Sentence::plain("fact-committed-beyond").with("commit", leader_commit.to_string())
+            Message::new("fact-committed-beyond").with("commit", leader_commit.to_string())
         }
-        CommitEvidence::Leader { .. } => Sentence::plain("fact-committed-leader"),
+        CommitEvidence::Leader { .. } => Message::new("fact-committed-leader"),
         CommitEvidence::Vote { from, .. } => {
-            Sentence::plain("fact-committed-vote").with("store", peer_name(peers, *from))
+            Message::new("fact-committed-vote").with("store", peer_name(peers, *from))
         }
-        CommitEvidence::Restart => Sentence::plain("fact-committed-restart"),
+        CommitEvidence::Restart => Message::new("fact-committed-restart"),
     }
 }
 
@@ -411,7 +409,7 @@ mod tests {
 
     use super::*;
     use crate::{
-        i18n::Locale,
+        i18n::locale,
         state::{appearance::Lang, tests::frame},
     };
 
@@ -443,7 +441,7 @@ mod tests {
         };
         for (ahead, ms) in [(1, "600"), (2, "300")] {
             frame.stores[0].clock_rate = ClockRate { ahead, of: 1 };
-            let said = Locale::new(Lang::En).say(&sentence(&fact, &frame, &[]));
+            let said = locale(Lang::En).say(&sentence(&fact, &frame, &[]));
             assert!(said.contains(&format!("for {ms} ms")), "{said}");
         }
     }
@@ -649,7 +647,7 @@ mod tests {
     fn facts_read_as_sentences_with_store_names_in_both_languages() {
         let peers = frame(0).region.peers;
         for lang in [Lang::En, Lang::Zh] {
-            let words = Locale::new(lang);
+            let words = locale(lang);
             for fact in facts() {
                 let sentence = raft(&fact, &peers, 50);
                 let text = words.say(&sentence);
@@ -662,7 +660,7 @@ mod tests {
     #[test]
     fn what_a_broken_rule_does_is_told_with_the_numbers_that_it_rests_on() {
         let peers = frame(0).region.peers;
-        let words = Locale::new(Lang::En);
+        let words = locale(Lang::En);
         let say = |fact: &RaftFact| words.say(&raft(fact, &peers, 50));
         let held = [(11, 214), (12, 9), (13, 9)];
         let held = held.map(|(peer, index)| (PeerId::new(peer), LogIndex::new(index)));
@@ -719,7 +717,7 @@ mod tests {
             entries: Vec::new(),
             applied: LogIndex::ZERO,
         };
-        let words = Locale::new(Lang::En);
+        let words = locale(Lang::En);
         let text = words.say(&body(&started, &[], 50));
         assert!(text.contains('2'), "{text}");
     }

@@ -1,5 +1,6 @@
 //! Formats bytes and numbers.
 
+pub use i18n::grouped;
 use types::store::ColumnFamily;
 
 /// At most this many bytes of a key or a value are shown. Megabytes of text would freeze the page.
@@ -123,20 +124,6 @@ pub fn repeated(value: &str) -> Option<&str> {
         element.starts_with('x') && elements().any(|(other, same)| other > *nth && same == *element)
     };
     elements().find(is_repeated).map(|(_, element)| element)
-}
-
-/// A number with a thin space between thousands.
-#[must_use]
-pub fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
-            text.push('\u{2009}');
-        }
-        text.push(digit);
-    }
-    text
 }
 
 /// A number of bytes in a fitting unit, rounded down. A kilobyte has 1,024 bytes.

@@ -1,7 +1,7 @@
 //! Texts for the injected bugs that a store can run with. Their names are stable, and a test
 //! demands a text for each.
 
-use crate::i18n::Locale;
+use super::{Locale, Message};
 
 /// The bugs by chapter: the locale key of its heading, and their names.
 pub const CHAPTERS: [(&str, &[&str]); 5] = [
@@ -92,22 +92,14 @@ fn key(name: &str) -> String {
     format!("bug-{}", name.replace('_', "-"))
 }
 
-impl Locale {
-    /// The title of an injected bug, or its name if it has no title.
-    #[must_use]
-    pub fn rule(&self, name: &str) -> String {
-        let key = key(name);
-        let words = self.t(&key);
-        if words == key {
-            name.replace('_', " ")
-        } else {
-            words
-        }
-    }
+/// The title of an injected bug.
+#[must_use]
+pub fn title(name: &str) -> Message {
+    Message::new(key(name))
+}
 
-    /// What goes wrong with an injected bug, in a sentence.
-    #[must_use]
-    pub fn symptom(&self, name: &str) -> String {
-        self.attribute(&key(name), "symptom").unwrap_or_default()
-    }
+/// A sentence on the effect of an injected bug.
+#[must_use]
+pub fn symptom(words: &Locale, name: &str) -> String {
+    words.attribute(&key(name), "symptom").unwrap_or_default()
 }

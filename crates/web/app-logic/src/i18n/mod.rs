@@ -1,7 +1,6 @@
 //! Every text on the page, from `www/locales`.
 
 mod admin;
-mod catalog;
 pub mod facts;
 pub mod format;
 pub mod injected_bugs;
@@ -9,8 +8,7 @@ mod situations;
 pub mod variants;
 pub mod verdicts;
 
-use self::catalog::{Catalog, Value};
-use crate::state::appearance::Lang;
+pub use i18n::{Arg, Lang, Locale, Message};
 
 /// The English texts that a visitor sees at first are compiled in. The others are fetched after the
 /// first frame, and other languages when the user chooses them.
@@ -27,158 +25,15 @@ const ZH: &str = concat!(
     include_str!("../../../../../www/locales/more.zh-CN.ftl")
 );
 
-/// The texts of one language.
-pub struct Locale {
-    /// Which language.
-    pub lang: Lang,
-    catalog: Catalog,
+/// The compiled-in English texts.
+#[must_use]
+pub fn english() -> Locale {
+    Locale::read(Lang::En, EN)
 }
 
-/// A value inside a sentence.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Arg {
-    /// Text that is inserted as it is.
-    Text(String),
-    /// A number that plural forms depend on.
-    Count(u64),
-    /// The name of an injected bug, shown as its title.
-    Rule(String),
-    /// The locale key of another text.
-    Key(&'static str),
-    /// Several texts in a row.
-    List(Vec<Sentence>),
-}
-
-impl From<&str> for Arg {
-    fn from(text: &str) -> Self {
-        Self::Text(text.to_owned())
-    }
-}
-
-impl From<String> for Arg {
-    fn from(text: String) -> Self {
-        Self::Text(text)
-    }
-}
-
-impl From<usize> for Arg {
-    fn from(count: usize) -> Self {
-        Self::Count(count as u64)
-    }
-}
-
-/// A text to be translated: its locale key and the values inside it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Sentence {
-    /// The locale key.
-    pub key: &'static str,
-    /// The names and values of its arguments.
-    pub args: Vec<(&'static str, Arg)>,
-}
-
-impl Sentence {
-    /// A sentence without values.
-    #[must_use]
-    pub const fn plain(key: &'static str) -> Self {
-        Self {
-            key,
-            args: Vec::new(),
-        }
-    }
-
-    /// The sentence with one more value.
-    #[must_use]
-    pub fn with(mut self, name: &'static str, value: impl Into<Arg>) -> Self {
-        self.args.push((name, value.into()));
-        self
-    }
-}
-
-impl Locale {
-    /// The English texts.
-    #[must_use]
-    pub fn english() -> Self {
-        Self::read(Lang::En, EN)
-    }
-
-    /// The texts of `lang`, from the content of its locale file.
-    #[must_use]
-    pub fn read(lang: Lang, text: &str) -> Self {
-        Self {
-            lang,
-            catalog: Catalog::read(lang, text),
-        }
-    }
-
-    /// Adds the content of another locale file in the same language.
-    pub fn add(&mut self, text: &str) {
-        self.catalog.add(text);
-    }
-
-    #[cfg(test)]
-    fn new(lang: Lang) -> Self {
-        match lang {
-            Lang::En => Self::english(),
-            Lang::Zh => Self::read(lang, ZH),
-        }
-    }
-
-    /// The text for `key`.
-    #[must_use]
-    pub fn t(&self, key: &str) -> String {
-        self.format(key, &[])
-    }
-
-    /// The text for `key` with values inserted.
-    #[must_use]
-    pub fn tr<const N: usize>(&self, key: &str, args: [(&'static str, Arg); N]) -> String {
-        self.args(key, args)
-    }
-
-    /// The text of a sentence.
-    #[must_use]
-    pub fn say(&self, sentence: &Sentence) -> String {
-        self.args(sentence.key, sentence.args.iter().cloned())
-    }
-
-    fn args(&self, key: &str, args: impl IntoIterator<Item = (&'static str, Arg)>) -> String {
-        let value = |arg| match arg {
-            Arg::Text(text) => Value::Text(text),
-            Arg::Count(count) => Value::Count(count),
-            Arg::Rule(name) => Value::Text(self.rule(&name)),
-            Arg::Key(key) => Value::Text(self.t(key)),
-            Arg::List(texts) => {
-                let texts: Vec<String> = texts.iter().map(|text| self.say(text)).collect();
-                Value::Text(texts.join(self.lang.comma()))
-            }
-        };
-        let values = args.into_iter().map(|(name, arg)| (name, value(arg)));
-        self.format(key, &values.collect::<Vec<_>>())
-    }
-
-    /// Whether there is a text for `key`.
-    #[must_use]
-    pub fn has(&self, key: &str) -> bool {
-        self.catalog.has(key)
-    }
-
-    /// The attribute `name` of the text for `key`; absent if it has none.
-    #[must_use]
-    pub fn attribute(&self, key: &str, name: &str) -> Option<String> {
-        self.catalog.attribute(key, name)
-    }
-
-    fn format(&self, key: &str, values: &[(&str, Value)]) -> String {
-        let text = self.catalog.text(key, values);
-        // Tests look for missing texts. In the page, a text can be on its way for a moment.
-        text.unwrap_or_else(|| {
-            if cfg!(test) {
-                key.to_owned()
-            } else {
-                String::new()
-            }
-        })
-    }
+#[cfg(test)]
+fn locale(lang: Lang) -> Locale {
+    Locale::read(lang, lang.pick(EN, ZH))
 }
 
 #[cfg(test)]
@@ -222,7 +77,7 @@ mod tests {
         assert_eq!(keys(EN), keys(ZH));
         assert_eq!(values(EN), values(ZH));
         for lang in [Lang::En, Lang::Zh] {
-            let words = Locale::new(lang);
+            let words = locale(lang);
             for key in keys(EN) {
                 assert!(words.has(&key), "{lang:?} lacks {key}");
             }
@@ -342,7 +197,7 @@ mod tests {
             for start in [
                 ".t(\"",
                 ".tr(\"",
-                "Sentence::plain(\"",
+                "Message::new(\"",
                 "named(\"",
                 "\"field-",
                 "\"fact-",
@@ -406,7 +261,7 @@ mod tests {
             // The form explains these two settings with the text beside them.
             let is_plain = ["stores", "preset"].contains(&spec.name);
             for lang in [Lang::En, Lang::Zh] {
-                let help = Locale::new(lang).attribute(&key, "help");
+                let help = locale(lang).attribute(&key, "help");
                 assert!(is_plain || help.is_some(), "{lang:?}: {key}");
             }
         }
@@ -427,11 +282,13 @@ mod tests {
         let nameless: Vec<_> = named.difference(&known).collect();
         assert_eq!(nameless, Vec::<&String>::new());
         for lang in [Lang::En, Lang::Zh] {
-            let words = Locale::new(lang);
+            let words = locale(lang);
             for name in injected_bugs::CHAPTERS.iter().flat_map(of) {
-                assert!(!words.symptom(name).is_empty(), "{lang:?}: {name}");
+                assert!(
+                    !injected_bugs::symptom(&words, name).is_empty(),
+                    "{lang:?}: {name}"
+                );
             }
-            assert_eq!(words.rule("no such rule"), "no such rule");
         }
     }
 
@@ -448,7 +305,7 @@ mod tests {
 
     #[test]
     fn one_thing_is_not_told_in_the_plural() {
-        let words = Locale::english();
+        let words = english();
         let say = |key, count| words.tr(key, [("count", Arg::Count(count))]);
         assert_eq!(say("history-behind", 1), "checking 1 event");
         assert_eq!(say("checks-hold", 1), "invariants hold · 1 check");

@@ -2,31 +2,31 @@
 
 use types::frame::{OperationFrame, OperationState};
 
-use super::Sentence;
+use super::Message;
 use crate::state::State;
 
 impl State {
     /// Where an operation was sent, or what it waits for. `None` if that is not known.
     #[must_use]
-    pub fn operation_detail(&self, operation: &OperationFrame) -> Option<Sentence> {
+    pub fn operation_detail(&self, operation: &OperationFrame) -> Option<Message> {
         let is_open = |one: &OperationFrame| one.state == OperationState::Open;
         if is_open(operation) && !self.running() {
-            return Some(Sentence::plain("operation-paused"));
+            return Some(Message::new("operation-paused"));
         }
         if let Some(store) = operation.asked {
             let key = match operation.sendings {
                 0 | 1 => "operation-asked",
                 _ => "operation-asked-often",
             };
-            let sentence = Sentence::plain(key).with("store", store.to_string());
+            let sentence = Message::new(key).with("store", store.to_string());
             return Some(sentence.with("times", operation.sendings.to_string()));
         }
         let mut all = self.frame.iter().flat_map(|frame| &frame.operations);
         let is_queued =
             self.settings().has_sessions() && all.any(|one| one.id < operation.id && is_open(one));
         match operation.state {
-            OperationState::Open if is_queued => Some(Sentence::plain("operation-queued")),
-            OperationState::Open => Some(Sentence::plain("operation-looks-for-leader")),
+            OperationState::Open if is_queued => Some(Message::new("operation-queued")),
+            OperationState::Open => Some(Message::new("operation-looks-for-leader")),
             _ => None,
         }
     }
@@ -81,7 +81,7 @@ mod tests {
         let queued = operation(2, OperationState::Open, 0);
         frame.operations = vec![operation(1, OperationState::Open, 1), queued.clone()];
         let detail = page(frame).operation_detail(&queued);
-        assert_eq!(detail, Some(Sentence::plain("operation-queued")));
+        assert_eq!(detail, Some(Message::new("operation-queued")));
     }
 
     #[test]

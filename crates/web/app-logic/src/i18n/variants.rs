@@ -17,8 +17,9 @@ use types::{
 use crate::{
     commands,
     i18n::{
-        Arg, Sentence, admin,
+        Arg, Message, admin,
         format::{ends, family, shown, shown_in},
+        injected_bugs,
     },
     state::{PageNotice, links::Way, setup::SetupError},
 };
@@ -187,7 +188,7 @@ pub const fn operation_key(state: &OperationState) -> &'static str {
 
 /// What virtual time waits for.
 #[must_use]
-pub fn owed(owed: Owed) -> Sentence {
+pub fn owed(owed: Owed) -> Message {
     match owed {
         Owed::Answer { store } => named("held-answer", store),
         Owed::Disk { store, .. } => named("held-disk", store),
@@ -195,17 +196,17 @@ pub fn owed(owed: Owed) -> Sentence {
     }
 }
 
-pub(super) fn named(key: &'static str, store: StoreId) -> Sentence {
+pub(super) fn named(key: &'static str, store: StoreId) -> Message {
     let name = match store {
-        StoreId::SCHEDULER => Arg::Key("scheduler-name"),
+        StoreId::SCHEDULER => Arg::Message(Message::new("scheduler-name")),
         store => store.to_string().into(),
     };
-    Sentence::plain(key).with("store", name)
+    Message::new(key).with("store", name)
 }
 
 /// Why an action is impossible now.
 #[must_use]
-pub fn misuse(misuse: &Misuse) -> Sentence {
+pub fn misuse(misuse: &Misuse) -> Message {
     match misuse {
         Misuse::NoSuchStore { store } => named("misuse-no-such-store", *store),
         Misuse::NotRunning { store } => named("misuse-not-running", *store),
@@ -213,56 +214,54 @@ pub fn misuse(misuse: &Misuse) -> Sentence {
         Misuse::NotDown { store } => named("misuse-not-down", *store),
         Misuse::AlreadyPaused { store } => named("misuse-already-paused", *store),
         Misuse::NotPaused { store } => named("misuse-not-paused", *store),
-        Misuse::BadRate => Sentence::plain("misuse-bad-rate"),
-        Misuse::NoScheduler => Sentence::plain("misuse-no-scheduler"),
-        Misuse::NoIdLeft => Sentence::plain("misuse-no-id-left"),
+        Misuse::BadRate => Message::new("misuse-bad-rate"),
+        Misuse::NoScheduler => Message::new("misuse-no-scheduler"),
+        Misuse::NoIdLeft => Message::new("misuse-no-id-left"),
         Misuse::TooManyStores { limit } => {
-            Sentence::plain("misuse-too-many-stores").with("limit", limit.to_string())
+            Message::new("misuse-too-many-stores").with("limit", limit.to_string())
         }
         Misuse::LastStore { store } => named("misuse-last-store", *store),
         Misuse::NoSuchRules { name } => {
-            Sentence::plain("misuse-no-such-bug").with("rule", name.clone())
+            Message::new("misuse-no-such-bug").with("rule", name.clone())
         }
-        Misuse::BadGroups => Sentence::plain("misuse-bad-groups"),
-        Misuse::TooLong { bytes, limit } => Sentence::plain("misuse-too-long")
+        Misuse::BadGroups => Message::new("misuse-bad-groups"),
+        Misuse::TooLong { bytes, limit } => Message::new("misuse-too-long")
             .with("bytes", bytes.to_string())
             .with("limit", limit.to_string()),
-        Misuse::BadBatch { changes, limit } => Sentence::plain("misuse-bad-batch")
+        Misuse::BadBatch { changes, limit } => Message::new("misuse-bad-batch")
             .with("changes", changes.to_string())
             .with("limit", limit.to_string()),
-        Misuse::BatchTooLong { bytes, limit } => Sentence::plain("misuse-batch-too-long")
+        Misuse::BatchTooLong { bytes, limit } => Message::new("misuse-batch-too-long")
             .with("bytes", bytes.to_string())
             .with("limit", limit.to_string()),
-        Misuse::EmptyKey => Sentence::plain("misuse-empty-key"),
+        Misuse::EmptyKey => Message::new("misuse-empty-key"),
         Misuse::NoSuchLink { store } => named("misuse-no-such-link", *store),
         Misuse::NoSuchMessage { id } => message_misuse("misuse-no-such-message", *id),
         Misuse::MessageHeld { id } => message_misuse("misuse-message-held", *id),
         Misuse::MessageNotHeld { id } => message_misuse("misuse-message-not-held", *id),
         Misuse::MessageDoubled { id } => message_misuse("misuse-message-doubled", *id),
-        Misuse::BadDelay { ms, limit } => Sentence::plain("misuse-bad-delay")
+        Misuse::BadDelay { ms, limit } => Message::new("misuse-bad-delay")
             .with("ms", ms.to_string())
             .with("limit", limit.to_string()),
-        Misuse::BadWorkload { name, min, max } => Sentence::plain("misuse-bad-workload")
+        Misuse::BadWorkload { name, min, max } => Message::new("misuse-bad-workload")
             .with("name", name.clone())
             .with("min", min.to_string())
             .with("max", max.to_string()),
         Misuse::Setting(error) => setting(error),
-        Misuse::OwnServers => Sentence::plain("misuse-own-servers"),
-        Misuse::RunEnded => Sentence::plain("misuse-run-ended"),
-        Misuse::FixedMembership => Sentence::plain("misuse-fixed-membership"),
-        Misuse::NamesNewIds => Sentence::plain("misuse-names-new-ids"),
-        Misuse::BadVoters => Sentence::plain("misuse-bad-voters"),
+        Misuse::OwnServers => Message::new("misuse-own-servers"),
+        Misuse::RunEnded => Message::new("misuse-run-ended"),
+        Misuse::FixedMembership => Message::new("misuse-fixed-membership"),
+        Misuse::NamesNewIds => Message::new("misuse-names-new-ids"),
+        Misuse::BadVoters => Message::new("misuse-bad-voters"),
         Misuse::UnderLease { name } => {
-            Sentence::plain("misuse-under-lease").with("setting", name.clone())
+            Message::new("misuse-under-lease").with("setting", name.clone())
         }
-        Misuse::NotLive { name } => {
-            Sentence::plain("misuse-not-live").with("setting", name.clone())
-        }
+        Misuse::NotLive { name } => Message::new("misuse-not-live").with("setting", name.clone()),
     }
 }
 
-fn message_misuse(key: &'static str, id: MadeBy) -> Sentence {
-    Sentence::plain(key).with("message", id.to_string())
+fn message_misuse(key: &'static str, id: MadeBy) -> Message {
+    Message::new(key).with("message", id.to_string())
 }
 
 /// The name of a misuse.
@@ -273,19 +272,19 @@ pub fn misuse_name(misuse: &Misuse) -> &'static str {
 
 /// Why a setting is invalid.
 #[must_use]
-pub fn setting(error: &SettingError) -> Sentence {
+pub fn setting(error: &SettingError) -> Message {
     match error {
         SettingError::Unknown { name } => {
-            Sentence::plain("setting-error-unknown").with("setting", name.clone())
+            Message::new("setting-error-unknown").with("setting", name.clone())
         }
-        SettingError::NotANumber { name, text } => Sentence::plain("setting-error-not-a-number")
+        SettingError::NotANumber { name, text } => Message::new("setting-error-not-a-number")
             .with("setting", name.clone())
             .with("text", text.clone()),
         SettingError::NoSuchChoice {
             name,
             text,
             choices,
-        } => Sentence::plain("setting-error-no-such-choice")
+        } => Message::new("setting-error-no-such-choice")
             .with("setting", name.clone())
             .with("text", text.clone())
             .with("choices", choices.clone()),
@@ -294,12 +293,12 @@ pub fn setting(error: &SettingError) -> Sentence {
             value,
             min,
             max,
-        } => Sentence::plain("setting-error-out-of-range")
+        } => Message::new("setting-error-out-of-range")
             .with("setting", name.clone())
             .with("value", value.to_string())
             .with("min", min.to_string())
             .with("max", max.to_string()),
-        SettingError::Order { smaller, larger } => Sentence::plain("setting-error-order")
+        SettingError::Order { smaller, larger } => Message::new("setting-error-order")
             .with("smaller", smaller.clone())
             .with("larger", larger.clone()),
     }
@@ -307,79 +306,77 @@ pub fn setting(error: &SettingError) -> Sentence {
 
 /// Why there may never be a leader.
 #[must_use]
-pub fn election(warning: ElectionWarning) -> Sentence {
+pub fn election(warning: ElectionWarning) -> Message {
     match warning {
         ElectionWarning::TooSlow {
             vote_ms,
             timeout_ms,
-        } => Sentence::plain("election-too-slow")
+        } => Message::new("election-too-slow")
             .with("vote", vote_ms.to_string())
             .with("timeout", timeout_ms.to_string()),
         ElectionWarning::TooLossy { loss_permille } => {
-            Sentence::plain("election-too-lossy").with("loss", loss_permille.to_string())
+            Message::new("election-too-lossy").with("loss", loss_permille.to_string())
         }
         ElectionWarning::TooSeldom { timeout_ms } => {
-            Sentence::plain("election-too-seldom").with("timeout", timeout_ms.to_string())
+            Message::new("election-too-seldom").with("timeout", timeout_ms.to_string())
         }
     }
 }
 
 /// Which part of the address is invalid, and why.
 #[must_use]
-pub fn setup(error: &SetupError) -> Sentence {
+pub fn setup(error: &SetupError) -> Message {
     match error {
-        SetupError::Cluster(text) => {
-            Sentence::plain("setup-bad-cluster").with("text", text.clone())
-        }
+        SetupError::Cluster(text) => Message::new("setup-bad-cluster").with("text", text.clone()),
         SetupError::Setting(error) => setting(error),
-        SetupError::Misspelt { name, meant } => Sentence::plain("setup-misspelt")
+        SetupError::Misspelt { name, meant } => Message::new("setup-misspelt")
             .with("name", name.clone())
             .with("meant", *meant),
         SetupError::Choice {
             name,
             text,
             choices,
-        } => Sentence::plain("setup-bad-choice")
+        } => Message::new("setup-bad-choice")
             .with("name", name.clone())
             .with("text", text.clone())
             .with("choices", choices.clone()),
-        SetupError::Twice(name) => Sentence::plain("setup-twice").with("name", name.clone()),
-        SetupError::Without(name, needed) => Sentence::plain("setup-without")
+        SetupError::Twice(name) => Message::new("setup-twice").with("name", name.clone()),
+        SetupError::Without(name, needed) => Message::new("setup-without")
             .with("name", *name)
             .with("needed", *needed),
-        SetupError::NotEmbedded(name) => Sentence::plain("setup-not-embedded").with("name", *name),
+        SetupError::NotEmbedded(name) => Message::new("setup-not-embedded").with("name", *name),
     }
 }
 
 /// Why a command was not carried out.
 #[must_use]
-pub fn reply(error: &ReplyError) -> Sentence {
+pub fn reply(error: &ReplyError) -> Message {
     match error {
         ReplyError::NotLeader { leader, .. } => match leader {
             Some(peer) => named("reply-not-leader-hint", peer.store),
-            None => Sentence::plain("reply-not-leader"),
+            None => Message::new("reply-not-leader"),
         },
-        ReplyError::EpochNotMatch { .. } => Sentence::plain("reply-epoch-not-match"),
+        ReplyError::EpochNotMatch { .. } => Message::new("reply-epoch-not-match"),
         ReplyError::KeyNotInRegion { region } => {
-            Sentence::plain("reply-key-not-in-region").with("region", region.to_string())
+            Message::new("reply-key-not-in-region").with("region", region.to_string())
         }
         ReplyError::RegionNotFound { region } => {
-            Sentence::plain("reply-region-not-found").with("region", region.to_string())
+            Message::new("reply-region-not-found").with("region", region.to_string())
         }
         ReplyError::StaleCommand { term } => {
-            Sentence::plain("reply-stale-command").with("term", term.get().to_string())
+            Message::new("reply-stale-command").with("term", term.get().to_string())
         }
         ReplyError::ServerIsBusy { reason } => match reason {
-            BusyReason::DirtyData => Sentence::plain("reply-busy-dirty-data"),
-            BusyReason::Uncommitted => Sentence::plain("reply-busy-uncommitted"),
+            BusyReason::DirtyData => Message::new("reply-busy-dirty-data"),
+            BusyReason::Uncommitted => Message::new("reply-busy-uncommitted"),
         },
         ReplyError::Undetermined { region } => {
-            Sentence::plain("reply-undetermined").with("region", region.to_string())
+            Message::new("reply-undetermined").with("region", region.to_string())
         }
         ReplyError::SessionAhead { seq } => {
-            Sentence::plain("reply-session-ahead").with("seq", seq.to_string())
+            Message::new("reply-session-ahead").with("seq", seq.to_string())
         }
-        ReplyError::ValueTooLong { bytes, limit } => Sentence::plain("reply-value-too-long")
+        ReplyError::ValueTooLong { bytes, limit } => Message::new("reply-value-too-long")
             .with("bytes", bytes.to_string())
             .with("limit", limit.to_string()),
     }
@@ -387,25 +384,25 @@ pub fn reply(error: &ReplyError) -> Sentence {
 
 /// Why a store stopped itself.
 #[must_use]
-pub fn stop(stop: &Stop) -> Sentence {
+pub fn stop(stop: &Stop) -> Message {
     match stop {
-        Stop::CorruptRow { table, reason } => Sentence::plain("stop-corrupt-row")
+        Stop::CorruptRow { table, reason } => Message::new("stop-corrupt-row")
             .with("table", table.name())
             .with("reason", reason.clone()),
-        Stop::InconsistentDisk { region, reason } => Sentence::plain("stop-inconsistent-disk")
+        Stop::InconsistentDisk { region, reason } => Message::new("stop-inconsistent-disk")
             .with("region", region.to_string())
             .with("reason", reason.clone()),
-        Stop::NewerDisk { found, known } => Sentence::plain("stop-newer-disk")
+        Stop::NewerDisk { found, known } => Message::new("stop-newer-disk")
             .with("found", found.to_string())
             .with("known", known.to_string()),
-        Stop::ForeignDisk { found, expected } => Sentence::plain("stop-foreign-disk")
+        Stop::ForeignDisk { found, expected } => Message::new("stop-foreign-disk")
             .with("found", found.to_string())
             .with("expected", expected.to_string()),
         Stop::CommittedOverwritten {
             region,
             index,
             term,
-        } => Sentence::plain("stop-committed-overwritten")
+        } => Message::new("stop-committed-overwritten")
             .with("region", region.to_string())
             .with("index", index.to_string())
             .with("term", term.get().to_string()),
@@ -413,43 +410,43 @@ pub fn stop(stop: &Stop) -> Sentence {
             region,
             expected,
             found,
-        } => Sentence::plain("stop-entries-skipped")
+        } => Message::new("stop-entries-skipped")
             .with("region", region.to_string())
             .with("expected", expected.to_string())
             .with("found", found.to_string()),
-        Stop::Panic { message } => Sentence::plain("stop-panic").with("message", message.clone()),
+        Stop::Panic { message } => Message::new("stop-panic").with("message", message.clone()),
     }
 }
 
 /// Why a query has no answer.
 #[must_use]
-pub fn query(error: &QueryError) -> Sentence {
+pub fn query(error: &QueryError) -> Message {
     match error {
         QueryError::NoSuchStore { store } => named("query-no-such-store", *store),
         QueryError::Silent { store } => named("query-silent", *store),
-        QueryError::Disk { reason } => Sentence::plain("query-disk").with("reason", reason.clone()),
+        QueryError::Disk { reason } => Message::new("query-disk").with("reason", reason.clone()),
     }
 }
 
 /// Why a cluster could not be opened.
 #[must_use]
-pub fn open(error: &OpenError) -> Sentence {
+pub fn open(error: &OpenError) -> Message {
     match error {
         OpenError::Settings(error) => setting(error),
-        OpenError::Newer { reason } => Sentence::plain("open-newer").with("reason", reason.clone()),
-        OpenError::Older { reason } => Sentence::plain("open-older").with("reason", reason.clone()),
+        OpenError::Newer { reason } => Message::new("open-newer").with("reason", reason.clone()),
+        OpenError::Older { reason } => Message::new("open-older").with("reason", reason.clone()),
         OpenError::Corrupt { reason } => {
-            Sentence::plain("open-corrupt").with("reason", reason.clone())
+            Message::new("open-corrupt").with("reason", reason.clone())
         }
         OpenError::Browser { reason } => {
-            Sentence::plain("open-browser").with("reason", reason.clone())
+            Message::new("open-browser").with("reason", reason.clone())
         }
     }
 }
 
 /// The name and the texts of a notice. A stopped store has a text of its own.
 #[must_use]
-pub fn notice(notice: &Notice) -> (&'static str, Vec<Sentence>) {
+pub fn notice(notice: &Notice) -> (&'static str, Vec<Message>) {
     match notice {
         Notice::CannotOpen(error) => ("CannotOpen", vec![open(error)]),
         Notice::DiskRefused { store, reason } => (
@@ -458,7 +455,7 @@ pub fn notice(notice: &Notice) -> (&'static str, Vec<Sentence>) {
         ),
         Notice::Unsaved { reason } => (
             "Unsaved",
-            vec![Sentence::plain("notice-unsaved").with("reason", reason.clone())],
+            vec![Message::new("notice-unsaved").with("reason", reason.clone())],
         ),
         Notice::StoreStopped { store, stop: why } => (
             "StoreStopped",
@@ -466,14 +463,14 @@ pub fn notice(notice: &Notice) -> (&'static str, Vec<Sentence>) {
         ),
         Notice::Refused { reason } => (
             "Refused",
-            vec![Sentence::plain("notice-refused").with("reason", reason.clone())],
+            vec![Message::new("notice-refused").with("reason", reason.clone())],
         ),
     }
 }
 
 /// The name and the texts of a notice of the page.
 #[must_use]
-pub fn explain(tell: &PageNotice) -> (&'static str, Vec<Sentence>) {
+pub fn explain(tell: &PageNotice) -> (&'static str, Vec<Message>) {
     match tell {
         PageNotice::Notice(told) => notice(told),
         PageNotice::Misuse(error) => ("Misuse", vec![misuse(error)]),
@@ -482,50 +479,47 @@ pub fn explain(tell: &PageNotice) -> (&'static str, Vec<Sentence>) {
         }
         PageNotice::Waits(why) => (
             "Waits",
-            vec![Sentence::plain("notice-waits").with("why", Arg::Key(why.key()))],
+            vec![Message::new("notice-waits").with("why", Message::new(why.key()))],
         ),
         PageNotice::Unreadable(reason) => (
             "Unreadable",
-            vec![Sentence::plain("notice-unreadable").with("reason", reason.clone())],
+            vec![Message::new("notice-unreadable").with("reason", reason.clone())],
         ),
-        PageNotice::NoFile(error) => (
-            "NoFile",
-            vec![Sentence::plain("notice-no-file"), query(error)],
-        ),
-        PageNotice::NotAllowed => ("NotAllowed", vec![Sentence::plain("notice-not-allowed")]),
-        PageNotice::InThePast => ("InThePast", vec![Sentence::plain("notice-in-the-past")]),
+        PageNotice::NoFile(error) => ("NoFile", vec![Message::new("notice-no-file"), query(error)]),
+        PageNotice::NotAllowed => ("NotAllowed", vec![Message::new("notice-not-allowed")]),
+        PageNotice::InThePast => ("InThePast", vec![Message::new("notice-in-the-past")]),
         PageNotice::Crashed(store, moment) => ("Crashed", vec![named(crashed(*moment), *store)]),
-        PageNotice::TooLong => ("TooLong", vec![Sentence::plain("notice-too-long")]),
+        PageNotice::TooLong => ("TooLong", vec![Message::new("notice-too-long")]),
         PageNotice::NoRecording(error) => (
             "NoRecording",
-            vec![Sentence::plain("notice-no-recording").with("reason", error.to_string())],
+            vec![Message::new("notice-no-recording").with("reason", error.to_string())],
         ),
         PageNotice::NoMoment(ReplayError::NoSchedule) => {
-            ("NoSchedule", vec![Sentence::plain("notice-no-schedule")])
+            ("NoSchedule", vec![Message::new("notice-no-schedule")])
         }
         PageNotice::NoMoment(ReplayError::NotFound { .. }) => {
-            ("NotFound", vec![Sentence::plain("notice-not-found")])
+            ("NotFound", vec![Message::new("notice-not-found")])
         }
         PageNotice::NoMoment(ReplayError::Unsaved { reason }) => (
             "Unsaved",
-            vec![Sentence::plain("notice-unsaved").with("reason", reason.clone())],
+            vec![Message::new("notice-unsaved").with("reason", reason.clone())],
         ),
         PageNotice::NoMoment(error) => (
             "NoMoment",
-            vec![Sentence::plain("notice-no-moment").with("reason", error.to_string())],
+            vec![Message::new("notice-no-moment").with("reason", error.to_string())],
         ),
         PageNotice::Host(reason) => (
             "Host",
-            vec![Sentence::plain("notice-host").with("reason", reason.clone())],
+            vec![Message::new("notice-host").with("reason", reason.clone())],
         ),
         PageNotice::File(reason) => (
             "File",
-            vec![Sentence::plain("notice-file").with("reason", reason.clone())],
+            vec![Message::new("notice-file").with("reason", reason.clone())],
         ),
         PageNotice::Value(error) => ("Value", vec![setup(error)]),
         PageNotice::Ignored(names) => (
             "Ignored",
-            vec![Sentence::plain("notice-ignored").with("names", names.join(", "))],
+            vec![Message::new("notice-ignored").with("names", names.join(", "))],
         ),
     }
 }
@@ -542,7 +536,7 @@ pub const fn disks(kind: &DiskKind) -> &'static str {
 
 /// What the user did.
 #[must_use]
-pub fn action(action: &Action) -> Sentence {
+pub fn action(action: &Action) -> Message {
     let list = |stores: &[StoreId]| {
         stores
             .iter()
@@ -551,7 +545,7 @@ pub fn action(action: &Action) -> Sentence {
             .join(" ")
     };
     match action {
-        Action::Partition { groups } => Sentence::plain("done-partition").with(
+        Action::Partition { groups } => Message::new("done-partition").with(
             "groups",
             groups
                 .iter()
@@ -559,17 +553,17 @@ pub fn action(action: &Action) -> Sentence {
                 .collect::<Vec<_>>()
                 .join(" | "),
         ),
-        Action::Heal => Sentence::plain("done-heal"),
+        Action::Heal => Message::new("done-heal"),
         Action::Operator { request } => admin::operator(request),
         Action::Submit { command, .. } => {
-            Sentence::plain("done-submit").with("command", command_text(command))
+            Message::new("done-submit").with("command", command_text(command))
         }
-        Action::Set { name, value } => Sentence::plain("done-set")
+        Action::Set { name, value } => Message::new("done-set")
             .with("setting", name.clone())
             .with("value", value.to_string()),
         Action::Block { ways: shut } => ways(shut, &[]),
         Action::Admin { store, request } => admin::command(&request.command, *store),
-        Action::Link { from, to, plan } => Sentence::plain(match plan {
+        Action::Link { from, to, plan } => Message::new(match plan {
             None => "done-link-usual",
             Some(plan) if plan.clogged => "done-link-clogged",
             Some(_) => "done-link",
@@ -583,20 +577,20 @@ pub fn action(action: &Action) -> Sentence {
         Action::FillDisk { store, full: true } => named("done-fill-disk", *store),
         Action::FillDisk { store, full: false } => named("done-make-room", *store),
         Action::CrashAt { store, moment } => named(planned_crash(*moment), *store),
-        Action::Workload(None) => Sentence::plain("done-stop-workload"),
+        Action::Workload(None) => Message::new("done-stop-workload"),
         Action::Workload(Some(workload)) => {
-            Sentence::plain("done-start-workload").with("rate", workload.per_second.to_string())
+            Message::new("done-start-workload").with("rate", workload.per_second.to_string())
         }
-        Action::AddStore => Sentence::plain("done-add-store"),
-        Action::ForgetRoutes => Sentence::plain("done-forget-routes"),
+        Action::AddStore => Message::new("done-add-store"),
+        Action::ForgetRoutes => Message::new("done-forget-routes"),
         Action::Rule { store, name: None } => named("done-rule-correct", *store),
         Action::Rule {
             store,
             name: Some(name),
-        } => named("done-rule", *store).with("rule", Arg::Rule(name.clone())),
+        } => named("done-rule", *store).with("rule", injected_bugs::title(name)),
         _ => match commands::of(action) {
             Some((command, store)) => named(command.done, store),
-            None => Sentence::plain(action.into()),
+            None => Message::new(<&str>::from(action)),
         },
     }
 }
@@ -620,32 +614,32 @@ const fn planned_crash(moment: Option<CrashMoment>) -> &'static str {
 
 /// What the user did to links: which ones are `shut` now, and which are `opened`.
 #[must_use]
-pub fn ways(shut: &[Way], opened: &[Way]) -> Sentence {
+pub fn ways(shut: &[Way], opened: &[Way]) -> Message {
     let of_scheduler = |ways: &[Way]| {
         let ends = |(from, to): &Way| [*from, *to].contains(&StoreId::SCHEDULER);
         !ways.is_empty() && ways.iter().all(ends)
     };
     match shut {
-        [] if of_scheduler(opened) => Sentence::plain("done-join-scheduler"),
-        shut if of_scheduler(shut) => Sentence::plain("done-cut-scheduler"),
+        [] if of_scheduler(opened) => Message::new("done-join-scheduler"),
+        shut if of_scheduler(shut) => Message::new("done-cut-scheduler"),
         shut => ways_of_servers(shut),
     }
 }
 
 /// Like [`ways`] for a student's servers, where number 0 is a server and not the scheduler.
 #[must_use]
-pub fn ways_of_servers(shut: &[Way]) -> Sentence {
+pub fn ways_of_servers(shut: &[Way]) -> Message {
     let way = |(from, to): &Way| format!("{from} → {to}");
     let ways: Vec<String> = shut.iter().map(way).collect();
     match shut {
-        [] => Sentence::plain("done-unblock"),
-        _ => Sentence::plain("done-block").with("ways", ways.join(", ")),
+        [] => Message::new("done-unblock"),
+        _ => Message::new("done-block").with("ways", ways.join(", ")),
     }
 }
 
 /// Like [`action`] for a student's servers.
 #[must_use]
-pub fn action_on_servers(done: &Action) -> Sentence {
+pub fn action_on_servers(done: &Action) -> Message {
     let mut sentence = action(done);
     let stores = sentence
         .args
@@ -658,15 +652,15 @@ pub fn action_on_servers(done: &Action) -> Sentence {
 }
 
 /// What the user did to a message.
-fn message_action(action: MessageAction, id: MadeBy) -> Sentence {
+fn message_action(action: MessageAction, id: MadeBy) -> Message {
     let sentence = match action {
-        MessageAction::Hold => Sentence::plain("done-message-hold"),
-        MessageAction::Release => Sentence::plain("done-message-release"),
-        MessageAction::Drop => Sentence::plain("done-message-drop"),
+        MessageAction::Hold => Message::new("done-message-hold"),
+        MessageAction::Release => Message::new("done-message-release"),
+        MessageAction::Drop => Message::new("done-message-drop"),
         MessageAction::Delay { ms } => {
-            Sentence::plain("done-message-delay").with("ms", ms.to_string())
+            Message::new("done-message-delay").with("ms", ms.to_string())
         }
-        MessageAction::Double => Sentence::plain("done-message-double"),
+        MessageAction::Double => Message::new("done-message-double"),
     };
     sentence.with("message", id.to_string())
 }

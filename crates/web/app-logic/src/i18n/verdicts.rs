@@ -8,7 +8,7 @@ use types::{
     verdict::{HistoryVerdict, Invariant, Placed, Seen, Violation},
 };
 
-use crate::i18n::{Arg, Sentence, facts, format::shown, variants};
+use crate::i18n::{Arg, Message, facts, format::shown, variants};
 
 /// The locale key of an invariant's name. Its attribute `rule` states what must hold.
 #[must_use]
@@ -55,7 +55,7 @@ pub fn happened(
     violation: &Violation,
     holders: Option<(usize, usize)>,
     other: Option<StoreId>,
-) -> Sentence {
+) -> Message {
     let with_index = violation.index > LogIndex::ZERO;
     let short = holders.filter(|(holders, voters)| *holders <= voters / 2);
     let key = match violation.invariant {
@@ -77,7 +77,7 @@ pub fn happened(
     };
     let (holders, voters) = short.unwrap_or_default();
     let other = other.map(|other| other.to_string());
-    facts::in_term(Sentence::plain(key), violation.term)
+    facts::in_term(Message::new(key), violation.term)
         .with("store", violation.store.to_string())
         .with("other", other.unwrap_or_default())
         .with("index", violation.index.to_string())
@@ -127,15 +127,15 @@ fn result_text(result: &types::store::CommandResult) -> String {
 
 /// One step of a trace.
 #[must_use]
-pub fn step(seen: &Seen, region: &Region) -> Sentence {
+pub fn step(seen: &Seen, region: &Region) -> Message {
     let name = |peer: &PeerId| facts::peer_name(&region.peers, *peer);
-    let about = |key, peer: &PeerId| Sentence::plain(key).with("store", name(peer));
-    let upto = |key, index: String| Sentence::plain(key).with("index", index);
+    let about = |key, peer: &PeerId| Message::new(key).with("store", name(peer));
+    let upto = |key, index: String| Message::new(key).with("index", index);
     match seen {
         Seen::Started(term, last) => facts::in_term(upto("seen-started", position(*last)), *term),
-        Seen::Down => Sentence::plain("seen-down"),
-        Seen::Term(term) => facts::in_term(Sentence::plain("fact-term-changed"), *term),
-        Seen::Role(role, term) => facts::in_term(Sentence::plain(role_key(*role)), *term),
+        Seen::Down => Message::new("seen-down"),
+        Seen::Term(term) => facts::in_term(Message::new("fact-term-changed"), *term),
+        Seen::Role(role, term) => facts::in_term(Message::new(role_key(*role)), *term),
         Seen::Voted(peer, term) => facts::in_term(about("seen-voted", peer), *term),
         Seen::Refused(peer, term) => facts::in_term(about("seen-refused", peer), *term),
         Seen::Counted(peer, true) => about("seen-counted-yes", peer),
@@ -155,7 +155,7 @@ pub fn step(seen: &Seen, region: &Region) -> Sentence {
             } else {
                 "seen-membership"
             };
-            Sentence::plain(key).with("voters", Arg::Count(u64::from(*voters)))
+            Message::new(key).with("voters", Arg::Count(u64::from(*voters)))
         }
         Seen::SnapshotMade(peer, last) => {
             about("fact-snapshot-sent", peer).with("index", position(*last))
@@ -169,14 +169,14 @@ pub fn step(seen: &Seen, region: &Region) -> Sentence {
             about("seen-read-confirmed", peer).with("index", index.to_string())
         }
         Seen::Disk(term, vote, last) => {
-            let term = term.map(|term| facts::in_term(Sentence::plain("seen-disk-term"), term));
+            let term = term.map(|term| facts::in_term(Message::new("seen-disk-term"), term));
             let vote = vote.as_ref().map(|peer| about("seen-disk-vote", peer));
             let last = last.map(|last| upto("seen-disk-log", last.to_string()));
-            let parts = [term, vote, last].into_iter().flatten().collect();
-            Sentence::plain("seen-disk").with("what", Arg::List(parts))
+            let parts = [term, vote, last].into_iter().flatten();
+            Message::new("seen-disk").with("what", Arg::join("list-comma", parts))
         }
         Seen::Sent(kind, to, term, index) => facts::in_term(about("seen-sent", to), *term)
-            .with("kind", Arg::Key(variants::message_key(*kind)))
+            .with("kind", Message::new(variants::message_key(*kind)))
             .with("index", index.to_string()),
     }
 }
@@ -200,7 +200,7 @@ mod tests {
 
     use super::*;
     use crate::{
-        i18n::Locale,
+        i18n::{english, locale},
         state::{appearance::Lang, tests::frame},
     };
 
@@ -219,7 +219,7 @@ mod tests {
 
     #[test]
     fn a_violation_is_told_with_its_stores_and_numbers() {
-        let words = Locale::english();
+        let words = english();
         let say = |invariant, index, holders, other| {
             words.say(&happened(&violation(invariant, index), holders, other))
         };
@@ -247,7 +247,7 @@ mod tests {
     #[test]
     fn every_invariant_is_told_in_both_languages() {
         for lang in [Lang::En, Lang::Zh] {
-            let words = Locale::new(lang);
+            let words = locale(lang);
             for invariant in Invariant::ALL {
                 for index in [0, 7] {
                     let text = words.say(&happened(&violation(invariant, index), None, None));
@@ -265,7 +265,7 @@ mod tests {
             Some(PeerId::new(12)),
             Some(LogIndex::new(7)),
         );
-        let say = |lang| Locale::new(lang).say(&step(&seen, &frame(1).region));
+        let say = |lang| locale(lang).say(&step(&seen, &frame(1).region));
         assert_eq!(
             say(Lang::En),
             "wrote to its disk: term 6, vote for S2, log up to 7"

@@ -1,5 +1,7 @@
 //! The theme and the language of the page.
 
+pub use i18n::Lang;
+
 /// The colour theme.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Theme {
@@ -62,47 +64,6 @@ impl Appearance {
             lang,
             letters: true,
             projector: false,
-        }
-    }
-}
-
-/// The language of the page.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub enum Lang {
-    /// English.
-    #[default]
-    En,
-    /// Simplified Chinese.
-    Zh,
-}
-
-impl Lang {
-    /// The name in storage, URLs and attributes.
-    #[must_use]
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::En => "en",
-            Self::Zh => "zh-CN",
-        }
-    }
-
-    /// What separates the items of a list.
-    #[must_use]
-    pub const fn comma(self) -> &'static str {
-        match self {
-            Self::En => ", ",
-            Self::Zh => "，",
-        }
-    }
-
-    /// The language of a tag such as `zh`, `zh-CN` or `en-GB`.
-    #[must_use]
-    pub fn tagged(tag: &str) -> Option<Self> {
-        let tag = tag.to_ascii_lowercase();
-        match tag.split(['-', '_']).next() {
-            Some("zh") => Some(Self::Zh),
-            Some("en") => Some(Self::En),
-            _ => None,
         }
     }
 }

@@ -356,7 +356,7 @@ mod tests {
 
     use super::*;
     use crate::{
-        i18n::{Locale, facts},
+        i18n::{english, facts},
         state::tests::frame,
     };
 
@@ -448,7 +448,7 @@ mod tests {
             pre_vote: false,
         });
         assert_eq!(
-            Locale::english().say(&facts::sentence(&fact, &frame, &feed.peers)),
+            english().say(&facts::sentence(&fact, &frame, &feed.peers)),
             "got the vote of S2: it has 2 of 3 old voters and 0 of 4 new voters"
         );
     }

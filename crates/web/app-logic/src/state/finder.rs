@@ -121,13 +121,13 @@ mod tests {
     use symptoms::{Library, Question};
 
     use super::*;
-    use crate::i18n::Locale;
+    use crate::i18n::{english, injected_bugs};
 
     #[test]
     fn lessons_scenes_and_bugs_of_causes_exist() {
         let library = Library::read().expect("valid data");
         let lessons = include_str!("../../../../../www/scenarios/index.toml");
-        let english = Locale::english();
+        let english = english();
         let catalogs = Course::ALL.map(|course| {
             let course = Some(course);
             library
@@ -147,7 +147,8 @@ mod tests {
                 scene.is_empty() || protocol::SCENES.contains(&scene.as_str()),
                 "{scene}"
             );
-            let is_described = cause.demo.is_some() || !english.symptom(bug).is_empty();
+            let is_described =
+                cause.demo.is_some() || !injected_bugs::symptom(&english, bug).is_empty();
             assert!(bug.is_empty() || is_described, "{bug}");
         }
     }

@@ -3,7 +3,7 @@
 use protocol::lesson::{Entry, Index, LessonView, StepState, Text};
 use types::frame::Frame;
 
-use super::{State, appearance::Lang, files::parameter, page::Panel};
+use super::{State, files::parameter, page::Panel};
 
 /// The state of the lessons.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -30,10 +30,7 @@ impl State {
     /// A text of a lesson in the language of the page.
     #[must_use]
     pub fn text<'a>(&self, text: &'a Text) -> &'a str {
-        match self.appearance.lang {
-            Lang::En => &text.en,
-            Lang::Zh => &text.zh,
-        }
+        self.appearance.lang.pick(&text.en, &text.zh)
     }
 
     /// The URL parameters that open the lesson at its current step.

@@ -93,7 +93,7 @@ mod tests {
     use types::settings::{Scope, SettingSpec, Settings};
 
     use super::*;
-    use crate::i18n::Locale;
+    use crate::i18n::{Locale, english};
 
     fn row(words: &Locale, name: &str) -> String {
         let spec = SettingSpec::named(name).expect("a setting");
@@ -118,7 +118,7 @@ mod tests {
     fn the_manual_lists_every_setting_as_it_is() {
         const HEAD: &str = "| name | what it is | values | default | `set` changes it |\n\
             | --- | --- | --- | --- | --- |\n";
-        let mut words = Locale::english();
+        let mut words = english();
         words.add(include_str!("../../../../../www/locales/more.en.ftl"));
         let mut wanted = format!("{HEAD}{}{}", row(&words, "stores"), row(&words, "preset"));
         for group in GROUPS {

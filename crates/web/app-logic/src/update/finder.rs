@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use protocol::{OtherRun, Run};
-use symptoms::{Answer, Cause, Course, Demo, Lang as AnswerLang, Question, Step, Target};
+use symptoms::{Answer, Cause, Course, Demo, Question, Step, Target};
 use types::{
     action::Action,
     id::StoreId,
@@ -13,7 +13,7 @@ use types::{
 
 use crate::{
     commands::{self, DisabledReason},
-    state::{Guess, State, appearance::Lang, finder::Guide, is_alive, page::Overlay},
+    state::{Guess, State, finder::Guide, is_alive, page::Overlay},
     update::{Effect, Event, Msg, NetworkMsg, StoreMsg, TimeMsg},
 };
 
@@ -59,13 +59,9 @@ impl State {
     /// Sends the text to the finder's worker.
     pub(crate) fn ask_finder(&mut self) -> Vec<Effect> {
         self.finder.asked += 1;
-        let lang = match self.appearance.lang {
-            Lang::En => AnswerLang::En,
-            Lang::Zh => AnswerLang::Zh,
-        };
         vec![Effect::Finder(Question {
             number: self.finder.asked,
-            lang,
+            lang: self.appearance.lang,
             text: self.finder.text.clone(),
             course: self.finder.course,
             test: self.finder.test.clone(),
@@ -395,6 +391,7 @@ fn read(store: StoreId) -> Msg {
 
 #[cfg(test)]
 mod tests {
+    use i18n::Lang;
     use protocol::{FromConductor, ReplayResult, ToConductor};
     use symptoms::Library;
     use types::raft::Role;

@@ -105,7 +105,7 @@ mod tests {
             invariant: Invariant::OneVotePerTerm,
             quotes: Vec::new(),
             cause: "The vote is cleared. Or it is not.".to_owned(),
-            demo: symptoms::demo(bug, symptoms::Lang::En).map(Box::new),
+            demo: symptoms::demo(bug, i18n::Lang::En).map(Box::new),
         };
         let report = Report {
             verdict: Verdict::Broken(Grade::Broken),

@@ -145,7 +145,7 @@ impl Component for App {
         let lesson = |answer: Result<_, _>| answer.unwrap_or_else(FromLesson::Refused);
         let mut app = Self {
             state: State::new(setup, theme, lang),
-            words: Locale::english(),
+            words: app_logic::i18n::english(),
             has_more: false,
             terms: None,
             waits_for_words: lang != Lang::En,
@@ -594,12 +594,12 @@ impl App {
 
     /// Switches to a language, at once or when its texts have arrived.
     fn set_language(&mut self, lang: Lang) {
-        match lang {
-            Lang::En => (self.words, self.has_more) = (Locale::english(), false),
-            Lang::Zh => {
-                let fetched = self.fetched.clone();
-                browser::fetch("zh-CN.ftl", move |text| fetched.emit((lang, text)));
-            }
+        if lang == Lang::En {
+            (self.words, self.has_more) = (app_logic::i18n::english(), false);
+        } else {
+            let fetched = self.fetched.clone();
+            let file = format!("{}.ftl", lang.name());
+            browser::fetch(file, move |text| fetched.emit((lang, text)));
         }
     }
 

@@ -5,7 +5,7 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use crate::{
-    i18n::{Arg, Locale, Sentence},
+    i18n::{Arg, Locale, Message},
     state::State,
     update::Msg,
 };
@@ -38,7 +38,7 @@ impl ViewContext<'_> {
 
     /// The text of a sentence.
     #[must_use]
-    pub fn say(&self, sentence: &Sentence) -> String {
+    pub fn say(&self, sentence: &Message) -> String {
         self.words.say(sentence)
     }
 

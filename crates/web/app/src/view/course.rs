@@ -13,6 +13,7 @@ use super::{
     run_heading::back_to_causes,
 };
 use crate::{
+    i18n::injected_bugs,
     state::course::OpenTest,
     update::{LessonMsg, Msg, PastMsg, PlayTest},
 };
@@ -100,8 +101,8 @@ fn shown_bug(cx: ViewContext<'_>, open: &OpenTest, bug: &CourseBug) -> Html {
     html! {
         <div class="ls-end">
             <h3>{ cx.t("course-bug") }</h3>
-            <p><b>{ cx.words.rule(&bug.name) }</b></p>
-            <p>{ prose(&cx.words.symptom(&bug.name)) }</p>
+            <p><b>{ cx.words.say(&injected_bugs::title(&bug.name)) }</b></p>
+            <p>{ prose(&injected_bugs::symptom(cx.words, &bug.name)) }</p>
             { button_unless(cx, open.run.is_none(), "btn primary", "course-switch", "play", key,
                 Msg::CourseTest(other)) }
         </div>

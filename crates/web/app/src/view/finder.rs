@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use crate::{
     commands,
-    i18n::injected_bugs::is_offered,
+    i18n::injected_bugs::{self, is_offered},
     state::{Phase, finder::Guide, page::Overlay},
     update::{FinderMsg, Msg, PastMsg, PlayTest},
     view::{
@@ -248,7 +248,7 @@ fn fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
                     <small role="status"><b>{ cx.t("finder-show") }</b>{ " " }{ shows }</small>
                 } else if is_offered(&cause.bug) {
                     <small>
-                        { cx.tr("finder-bug", [("bug", cx.words.rule(&cause.bug).into())]) }
+                        { cx.tr("finder-bug", [("bug", cx.words.say(&injected_bugs::title(&cause.bug)).into())]) }
                     </small>
                 }
             }

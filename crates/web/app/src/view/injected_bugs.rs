@@ -4,7 +4,10 @@ use types::frame::StoreFrame;
 use yew::prelude::*;
 
 use crate::{
-    i18n::{Arg, Sentence, injected_bugs::CHAPTERS},
+    i18n::{
+        Message,
+        injected_bugs::{self, CHAPTERS},
+    },
     state::is_alive,
     update::StoreMsg,
     view::{context::ViewContext, icons::icon, select::Select},
@@ -19,7 +22,7 @@ pub fn choice(cx: ViewContext<'_>, store: &StoreFrame, id: &'static str) -> Html
     let words = cx.t("bugs-label");
     let what = match chosen {
         None => cx.t("bugs-explained"),
-        Some(name) => cx.words.symptom(name),
+        Some(name) => injected_bugs::symptom(cx.words, name),
     };
     html! {
         <div class="rules">
@@ -44,7 +47,7 @@ pub fn choice(cx: ViewContext<'_>, store: &StoreFrame, id: &'static str) -> Html
 fn group(cx: ViewContext<'_>, (heading, names): (&str, &[&'static str])) -> Html {
     let option = |name: &&'static str| {
         html! {
-            <option value={*name} title={cx.words.symptom(name)}>{ cx.words.rule(name) }</option>
+            <option value={*name} title={injected_bugs::symptom(cx.words, name)}>{ cx.words.say(&injected_bugs::title(name)) }</option>
         }
     };
     html! { <optgroup label={cx.t(heading)}>{ for names.iter().map(option) }</optgroup> }
@@ -64,12 +67,12 @@ pub fn mark(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     else {
         return Html::default();
     };
-    let sentence = Sentence::plain("bugs-broken").with("rule", Arg::Rule(name.clone()));
+    let sentence = Message::new("bugs-broken").with("rule", injected_bugs::title(name));
     let words = cx.say(&sentence);
     html! {
         <span class="p-rule" data-testid="bug-mark" data-rule={name.clone()}
-            title={format!("{words}. {}", cx.words.symptom(name))}>
-            { icon("bolt") }<span>{ cx.words.rule(name) }</span>
+            title={format!("{words}. {}", injected_bugs::symptom(cx.words, name))}>
+            { icon("bolt") }<span>{ cx.words.say(&injected_bugs::title(name)) }</span>
         </span>
     }
 }

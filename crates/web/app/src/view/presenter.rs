@@ -8,7 +8,7 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
-    i18n::{Sentence, facts, variants},
+    i18n::{Message, facts, variants},
     state::{
         feed::{Line, What},
         few,
@@ -68,7 +68,7 @@ fn headline(cx: ViewContext<'_>) -> String {
     let (Some(frame), Some(line)) = (&cx.state.frame, cx.state.headline()) else {
         return stage::leader(cx);
     };
-    let done = |sentence: &Sentence| {
+    let done = |sentence: &Message| {
         let what = cx.say(sentence);
         cx.tr(
             "present-action",

@@ -15,7 +15,7 @@ use super::{
     verdict::{fact, shell},
 };
 use crate::{
-    i18n::{Arg, Sentence, facts, format::seconds, variants, verdicts},
+    i18n::{Message, facts, format::seconds, injected_bugs, variants, verdicts},
     state::feed::{Line, What},
     update::{PastMsg, StoreMsg, TimeMsg},
 };
@@ -68,9 +68,9 @@ fn culprit(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
     let Some(rule) = rule else {
         return Html::default();
     };
-    let sentence = Sentence::plain("verdict-culprit")
+    let sentence = Message::new("verdict-culprit")
         .with("store", violation.store.to_string())
-        .with("rule", Arg::Rule(rule.clone()));
+        .with("rule", injected_bugs::title(rule));
     html! { <p class="in-note bad">{ icon("bolt") }<span>{ cx.say(&sentence) }</span></p> }
 }
 
@@ -110,7 +110,7 @@ fn reasons(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
 fn event(
     cx: ViewContext<'_>,
     who: String,
-    words: &Sentence,
+    words: &Message,
     at: VirtualTime,
     is_violation: bool,
 ) -> Html {

@@ -1,7 +1,7 @@
 //! The broken rules of TinyKV's stores, and their texts.
 
+use i18n::Lang;
 use serde::{Deserialize, Serialize};
-use symptoms::Lang;
 use trace::ResponseFlaw;
 use types::verdict::Invariant;
 

@@ -1,6 +1,6 @@
 //! What *Why?* says, in both languages.
 
-use symptoms::Lang;
+use i18n::Lang;
 
 use crate::texts::{Text, texts};
 use crate::trace::outcome::name;

@@ -1,8 +1,8 @@
 //! What clients of a service above Raft ask and get: wrong answers are named, and nobody is accused
 //! of an answer that can be right.
 
+use i18n::Lang;
 use log_check::trace::BrokenRule;
-use symptoms::Lang;
 use types::verdict::Invariant;
 
 use super::support::{Server, Trace, cluster, is_story};

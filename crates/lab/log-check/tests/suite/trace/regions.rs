@@ -72,7 +72,7 @@ fn saved(lines: &[&str]) -> Option<(String, usize)> {
     let broken = trace.broken()?;
     let line = broken.line().map(|code| code.line);
     assert_eq!(line, Some(7), "{broken:?}");
-    Some((broken.title(symptoms::Lang::En), broken.moments.len()))
+    Some((broken.title(i18n::Lang::En), broken.moments.len()))
 }
 
 fn keys(region: u32, store: u32, epoch: (u32, u32), from: &str, to: &str) -> String {
@@ -284,10 +284,10 @@ fn a_worker_that_stands_still_names_its_line() {
     let found = trace.outcome().standstill;
     let found = found.expect("a store that stands still");
     assert_eq!(
-        found.title(symptoms::Lang::En),
+        found.title(i18n::Lang::En),
         "S2 stands still and answers nobody"
     );
-    assert!(found.detail(symptoms::Lang::En).contains("a second time"));
+    assert!(found.detail(i18n::Lang::En).contains("a second time"));
     assert_eq!(found.line().map(|code| code.line), Some(143));
     assert!(found.is_certain());
     // It may go on, or end after all.
@@ -301,7 +301,7 @@ fn a_worker_that_stands_still_names_its_line() {
 
 /// The title and the details of what stands still.
 fn standstill(trace: &Trace) -> Option<String> {
-    let (found, lang) = (trace.outcome().standstill?, symptoms::Lang::En);
+    let (found, lang) = (trace.outcome().standstill?, i18n::Lang::En);
     Some(format!("{}. {}", found.title(lang), found.detail(lang)))
 }
 
@@ -520,7 +520,7 @@ fn the_store_is_to_blame_for_a_vote_that_is_not_saved() {
     let source = "\nfunc (ps *PeerStorage) SaveReadyState() {\n}".to_owned();
     broken.name_code(&[("peer_storage.go".to_owned(), source)]);
     assert_eq!(broken.line().map(|code| code.line), Some(2));
-    assert!(broken.advice(symptoms::Lang::En).contains("`Ready`"));
+    assert!(broken.advice(i18n::Lang::En).contains("`Ready`"));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Broken rules in traces of small clusters: the sentence, the line to blame, and what led there.
 
+use i18n::Lang;
 use log_check::trace::{Code, Judge};
-use symptoms::Lang;
 use types::verdict::Invariant;
 
 use super::support::{Trace, cluster, is_story};

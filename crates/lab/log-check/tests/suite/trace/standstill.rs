@@ -1,6 +1,6 @@
 //! What stands still, if no rule is broken.
 
-use symptoms::Lang;
+use i18n::Lang;
 
 use super::support::{Trace, cluster};
 

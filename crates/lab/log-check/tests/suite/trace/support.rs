@@ -1,7 +1,7 @@
 //! Writes the trace of a small cluster by hand, as the kit would.
 
+use i18n::Lang;
 use log_check::trace::{BrokenRule, Judge, Outcome};
-use symptoms::Lang;
 
 /// The state of a server, with the terms of its entries.
 #[derive(Debug, Clone, Default, PartialEq)]

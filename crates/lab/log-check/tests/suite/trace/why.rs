@@ -1,7 +1,7 @@
 //! *Why?* for a trace: each sentence rests on lines, and what no line proves is called unknown.
 
+use i18n::Lang;
 use log_check::trace::why::{Question, Topic, explain};
-use symptoms::Lang;
 
 use super::support::{Trace, cluster};
 

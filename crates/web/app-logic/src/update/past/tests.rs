@@ -344,7 +344,7 @@ fn a_comparison_stays_although_the_run_was_playing() {
     state.shown_bug = Some(ShownBug {
         title: String::new(),
         effect: String::new(),
-        demo: symptoms::demo("half_commits", symptoms::Lang::En)
+        demo: symptoms::demo("half_commits", i18n::Lang::En)
             .expect("it has a demonstration")
             .into(),
         has_bug: true,

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{
-        Arg, Sentence, facts,
+        Arg, Message, facts,
         format::{grouped, seconds},
         variants,
     },
@@ -196,7 +196,7 @@ fn time(cx: ViewContext<'_>, at: VirtualTime) -> Html {
     }
 }
 
-fn your_action(cx: ViewContext<'_>, line: &Line, words: &Sentence) -> Html {
+fn your_action(cx: ViewContext<'_>, line: &Line, words: &Message) -> Html {
     html! {
         <li key={line.number} class="is-your-action" data-testid="your-action"
             onclick={cx.on(PastMsg::GoTo(Goal::Time(line.at)))}>

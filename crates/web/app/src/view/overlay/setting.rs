@@ -4,7 +4,7 @@ use types::settings::{Scope, SettingSpec, Settings};
 use yew::prelude::*;
 
 use crate::{
-    i18n::{Arg, Sentence, format::grouped, variants},
+    i18n::{Arg, Message, format::grouped, variants},
     state::{
         decimals::decimals,
         page::Overlay,
@@ -39,9 +39,9 @@ pub fn groups(cx: ViewContext<'_>, fits: impl Fn(&SettingSpec) -> bool) -> Html 
 }
 
 /// A short summary of a group's values.
-fn summary(group: &str, settings: Settings) -> Sentence {
+fn summary(group: &str, settings: Settings) -> Message {
     let range = |key, min: u64, max: u64| {
-        let sentence = Sentence::plain(key).with("min", grouped(min));
+        let sentence = Message::new(key).with("min", grouped(min));
         sentence.with("max", grouped(max))
     };
     let count = |count: u64| Arg::Count(count);
@@ -61,23 +61,19 @@ fn summary(group: &str, settings: Settings) -> Sentence {
             let least = settings.election_ticks * settings.tick_ms;
             range("group-elections-holds", least, 2 * least)
         }
-        "log" if settings.dialect().own_compaction => Sentence::plain("group-log-holds-own")
+        "log" if settings.dialect().own_compaction => Message::new("group-log-holds-own")
             .with("bytes", grouped(settings.max_raft_state_bytes)),
-        "log" if settings.log_gc_entries == 0 => Sentence::plain("group-log-never"),
-        "log" => {
-            Sentence::plain("group-log-holds").with("entries", grouped(settings.log_gc_entries))
-        }
+        "log" if settings.log_gc_entries == 0 => Message::new("group-log-never"),
+        "log" => Message::new("group-log-holds").with("entries", grouped(settings.log_gc_entries)),
         "regions" if settings.replicas >= settings.stores => {
-            Sentence::plain("group-regions-everywhere")
+            Message::new("group-regions-everywhere")
         }
-        "regions" => {
-            Sentence::plain("group-regions-holds").with("replicas", count(settings.replicas))
-        }
-        "clients" => Sentence::plain("group-clients-holds").with(
+        "regions" => Message::new("group-regions-holds").with("replicas", count(settings.replicas)),
+        "clients" => Message::new("group-clients-holds").with(
             "seconds",
             decimals(settings.client_timeout_ms as f64 / 1e3, 3),
         ),
-        _ => Sentence::plain("group-run-holds").with("seed", grouped(settings.seed)),
+        _ => Message::new("group-run-holds").with("seed", grouped(settings.seed)),
     }
 }
 

@@ -40,9 +40,9 @@ pub fn settings(cx: ViewContext<'_>) -> Html {
 
 /// The settings of the page itself.
 fn looks(cx: ViewContext<'_>) -> Html {
-    let lang = |lang: Lang, id: &str, words: &str| Choice {
-        id: id.to_owned(),
-        words: words.to_owned(),
+    let lang = |lang: Lang| Choice {
+        id: format!("lang-{}", lang.code()),
+        words: lang.native_name().to_owned(),
         holds: cx.state.appearance.lang == lang,
         msg: Msg::Page(PageMsg::Lang(lang)),
     };
@@ -52,10 +52,7 @@ fn looks(cx: ViewContext<'_>) -> Html {
         holds: cx.state.appearance.theme == theme,
         msg: Msg::Page(PageMsg::Theme(theme)),
     };
-    let langs = vec![
-        lang(Lang::En, "lang-en", "English"),
-        lang(Lang::Zh, "lang-zh", "中文"),
-    ];
+    let langs = Lang::ALL.into_iter().map(lang).collect();
     let themes = vec![
         theme(Theme::Auto, "theme-auto"),
         theme(Theme::Light, "theme-light"),

@@ -4,7 +4,7 @@
 //! when it is needed, in few lines. `fluent-bundle` would be a tenth of the page's program, and
 //! `fluent-syntax` alone delays each start. A test compares every text with the latter.
 
-use crate::{i18n::format::grouped, state::appearance::Lang};
+use crate::Lang;
 
 /// The texts of one language.
 pub(super) struct Catalog {
@@ -18,8 +18,8 @@ pub(super) struct Catalog {
 pub(super) enum Value {
     /// Inserted as it is.
     Text(String),
-    /// Inserted in digits. Choices depend on it.
-    Count(u64),
+    /// A number that selects variants, and its formatted digits.
+    Number(u64, String),
 }
 
 /// The key of the message at the start of `text`.
@@ -95,11 +95,12 @@ impl Catalog {
             let name = name.trim().trim_start_matches('$');
             let value = values.iter().find(|(known, _)| *known == name);
             match value.map(|(_, value)| value) {
-                Some(Value::Count(count)) if variants.is_empty() => out.push_str(&grouped(*count)),
-                Some(Value::Count(count)) => {
+                Some(Value::Text(text) | Value::Number(_, text)) if variants.is_empty() => {
+                    out.push_str(text);
+                }
+                Some(Value::Number(count, _)) => {
                     self.write(out, self.variant(variants, Some(*count)), values);
                 }
-                Some(Value::Text(text)) if variants.is_empty() => out.push_str(text),
                 _ => self.write(out, self.variant(variants, None), values),
             }
         }
@@ -154,7 +155,7 @@ fn end_of_variant(text: &str) -> usize {
 const fn category(lang: Lang, count: u64) -> &'static str {
     match (lang, count) {
         (Lang::En, 1) => "one",
-        (Lang::En | Lang::Zh, _) => "other",
+        _ => "other",
     }
 }
 
@@ -177,13 +178,17 @@ named = { $store } leads, { $count ->
     .help = Help
 ";
 
+    fn number(value: u64) -> Value {
+        Value::Number(value, value.to_string())
+    }
+
     #[test]
     fn values_and_plural_forms_are_filled_in() {
         let catalog = Catalog::read(Lang::En, TEXT);
         let say = |count| {
             let values = [
                 ("store", Value::Text("S1".to_owned())),
-                ("count", Value::Count(count)),
+                ("count", number(count)),
             ];
             catalog.text("named", &values).expect("there is a text")
         };
@@ -197,7 +202,7 @@ named = { $store } leads, { $count ->
     #[test]
     fn chinese_has_one_plural_form() {
         let catalog = Catalog::read(Lang::Zh, TEXT);
-        let one = catalog.text("named", &[("count", Value::Count(1))]);
+        let one = catalog.text("named", &[("count", number(1))]);
         assert_eq!(one.as_deref(), Some(" leads, 1 stores follow."));
     }
 
@@ -248,37 +253,14 @@ named = { $store } leads, { $count ->
 
     #[test]
     fn every_text_is_read_as_fluent_reads_it() {
-        for (lang, file) in [
-            (Lang::En, include_str!("../../../../../www/locales/en.ftl")),
-            (
-                Lang::En,
-                include_str!("../../../../../www/locales/more.en.ftl"),
-            ),
-            (
-                Lang::En,
-                include_str!("../../../../../www/locales/terms.en.ftl"),
-            ),
-            (
-                Lang::En,
-                include_str!("../../../../../www/locales/own-raft.en.ftl"),
-            ),
-            (
-                Lang::Zh,
-                include_str!("../../../../../www/locales/own-raft.zh-CN.ftl"),
-            ),
-            (
-                Lang::Zh,
-                include_str!("../../../../../www/locales/zh-CN.ftl"),
-            ),
-            (
-                Lang::Zh,
-                include_str!("../../../../../www/locales/more.zh-CN.ftl"),
-            ),
-            (
-                Lang::Zh,
-                include_str!("../../../../../www/locales/terms.zh-CN.ftl"),
-            ),
-        ] {
+        let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../www/locales");
+        for entry in std::fs::read_dir(directory).expect("the directory exists") {
+            let path = entry.expect("a readable entry").path();
+            let tag = path
+                .to_str()
+                .and_then(|path| path.rsplit(['.', '/']).nth(1));
+            let lang = tag.and_then(Lang::tagged).expect("a language tag");
+            let file = &*std::fs::read_to_string(&path).expect("a readable file");
             let catalog = Catalog::read(lang, file);
             let messages = parser::parse_runtime(file).expect("it is well-formed").body;
             for message in messages {
@@ -288,7 +270,7 @@ named = { $store } leads, { $count ->
                 let (key, value) = (message.id.name, message.value.expect("it has a text"));
                 for count in [0, 1, 2, 5] {
                     let names = variables(file);
-                    let values = names.into_iter().map(|name| (name, Value::Count(count)));
+                    let values = names.into_iter().map(|name| (name, number(count)));
                     let text = catalog.text(key, &values.collect::<Vec<_>>());
                     assert_eq!(text, Some(filled(lang, &value, count)), "{key}");
                 }

@@ -1,0 +1,53 @@
+//! The supported languages.
+
+use serde::{Deserialize, Serialize};
+
+/// A supported language. To add one, list it in this file and translate `www/locales`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub enum Lang {
+    /// English.
+    #[default]
+    En,
+    /// Simplified Chinese.
+    Zh,
+}
+
+impl Lang {
+    /// All languages, in menu order.
+    pub const ALL: [Self; 2] = [Self::En, Self::Zh];
+
+    /// The BCP 47 tag, as used in file names, URLs and storage.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        ["en", "zh-CN"][self as usize]
+    }
+
+    /// The name of the language in the language itself.
+    #[must_use]
+    pub const fn native_name(self) -> &'static str {
+        ["English", "中文"][self as usize]
+    }
+
+    /// The tag without its region, such as `zh`.
+    #[must_use]
+    pub fn code(self) -> &'static str {
+        primary_subtag(self.name())
+    }
+
+    /// The language of a tag such as `zh`, `zh-CN` or `en-GB`.
+    #[must_use]
+    pub fn tagged(tag: &str) -> Option<Self> {
+        let matches = |lang: &Self| lang.code().eq_ignore_ascii_case(primary_subtag(tag));
+        Self::ALL.into_iter().find(matches)
+    }
+
+    /// Selects a field of a content file. Lessons and the symptom catalog are written in English
+    /// and Chinese, and other languages fall back to English.
+    pub fn pick<T>(self, en: T, zh: T) -> T {
+        if self == Self::Zh { zh } else { en }
+    }
+}
+
+fn primary_subtag(tag: &str) -> &str {
+    tag.split(['-', '_']).next().unwrap_or_default()
+}

@@ -1,0 +1,16 @@
+//! Translated text.
+//!
+//! Code that has something to report returns a [`Message`]: a key and its arguments. The page or
+//! the CLI formats it with the [`Locale`] of the user's [`Lang`], from the Fluent files in
+//! `www/locales`.
+
+mod catalog;
+mod lang;
+mod locale;
+mod message;
+
+pub use self::{
+    lang::Lang,
+    locale::{Locale, grouped},
+    message::{Arg, Message},
+};

@@ -1,0 +1,97 @@
+//! Formats messages in one language.
+
+use std::borrow::Cow;
+
+use crate::{
+    Arg, Lang, Message,
+    catalog::{Catalog, Value},
+};
+
+/// The loaded Fluent files of one language.
+pub struct Locale {
+    /// The language of the files.
+    pub lang: Lang,
+    catalog: Catalog,
+}
+
+impl Locale {
+    /// Parses the content of a Fluent file.
+    #[must_use]
+    pub fn read(lang: Lang, source: &str) -> Self {
+        Self {
+            lang,
+            catalog: Catalog::read(lang, source),
+        }
+    }
+
+    /// Adds the content of another Fluent file in the same language.
+    pub fn add(&mut self, source: &str) {
+        self.catalog.add(source);
+    }
+
+    /// Formats the message `key`, which has no variables.
+    #[must_use]
+    pub fn t(&self, key: &str) -> String {
+        self.format(key, &[])
+    }
+
+    /// Formats the message `key` with `args`.
+    #[must_use]
+    pub fn tr<const N: usize>(&self, key: &str, args: [(&'static str, Arg); N]) -> String {
+        let args = args.map(|(name, arg)| (name.into(), arg));
+        self.format(key, &args)
+    }
+
+    /// Formats a message.
+    #[must_use]
+    pub fn say(&self, message: &Message) -> String {
+        self.format(&message.key, &message.args)
+    }
+
+    /// Whether a loaded file defines `key`.
+    #[must_use]
+    pub fn has(&self, key: &str) -> bool {
+        self.catalog.has(key)
+    }
+
+    /// The attribute `name` of the message `key`, if it has one.
+    #[must_use]
+    pub fn attribute(&self, key: &str, name: &str) -> Option<String> {
+        self.catalog.attribute(key, name)
+    }
+
+    fn format(&self, key: &str, args: &[(Cow<'static, str>, Arg)]) -> String {
+        let value = |arg: &Arg| match arg {
+            Arg::Text(text) => Value::Text(text.clone()),
+            Arg::Count(count) => Value::Number(*count, grouped(*count)),
+            Arg::Number(number) => Value::Number(*number, number.to_string()),
+            Arg::Message(message) => Value::Text(self.say(message)),
+        };
+        let values: Vec<_> = args
+            .iter()
+            .map(|(name, arg)| (&**name, value(arg)))
+            .collect();
+        // In the page, the file may still be loading. Elsewhere, a missing key is a bug.
+        let missing = if cfg!(target_arch = "wasm32") {
+            ""
+        } else {
+            key
+        };
+        let text = self.catalog.text(key, &values);
+        text.unwrap_or_else(|| missing.to_owned())
+    }
+}
+
+/// Formats a number with a thin space between thousands.
+#[must_use]
+pub fn grouped(number: u64) -> String {
+    let digits = number.to_string();
+    let mut text = String::new();
+    for (at, digit) in digits.chars().enumerate() {
+        if at > 0 && (digits.len() - at).is_multiple_of(3) {
+            text.push('\u{2009}');
+        }
+        text.push(digit);
+    }
+    text
+}

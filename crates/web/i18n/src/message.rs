@@ -1,0 +1,85 @@
+//! Text that is not translated yet.
+
+use std::borrow::Cow;
+
+use serde::{Deserialize, Serialize};
+
+/// The key of a Fluent message, and the values of its variables.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Message {
+    /// The key in the Fluent files.
+    pub key: Cow<'static, str>,
+    /// Variable names and their values.
+    pub args: Vec<(Cow<'static, str>, Arg)>,
+}
+
+impl Message {
+    /// A message without arguments.
+    #[must_use]
+    pub fn new(key: impl Into<Cow<'static, str>>) -> Self {
+        Self {
+            key: key.into(),
+            args: Vec::new(),
+        }
+    }
+
+    /// Sets the variable `name`.
+    #[must_use]
+    pub fn with(mut self, name: &'static str, value: impl Into<Arg>) -> Self {
+        self.args.push((name.into(), value.into()));
+        self
+    }
+}
+
+/// The value of a variable.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Arg {
+    /// Text that is inserted verbatim.
+    Text(String),
+    /// A quantity. It selects plural forms, and its digits are grouped.
+    Count(u64),
+    /// A number such as a term or an index. It selects plural forms, and is not grouped.
+    Number(u64),
+    /// A nested message.
+    Message(Message),
+}
+
+impl Arg {
+    /// Joins `items` with the message `key`, such as `{ $head }, { $tail }`.
+    pub fn join<T: Into<Self>>(key: &'static str, items: impl IntoIterator<Item = T>) -> Self {
+        let pair = |head, tail| Message::new(key).with("head", head).with("tail", tail);
+        let items = items.into_iter().map(Into::into);
+        let joined = items.reduce(|head: Self, tail: Self| pair(head, tail).into());
+        joined.unwrap_or_else(|| "".into())
+    }
+}
+
+impl From<&str> for Arg {
+    fn from(text: &str) -> Self {
+        Self::Text(text.to_owned())
+    }
+}
+
+impl From<String> for Arg {
+    fn from(text: String) -> Self {
+        Self::Text(text)
+    }
+}
+
+impl From<usize> for Arg {
+    fn from(count: usize) -> Self {
+        Self::Count(count as u64)
+    }
+}
+
+impl From<u64> for Arg {
+    fn from(number: u64) -> Self {
+        Self::Number(number)
+    }
+}
+
+impl From<Message> for Arg {
+    fn from(message: Message) -> Self {
+        Self::Message(message)
+    }
+}
