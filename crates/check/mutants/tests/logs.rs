@@ -11,7 +11,6 @@ mod support;
 
 use std::collections::BTreeMap;
 
-use i18n::Lang;
 use log_check::{LogCheck, Report, Verdict};
 use mutants::InjectedBug;
 use rand_core::{Rng as _, SeedableRng};
@@ -39,7 +38,7 @@ fn check<'a>(files: impl IntoIterator<Item = &'a str>) -> Report {
         check.read(file.as_bytes());
     }
     check.finish_file();
-    check.report(Lang::En, &mut |_| Vec::new())
+    check.report(&mut |_| Vec::new())
 }
 
 /// What is wrong with a report on correct rules.
@@ -48,7 +47,7 @@ fn wrong(report: &Report) -> Option<String> {
     let doubts = report
         .sections
         .iter()
-        .filter(|section| section.title == "Not judged");
+        .filter(|section| section.title.key == "report-not-checked");
     found.or_else(|| doubts.map(|section| format!("{section:?}")).next())
 }
 

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Args;
-use i18n::Lang;
+use i18n::{Lang, Message};
 use log_check::{LogCheck, Place, Report, Verdict};
 
 /// Options of `check-log`.
@@ -35,8 +35,9 @@ const SLICE: usize = 1 << 20;
 
 /// Judges the files and prints the verdict.
 pub(crate) fn run(options: &CheckLog) -> ExitCode {
+    let lang = if options.zh { Lang::Zh } else { Lang::En };
     let (code, text) = match read(options) {
-        Ok(report) => (code(&report), words(&report)),
+        Ok(report) => (code(&report), words(&report, lang)),
         Err(error) => (NO_VERDICT, error),
     };
     // The exit code is the verdict, also for those who do not read on, as `head`.
@@ -49,9 +50,8 @@ pub(crate) fn run(options: &CheckLog) -> ExitCode {
 
 fn read(options: &CheckLog) -> Result<Report, String> {
     let mut check = LogCheck::new();
-    let lang = if options.zh { Lang::Zh } else { Lang::En };
     let mut files = read_files(&mut check, &options.files)?;
-    Ok(check.report(lang, &mut |place| quote(&mut files, place)))
+    Ok(check.report(&mut |place| quote(&mut files, place)))
 }
 
 /// Reads all files, and leaves them open.
@@ -97,14 +97,16 @@ const fn code(report: &Report) -> u8 {
 }
 
 /// The report for a terminal.
-fn words(report: &Report) -> String {
-    let mut text = format!("{}\n", report.headline);
+fn words(report: &Report, lang: Lang) -> String {
+    let locale = log_check::locale(lang);
+    let say = |message: &Message| locale.say(message);
+    let mut text = format!("{}\n", say(&report.headline));
     // Writing to a text cannot fail.
     if let Some(kit) = &report.kit {
-        let _ = writeln!(text, "{kit} (docs/own-raft.md)");
+        let _ = writeln!(text, "{} (docs/own-raft.md)", say(kit));
     }
     if let Some(proof) = &report.proof {
-        let _ = writeln!(text, "\n{}  [{}]", proof.what, proof.invariant);
+        let _ = writeln!(text, "\n{}  [{}]", say(&proof.what), proof.invariant);
         for quote in &proof.quotes {
             let file = match quote.file.is_empty() {
                 true => String::new(),
@@ -112,13 +114,14 @@ fn words(report: &Report) -> String {
             };
             let _ = writeln!(text, "  {file}{}: {}", quote.line, quote.text);
         }
-        let _ = writeln!(text, "  {}", proof.cause);
+        let _ = writeln!(text, "  {}", say(&proof.cause));
     }
-    let _ = write!(text, "\n{}", report.facts.join(", "));
+    let facts: Vec<_> = report.facts.iter().map(say).collect();
+    let _ = write!(text, "\n{}", facts.join(", "));
     for section in &report.sections {
-        let _ = write!(text, "\n\n{}:", section.title);
+        let _ = write!(text, "\n\n{}:", say(&section.title));
         for line in &section.lines {
-            let _ = write!(text, "\n  {line}");
+            let _ = write!(text, "\n  {}", say(line));
         }
     }
     text
@@ -134,7 +137,7 @@ mod tests {
         std::fs::write(&path, text).expect("a file");
         let files = vec![path];
         let report = read(&CheckLog { files, zh: false }).expect("a log");
-        (code(&report), words(&report))
+        (code(&report), words(&report, Lang::En))
     }
 
     #[test]

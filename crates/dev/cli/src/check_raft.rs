@@ -15,7 +15,7 @@ use std::time::Instant;
 
 use anyhow::{Context, Result, bail};
 use clap::Args;
-use i18n::Lang;
+use i18n::{Lang, Locale};
 use lab::{
     Bug, Cause, Program, Progress, Refusal, RunResult, SavedRun, Schedule, Search, ToRunner,
     Verdict,
@@ -70,17 +70,13 @@ const fn exit_code(verdict: Verdict) -> u8 {
     }
 }
 
-const fn label(verdict: Verdict, lang: Lang) -> &'static str {
-    let (en, zh) = match verdict {
-        Verdict::Passed => ("passed", "通过"),
-        Verdict::Failed => ("failed", "失败"),
-        Verdict::Inconclusive => ("inconclusive", "无结论"),
-        Verdict::NotRun => ("not run", "未运行"),
-    };
-    match lang {
-        Lang::En => en,
-        Lang::Zh => zh,
-    }
+fn label(verdict: Verdict, locale: &Locale) -> String {
+    locale.t(match verdict {
+        Verdict::Passed => "cli-passed",
+        Verdict::Failed => "cli-failed",
+        Verdict::Inconclusive => "cli-inconclusive",
+        Verdict::NotRun => "cli-not-run",
+    })
 }
 
 /// The answer as JSON.
@@ -192,7 +188,7 @@ fn show(options: &CheckRaft, number: u32) -> Result<Verdict> {
     let verdict = result.verdict();
     println!(
         "\n{}: hash {:016x}, {} virtual ms",
-        label(verdict, options.lang()),
+        label(verdict, &options.locale()),
         result.hash,
         result.virtual_ms
     );
@@ -206,7 +202,7 @@ fn show(options: &CheckRaft, number: u32) -> Result<Verdict> {
         shortest: (result.length, schedule),
         tests: Vec::new(),
     };
-    println!("{}", words(&bug, &program, options.lang()));
+    println!("{}", words(&bug, &program, &options.locale()));
     Ok(verdict)
 }
 
@@ -243,7 +239,10 @@ fn search(options: &CheckRaft) -> Result<Verdict> {
                         schedule: result.schedule.number,
                         verdict: result.verdict(),
                         has_passed: result.has_passed,
-                        cause: result.cause.as_ref().map(|it| it.title(options.lang())),
+                        cause: result
+                            .cause
+                            .as_ref()
+                            .map(|it| options.locale().say(&it.title())),
                         virtual_ms: result.virtual_ms,
                         spent_ms,
                         hash: format!("{:016x}", result.hash),
@@ -277,12 +276,12 @@ fn print(
     progress: &Progress,
     runs: Vec<Ran>,
 ) -> Result<()> {
-    let lang = options.lang();
+    let locale = &options.locale();
     if options.json {
         let said = |bug: &Bug| Said {
-            kind: bug.cause.kind(lang),
-            title: bug.cause.title(lang),
-            detail: bug.cause.detail(lang),
+            kind: locale.say(&bug.cause.kind()),
+            title: locale.say(&bug.cause.title()),
+            detail: locale.say(&bug.cause.detail()),
             line: line_of(&bug.cause),
         };
         let answer = Answer {
@@ -295,9 +294,9 @@ fn print(
         };
         println!("{}", serde_json::to_string(&answer)?);
     } else {
-        let bugs = progress.bugs.iter().map(|bug| words(bug, program, lang));
+        let bugs = progress.bugs.iter().map(|bug| words(bug, program, locale));
         println!("{}", bugs.collect::<Vec<_>>().join("\n"));
-        println!("{}", table(program, progress, lang));
+        println!("{}", table(program, progress, locale));
         let runs = progress.runs;
         println!("{runs} runs, {} bugs found", progress.bugs.len());
         if program.is_tinykv() {
@@ -308,7 +307,7 @@ fn print(
 }
 
 /// One line per test with its verdict and its runs by outcome, then the totals.
-fn table(program: &Program, progress: &Progress, lang: Lang) -> String {
+fn table(program: &Program, progress: &Progress, locale: &Locale) -> String {
     use Verdict::{Failed, Inconclusive, NotRun, Passed};
     let mut text = String::new();
     for (name, test) in program.tests.iter().zip(&progress.tests) {
@@ -317,16 +316,14 @@ fn table(program: &Program, progress: &Progress, lang: Lang) -> String {
             (test.failed + test.broken, Failed),
             (test.unclear, Inconclusive),
         ];
-        let runs = runs.map(|(count, verdict)| format!("{count} {}", label(verdict, lang)));
-        let verdict = label(test.verdict(), lang);
+        let runs = runs.map(|(count, verdict)| format!("{count} {}", label(verdict, locale)));
+        let verdict = label(test.verdict(), locale);
         let _ = writeln!(text, "{verdict:<12}  {name} ({})", runs.join(", "));
     }
-    let total = |verdict| format!("{} {}", progress.count(verdict), label(verdict, lang));
+    let total = |verdict| format!("{} {}", progress.count(verdict), label(verdict, locale));
     let totals = [Passed, Failed, Inconclusive, NotRun].map(total).join(", ");
-    match lang {
-        Lang::En => format!("{text}\nTests: {totals}"),
-        Lang::Zh => format!("{text}\n测试：{totals}"),
-    }
+    let totals = locale.tr("cli-totals", [("totals", totals.into())]);
+    format!("{text}\n{totals}")
 }
 
 /// Carries out runs until none is left. `all` are the tests as the program counts them, and
@@ -370,7 +367,7 @@ fn work(
         let bugs = &search.progress().bugs;
         let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
         if let Some(cause) = result.cause.as_ref().filter(is_new) {
-            let (number, title) = (schedule.number, cause.title(options.lang()));
+            let (number, title) = (schedule.number, options.locale().say(&cause.title()));
             let line = line_of(cause).unwrap_or_default();
             // A search takes minutes, so nobody has to wait for its end.
             eprintln!("{name} #{number}: {title}  {line}");
@@ -385,8 +382,8 @@ fn lock<T>(of: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
 }
 
 impl CheckRaft {
-    const fn lang(&self) -> Lang {
-        if self.zh { Lang::Zh } else { Lang::En }
+    fn locale(&self) -> Locale {
+        log_check::locale(if self.zh { Lang::Zh } else { Lang::En })
     }
 }
 
@@ -400,8 +397,8 @@ fn seconds(us: u64) -> String {
 }
 
 /// A bug for a terminal.
-fn words(bug: &Bug, program: &Program, lang: Lang) -> String {
-    let mut text = format!("{}\n", bug.cause.title(lang));
+fn words(bug: &Bug, program: &Program, locale: &Locale) -> String {
+    let mut text = format!("{}\n", locale.say(&bug.cause.title()));
     // Writing to a text cannot fail.
     if let Some(code) = bug.cause.code() {
         let line = program.line(&code.file, code.line).unwrap_or_default();
@@ -411,7 +408,7 @@ fn words(bug: &Bug, program: &Program, lang: Lang) -> String {
             code.file, code.line, code.function
         );
     }
-    let detail = bug.cause.detail(lang);
+    let detail = locale.say(&bug.cause.detail());
     if !detail.is_empty() {
         let _ = writeln!(text, "  {detail}");
     }
@@ -421,7 +418,7 @@ fn words(bug: &Bug, program: &Program, lang: Lang) -> String {
             text,
             "  {sign} {} s  {}",
             seconds(moment.us),
-            moment.title(lang)
+            locale.say(&moment.title())
         );
         if let Some(code) = &moment.code {
             let _ = write!(text, "  ({}:{} {})", code.file, code.line, code.function);

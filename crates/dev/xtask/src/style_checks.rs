@@ -45,7 +45,7 @@ const BANNED: [&str; 6] = [
 /// The languages of the page. The others are compared with the first.
 const LOCALES: [&str; 2] = ["en", "zh-CN"];
 /// How the names of the locale files begin. Each of them has all languages.
-const TEXTS: [&str; 4] = ["", "more.", "own-raft.", "terms."];
+const TEXTS: [&str; 5] = ["", "checker.", "more.", "own-raft.", "terms."];
 
 /// Checks all rules and prints the violations.
 pub(crate) fn run(progress: &Progress) -> Result<()> {

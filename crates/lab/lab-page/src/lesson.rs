@@ -66,7 +66,6 @@ impl Lesson {
 
 #[cfg(test)]
 mod tests {
-    use i18n::Lang;
     use lab::SavedRun;
 
     use super::*;
@@ -77,7 +76,7 @@ mod tests {
     fn the_run_shows_the_bug_and_only_the_wrong_line_is_the_answer() {
         let run = SavedRun::read(RUN).expect("record it again, as docs/own-raft.md says");
         let cause = run.result.cause.expect("it breaks a rule");
-        assert_eq!(cause.kind(Lang::En), "A server votes for an older log");
+        assert_eq!(cause.kind().key, "summary-older-log");
         let program = Program {
             files: run.files,
             ..Program::default()

@@ -427,6 +427,8 @@ fn fetch_texts(ctx: &Context<Page>, lang: &str) {
     let lang = Lang::tagged(lang).unwrap_or_default();
     let fetched = ctx.link().callback(move |text| PageMsg::Texts(lang, text));
     browser::fetch(format!("own-raft.{}.ftl", lang.name()), move |text| {
-        fetched.emit(text);
+        browser::fetch(format!("checker.{}.ftl", lang.name()), move |checker| {
+            fetched.emit(text.zip(checker).map(|(text, checker)| text + &checker));
+        });
     });
 }

@@ -1,6 +1,6 @@
 //! What led to the failure of a run, step by step.
 
-use i18n::Lang;
+use i18n::Message;
 use lab::{Cause, Crash, Waiting};
 use log_check::trace::{Code, Moment};
 use protocol::watched::WatchedMoment;
@@ -10,7 +10,7 @@ use types::{id::StoreId, time::VirtualTime};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Step {
     /// What happened.
-    pub title: String,
+    pub title: Message,
     /// When, in virtual microseconds; absent if it is unknown.
     pub us: Option<u64>,
     /// The server that did it; absent if it is unknown.
@@ -23,10 +23,16 @@ pub struct Step {
     pub moment: Option<usize>,
 }
 
+/// A title that is not translated.
+#[must_use]
+pub fn verbatim(text: &str) -> Message {
+    Message::new("text-verbatim").with("text", text)
+}
+
 /// All steps, in the order of time.
 #[must_use]
-pub fn steps(cause: &Cause, lang: Lang) -> Vec<Step> {
-    let at = |title: String, code: &Code| Step {
+pub fn steps(cause: &Cause) -> Vec<Step> {
+    let at = |title: Message, code: &Code| Step {
         title,
         us: None,
         server: None,
@@ -35,7 +41,7 @@ pub fn steps(cause: &Cause, lang: Lang) -> Vec<Step> {
         moment: None,
     };
     let moment = |(nth, moment): (usize, &Moment)| Step {
-        title: moment.title(lang),
+        title: moment.title(),
         us: Some(moment.us),
         server: moment.store(),
         is_proof: moment.is_proof,
@@ -45,7 +51,7 @@ pub fn steps(cause: &Cause, lang: Lang) -> Vec<Step> {
     let mut steps: Vec<Step> = cause.moments().iter().enumerate().map(moment).collect();
     match cause {
         Cause::Standstill(still) => steps.push(Step {
-            title: still.kind(lang),
+            title: still.kind(),
             us: Some(still.since_us),
             server: None,
             is_proof: false,
@@ -53,14 +59,14 @@ pub fn steps(cause: &Cause, lang: Lang) -> Vec<Step> {
             moment: None,
         }),
         Cause::Crash(Crash::NoEnd(waiting)) => {
-            let waits = |one: &Waiting| at(one.title(lang), &one.code);
+            let waits = |one: &Waiting| at(one.title(), &one.code);
             steps.extend(waiting.iter().map(waits));
         }
         Cause::Crash(Crash::Panic { message, code }) => {
-            steps.extend(code.iter().map(|code| at(message.clone(), code)));
+            steps.extend(code.iter().map(|code| at(verbatim(message), code)));
         }
         Cause::Crash(Crash::NoMemory(code)) | Cause::StackFull(code) => {
-            steps.extend(code.iter().map(|code| at(cause.kind(lang), code)));
+            steps.extend(code.iter().map(|code| at(cause.kind(), code)));
         }
         _ => {}
     }
@@ -102,7 +108,7 @@ mod tests {
 
     fn step(us: Option<u64>, line: u32) -> Step {
         Step {
-            title: String::new(),
+            title: verbatim(""),
             us,
             server: Some(3),
             is_proof: false,

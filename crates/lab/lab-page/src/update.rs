@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use app_logic::i18n::format::clip;
-use i18n::Lang;
 use lab::{Cause, Program, Refusal, RunResult, SavedRun, Schedule, UnreadableRun};
 use log_check::{
     LoggedRun,
@@ -392,7 +391,7 @@ impl State {
         shown.lines = lines;
         let end = VirtualTime::new(result.virtual_ms * 1_000);
         let steps = shown.cause.as_ref().map(|cause| {
-            let steps = steps::steps(cause, Lang::En);
+            let steps = steps::steps(cause);
             (steps::first(&steps, cause), steps)
         });
         shown.result = Some(result);

@@ -1,6 +1,5 @@
 //! Servers that are driven by hand: actions on the stage become orders to the user's program.
 
-use i18n::Lang;
 use lab::{Begin, COMMAND_MAX, Live, Machine, MessageOrder, Order, Program, RefusedOrder, Stopped};
 use types::{
     action::{Acted, Action, DELAY_MS_MAX, MessageAction, Misuse, OperationId},
@@ -159,7 +158,8 @@ pub(crate) fn violation(stopped: Option<&Stopped>) -> Option<Violation> {
             at: VirtualTime::new(safe(last.us)),
             event: EventId::default(),
         },
-        message: rule.title(Lang::En),
+        // The page formats the title from the cause itself.
+        message: String::new(),
         trace: Vec::new(),
     })
 }

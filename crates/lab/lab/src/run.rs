@@ -294,7 +294,7 @@ mod tests {
                 \"in\":\"vote\"}\npanic: test timed out after 2m10s\n";
             let lines = lines.to_owned() + &waits(7, "sync.Mutex.Lock", "GetState", 12) + holder;
             let cause = run_until(end_ms, 1, &lines, &End::Exit(2)).cause;
-            cause.expect("a cause").detail(i18n::Lang::En)
+            log_check::locale(i18n::Lang::En).say(&cause.expect("a cause").detail())
         };
         let keeps = "raft.go:40 vote takes a lock, and never unlocks it.";
         let asks = "raft.go:12 GetState waits for a lock.";

@@ -42,12 +42,12 @@ fn measure(name: &str, line: fn(usize) -> String) {
         check.read(slice);
     }
     check.finish_file();
-    let report = check.report(Lang::En, &mut |_| Vec::new());
+    let report = check.report(&mut |_| Vec::new());
     let took = start.elapsed();
     println!(
         "{name}: 100 MB in {} ms: {}",
         took.as_millis(),
-        report.headline
+        log_check::locale(Lang::En).say(&report.headline)
     );
 }
 

@@ -16,6 +16,7 @@
 mod answer;
 mod claim;
 mod core_line;
+mod describe;
 mod finding;
 mod judge;
 mod logged_run;
@@ -24,7 +25,6 @@ mod report;
 mod run;
 mod state_line;
 mod tester;
-mod texts;
 pub mod trace;
 
 use types::sorted::SortedMap;
@@ -34,6 +34,7 @@ use self::run::Runs;
 use self::state_line::Json;
 
 pub use self::answer::Answer;
+pub use self::describe::locale;
 pub use self::finding::Grade;
 pub use self::logged_run::{LoggedMoment, LoggedRun};
 pub use self::place::Place;

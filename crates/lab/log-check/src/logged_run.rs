@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use i18n::Message;
 use serde::{Deserialize, Serialize};
 
 use crate::finding::Finding;
@@ -22,9 +23,9 @@ const FIELDS: &str = concat!(
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedRun {
     /// What is wrong, or the verdict on a log without a proof.
-    pub title: String,
-    /// What is often behind it; empty without a proof.
-    pub advice: String,
+    pub title: Message,
+    /// What is often behind it; `None` without a proof.
+    pub advice: Option<Message>,
     /// The states as a trace. A log has no messages.
     pub lines: Vec<u8>,
     /// The time of its last line, in microseconds.
@@ -84,7 +85,7 @@ impl LoggedRun {
     pub(crate) fn new(
         group: &Group,
         found: Option<(&Finding, &Proof)>,
-        headline: &str,
+        headline: &Message,
     ) -> Option<Self> {
         let timeline = &group.timeline;
         let axis = timeline.axis()?;
@@ -128,8 +129,8 @@ impl LoggedRun {
         }
         let proof = found.map(|(_, proof)| proof);
         Some(Self {
-            title: proof.map_or(headline, |proof| &proof.what).to_owned(),
-            advice: proof.map(|proof| proof.cause.clone()).unwrap_or_default(),
+            title: proof.map_or(headline, |proof| &proof.what).clone(),
+            advice: proof.map(|proof| proof.cause.clone()),
             lines: lines.into_bytes(),
             end_us: us(changes.last()?),
             moments,

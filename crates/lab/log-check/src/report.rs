@@ -1,18 +1,16 @@
 //! What was found, ready to be shown: on the page and in a terminal.
 
-use std::fmt;
-
-use i18n::Lang;
+use i18n::{Arg, Lang, Message};
 use serde::{Deserialize, Serialize};
 use symptoms::Demo;
 use types::{codec, verdict::Invariant};
 
-use crate::finding::{Broken, Finding, Grade};
+use crate::describe::message;
+use crate::finding::{Finding, Grade};
 use crate::judge::{Counts, Doubt, Group, Progress};
 use crate::logged_run::LoggedRun;
 use crate::place::Place;
 use crate::run::Run;
-use crate::texts::{self, Text};
 use crate::{FILES_MAX, LogCheck, trace};
 
 /// So many characters of a line are quoted.
@@ -51,24 +49,24 @@ pub struct Quote {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Proof {
     /// What is wrong, as a sentence without its end.
-    pub what: String,
+    pub what: Message,
     /// The rule that it breaks.
     pub invariant: Invariant,
     /// One line, or two that cannot both be true.
     pub quotes: Vec<Quote>,
     /// What is often behind it.
-    pub cause: String,
-    /// A run with such a bug; absent if none shows it.
-    pub demo: Option<Box<Demo>>,
+    pub cause: Message,
+    /// A run with such a bug, once per language of [`Lang::ALL`]. Empty if there is none.
+    pub demos: Vec<Demo>,
 }
 
 /// A list with a title.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Section {
     /// The title.
-    pub title: String,
+    pub title: Message,
     /// The lines; never empty.
-    pub lines: Vec<String>,
+    pub lines: Vec<Message>,
 }
 
 /// What was found in a log.
@@ -77,13 +75,13 @@ pub struct Report {
     /// The verdict.
     pub verdict: Verdict,
     /// The verdict as a sentence without its end. If no rule is broken, it says what was judged.
-    pub headline: String,
+    pub headline: Message,
     /// Leads to *Run your own Raft*; absent if the log tells enough.
-    pub kit: Option<String>,
+    pub kit: Option<Message>,
     /// The names of the files.
     pub files: Vec<String>,
     /// How large the log is, and the test that the report is about.
-    pub facts: Vec<String>,
+    pub facts: Vec<Message>,
     /// The first contradiction; absent if there is none.
     pub proof: Option<Proof>,
     /// The [`LoggedRun`] for the stage; absent if there is none. It is encoded, because the page
@@ -100,9 +98,9 @@ type Reread<'a> = &'a mut dyn FnMut(Place) -> Vec<u8>;
 
 impl LogCheck {
     /// What is known so far. `reread` gives the bytes of a line, from `at` on.
-    pub fn report(&self, lang: Lang, reread: &mut dyn FnMut(Place) -> Vec<u8>) -> Report {
+    pub fn report(&self, reread: &mut dyn FnMut(Place) -> Vec<u8>) -> Report {
         if let Some(judge) = &self.trace {
-            return self.report_on_trace(judge, lang);
+            return self.report_on_trace(judge);
         }
         let runs: Vec<&Run> = self.runs.all().collect();
         let findings: Vec<Vec<Found<'_>>> = runs.iter().map(|run| findings(run)).collect();
@@ -114,7 +112,6 @@ impl LogCheck {
             .unwrap_or_default();
         let mut writer = Writer {
             check: self,
-            lang,
             reread,
             sections: Vec::new(),
         };
@@ -135,7 +132,7 @@ impl LogCheck {
         Report {
             verdict,
             headline,
-            kit: (!is_clear).then(|| texts::KIT.plain(lang).to_owned()),
+            kit: (!is_clear).then(|| message!("report-use-lab")),
             files: self.file_names(),
             facts: writer.facts(&runs, nth),
             proof,
@@ -145,29 +142,28 @@ impl LogCheck {
         }
     }
 
-    fn report_on_trace(&self, judge: &trace::Judge, lang: Lang) -> Report {
+    fn report_on_trace(&self, judge: &trace::Judge) -> Report {
         let outcome = judge.outcome();
         let (servers, terms) = judge.size();
         let values = [
-            (texts::SERVERS, servers as u64),
-            (texts::TERMS, terms as u64),
-            (texts::TRACED_LINES, self.counts.traced),
+            ("report-servers", servers as u64),
+            ("report-terms", terms as u64),
+            ("report-traced-lines", self.counts.traced),
         ];
-        let plain = |text: Text| text.plain(lang).to_owned();
         let unbroken = match (&outcome.standstill, self.runs.has_failed()) {
-            (_, false) if !judge.has_states => (Verdict::Nothing, plain(texts::NOTHING)),
+            (_, false) if !judge.has_states => (Verdict::Nothing, message!("report-no-data")),
             (_, false) if judge.is_partial || self.is_partial() => {
-                (Verdict::Unclear, plain(texts::PARTIAL))
+                (Verdict::Unclear, message!("report-partial"))
             }
-            (_, false) => (Verdict::Sound, sound(&values, lang)),
-            (None, true) => (Verdict::Unclear, plain(texts::TEST_FAILED)),
-            (Some(still), true) => {
-                let title = still.title(lang);
-                (Verdict::Unclear, texts::STOOD_STILL.with(lang, &[&title]))
-            }
+            (_, false) => (Verdict::Sound, sound(&values)),
+            (None, true) => (Verdict::Unclear, message!("report-test-failed")),
+            (Some(still), true) => (
+                Verdict::Unclear,
+                message!("report-stalled", stall = still.title()),
+            ),
         };
-        let lines = texts::LINES.with(lang, &[&count(self.counts.all)]);
-        trace::report(&outcome, self.file_names(), vec![lines], unbroken, lang)
+        let lines = message!("report-lines", count = Arg::Count(self.counts.all));
+        trace::report(&outcome, self.file_names(), vec![lines], unbroken)
     }
 
     /// Whether some input exceeded a limit, or could not be attributed to one Raft group.
@@ -188,15 +184,21 @@ impl LogCheck {
 }
 
 /// "No rule is broken in what was judged: 3 servers, 12 terms". Zeros are left out.
-fn sound(values: &[(Text, u64)], lang: Lang) -> String {
-    let values = values.iter().filter(|(_, number)| *number > 0);
-    let parts = values.map(|(text, number)| text.with(lang, &[&count(number)]));
-    let parts: Vec<String> = parts.collect();
-    texts::SOUND.with(lang, &[&parts.join(texts::COMMA.plain(lang))])
+fn sound(values: &[(&'static str, u64)]) -> Message {
+    let values = values.iter().filter(|(_, count)| *count > 0);
+    let counts = values.map(|&(key, count)| message!(key, count = Arg::Count(count)));
+    message!(
+        "report-no-violation",
+        counts = Arg::join("text-list", counts)
+    )
 }
 
 /// Of many groups, only one in which something was found can be shown.
-fn logged_run(run: &Run, found: Option<(&Found<'_>, &Proof)>, title: &str) -> Option<LoggedRun> {
+fn logged_run(
+    run: &Run,
+    found: Option<(&Found<'_>, &Proof)>,
+    title: &Message,
+) -> Option<LoggedRun> {
     let mut groups = run.groups();
     let group = match (found, groups.next(), groups.next()) {
         (Some((found, _)), ..) => found.group,
@@ -250,19 +252,6 @@ fn judged_groups(run: &Run) -> impl Iterator<Item = &Group> {
     run.groups().filter(|group| is_judged(run, group))
 }
 
-/// A number with spaces between its thousands.
-fn count(number: impl fmt::Display) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (nth, digit) in digits.chars().enumerate() {
-        if nth > 0 && (digits.len() - nth).is_multiple_of(3) {
-            text.push('\u{a0}');
-        }
-        text.push(digit);
-    }
-    text
-}
-
 /// The first characters of a line, without what cannot be seen.
 fn shortened(text: &[u8], most: usize) -> String {
     let text = String::from_utf8_lossy(text);
@@ -289,200 +278,51 @@ fn server(group: &Group, id: usize) -> String {
     }
 }
 
-/// What is wrong, and what is often behind it.
-pub(crate) const fn texts_of(broken: Broken) -> (Text, Text) {
-    match broken {
-        Broken::TwoLeaders { .. } => (texts::TWO_LEADERS, texts::CAUSE_LEADERS),
-        Broken::VotedTwice { .. } => (texts::VOTED_TWICE, texts::CAUSE_VOTES),
-        Broken::VoteForgotten { .. } => (texts::VOTE_FORGOTTEN, texts::CAUSE_VOTES),
-        Broken::LeadsOnOthersVotes { .. } => (texts::OTHERS_VOTES, texts::CAUSE_OTHERS_VOTES),
-        Broken::VotedForOlderLog { .. } => (texts::OLDER_LOG, texts::CAUSE_OLDER_LOG),
-        Broken::LeaderChangedLog { .. } => (texts::LEADER_CHANGED_LOG, texts::CAUSE_LEADER_LOG),
-        Broken::TermBeginsTwice { .. } => (texts::TERM_BEGINS_TWICE, texts::CAUSE_PREV),
-        Broken::LeaderLacksCommitted { .. } => (texts::LACKS_COMMITTED, texts::CAUSE_OLDER_LOG),
-        Broken::CommittedTwice { .. } => (texts::COMMITTED_TWICE, texts::CAUSE_COMMIT),
-        Broken::CommittedReplaced { .. } => (texts::COMMITTED_REPLACED, texts::CAUSE_REPLACED),
-        Broken::CommittedLost { .. } => (texts::COMMITTED_LOST, texts::CAUSE_CUT),
-        Broken::OldTermCommitted { .. } => (texts::OLD_TERM, texts::CAUSE_OLD_TERM),
-        Broken::TermFell { .. } => (texts::TERM_FELL, texts::CAUSE_FELL),
-        Broken::CommitFell { .. } => (texts::COMMIT_FELL, texts::CAUSE_FELL),
-        Broken::CommitBeyondLog { .. } => (texts::BEYOND_LOG, texts::CAUSE_BEYOND),
-        Broken::AppliedBeyondCommit { .. } => (texts::APPLIED_BEYOND, texts::CAUSE_BEYOND),
-        Broken::DataDiffer { .. } => (texts::DATA_DIFFER, texts::CAUSE_APPLY),
-        _ => traced_texts_of(broken),
-    }
+/// Text from the log, which is not translated.
+fn verbatim(text: &str) -> Message {
+    message!("text-verbatim", text)
 }
 
-/// The same for what only a trace proves.
-const fn traced_texts_of(broken: Broken) -> (Text, Text) {
-    match broken {
-        Broken::StaysLeader { .. } => (texts::STAYS_LEADER, texts::CAUSE_STAYS_LEADER),
-        Broken::SendsWithoutLeading { .. } => (texts::SENDS_WITHOUT_LEADING, texts::CAUSE_DEPOSED),
-        Broken::SentNewerEntry { .. } => (texts::SENT_NEWER, texts::CAUSE_SLICE),
-        Broken::CommittedByFew { .. } => (texts::FEW_HOLDERS, texts::CAUSE_FEW_HOLDERS),
-        Broken::CommittedAfterOldAnswer { .. } => (texts::OLD_ANSWER, texts::CAUSE_FEW_HOLDERS),
-        Broken::OutdatedAnswer { .. } => (texts::OUTDATED_ANSWER, texts::CAUSE_FEW_HOLDERS),
-        Broken::TimerRestarted { .. } => (texts::TIMER_RESTARTED, texts::CAUSE_TIMER),
-        Broken::OthersCommittedLost { .. } => (texts::OTHERS_LOST, texts::CAUSE_CUT),
-        Broken::VoteUnsaved { .. } => (texts::VOTE_UNSAVED, texts::CAUSE_NOT_SAVED),
-        Broken::EntryUnsaved { .. } => (texts::ENTRY_UNSAVED, texts::CAUSE_NOT_SAVED),
-        Broken::TermNotSaved { .. } => (texts::TERM_NOT_SAVED, texts::CAUSE_NOT_SAVED),
-        Broken::LeadsWithoutRegion { .. } => (texts::WITHOUT_REGION, texts::CAUSE_OUTSIDER),
-        Broken::TermNotRestored { .. } => (texts::TERM_NOT_RESTORED, texts::CAUSE_NOT_RESTORED),
-        Broken::VoteNotRestored { .. } => (texts::VOTE_NOT_RESTORED, texts::CAUSE_NOT_RESTORED),
-        Broken::VoteNotSaved { .. } => (texts::VOTE_NOT_SAVED, texts::CAUSE_NOT_SAVED),
-        Broken::EntryNotSaved { .. } => (texts::ENTRY_NOT_SAVED, texts::CAUSE_NOT_SAVED),
-        Broken::AppliedAgain { .. } => (texts::APPLIED_AGAIN, texts::CAUSE_APPLY),
-        Broken::AppliedGap { .. } => (texts::APPLIED_GAP, texts::CAUSE_APPLY),
-        Broken::AppliedAfterSnapshot { .. } => (texts::APPLIED_AFTER_SNAPSHOT, texts::CAUSE_APPLY),
-        Broken::AppliedBeforeSnapshot { .. } => {
-            (texts::APPLIED_BEFORE_SNAPSHOT, texts::CAUSE_APPLY)
-        }
-        Broken::OldSnapshot { .. } => (texts::OLD_SNAPSHOT, texts::CAUSE_FELL),
-        Broken::CommandsDiffer { .. } => (texts::COMMANDS_DIFFER, texts::CAUSE_APPLY),
-        Broken::Store(fault) => (fault.title(), texts::CAUSE_APPLY),
-        _ => (texts::FEW_VOTES, texts::CAUSE_FEW_VOTES),
-    }
-}
-
-/// The values of these texts, after the two servers. `name` gives the name of a server.
-pub(crate) fn values_of(broken: Broken, name: impl Fn(usize) -> String) -> Vec<String> {
-    let numbers = |all: &[u64]| all.iter().map(ToString::to_string).collect();
-    match broken {
-        Broken::TwoLeaders { term } | Broken::LeadsWithoutRegion { term } => numbers(&[term]),
-        Broken::VotedTwice { term, to, then } => vec![term.to_string(), name(to), name(then)],
-        Broken::VoteForgotten { term, to } | Broken::LeadsOnOthersVotes { term, to } => {
-            vec![term.to_string(), name(to)]
-        }
-        Broken::VotedForOlderLog { own, candidate } => {
-            numbers(&[own.0, own.1, candidate.0, candidate.1])
-        }
-        Broken::LeaderChangedLog { term, index } => numbers(&[term, index]),
-        Broken::TermBeginsTwice { term, at } => numbers(&[term, at.0, at.1]),
-        Broken::LeaderLacksCommitted {
-            term,
-            index,
-            leader,
-            before,
-        } => vec![
-            name(leader),
-            term.to_string(),
-            index.to_string(),
-            name(before),
-        ],
-        Broken::CommittedTwice { index, terms } | Broken::CommittedReplaced { index, terms } => {
-            numbers(&[index, terms.0, terms.1])
-        }
-        Broken::CommittedLost { index } => numbers(&[index]),
-        Broken::OldTermCommitted { term, index, of } => numbers(&[term, index, of]),
-        Broken::TermFell { from, to } | Broken::CommitFell { from, to } => numbers(&[from, to]),
-        Broken::CommitBeyondLog { commit, last } => numbers(&[commit, last]),
-        Broken::AppliedBeyondCommit { applied, commit } => numbers(&[applied, commit]),
-        Broken::DataDiffer { applied } => numbers(&[applied]),
-        _ => values_of_trace(broken, name),
-    }
-}
-
-/// The same for rules that only the trace of a student's own Raft can prove.
-fn values_of_trace(broken: Broken, name: impl Fn(usize) -> String) -> Vec<String> {
-    let numbers = |all: &[u64]| all.iter().map(ToString::to_string).collect();
-    match broken {
-        Broken::OthersCommittedLost { index, by } => vec![index.to_string(), name(by)],
-        Broken::VoteNotRestored { term, to }
-        | Broken::VoteNotSaved { term, to }
-        | Broken::VoteUnsaved { term, to } => {
-            vec![term.to_string(), name(to)]
-        }
-        Broken::LeadsWithoutVotes { term, votes, size } => numbers(&[term, votes, size]),
-        Broken::SendsWithoutLeading { term } => numbers(&[term]),
-        Broken::CommittedByFew {
-            index,
-            holders,
-            size,
-        } => numbers(&[index, holders, size]),
-        Broken::CommittedAfterOldAnswer {
-            index,
-            holders,
-            size,
-            of,
-        } => numbers(&[index, holders, size, of]),
-        Broken::Store(fault) => fault.values(),
-        Broken::CommandsDiffer { index: one } | Broken::TimerRestarted { term: one } => {
-            numbers(&[one])
-        }
-        Broken::StaysLeader {
-            from: one,
-            term: two,
-        }
-        | Broken::SentNewerEntry { term: one, of: two }
-        | Broken::OutdatedAnswer { term: one, of: two }
-        | Broken::TermNotSaved { from: one, to: two }
-        | Broken::TermNotRestored { from: one, to: two }
-        | Broken::EntryNotSaved {
-            index: one,
-            term: two,
-        }
-        | Broken::EntryUnsaved {
-            index: one,
-            term: two,
-        }
-        | Broken::OldSnapshot {
-            index: one,
-            commit: two,
-        }
-        | Broken::AppliedAgain {
-            index: one,
-            last: two,
-        }
-        | Broken::AppliedGap {
-            index: one,
-            next: two,
-        }
-        | Broken::AppliedAfterSnapshot {
-            index: one,
-            snapshot: two,
-        }
-        | Broken::AppliedBeforeSnapshot {
-            index: one,
-            snapshot: two,
-        } => numbers(&[one, two]),
-        _ => Vec::new(),
+impl Found<'_> {
+    fn title(&self) -> Message {
+        let name = |id| server(self.group, id);
+        let (one, other) = self.finding.servers;
+        let title = self.finding.broken.title(name);
+        title.with("server", name(one)).with("other", name(other))
     }
 }
 
 /// Writes the parts of a report.
 struct Writer<'a> {
     check: &'a LogCheck,
-    lang: Lang,
     reread: Reread<'a>,
     sections: Vec<Section>,
 }
 
 impl Writer<'_> {
-    fn say(&self, text: Text, values: &[&str]) -> String {
-        text.with(self.lang, values)
-    }
-
-    fn section(&mut self, title: String, mut lines: Vec<String>) {
+    fn section(&mut self, title: &'static str, mut lines: Vec<Message>) {
         if lines.len() > SECTION_MAX {
             lines.truncate(SECTION_MAX);
-            lines.push("…".to_owned());
+            lines.push(verbatim("…"));
         }
         if !lines.is_empty() {
+            let title = Message::new(title);
             self.sections.push(Section { title, lines });
         }
     }
 
-    fn verdict(&self, runs: &[&Run], found: Option<&Found<'_>>) -> (Verdict, String) {
-        let plain = |verdict, text: Text| (verdict, text.plain(self.lang).to_owned());
+    fn verdict(&self, runs: &[&Run], found: Option<&Found<'_>>) -> (Verdict, Message) {
+        let plain = |verdict, key: &'static str| (verdict, Message::new(key));
         let groups = || runs.iter().flat_map(|run| judged_groups(run));
         match found.map(|found| found.finding.grade) {
-            Some(Grade::Broken) => plain(Verdict::Broken(Grade::Broken), texts::BROKEN),
-            Some(grade) => plain(Verdict::Broken(grade), texts::LOOKS_BROKEN),
-            None if groups().next().is_none() => plain(Verdict::Nothing, texts::NOTHING),
-            None if self.check.runs.has_failed() => plain(Verdict::Unclear, texts::TEST_FAILED),
-            None if runs.iter().any(|run| is_open(run)) => plain(Verdict::Unclear, texts::OPEN),
-            None if self.check.is_partial() => plain(Verdict::Unclear, texts::PARTIAL),
+            Some(Grade::Broken) => plain(Verdict::Broken(Grade::Broken), "report-violation"),
+            Some(grade) => plain(Verdict::Broken(grade), "report-possible-violation"),
+            None if groups().next().is_none() => plain(Verdict::Nothing, "report-no-data"),
+            None if self.check.runs.has_failed() => plain(Verdict::Unclear, "report-test-failed"),
+            None if runs.iter().any(|run| is_open(run)) => {
+                plain(Verdict::Unclear, "report-inconclusive")
+            }
+            None if self.check.is_partial() => plain(Verdict::Unclear, "report-partial"),
             None => {
                 let sum = |of: fn(&Group) -> u64| groups().map(of).sum::<u64>();
                 let judged = runs
@@ -490,13 +330,13 @@ impl Writer<'_> {
                     .filter(|run| judged_groups(run).next().is_some());
                 let tests = judged.count() as u64;
                 let values = [
-                    (texts::RUNS, if tests > 1 { tests } else { 0 }),
-                    (texts::SERVERS, sum(|group| group.size() as u64)),
-                    (texts::TERMS, sum(|group| group.progress.terms() as u64)),
-                    (texts::STATE_LINES, sum(|group| group.counts.states)),
-                    (texts::CORE_LINES, sum(|group| group.counts.events)),
+                    ("report-test-count", if tests > 1 { tests } else { 0 }),
+                    ("report-servers", sum(|group| group.size() as u64)),
+                    ("report-terms", sum(|group| group.progress.terms() as u64)),
+                    ("report-state-lines", sum(|group| group.counts.states)),
+                    ("report-core-lines", sum(|group| group.counts.events)),
                 ];
-                (Verdict::Sound, sound(&values, self.lang))
+                (Verdict::Sound, sound(&values))
             }
         }
     }
@@ -513,32 +353,19 @@ impl Writer<'_> {
         }
     }
 
-    fn what(&self, found: &Found<'_>) -> (String, Text) {
-        let Found { group, finding } = found;
-        let (text, cause) = texts_of(finding.broken);
-        let (one, other) = finding.servers;
-        let mut all = vec![server(group, one), server(group, other)];
-        all.extend(values_of(finding.broken, |id| server(group, id)));
-        let all: Vec<&str> = all.iter().map(String::as_str).collect();
-        (self.say(text, &all), cause)
-    }
-
     fn proof(&mut self, found: &Found<'_>) -> Proof {
-        let (what, cause) = self.what(found);
         let (first, second) = found.finding.places;
         let mut quotes = vec![self.quote(first)];
         if first != second {
             quotes.push(self.quote(second));
         }
-        let bug = found.finding.broken.bug();
+        let demo = |lang| symptoms::demo(found.finding.broken.bug()?, lang);
         Proof {
-            what,
+            what: found.title(),
             invariant: found.finding.broken.invariant(),
             quotes,
-            cause: cause.plain(self.lang).to_owned(),
-            demo: bug
-                .and_then(|bug| symptoms::demo(bug, self.lang))
-                .map(Box::new),
+            cause: Message::new(found.finding.broken.hint()),
+            demos: Lang::ALL.into_iter().filter_map(demo).collect(),
         }
     }
 
@@ -553,16 +380,15 @@ impl Writer<'_> {
             }
             kinds.push(kind);
             if kinds.len() > 1 && lines.len() < FEW {
-                let (what, _) = self.what(found);
                 let line = found.finding.places.1.line.to_string();
-                lines.push(self.say(texts::AT_LINE, &[&line, &what]));
+                lines.push(message!("report-at-line", line, text = found.title()));
             }
         }
         if let Some(place) = run.reason {
             let Quote { line, text, .. } = self.quote(place);
-            lines.push(self.say(texts::AT_LINE, &[&line.to_string(), &text]));
+            lines.push(message!("report-at-line", line = line.to_string(), text));
         }
-        self.section(self.say(texts::AFTER, &[]), lines);
+        self.section("report-other-findings", lines);
     }
 
     /// Where a run stopped. With many groups, this would be too long to read.
@@ -579,27 +405,34 @@ impl Writer<'_> {
         if let Some((index, moment)) = commit {
             let (index, line) = (index.to_string(), moment.place.line.to_string());
             lines.push(match end.since(*moment).filter(|us| *us > 1_000_000) {
-                Some(us) => self.say(texts::COMMIT_BEFORE, &[&index, &line, &seconds(us)]),
-                None => self.say(texts::COMMIT, &[&index, &line]),
+                Some(us) => message!("report-commit-before", index, line, seconds = seconds(us)),
+                None => message!("report-commit", index, line),
             });
         }
         let (wins, terms) = (group.counts.wins, group.progress.terms() as u64);
         if wins > 0 {
             let none = terms.saturating_sub(wins).to_string();
-            lines.push(self.say(texts::ELECTIONS, &[&wins.to_string(), &none]));
+            lines.push(message!(
+                "report-elections",
+                won = wins.to_string(),
+                lost = none
+            ));
         }
         // Leaders write often, so a short pause means nothing.
         if let Some(us) = led
             .and_then(|led| end.since(led))
             .filter(|us| *us > 1_000_000)
         {
-            lines.push(self.say(texts::NO_LEADER, &[&seconds(us)]));
+            lines.push(message!("report-no-leader", seconds = seconds(us)));
         }
         for (id, last) in group.progress.behind().take(FEW) {
-            let values = [&*server(group, id), &*last.to_string()];
-            lines.push(self.say(texts::BEHIND, &values));
+            lines.push(message!(
+                "report-behind",
+                server = server(group, id),
+                last = last.to_string()
+            ));
         }
-        self.section(self.say(texts::STOPPED, &[]), lines);
+        self.section("report-stopped", lines);
     }
 
     /// What was judged in a run, and what was not.
@@ -611,9 +444,9 @@ impl Writer<'_> {
                 break;
             }
             if let Some(doubt) = run.doubt(group) {
-                not.push(self.doubt(doubt, group));
+                not.push(Self::doubt(doubt, group));
             } else if let Some(open) = open_finding(run, group) {
-                not.push(self.say(texts::TWO_GROUPS, &[&self.what(&open).0]));
+                not.push(message!("report-two-groups", finding = open.title()));
             }
         }
         let clear = groups.iter().filter(|group| run.doubt(group).is_none());
@@ -626,45 +459,57 @@ impl Writer<'_> {
             let rows = [
                 (
                     sum(|it| it.votes),
-                    texts::JUDGED_VOTES,
-                    Some(texts::NO_VOTES),
+                    "report-checked-votes",
+                    Some("report-no-votes"),
                 ),
-                (sum(|it| it.wins), texts::JUDGED_WINS, Some(texts::NO_WINS)),
-                (sum(|it| it.sums), texts::JUDGED_SUMS, None),
-                (sum(|it| it.logs), texts::JUDGED_LOGS, Some(texts::NO_LOGS)),
-                (sum(|it| it.commits), texts::JUDGED_COMMITS, None),
+                (
+                    sum(|it| it.wins),
+                    "report-checked-wins",
+                    Some("report-no-wins"),
+                ),
+                (sum(|it| it.sums), "report-checked-sums", None),
+                (
+                    sum(|it| it.logs),
+                    "report-checked-logs",
+                    Some("report-no-logs"),
+                ),
+                (sum(|it| it.commits), "report-checked-commits", None),
             ];
             let is_renumbered = clear.iter().any(|(_, is_renumbered)| *is_renumbered);
             // The last two rest on the indexes of entries.
             let rows = rows.into_iter().take(if is_renumbered { 3 } else { 5 });
             for (number, text, missing) in rows {
                 if number > 0 {
-                    judged.push(self.say(text, &[&count(number)]));
+                    judged.push(message!(text, count = Arg::Count(number)));
                 } else {
-                    not.extend(missing.map(|text| self.say(text, &[])));
+                    not.extend(missing.map(Message::new));
                 }
             }
             if is_renumbered {
-                not.push(self.say(texts::RENUMBERED, &[]));
+                not.push(message!("report-renumbered"));
             }
         }
-        self.section(self.say(texts::JUDGED, &[]), judged);
-        self.section(self.say(texts::NOT_JUDGED, &[]), not);
+        self.section("report-checked", judged);
+        self.section("report-not-checked", not);
     }
 
-    fn doubt(&self, doubt: Doubt, group: &Group) -> String {
+    fn doubt(doubt: Doubt, group: &Group) -> Message {
         match doubt {
             Doubt::TermFell {
                 server: id,
                 from,
                 to,
-            } => {
-                let values = [&*server(group, id), &*from.to_string(), &*to.to_string()];
-                self.say(texts::DOUBT_TERM, &values)
+            } => message!(
+                "report-ambiguous-term",
+                server = server(group, id),
+                from,
+                to
+            ),
+            Doubt::SameName { server: id } => {
+                message!("report-ambiguous-name", server = server(group, id))
             }
-            Doubt::SameName { server: id } => self.say(texts::DOUBT_NAME, &[&server(group, id)]),
-            Doubt::SeveralGroups => self.say(texts::DOUBT_GROUPS, &[]),
-            Doubt::SeveralTests => self.say(texts::DOUBT_TESTS, &[]),
+            Doubt::SeveralGroups => message!("report-ambiguous-groups"),
+            Doubt::SeveralTests => message!("report-ambiguous-tests"),
         }
     }
 
@@ -675,31 +520,33 @@ impl Writer<'_> {
         }
         let test = |(run, found): (&&Run, &Vec<Found<'_>>)| {
             let result = match run.has_passed() {
-                Some(true) => texts::PASSED,
-                Some(false) => texts::FAILED,
-                None => texts::ENDED,
+                Some(true) => "report-passed",
+                Some(false) => "report-failed",
+                None => "report-no-result",
             };
             let ours = match found.first() {
-                Some(found) => self.what(found).0,
-                None if run.has_passed() == Some(false) => self.say(texts::UNEXPLAINED, &[]),
+                Some(found) => found.title(),
+                None if run.has_passed() == Some(false) => message!("report-unexplained"),
                 None if is_open(run) || judged_groups(run).next().is_none() => {
-                    self.say(texts::UNJUDGED, &[])
+                    message!("report-unchecked")
                 }
-                None => self.say(texts::NO_FINDING, &[]),
+                None => message!("report-no-finding"),
             };
-            self.say(
-                texts::TEST,
-                &[&self.name(run), result.plain(self.lang), &ours],
+            message!(
+                "report-test",
+                name = Self::name(run),
+                result = Message::new(result),
+                finding = ours
             )
         };
         let lines = runs.iter().zip(findings).map(test).collect();
-        self.section(self.say(texts::TESTS, &[]), lines);
+        self.section("report-tests", lines);
     }
 
-    fn name(&self, run: &Run) -> String {
+    fn name(run: &Run) -> Message {
         match run.name.is_empty() {
-            true => self.say(texts::UNNAMED, &[]),
-            false => run.name.to_string(),
+            true => message!("report-unnamed"),
+            false => verbatim(&run.name),
         }
     }
 
@@ -707,48 +554,64 @@ impl Writer<'_> {
         let check = self.check;
         let mut lines = Vec::new();
         if check.counts.lifeless > 0 {
-            lines.push(self.say(texts::LIFELESS, &[&count(check.counts.lifeless)]));
+            lines.push(message!(
+                "report-missing-incarnation",
+                count = Arg::Count(check.counts.lifeless)
+            ));
         }
         for (name, times) in check.unknown.iter().filter(|(_, times)| **times > 1) {
-            let name = String::from_utf8_lossy(name);
-            lines.push(self.say(texts::FIELD, &[&name, &count(times)]));
+            let name = String::from_utf8_lossy(name).into_owned();
+            lines.push(message!(
+                "report-unknown-field",
+                name,
+                count = Arg::Count(*times)
+            ));
         }
         for file in check.files.iter().filter(|file| file.is_cut) {
-            lines.push(self.say(texts::CUT, &[&file.name]));
+            lines.push(message!("report-file-truncated", file = file.name.as_str()));
         }
         if runs
             .iter()
             .any(|run| run.groups().any(|group| group.is_crowded))
         {
-            lines.push(self.say(texts::CROWDED, &[]));
+            lines.push(message!("report-too-many-servers"));
         }
         if check.runs.left_out > 0 {
-            lines.push(self.say(texts::TOO_MANY, &[]));
+            lines.push(message!("report-too-many-tests"));
         }
         if check.runs.late > 0 {
-            lines.push(self.say(texts::LATE, &[&count(check.runs.late)]));
+            lines.push(message!(
+                "report-late-lines",
+                count = Arg::Count(check.runs.late)
+            ));
         }
-        self.section(self.say(texts::REMARKS, &[]), lines);
+        self.section("report-remarks", lines);
     }
 
-    fn facts(&self, runs: &[&Run], shown: Option<usize>) -> Vec<String> {
-        let mut facts = vec![self.say(texts::LINES, &[&count(self.check.counts.all)])];
+    fn facts(&self, runs: &[&Run], shown: Option<usize>) -> Vec<Message> {
+        let mut facts = vec![message!(
+            "report-lines",
+            count = Arg::Count(self.check.counts.all)
+        )];
         if self.check.left_out > 0 {
-            let (read, left_out) = (FILES_MAX.to_string(), self.check.left_out.to_string());
-            facts.push(self.say(texts::LEFT_OUT, &[&left_out, &read]));
+            facts.push(message!(
+                "report-files-skipped",
+                count = self.check.left_out,
+                limit = FILES_MAX
+            ));
         }
         if let Some(run) = shown.map(|nth| runs[nth]) {
             let groups = run.groups().count();
             let servers: usize = run.groups().map(Group::size).sum();
-            facts.push(self.say(texts::SERVERS, &[&count(servers)]));
+            facts.push(message!("report-servers", count = servers));
             if groups > 1 {
-                facts.push(self.say(texts::GROUPS, &[&count(groups)]));
+                facts.push(message!("report-groups", count = groups));
             }
             if runs.len() > 1 {
-                facts.push(self.say(texts::RUNS, &[&count(runs.len())]));
+                facts.push(message!("report-test-count", count = runs.len()));
             }
             if !run.name.is_empty() {
-                facts.push(run.name.to_string());
+                facts.push(verbatim(&run.name));
             }
         }
         facts

@@ -21,7 +21,7 @@ pub(super) fn lesson(cx: ViewContext<'_>, shown: &Shown, lesson: &Lesson) -> Htm
     let (Some(cause), Some(saved)) = (&shown.cause, &shown.saved) else {
         return Html::default();
     };
-    let steps = steps::steps(cause, cx.lang());
+    let steps = steps::steps(cause);
     let step = |(nth, step): (usize, &Step)| {
         let is_now = step.us.is_some() && step.us == shown.stage_us;
         let class = classes!(
@@ -41,7 +41,7 @@ pub(super) fn lesson(cx: ViewContext<'_>, shown: &Shown, lesson: &Lesson) -> Htm
                 <section class="own-card" data-testid="own-lesson">
                     <header>
                         <p>{ cx.t("find-label") }</p>
-                        <h1 tabindex="-1">{ cause.title(cx.lang()) }</h1>
+                        <h1 tabindex="-1">{ cx.words.say(&cause.title()) }</h1>
                     </header>
                     <p class="own-advice">{ cx.t("find-task") }</p>
                     <p class="own-next">

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::{
     state::Shown,
-    steps::Step,
+    steps::{Step, verbatim},
     update::Msg,
     view::{ViewContext, about_file, button, run::moment, server},
 };
@@ -18,7 +18,7 @@ pub(super) fn log(cx: ViewContext<'_>, shown: &Shown, log: &LoggedRun) -> Html {
         let server = format!("S{}", one.server);
         let values = [("server", server.into()), ("line", line.into())];
         let step = Step {
-            title: format!("{} {file}", cx.tr("logged-line", values)),
+            title: verbatim(&format!("{} {file}", cx.tr("logged-line", values))),
             us: one.us,
             server: Some(one.server),
             is_proof: true,
@@ -46,13 +46,15 @@ pub(super) fn log(cx: ViewContext<'_>, shown: &Shown, log: &LoggedRun) -> Html {
                 <section class="own-card" data-testid="own-logged">
                     <header class={log.moments.is_empty().then_some("is-live")}>
                         <p>{ cx.t("logged-label") }</p>
-                        <h1 tabindex="-1">{ log.title.clone() }</h1>
+                        <h1 tabindex="-1">{ cx.words.say(&log.title) }</h1>
                     </header>
                     <p class="own-next">
                         { button(cx, "btn primary", "own-play", "play", cx.t("bug-watch"),
                             Msg::Play) }
                     </p>
-                    if !log.advice.is_empty() { <p class="own-advice">{ prose(&log.advice) }</p> }
+                    if let Some(advice) = &log.advice {
+                        <p class="own-advice">{ prose(&cx.words.say(advice)) }</p>
+                    }
                     <ol class="own-moments">{ for log.moments.iter().enumerate().map(quoted) }</ol>
                     { note(cx.t("logged-states")) }
                     if !log.has_times { { note(cx.t("logged-no-times")) } }

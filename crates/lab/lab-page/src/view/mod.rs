@@ -22,7 +22,6 @@ use app::{
     view::{finder::prose, icons::icon},
 };
 use app_logic::i18n::{Arg, Locale};
-use i18n::Lang;
 use js_sys::Array;
 use lab::{Program, Refusal, UnreadableRun};
 use log_check::trace::Code;
@@ -63,11 +62,6 @@ impl ViewContext<'_> {
     /// A listener that sends `msg`.
     fn on(self, msg: Msg) -> Callback<MouseEvent> {
         self.send.reform(move |_| msg)
-    }
-
-    /// The language of the texts about runs.
-    const fn lang(self) -> Lang {
-        self.words.lang
     }
 }
 

@@ -21,7 +21,7 @@ pub(super) fn on_stage(cx: ViewContext<'_>) -> Html {
         return Html::default();
     };
     let cause = shown.cause.as_ref();
-    let steps = cause.map_or_else(Vec::new, |cause| steps::steps(cause, cx.lang()));
+    let steps = cause.map_or_else(Vec::new, steps::steps);
     let has_evidence = |(_, step): &(usize, &Step)| evidence::find(shown, step).is_some();
     let steps: Vec<_> = (1..).zip(&steps).filter(has_evidence).collect();
     let note = |server: u32| {

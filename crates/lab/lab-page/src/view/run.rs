@@ -33,7 +33,7 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
         ("number", shown.schedule.number.to_string().into()),
     ];
     let cause = shown.cause.as_ref();
-    let steps = cause.map_or_else(Vec::new, |cause| steps::steps(cause, cx.lang()));
+    let steps = cause.map_or_else(Vec::new, steps::steps);
     let last = steps.iter().rposition(|step| step.us.is_some());
     let first = cause.and_then(|cause| steps::first(&steps, cause));
     let selected = match shown.stage_us {
@@ -47,8 +47,8 @@ pub(super) fn run(cx: ViewContext<'_>, build: &Build, shown: &Shown) -> Html {
 
     let step = |(nth, step)| step_line(cx, build, shown, (nth, step), Some(nth) == selected);
     let (title, class) = match (cause, &shown.result) {
-        (Some(still @ Cause::Standstill(_)), _) => (still.title(cx.lang()), Some("is-still")),
-        (Some(cause), _) => (cause.title(cx.lang()), None),
+        (Some(still @ Cause::Standstill(_)), _) => (cx.words.say(&still.title()), Some("is-still")),
+        (Some(cause), _) => (cx.words.say(&cause.title()), None),
         (None, Some(result)) if result.has_passed => (cx.t("run-passed"), Some("is-live")),
         (None, Some(_)) => (cx.t("run-plain"), Some("is-live")),
         (None, None) => (cx.t("run-again"), None),
@@ -203,7 +203,7 @@ fn step_line(
 
 /// The number, the title and the time of a step. A click goes there.
 pub(super) fn moment(cx: ViewContext<'_>, nth: usize, step: &Step, is_selected: bool) -> Html {
-    let head = html! { <><i>{ nth + 1 }</i><b>{ step.title.clone() }</b></> };
+    let head = html! { <><i>{ nth + 1 }</i><b>{ cx.words.say(&step.title) }</b></> };
     let Some(us) = step.us else {
         return html! { <p class="own-moment">{ head }</p> };
     };
@@ -262,7 +262,7 @@ fn advice(cx: ViewContext<'_>, cause: &Cause) -> Html {
     let detail = match cause {
         // The list above says the same.
         Cause::Crash(Crash::Panic { .. } | Crash::NoEnd(_)) => String::new(),
-        _ => cause.detail(cx.lang()),
+        _ => cx.words.say(&cause.detail()),
     };
     match detail.is_empty() {
         true => Html::default(),

@@ -118,7 +118,7 @@ pub(super) fn answer(cx: ViewContext<'_>, shown: &Shown, program: Option<&Progra
                 <button type="button" data-testid="own-reason"
                     title={cx.tr("moment-label", [("time", at.clone().into())])}
                     onclick={cx.on(Msg::GoTo(reason.us, Some(reason.store)))}>
-                    <span>{ reason.sentence.say(cx.lang()).to_owned() }</span><time>{ at }</time>
+                    <span>{ cx.words.say(&reason.sentence) }</span><time>{ at }</time>
                 </button>
                 { for reason.code.as_ref().map(code) }
                 <details>
@@ -133,7 +133,7 @@ pub(super) fn answer(cx: ViewContext<'_>, shown: &Shown, program: Option<&Progra
         <section class="own-answer" data-testid="own-answer-why" tabindex="-1">
             <header>
                 <p>{ cx.tr("ask-at", [("time", seconds(question.us).into())]) }</p>
-                <h2>{ answer.summary.say(cx.lang()).to_owned() }</h2>
+                <h2>{ cx.words.say(&answer.summary) }</h2>
                 <button type="button" class="ib sm" aria-label={close.clone()} title={close}
                     onclick={cx.on(Msg::Why(None))}>{ icon("x") }</button>
             </header>

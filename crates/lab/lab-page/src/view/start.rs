@@ -190,7 +190,6 @@ fn example(cx: ViewContext<'_>) -> Html {
 
 #[cfg(test)]
 mod tests {
-    use app_logic::i18n::Locale;
     use i18n::Lang;
     use lab::SavedRun;
 
@@ -205,13 +204,14 @@ mod tests {
         let run = SavedRun::read(FILE).expect("record it again");
         let cause = run.result.cause.expect("it breaks a rule");
         let texts = include_str!("../../../../../www/locales/own-raft.en.ftl");
-        let words = Locale::read(Lang::En, texts);
-        assert_eq!(words.t("example-title"), cause.title(Lang::En));
+        let mut words = log_check::locale(Lang::En);
+        words.add(texts);
+        assert_eq!(words.t("example-title"), words.say(&cause.title()));
         let program = lab::Program {
             files: run.files,
             ..lab::Program::default()
         };
-        let steps = steps::steps(&cause, Lang::En);
+        let steps = steps::steps(&cause);
         assert_eq!(steps.len(), EXAMPLE.len());
         for (step, told) in steps.iter().zip(EXAMPLE) {
             let code = step.code.as_ref().expect("a line");
@@ -220,7 +220,7 @@ mod tests {
                 .expect("the code is in the file");
             let at = step.us.map(app_logic::i18n::format::seconds);
             assert_eq!(
-                (step.title.clone(), at),
+                (words.say(&step.title), at),
                 (words.t(told.title), Some(told.at.to_owned()))
             );
             assert_eq!(

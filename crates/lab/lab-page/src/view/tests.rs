@@ -185,7 +185,7 @@ fn earlier(cx: ViewContext<'_>, build: &Build) -> Html {
         };
         html! {
             <li class={format!("is-{fate}")} data-testid="own-earlier" data-fate={fate}>
-                { icon(sign) }<b>{ old.bug.cause.kind(cx.lang()) }</b><span>{ words }</span>
+                { icon(sign) }<b>{ cx.words.say(&old.bug.cause.kind()) }</b><span>{ words }</span>
             </li>
         }
     };
@@ -215,7 +215,7 @@ fn bug(cx: ViewContext<'_>, build: &Build, nth: usize, bug: &Bug) -> Html {
     let more = bug.tests.len().saturating_sub(shown);
     html! {
         <li class="own-bug" key={format!("{:?}", bug.first)} data-testid="own-bug">
-            <header><h2>{ bug.cause.kind(cx.lang()) }</h2>{ watch }</header>
+            <header><h2>{ cx.words.say(&bug.cause.kind()) }</h2>{ watch }</header>
             { why(cx, build, &bug.cause) }
             if let Some(reason) = &bug.reason {
                 <p class="own-said">
@@ -242,13 +242,13 @@ fn why(cx: ViewContext<'_>, build: &Build, cause: &Cause) -> Html {
     if let Cause::Crash(Crash::NoEnd(waiting)) = cause
         && !waiting.is_empty()
     {
-        let waits = |one: &Waiting| line(&one.code, one.title(cx.lang()));
+        let waits = |one: &Waiting| line(&one.code, cx.words.say(&one.title()));
         return html! { <>{ for waiting.iter().take(WAITING).map(waits) }</> };
     }
     let detail = match cause {
         // The lab's or Go's own message follows.
         Cause::Rule(_) | Cause::Crash(Crash::Panic { .. }) => String::new(),
-        _ => cause.detail(cx.lang()),
+        _ => cx.words.say(&cause.detail()),
     };
     html! {
         <>

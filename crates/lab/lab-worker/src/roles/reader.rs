@@ -1,6 +1,5 @@
 //! Checks the user's log files. The page starts a new worker for each log.
 
-use i18n::Lang;
 use js_sys::{Array, ArrayBuffer, Date, Reflect, Uint8Array};
 use log_check::{Answer, LogCheck, Place};
 use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
@@ -28,31 +27,27 @@ extern "C" {
     fn read(this: &FileReaderSync, blob: &Blob) -> Result<ArrayBuffer, JsValue>;
 }
 
-/// Waits for a list with a language and the files.
+/// Waits for a list of files.
 pub(crate) fn run() {
     port::listen(|data| {
         let list = data.dyn_ref::<Array>();
         let list = list.ok_or_else(|| port::Error::Unreadable("not an array".to_owned()))?;
-        let lang = match list.get(0).as_string().as_deref() {
-            Some("zh-CN") => Lang::Zh,
-            _ => Lang::En,
-        };
-        let files = list.iter().skip(1);
+        let files = list.iter();
         let files = files.filter_map(|file| file.dyn_into::<Blob>().ok());
         match files.collect::<Vec<_>>().as_slice() {
-            [] => read_example(lang),
-            files => read(lang, files),
+            [] => read_example(),
+            files => read(files),
         }
         Ok(())
     });
 }
 
-fn read_example(lang: Lang) {
+fn read_example() {
     let mut check = LogCheck::new();
     check.start_file("example.log");
     check.read(EXAMPLE.as_bytes());
     check.finish_file();
-    answer(100, &check, lang, |place: Place| {
+    answer(100, &check, |place: Place| {
         let from = usize::try_from(place.at).unwrap_or(0);
         let line = EXAMPLE.as_bytes().iter().skip(from);
         line.take(place.length as usize).copied().collect()
@@ -60,7 +55,7 @@ fn read_example(lang: Lang) {
 }
 
 /// Reads all files, and answers now and then.
-fn read(lang: Lang, logs: &[Blob]) {
+fn read(logs: &[Blob]) {
     let mut check = LogCheck::new();
     let all: f64 = logs.iter().map(Blob::size).sum();
     let (mut done, mut answered) = (0.0, Date::now());
@@ -72,14 +67,14 @@ fn read(lang: Lang, logs: &[Blob]) {
             at += SLICE;
             if Date::now() - answered > ANSWER_MS {
                 let percent = (100.0 * (done + at) / all).min(99.0) as u8;
-                answer(percent, &check, lang, |place| line(logs, place));
+                answer(percent, &check, |place| line(logs, place));
                 answered = Date::now();
             }
         }
         done += log.size();
     }
     check.finish_file();
-    answer(100, &check, lang, |place| line(logs, place));
+    answer(100, &check, |place| line(logs, place));
 }
 
 fn name(file: &Blob) -> String {
@@ -102,7 +97,7 @@ fn line(logs: &[Blob], place: Place) -> Vec<u8> {
     })
 }
 
-fn answer(percent: u8, check: &LogCheck, lang: Lang, mut line: impl FnMut(Place) -> Vec<u8>) {
-    let report = check.report(lang, &mut line);
+fn answer(percent: u8, check: &LogCheck, mut line: impl FnMut(Place) -> Vec<u8>) {
+    let report = check.report(&mut line);
     PAGE.send(&Answer { percent, report });
 }

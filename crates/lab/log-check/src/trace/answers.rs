@@ -3,11 +3,11 @@
 //! `linearizability` has proved that no order of all requests explains the answers. A sentence here
 //! claims more only if a few requests prove it alone.
 
-use i18n::Lang;
+use i18n::Message;
 use serde::{Deserialize, Serialize};
 use trace::Call;
 
-use crate::texts::{Text, texts};
+use crate::describe::message;
 
 use super::outcome::{BrokenRule, Event, Moment};
 use super::request::{ClientRequest, Outcome};
@@ -306,7 +306,7 @@ fn shown(text: &[u8]) -> String {
 }
 
 impl WrongAnswer {
-    pub(super) fn title(&self, lang: Lang) -> String {
+    pub(super) fn title(&self) -> Message {
         let call = match self.call {
             Call::Get => "Get",
             Call::Put => "Put",
@@ -315,125 +315,64 @@ impl WrongAnswer {
             Call::Scan => "Scan",
         };
         let text = match self.flaw {
-            Flaw::MissesPut if self.call == Call::Scan => SCAN_MISSES,
-            Flaw::MissesPut => MISSES_PUT,
-            Flaw::MissesAppend => MISSES_APPEND,
-            Flaw::MissesRead => MISSES_READ,
-            Flaw::AppendedTwice => APPENDED_TWICE,
-            Flaw::Unwritten => UNWRITTEN,
-            Flaw::RefusedPut => REFUSED_PUT,
-            Flaw::TwoPuts => TWO_PUTS,
-            Flaw::PutFits => PUT_FITS,
-            Flaw::NoOrder => NO_ORDER,
+            Flaw::MissesPut if self.call == Call::Scan => "rule-client-scan-misses",
+            Flaw::MissesPut => "rule-client-misses-put",
+            Flaw::MissesAppend => "rule-client-misses-append",
+            Flaw::MissesRead => "rule-client-misses-read",
+            Flaw::AppendedTwice => "rule-client-appended-twice",
+            Flaw::Unwritten => "rule-client-unwritten",
+            Flaw::RefusedPut => "rule-client-rejected-put",
+            Flaw::TwoPuts => "rule-client-two-puts",
+            Flaw::PutFits => "rule-client-valid-put-rejected",
+            Flaw::NoOrder => "rule-client-not-linearizable",
         };
         let request = format!("{call}({})", self.key);
         let (client, other) = (self.client.to_string(), self.other.to_string());
-        let version = self.version.to_string();
-        text.with(lang, &[&request, &client, &other, &version, &self.key])
+        let (version, key) = (self.version.to_string(), self.key.as_str());
+        message!(text, request, client, other, version, key)
     }
 
     /// What all runs of one bug have in common, and what to change.
-    pub(super) const fn kind(&self) -> (Text, Text) {
+    pub(super) const fn kind(&self) -> (&'static str, &'static str) {
         match self.flaw {
-            Flaw::MissesPut if matches!(self.call, Call::Scan) => (KIND_MISSES, SCAN_AFTER_WRITES),
-            Flaw::MissesPut | Flaw::MissesAppend | Flaw::MissesRead => (KIND_MISSES, READ_BY_LOG),
-            Flaw::AppendedTwice => (KIND_TWICE, REMEMBER_CLIENTS),
-            Flaw::Unwritten => (KIND_UNWRITTEN, ANSWER_OWN),
-            Flaw::RefusedPut => (KIND_REFUSED, SAY_MAYBE),
-            Flaw::TwoPuts => (KIND_TWO_PUTS, COMPARE_VERSION),
-            Flaw::PutFits => (KIND_PUT_FITS, COMPARE_VERSION),
-            Flaw::NoOrder => (KIND_NO_ORDER, ANSWER_OWN),
+            Flaw::MissesPut if matches!(self.call, Call::Scan) => {
+                ("summary-client-misses", "advice-client-scan-after-writes")
+            }
+            Flaw::MissesPut | Flaw::MissesAppend | Flaw::MissesRead => {
+                ("summary-client-misses", "advice-client-read-by-log")
+            }
+            Flaw::AppendedTwice => ("summary-client-twice", "advice-client-deduplicate"),
+            Flaw::Unwritten => ("summary-client-unwritten", "advice-client-match-request"),
+            Flaw::RefusedPut => ("summary-client-rejected", "advice-client-return-maybe"),
+            Flaw::TwoPuts => ("summary-client-two-puts", "advice-client-compare-version"),
+            Flaw::PutFits => (
+                "summary-client-valid-put-rejected",
+                "advice-client-compare-version",
+            ),
+            Flaw::NoOrder => (
+                "summary-client-not-linearizable",
+                "advice-client-match-request",
+            ),
         }
     }
 }
 
 impl Exchange {
     /// What a client did: "Client 1 has put 14 at x".
-    pub(super) fn title(&self, client: u32, lang: Lang) -> String {
+    pub(super) fn title(&self, client: u32) -> Message {
         let text = match (self.call, self.state) {
-            (Call::Get, Phase::Asks) => ASKS,
-            (Call::Get, _) if self.text.is_empty() => READS_NOTHING,
-            (Call::Get, _) => READS,
-            (Call::Delete, _) => DELETES,
-            (Call::Scan, _) => SCAN_LACKS,
-            (_, Phase::Refused) => IS_REFUSED,
-            (Call::Put, Phase::Asks) => PUTS,
-            (Call::Put, _) => HAS_PUT,
-            (Call::Append, Phase::Asks) => APPENDS,
-            (Call::Append, _) => HAS_APPENDED,
+            (Call::Get, Phase::Asks) => "event-client-requests",
+            (Call::Get, _) if self.text.is_empty() => "event-client-reads-nothing",
+            (Call::Get, _) => "event-client-reads",
+            (Call::Delete, _) => "event-client-deletes",
+            (Call::Scan, _) => "event-client-scan-lacks",
+            (_, Phase::Refused) => "event-client-is-rejected",
+            (Call::Put, Phase::Asks) => "event-client-puts",
+            (Call::Put, _) => "event-client-has-put",
+            (Call::Append, Phase::Asks) => "event-client-appends",
+            (Call::Append, _) => "event-client-has-appended",
         };
-        text.with(lang, &[&client.to_string(), &self.key, &self.text])
-    }
-}
-
-texts! {
-    MISSES_PUT: "{0} by client {1} misses what client {2} had put before",
-        "客户端 {1} 的 {0} 没有读到客户端 {2} 之前写入的值";
-    SCAN_MISSES: "A scan misses what was put at {4} before", "扫描没有读到之前写入 {4} 的值";
-    MISSES_APPEND: "{0} by client {1} misses what client {2} had appended before",
-        "客户端 {1} 的 {0} 没有读到客户端 {2} 之前追加的内容";
-    MISSES_READ: "{0} by client {1} misses what client {2} had read before",
-        "客户端 {1} 的 {0} 没有读到客户端 {2} 之前已读到的内容";
-    APPENDED_TWICE: "{0} by client {1} has twice what client {2} appended once",
-        "客户端 {2} 只追加了一次的内容，在客户端 {1} 的 {0} 中出现了两次";
-    UNWRITTEN: "{0} by client {1} returns what nobody has written",
-        "客户端 {1} 的 {0} 返回了从未写入过的值";
-    REFUSED_PUT: "{0} by client {1} returns what client {2} put, but that put was refused",
-        "客户端 {1} 的 {0} 返回了客户端 {2} 写入的值，而那次写入已被拒绝";
-    TWO_PUTS: "{0} succeeds twice at version {3}: for client {2} and for client {1}",
-        "{0} 在版本 {3} 成功了两次：客户端 {2} 和客户端 {1}";
-    PUT_FITS: "{0} by client {1} is refused, though no other put replaced version {3}",
-        "客户端 {1} 的 {0} 被拒绝，但没有其他写入替换过版本 {3}";
-    NO_ORDER: "No order of the requests explains what {0} answers client {1}",
-        "没有任何请求顺序能解释 {0} 给客户端 {1} 的回复";
-
-    KIND_MISSES: "A client misses what was written before", "客户端读不到之前写入的内容";
-    KIND_TWICE: "A request of a client happens twice", "客户端的一次请求执行了两次";
-    KIND_UNWRITTEN: "A client reads what nobody has written", "客户端读到了从未写入过的值";
-    KIND_REFUSED: "A put takes effect, but its client hears that it was refused",
-        "写入已生效，客户端却被告知遭到拒绝";
-    KIND_TWO_PUTS: "Two puts succeed at one version", "同一版本有两次写入成功";
-    KIND_PUT_FITS: "A put is refused although its version fits", "版本相符的写入被拒绝";
-    KIND_NO_ORDER: "The answers to clients fit no order", "给客户端的回复不符合任何顺序";
-
-    READ_BY_LOG: "Send each Get through the log. Answer a request only if the entry at its index \
-        is this request, and keep all data in each snapshot.",
-        "让每个 Get 都经过日志。只有该索引处的条目正是这个请求时才回复，并在每个快照中保存全部数据。";
-    SCAN_AFTER_WRITES: "Before you answer a `Snap`, write all earlier entries and check the epoch \
-        again. Answer with a copy of the region. Answer a request only if the entry has its index \
-        and its term.",
-        "回复 `Snap` 之前，先写入之前的所有条目并再次检查 epoch。回复中使用 Region 的副本。只有条目的索引和\
-        任期都与请求相符时才回复。";
-    REMEMBER_CLIENTS: "Remember the newest request of each client, also in each snapshot, and \
-        apply it only once.",
-        "记住每个客户端最新的请求，也保存在每个快照中，并且只应用一次。";
-    ANSWER_OWN: "Answer a request only if the entry that was applied at its index is this request.",
-        "只有在该索引处应用的条目正是这个请求时，才回复它。";
-    SAY_MAYBE: "After a request was sent again, ErrVersion may mean that the first one has \
-        happened: return ErrMaybe.",
-        "请求重发之后，ErrVersion 可能意味着第一次已经生效：应返回 ErrMaybe。";
-    COMPARE_VERSION: "Compare the version when the entry is applied, and raise it by one with each \
-        put.",
-        "在应用条目时比较版本，并在每次写入后把版本加一。";
-
-    ASKS: "Client {0} asks for {1}", "客户端 {0} 请求读取 {1}";
-    READS: "Client {0} gets {2} for {1}", "客户端 {0} 读到 {1} 的值：{2}";
-    READS_NOTHING: "Client {0} gets nothing for {1}", "客户端 {0} 读到 {1} 没有值";
-    SCAN_LACKS: "Client {0} has scanned a range with {1}, and did not get its value",
-        "客户端 {0} 扫描了包含 {1} 的范围，却没有得到它的值";
-    PUTS: "Client {0} puts {2} at {1}", "客户端 {0} 正在向 {1} 写入 {2}";
-    HAS_PUT: "Client {0} has put {2} at {1}", "客户端 {0} 已向 {1} 写入 {2}";
-    IS_REFUSED: "Client {0} puts {2} at {1}, and is refused",
-        "客户端 {0} 向 {1} 写入 {2}，遭到拒绝";
-    APPENDS: "Client {0} appends {2} to {1}", "客户端 {0} 正在向 {1} 追加 {2}";
-    HAS_APPENDED: "Client {0} has appended {2} to {1}", "客户端 {0} 已向 {1} 追加 {2}";
-    DELETES: "Client {0} deletes {1}", "客户端 {0} 删除 {1}";
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn both_languages_have_every_text_and_the_same_values() {
-        crate::texts::check(super::ALL);
+        let (key, value) = (self.key.as_str(), self.text.as_str());
+        message!(text, client = u64::from(client), key, value)
     }
 }

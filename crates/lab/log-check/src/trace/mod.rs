@@ -6,6 +6,7 @@
 mod answers;
 mod applied;
 mod cluster;
+mod describe;
 mod evidence;
 mod explain;
 mod history;
@@ -23,7 +24,6 @@ mod standstill;
 mod steps;
 mod stores;
 mod test_actions;
-mod texts;
 pub mod why;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use i18n::Lang;
+use i18n::Message;
 use serde::{Deserialize, Serialize};
 use trace::{Unserved, store_of};
 
-use crate::texts::{Text, texts};
+use crate::describe::message;
 
 use super::cluster::Cluster;
 use super::outcome::{Standstill, Still, name};
@@ -76,48 +76,38 @@ impl Outages {
 
 impl Outage {
     /// What all runs of one bug have in common.
-    pub(super) const fn kind(&self) -> Text {
+    pub(super) const fn kind(&self) -> &'static str {
         match self.error.is_empty() {
-            true => KIND_SILENT,
-            false => KIND_REFUSES,
+            true => "summary-stall-store-unresponsive",
+            false => "summary-stall-store-rejects",
         }
     }
 
-    /// What happened in this run, and the details.
-    pub(super) fn say(&self, lang: Lang) -> (String, String) {
-        let (title, detail) = match (self.error.is_empty(), self.leader) {
-            (false, _) => (REFUSES, SAME_ERROR),
-            (true, Some(leader)) if leader == self.store => (SILENT, LEADER_SILENT),
-            (true, Some(_)) => (SILENT, OTHER_LEADS),
-            (true, None) => (SILENT, NO_ANSWERS),
+    /// What happened in this run.
+    pub(super) fn title(&self) -> Message {
+        let key = match self.error.is_empty() {
+            true => "stall-store-unresponsive",
+            false => "stall-store-rejects",
         };
-        let (region, times) = (self.region.to_string(), self.times.to_string());
-        let (store, leader) = (name(self.store), self.leader.map(name).unwrap_or_default());
-        let values = [&*store, &region, &times, &self.error, &leader];
-        (title.with(lang, &values), detail.with(lang, &values))
+        message!(
+            key,
+            store = name(self.store),
+            region = self.region.to_string()
+        )
     }
-}
 
-texts! {
-    KIND_SILENT: "A store does not answer its clients", "store 不回复客户端";
-    KIND_REFUSES: "A store refuses its clients again and again", "store 反复拒绝客户端";
-    SILENT: "{0} does not answer the clients of region {1}", "{0} 不回复 Region {1} 的客户端";
-    REFUSES: "{0} refuses the clients of region {1}", "{0} 拒绝 Region {1} 的客户端";
-
-    NO_ANSWERS: "Requests without an answer: {2}.", "没有得到回复的请求数：{2}。";
-    LEADER_SILENT: "{0} is the newest leader. Requests without an answer: {2}. Propose each \
-        request, and call `Done` when its entry is applied or replaced.",
-        "{0} 是最新的 Leader。没有得到回复的请求数：{2}。请提议每个请求，并在其条目被应用或被替换时调用 `Done`。";
-    OTHER_LEADS: "{4} is the newest leader, but clients still ask {0}. Requests without an answer: \
-        {2}.",
-        "{4} 是最新的 Leader，但客户端仍在请求 {0}。没有得到回复的请求数：{2}。";
-    SAME_ERROR: "No request succeeds. Answers with `{3}`: {2}.", "没有请求成功。回复 `{3}` 的次数：{2}。";
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn both_languages_have_every_text_and_the_same_values() {
-        crate::texts::check(super::ALL);
+    /// How often requests failed, and why.
+    pub(super) fn detail(&self) -> Message {
+        let detail = match (self.error.is_empty(), self.leader) {
+            (false, _) => message!("stall-store-same-error", error = self.error.as_str()),
+            (true, Some(leader)) if leader == self.store => {
+                message!("stall-store-leader-unresponsive")
+            }
+            (true, Some(leader)) => message!("stall-store-other-leads", leader = name(leader)),
+            (true, None) => message!("stall-store-no-responses"),
+        };
+        detail
+            .with("store", name(self.store))
+            .with("times", self.times.to_string())
     }
 }

@@ -1,19 +1,17 @@
 //! What a run shows, as data. The texts are made where they are shown.
 
-use i18n::Lang;
+use i18n::Message;
 use serde::{Deserialize, Serialize};
 use trace::{Code, Kind, ResponseFlaw, WaitingWorker, store_of};
 use types::verdict::Invariant;
 
 use crate::finding::Broken;
-use crate::report::values_of;
-use crate::texts::Text;
 
 use super::answers::{Exchange, WrongAnswer};
 use super::lagging::Lagging;
 use super::outages::Outage;
+use super::sources;
 use super::stores::StoreViolation;
-use super::{sources, texts};
 
 /// What a run shows.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,24 +75,29 @@ impl BrokenRule {
 
     /// What happened in this run: "S3 votes twice in term 1: for S0, then for S4".
     #[must_use]
-    pub fn title(&self, lang: Lang) -> String {
+    pub fn title(&self) -> Message {
         let (broken, servers) = match &self.what {
             What::Servers(broken, servers) => (*broken, servers),
-            What::Answer(answer) => return answer.title(lang),
+            What::Answer(answer) => return answer.title(),
         };
-        let mut values = vec![name(servers.0), name(servers.1)];
-        values.extend(values_of(broken, |id| {
-            name(u32::try_from(id).unwrap_or(u32::MAX))
-        }));
-        let values: Vec<&str> = values.iter().map(String::as_str).collect();
-        let is_one = servers.0 == servers.1;
-        texts::title(broken, is_one).with(lang, &values)
+        let mut title = broken.title(|id| name(u32::try_from(id).unwrap_or(u32::MAX)));
+        match broken {
+            Broken::TermBeginsTwice { .. } if servers.0 == servers.1 => {
+                title.key = "rule-term-twice-in-log".into();
+            }
+            // The trace also reports a negative index as 0.
+            Broken::CommitFell { to: 0, .. } => title.key = "rule-commit-decreased-to-none".into(),
+            _ => {}
+        }
+        title
+            .with("server", name(servers.0))
+            .with("other", name(servers.1))
     }
 
     /// The same for all runs of one bug: "A server votes twice in one term".
     #[must_use]
-    pub fn kind(&self, lang: Lang) -> String {
-        self.texts().0.plain(lang).to_owned()
+    pub fn kind(&self) -> Message {
+        Message::new(self.keys().0)
     }
 
     /// Whether it may explain less than how the run ended.
@@ -109,24 +112,28 @@ impl BrokenRule {
 
     /// What to change: "Clear the vote only when the term grows."
     #[must_use]
-    pub fn advice(&self, lang: Lang) -> String {
-        self.texts().1.plain(lang).to_owned()
+    pub fn advice(&self) -> Message {
+        Message::new(self.keys().1)
     }
 
-    fn texts(&self) -> (Text, Text) {
+    fn keys(&self) -> (&'static str, &'static str) {
         let broken = match &self.what {
             What::Servers(broken, _) => *broken,
             What::Answer(answer) => return answer.kind(),
         };
-        let (kind, usual) = texts::kind(broken);
+        let (kind, usual) = broken.kind();
         let advice = match (broken, self.blamed().map(|moment| &moment.event)) {
             // The leader has counted right, and a follower has removed what it had accepted.
-            (Broken::CommittedByFew { .. }, Some(Event::Loses { .. })) => texts::CUT_CONFLICTS,
+            (Broken::CommittedByFew { .. }, Some(Event::Loses { .. })) => {
+                "advice-truncate-conflicts"
+            }
             // Nothing has cleared the first vote.
-            (Broken::VotedTwice { .. }, Some(Event::Votes { .. })) => texts::CHECK_VOTE,
-            (Broken::LeadsOnOthersVotes { .. }, Some(Event::Votes { .. })) => texts::VOTE_FOR_SELF,
-            (Broken::AppliedAgain { .. }, Some(Event::CommitFalls { .. })) => texts::TAKE_LARGER,
-            _ if self.blames_saver() => texts::SAVE_READY,
+            (Broken::VotedTwice { .. }, Some(Event::Votes { .. })) => "advice-check-vote",
+            (Broken::LeadsOnOthersVotes { .. }, Some(Event::Votes { .. })) => {
+                "advice-vote-for-self"
+            }
+            (Broken::AppliedAgain { .. }, Some(Event::CommitFalls { .. })) => "advice-take-larger",
+            _ if self.blames_saver() => "advice-save-ready",
             _ => usual,
         };
         (kind, advice)
@@ -355,8 +362,8 @@ impl Moment {
 
     /// What happened: "S3 votes for S0", "A heartbeat of S0 clears its vote".
     #[must_use]
-    pub fn title(&self, lang: Lang) -> String {
-        texts::event(&self.event, self.server, lang)
+    pub fn title(&self) -> Message {
+        self.event.title(self.server)
     }
 }
 
@@ -446,20 +453,20 @@ impl Standstill {
 
     /// What happened in this run: "S2 leads and commits nothing".
     #[must_use]
-    pub fn title(&self, lang: Lang) -> String {
-        texts::still(&self.still, lang).0
+    pub fn title(&self) -> Message {
+        self.still.title()
     }
 
     /// The same for all runs of one bug: "A leader commits nothing".
     #[must_use]
-    pub fn kind(&self, lang: Lang) -> String {
-        texts::kind_of_still(&self.still).plain(lang).to_owned()
+    pub fn kind(&self) -> Message {
+        Message::new(self.still.kind())
     }
 
     /// Who answers whom, and which value repeats.
     #[must_use]
-    pub fn detail(&self, lang: Lang) -> String {
-        texts::still(&self.still, lang).1
+    pub fn detail(&self) -> Message {
+        self.still.detail()
     }
 
     /// Where it repeats; absent if the trace does not name it.

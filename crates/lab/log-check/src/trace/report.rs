@@ -1,14 +1,13 @@
 //! The verdict on a trace as a report, for `check-log`.
 
-use i18n::Lang;
+use i18n::Message;
 use trace::Code;
 
+use crate::describe::message;
 use crate::finding::Grade;
 use crate::report::{Proof, Report, Section, Verdict};
-use crate::texts;
 
 use super::outcome::{BrokenRule, Moment, Outcome, Standstill};
-use super::texts::{STANDSTILL, STEPS};
 
 /// "raft.go:187 RequestVote".
 fn place(code: &Code) -> String {
@@ -19,34 +18,36 @@ fn place(code: &Code) -> String {
     }
 }
 
-fn step(moment: &Moment, lang: Lang) -> String {
-    let (seconds, ms) = (moment.us / 1_000_000, moment.us / 1_000 % 1_000);
-    let title = moment.title(lang);
+fn step(moment: &Moment) -> Message {
+    let seconds = format!("{}.{:03}", moment.us / 1_000_000, moment.us / 1_000 % 1_000);
+    let event = moment.title();
     match &moment.code {
-        Some(code) => format!("{seconds}.{ms:03} s  {title}  ({})", place(code)),
-        None => format!("{seconds}.{ms:03} s  {title}"),
+        Some(code) => message!("report-step-at", seconds, event, place = place(code)),
+        None => message!("report-step", seconds, event),
     }
 }
 
-fn section(title: texts::Text, lines: Vec<String>, lang: Lang) -> Option<Section> {
-    let title = title.plain(lang).to_owned();
+fn section(title: &'static str, lines: Vec<Message>) -> Option<Section> {
+    let title = Message::new(title);
     (!lines.is_empty()).then_some(Section { title, lines })
 }
 
-fn proof(broken: &BrokenRule, lang: Lang) -> Proof {
+fn proof(broken: &BrokenRule) -> Proof {
     Proof {
-        what: broken.title(lang),
+        what: broken.title(),
         invariant: broken.rule,
         quotes: Vec::new(),
-        cause: broken.advice(lang),
-        demo: None,
+        cause: broken.advice(),
+        demos: Vec::new(),
     }
 }
 
-fn stands_still(still: &Standstill, lang: Lang) -> Vec<String> {
-    let steps = still.moments.iter().map(|moment| step(moment, lang));
-    let words = [still.title(lang), still.detail(lang)];
-    words.into_iter().chain(steps).collect()
+fn stall(still: &Standstill) -> Vec<Message> {
+    let steps = still.moments.iter().map(step);
+    [still.title(), still.detail()]
+        .into_iter()
+        .chain(steps)
+        .collect()
 }
 
 /// What `check-log` shows of a trace. `facts` say how large the log is, and `unbroken` is the
@@ -54,25 +55,21 @@ fn stands_still(still: &Standstill, lang: Lang) -> Vec<String> {
 pub(crate) fn report(
     outcome: &Outcome,
     files: Vec<String>,
-    facts: Vec<String>,
-    unbroken: (Verdict, String),
-    lang: Lang,
+    facts: Vec<Message>,
+    unbroken: (Verdict, Message),
 ) -> Report {
     let broken = outcome.broken.as_ref();
     let still = outcome.standstill.as_ref().filter(|_| broken.is_none());
     let steps = broken.map(|broken| &broken.moments);
-    let steps = steps.into_iter().flatten().map(|moment| step(moment, lang));
-    let still = still.map(|still| stands_still(still, lang));
+    let steps = steps.into_iter().flatten().map(step);
+    let still = still.map(stall);
     let (verdict, headline) = match broken {
-        Some(_) => {
-            let headline = texts::BROKEN.plain(lang).to_owned();
-            (Verdict::Broken(Grade::Broken), headline)
-        }
+        Some(_) => (Verdict::Broken(Grade::Broken), message!("report-violation")),
         None => unbroken,
     };
     let sections = [
-        section(STEPS, steps.collect(), lang),
-        section(STANDSTILL, still.unwrap_or_default(), lang),
+        section("report-steps", steps.collect()),
+        section("report-stall", still.unwrap_or_default()),
     ];
     Report {
         verdict,
@@ -80,7 +77,7 @@ pub(crate) fn report(
         kit: None,
         files,
         facts,
-        proof: broken.map(|broken| proof(broken, lang)),
+        proof: broken.map(proof),
         run: None,
         reason: None,
         sections: sections.into_iter().flatten().collect(),

@@ -6,13 +6,14 @@
 mod commit;
 mod election;
 mod past;
-mod texts;
 
+use i18n::{Arg, Message};
 use trace::Code;
 
-use self::past::Past;
+use crate::describe::message;
 
-pub use self::texts::Sentence;
+use self::past::Past;
+use super::outcome::name;
 
 /// What is asked about a server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -42,7 +43,7 @@ pub struct Question {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Explanation {
     /// The answer in one sentence.
-    pub summary: Sentence,
+    pub summary: Message,
     /// What led there, in the order of time.
     pub reasons: Vec<Reason>,
 }
@@ -51,7 +52,7 @@ pub struct Explanation {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reason {
     /// What happened.
-    pub sentence: Sentence,
+    pub sentence: Message,
     /// When, in virtual microseconds.
     pub us: u64,
     /// The server that it happened to.
@@ -68,7 +69,7 @@ pub fn explain(lines: &[u8], question: Question) -> Explanation {
     let past = Past::read(lines, question.region, question.us);
     let mut explanation = match (past.newest_state(question.store), question.topic) {
         (None, _) => Explanation {
-            summary: texts::say(texts::NO_STATE, &[&texts::Name(question.store)]),
+            summary: message!("explain-no-state", server = Name(question.store)),
             reasons: Vec::new(),
         },
         (Some(now), Topic::Role) => election::role(&past, now),
@@ -77,4 +78,29 @@ pub fn explain(lines: &[u8], question: Question) -> Explanation {
     };
     explanation.reasons.sort_by_key(|reason| reason.us);
     explanation
+}
+
+/// A server in a message: `S2`.
+#[derive(Debug, Clone, Copy)]
+struct Name(u32);
+
+impl From<Name> for Arg {
+    fn from(server: Name) -> Self {
+        name(server.0).into()
+    }
+}
+
+/// Servers in a message: `S0, S1 and S4`.
+struct Names(Vec<u32>);
+
+impl From<Names> for Arg {
+    fn from(servers: Names) -> Self {
+        let list = |ids: &[u32]| Self::join("text-list", ids.iter().copied().map(Name));
+        match servers.0.as_slice() {
+            [first @ .., last] if !first.is_empty() => {
+                Self::join("text-and", [list(first), Name(*last).into()])
+            }
+            ids => list(ids),
+        }
+    }
 }

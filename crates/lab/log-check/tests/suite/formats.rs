@@ -1,9 +1,8 @@
 //! The lines of etcd, TiKV and TinyKV, and the page's example.
 
-use i18n::Lang;
 use log_check::{FILES_MAX, Grade, LogCheck, Verdict};
 
-use super::support::{broken, lines, report, report_in};
+use super::support::{broken, en, lines, report, report_on_bytes};
 
 /// Three servers of etcd, of which one votes twice. This never happened.
 fn etcd() -> String {
@@ -69,7 +68,7 @@ fn regions_of_tikv_and_tinykv_are_judged_apart() {
         let sound = report(&(line(12, 10) + &line(22, 20)));
         assert_eq!((sound.verdict, sound.proof), (Verdict::Sound, None));
         assert_eq!(
-            sound.headline,
+            en(&sound.headline),
             "No rule is broken in what was judged: 2 servers, 2 terms, 2 lines of etcd or TiKV"
         );
         let one = line(12, 10) + &line(13, 10);
@@ -101,8 +100,11 @@ fn the_example_of_the_page_shows_what_this_is_for() {
     let log = include_str!("../../data/example.log");
     let report = report(log);
     let proof = report.proof.expect("a finding");
-    assert_eq!(proof.what, "S3 votes twice in term 1: for S3, then for S4");
-    assert!(proof.demo.is_some());
+    assert_eq!(
+        en(&proof.what),
+        "S3 votes twice in term 1: for S3, then for S4"
+    );
+    assert!(!proof.demos.is_empty());
     assert_eq!(report.verdict, Verdict::Broken(Grade::Broken));
     let reason = report.reason.expect("the tester says why");
     assert_eq!(reason, "test.go:152: term 1 has 2 (>1) leaders");
@@ -115,8 +117,8 @@ fn damaged_lines_and_any_bytes_are_harmless() {
     for step in [7, 13, 29, 61] {
         let parts = whole.as_bytes().chunks(step);
         let damaged: Vec<u8> = parts.flat_map(|part| &part[1..]).copied().collect();
-        let report = report_in(Lang::Zh, &damaged);
-        assert!(!report.headline.is_empty());
+        let report = report_on_bytes(&damaged);
+        assert!(!en(&report.headline).is_empty());
     }
 }
 
@@ -127,10 +129,8 @@ fn files_above_the_limit_are_named_as_not_read() {
         for nth in 0..count {
             check.start_file(&format!("{nth}.log"));
         }
-        check
-            .report(Lang::En, &mut |_| Vec::new())
-            .facts
-            .join(" · ")
+        let facts = check.report(&mut |_| Vec::new()).facts;
+        facts.iter().map(en).collect::<Vec<_>>().join(" · ")
     };
     assert!(!facts(FILES_MAX).contains("not read"));
     let one = facts(FILES_MAX + 1);

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use log_check::Verdict;
 
-use super::support::{broken, report};
+use super::support::{broken, en, report};
 
 const PAGE: &str = include_str!("../../../../../docs/logs.md");
 
@@ -183,7 +183,7 @@ fn the_rust_helper_of_the_page_tells_a_small_raft() {
     let judged = sound
         .sections
         .iter()
-        .find(|section| section.title == "Judged");
+        .find(|section| en(&section.title) == "Judged");
     assert_eq!(
         judged.map(|section| section.lines.len()),
         Some(4),
@@ -240,7 +240,7 @@ fn the_go_helper_of_the_page_tells_a_small_raft() {
     for seed in 1..=10 {
         let sound = report(&go_log(&program, seed, "none"));
         assert_eq!(sound.verdict, Verdict::Sound, "seed {seed}: {sound:?}");
-        let titles: Vec<&str> = sound.sections.iter().map(|it| it.title.as_str()).collect();
+        let titles: Vec<_> = sound.sections.iter().map(|it| en(&it.title)).collect();
         assert_eq!(titles, ["Where it stopped", "Judged"], "seed {seed}");
     }
     // Both bugs need a bad moment. These seeds have one.

@@ -2,6 +2,7 @@
 
 mod formats;
 mod helpers;
+mod messages;
 mod state_lines;
 mod support;
 mod trace;

@@ -126,7 +126,7 @@ fn committed_entries_stay() {
 fn the_run_to_watch_has_the_bug_that_the_log_points_to() {
     let bug = |lines: &str| {
         let proof = report(&after_election(lines)).proof.expect("a broken rule");
-        proof.demo.expect("a run").bug
+        proof.demos[0].bug.clone()
     };
     let votes_of_others = bug(r#"{"id":2,"life":1,"term":2,"vote":1}
            {"id":2,"life":1,"term":2,"leads":true}"#);

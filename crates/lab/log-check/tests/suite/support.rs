@@ -1,6 +1,6 @@
 //! What the tests have in common.
 
-use i18n::Lang;
+use i18n::{Lang, Message};
 use log_check::{LogCheck, Place, Report};
 
 /// The lines of a text, without the indentation that the source gives them.
@@ -9,22 +9,32 @@ pub(crate) fn lines(text: &str) -> String {
     lines.map(|line| format!("{line}\n")).collect()
 }
 
+/// The English text of a message.
+pub(crate) fn en(message: &Message) -> String {
+    log_check::locale(Lang::En).say(message)
+}
+
+/// The Chinese text of a message.
+pub(crate) fn zh(message: &Message) -> String {
+    log_check::locale(Lang::Zh).say(message)
+}
+
 /// The report on one file.
-pub(crate) fn report_in(lang: Lang, log: &[u8]) -> Report {
+pub(crate) fn report_on_bytes(log: &[u8]) -> Report {
     let mut check = LogCheck::new();
     assert!(check.start_file("test.log"));
     for slice in log.chunks(1_000) {
         assert!(check.read(slice));
     }
     check.finish_file();
-    check.report(lang, &mut |place: Place| {
+    check.report(&mut |place: Place| {
         let from = usize::try_from(place.at).expect("a short text");
         log[from..from + place.length as usize].to_vec()
     })
 }
 
 pub(crate) fn report(log: &str) -> Report {
-    report_in(Lang::En, log.as_bytes())
+    report_on_bytes(log.as_bytes())
 }
 
 /// The rule that is broken, and the lines that prove it.
@@ -41,5 +51,5 @@ pub(crate) fn broken(log: &str) -> Option<(&'static str, Vec<u32>)> {
 /// What is wrong, in words.
 pub(crate) fn what(log: &str) -> String {
     let proof = report(log).proof;
-    proof.map(|proof| proof.what).unwrap_or_default()
+    proof.map(|proof| en(&proof.what)).unwrap_or_default()
 }

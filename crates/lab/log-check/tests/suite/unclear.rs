@@ -1,9 +1,8 @@
 //! Logs that leave a doubt. They neither accuse nor acquit anybody.
 
-use i18n::Lang;
 use log_check::{Report, Verdict};
 
-use super::support::{broken, lines, report, report_in};
+use super::support::{broken, en, lines, report, zh};
 
 /// Two leaders of one term, in the words of a student.
 const FREE_TEXT: &str = "
@@ -28,15 +27,17 @@ fn leads_to_the_kit(report: &Report) {
     assert_eq!(report.proof, None);
     let is_unclear = matches!(report.verdict, Verdict::Unclear | Verdict::Nothing);
     assert!(is_unclear, "{report:?}");
-    let kit = report.kit.as_deref().unwrap_or_default();
+    let kit = report.kit.as_ref().map(en).unwrap_or_default();
     assert!(kit.contains("Run your own Raft"), "{report:?}");
-    assert!(!report.headline.contains("No rule"), "{report:?}");
+    assert!(!en(&report.headline).contains("No rule"), "{report:?}");
 }
 
-fn not_judged(report: &Report) -> &[String] {
+fn not_judged(report: &Report) -> Vec<String> {
     let mut sections = report.sections.iter();
-    let section = sections.find(|section| section.title == "Not judged");
-    section.map(|section| &*section.lines).unwrap_or_default()
+    let section = sections.find(|section| en(&section.title) == "Not judged");
+    section
+        .map(|section| section.lines.iter().map(en).collect())
+        .unwrap_or_default()
 }
 
 #[test]
@@ -47,11 +48,10 @@ fn free_text_leads_to_the_kit() {
     // The tester's own line still leads to the symptom finder.
     let reason = report.reason.expect("the tester says why");
     assert_eq!(reason, "config.go:400: term 2 has 2 (>1) leaders");
-    let chinese = report_in(Lang::Zh, lines(FREE_TEXT).as_bytes());
     assert!(
-        chinese
+        report
             .kit
-            .is_some_and(|kit| kit.contains("运行自己的 Raft"))
+            .is_some_and(|kit| zh(&kit).contains("运行自己的 Raft"))
     );
 }
 
@@ -60,7 +60,7 @@ fn without_a_broken_rule_the_report_says_what_was_judged() {
     let sound = report(&lines(SOUND));
     assert_eq!((sound.verdict, sound.kit), (Verdict::Sound, None));
     assert_eq!(
-        sound.headline,
+        en(&sound.headline),
         "No rule is broken in what was judged: 2 servers, 1 term, 3 state lines"
     );
     let passed = "--- PASS: TestA (1.0s)\n";
@@ -69,7 +69,7 @@ fn without_a_broken_rule_the_report_says_what_was_judged() {
         .replace(":\"b\"", ":\"d\"");
     let two = report(&(lines(SOUND) + passed + &lines(&next) + passed));
     assert_eq!(
-        two.headline,
+        en(&two.headline),
         "No rule is broken in what was judged: 2 tests, 4 servers, 2 terms, 6 state lines"
     );
 }
@@ -187,7 +187,7 @@ fn lines_without_a_life_are_named() {
     leads_to_the_kit(&report);
     let remarks = report.sections.last().expect("remarks");
     assert_eq!(
-        remarks.lines,
+        remarks.lines.iter().map(en).collect::<Vec<_>>(),
         ["3 state lines have no `life`, and were not judged"]
     );
 }
@@ -201,7 +201,11 @@ fn test_run(nth: usize, result: &str) -> String {
 #[test]
 fn skipped_test_is_not_listed_as_passed() {
     let report = report(&(test_run(0, "PASS") + &test_run(1, "SKIP")));
-    let mut lines = report.sections.iter().flat_map(|section| &section.lines);
+    let mut lines = report
+        .sections
+        .iter()
+        .flat_map(|section| &section.lines)
+        .map(en);
     let skipped = lines
         .find(|line| line.starts_with("Test1"))
         .expect("listed");
@@ -229,5 +233,5 @@ fn unread_files_make_the_log_inconclusive() {
             check.read(test_run(nth, "PASS").as_bytes());
         }
     }
-    leads_to_the_kit(&check.report(Lang::En, &mut |_| Vec::new()));
+    leads_to_the_kit(&check.report(&mut |_| Vec::new()));
 }

@@ -14,8 +14,8 @@ pub enum OwnLogMsg {
     Read(Array),
     /// Stops reading. What was found in a part of the log is no verdict, so it is forgotten.
     Cancel,
-    /// Opens a run with a bug that breaks the same rule.
-    Watch,
+    /// Opens a run with a bug that breaks the same rule. Carries the translated likely cause.
+    Watch(String),
 }
 
 impl State {
@@ -38,7 +38,7 @@ impl State {
                 self.own_log = OwnLog::default();
                 vec![Effect::EndLog]
             }
-            OwnLogMsg::Watch => self.watch_broken_rule(),
+            OwnLogMsg::Watch(cause) => self.watch_broken_rule(&cause),
         }
     }
 
@@ -53,10 +53,11 @@ impl State {
         }
     }
 
-    fn watch_broken_rule(&mut self) -> Vec<Effect> {
+    fn watch_broken_rule(&mut self, cause: &str) -> Vec<Effect> {
         let answer = self.own_log.answer.as_ref();
-        let proof = answer.and_then(|answer| answer.report.proof.clone());
-        let Some((title, demo)) = proof.and_then(|proof| Some((proof.cause, proof.demo?))) else {
+        let proof = answer.and_then(|answer| answer.report.proof.as_ref());
+        let demo = proof.and_then(|proof| proof.demos.get(self.appearance.lang as usize));
+        let Some(demo) = demo.cloned().map(Box::new) else {
             return Vec::new();
         };
         let has_bug = true;
@@ -66,7 +67,7 @@ impl State {
         });
         if !effects.is_empty() {
             self.shown_bug = Some(ShownBug {
-                title: first_sentence(&title).to_owned(),
+                title: first_sentence(cause).to_owned(),
                 effect: demo.effect.clone(),
                 demo,
                 has_bug,
@@ -88,6 +89,7 @@ fn first_sentence(text: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
+    use i18n::{Lang, Message};
     use log_check::{Grade, Proof, Report, Verdict};
     use types::verdict::Invariant;
 
@@ -101,15 +103,15 @@ mod tests {
     fn answer(percent: u8) -> Box<Answer> {
         let bug = "vote_cleared_in_the_same_term";
         let proof = Proof {
-            what: "S1 votes twice".to_owned(),
+            what: Message::new("rule-voted-twice"),
             invariant: Invariant::OneVotePerTerm,
             quotes: Vec::new(),
-            cause: "The vote is cleared. Or it is not.".to_owned(),
-            demo: symptoms::demo(bug, i18n::Lang::En).map(Box::new),
+            cause: Message::new("hint-votes"),
+            demos: Vec::from_iter(symptoms::demo(bug, Lang::En)),
         };
         let report = Report {
             verdict: Verdict::Broken(Grade::Broken),
-            headline: String::new(),
+            headline: Message::new("report-violation"),
             kit: None,
             files: Vec::new(),
             facts: Vec::new(),
@@ -124,7 +126,8 @@ mod tests {
     #[test]
     fn the_bug_of_the_broken_rule_can_be_watched() {
         let mut state = page(frame(1_000));
-        let watch = || Event::Msg(Msg::OwnLog(OwnLogMsg::Watch));
+        let cause = "The vote is cleared. Or it is not.";
+        let watch = || Event::Msg(Msg::OwnLog(OwnLogMsg::Watch(cause.to_owned())));
         assert_eq!(state.update(watch(), 0.0), []);
         state.own_log.is_reading = true;
         state.update(Event::OwnLog(Ok(answer(50))), 0.0);

@@ -1,6 +1,6 @@
 //! The only stateful component: it holds the state, listens to events, and renders.
 
-use js_sys::{Array, ArrayBuffer, Uint8Array};
+use js_sys::{ArrayBuffer, Uint8Array};
 use protocol::{
     FromConductor, ToConductor,
     lesson::{FromLesson, ToLesson},
@@ -96,6 +96,8 @@ pub struct App {
     words: Locale,
     /// Whether `words` has all texts, or the others are on their way.
     has_more: bool,
+    /// Whether the checkers' texts were requested in the current language.
+    has_checker_texts: bool,
     /// The explanations of terms. They are fetched when the user opens the first one.
     terms: Option<Locale>,
     /// Whether the first texts are still being fetched. The page stays empty until then.
@@ -147,6 +149,7 @@ impl Component for App {
             state: State::new(setup, theme, lang),
             words: app_logic::i18n::english(),
             has_more: false,
+            has_checker_texts: false,
             terms: None,
             waits_for_words: lang != Lang::En,
             fetched: ctx
@@ -221,7 +224,7 @@ impl Component for App {
                 false
             }
             AppMsg::FetchMore => {
-                self.has_more = false;
+                (self.has_more, self.has_checker_texts) = (false, false);
                 true
             }
             AppMsg::Key(event) => self.key(&event),
@@ -249,7 +252,7 @@ impl Component for App {
                 self.waits_for_words = false;
                 if let Some(text) = text.filter(|_| lang == self.state.appearance.lang) {
                     self.words = Locale::read(lang, &text);
-                    self.has_more = false;
+                    (self.has_more, self.has_checker_texts) = (false, false);
                 }
                 true
             }
@@ -297,6 +300,10 @@ impl Component for App {
             self.has_more = true;
             browser::enable_styles();
             fetch_texts("more", self.words.lang, ctx, AppMsg::More);
+        }
+        if !self.has_checker_texts && self.state.overlay == Some(Overlay::OwnLog) {
+            self.has_checker_texts = true;
+            fetch_texts("checker", self.words.lang, ctx, AppMsg::More);
         }
     }
 }
@@ -439,11 +446,7 @@ impl App {
                 }
                 Effect::OwnLines { lines, is_whole } => own_raft::show_lines(lines, *is_whole),
                 Effect::Finder(question) => self.finder.ask(question.clone()),
-                Effect::ReadLog(files) => {
-                    let lang = self.state.appearance.lang.name();
-                    self.own_log
-                        .restart(&Array::of1(&lang.into()).concat(files));
-                }
+                Effect::ReadLog(files) => self.own_log.restart(files),
                 Effect::EndLog => self.own_log.end(),
                 Effect::PlayOn => {
                     let page = self.page.clone();
@@ -595,7 +598,8 @@ impl App {
     /// Switches to a language, at once or when its texts have arrived.
     fn set_language(&mut self, lang: Lang) {
         if lang == Lang::En {
-            (self.words, self.has_more) = (app_logic::i18n::english(), false);
+            self.words = app_logic::i18n::english();
+            (self.has_more, self.has_checker_texts) = (false, false);
         } else {
             let fetched = self.fetched.clone();
             let file = format!("{}.ftl", lang.name());

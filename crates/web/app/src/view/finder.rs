@@ -248,7 +248,7 @@ fn fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
                     <small role="status"><b>{ cx.t("finder-show") }</b>{ " " }{ shows }</small>
                 } else if is_offered(&cause.bug) {
                     <small>
-                        { cx.tr("finder-bug", [("bug", cx.words.say(&injected_bugs::title(&cause.bug)).into())]) }
+                        { cx.tr("finder-bug", [("bug", injected_bugs::title(&cause.bug).into())]) }
                     </small>
                 }
             }

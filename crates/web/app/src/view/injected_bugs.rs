@@ -47,7 +47,9 @@ pub fn choice(cx: ViewContext<'_>, store: &StoreFrame, id: &'static str) -> Html
 fn group(cx: ViewContext<'_>, (heading, names): (&str, &[&'static str])) -> Html {
     let option = |name: &&'static str| {
         html! {
-            <option value={*name} title={injected_bugs::symptom(cx.words, name)}>{ cx.words.say(&injected_bugs::title(name)) }</option>
+            <option value={*name} title={injected_bugs::symptom(cx.words, name)}>
+                { cx.words.say(&injected_bugs::title(name)) }
+            </option>
         }
     };
     html! { <optgroup label={cx.t(heading)}>{ for names.iter().map(option) }</optgroup> }

@@ -1,5 +1,4 @@
-//! The user's own log, with the first two lines that contradict each other. The worker writes the
-//! texts.
+//! The user's own log, with the first two lines that contradict each other.
 
 use js_sys::{Array, Uint8Array};
 use log_check::{Answer, Proof, Quote, Report, Section, Verdict};
@@ -97,15 +96,15 @@ fn report(cx: ViewContext<'_>, report: &Report) -> Html {
         Verdict::Unclear => "unclear",
         Verdict::Nothing => "nothing",
     };
-    let facts = report.files.iter().chain(&report.facts);
-    let facts: Vec<&str> = facts.map(String::as_str).collect();
+    let mut facts = report.files.clone();
+    facts.extend(report.facts.iter().map(|fact| cx.words.say(fact)));
     html! {
         <article data-testid="own-log-report" data-verdict={verdict}>
-            <div role="status"><h2>{ report.headline.clone() }</h2></div>
+            <div role="status"><h2>{ cx.words.say(&report.headline) }</h2></div>
             <p class="mut">{ facts.join(" · ") }</p>
             if let Some(kit) = &report.kit {
                 <p class="ol-open">
-                    { kit.clone() }
+                    { cx.words.say(kit) }
                     { button(cx, "btn primary", "own-log-own-raft", "play", "own-raft-title",
                         Msg::Run(commands::OWN_RAFT.command())) }
                 </p>
@@ -118,7 +117,7 @@ fn report(cx: ViewContext<'_>, report: &Report) -> Html {
                         Msg::Search(SearchMsg::Lookup(reason.clone()))) }
                 </p>
             }
-            { report.sections.iter().map(section).collect::<Html>() }
+            { report.sections.iter().map(|one| section(cx, one)).collect::<Html>() }
         </article>
     }
 }
@@ -143,17 +142,18 @@ fn show_run(cx: ViewContext<'_>, report: &Report) -> Html {
 fn proof(cx: ViewContext<'_>, proof: &Proof, report: &Report) -> Html {
     let rule = verdicts::invariant(proof.invariant);
     let number = proof.invariant.number();
+    let cause = cx.words.say(&proof.cause);
     html! {
         <section class="ol-proof" data-testid="own-log-proof" data-rule={format!("R{number}")}>
-            <h3>{ proof.what.clone() }</h3>
+            <h3>{ cx.words.say(&proof.what) }</h3>
             <p>{ format!("R{number} {}", cx.t(rule)) }</p>
             { for (1..).zip(&proof.quotes).map(quote) }
-            <p>{ prose(&proof.cause) }</p>
+            <p>{ prose(&cause) }</p>
             <p class="ol-open">
                 { show_run(cx, report) }
-                if proof.demo.is_some() {
+                if !proof.demos.is_empty() {
                     { button_unless(cx, cx.state.phase != Phase::Open, "btn", "own-log-watch",
-                        "shieldx", "own-log-watch", Msg::OwnLog(OwnLogMsg::Watch)) }
+                        "shieldx", "own-log-watch", Msg::OwnLog(OwnLogMsg::Watch(cause.clone()))) }
                 }
             </p>
         </section>
@@ -170,11 +170,11 @@ fn quote((nth, quote): (u8, &Quote)) -> Html {
     }
 }
 
-fn section(section: &Section) -> Html {
-    let line = |line: &String| html! { <li>{ prose(line) }</li> };
+fn section(cx: ViewContext<'_>, section: &Section) -> Html {
+    let line = |line| html! { <li>{ prose(&cx.words.say(line)) }</li> };
     html! {
         <section>
-            <h3>{ section.title.clone() }</h3>
+            <h3>{ cx.words.say(&section.title) }</h3>
             <ul>{ for section.lines.iter().map(line) }</ul>
         </section>
     }

@@ -2,22 +2,23 @@
 
 use trace::{Field, Kind};
 
+use crate::describe::message;
+
 use super::past::{Past, Position, Rpc, Seen};
-use super::texts::{self, Name, Names, say};
-use super::{Explanation, Reason};
+use super::{Explanation, Name, Names, Reason};
 
 pub(super) fn commit(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
-    let name = now.name();
+    let server = now.name();
     let Some(index) = now.state.commit else {
-        let summary = say(texts::COMMIT_UNKNOWN, &[&name]);
+        let summary = message!("explain-commit-unknown", server);
         let reasons = Vec::new();
         return Explanation { summary, reasons };
     };
     let mut reasons = vec![last_commit(past, now, index)];
     let next = index.saturating_add(1);
     let summary = match now.term_at(next) {
-        None => say(texts::ALL_COMMITTED, &[&name, &index]),
-        Some(_) if !now.leads() => say(texts::WAITS_FOR_LEADER, &[&name, &index]),
+        None => message!("explain-all-committed", server, index),
+        Some(_) if !now.leads() => message!("explain-waits-for-leader", server, index),
         Some(term) => {
             let holders = holders(past, past.end(), (next, term));
             let states = past.all_states(past.end()).into_iter();
@@ -28,11 +29,11 @@ pub(super) fn commit(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
                 .log_end()
                 .is_some_and(|(last, _)| last == now.state.term);
             let text = match past.voters(now) {
-                Some(all) if count <= all / 2 => texts::NO_MAJORITY,
-                _ if !has_own_entry => texts::OLDER_TERM,
-                _ => texts::NOT_COMMITTED_YET,
+                Some(all) if count <= all / 2 => "explain-no-majority",
+                _ if !has_own_entry => "explain-older-term",
+                _ => "explain-not-committed-yet",
             };
-            say(text, &[&name, &next, &names(&holders), &term])
+            message!(text, server, index = next, holders = names(&holders), term)
         }
     };
     Explanation { summary, reasons }
@@ -40,30 +41,38 @@ pub(super) fn commit(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
 
 /// How the commit index became what it is.
 fn last_commit(past: &Past<'_>, now: Seen<'_, '_>, index: u64) -> Reason {
-    let name = now.name();
+    let server = now.name();
     let (set, before) = past.change(now, |state| state.commit);
     if before.is_none() {
         return past.changed(
             set,
             Field::Commit,
-            say(texts::STARTS_WITH, &[&name, &index]),
+            message!("explain-starts-with", server, index),
         );
     }
     if let Some(term) = set.term_at(index).filter(|_| set.leads()) {
         let holders = holders(past, set.at + 1, (index, term));
-        let values: [&dyn texts::Word; 5] =
-            [&name, &index, &term, &set.state.term, &names(&holders)];
+        let summary = message!(
+            "explain-commits",
+            server,
+            index,
+            of = term,
+            term = set.state.term,
+            holders = names(&holders)
+        );
         let code = set.state.causes.assignment(Field::Commit);
         let evidence = holders.iter().map(|seen| seen.at).collect();
         let place = (set.at, set.state.server);
-        return past.reason(place, say(texts::COMMITS, &values), code, evidence);
+        return past.reason(place, summary, code, evidence);
     }
     let sentence = match past.handled(set) {
-        Some(rpc) => say(
-            texts::TAKES_COMMIT,
-            &[&name, &index, &Name(rpc.request.from)],
+        Some(rpc) => message!(
+            "explain-takes-commit",
+            server,
+            index,
+            leader = Name(rpc.request.from)
         ),
-        None => say(texts::SETS_COMMIT, &[&name, &index]),
+        None => message!("explain-sets-commit", server, index),
     };
     past.changed(set, Field::Commit, sentence)
 }
@@ -93,12 +102,12 @@ fn lacks(past: &Past<'_>, leader: Seen<'_, '_>, follower: Seen<'_, '_>) -> Optio
         return Some(past.unanswered(rpc));
     };
     let text = match rpc.is_granted() {
-        Some(false) => texts::REFUSES_ENTRIES,
-        _ => texts::NOT_SENT,
+        Some(false) => "explain-rejects-entries",
+        _ => "explain-not-sent",
     };
     let code = rpc.request.causes.place();
     let mut evidence = rpc.evidence();
     evidence.push(follower.at);
-    let sentence = say(text, &[&Name(from), &Name(to)]);
+    let sentence = message!(text, from = Name(from), to = Name(to));
     Some(past.reason((at, from), sentence, code, evidence))
 }

@@ -2,18 +2,20 @@
 
 use std::collections::BTreeMap;
 
+use i18n::Message;
 use trace::{Field, Kind};
 
+use crate::describe::message;
+
 use super::past::{Past, Position, Rpc, Seen};
-use super::texts::{self, Name, Names, say};
-use super::{Explanation, Reason};
+use super::{Explanation, Name, Names, Reason};
 
 pub(super) fn role(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
     let server = now.state.server;
     if let Some(crash) = past.crash(server, past.end()) {
-        let sentence = say(texts::CRASHES, &[&now.name()]);
+        let sentence = message!("explain-crashes", server = now.name());
         return Explanation {
-            summary: say(texts::IS_DOWN, &[&now.name()]),
+            summary: message!("explain-is-down", server = now.name()),
             reasons: vec![past.reason((crash, server), sentence, past.code(crash), Vec::new())],
         };
     }
@@ -61,12 +63,17 @@ fn has_yes(rpc: &Rpc<'_>, end: Position) -> bool {
 }
 
 fn leader(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanation {
-    let (name, term) = (now.name(), now.state.term);
+    let (server, term) = (now.name(), now.state.term);
     let (won, before) = past.change(now, |state| (state.term, state.leads));
     if let Some(before) = before.filter(|before| before.leads()) {
-        let sentence = say(texts::KEEPS_ROLE, &[&name, &term]);
+        let sentence = message!("explain-keeps-role", server, term);
         return Explanation {
-            summary: say(texts::LEADS_UNELECTED, &[&name, &term, &before.state.term]),
+            summary: message!(
+                "explain-leads-unelected",
+                server,
+                term,
+                won = before.state.term
+            ),
             reasons: vec![past.changed(won, Field::Term, sentence)],
         };
     }
@@ -82,17 +89,23 @@ fn leader(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanation
     reasons.push(past.changed(
         won,
         Field::Leads,
-        say(texts::BEGINS_TO_LEAD, &[&name, &term]),
+        message!("explain-begins-to-lead", server, term),
     ));
     reasons.extend(newer_term(past, now));
     let votes = voters.0.len() as u64 + 1;
     let summary = match past.voters(won) {
-        Some(1) => say(texts::LEADS_ALONE, &[&name]),
-        Some(all) if votes > all / 2 => say(texts::LEADS_BY_VOTES, &[&name, &voters]),
+        Some(1) => message!("explain-leads-alone", server),
+        Some(all) if votes > all / 2 => message!("explain-leads-by-votes", server, voters),
         Some(all) if unclear.is_empty() && !asked.is_empty() => {
-            say(texts::LEADS_BY_FEW, &[&name, &term, &votes, &all])
+            message!(
+                "explain-leads-without-quorum",
+                server,
+                term,
+                votes,
+                size = all
+            )
         }
-        _ => say(texts::LEADS_UNKNOWN, &[&name, &term]),
+        _ => message!("explain-leads-unknown", server, term),
     };
     Explanation { summary, reasons }
 }
@@ -105,7 +118,11 @@ fn campaign(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Vec<Reaso
     let (entered, _) = past.change(now, |state| state.term);
     let server = now.state.server;
     let heard = newest_append(past, server, entered.at).map(|rpc| heard(past, rpc));
-    let sentence = say(texts::ASKS, &[&now.name(), &now.state.term]);
+    let sentence = message!(
+        "explain-campaigns",
+        server = now.name(),
+        term = now.state.term
+    );
     let code = entered.state.causes.assignment(Field::Term);
     let requests = asked.iter().map(|rpc| rpc.sent).collect();
     let asks = past.reason((entered.at, server), sentence, code, requests);
@@ -114,7 +131,11 @@ fn campaign(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Vec<Reaso
 
 fn heard(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
     let (from, to) = (rpc.request.from, rpc.request.to);
-    let sentence = say(texts::HEARS_LAST, &[&Name(to), &Name(from)]);
+    let sentence = message!(
+        "explain-last-contact",
+        server = Name(to),
+        leader = Name(from)
+    );
     let arrived = rpc.arrived.unwrap_or(rpc.sent);
     past.reason((arrived, to), sentence, None, vec![rpc.sent])
 }
@@ -125,7 +146,7 @@ fn late_votes(past: &Past<'_>, won: Seen<'_, '_>) -> Vec<Reason> {
     let late = |rpc: &Rpc<'_>| {
         let term = rpc.term.filter(|term| *term < won.state.term)?;
         let &(at, _) = rpc.reply.as_ref().filter(|(at, _)| *at > entered.at)?;
-        let sentence = say(texts::LATE_VOTE, &[&Name(rpc.request.to), &term]);
+        let sentence = message!("explain-late-vote", server = Name(rpc.request.to), term);
         let reason = past.reason((at, rpc.request.from), sentence, None, rpc.evidence());
         has_yes(rpc, won.at).then_some(reason)
     };
@@ -152,12 +173,22 @@ fn newer_term(past: &Past<'_>, now: Seen<'_, '_>) -> Option<Reason> {
         (newer > term).then_some((rpc, at, newer, by))
     });
     if let Some((rpc, at, newer, by)) = told {
-        let sentence = say(texts::GETS_NEWER_TERM, &[&now.name(), &newer, &Name(by)]);
+        let sentence = message!(
+            "explain-gets-newer-term",
+            server = now.name(),
+            term = newer,
+            other = Name(by)
+        );
         return Some(past.reason((at, server), sentence, None, rpc.evidence()));
     }
     let (entered, _) = past.change(newest, |state| state.term);
-    let values: [&dyn texts::Word; 3] = [&newest.name(), &newest.state.term, &now.name()];
-    Some(past.changed(entered, Field::Term, say(texts::MISSES_NEWER_TERM, &values)))
+    let sentence = message!(
+        "explain-misses-newer-term",
+        server = newest.name(),
+        term = newest.state.term,
+        other = now.name()
+    );
+    Some(past.changed(entered, Field::Term, sentence))
 }
 
 fn candidate(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanation {
@@ -168,24 +199,42 @@ fn candidate(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanat
         None => past.unanswered(rpc),
     }));
     let votes = asked.iter().filter(|rpc| has_yes(rpc, past.end())).count() as u64 + 1;
-    let summary = say(texts::HAS_VOTES, &[&now.name(), &now.state.term, &votes]);
+    let summary = message!(
+        "explain-has-votes",
+        server = now.name(),
+        term = now.state.term,
+        votes
+    );
     Explanation { summary, reasons }
 }
 
 fn follower(past: &Past<'_>, now: Seen<'_, '_>, append: Option<&Rpc<'_>>) -> Explanation {
-    let (name, term) = (now.name(), now.state.term);
+    let (server, term) = (now.name(), now.state.term);
     let (entered, before) = past.change(now, |state| state.term);
     let mut reasons = vec![match before {
         Some(before) => enters_term(past, before, entered),
-        None => past.changed(entered, Field::Term, say(texts::STARTS_IN, &[&name, &term])),
+        None => past.changed(
+            entered,
+            Field::Term,
+            message!("explain-starts-in", server, term),
+        ),
     }];
     if let (stopped, Some(_)) = past.change(now, |state| state.leads) {
-        reasons.push(past.changed(stopped, Field::Leads, say(texts::STEPS_DOWN, &[&name])));
+        reasons.push(past.changed(
+            stopped,
+            Field::Leads,
+            message!("explain-steps-down", server),
+        ));
     }
     reasons.extend(append.map(|rpc| heard(past, rpc)));
     let summary = match append {
-        Some(rpc) => say(texts::FOLLOWS, &[&name, &Name(rpc.request.from), &term]),
-        None => say(texts::FOLLOWS_NOBODY, &[&name, &term]),
+        Some(rpc) => message!(
+            "explain-follows",
+            server,
+            leader = Name(rpc.request.from),
+            term
+        ),
+        None => message!("explain-no-leader", server, term),
     };
     Explanation { summary, reasons }
 }
@@ -200,11 +249,11 @@ fn enters_term(past: &Past<'_>, before: Seen<'_, '_>, entered: Seen<'_, '_>) -> 
         reply.is_some_and(|(at, reply)| is_between(*at) && reply.term() == Some(term))
     };
     let (text, other, rpc) = match (request, past.rpcs.iter().rfind(has_term)) {
-        (Some(rpc), _) => (texts::TERM_BY_REQUEST, rpc.request.from, Some(rpc)),
-        (None, Some(rpc)) => (texts::TERM_BY_ANSWER, rpc.request.to, Some(rpc)),
-        (None, None) => (texts::ENTERS_TERM, server, None),
+        (Some(rpc), _) => ("explain-term-by-request", rpc.request.from, Some(rpc)),
+        (None, Some(rpc)) => ("explain-term-by-response", rpc.request.to, Some(rpc)),
+        (None, None) => ("explain-enters-term", server, None),
     };
-    let sentence = say(text, &[&entered.name(), &term, &Name(other)]);
+    let sentence = message!(text, server = entered.name(), term, other = Name(other));
     let code = entered.state.causes.assignment(Field::Term);
     let evidence = rpc.map(Rpc::evidence).unwrap_or_default();
     past.reason((entered.at, server), sentence, code, evidence)
@@ -226,12 +275,12 @@ pub(super) fn vote(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
     let mut reasons = campaign(past, now, &own);
     reasons.extend(answers.values().map(|rpc| decision(past, rpc)));
     let text = match () {
-        () if !chosen.is_empty() => texts::VOTED_FOR,
-        () if answers.is_empty() => texts::NOBODY_ASKED,
-        () if answers.keys().any(|(_, yes)| yes.is_none()) => texts::VOTE_UNKNOWN,
-        () => texts::REFUSED_ALL,
+        () if !chosen.is_empty() => "explain-voted-for",
+        () if answers.is_empty() => "explain-no-vote-request",
+        () if answers.keys().any(|(_, yes)| yes.is_none()) => "explain-vote-unknown",
+        () => "explain-rejected-all",
     };
-    let summary = say(text, &[&now.name(), &term, &Names(chosen)]);
+    let summary = message!(text, server = now.name(), term, candidates = Names(chosen));
     Explanation { summary, reasons }
 }
 
@@ -246,29 +295,27 @@ fn decision(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
     let voted = voted.filter(|_| rpc.is_granted() == Some(true));
     let mut evidence = rpc.evidence();
     evidence.extend(voted.as_ref().map(|(seen, _)| seen.at));
-    let names: [&dyn texts::Word; 2] = [&Name(voter), &Name(candidate)];
     let sentence = match (rpc.is_granted(), objection(past, rpc, &mut evidence)) {
-        (None, _) => say(texts::ANSWER_UNKNOWN, &names),
-        (Some(true), None) => say(texts::VOTES, &names),
-        (Some(true), Some(but)) => say(texts::VOTES_ALTHOUGH, &[names[0], names[1], &but]),
-        (Some(false), None) => say(texts::REFUSES_UNKNOWN, &names),
-        (Some(false), Some(because)) => say(texts::REFUSES, &[names[0], names[1], &because]),
+        (None, _) => message!("explain-response-unknown"),
+        (Some(true), None) => message!("explain-votes"),
+        (Some(true), Some(reason)) => message!("explain-votes-although", reason),
+        (Some(false), None) => message!("explain-rejects-unknown"),
+        (Some(false), Some(reason)) => message!("explain-rejects", reason),
     };
+    let sentence = sentence
+        .with("voter", Name(voter))
+        .with("candidate", Name(candidate));
     let code = voted.map(|(_, code)| code);
     past.reason((answered, voter), sentence, code, evidence)
 }
 
 /// What forbids a vote (paper, figure 2): a newer term, another vote, or a newer log.
-fn objection(
-    past: &Past<'_>,
-    rpc: &Rpc<'_>,
-    evidence: &mut Vec<Position>,
-) -> Option<texts::Sentence> {
+fn objection(past: &Past<'_>, rpc: &Rpc<'_>, evidence: &mut Vec<Position>) -> Option<Message> {
     let (voter, candidate, arrived) = (rpc.request.to, rpc.request.from, rpc.arrived?);
     let own = past.states(voter, arrived).next()?;
     if own.state.term > rpc.term? {
         evidence.push(own.at);
-        return Some(say(texts::HAS_NEWER_TERM, &[&own.state.term]));
+        return Some(message!("explain-has-newer-term", term = own.state.term));
     }
     let earlier_vote = past.rpcs.iter().find(|other| {
         let is_own = other.request.from == voter && other.sent < arrived;
@@ -280,19 +327,22 @@ fn objection(
     });
     if let Some(other) = earlier_vote {
         evidence.extend(other.evidence());
-        return Some(say(texts::HAS_VOTED, &[&Name(other.request.from)]));
+        return Some(message!(
+            "explain-has-voted",
+            candidate = Name(other.request.from)
+        ));
     }
     let theirs = past.states(candidate, rpc.sent).next()?;
     let (own_end, their_end) = (own.log_end()?, theirs.log_end()?);
     (own_end > their_end).then(|| {
         evidence.extend([own.at, theirs.at]);
-        let ends: [&dyn texts::Word; 5] = [
-            &own_end.1,
-            &own_end.0,
-            &Name(candidate),
-            &their_end.1,
-            &their_end.0,
-        ];
-        say(texts::HAS_NEWER_LOG, &ends)
+        message!(
+            "explain-has-newer-log",
+            own_index = own_end.1,
+            own_term = own_end.0,
+            candidate = Name(candidate),
+            index = their_end.1,
+            term = their_end.0
+        )
     })
 }

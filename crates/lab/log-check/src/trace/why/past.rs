@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use i18n::Message;
 use trace::{Code, Field, Fields, Kind, Line, Request, State, Step, Timed, store_of};
 
-use super::Reason;
-use super::texts::{self, Name, Sentence, say};
+use crate::describe::message;
+
+use super::{Name, Reason};
 
 /// So many lines before the moment are read. That is several minutes of five servers.
 const LINES_MAX: usize = 100_000;
@@ -184,7 +186,7 @@ impl<'a> Past<'a> {
     pub(super) fn reason(
         &self,
         (at, server): (Position, u32),
-        sentence: Sentence,
+        sentence: Message,
         code: Option<Code>,
         mut more: Vec<Position>,
     ) -> Reason {
@@ -205,7 +207,7 @@ impl<'a> Past<'a> {
     }
 
     /// A reason that is the change of a field.
-    pub(super) fn changed(&self, seen: Seen<'_, '_>, field: Field, sentence: Sentence) -> Reason {
+    pub(super) fn changed(&self, seen: Seen<'_, '_>, field: Field, sentence: Message) -> Reason {
         let code = seen.state.causes.assignment(field);
         let handled = self.handled(seen).map(|rpc| rpc.sent);
         let place = (seen.at, seen.state.server);
@@ -222,17 +224,17 @@ impl<'a> Past<'a> {
         let cut = self.cut(link, when);
         let crash = self.crash(to, when).filter(|_| rpc.arrived.is_none());
         let text = match (cut, crash, rpc.lost, rpc.answered) {
-            (_, Some(_), ..) => texts::TO_CRASHED,
-            (Some(_), ..) => texts::LINK_CUT,
-            (_, _, Some(_), Some(_)) => texts::ANSWER_LOST,
-            (_, _, Some(_), None) => texts::REQUEST_LOST,
-            _ => texts::NO_ANSWER_YET,
+            (_, Some(_), ..) => "explain-to-crashed",
+            (Some(_), ..) => "explain-link-down",
+            (_, _, Some(_), Some(_)) => "explain-response-lost",
+            (_, _, Some(_), None) => "explain-request-lost",
+            _ => "explain-no-response-yet",
         };
         let fault = crash.or(cut);
         let code = fault.and_then(|fault| self.code(fault));
         let mut evidence = rpc.evidence();
         evidence.extend(fault);
-        let sentence = say(text, &[&Name(from), &Name(to)]);
+        let sentence = message!(text, from = Name(from), to = Name(to));
         self.reason((rpc.sent, from), sentence, code, evidence)
     }
 }

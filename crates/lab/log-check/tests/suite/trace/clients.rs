@@ -1,11 +1,11 @@
 //! What clients of a service above Raft ask and get: wrong answers are named, and nobody is accused
 //! of an answer that can be right.
 
-use i18n::Lang;
 use log_check::trace::BrokenRule;
 use types::verdict::Invariant;
 
 use super::support::{Server, Trace, cluster, is_story};
+use crate::support::{en, zh};
 
 /// Clients that write down what they do.
 #[derive(Default)]
@@ -82,10 +82,10 @@ fn a_read_that_misses_a_write_is_named_with_both_moments() {
     let broken = clients.broken().expect("a wrong answer");
     assert_eq!(broken.rule, Invariant::Linearizable);
     assert_eq!(
-        broken.kind(Lang::En),
+        en(&broken.kind()),
         "A client misses what was written before"
     );
-    assert!(broken.title(Lang::Zh).contains("Get(x)") && broken.line().is_none());
+    assert!(zh(&broken.title()).contains("Get(x)") && broken.line().is_none());
     let proofs: Vec<bool> = broken.moments.iter().map(|one| one.is_proof).collect();
     assert_eq!(proofs, [true, false, true]);
 }
@@ -336,7 +336,7 @@ fn a_scan_that_lacks_a_value_names_its_key() {
     clients.answer(scan, "");
     let broken = clients.broken().expect("a wrong answer");
     assert_eq!(
-        broken.title(Lang::En),
+        en(&broken.title()),
         "A scan misses what was put at x before"
     );
     assert_eq!(broken.moments.len(), 2);

@@ -1,6 +1,7 @@
 //! Sentences and lines that depend on what came first.
 
 use super::support::{Trace, cluster};
+use crate::support::en;
 
 /// S0 leads term 1, all servers have three entries, and S0 has applied so many.
 fn applied(count: usize) -> Trace {
@@ -117,7 +118,7 @@ fn two_votes_are_told_in_their_order_if_the_second_answer_arrives_first() {
     ));
     let title = "S1 votes twice in term 1: for S0, then for S2";
     assert_eq!(trace.story().0, title);
-    let advice = trace.broken().expect("a rule").advice(i18n::Lang::En);
+    let advice = en(&trace.broken().expect("a rule").advice());
     assert!(advice.starts_with("Vote only if"), "{advice}");
 }
 
@@ -166,7 +167,7 @@ fn only_a_follower_that_had_an_entry_and_lacks_it_has_lost_it() {
     trace.restart(1, |_| {});
     let (_, line, moments) = trace.story();
     assert_eq!((&*line, moments.len()), ("raft.go:94 AppendEntries", 2));
-    let advice = trace.broken().expect("a rule").advice(i18n::Lang::En);
+    let advice = en(&trace.broken().expect("a rule").advice());
     assert!(advice.starts_with("Remove entries only"), "{advice}");
 }
 

@@ -1,6 +1,7 @@
 //! Traces of a TinyKV: several regions, and members that come and go.
 
 use super::support::{Trace, cluster};
+use crate::support::en;
 
 /// A region of so many stores, which begin with 1. All of them say who the members are.
 fn region(size: usize) -> Trace {
@@ -72,7 +73,7 @@ fn saved(lines: &[&str]) -> Option<(String, usize)> {
     let broken = trace.broken()?;
     let line = broken.line().map(|code| code.line);
     assert_eq!(line, Some(7), "{broken:?}");
-    Some((broken.title(i18n::Lang::En), broken.moments.len()))
+    Some((en(&broken.title()), broken.moments.len()))
 }
 
 fn keys(region: u32, store: u32, epoch: (u32, u32), from: &str, to: &str) -> String {
@@ -283,11 +284,8 @@ fn a_worker_that_stands_still_names_its_line() {
     trace.wait(5).line(still);
     let found = trace.outcome().standstill;
     let found = found.expect("a store that stands still");
-    assert_eq!(
-        found.title(i18n::Lang::En),
-        "S2 stands still and answers nobody"
-    );
-    assert!(found.detail(i18n::Lang::En).contains("a second time"));
+    assert_eq!(en(&found.title()), "S2 stands still and answers nobody");
+    assert!(en(&found.detail()).contains("a second time"));
     assert_eq!(found.line().map(|code| code.line), Some(143));
     assert!(found.is_certain());
     // It may go on, or end after all.
@@ -301,8 +299,8 @@ fn a_worker_that_stands_still_names_its_line() {
 
 /// The title and the details of what stands still.
 fn standstill(trace: &Trace) -> Option<String> {
-    let (found, lang) = (trace.outcome().standstill?, i18n::Lang::En);
-    Some(format!("{}. {}", found.title(lang), found.detail(lang)))
+    let found = trace.outcome().standstill?;
+    Some(format!("{}. {}", en(&found.title()), en(&found.detail())))
 }
 
 #[test]
@@ -520,7 +518,7 @@ fn the_store_is_to_blame_for_a_vote_that_is_not_saved() {
     let source = "\nfunc (ps *PeerStorage) SaveReadyState() {\n}".to_owned();
     broken.name_code(&[("peer_storage.go".to_owned(), source)]);
     assert_eq!(broken.line().map(|code| code.line), Some(2));
-    assert!(broken.advice(i18n::Lang::En).contains("`Ready`"));
+    assert!(en(&broken.advice()).contains("`Ready`"));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use log_check::Verdict;
 use types::verdict::Invariant;
 
 use super::support::cluster;
-use crate::support::report;
+use crate::support::{en, report};
 
 #[test]
 fn a_trace_has_a_report_with_moments_and_code() {
@@ -15,9 +15,8 @@ fn a_trace_has_a_report_with_moments_and_code() {
     trace.accuses_nobody();
     let sound = report(&trace.lines().join("\n"));
     assert_eq!((sound.verdict, sound.proof), (Verdict::Sound, None));
-    let judged = sound
-        .headline
-        .strip_prefix("No rule is broken in what was judged: ");
+    let headline = en(&sound.headline);
+    let judged = headline.strip_prefix("No rule is broken in what was judged: ");
     assert!(
         judged.is_some_and(|it| it.starts_with("3 servers, 1 term, ")),
         "{judged:?}"
@@ -31,17 +30,17 @@ fn a_trace_has_a_report_with_moments_and_code() {
     let proof = report.proof.expect("a broken rule");
     assert_eq!(proof.invariant, Invariant::PersistBeforePromise);
     assert_eq!(
-        proof.what,
+        en(&proof.what),
         "S1 voted for S0 in term 1, and forgets it in a restart"
     );
     assert_eq!(
-        proof.cause,
+        en(&proof.cause),
         "Save term, vote and log before you answer or ask for votes, and restore them at the start."
     );
     let steps = &report.sections[0];
-    assert_eq!(steps.title, "Step by step");
+    assert_eq!(en(&steps.title), "Step by step");
     assert_eq!(
-        steps.lines[0],
+        en(&steps.lines[0]),
         "0.002 s  S1 votes for S0  (raft.go:187 RequestVote)"
     );
 }

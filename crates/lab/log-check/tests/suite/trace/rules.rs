@@ -1,10 +1,10 @@
 //! Broken rules in traces of small clusters: the sentence, the line to blame, and what led there.
 
-use i18n::Lang;
 use log_check::trace::{Code, Judge};
 use types::verdict::Invariant;
 
 use super::support::{Trace, cluster, is_story};
+use crate::support::{en, zh};
 
 /// S0 leads term 1 of five, and its heartbeat clears the vote of S3.
 fn cleared_vote() -> Trace {
@@ -38,10 +38,10 @@ fn a_cleared_vote_is_named_once_another_one_is_given() {
     );
     let broken = trace.broken().expect("a broken rule");
     assert_eq!(broken.rule, Invariant::OneVotePerTerm);
-    assert_eq!(broken.kind(Lang::En), "A server votes twice in one term");
-    assert_eq!(broken.kind(Lang::Zh), "一个节点在同一任期投了两次票");
+    assert_eq!(en(&broken.kind()), "A server votes twice in one term");
+    assert_eq!(zh(&broken.kind()), "一个节点在同一任期投了两次票");
     let blamed = broken.blamed().expect("a moment");
-    assert_eq!(blamed.title(Lang::En), "A heartbeat of S0 clears its vote");
+    assert_eq!(en(&blamed.title()), "A heartbeat of S0 clears its vote");
     let proofs = broken.moments.iter().map(|moment| moment.is_proof);
     assert_eq!(proofs.collect::<Vec<_>>(), [true, false, true]);
 }

@@ -1,15 +1,14 @@
 //! What stands still, if no rule is broken.
 
-use i18n::Lang;
-
 use super::support::{Trace, cluster};
+use crate::support::en;
 
 const NOBODY_ASKS: &str = "No server that reaches a majority asks for votes.";
 
 fn still(trace: &Trace) -> (String, String) {
     trace.accuses_nobody();
     let still = trace.outcome().standstill.expect("something stands still");
-    (still.title(Lang::En), still.detail(Lang::En))
+    (en(&still.title()), en(&still.detail()))
 }
 
 #[test]
@@ -218,7 +217,7 @@ fn a_server_that_is_down_is_not_asked_to_apply() {
         }
         trace.wait(3_000).append(0, 1);
         let still = trace.outcome().standstill;
-        still.map(|still| still.title(Lang::En))
+        still.map(|still| en(&still.title()))
     };
     let title = "S2 does not apply what it has committed".to_owned();
     assert_eq!((ends(false), ends(true)), (Some(title), None));

@@ -1,6 +1,6 @@
 //! Writes the trace of a small cluster by hand, as the kit would.
 
-use i18n::Lang;
+use crate::support::en;
 use log_check::trace::{BrokenRule, Judge, Outcome};
 
 /// The state of a server, with the terms of its entries.
@@ -312,7 +312,7 @@ impl Trace {
     /// Fails if a rule seems to be broken.
     pub(crate) fn accuses_nobody(&self) {
         let broken = self.broken();
-        let title = broken.as_ref().map(|broken| broken.title(Lang::En));
+        let title = broken.as_ref().map(|broken| en(&broken.title()));
         assert_eq!(title, None, "{broken:#?}\n{}", self.lines.join("\n"));
     }
 
@@ -325,8 +325,8 @@ impl Trace {
             line => format!("{}:{line} {}", code.file, code.function),
         });
         let moments = broken.moments.iter();
-        let moments = moments.map(|moment| moment.title(Lang::En)).collect();
-        (broken.title(Lang::En), line.unwrap_or_default(), moments)
+        let moments = moments.map(|moment| en(&moment.title())).collect();
+        (en(&broken.title()), line.unwrap_or_default(), moments)
     }
 
     /// All lines as one text.

@@ -1,9 +1,9 @@
 //! *Why?* for a trace: each sentence rests on lines, and what no line proves is called unknown.
 
-use i18n::Lang;
 use log_check::trace::why::{Question, Topic, explain};
 
 use super::support::{Trace, cluster};
+use crate::support::en;
 
 /// The summary, and then each reason with its line of code.
 fn why(trace: &Trace, store: u32, topic: Topic) -> Vec<String> {
@@ -14,14 +14,14 @@ fn why(trace: &Trace, store: u32, topic: Topic) -> Vec<String> {
         us: trace.us,
     };
     let answer = explain(&trace.text(), question);
-    let mut said = vec![answer.summary.say(Lang::En).to_owned()];
+    let mut said = vec![en(&answer.summary)];
     for reason in answer.reasons {
         let is_told = |line: &String| trace.lines().contains(line);
         assert!(!reason.evidence.is_empty() && reason.evidence.iter().all(is_told));
         let code = reason
             .code
             .map(|code| format!(" {}:{}", code.file, code.line));
-        said.push(reason.sentence.say(Lang::En).to_owned() + &code.unwrap_or_default());
+        said.push(en(&reason.sentence) + &code.unwrap_or_default());
     }
     said
 }
@@ -118,7 +118,7 @@ fn a_vote_is_known_from_the_voters_state_while_the_answer_is_on_its_way() {
         us: trace.us,
     };
     let answer = explain(text.as_bytes(), question);
-    assert_eq!(answer.reasons[0].sentence.say(Lang::En), "S1 votes for S0.");
+    assert_eq!(en(&answer.reasons[0].sentence), "S1 votes for S0.");
 }
 
 #[test]

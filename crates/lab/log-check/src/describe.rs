@@ -1,0 +1,183 @@
+//! The messages that describe a violation. Their texts are in `www/locales/checker.*.ftl`.
+
+use i18n::{Lang, Locale, Message};
+
+use crate::finding::Broken;
+
+/// Builds a [`Message`]: `message!("key", term, to = name(to))` sets `$term` and `$to`.
+macro_rules! message {
+    (@value $name:ident) => { $name };
+    (@value $name:ident $value:expr) => { $value };
+    ($key:expr $(, $name:ident $(= $value:expr)?)* $(,)?) => {
+        i18n::Message::new($key)$(.with(stringify!($name), message!(@value $name $($value)?)))*
+    };
+}
+pub(crate) use message;
+
+/// The texts of all checker messages, for native programs. The page fetches the files instead.
+#[must_use]
+pub fn locale(lang: Lang) -> Locale {
+    let en = include_str!("../../../../www/locales/checker.en.ftl");
+    let zh = include_str!("../../../../www/locales/checker.zh-CN.ftl");
+    Locale::read(lang, lang.pick(en, zh))
+}
+
+impl Broken {
+    /// What happened in this run. The caller adds the two servers as `$server` and `$other`.
+    #[rustfmt::skip]
+    pub(crate) fn title(self, name: impl Fn(usize) -> String) -> Message {
+        match self {
+            Self::TwoLeaders { term } => message!("rule-two-leaders", term),
+            Self::VotedTwice { term, to, then } =>
+                message!("rule-voted-twice", term, first = name(to), second = name(then)),
+            Self::VoteForgotten { term, to } =>
+                message!("rule-vote-lost", term, candidate = name(to)),
+            Self::LeadsOnOthersVotes { term, to } =>
+                message!("rule-leader-voted-for-other", term, candidate = name(to)),
+            Self::VotedForOlderLog { own, candidate } => message!(
+                "rule-older-log", own_term = own.0, own_index = own.1,
+                term = candidate.0, index = candidate.1),
+            Self::LeaderChangedLog { term, index } =>
+                message!("rule-leader-changed-log", term, index),
+            Self::TermBeginsTwice { term, at } =>
+                message!("rule-term-begins-twice", term, first = at.0, second = at.1),
+            Self::LeaderLacksCommitted { term, index, leader, before } => message!(
+                "rule-lacks-committed", leader = name(leader), term, index, by = name(before)),
+            Self::CommittedTwice { index, terms } =>
+                message!("rule-committed-twice", index, first = terms.0, second = terms.1),
+            Self::CommittedReplaced { index, terms } =>
+                message!("rule-committed-replaced", index, first = terms.0, second = terms.1),
+            Self::CommittedLost { index } => message!("rule-committed-lost", index),
+            Self::OthersCommittedLost { index, by } =>
+                message!("rule-others-lost", index, by = name(by)),
+            Self::OldTermCommitted { term, index, of } =>
+                message!("rule-commit-in-old-term", term, index, of),
+            Self::TermFell { from, to } => message!("rule-term-decreased", from, to),
+            Self::CommitFell { from, to } => message!("rule-commit-decreased", from, to),
+            Self::CommitBeyondLog { commit, last } => message!("rule-beyond-log", commit, last),
+            Self::AppliedBeyondCommit { applied, commit } =>
+                message!("rule-applied-beyond", applied, commit),
+            Self::DataDiffer { applied } => message!("rule-data-mismatch", applied),
+            Self::LeadsWithoutVotes { term, votes, size } =>
+                message!("rule-too-few-votes", term, votes, size),
+            Self::StaysLeader { from, term } => message!("rule-stays-leader", from, term),
+            Self::SendsWithoutLeading { term } => message!("rule-sends-without-leading", term),
+            Self::SentNewerEntry { term, of } => message!("rule-sent-newer", term, of),
+            Self::CommittedByFew { index, holders, size } =>
+                message!("rule-commit-without-quorum", index, holders, size),
+            Self::CommittedAfterOldAnswer { index, holders, size, of } =>
+                message!("rule-stale-response", index, holders, size, of),
+            Self::OutdatedAnswer { term, of } => message!("rule-outdated-response", term, of),
+            Self::TimerRestarted { term } => message!("rule-timer-restarted", term),
+            Self::VoteUnsaved { term, to } =>
+                message!("rule-vote-unsaved", term, candidate = name(to)),
+            Self::EntryUnsaved { index, term } => message!("rule-entry-unsaved", index, term),
+            Self::TermNotSaved { from, to } => message!("rule-term-not-saved", from, to),
+            Self::LeadsWithoutRegion { term } => message!("rule-without-region", term),
+            Self::TermNotRestored { from, to } => message!("rule-term-not-restored", from, to),
+            Self::VoteNotSaved { term, to } =>
+                message!("rule-vote-not-saved", term, candidate = name(to)),
+            Self::VoteNotRestored { term, to } =>
+                message!("rule-vote-not-restored", term, candidate = name(to)),
+            Self::EntryNotSaved { index, term } => message!("rule-entry-not-saved", index, term),
+            Self::AppliedAgain { index, last } => message!("rule-applied-again", index, last),
+            Self::AppliedGap { index, next } => message!("rule-applied-gap", index, next),
+            Self::AppliedAfterSnapshot { index, snapshot } =>
+                message!("rule-applied-after-snapshot", index, snapshot),
+            Self::AppliedBeforeSnapshot { index, snapshot } =>
+                message!("rule-applied-before-snapshot", index, snapshot),
+            Self::OldSnapshot { index, commit } => message!("rule-stale-snapshot", index, commit),
+            Self::CommandsDiffer { index } => message!("rule-commands-mismatch", index),
+            Self::Store(violation) => violation.title(),
+        }
+    }
+
+    /// The keys of the summary, which all runs of one bug share, and of the advice.
+    pub(crate) const fn kind(self) -> (&'static str, &'static str) {
+        match self {
+            Self::TwoLeaders { .. } => ("summary-two-leaders", "advice-count-votes"),
+            Self::VotedTwice { .. } | Self::VoteForgotten { .. } => {
+                ("summary-voted-twice", "advice-keep-vote")
+            }
+            Self::LeadsOnOthersVotes { .. } => {
+                ("summary-leader-voted-for-other", "advice-count-votes")
+            }
+            Self::LeadsWithoutVotes { .. } => ("summary-too-few-votes", "advice-count-votes"),
+            Self::LeadsWithoutRegion { .. } => {
+                ("summary-without-region", "advice-only-members-campaign")
+            }
+            Self::StaysLeader { .. } => ("summary-stays-leader", "advice-step-down"),
+            Self::SendsWithoutLeading { .. } => {
+                ("summary-sends-without-leading", "advice-check-role")
+            }
+            Self::SentNewerEntry { .. } => ("summary-sent-newer", "advice-copy-entries"),
+            Self::VotedForOlderLog { .. } => ("summary-older-log", "advice-compare-logs"),
+            Self::LeaderLacksCommitted { .. } => ("summary-lacks-committed", "advice-compare-logs"),
+            Self::LeaderChangedLog { .. } => {
+                ("summary-leader-changed-log", "advice-leader-appends")
+            }
+            Self::TermBeginsTwice { .. } => {
+                ("summary-term-begins-twice", "advice-compare-and-truncate")
+            }
+            Self::CommittedTwice { .. } => ("summary-committed-twice", "advice-commit-proved"),
+            Self::CommittedReplaced { .. }
+            | Self::CommittedLost { .. }
+            | Self::OthersCommittedLost { .. } => {
+                ("summary-committed-lost", "advice-truncate-conflicts")
+            }
+            Self::CommittedByFew { .. } | Self::CommittedAfterOldAnswer { .. } => {
+                ("summary-commit-without-quorum", "advice-count-copies")
+            }
+            Self::OutdatedAnswer { .. } => ("summary-stale-response", "advice-count-new-responds"),
+            Self::TimerRestarted { .. } => ("summary-timer-restarted", "advice-restart-for-votes"),
+            Self::OldTermCommitted { .. } => {
+                ("summary-commit-in-old-term", "advice-count-own-term")
+            }
+            Self::TermFell { .. } => ("summary-term-decreased", "advice-drop-stale-term"),
+            Self::OldSnapshot { .. } => ("summary-stale-snapshot", "advice-skip-stale-snapshot"),
+            Self::CommitFell { .. } => ("summary-commit-decreased", "advice-take-larger"),
+            Self::CommitBeyondLog { .. } => ("summary-beyond-log", "advice-commit-proved"),
+            Self::AppliedBeyondCommit { .. } => ("summary-applied-early", "advice-apply-committed"),
+            Self::VoteUnsaved { .. } => ("summary-vote-unsaved", "advice-save-first"),
+            Self::EntryUnsaved { .. } => ("summary-entry-unsaved", "advice-save-first"),
+            Self::TermNotSaved { .. } => ("summary-term-not-saved", "advice-save-and-restore"),
+            Self::TermNotRestored { .. } => ("summary-term-not-restored", "advice-restore-term"),
+            Self::VoteNotSaved { .. } => ("summary-vote-not-saved", "advice-save-and-restore"),
+            Self::VoteNotRestored { .. } => ("summary-vote-not-restored", "advice-restore-vote"),
+            Self::EntryNotSaved { .. } => ("summary-entry-not-saved", "advice-save-and-restore"),
+            Self::AppliedAgain { .. } => ("summary-applied-again", "advice-apply-once"),
+            Self::AppliedGap { .. } => ("summary-applied-gap", "advice-apply-once"),
+            Self::AppliedAfterSnapshot { .. } => {
+                ("summary-applied-after-snapshot", "advice-apply-snapshot")
+            }
+            Self::AppliedBeforeSnapshot { .. } => (
+                "summary-applied-before-snapshot",
+                "advice-snapshot-in-order",
+            ),
+            Self::CommandsDiffer { .. } | Self::DataDiffer { .. } => {
+                ("summary-commands-mismatch", "advice-compare-previous")
+            }
+            Self::Store(violation) => violation.kind(),
+        }
+    }
+
+    /// The key of the likely cause, for a log that names no line of code.
+    pub(crate) const fn hint(self) -> &'static str {
+        match self {
+            Self::TwoLeaders { .. } => "hint-leaders",
+            Self::VotedTwice { .. } | Self::VoteForgotten { .. } => "hint-votes",
+            Self::LeadsOnOthersVotes { .. } => "hint-leader-voted-for-other",
+            Self::VotedForOlderLog { .. } | Self::LeaderLacksCommitted { .. } => "hint-older-log",
+            Self::LeaderChangedLog { .. } => "hint-leader-log",
+            Self::TermBeginsTwice { .. } => "hint-prev",
+            Self::CommittedTwice { .. } => "hint-commit",
+            Self::CommittedReplaced { .. } => "hint-replaced",
+            Self::CommittedLost { .. } | Self::OthersCommittedLost { .. } => "hint-truncate",
+            Self::OldTermCommitted { .. } => "hint-commit-in-old-term",
+            Self::TermFell { .. } | Self::CommitFell { .. } => "hint-decreased",
+            Self::CommitBeyondLog { .. } | Self::AppliedBeyondCommit { .. } => "hint-beyond",
+            Self::DataDiffer { .. } => "hint-apply",
+            _ => self.kind().1,
+        }
+    }
+}

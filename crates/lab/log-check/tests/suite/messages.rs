@@ -1,0 +1,76 @@
+//! The checkers' message keys match the Fluent files.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use i18n::Lang;
+
+/// The code that creates messages, relative to the repository.
+const SOURCES: [&str; 3] = [
+    "crates/lab/log-check/src",
+    "crates/lab/lab/src/cause.rs",
+    "crates/dev/cli/src/check_raft.rs",
+];
+
+fn in_repository(path: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("../../..")
+        .join(path)
+}
+
+/// The content of a file, or of all files in a directory.
+fn read(path: &Path) -> String {
+    match fs::read_dir(path) {
+        Ok(entries) => entries
+            .map(|entry| read(&entry.expect("an entry").path()))
+            .collect(),
+        Err(_) => fs::read_to_string(path).expect("a readable file"),
+    }
+}
+
+/// The variables of each message.
+fn variables(lang: Lang) -> BTreeMap<String, BTreeSet<String>> {
+    let file = read(&in_repository(&format!(
+        "www/locales/checker.{}.ftl",
+        lang.name()
+    )));
+    // Continuation lines start with a space or a closing brace.
+    let file = file.replace("\n ", " ").replace("\n}", "}");
+    let name = |rest: &str| rest.split(' ').next().map(str::to_owned);
+    let messages = file.lines().filter_map(|line| line.split_once(" = "));
+    messages
+        .map(|(key, text)| {
+            (
+                key.to_owned(),
+                text.split('$').skip(1).filter_map(name).collect(),
+            )
+        })
+        .collect()
+}
+
+#[test]
+fn all_languages_have_the_same_keys_and_variables() {
+    for lang in Lang::ALL {
+        assert_eq!(variables(lang), variables(Lang::En), "{lang:?}");
+    }
+}
+
+#[test]
+fn keys_in_the_code_match_the_fluent_file() {
+    let defined = variables(Lang::En);
+    let defined: BTreeSet<&str> = defined.keys().map(String::as_str).collect();
+    let prefixes: BTreeSet<_> = defined
+        .iter()
+        .filter_map(|key| key.split('-').next())
+        .collect();
+    let code = SOURCES.map(|path| read(&in_repository(path))).concat();
+    let is_key = |literal: &&str| {
+        literal
+            .split_once('-')
+            .is_some_and(|(prefix, _)| prefixes.contains(prefix))
+    };
+    let used: BTreeSet<&str> = code.split('"').filter(is_key).collect();
+    let unmatched: Vec<_> = used.symmetric_difference(&defined).collect();
+    assert!(unmatched.is_empty(), "{unmatched:?}");
+}
