@@ -103,15 +103,15 @@ mod tests {
     fn answer(percent: u8) -> Box<Answer> {
         let bug = "vote_cleared_in_the_same_term";
         let proof = Proof {
-            what: Message::new("rule-voted-twice"),
+            what: Message::new("title"),
             invariant: Invariant::OneVotePerTerm,
             quotes: Vec::new(),
-            cause: Message::new("hint-votes"),
+            cause: Message::new("cause"),
             demos: Vec::from_iter(symptoms::demo(bug, Lang::En)),
         };
         let report = Report {
             verdict: Verdict::Broken(Grade::Broken),
-            headline: Message::new("report-violation"),
+            headline: Message::new("headline"),
             kit: None,
             files: Vec::new(),
             facts: Vec::new(),
