@@ -9,7 +9,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use protocol::watched::FromOwnRaft;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{
@@ -17,9 +16,7 @@ use tests::harness::{
     say, target,
 };
 use types::verdict::HistoryVerdict;
-use types::{
-    action::Action, codec, frame::Life, store::Command, time::VirtualTime, workload::Workload,
-};
+use types::{action::Action, frame::Life, store::Command, workload::Workload};
 
 use crate::own_raft;
 
@@ -155,15 +152,22 @@ const TIME_OPENING: &str = "
         setTimeout(() => resolve(performance.now() - started));
     }, { capture: true }));";
 
-/// Asks the stage for the moments `a[0]`, each a time and a message. Returns how long each took
-/// until it was drawn.
+/// Zooms the timeline out to 2 pixels per second, and clicks it at the distances `a[0]` from its
+/// end, in seconds. Returns how long each moment took until it was drawn.
 const GO_ON_STAGE: &str = "
+    for (let nth = 0; nth < 15; nth++) {
+        document.querySelector('[data-testid=timeline-smaller]').click();
+        await new Promise(requestAnimationFrame);
+    }
     const times = [];
-    for (const [us, message] of a[0]) {
+    const now = () => document.getElementById('clock').dataset.now;
+    for (const seconds of a[0]) {
+        const [lanes, before] = [document.getElementById('lanes'), now()];
+        const clientX = lanes.getBoundingClientRect().right - 2 * seconds;
         const started = performance.now();
-        window.ownRaft.ask(new Uint8Array(message).buffer);
-        while (document.getElementById('clock').dataset.now !== `${us}`) {
-            if (performance.now() > started + 30000) throw new Error(`not at ${us}`);
+        lanes.dispatchEvent(new MouseEvent('click', { bubbles: true, detail: 1, clientX }));
+        while (now() === before) {
+            if (performance.now() > started + 30000) throw new Error(`not at -${seconds} s`);
             await new Promise(requestAnimationFrame);
         }
         await new Promise((resolve) => setTimeout(resolve));
@@ -665,13 +669,7 @@ async fn open_run(bench: &Bench, file: &Path) -> Result<(Page, f64)> {
 
 /// How long the stage needs for a moment anywhere in a run of so many seconds.
 async fn jumps(page: &Page, seconds: u64) -> Result<f64> {
-    let go = |nth: u64| {
-        let us = nth * 79_190_000 % (seconds * 1_000_000);
-        (
-            us,
-            codec::encode(&FromOwnRaft::Go(VirtualTime::new(us), None)),
-        )
-    };
+    let go = |nth: u64| seconds - nth * 79_190 % (seconds * 1_000) / 1_000;
     let moments: Vec<_> = (1..=LOOKS).map(go).collect();
     Ok(percentile_95(
         page.task(GO_ON_STAGE, &[json!(moments)]).await?,

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::process::Stdio;
 
 use anyhow::{Context, Result, bail, ensure};
+use lab_protocol::{FromLab, StageRequest, ToLab};
 use protocol::{FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, ToConductor};
 use tests::harness::{Dot, PATIENCE, Page, beside, by, until};
 use tokio::{
@@ -72,11 +73,15 @@ impl Stage {
     }
 
     async fn ask(&mut self, message: ToConductor) -> Result<FromConductor> {
-        self.send(&codec::encode(&message)).await?;
+        let request = ToLab::Stage(0, StageRequest::Conductor(Box::new(message)));
+        self.send(&codec::encode(&request)).await?;
         let length = self.answers.read_u32_le().await.context("no answer")?;
         let mut bytes = vec![0; usize::try_from(length)?];
         self.answers.read_exact(&mut bytes).await?;
-        Ok(codec::decode(&bytes)?)
+        match codec::decode::<Vec<FromLab>>(&bytes)?.into_iter().next() {
+            Some(FromLab::Conductor(answer)) => Ok(*answer),
+            other => bail!("{other:?}"),
+        }
     }
 
     async fn replay(&mut self, message: ToConductor) -> Result<ReplayResult> {

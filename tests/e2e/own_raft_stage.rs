@@ -2,6 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use lab::SavedRun;
+use lab_protocol::{FromLab, StageRequest, ToLab};
 use lab_worker::Player;
 use protocol::{FromConductor, OtherRun, ReplayResult, ToConductor};
 use serde_json::json;
@@ -38,14 +39,18 @@ async fn each_browser_makes_the_frames_of_a_trace_that_native_code_makes() -> Re
             schedule: None,
         };
         let watch = ToConductor::Watch { ask: 1, run };
-        let question = codec::encode(&watch);
+        let question = StageRequest::Conductor(Box::new(watch.clone()));
+        let question = codec::encode(&ToLab::Stage(0, question));
         let answer = Player::default().answer(watch).context("no answer")?;
         let has_frame = |result: &ReplayResult| result.frame.is_some();
         ensure!(
             matches!(&answer, FromConductor::Replay { result: Ok(it), .. } if has_frame(it)),
             "{answer:?}"
         );
-        let native = codec::encode(&answer);
+        let native = codec::encode(&vec![
+            FromLab::Conductor(Box::new(answer)),
+            FromLab::View(Box::default()),
+        ]);
         let add = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(16_777_619);
         let page = bench.page("&own_raft=1").await?;
         let hash: u32 = page.task(ASK_WORKER, &[json!(question)]).await?;

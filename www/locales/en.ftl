@@ -456,6 +456,7 @@ misuse-no-such-bug = There is no injected bug “{ $rule }”.
 own-log-title = Check your own log
 own-log-more = State lines, a log of etcd or TiKV, a recording or a scenario
 finder-title = My test fails
+own-raft-offline = This page could not be loaded. It needs a network.
 own-raft-title = Run your own Raft
 own-raft-more = Tests of 6.824 or TinyKV, many times
 

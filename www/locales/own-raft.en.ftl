@@ -313,3 +313,9 @@ stores-rows = Rows on disk
 stores-rows-count = { $count } in both databases
 stores-meaning = meaning
 stores-bytes = bytes
+
+# Separators
+
+pair-space = { $head } { $tail }
+pair-comma = { $head }, { $tail }
+pair-dot = { $head } · { $tail }

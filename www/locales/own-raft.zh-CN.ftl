@@ -261,3 +261,9 @@ stores-rows = 磁盘上的行
 stores-rows-count = 两个数据库共 { $count } 行
 stores-meaning = 含义
 stores-bytes = 字节
+
+# Separators
+
+pair-space = { $head } { $tail }
+pair-comma = { $head }, { $tail }
+pair-dot = { $head } · { $tail }

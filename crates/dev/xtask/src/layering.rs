@@ -29,10 +29,7 @@ const ONLY: [(&str, &[&str]); 13] = [
         ],
     ),
     ("wasi-host", &[]),
-    (
-        "lab",
-        &["i18n", "types", "trace", "port", "log-check", "wasi-host"],
-    ),
+    ("lab", &["i18n", "types", "trace", "log-check", "wasi-host"]),
     (
         "lab-worker",
         &[
@@ -44,11 +41,19 @@ const ONLY: [(&str, &[&str]); 13] = [
             "log-check",
             "wasi-host",
             "lab",
+            "lab-protocol",
         ],
     ),
     (
         "app-logic",
-        &["i18n", "symptoms", "types", "log-check", "protocol"],
+        &[
+            "i18n",
+            "symptoms",
+            "types",
+            "log-check",
+            "protocol",
+            "lab-protocol",
+        ],
     ),
     (
         "app",
@@ -59,30 +64,18 @@ const ONLY: [(&str, &[&str]); 13] = [
             "log-check",
             "port",
             "protocol",
+            "lab-protocol",
             "app-logic",
         ],
     ),
-    (
-        "lab-page",
-        &[
-            "i18n",
-            "types",
-            "trace",
-            "log-check",
-            "port",
-            "protocol",
-            "lab",
-            "app-logic",
-            "app",
-        ],
-    ),
+    ("lab-protocol", &["i18n", "types", "protocol"]),
     // `cargo xtask serve` must compile these first, so they stay small.
     ("xtask", &[]),
     ("bindgen", &[]),
 ];
 
 /// The crates that may name a browser crate.
-const IN_BROWSERS: [&str; 9] = [
+const IN_BROWSERS: [&str; 8] = [
     "port",
     "wasi-host",
     "lab",
@@ -90,7 +83,6 @@ const IN_BROWSERS: [&str; 9] = [
     "worker",
     "app-logic",
     "app",
-    "lab-page",
     "tests",
 ];
 

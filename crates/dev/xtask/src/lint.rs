@@ -54,7 +54,7 @@ const CHECKS: [(&str, &str); 5] = [
     ),
     (
         "clippy-wasm",
-        "clippy --target wasm32-unknown-unknown -p worker -p app -p lab -p lab-page -p lab-worker \
+        "clippy --target wasm32-unknown-unknown -p worker -p app -p lab -p lab-worker \
          -p wasi-host -p tests --all-targets --keep-going -- -D warnings",
     ),
     (

@@ -173,7 +173,7 @@ fn styles(root: &Path) -> Result<Vec<String>> {
         let folders = [
             "crates/web/app",
             "crates/web/app-logic",
-            "crates/lab/lab-page",
+            "crates/lab/lab-worker",
         ];
         if folders.iter().any(|one| file.starts_with(root.join(one))) {
             users.push_str(&read(&file)?);

@@ -1,26 +1,37 @@
-//! Shows a run of a student's own servers on the page's stage.
+//! The web workers of *Run your own Raft* and of the log checker. `start` runs one of them.
 //!
-//! The run comes as a trace: lines that tell what happened. [`TraceRun`] makes frames of it, as the
-//! conductor makes them of the playground's own cluster. The page draws both in the same way.
-//!
-//! What a trace does not tell is absent from its frames: disks, timers, data and regions.
+//! The worker behind the route owns the student's program, the search and the open trace. Its entry
+//! point is [`Controller`]: `update` changes the `state`, and `view` derives what the page draws.
+//! [`Player`] turns the trace into frames for the stage, as the conductor does for the cluster.
 
 #![deny(clippy::float_arithmetic)]
 
 mod actions;
+mod controller;
 mod film;
 mod frame;
+mod lesson;
 mod live;
 mod message;
 mod player;
 #[cfg(target_arch = "wasm32")]
 mod roles;
+mod rows;
 mod run;
+mod source;
+mod state;
+mod steps;
 mod stores;
+#[cfg(test)]
+mod tests;
+mod update;
+mod view;
 mod world;
 
+pub use self::controller::Controller;
 pub use self::live::UserProgram;
 pub use self::player::Player;
 #[cfg(target_arch = "wasm32")]
 pub use self::roles::start;
-pub use self::run::{NoTrace, TraceRun};
+pub use self::state::{File, Search};
+pub use self::update::{Event, Task};

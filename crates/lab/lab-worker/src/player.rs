@@ -21,12 +21,12 @@ use crate::{
     run::{Place, TraceRun},
 };
 
+const NO_TRACE: &str = "this is no trace of servers; run your program with the newest raftkit.go";
+
 /// Shows one run after the other. With the user's program, he can act on the servers.
 #[derive(Debug, Default)]
 pub struct Player {
     run: Option<TraceRun>,
-    /// The trace of the next run.
-    trace: Vec<u8>,
     /// The shown moment.
     at: At,
     /// The shown Raft group.
@@ -36,8 +36,6 @@ pub struct Player {
     /// Absent while its servers are driven by hand.
     program: Option<UserProgram>,
     session: Option<Session>,
-    /// So many bytes of the lines of a live run are told.
-    told: usize,
 }
 
 impl Player {
@@ -47,9 +45,14 @@ impl Player {
         self.program = Some(program);
     }
 
-    /// The next run has this trace, unless it brings its own.
-    pub fn take_trace(&mut self, trace: Vec<u8>) {
-        self.trace = trace;
+    /// All lines of the open run.
+    pub(crate) fn trace(&self) -> &[u8] {
+        self.run.as_ref().map_or(&[], TraceRun::text)
+    }
+
+    /// Whether the user controls the servers, so that the trace can grow.
+    pub(crate) const fn is_live(&self) -> bool {
+        self.session.is_some()
     }
 
     /// Answers a message. Most of the conductor's messages mean nothing for such a run.
@@ -63,26 +66,13 @@ impl Player {
             }
             _ => return None,
         };
-        let result = result.map(|result| self.with_lines(result));
         Some(FromConductor::Replay { ask, result })
     }
 
-    /// Adds what servers that are driven by hand have told since the last answer.
-    fn with_lines(&mut self, mut result: ReplayResult) -> ReplayResult {
-        if let (Some(run), Some(_)) = (&self.run, &self.session) {
-            let is_whole = !result.film.is_empty();
-            let begin = if is_whole { 0 } else { self.told };
-            result.lines = run.text_from(begin).to_vec();
-            self.told = begin + result.lines.len();
-        }
-        result
-    }
-
     /// Opens a run.
-    fn watch(&mut self, run: OtherRun) -> Result<ReplayResult, ReplayError> {
+    pub(crate) fn watch(&mut self, run: OtherRun) -> Result<ReplayResult, ReplayError> {
         let ended = self.session.take().map(Session::end);
         self.program = ended.or(self.program.take());
-        let trace = std::mem::take(&mut self.trace);
         match run {
             OtherRun::Trace {
                 lines,
@@ -91,15 +81,17 @@ impl Player {
                 entry,
                 schedule,
             } => {
-                // The memory of the last run serves the new one.
-                self.run = None;
-                let lines = if lines.is_empty() { trace } else { lines };
                 self.schedule = schedule.map(|(test, number)| Schedule { test, number });
-                let mut run = TraceRun::read(lines).map_err(|error| refusal(&error.to_string()))?;
+                // The previous run is dropped first, so that its memory is reused.
+                let run = self.run.insert(TraceRun::default());
+                run.extend(lines);
+                if run.stores().is_empty() {
+                    return Err(refusal(NO_TRACE));
+                }
                 run.entry = entry;
                 self.at = run.after_step(at, server);
                 self.group = run.group_at(self.at.place);
-                Ok(opened(self.run.insert(run), self.at, self.group))
+                Ok(opened(run, self.at, self.group))
             }
             OtherRun::Servers {
                 servers,

@@ -15,11 +15,6 @@ use crate::{message::safe, world::World};
 /// The state is kept after every so many lines, so that each moment is a short way from one.
 const KEPT_EVERY: usize = 512;
 
-/// There is nothing to show.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("this is no trace of servers; run your program with the newest raftkit.go")]
-pub struct NoTrace;
-
 /// A moment of a run: how many lines of the trace lie before it.
 pub(crate) type Place = usize;
 
@@ -57,7 +52,7 @@ pub(crate) struct MessageWay {
 
 /// A run of a student's servers. It can grow.
 #[derive(Debug, Default)]
-pub struct TraceRun {
+pub(crate) struct TraceRun {
     text: Vec<u8>,
     lines: Vec<LineAt>,
     pub(crate) ways: Vec<MessageWay>,
@@ -77,21 +72,7 @@ pub struct TraceRun {
 }
 
 impl TraceRun {
-    /// Reads the lines of a run. Lines that are not of the trace are skipped.
-    ///
-    /// # Errors
-    ///
-    /// [`NoTrace`] if no server starts in it.
-    pub fn read(text: Vec<u8>) -> Result<Self, NoTrace> {
-        let mut run = Self::default();
-        run.extend(text);
-        if run.reader.stores.is_empty() {
-            return Err(NoTrace);
-        }
-        Ok(run)
-    }
-
-    /// Adds whole lines at the end.
+    /// Appends whole lines. Those that are not trace events are kept, but not indexed.
     pub(crate) fn extend(&mut self, text: Vec<u8>) {
         let first = self.lines.len();
         self.reader.first = first;
@@ -142,9 +123,9 @@ impl TraceRun {
         &self.reader.stores
     }
 
-    /// All lines from a place in the text on.
-    pub(crate) fn text_from(&self, begin: usize) -> &[u8] {
-        self.text.get(begin..).unwrap_or_default()
+    /// All lines, including what the program printed.
+    pub(crate) fn text(&self) -> &[u8] {
+        &self.text
     }
 
     /// The last moment.

@@ -17,9 +17,6 @@ mod message;
 mod module;
 #[cfg(target_arch = "wasm32")]
 mod open;
-#[cfg(target_arch = "wasm32")]
-#[allow(clippy::float_arithmetic, reason = "browsers tell real time like this")]
-pub mod pool;
 mod program;
 mod run;
 mod saved;

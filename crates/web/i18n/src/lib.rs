@@ -5,6 +5,7 @@
 //! `www/locales`.
 
 mod catalog;
+pub mod format;
 mod lang;
 mod locale;
 mod message;

@@ -48,6 +48,17 @@ impl Locale {
         self.format(&message.key, &message.args)
     }
 
+    /// Formats a value on its own.
+    #[must_use]
+    pub fn show(&self, arg: &Arg) -> String {
+        match arg {
+            Arg::Text(text) => text.clone(),
+            Arg::Count(count) => grouped(*count),
+            Arg::Number(number) => number.to_string(),
+            Arg::Message(message) => self.say(message),
+        }
+    }
+
     /// Whether a loaded file defines `key`.
     #[must_use]
     pub fn has(&self, key: &str) -> bool {
@@ -62,10 +73,8 @@ impl Locale {
 
     fn format(&self, key: &str, args: &[(Cow<'static, str>, Arg)]) -> String {
         let value = |arg: &Arg| match arg {
-            Arg::Text(text) => Value::Text(text.clone()),
-            Arg::Count(count) => Value::Number(*count, grouped(*count)),
-            Arg::Number(number) => Value::Number(*number, number.to_string()),
-            Arg::Message(message) => Value::Text(self.say(message)),
+            Arg::Count(number) | Arg::Number(number) => Value::Number(*number, self.show(arg)),
+            Arg::Text(_) | Arg::Message(_) => Value::Text(self.show(arg)),
         };
         let values: Vec<_> = args
             .iter()

@@ -22,7 +22,7 @@ use wasm_bindgen::{JsCast, JsValue};
 
 pub use client::Client;
 pub use server::{Server, fail, listen, log, on_panic, post_value, real_us, scope};
-pub use spawn::{role, spawn, spawn_child};
+pub use spawn::{role, script_url, spawn, spawn_child};
 
 /// Buffers up to this size are copied, in bytes. Transferring a small buffer takes twice as long.
 const COPIED_MAX: u32 = 16_384;

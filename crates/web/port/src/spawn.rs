@@ -36,6 +36,14 @@ pub fn spawn_child(role: &str, module: &JsValue) -> Result<Worker, Error> {
     load(worker, module)
 }
 
+/// The absolute URL of `worker.js`, also in a worker that runs from a blob.
+#[must_use]
+pub fn script_url() -> String {
+    let name = scope().name();
+    let script = name.split_once('|').map(|(_, script)| script.to_owned());
+    script.unwrap_or_else(|| scope().location().href())
+}
+
 /// The role that this worker was started with.
 #[must_use]
 pub fn role() -> String {

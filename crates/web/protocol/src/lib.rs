@@ -205,7 +205,7 @@ pub enum OtherRun {
     Scenario(String),
     /// A run of the user's own servers. A worker of its own shows it, not the conductor.
     Trace {
-        /// Its trace; empty if the worker has got it as a value of its own.
+        /// Its trace.
         lines: Vec<u8>,
         /// The moment that it is about.
         at: VirtualTime,
@@ -403,9 +403,6 @@ pub struct ReplayResult {
     pub happenings: Vec<Happening>,
     /// For [`ReplayJob::Look`]: the answer.
     pub answer: Option<Result<Answer, QueryError>>,
-    /// What the user's servers told since the last answer, if they are driven by hand. With a film,
-    /// this is all that they told.
-    pub lines: Vec<u8>,
     /// For [`ReplayJob::Compare`]: the two runs.
     pub compared: Option<Box<Compared>>,
 }

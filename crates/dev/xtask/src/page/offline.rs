@@ -82,7 +82,7 @@ mod tests {
             ("examples/course.html", ""),
             ("embed.js", ""),
             ("offline.js", ""),
-            ("own-raft.open.js", ""),
+            ("own-raft.css", ""),
         ]);
         // The hash of "abc" in the standard of SHA-256.
         let abc = "sha256-ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0=";

@@ -1,25 +1,206 @@
-//! Shows a run of the user's own servers on the stage. It uses the conductor's protocol.
+//! The worker behind *Run your own Raft*. It opens files, runs the search in child workers, and
+//! answers the page through the [`Controller`].
 
-use js_sys::{Uint8Array, WebAssembly::Module};
-use protocol::{FromConductor, ToConductor};
-use wasm_bindgen::JsCast;
+use std::cell::RefCell;
 
-use crate::{Player, UserProgram};
+use gloo_timers::callback::Timeout;
+use js_sys::{Date, Promise, Reflect, Uint8Array, WebAssembly::Module};
+use lab::{RUN_MAGIC, SavedRun};
+use lab_protocol::{FromLab, ToLab};
+use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
+use wasm_bindgen_futures::{JsFuture, spawn_local};
+use web_sys::{Blob, Url};
 
-const PAGE: port::Server<ToConductor, FromConductor> = port::Server::NEW;
+use super::pool::{Event as PoolEvent, Pool};
+use crate::{Controller, Event, File, Task, UserProgram, lesson};
+
+const PAGE: port::Server<ToLab, Vec<FromLab>> = port::Server::NEW;
+/// Minimum time between two progress updates, in real milliseconds.
+const PROGRESS_INTERVAL_MS: u32 = 250;
+
+#[wasm_bindgen]
+extern "C" {
+    fn fetch(url: &str) -> Promise;
+
+    /// A `Response` or a `Blob`.
+    type Body;
+
+    #[wasm_bindgen(method, js_name = arrayBuffer)]
+    fn array_buffer(this: &Body) -> Promise;
+}
+
+thread_local! {
+    static WORKER: RefCell<Worker> = RefCell::new(Worker {
+        controller: Controller::new(|replies| PAGE.send(&replies)),
+        load: 0,
+        opening: None,
+        pool: None,
+        is_progress_due: false,
+    });
+}
+
+struct Worker {
+    controller: Controller,
+    /// Numbers the requests to open a program, a run or a log. Only the newest one takes effect.
+    load: u32,
+    /// The pool of the newest load, until its program has opened.
+    opening: Option<Pool>,
+    /// The pool of the shown build, and the load that started it.
+    pool: Option<(Pool, u32)>,
+    is_progress_due: bool,
+}
 
 pub(crate) fn run() {
-    let mut player = Player::default();
-    port::listen(move |data| {
-        if let Some(Ok((machine, program))) = data.dyn_ref::<Module>().map(lab::open) {
-            let machine = Box::new(machine);
-            player.take_program(UserProgram { machine, program });
-        } else if let Some(trace) = data.dyn_ref::<Uint8Array>() {
-            player.take_trace(trace.to_vec());
-            port::memory::free(&trace.buffer());
-        } else if let Some(answer) = player.answer(PAGE.decode(data)?) {
-            PAGE.send(&answer);
-        }
-        Ok(())
+    port::listen(|data| {
+        WORKER.with_borrow_mut(|worker| {
+            if let Some(module) = data.dyn_ref::<Module>() {
+                // Node has neither files nor child workers, so it sends the compiled program.
+                worker.set_program(module);
+            } else if let Some(file) = data.dyn_ref::<Blob>() {
+                worker.choose(file.clone());
+            } else {
+                worker.request(PAGE.decode(data)?);
+            }
+            Ok(())
+        })
     });
+}
+
+/// Reads a body. One that cannot be read counts as empty, and is reported as an invalid file.
+async fn bytes_of(body: Result<JsValue, JsValue>) -> Vec<u8> {
+    let Ok(body) = body else { return Vec::new() };
+    let buffer = JsFuture::from(body.unchecked_ref::<Body>().array_buffer()).await;
+    buffer.map_or_else(|_| Vec::new(), |buffer| Uint8Array::new(&buffer).to_vec())
+}
+
+impl Worker {
+    fn request(&mut self, request: ToLab) {
+        if matches!(request, ToLab::OpenLog(_)) {
+            self.cancel_load();
+        }
+        let task = self.controller.request(request);
+        self.perform(task);
+    }
+
+    fn handle(&mut self, event: Event) {
+        let task = self.controller.handle(event);
+        self.perform(task);
+    }
+
+    fn perform(&mut self, task: Option<Task>) {
+        match (task, &self.pool) {
+            (Some(Task::Fetch(name)), _) => self.fetch(name),
+            (Some(Task::Stop), Some((pool, _))) => pool.stop(),
+            (Some(Task::Resume(more)), Some((pool, _))) => pool.go_on(more),
+            (Some(Task::Rerun(schedule)), Some((pool, _))) => pool.show(schedule),
+            (None, _) | (_, None) => {}
+        }
+    }
+
+    fn set_program(&mut self, module: &Module) {
+        if let Ok((machine, program)) = lab::open(module) {
+            let machine = Box::new(machine);
+            let program = UserProgram { machine, program };
+            self.controller.set_program(program);
+        }
+    }
+
+    fn cancel_load(&mut self) {
+        self.load += 1;
+        self.opening = None;
+    }
+
+    /// Cancels the current load, and passes `bytes` to `then` unless another load has begun.
+    fn load(
+        &mut self,
+        bytes: impl Future<Output = Vec<u8>> + 'static,
+        then: impl FnOnce(&mut Self, Vec<u8>) + 'static,
+    ) {
+        self.cancel_load();
+        let load = self.load;
+        spawn_local(async move {
+            let bytes = bytes.await;
+            WORKER.with_borrow_mut(|worker| (worker.load == load).then(|| then(worker, bytes)));
+        });
+    }
+
+    fn fetch(&mut self, name: &'static str) {
+        let bytes = async move {
+            let url = Url::new_with_base(name, &port::script_url());
+            let url = url.map(|url| url.href()).unwrap_or_default();
+            bytes_of(JsFuture::from(fetch(&url)).await).await
+        };
+        self.load(bytes, move |worker, bytes| {
+            let run = SavedRun::read(&bytes).map(Box::new);
+            worker.handle(match name {
+                lesson::FILE => Event::Lesson(run),
+                _ => Event::Read(run),
+            });
+        });
+    }
+
+    /// Opens a saved run, or else a program.
+    fn choose(&mut self, file: Blob) {
+        let get = |name: &str| Reflect::get(&file, &name.into()).unwrap_or_default();
+        let name = get("name").as_string().unwrap_or_default();
+        let time = Date::new(&get("lastModified"));
+        let time = format!("{:02}:{:02}", time.get_hours(), time.get_minutes());
+        self.handle(Event::Chosen(File { name, time }));
+        self.load(bytes_of(Ok(file.into())), |worker, bytes| {
+            if bytes.starts_with(RUN_MAGIC) {
+                let run = SavedRun::read(&bytes).map(Box::new);
+                drop(bytes);
+                worker.handle(Event::Read(run));
+            } else {
+                worker.open_program(&bytes);
+            }
+        });
+    }
+
+    fn open_program(&mut self, bytes: &[u8]) {
+        let load = self.load;
+        // The pool also emits events during calls to it, while the worker is borrowed.
+        let emit = move |event| {
+            spawn_local(async move { WORKER.with_borrow_mut(|it| it.on_pool(load, event)) });
+        };
+        let earlier = self.pool.as_ref().map(|(pool, _)| pool);
+        self.opening = Some(Pool::open(bytes, earlier, emit));
+    }
+
+    fn on_pool(&mut self, load: u32, event: PoolEvent) {
+        let is_shown = self.pool.as_ref().is_some_and(|(_, of)| *of == load);
+        match event {
+            _ if load != self.load && !is_shown => {}
+            PoolEvent::Opened(program, module) => {
+                if let Some(pool) = self.opening.take() {
+                    self.pool = Some((pool, load));
+                    self.set_program(&module);
+                    self.handle(Event::Opened(program));
+                    self.report_progress();
+                }
+            }
+            PoolEvent::Refused(_) if is_shown => {}
+            PoolEvent::Refused(refusal) => {
+                self.cancel_load();
+                self.handle(Event::Refused(refusal));
+            }
+            PoolEvent::NoWorker(error) => {
+                self.cancel_load();
+                self.handle(Event::NoWorker(error));
+            }
+            PoolEvent::Shown(result) => self.handle(Event::Ran(result)),
+            PoolEvent::Progress => {
+                if !std::mem::replace(&mut self.is_progress_due, true) {
+                    let report = || WORKER.with_borrow_mut(Self::report_progress);
+                    Timeout::new(PROGRESS_INTERVAL_MS, report).forget();
+                }
+            }
+        }
+    }
+
+    fn report_progress(&mut self) {
+        self.is_progress_due = false;
+        let search = self.pool.as_ref().map(|(pool, _)| pool.search());
+        self.handle(Event::Searched(search.unwrap_or_default()));
+    }
 }

@@ -7,7 +7,7 @@ use crate::{
         page::{Overlay, Panel, Tool},
         presenter::Present,
     },
-    update::{DockMsg, LessonMsg, Msg, NetworkMsg, OwnRaftMsg, PageMsg},
+    update::{DockMsg, LessonMsg, Msg, NetworkMsg, LabMsg, PageMsg},
 };
 
 /// The commands that are in no menu.
@@ -52,7 +52,7 @@ pub static OWN_RAFT: Definition = Definition {
     needs: Needs::Nothing,
     ..Definition::new(|state, ()| match state.setup.embed {
         true => Err(DisabledReason::NotAllowed),
-        false => Ok(Msg::OwnRaft(OwnRaftMsg::Open(None))),
+        false => Ok(Msg::Lab(LabMsg::Open(None))),
     })
 };
 

@@ -1,46 +1,13 @@
 //! Formats bytes and numbers.
 
-pub use i18n::grouped;
+pub use i18n::{
+    format::{SHOWN_MAX, clip, ends, seconds, shown},
+    grouped,
+};
 use types::store::ColumnFamily;
 
-/// At most this many bytes of a key or a value are shown. Megabytes of text would freeze the page.
-pub const SHOWN_MAX: usize = 512;
 /// At most this many characters of a message are shown.
 pub const MESSAGE_MAX: usize = 240;
-
-/// Bytes as text. Whatever is not printable UTF-8 is escaped, and long values are cut.
-#[must_use]
-pub fn shown(bytes: &[u8]) -> String {
-    if bytes.len() <= SHOWN_MAX {
-        return escaped(bytes);
-    }
-    let is_inside = |at: &usize| bytes[*at] & 0b1100_0000 == 0b1000_0000;
-    let end = (SHOWN_MAX - 3..=SHOWN_MAX).rfind(|at| !is_inside(at));
-    escaped(&bytes[..end.unwrap_or(SHOWN_MAX)]) + "…"
-}
-
-/// Whether a character is invisible or changes the direction of text.
-const fn is_hidden(sign: char) -> bool {
-    matches!(sign, '\u{ad}' | '\u{200b}' | '\u{200e}'..='\u{200f}' | '\u{2028}'..='\u{202e}'
-        | '\u{2060}'..='\u{206f}' | '\u{feff}')
-}
-
-fn escaped(bytes: &[u8]) -> String {
-    let mut text = String::new();
-    for chunk in bytes.utf8_chunks() {
-        for sign in chunk.valid().chars() {
-            if sign.is_control() || is_hidden(sign) {
-                text.extend(sign.escape_default());
-            } else {
-                text.push(sign);
-            }
-        }
-        for byte in chunk.invalid() {
-            text.push_str(&format!("\\x{byte:02x}"));
-        }
-    }
-    text
-}
 
 /// A key with its column family in front, unless that is the default one.
 #[must_use]
@@ -55,20 +22,6 @@ pub fn family(cf: ColumnFamily) -> String {
         ColumnFamily::Default => String::new(),
         ColumnFamily::Lock | ColumnFamily::Write => format!("{}:", cf.name()),
     }
-}
-
-/// The two ends of a key range. An open start or end has a sign of its own.
-#[must_use]
-pub fn ends(start: &[u8], end: &[u8]) -> (String, String) {
-    let start = match start {
-        [] => "\"\"".to_owned(),
-        start => shown(start),
-    };
-    let end = match end {
-        [] => "∞".to_owned(),
-        end => shown(end),
-    };
-    (start, end)
 }
 
 /// Bytes in hexadecimal without spaces.
@@ -89,15 +42,6 @@ pub fn hex_short(bytes: &[u8]) -> String {
     match bytes.len() {
         0..=6 => pairs(bytes),
         len => format!("{} … {}", pairs(&bytes[..2]), pairs(&bytes[len - 3..])),
-    }
-}
-
-/// The first `limit` characters, with an ellipsis if there are more.
-#[must_use]
-pub fn clip(text: &str, limit: usize) -> String {
-    match text.char_indices().nth(limit) {
-        None => text.to_owned(),
-        Some((end, _)) => format!("{}…", &text[..end]),
     }
 }
 
@@ -134,12 +78,6 @@ pub fn size(bytes: u64) -> String {
         1_024..1_048_576 => format!("{} KB", bytes >> 10),
         _ => format!("{} MB", bytes >> 20),
     }
-}
-
-/// Microseconds as seconds with three decimals.
-#[must_use]
-pub fn seconds(us: u64) -> String {
-    format!("{}.{:03}", us / 1_000_000, us / 1_000 % 1_000)
 }
 
 /// A speed in thousandths as a factor: `0.01×`, `1×`.

@@ -219,7 +219,10 @@ mod tests {
             used(Path::new(folder), &mut found);
         }
         found.retain(|key| key.contains('-') && !key.ends_with('-') && !key.contains('{'));
-        let known = keys(EN);
+        let mut known = keys(EN);
+        known.extend(keys(include_str!(
+            "../../../../../www/locales/own-raft.en.ftl"
+        )));
         let missing: Vec<_> = found.difference(&known).collect();
         assert_eq!(missing, Vec::<&String>::new());
         assert!(found.len() > 100, "only {} keys were found", found.len());

@@ -15,6 +15,7 @@ pub mod finder;
 pub mod geometry;
 pub mod host;
 pub mod inspector;
+pub mod lab;
 pub mod layer;
 pub mod lesson;
 pub mod links;
@@ -311,6 +312,8 @@ pub struct State {
     pub past: Option<Past>,
     /// The run of the user's own servers that is shown instead of the cluster.
     pub watched: Option<WatchedRun>,
+    /// *Run your own Raft*. It is kept while the cluster is shown.
+    pub lab: lab::Lab,
     /// The list of recent events.
     pub feed: Feed,
     /// The history of the stores.
@@ -442,6 +445,7 @@ impl State {
             frame: None,
             past: None,
             watched: None,
+            lab: lab::Lab::default(),
             feed: Feed::default(),
             timeline: Timeline::default(),
             stalls: Stalls::default(),

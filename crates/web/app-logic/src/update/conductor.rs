@@ -40,7 +40,7 @@ impl State {
                 let asked = self.ask_finder();
                 std::iter::once(Effect::StartWorker).chain(asked).collect()
             }
-            _ if self.setup.own_raft => vec![Effect::StartWorker, Effect::OwnRaft(None)],
+            _ if self.setup.own_raft => vec![Effect::StartWorker, self.first_lab_request()],
             _ => vec![Effect::StartWorker],
         }
     }

@@ -12,11 +12,11 @@ mod embed;
 mod files;
 mod finder;
 mod job;
+mod lab;
 mod lesson;
 mod message;
 mod network;
 mod own_log;
-mod own_raft;
 mod page;
 mod past;
 mod place;
@@ -34,6 +34,7 @@ mod watched;
 mod welcome;
 
 use js_sys::Array;
+use lab_protocol::{FromLab, ToLab};
 use protocol::{
     AskId, FromConductor, ToConductor,
     lesson::{FromLesson, ToLesson},
@@ -41,18 +42,18 @@ use protocol::{
 use symptoms::{Answer, Question};
 use types::action::Action;
 
-use self::own_raft::needs_cluster;
+use self::lab::needs_cluster;
 pub use self::{
     client::ClientMsg,
     cluster::ClusterMsg,
     course::{FILES as COURSE_FILES, PlayTest},
     dock::DockMsg,
     finder::FinderMsg,
+    lab::LabMsg,
     lesson::LessonMsg,
     message::MessageMsg,
     network::NetworkMsg,
     own_log::OwnLogMsg,
-    own_raft::OwnRaftMsg,
     page::PageMsg,
     past::{PastMsg, Picture},
     region::RegionMsg,
@@ -92,8 +93,8 @@ pub enum Event {
     Finder(Result<Answer, String>),
     /// What is known of the user's log, or why it cannot be read.
     OwnLog(Result<Box<log_check::Answer>, String>),
-    /// An answer about the run of the user's own servers that is shown, or why there is none.
-    Watched(Result<Box<FromConductor>, String>),
+    /// Replies of the lab worker, or why it failed.
+    Lab(Result<Vec<FromLab>, String>),
     /// A message from the lesson worker.
     Lesson(FromLesson),
     /// The file of a scene has arrived; empty if that failed.
@@ -151,8 +152,8 @@ pub enum Msg {
     CourseTest(PlayTest),
     /// Reads a log of the user.
     OwnLog(OwnLogMsg),
-    /// Shows or leaves *Run your own Raft*.
-    OwnRaft(OwnRaftMsg),
+    /// Uses *Run your own Raft*.
+    Lab(LabMsg),
     /// Uses the search.
     Search(SearchMsg),
     /// Uses the presenter view.
@@ -181,6 +182,7 @@ msg_from! {
     Dock: DockMsg;
     Page: PageMsg;
     Finder: FinderMsg;
+    Lab: LabMsg;
     Search: SearchMsg;
 }
 
@@ -199,15 +201,10 @@ pub enum Effect {
     ReadLog(Array),
     /// Stop reading the log.
     EndLog,
-    /// Open *Run your own Raft*, with the files that the user dropped.
-    OwnRaft(Option<Array>),
-    /// Tell *Run your own Raft* what the user's servers told: all lines, or only new ones.
-    OwnLines {
-        /// The lines.
-        lines: Vec<u8>,
-        /// Whether these are all.
-        is_whole: bool,
-    },
+    /// Send a request to the lab worker.
+    Lab(ToLab),
+    /// Pass the first of these files to the lab worker.
+    LabFile(Array),
     /// Save a part of the page as a picture.
     Picture(Picture),
     /// Send [`Event::PlayOn`] when the next moment is due.
@@ -276,6 +273,10 @@ impl State {
     /// carry out.
     pub fn update(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
         let mut effects = self.handle(event, real_ms);
+        // The worker must know the selected server before it answers a seek.
+        if let Some(change) = self.sync_lab() {
+            effects.insert(0, change);
+        }
         effects.extend(self.finish_restore());
         effects.extend(self.save_exercise(real_ms));
         effects
@@ -292,7 +293,7 @@ impl State {
             Event::Conductor(message) => {
                 self.beside_watched(|state| state.on_message(*message, real_ms))
             }
-            Event::Watched(answer) => self.watched_answered(answer, real_ms),
+            Event::Lab(replies) => self.on_lab(replies, real_ms),
             Event::Died(error) => self.beside_watched(|state| state.on_death(error)),
             Event::NoWorker(error) => {
                 self.beside_watched(|state| state.phase = Phase::NoWorker(error));
@@ -379,7 +380,7 @@ impl State {
             Msg::Lesson(msg) => self.update_lesson(msg),
             Msg::CourseTest(test) => self.play_test(test),
             Msg::OwnLog(msg) => self.update_own_log(msg),
-            Msg::OwnRaft(msg) => self.update_own_raft(msg, real_ms),
+            Msg::Lab(msg) => self.update_lab(msg, real_ms),
             Msg::Search(msg) => self.update_search(msg, real_ms),
             Msg::Presenter(msg) => self.update_presenter(msg),
         }

@@ -24,7 +24,7 @@ impl State {
             OwnLogMsg::Read(_) if self.setup.embed => Vec::new(),
             // It says why this is not the right file.
             OwnLogMsg::Read(files) if self.setup.own_raft && self.overlay.is_none() => {
-                self.open_own_raft(Some(files))
+                self.open_own_raft(Some(Effect::LabFile(files)))
             }
             OwnLogMsg::Read(files) => {
                 self.own_log = OwnLog {

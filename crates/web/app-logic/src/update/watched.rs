@@ -3,20 +3,19 @@
 use std::rc::Rc;
 
 use bytes::Bytes;
-use protocol::{
-    AskId, FromConductor, Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor,
-    watched::{FromOwnRaft, WatchedMoment},
-};
+use lab_protocol::Watch;
+use protocol::{AskId, FromConductor, Goal, ReplayError, ReplayJob, ReplayResult, ToConductor};
 use types::{
     action::Action,
     frame::Frame,
+    id::StoreId,
     store::{ColumnFamily, Command},
     time::VirtualTime,
     verdict::Violation,
 };
 
 use super::Effect;
-use crate::state::{PageNotice, Phase, Purpose, State, page::Overlay, watched::WatchedRun};
+use crate::state::{PageNotice, Phase, Purpose, State, watched::WatchedRun};
 
 /// Playing the moments that explain a run takes at least so many real seconds.
 const PLAY_S: u64 = 5;
@@ -28,94 +27,48 @@ const ENLARGED_US: u64 = 480_000;
 const TIMELINE: f64 = 480.0;
 /// So much of the timeline is shown at first if servers have no test, in microseconds.
 const LIVE_US: u64 = 5_000_000;
-/// A message between servers without a test travels up to so many microseconds, to be seen.
-const DELAY_US: u32 = 20_000;
 /// The tests of the labs give numbers to their servers.
 const FIRST_COMMAND: &str = "101";
 
 impl State {
-    pub(super) fn update_watched(&mut self, message: FromOwnRaft, real_ms: f64) -> Vec<Effect> {
-        match message {
-            FromOwnRaft::Watch {
-                lines,
-                moments,
-                at,
-                server,
-                entry,
-                schedule,
-            } => {
-                let run = OtherRun::Trace {
-                    lines,
-                    at,
-                    server,
-                    entry,
-                    schedule,
-                };
-                self.watch(run, at, moments)
-            }
-            FromOwnRaft::Servers(servers) => {
-                let run = OtherRun::Servers {
-                    servers,
-                    delay_us: DELAY_US,
-                    seed: 1,
-                };
-                self.watch(run, VirtualTime::ZERO, Vec::new())
-            }
-            FromOwnRaft::Go(at, server) => {
-                let Some(past) = self.past.as_mut().filter(|_| self.watched.is_some()) else {
-                    return Vec::new();
-                };
-                past.played_ms = None;
-                self.selected = server.or(self.selected);
-                self.go_to(server.map_or(Goal::Time(at), |server| Goal::AfterStep(at, server)))
-            }
-            FromOwnRaft::Play => self.play_watched(real_ms),
-            FromOwnRaft::Close => self.close_watched(),
-            FromOwnRaft::BackToLog => {
-                let effects = self.leave_own_raft();
-                self.overlay = Some(Overlay::OwnLog);
-                effects
-            }
-            FromOwnRaft::Act(action) if self.acts_on_own_servers() => self.act(action),
-            FromOwnRaft::Act(_) => Vec::new(),
-        }
-    }
-
-    fn watch(
+    /// Opens a run that the lab worker has sent.
+    pub(super) fn watch(
         &mut self,
-        run: OtherRun,
-        first: VirtualTime,
-        moments: Vec<WatchedMoment>,
+        watch: Watch,
+        result: Result<ReplayResult, ReplayError>,
+        real_ms: f64,
     ) -> Vec<Effect> {
         if !self.setup.own_raft {
             return Vec::new();
         }
         let mut effects = self.leave_run();
         let ask = self.ask(Purpose::Film);
-        let phase = std::mem::replace(&mut self.phase, Phase::Open);
-        let is_live = matches!(run, OtherRun::Servers { .. });
-        let (schedule, entry) = match &run {
-            OtherRun::Trace {
-                schedule, entry, ..
-            } => (*schedule, *entry),
-            _ => (None, 0),
-        };
         self.watched = Some(WatchedRun {
             ask,
-            can_act: is_live || schedule.is_some(),
-            is_live,
+            can_act: watch.is_live || watch.schedule.is_some(),
+            is_live: watch.is_live,
             command: FIRST_COMMAND.to_owned(),
-            moments,
-            entry,
-            first,
-            phase,
+            moments: watch.moments,
+            entry: watch.entry,
+            first: watch.at,
+            phase: std::mem::replace(&mut self.phase, Phase::Open),
             until: None,
         });
-        effects.push(Effect::send(ToConductor::Watch { ask, run }));
+        effects.extend(self.on_message(FromConductor::Replay { ask, result }, real_ms));
         effects
     }
 
-    fn play_watched(&mut self, real_ms: f64) -> Vec<Effect> {
+    /// Shows a moment, right after the step of `server`.
+    pub(super) fn seek_watched(&mut self, at: VirtualTime, server: Option<StoreId>) -> Vec<Effect> {
+        let Some(past) = self.past.as_mut().filter(|_| self.watched.is_some()) else {
+            return Vec::new();
+        };
+        past.played_ms = None;
+        self.selected = server.or(self.selected);
+        self.go_to(server.map_or(Goal::Time(at), |server| Goal::AfterStep(at, server)))
+    }
+
+    pub(super) fn play_watched(&mut self, real_ms: f64) -> Vec<Effect> {
         let (Some(run), Some(past)) = (&mut self.watched, &mut self.past) else {
             return Vec::new();
         };
@@ -154,33 +107,18 @@ impl State {
     }
 
     /// Takes an answer of the worker that shows the run.
-    pub(super) fn watched_answered(
-        &mut self,
-        answer: Result<Box<FromConductor>, String>,
-        real_ms: f64,
-    ) -> Vec<Effect> {
-        let Some(first) = self.watched.as_ref().map(|run| run.ask) else {
+    pub(super) fn watched_answered(&mut self, answer: FromConductor, real_ms: f64) -> Vec<Effect> {
+        // One worker serves all runs, so an answer may belong to an earlier one.
+        let is_stale = |run: &WatchedRun| ask_of(&answer).is_some_and(|ask| ask < run.ask);
+        if self.watched.as_ref().is_none_or(is_stale) {
             return Vec::new();
-        };
-        match answer {
-            // One worker serves all runs, so an answer may belong to an earlier one.
-            Ok(message) if ask_of(&message).is_some_and(|ask| ask < first) => Vec::new(),
-            Ok(message) => {
-                let mut message = *message;
-                let has_acted = matches!(&message, FromConductor::Acted { result: Ok(_), .. });
-                let lines = lines_of(&mut message);
-                let mut effects = self.on_message(message, real_ms);
-                effects.extend(lines);
-                if has_acted {
-                    effects.extend(self.ask_again());
-                }
-                effects
-            }
-            Err(reason) => {
-                self.notify(PageNotice::NoRecording(ReplayError::Ended { reason }));
-                self.close_watched()
-            }
         }
+        let has_acted = matches!(&answer, FromConductor::Acted { result: Ok(_), .. });
+        let mut effects = self.on_message(answer, real_ms);
+        if has_acted {
+            effects.extend(self.ask_again());
+        }
+        effects
     }
 
     /// After an action, what came later in the run has not happened.
@@ -314,21 +252,11 @@ const fn ask_of(message: &FromConductor) -> Option<AskId> {
     }
 }
 
-/// What the user's servers have told, for the page beside the stage.
-fn lines_of(message: &mut FromConductor) -> Option<Effect> {
-    let FromConductor::Replay {
-        result: Ok(result), ..
-    } = message
-    else {
-        return None;
-    };
-    let (lines, is_whole) = (std::mem::take(&mut result.lines), !result.film.is_empty());
-    (!lines.is_empty()).then_some(Effect::OwnLines { lines, is_whole })
-}
-
 #[cfg(test)]
 mod tests {
-    use types::{action::Acted, id::StoreId};
+    use lab_protocol::{FromLab, StageRequest, ToLab};
+    use protocol::OtherRun;
+    use types::action::Acted;
 
     use super::*;
     use crate::{
@@ -339,7 +267,7 @@ mod tests {
             setup::Setup,
             tests::frame,
         },
-        update::{Event, Msg, OwnRaftMsg, TimeMsg},
+        update::{Event, LabMsg, Msg, TimeMsg},
     };
 
     fn sent(effects: Vec<Effect>) -> Vec<ToConductor> {
@@ -355,7 +283,18 @@ mod tests {
     }
 
     fn hears(state: &mut State, message: FromConductor) -> Vec<ToConductor> {
-        sent(state.update(Event::Watched(Ok(Box::new(message))), 0.0))
+        sent(reply(state, FromLab::Conductor(Box::new(message))))
+    }
+
+    fn reply(state: &mut State, reply: FromLab) -> Vec<Effect> {
+        state.update(Event::Lab(Ok(vec![reply])), 0.0)
+    }
+
+    fn open(state: &mut State, watch: Watch, frames: &[u64], shown: u64) -> Vec<Effect> {
+        let FromConductor::Replay { result, .. } = film(0, frames, shown) else {
+            unreachable!("a film is a replay result");
+        };
+        reply(state, FromLab::Watch(watch, Box::new(result)))
     }
 
     /// An answer with moments in milliseconds: the film, and the shown one.
@@ -373,19 +312,13 @@ mod tests {
         let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
         state.phase = Phase::Open;
         state.setup.own_raft = true;
-        let watch = FromOwnRaft::Watch {
-            lines: Vec::new(),
-            moments: Vec::new(),
+        let watch = Watch {
             at: VirtualTime::new(2_000),
-            server: None,
             entry: 7,
             schedule,
+            ..Watch::default()
         };
-        let asked = does(&mut state, Msg::OwnRaft(OwnRaftMsg::Asked(watch)));
-        let [ToConductor::Watch { ask, .. }] = asked[..] else {
-            panic!("the run is not asked for: {asked:?}");
-        };
-        hears(&mut state, film(ask, &[1_000, 2_000, 3_000], 2_000));
+        open(&mut state, watch, &[1_000, 2_000, 3_000], 2_000);
         state
     }
 
@@ -474,7 +407,7 @@ mod tests {
     #[test]
     fn a_command_for_the_servers_is_a_number_that_counts_on() {
         let mut state = watching(Some((3, 7)));
-        let asked = does(&mut state, Msg::OwnRaft(OwnRaftMsg::SendCommand));
+        let asked = does(&mut state, Msg::Lab(LabMsg::SendCommand));
         let is_command = |message: &ToConductor| {
             matches!(message, ToConductor::Act { action: Action::Submit {
                 command: Command::Put { key, .. }, ..
@@ -485,30 +418,45 @@ mod tests {
         assert_eq!(next.as_deref(), Some("102"));
     }
 
-    /// Requests live servers, and returns the query that opens them.
-    fn open_servers(state: &mut State) -> AskId {
-        let servers = OwnRaftMsg::Asked(FromOwnRaft::Servers(3));
-        match does(state, Msg::OwnRaft(servers)).pop() {
-            Some(ToConductor::Watch { ask, .. }) => ask,
-            other => panic!("the run is not requested: {other:?}"),
-        }
-    }
-
     fn close(state: &mut State) {
-        does(state, Msg::OwnRaft(OwnRaftMsg::Asked(FromOwnRaft::Close)));
+        reply(state, FromLab::Close);
     }
 
     #[test]
     fn late_answer_of_a_closed_run_is_ignored() {
         let mut state = watching(None);
-        let old = open_servers(&mut state);
+        let asked = does(&mut state, LabMsg::Seek(1_000, None).into());
+        let [ToConductor::Replay { ask, .. }] = asked[..] else {
+            panic!("the moment is not requested: {asked:?}");
+        };
         close(&mut state);
-        assert!(!state.is_opening_run());
-        let new = open_servers(&mut state);
-        hears(&mut state, film(old, &[1_000], 1_000));
-        assert!(!state.shows_watched());
-        hears(&mut state, film(new, &[5_000], 5_000));
+        assert!(!state.is_opening_run() && !state.shows_watched());
+        open(&mut state, Watch::default(), &[5_000], 5_000);
+        hears(&mut state, film(ask, &[], 1_000));
         assert!(state.shows_watched());
+        assert_eq!(state.frame.map(|it| it.now), Some(frame(5_000).now));
+    }
+
+    #[test]
+    fn worker_learns_of_selection_before_seek() {
+        let mut state = watching(None);
+        state.selected = None;
+        state.sync_lab();
+        let effects = state.update(Event::Msg(LabMsg::Seek(1_000, Some(2)).into()), 0.0);
+        let select = StageRequest::Select(Some(StoreId::new(2)));
+        assert_eq!(effects[0], Effect::Lab(ToLab::Stage(0, select)));
+    }
+
+    #[test]
+    fn run_that_arrives_after_leaving_is_closed() {
+        let mut state = watching(None);
+        does(&mut state, LabMsg::Leave.into());
+        let watch = Watch {
+            run: 4,
+            ..Watch::default()
+        };
+        let effects = open(&mut state, watch, &[5_000], 5_000);
+        assert_eq!(effects, [Effect::Lab(ToLab::Stage(4, StageRequest::Close))]);
     }
 
     #[test]
@@ -531,10 +479,9 @@ mod tests {
         };
         let scene = Box::new(film(ask, &[1_000], 1_000));
         state.update(Event::Conductor(scene), 0.0);
-        does(&mut state, Msg::OwnRaft(OwnRaftMsg::Open(None)));
-        let ask = open_servers(&mut state);
-        assert!(!state.shows_watched() && !state.has_scene());
-        hears(&mut state, film(ask, &[5_000], 5_000));
+        does(&mut state, Msg::Lab(LabMsg::Open(None)));
+        open(&mut state, Watch::default(), &[5_000], 5_000);
+        assert!(state.shows_watched() && !state.has_scene());
         close(&mut state);
         assert_eq!(state.frame.map(|it| it.now), Some(frame(9_000).now));
     }

@@ -49,7 +49,7 @@ impl State {
             | Msg::Lesson(_)
             | Msg::CourseTest(_)
             | Msg::OwnLog(_)
-            | Msg::OwnRaft(_)
+            | Msg::Lab(_)
             | Msg::Presenter(_) => true,
         }
     }

@@ -321,8 +321,8 @@ pub fn run_effects(effect: &Effect) {
         | Effect::ReadLog(_)
         | Effect::EndLog
         | Effect::PlayOn
-        | Effect::OwnLines { .. }
-        | Effect::OwnRaft(_)
+        | Effect::Lab(_)
+        | Effect::LabFile(_)
         | Effect::Lesson(_)
         | Effect::FetchFile(_)
         | Effect::FetchLessons
@@ -337,7 +337,7 @@ pub fn run_effects(effect: &Effect) {
 
 /// Adds a script that is needed only now. After the first time it comes from the browser's cache.
 /// `prepare` gives it what it needs.
-pub(super) fn run_script(
+fn run_script(
     file: &str,
     prepare: impl FnOnce(&Element) -> Result<(), JsValue>,
 ) -> Result<(), JsValue> {
@@ -427,27 +427,6 @@ async fn magic(file: &Blob) -> Result<Vec<u8>, JsValue> {
     Ok(Uint8Array::new(&start).to_vec())
 }
 
-/// Reads a file if it begins with these bytes. Otherwise `then` gets it back.
-pub fn read_if_begins(
-    file: Blob,
-    begin: &'static [u8],
-    then: impl FnOnce(Result<Vec<u8>, Blob>) + 'static,
-) {
-    spawn_local(async move {
-        let is_it = magic(&file).await.is_ok_and(|start| start == begin);
-        let bytes = match is_it {
-            true => JsFuture::from(file.array_buffer()).await.ok(),
-            false => None,
-        };
-        let copy = |buffer: JsValue| {
-            let bytes = Uint8Array::new(&buffer).to_vec();
-            port::memory::free(buffer.unchecked_ref());
-            bytes
-        };
-        then(bytes.map(copy).ok_or(file));
-    });
-}
-
 /// The bytes of a recording; absent for any other file. Never returns if another engine opens it.
 async fn recording_of(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
     if file.size() > RECORDING_MAX {
@@ -511,18 +490,16 @@ pub fn fetch(file: impl Into<String>, then: impl FnOnce(Option<String>) + 'stati
     spawn_local(async move { then(text_of(&file).await.ok().flatten()) });
 }
 
-/// Fetches a file beside the page; `then` gets nothing where there is none to be had.
-pub fn fetch_bytes(file: &'static str, then: impl FnOnce(Vec<u8>) + 'static) {
-    let fetched = async move {
-        let response = JsFuture::from(request(&address_of(file)?)).await?;
-        let response: Fetched = response.unchecked_into();
-        let file: Blob = JsFuture::from(response.blob()).await?.unchecked_into();
-        JsFuture::from(file.array_buffer()).await
+/// Fetches text files next to the page. `then` gets `None` if any of them is unavailable.
+pub fn fetch_all(files: Vec<String>, then: impl FnOnce(Option<Vec<String>>) + 'static) {
+    let all = async move {
+        let mut texts = Vec::new();
+        for file in &files {
+            texts.push(text_of(file).await.ok()??);
+        }
+        Some(texts)
     };
-    spawn_local(async move {
-        let bytes = fetched.await.map(|bytes| Uint8Array::new(&bytes).to_vec());
-        then(bytes.unwrap_or_default());
-    });
+    spawn_local(async move { then(all.await) });
 }
 
 async fn text_of(file: &str) -> Result<Option<String>, JsValue> {

@@ -48,6 +48,11 @@ pub fn enter_blocking_screen() {
     }
 }
 
+/// Focuses the first element that matches `selector`, and returns it.
+pub(super) fn focus(selector: &str) -> Option<HtmlElement> {
+    first(selector).filter(|element| element.focus().is_ok())
+}
+
 fn focus_whole(element: &HtmlElement) {
     element.set_tab_index(-1);
     let _ = element.focus();

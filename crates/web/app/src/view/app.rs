@@ -1,16 +1,13 @@
 //! The only stateful component: it holds the state, listens to events, and renders.
 
 use js_sys::{ArrayBuffer, Uint8Array};
+use lab_protocol::{StageRequest, ToLab};
 use protocol::{
     FromConductor, ToConductor,
     lesson::{FromLesson, ToLesson},
     watched::JUMP_US,
 };
-use types::{
-    frame::{ARRIVED_SHOWN, Frame},
-    id::{RegionId, StoreId},
-    time::VirtualTime,
-};
+use types::frame::{ARRIVED_SHOWN, Frame};
 use wasm_bindgen::{JsCast, closure::Closure};
 use web_sys::{HtmlElement, KeyboardEvent, PageTransitionEvent};
 use yew::prelude::*;
@@ -21,8 +18,8 @@ use crate::{
     i18n::{Locale, variants},
     motion::PLAY_MS,
     platform::{
-        browser, embed::Around, explain, focus, helper::Helper, hooks::Hooks, measure, own_raft,
-        place, reveal::Revealed, touch, worker::Link,
+        browser, embed::Around, explain, focus, helper::Helper, hooks::Hooks, lab, measure, place,
+        reveal::Revealed, touch, worker::Link,
     },
     state::{
         Phase, State,
@@ -84,6 +81,8 @@ pub enum AppMsg {
     FetchMore,
     /// The explanations of terms in a language have arrived; `None` if that failed.
     Terms(Lang, Option<String>),
+    /// The files of *Run your own Raft* have arrived; `None` if that failed.
+    LabFiles((Lang, Option<Vec<String>>)),
     /// A message for the lesson worker.
     Lesson(ToLesson),
     /// A hook sends these bytes to the conductor.
@@ -109,11 +108,9 @@ pub struct App {
     finder: Helper<symptoms::Question, symptoms::Answer>,
     own_log: Helper<(), Box<log_check::Answer>>,
     lesson: Helper<ToLesson, FromLesson>,
-    /// Shows runs of the user's own servers. It answers in place of the conductor.
-    watched: Helper<ToConductor, Box<FromConductor>>,
-    /// The moment of such a run that *Run your own Raft* knows to be shown, and the selected
-    /// server.
-    shown_time: (Option<(VirtualTime, RegionId)>, Option<StoreId>),
+    lab: lab::Worker,
+    lab_assets: lab::Assets,
+    lab_focus: lab::Focus,
     /// The page around an embed; absent if there is none.
     around: Option<Around>,
     /// The number of the last notice that the console has.
@@ -159,9 +156,10 @@ impl Component for App {
             finder: Helper::new("finder", page.reform(PageEvent::Finder)),
             own_log: Helper::new("reader", page.reform(PageEvent::OwnLog)),
             lesson: Helper::new("lesson", page.reform(PageEvent::Lesson).reform(lesson)),
-            watched: Helper::new("trace", page.reform(PageEvent::Watched)),
+            lab: lab::Worker::new(page.reform(PageEvent::Lab)),
+            lab_assets: lab::Assets::default(),
+            lab_focus: lab::Focus::default(),
             page,
-            shown_time: (None, None),
             to_lesson: ctx.link().callback(AppMsg::Lesson),
             around: None,
             warned: 0,
@@ -227,6 +225,10 @@ impl Component for App {
                 (self.has_more, self.has_checker_texts) = (false, false);
                 true
             }
+            AppMsg::LabFiles((lang, files)) => {
+                self.lab_assets.receive(lang, files.as_deref());
+                true
+            }
             AppMsg::Key(event) => self.key(&event),
             AppMsg::Credit(frame) => {
                 if frame == self.frames {
@@ -276,6 +278,7 @@ impl Component for App {
             state: &self.state,
             words: &self.words,
             terms: self.terms.as_ref(),
+            lab: &self.lab_assets,
             send: &send,
         })
     }
@@ -295,7 +298,9 @@ impl Component for App {
         self.arrange();
         self.move_focus();
         self.revealed.update();
-        self.tell_time();
+        self.lab_focus.update(&self.state, &self.lab_assets);
+        let fetched = ctx.link().callback(AppMsg::LabFiles);
+        self.lab_assets.fetch(&self.state, fetched);
         if !self.has_more && (self.state.frame.is_some() || self.state.phase.is_final()) {
             self.has_more = true;
             browser::enable_styles();
@@ -313,15 +318,13 @@ impl App {
     fn on_page(&mut self, ctx: &Context<Self>, event: PageEvent) -> bool {
         match &event {
             PageEvent::Finder(_) => self.finder.answered(),
+            PageEvent::Lab(replies) => self.lab.replied(replies.is_err()),
             PageEvent::Hidden => place::save(self.state.place()),
             PageEvent::Lesson(FromLesson::Refused(reason)) => browser::warn(reason),
             _ => {}
         }
-        let is_watched = matches!(event, PageEvent::Watched(_));
-        if matches!(event, PageEvent::Watched(Err(_))) {
-            // The next run gets a new worker.
-            self.watched.end();
-        }
+        let is_watched = matches!(&event, PageEvent::Lab(replies)
+            if replies.as_deref().is_ok_and(lab::moves_stage));
         if matches!(event, PageEvent::Msg(Msg::Page(PageMsg::Explain(Some(_))))) {
             self.fetch_terms(ctx);
         }
@@ -437,14 +440,8 @@ impl App {
         for effect in effects {
             match &effect {
                 Effect::Send(message) => self.send(message),
-                Effect::OwnRaft(files) => {
-                    let page = self.page.clone();
-                    let send = Callback::from(move |msg| page.emit(PageEvent::Msg(msg)));
-                    own_raft::open(files.as_ref(), self.state.setup.own_raft_lesson, &send);
-                    // So the worker is ready when a run has ended.
-                    self.watched.start();
-                }
-                Effect::OwnLines { lines, is_whole } => own_raft::show_lines(lines, *is_whole),
+                Effect::Lab(request) => self.lab.send(request),
+                Effect::LabFile(files) => self.lab.open(&files.get(0)),
                 Effect::Finder(question) => self.finder.ask(question.clone()),
                 Effect::ReadLog(files) => self.own_log.restart(files),
                 Effect::EndLog => self.own_log.end(),
@@ -505,32 +502,15 @@ impl App {
     fn send(&mut self, message: &ToConductor) {
         let is_about_run = matches!(
             message,
-            ToConductor::Watch { .. } | ToConductor::Replay { .. } | ToConductor::Act { .. }
+            ToConductor::Replay { .. } | ToConductor::Act { .. }
         );
         if self.state.watched.is_none() || !is_about_run {
             self.link.send(message);
             return;
         }
-        // The worker needs the trace at once, and the program when the user acts on its servers.
-        if matches!(message, ToConductor::Watch { .. }) {
-            let values = ["program", "trace"].map(own_raft::shared);
-            for value in values.iter().filter(|value| value.is_object()) {
-                self.watched.send_value(value);
-            }
-        }
-        self.watched.send(message);
-    }
-
-    /// Tells *Run your own Raft* which moment of its run is shown.
-    fn tell_time(&mut self) {
-        let frame = self.state.frame.as_ref();
-        let now = frame.filter(|_| self.state.shows_watched());
-        let now = now.map(|frame| (frame.now, frame.region.id));
-        let now = (now, now.and(self.state.selected));
-        // Also after the user has left for the cluster, because that closes the stage.
-        if std::mem::replace(&mut self.shown_time, now) != now {
-            own_raft::show_time(now.0, now.1);
-        }
+        let request = StageRequest::Conductor(Box::new(message.clone()));
+        let request = ToLab::Stage(self.state.lab.run_number, request);
+        self.lab.send(&request);
     }
 
     /// Fetches a file of lessons. `make` turns its name and text into a message for the worker.

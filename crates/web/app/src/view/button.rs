@@ -32,7 +32,7 @@ pub fn button_unless(
     any(
         cx,
         disabled,
-        (class, id, sign),
+        (class, id.into(), sign),
         (cx.t(key), None),
         msg.into(),
     )
@@ -48,13 +48,23 @@ pub fn icon_button(
     msg: impl Into<Msg>,
 ) -> Html {
     let label = (String::new(), Some(words));
-    any(cx, false, (class, id, sign), label, msg.into())
+    any(cx, false, (class, id.into(), sign), label, msg.into())
+}
+
+/// A button with a class, a test id and an icon, and a label that is already translated.
+pub fn labeled_button(
+    cx: ViewContext<'_>,
+    names: (&'static str, AttrValue, &str),
+    label: String,
+    msg: Msg,
+) -> Html {
+    any(cx, false, names, (label, None), msg)
 }
 
 fn any(
     cx: ViewContext<'_>,
     disabled: bool,
-    (class, id, sign): (&'static str, &'static str, &'static str),
+    (class, id, sign): (&'static str, AttrValue, &str),
     (label, title): (String, Option<String>),
     msg: Msg,
 ) -> Html {

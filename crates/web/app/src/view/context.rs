@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{Arg, Locale, Message},
+    platform::lab::Assets,
     state::State,
     update::Msg,
 };
@@ -19,6 +20,8 @@ pub struct ViewContext<'a> {
     pub words: &'a Locale,
     /// The explanations of terms; absent until the user opens the first one.
     pub terms: Option<&'a Locale>,
+    /// The style sheet and texts of *Run your own Raft*.
+    pub lab: &'a Assets,
     /// Receives what the user does.
     pub send: &'a Callback<Msg>,
 }

@@ -10,7 +10,7 @@ pub fn sprite() -> Html {
 }
 
 /// An icon of 16 pixels.
-pub fn icon(name: &'static str) -> Html {
+pub fn icon(name: &str) -> Html {
     html! {
         <svg class="ic" aria-hidden="true"><use href={format!("#i-{name}")} /></svg>
     }

@@ -14,12 +14,12 @@ pub mod finder;
 pub mod icons;
 pub mod injected_bugs;
 pub mod inspector;
+pub mod lab;
 pub mod lecture;
 pub mod lesson;
 pub mod mobile;
 pub mod overlay;
 pub mod own_log;
-pub mod own_raft;
 pub mod presenter;
 pub mod ruler;
 pub mod run_heading;
@@ -61,7 +61,7 @@ pub fn page(cx: ViewContext<'_>) -> Html {
     let content = if cx.state.presenter.on {
         presenter::presenter(cx)
     } else if cx.state.setup.own_raft {
-        own_raft::place(cx)
+        lab::route(cx)
     } else if cx.state.setup.embed {
         embed::embed(cx)
     } else if cx.state.window.small {

@@ -1,6 +1,6 @@
 //! The user's own log, with the first two lines that contradict each other.
 
-use js_sys::{Array, Uint8Array};
+use js_sys::Array;
 use log_check::{Answer, Proof, Quote, Report, Section, Verdict};
 use protocol::OtherRun;
 use yew::prelude::*;
@@ -10,7 +10,7 @@ use crate::{
     i18n::verdicts,
     platform::browser::{self, Chosen},
     state::{Phase, page::Overlay},
-    update::{Msg, OwnLogMsg, OwnRaftMsg, PastMsg, SearchMsg},
+    update::{LabMsg, Msg, OwnLogMsg, PastMsg, SearchMsg},
     view::{
         button::{button, button_unless},
         context::ViewContext,
@@ -39,7 +39,7 @@ pub fn open_files(send: &Callback<Msg>) -> impl Fn(Chosen) + Clone + 'static {
         send.emit(match chosen {
             Chosen::Recording(bytes) => Msg::Past(PastMsg::Open(OtherRun::Recording(bytes))),
             Chosen::Scenario(text) => Msg::Past(PastMsg::OpenScenario(text)),
-            Chosen::Program(files) => Msg::OwnRaft(OwnRaftMsg::Open(Some(files))),
+            Chosen::Program(files) => Msg::Lab(LabMsg::Open(Some(files))),
             Chosen::Logs(files) => Msg::OwnLog(OwnLogMsg::Read(files)),
         });
     }
@@ -127,13 +127,9 @@ fn show_run(cx: ViewContext<'_>, report: &Report) -> Html {
     let Some(run) = report.run.clone() else {
         return Html::default();
     };
-    let open = cx.send.reform(move |_| {
-        let bytes = Array::of1(&Uint8Array::from(run.as_slice()));
-        Msg::OwnRaft(OwnRaftMsg::Open(Some(bytes)))
-    });
     html! {
         <button type="button" class={classes!("btn", report.kit.is_none().then_some("primary"))}
-            data-testid="own-log-run" onclick={open}>
+            data-testid="own-log-run" onclick={cx.on(LabMsg::OpenLog(run))}>
             { icon("play") }{ cx.t("own-log-run") }
         </button>
     }

@@ -7,7 +7,7 @@ use crate::{
     commands,
     state::{page::Overlay, welcome::FirstStep},
     update::{LessonMsg, Msg, PageMsg, PastMsg, TimeMsg},
-    view::{context::ViewContext, icons::icon, own_log, own_raft},
+    view::{context::ViewContext, icons::icon, lab, own_log},
 };
 
 /// The welcome; absent unless this is a first visit.
@@ -35,7 +35,7 @@ pub fn welcome(cx: ViewContext<'_>) -> Option<Html> {
                     </span>
                     { icon("chevron") }
                 </button>
-                { own_raft::open_button(cx) }
+                { lab::open_button(cx) }
                 { scenes(cx) }
                 <button type="button" class="wl-row" data-testid="welcome-lessons"
                     onclick={cx.on(Msg::Lesson(LessonMsg::List))}>

@@ -227,8 +227,7 @@ fn card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
                     if let Some(store) = frame.filter(|_| cx.state.scheduler().is_some()) {
                         { ruler::chips(cx, store) }
                     }
-                    // *Run your own Raft* fills it.
-                    <span class="p-own"></span>
+                    { crate::view::lab::store_notes(cx, id) }
                 </span>
             }
         </span>

@@ -1,0 +1,94 @@
+//! The lesson *Find the line*: the recorded run of a Raft with one wrong line.
+
+use lab::Program;
+use lab_protocol::view::SourceLine;
+
+use crate::source::function;
+
+/// The run, beside the page. `docs/own-raft.md` says how to record it again.
+pub(crate) const FILE: &str = "own-raft.lesson.run";
+/// The functions among which the reader looks.
+const FUNCTIONS: [&str; 3] = ["becomeFollower", "RequestVote", "startElection"];
+/// How the wrong line begins, and the line that the trace names.
+const WRONG: &str = "isUpToDate :=";
+const NAMED: &str = "rf.votedFor = args.CandidateId";
+/// What the wrong line should be.
+pub(crate) const CORRECT: &str = "isUpToDate := args.LastLogTerm > rf.lastTerm() ||
+    args.LastLogTerm == rf.lastTerm() &&
+    args.LastLogIndex >= rf.lastIndex()";
+
+/// How far the reader is.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Lesson {
+    /// The numbers of the lines that the reader has chosen, the newest last.
+    pub guesses: Vec<u32>,
+}
+
+/// What a chosen line is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Guess {
+    /// The wrong line.
+    Found,
+    /// It gives the vote that breaks the rule, but does not decide.
+    Near,
+    /// It has nothing to do with the bug.
+    Missed,
+}
+
+/// The code to look at, one list for each function.
+pub(crate) fn listing(program: &Program) -> Vec<Vec<SourceLine>> {
+    FUNCTIONS.map(|name| function(program, name)).into()
+}
+
+/// The number of the wrong line.
+pub(crate) fn answer(program: &Program) -> Option<u32> {
+    let mut lines = listing(program).into_iter().flatten();
+    let wrong = lines.find(|line| line.text.trim().starts_with(WRONG));
+    wrong.map(|line| line.number)
+}
+
+impl Lesson {
+    /// The newest chosen line, and what it is.
+    pub(crate) fn guess(&self, program: &Program) -> Option<(u32, Guess)> {
+        let number = *self.guesses.last()?;
+        let mut lines = listing(program).into_iter().flatten();
+        let line = lines.find(|line| line.number == number)?;
+        let guess = match line.text.trim() {
+            text if text.starts_with(WRONG) => Guess::Found,
+            text if text == NAMED || text.contains("isUpToDate") => Guess::Near,
+            _ => Guess::Missed,
+        };
+        Some((number, guess))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lab::SavedRun;
+
+    use super::*;
+
+    const RUN: &[u8] = include_bytes!("../../../../www/own-raft.lesson.run");
+
+    #[test]
+    fn the_run_shows_the_bug_and_only_the_wrong_line_is_the_answer() {
+        let run = SavedRun::read(RUN).expect("record it again, as docs/own-raft.md says");
+        let cause = run.result.cause.expect("it breaks a rule");
+        assert_eq!(cause.kind().key, "summary-older-log");
+        let program = Program {
+            files: run.files,
+            ..Program::default()
+        };
+        let guess = |number| {
+            let guesses = vec![number];
+            Lesson { guesses }.guess(&program).map(|(_, guess)| guess)
+        };
+        let lines = listing(&program).into_iter().flatten();
+        let found = lines.filter(|line| guess(line.number) == Some(Guess::Found));
+        let found: Vec<u32> = found.map(|line| line.number).collect();
+        assert_eq!(found, [answer(&program).expect("a wrong line")]);
+        let named = cause.code().expect("a line").line;
+        assert_eq!(guess(named), Some(Guess::Near));
+        assert!(listing(&program).iter().all(|lines| lines.len() > 3));
+    }
+}

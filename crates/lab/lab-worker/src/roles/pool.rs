@@ -1,0 +1,373 @@
+//! The child workers that run the schedules of a search.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use gloo_timers::callback::Interval;
+use js_sys::WebAssembly::{self, Module};
+use js_sys::{Date, Uint8Array};
+use port::Client;
+use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::{JsFuture, spawn_local};
+
+use lab::{FromRunner, Program, Refusal, RunResult, Schedule, Search, ToRunner, limit_memory};
+
+const ROLE: &str = "runner";
+/// At most so many workers, because each one takes up to 150 MB.
+const WORKERS_MAX: usize = 8;
+/// How often the pool looks for silent workers, in real milliseconds.
+const LOOK_MS: u32 = 1_000;
+/// A worker that says nothing between so many looks is ended. A clock would blame the worker when a
+/// laptop has slept.
+const LOOKS_MAX: u32 = 30;
+
+#[derive(Debug)]
+pub(super) enum Event {
+    /// The file is good, and the search runs.
+    Opened(Rc<Program>, Module),
+    /// The file is not run.
+    Refused(Refusal),
+    /// A run has ended, or the search has.
+    Progress,
+    /// The run that the page wanted to see.
+    Shown(Box<RunResult>),
+    /// A worker did not start, or a message could not be decoded.
+    NoWorker(String),
+}
+
+/// Workers that run the tests of one program. They end with the last handle.
+#[derive(Clone)]
+pub(super) struct Pool(Rc<Inner>);
+
+struct Inner {
+    emit: Box<dyn Fn(Event)>,
+    state: RefCell<State>,
+}
+
+#[derive(Default)]
+struct State {
+    module: Option<Module>,
+    program: Option<Rc<Program>>,
+    search: Option<Search>,
+    /// The pool of the build before this one. It goes on until this one is opened.
+    earlier: Option<Pool>,
+    /// Whether a worker has ended by itself: the browser had no memory for it.
+    is_memory_full: bool,
+    is_stopped: bool,
+    /// A run that the page wants to see, and which comes next.
+    wanted: Option<Schedule>,
+    workers: Vec<Worker>,
+    watch: Option<Interval>,
+}
+
+/// A worker, and what it does.
+struct Worker {
+    client: Client<ToRunner, FromRunner>,
+    /// Distinguishes workers that had the same place.
+    id: u32,
+    run: Option<Running>,
+}
+
+#[derive(Clone, Copy)]
+struct Running {
+    order: ToRunner,
+    began_ms: f64,
+    /// How often the pool has looked since the worker's last word.
+    looks: u32,
+    virtual_ms: u64,
+}
+
+impl Pool {
+    /// Opens a file. With an `earlier` pool, the runs that showed a bug come first. That pool ends
+    /// when this file turns out to be good.
+    pub(super) fn open(
+        file: &[u8],
+        earlier: Option<&Self>,
+        emit: impl Fn(Event) + 'static,
+    ) -> Self {
+        let state = State {
+            earlier: earlier.cloned(),
+            ..State::default()
+        };
+        let inner = Rc::new(Inner {
+            emit: Box::new(emit),
+            state: RefCell::new(state),
+        });
+        let opening = Rc::clone(&inner);
+        let compiled = WebAssembly::compile(&Uint8Array::from(limit_memory(file).as_slice()));
+        spawn_local(async move {
+            let module = JsFuture::from(compiled).await;
+            match module.and_then(JsCast::dyn_into).ok() {
+                Some(module) => {
+                    opening.state.borrow_mut().module = Some(module);
+                    // The first worker checks the module.
+                    opening.add_worker();
+                }
+                None => (opening.emit)(Event::Refused(Refusal::NoModule)),
+            }
+        });
+        Self(inner)
+    }
+
+    /// Ends all workers. Returns what the next build needs of this one.
+    fn close(&self) -> Option<(Rc<Program>, Search)> {
+        let mut state = self.0.state.borrow_mut();
+        state.workers.clear();
+        state.watch = None;
+        state.program.take().zip(state.search.take())
+    }
+
+    /// A snapshot of the search.
+    pub(super) fn search(&self) -> crate::Search {
+        let state = self.0.state.borrow();
+        let progress = state.search.as_ref().map(Search::progress);
+        crate::Search {
+            progress: progress.cloned().unwrap_or_default(),
+            is_running: state.workers.iter().any(|worker| worker.run.is_some()),
+            workers: state.workers.len() as u32,
+            is_memory_full: state.is_memory_full,
+        }
+    }
+
+    /// Ends the runs of the search that are under way, and begins no more.
+    pub(super) fn stop(&self) {
+        {
+            let mut state = self.0.state.borrow_mut();
+            state.is_stopped = true;
+            // The page still waits for the run that it wanted to see.
+            let is_wanted = |worker: &Worker| worker.run.is_some_and(|run| run.order.wants_lines);
+            let workers = std::mem::take(&mut state.workers);
+            let (wanted, ended): (Vec<Worker>, Vec<Worker>) =
+                workers.into_iter().partition(is_wanted);
+            state.workers = wanted;
+            let given_up = ended.iter().filter_map(|worker| worker.run);
+            if let Some(search) = &mut state.search {
+                given_up.for_each(|run| search.give_back(run.order.schedule));
+            }
+        }
+        (self.0.emit)(Event::Progress);
+    }
+
+    /// Goes on, with so many more runs than were planned.
+    pub(super) fn go_on(&self, more: u32) {
+        {
+            let mut state = self.0.state.borrow_mut();
+            state.is_stopped = false;
+            if let Some(search) = &mut state.search {
+                search.extend(more);
+            }
+        }
+        self.0.fill();
+    }
+
+    /// Runs a schedule again, to show it. The result comes as [`Event::Shown`].
+    pub(super) fn show(&self, schedule: Schedule) {
+        self.0.state.borrow_mut().wanted = Some(schedule);
+        self.0.fill();
+    }
+}
+
+impl Inner {
+    /// Starts workers up to the number of cores but one, and gives work to all that have none.
+    fn fill(self: &Rc<Self>) {
+        let cores = port::scope().navigator().hardware_concurrency();
+        let wanted = (cores as usize).saturating_sub(1).clamp(1, WORKERS_MAX);
+        while self.state.borrow().workers.len() < wanted && self.add_worker() {}
+        let idle: Vec<u32> = {
+            let state = self.state.borrow();
+            let idle = state.workers.iter().filter(|worker| worker.run.is_none());
+            idle.map(|worker| worker.id).collect()
+        };
+        idle.into_iter().for_each(|id| self.give_work(id));
+    }
+
+    /// Returns whether the browser started it.
+    fn add_worker(self: &Rc<Self>) -> bool {
+        let Some(module) = self.state.borrow().module.clone() else {
+            return false;
+        };
+        let worker = match port::spawn_child(ROLE, &JsValue::NULL) {
+            Ok(worker) => worker,
+            Err(error) => {
+                (self.emit)(Event::NoWorker(error.to_string()));
+                return false;
+            }
+        };
+        let mut state = self.state.borrow_mut();
+        let id = state
+            .workers
+            .iter()
+            .map(|worker| worker.id + 1)
+            .max()
+            .unwrap_or(0);
+        let inner = Rc::downgrade(self);
+        let client = Client::new(worker, move |message| {
+            if let Some(inner) = inner.upgrade() {
+                inner.on_message(id, message);
+            }
+        });
+        client.send_value(&module);
+        state.workers.push(Worker {
+            client,
+            id,
+            run: None,
+        });
+        if state.watch.is_none() {
+            let inner = Rc::downgrade(self);
+            state.watch = Some(Interval::new(LOOK_MS, move || {
+                if let Some(inner) = inner.upgrade() {
+                    inner.end_silent_workers();
+                }
+            }));
+        }
+        true
+    }
+
+    fn on_message(self: &Rc<Self>, id: u32, message: Result<FromRunner, port::Error>) {
+        match message {
+            Ok(FromRunner::Opened(Ok(program))) => self.opened(id, program),
+            Ok(FromRunner::Opened(Err(refusal))) => {
+                self.state.borrow_mut().workers.clear();
+                (self.emit)(Event::Refused(refusal));
+            }
+            Ok(FromRunner::Alive(virtual_ms)) => {
+                let mut state = self.state.borrow_mut();
+                let worker = state.workers.iter_mut().find(|worker| worker.id == id);
+                if let Some(run) = worker.and_then(|worker| worker.run.as_mut()) {
+                    (run.looks, run.virtual_ms) = (0, virtual_ms);
+                }
+            }
+            Ok(FromRunner::Done(result)) => self.done(id, *result),
+            Err(port::Error::Crashed(_)) => self.lose(id),
+            Err(error) => (self.emit)(Event::NoWorker(error.to_string())),
+        }
+    }
+
+    fn opened(self: &Rc<Self>, id: u32, program: Program) {
+        let mut state = self.state.borrow_mut();
+        let Some(module) = state.module.clone().filter(|_| state.program.is_none()) else {
+            drop(state);
+            return self.give_work(id);
+        };
+        let earlier = state.earlier.take().and_then(|pool| pool.close());
+        let earlier = earlier.as_ref();
+        let earlier = earlier.map(|(program, search)| (&**program, search));
+        state.search = Some(Search::new(&program, earlier));
+        let program = Rc::clone(state.program.insert(Rc::new(program)));
+        drop(state);
+        (self.emit)(Event::Opened(program, module));
+        self.fill();
+    }
+
+    /// Gives the next run to a worker that has none.
+    fn give_work(&self, id: u32) {
+        let state = &mut *self.state.borrow_mut();
+        let Some(search) = state.search.as_mut() else {
+            return;
+        };
+        let worker = state.workers.iter_mut().find(|worker| worker.id == id);
+        let Some(worker) = worker.filter(|worker| worker.run.is_none()) else {
+            return;
+        };
+        let wanted = state.wanted.take().map(|schedule| ToRunner {
+            schedule,
+            wants_lines: true,
+        });
+        let is_stopped = state.is_stopped;
+        let next = || {
+            let schedule = if is_stopped { None } else { search.next_run() };
+            schedule.map(|schedule| ToRunner {
+                schedule,
+                wants_lines: false,
+            })
+        };
+        let Some(order) = wanted.or_else(next) else {
+            return;
+        };
+        worker.client.send(&order);
+        worker.run = Some(Running {
+            order,
+            began_ms: Date::now(),
+            looks: 0,
+            virtual_ms: 0,
+        });
+    }
+
+    fn done(self: &Rc<Self>, id: u32, result: RunResult) {
+        let event = {
+            let state = &mut *self.state.borrow_mut();
+            let worker = state.workers.iter_mut().find(|worker| worker.id == id);
+            let Some(run) = worker.and_then(|worker| worker.run.take()) else {
+                return;
+            };
+            if run.order.wants_lines {
+                Event::Shown(Box::new(result))
+            } else {
+                let real_ms = (Date::now() - run.began_ms).max(0.0) as u64;
+                if let Some(search) = &mut state.search {
+                    search.take(result, real_ms);
+                }
+                Event::Progress
+            }
+        };
+        let search = self
+            .state
+            .borrow_mut()
+            .search
+            .as_mut()
+            .map(Search::plan_shorter);
+        match search {
+            Some(true) => self.fill(),
+            _ => self.give_work(id),
+        }
+        (self.emit)(event);
+    }
+
+    /// A worker has ended by itself: the browser had no memory for it. Its run comes again.
+    fn lose(self: &Rc<Self>, id: u32) {
+        let state = &mut *self.state.borrow_mut();
+        let lost = state.workers.iter().position(|worker| worker.id == id);
+        if let Some(nth) = lost {
+            state.is_memory_full = true;
+            let worker = state.workers.remove(nth);
+            match (worker.run, &mut state.search) {
+                (Some(run), _) if run.order.wants_lines => {
+                    state.wanted = Some(run.order.schedule);
+                }
+                (Some(run), Some(search)) => search.give_back(run.order.schedule),
+                _ => {}
+            }
+        }
+    }
+
+    /// Ends workers whose program never lets go. That is a result, too.
+    fn end_silent_workers(self: &Rc<Self>) {
+        let now = Date::now();
+        let silent: Vec<Running> = {
+            let state = &mut *self.state.borrow_mut();
+            for worker in &mut state.workers {
+                worker.run.iter_mut().for_each(|run| run.looks += 1);
+            }
+            let is_silent = |worker: &Worker| worker.run.is_some_and(|run| run.looks > LOOKS_MAX);
+            let (silent, good) = std::mem::take(&mut state.workers)
+                .into_iter()
+                .partition(is_silent);
+            state.workers = good;
+            let silent: Vec<Worker> = silent;
+            silent.iter().filter_map(|worker| worker.run).collect()
+        };
+        if silent.is_empty() {
+            return;
+        }
+        for run in silent {
+            let result = RunResult::of_hanging(run.order.schedule, run.virtual_ms);
+            if run.order.wants_lines {
+                (self.emit)(Event::Shown(Box::new(result)));
+            } else if let Some(search) = &mut self.state.borrow_mut().search {
+                search.take(result, (now - run.began_ms).max(0.0) as u64);
+            }
+        }
+        (self.emit)(Event::Progress);
+        self.fill();
+    }
+}

@@ -1,0 +1,330 @@
+//! The meaning of the rows in a TinyKV's databases, by the keys and protocol buffers of the course.
+
+use i18n::format::{ends, shown};
+use lab::DiskRow;
+
+/// A row in words.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct DecodedRow {
+    /// What it is, for example `R1 raft log 7`.
+    pub meaning: String,
+    /// Its fields, with the names of the course. Empty if its value cannot be read.
+    pub fields: Vec<(&'static str, String)>,
+}
+
+/// What the key of a row stands for. Most have the id of a region.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RowKind {
+    /// The ids of the cluster and of the store.
+    StoreIdent,
+    /// The entry of a region at an index.
+    RaftLog(u64, u64),
+    /// Term, vote, commit index and last entry.
+    RaftState(u64),
+    /// The applied index, and where the log begins.
+    ApplyState(u64),
+    /// Keys, epoch and peers.
+    RegionState(u64),
+    /// A key of a client, or one that the course does not have.
+    Other,
+}
+
+impl RowKind {
+    /// The kind of the row with this key.
+    pub(crate) fn of(key: &[u8]) -> Self {
+        let number = |bytes: &[u8]| bytes.try_into().map(u64::from_be_bytes).ok();
+        let region = key.get(2..10).and_then(number);
+        match (key.get(..2), region, key.get(10..)) {
+            _ if key == [1, 2] => Self::StoreIdent,
+            (Some([1, 2]), Some(region), Some([1, index @ ..])) => {
+                number(index).map_or(Self::Other, |index| Self::RaftLog(region, index))
+            }
+            (Some([1, 2]), Some(region), Some([2])) => Self::RaftState(region),
+            (Some([1, 2]), Some(region), Some([3])) => Self::ApplyState(region),
+            (Some([1, 3]), Some(region), Some([1])) => Self::RegionState(region),
+            _ => Self::Other,
+        }
+    }
+
+    /// The region whose raft, apply or region state it is.
+    pub(crate) const fn state_of(self) -> Option<u64> {
+        match self {
+            Self::RaftState(region) | Self::ApplyState(region) | Self::RegionState(region) => {
+                Some(region)
+            }
+            Self::StoreIdent | Self::RaftLog(..) | Self::Other => None,
+        }
+    }
+}
+
+/// The state of a peer that was removed.
+const TOMBSTONE: u64 = 2;
+
+/// Reads a row.
+pub(crate) fn decode(row: &DiskRow) -> DecodedRow {
+    let value = Message::read(&row.value);
+    let (meaning, fields) = match RowKind::of(&row.key) {
+        RowKind::StoreIdent => (
+            "store ident".to_owned(),
+            value.numbers(&["cluster_id", "store_id"]),
+        ),
+        RowKind::RaftLog(region, index) => {
+            let meaning = format!("R{region} raft log {index}");
+            let fields = entry(&value, row);
+            return DecodedRow { meaning, fields };
+        }
+        RowKind::RaftState(region) => {
+            let mut fields = value.message(1).numbers(&["term", "vote", "commit"]);
+            fields.push(("last_index", value.number(2).to_string()));
+            fields.push(("last_term", value.number(3).to_string()));
+            (format!("R{region} raft state"), fields)
+        }
+        RowKind::ApplyState(region) => {
+            let mut fields = value.numbers(&["applied_index"]);
+            let truncated = ["truncated.index", "truncated.term"];
+            fields.extend(value.message(2).numbers(&truncated));
+            (format!("R{region} apply state"), fields)
+        }
+        RowKind::RegionState(region) if value.number(1) == TOMBSTONE => {
+            (format!("R{region} tombstone"), region_fields(&value))
+        }
+        RowKind::RegionState(region) => (format!("R{region} region state"), region_fields(&value)),
+        RowKind::Other => return data(row),
+    };
+    // A field that is left out is zero, but only in a message that can be read to its end.
+    let is_read = value.is_whole && row.is_whole();
+    let fields = if is_read { fields } else { Vec::new() };
+    DecodedRow { meaning, fields }
+}
+
+/// A value, with a sign if the trace has only its beginning.
+pub(crate) fn shown_value(row: &DiskRow) -> String {
+    shown(&row.value) + if row.is_whole() { "" } else { "…" }
+}
+
+fn data(row: &DiskRow) -> DecodedRow {
+    let in_family = |(prefix, name): (&str, &str)| {
+        let key = row.key.strip_prefix(prefix.as_bytes())?;
+        Some(format!("data {name}{}", shown(key)))
+    };
+    let families = [("default_", ""), ("lock_", "lock:"), ("write_", "write:")];
+    let meaning = families.into_iter().find_map(in_family);
+    DecodedRow {
+        meaning: meaning.unwrap_or_else(|| shown(&row.key)),
+        fields: vec![("value", shown_value(row))],
+    }
+}
+
+fn region_fields(state: &Message<'_>) -> Vec<(&'static str, String)> {
+    let region = state.message(2);
+    let (start, end) = ends(region.bytes(2), region.bytes(3));
+    let mut fields = vec![("start_key", start), ("end_key", end)];
+    fields.extend(region.message(4).numbers(&["conf_ver", "version"]));
+    let peers: Vec<String> = region.messages(5).map(|one| peer(&one)).collect();
+    fields.push(("peers", peers.join(" ")));
+    fields
+}
+
+/// A peer as its id and its store.
+fn peer(peer: &Message<'_>) -> String {
+    format!("{}@S{}", peer.number(1), peer.number(2))
+}
+
+/// The fields of an entry. Students choose what its data are, and most choose a `RaftCmdRequest`.
+fn entry(entry: &Message<'_>, row: &DiskRow) -> Vec<(&'static str, String)> {
+    let term = ("term", entry.number(2).to_string());
+    if !(entry.is_whole && row.is_whole()) {
+        // The term comes before the data.
+        return Vec::from_iter((entry.number(2) > 0 && !row.is_whole()).then_some(term));
+    }
+    let (bytes, data) = (entry.bytes(4), entry.message(4));
+    let words = match entry.number(1) {
+        _ if bytes.is_empty() => Some("no-op".to_owned()),
+        _ if !data.is_whole => None,
+        0 => request(&data),
+        _ => Some(format!("{} peer {}", change(&data), data.number(2))),
+    };
+    let words = words.map_or_else(|| ("data", shown(bytes)), |words| ("", words));
+    vec![term, words]
+}
+
+/// What a `ConfChange` or a `ChangePeerRequest` does.
+fn change(change: &Message<'_>) -> &'static str {
+    match change.number(1) {
+        0 => "add",
+        _ => "remove",
+    }
+}
+
+/// A `RaftCmdRequest`; absent if these bytes are something else.
+fn request(request: &Message<'_>) -> Option<String> {
+    let command = |one: Message<'_>| {
+        let key = |field| shown(one.message(field).bytes(2));
+        let value = || shown(one.message(4).bytes(3));
+        Some(match one.number(1) {
+            1 if one.has(2) => format!("get {}", key(2)),
+            3 if one.has(4) => format!("put {} = {}", key(4), value()),
+            4 if one.has(5) => format!("delete {}", key(5)),
+            5 if one.has(6) => "snap".to_owned(),
+            _ => return None,
+        })
+    };
+    let commands: Vec<String> = request.messages(2).map(command).collect::<Option<_>>()?;
+    let admin = request.message(3);
+    Some(match admin.number(1) {
+        _ if !commands.is_empty() => commands.join(", "),
+        1 if admin.has(2) => {
+            let asked = admin.message(2);
+            format!("{} peer {}", change(&asked), peer(&asked.message(2)))
+        }
+        3 if admin.has(4) => format!("compact up to {}", admin.message(4).number(1)),
+        10 if admin.has(10) => {
+            let split = admin.message(10);
+            format!("split at {} → R{}", shown(split.bytes(1)), split.number(2))
+        }
+        _ => return None,
+    })
+}
+
+/// A message of protocol buffers, as far as it can be read.
+struct Message<'a> {
+    /// The number of each field, and its value: a number, or bytes.
+    fields: Vec<(u64, u64, &'a [u8])>,
+    is_whole: bool,
+}
+
+impl<'a> Message<'a> {
+    fn read(mut rest: &'a [u8]) -> Self {
+        let mut fields = Vec::new();
+        while let Some((field, after)) = field(rest) {
+            fields.push(field);
+            rest = after;
+        }
+        let is_whole = rest.is_empty();
+        Self { fields, is_whole }
+    }
+
+    fn get(&self, number: u64) -> Option<&(u64, u64, &'a [u8])> {
+        self.fields.iter().find(|field| field.0 == number)
+    }
+
+    fn has(&self, number: u64) -> bool {
+        self.get(number).is_some()
+    }
+
+    fn number(&self, number: u64) -> u64 {
+        self.get(number).map_or(0, |field| field.1)
+    }
+
+    /// The fields from 1 on, which are numbers with these names.
+    fn numbers(&self, names: &[&'static str]) -> Vec<(&'static str, String)> {
+        let named = |(nth, name): (u64, &&'static str)| (*name, self.number(nth).to_string());
+        (1..).zip(names).map(named).collect()
+    }
+
+    fn bytes(&self, number: u64) -> &'a [u8] {
+        self.get(number).map_or(&[], |field| field.2)
+    }
+
+    fn message(&self, number: u64) -> Self {
+        Self::read(self.bytes(number))
+    }
+
+    fn messages(&self, number: u64) -> impl Iterator<Item = Self> {
+        let found = self.fields.iter().filter(move |field| field.0 == number);
+        found.map(|field| Self::read(field.2))
+    }
+}
+
+/// A field of a message: its number, its integer or length, and its bytes.
+type WireField<'a> = (u64, u64, &'a [u8]);
+
+/// The first field of a message, and the bytes after it.
+fn field(bytes: &[u8]) -> Option<(WireField<'_>, &[u8])> {
+    let (key, rest) = varint(bytes)?;
+    let (value, rest) = varint(rest)?;
+    match key & 7 {
+        0 => Some(((key >> 3, value, &[]), rest)),
+        2 => {
+            let (inner, rest) = rest.split_at_checked(value.try_into().ok()?)?;
+            Some(((key >> 3, 0, inner), rest))
+        }
+        _ => None,
+    }
+}
+
+fn varint(bytes: &[u8]) -> Option<(u64, &[u8])> {
+    let last = bytes.iter().take(10).position(|byte| *byte < 0x80)?;
+    let (digits, rest) = bytes.split_at(last + 1);
+    let add = |number: u64, digit: &u8| number << 7 | u64::from(digit & 0x7f);
+    Some((digits.iter().rev().fold(0, add), rest))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn words(key: &[u8], value: &[u8], missing: u64) -> String {
+        let row = decode(&DiskRow {
+            key: key.into(),
+            value: value.into(),
+            size: value.len() as u64 + missing,
+        });
+        let fields = row
+            .fields
+            .iter()
+            .map(|(name, text)| format!("; {name} {text}"));
+        row.meaning + &fields.collect::<String>()
+    }
+
+    fn key(prefix: u8, end: &[u8]) -> Vec<u8> {
+        [&[1, prefix, 0, 0, 0, 0, 0, 0, 0, 7], end].concat()
+    }
+
+    fn inner(number: u8, bytes: &[u8]) -> Vec<u8> {
+        [&[number << 3 | 2, bytes.len() as u8], bytes].concat()
+    }
+
+    #[test]
+    fn states_have_the_fields_of_the_course() {
+        let raft = [inner(1, &[8, 6, 24, 0xac, 2]), vec![16, 9, 24, 6]].concat();
+        assert_eq!(
+            words(&key(2, &[2]), &raft, 0),
+            "R7 raft state; term 6; vote 0; commit 300; last_index 9; last_term 6"
+        );
+        let apply = [vec![8, 9], inner(2, &[8, 5, 16, 4])].concat();
+        assert_eq!(
+            words(&key(2, &[3]), &apply, 0),
+            "R7 apply state; applied_index 9; truncated.index 5; truncated.term 4"
+        );
+        let (epoch, peer) = (inner(4, &[8, 3, 16, 2]), inner(5, &[8, 8, 16, 1]));
+        let region = inner(2, &[inner(2, b"m"), epoch, peer].concat());
+        assert_eq!(
+            words(&key(3, &[1]), &[&[8, 2], &region[..]].concat(), 0),
+            "R7 tombstone; start_key m; end_key ∞; conf_ver 3; version 2; peers 8@S1"
+        );
+        assert_eq!(words(b"lock_k", b"v", 900), "data lock:k; value v…");
+    }
+
+    #[test]
+    fn an_entry_names_its_command_and_guesses_nothing() {
+        let log = key(2, &[1, 0, 0, 0, 0, 0, 0, 0, 9]);
+        let entry = |kind, data: &[u8]| [vec![8, kind, 16, 6, 24, 9], inner(4, data)].concat();
+        let put = inner(4, &[inner(2, b"k"), inner(3, b"v")].concat());
+        let put = entry(0, &inner(2, &[vec![8, 3], put].concat()));
+        let split = inner(10, &[inner(1, b"m"), vec![16, 8]].concat());
+        let split = entry(0, &inner(3, &[vec![8, 10], split].concat()));
+        for (value, missing, end) in [
+            (&put[..], 0, "; term 6;  put k = v"),
+            (&split, 0, "; term 6;  split at m → R8"),
+            (&entry(1, &[8, 1, 16, 4]), 0, "; term 6;  remove peer 4"),
+            (&entry(0, b""), 0, "; term 6;  no-op"),
+            (&entry(0, b"k=v"), 0, "; term 6; data k=v"),
+            (&put[..9], 50, "; term 6"),
+            (b"no entry", 0, ""),
+        ] {
+            assert_eq!(words(&log, value, missing), format!("R7 raft log 9{end}"));
+        }
+        assert_eq!(words(&key(2, &[2]), b"no state", 0), "R7 raft state");
+    }
+}

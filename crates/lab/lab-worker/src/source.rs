@@ -1,0 +1,132 @@
+//! Lines of the user's code, as the page quotes them.
+
+use lab::Program;
+use lab_protocol::view::SourceLine;
+use trace::Code;
+
+/// A tab in Go is as wide as this.
+const TAB: &str = "    ";
+/// Longer lines are cut, in characters.
+const LINE_MAX: usize = 200;
+/// A quote goes up so many lines at most to show the condition of its line.
+const CONDITION_MAX: usize = 7;
+
+/// The line of `code`, with so many lines around it, and then also with its condition if that is
+/// near. Empty if the program has no such line.
+pub(crate) fn quote(program: &Program, code: &Code, around: u32) -> Vec<SourceLine> {
+    let Some(file) = program.files.iter().find(|file| file.name == code.file) else {
+        return Vec::new();
+    };
+    let first = code.line.saturating_sub(around);
+    let condition = condition(&file.text, code.line).filter(|_| around > 0);
+    let range = first.min(condition.unwrap_or(first))..=code.line.saturating_add(around);
+    let numbered = (1..).zip(file.text.lines());
+    let near = numbered.skip_while(|(number, _)| !range.contains(number));
+    let near = near.take_while(|(number, _)| range.contains(number));
+    let line = |(number, text): (u32, &str)| SourceLine {
+        number,
+        text: text.replace('\t', TAB).chars().take(LINE_MAX).collect(),
+        is_marked: number == code.line,
+    };
+    let mut lines: Vec<SourceLine> = near.map(line).collect();
+    if !lines.iter().any(|line| line.is_marked) {
+        return Vec::new();
+    }
+    let is_empty = |line: &SourceLine| line.text.trim().is_empty();
+    while lines.first().is_some_and(is_empty) {
+        lines.remove(0);
+    }
+    while lines.last().is_some_and(is_empty) {
+        lines.pop();
+    }
+    let full = lines.iter().filter(|line| !is_empty(line));
+    let shared = full.map(|line| indentation(&line.text)).min().unwrap_or(0);
+    for line in &mut lines {
+        line.text = line.text.get(shared..).unwrap_or_default().to_owned();
+    }
+    lines
+}
+
+/// The line with the `if` whose block has line `number`.
+fn condition(text: &str, number: u32) -> Option<u32> {
+    let lines = (1..=number).zip(text.lines());
+    let mut lines: Vec<_> = lines.filter(|(_, text)| !text.trim().is_empty()).collect();
+    let depth = indentation(lines.pop()?.1);
+    let mut near = lines.into_iter().rev().take(CONDITION_MAX);
+    let (head, text) = near.find(|(_, text)| indentation(text) < depth)?;
+    text.contains("if ").then_some(head)
+}
+
+fn indentation(line: &str) -> usize {
+    line.len() - line.trim_start().len()
+}
+
+/// The lines of a method, from its head to its last brace. Empty if the program has none.
+pub(crate) fn function(program: &Program, name: &str) -> Vec<SourceLine> {
+    let head = format!(") {name}(");
+    let mut lines = Vec::new();
+    let all = program.files.iter();
+    let all = all.flat_map(|file| (1..).zip(file.text.lines()));
+    let is_head = |text: &str| text.starts_with("func (") && text.contains(&head);
+    for (number, text) in all.skip_while(|(_, text)| !is_head(text)) {
+        lines.push(SourceLine {
+            number,
+            // Half a tab, because the whole function must fit beside the stage.
+            text: text.replace('\t', &TAB[2..]),
+            is_marked: false,
+        });
+        if text == "}" {
+            break;
+        }
+    }
+    lines
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::{code, program};
+
+    #[test]
+    fn a_line_is_quoted_with_its_surroundings_and_without_what_they_share() {
+        let program = program();
+        let quoted = quote(&program, &code(4), 1);
+        let texts: Vec<_> = quoted
+            .iter()
+            .map(|line| (line.number, line.text.as_str(), line.is_marked))
+            .collect();
+        let expected = [
+            (3, "if args.Term >= rf.currentTerm {", false),
+            (4, "    rf.votedFor = -1", true),
+            (5, "}", false),
+        ];
+        assert_eq!(texts, expected);
+        assert_eq!(quote(&program, &code(4), 0)[0].text, "rf.votedFor = -1");
+    }
+
+    #[test]
+    fn a_quote_goes_up_to_the_condition_of_its_line() {
+        let first = |head: &str, between: usize| {
+            let mut program = program();
+            let steps = "\t\tstep()\n".repeat(between);
+            program.files[0].text = format!("\t{head} {{\n{steps}\t\tvote()\n\t}}\n");
+            let line = u32::try_from(between).expect("few lines") + 2;
+            quote(&program, &code(line), 1)[0].text.clone()
+        };
+        assert_eq!(first("if isFree", 6), "if isFree {");
+        assert_eq!(first("if isFree", 7).trim(), "step()");
+        assert_eq!(first("for", 3).trim(), "step()");
+    }
+
+    #[test]
+    fn no_other_line_is_shown_for_one_that_is_not_there() {
+        let program = program();
+        assert_eq!(quote(&program, &code(0), 2), []);
+        assert_eq!(quote(&program, &code(99), 2), []);
+        let other = Code {
+            file: "log.go".to_owned(),
+            ..code(4)
+        };
+        assert_eq!(quote(&program, &other, 2), []);
+    }
+}

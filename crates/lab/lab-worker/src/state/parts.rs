@@ -1,0 +1,195 @@
+//! The parts of the lab, as the names of its tests tell them.
+
+use lab::Program;
+
+/// The tests of one part of the lab.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Part {
+    /// Its name, for example `3A`; empty for tests of no part.
+    pub name: String,
+    /// The locale key of what it is about; absent if that is unknown.
+    pub title: Option<&'static str>,
+    /// Its tests, as their places in the program.
+    pub tests: Vec<usize>,
+}
+
+/// This test begins the lab about Raft. The labs on top of it have parts with the same names.
+const FIRST_TEST: &str = "TestInitialElection";
+
+/// The tests of a key/value service have this one, in the part about snapshots.
+const SNAPSHOT_TEST: &str = "TestSnapshotRPC";
+
+/// The end of a name that tells the part, for example `3A`. TinyKV divides 2A into `2AA` to `2AC`.
+fn suffix_of(test: &str) -> &str {
+    let ends = |length: usize| {
+        let at = test.len().checked_sub(length)?;
+        let mut bytes = test.as_bytes()[at..].iter();
+        let is_digit = matches!(bytes.next(), Some(b'1'..=b'9'));
+        (is_digit && bytes.all(u8::is_ascii_uppercase)).then(|| &test[at..])
+    };
+    ends(2).or_else(|| ends(3)).unwrap_or_default()
+}
+
+/// The part that a test belongs to: `3A` for `TestReElection3A`. Empty if it names none.
+fn part_of(test: &str) -> &str {
+    let suffix = suffix_of(test);
+    &suffix[..suffix.len().min(2)]
+}
+
+/// The name of a test without its part: `ReElection` for `TestReElection3A`.
+pub(crate) fn short_name(test: &str) -> &str {
+    let name = test.strip_suffix(suffix_of(test)).unwrap_or(test);
+    let name = name.strip_prefix("Test").unwrap_or(name);
+    if name.is_empty() { test } else { name }
+}
+
+/// The parts of the lab, in the order of their first tests. Tests of no part come last.
+pub(crate) fn parts(program: &Program) -> Vec<Part> {
+    let tests = &program.tests;
+    let added = program.added_test().map(usize::from);
+    let is_raft = tests.iter().any(|test| test.starts_with(FIRST_TEST));
+    let snapshots = tests.iter().find(|test| test.starts_with(SNAPSHOT_TEST));
+    let snapshots = snapshots.map(|test| part_of(test));
+    let mut parts: Vec<Part> = Vec::new();
+    let of_course = tests.iter().enumerate();
+    for (nth, test) in of_course.filter(|(nth, _)| Some(*nth) != added) {
+        let name = part_of(test);
+        if let Some(part) = parts.iter_mut().find(|part| part.name == name) {
+            part.tests.push(nth);
+            continue;
+        }
+        let title = match name.chars().last() {
+            _ if program.is_tinykv() => title_of_project(name),
+            _ if !is_raft => snapshots.map(|part| match part == name {
+                true => "part-snapshots",
+                false => "part-service",
+            }),
+            Some('A') => Some("part-election"),
+            Some('B') => Some("part-log"),
+            Some('C') => Some("part-persistence"),
+            Some('D') => Some("part-snapshots"),
+            _ => None,
+        };
+        parts.push(Part {
+            name: name.to_owned(),
+            title,
+            tests: vec![nth],
+        });
+    }
+    let others = parts.iter().position(|part| part.name.is_empty());
+    if let Some(others) = others {
+        let mut others = parts.remove(others);
+        others.title = Some("part-other");
+        parts.push(others);
+    }
+    if let Some(added) = added {
+        parts.push(Part {
+            name: "+".to_owned(),
+            title: Some("part-beyond"),
+            tests: vec![added],
+        });
+    }
+    parts
+}
+
+/// What a project of TinyKV is about.
+fn title_of_project(name: &str) -> Option<&'static str> {
+    match name {
+        "2A" => Some("project-raft"),
+        "2B" => Some("project-store"),
+        "2C" => Some("part-snapshots"),
+        "3A" => Some("project-members"),
+        "3B" => Some("project-regions"),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn named(tests: &[&str]) -> Vec<(String, Option<&'static str>, Vec<usize>)> {
+        named_in("", tests)
+    }
+
+    fn named_in(course: &str, tests: &[&str]) -> Vec<(String, Option<&'static str>, Vec<usize>)> {
+        let program = Program {
+            course: course.to_owned(),
+            tests: tests.iter().map(|test| (*test).to_owned()).collect(),
+            ..Program::default()
+        };
+        let part = |part: Part| (part.name, part.title, part.tests);
+        parts(&program).into_iter().map(part).collect()
+    }
+
+    #[test]
+    fn tests_are_grouped_by_the_part_in_their_names() {
+        let found = named(&[
+            "TestInitialElection3A",
+            "TestMine",
+            "TestBackup3B",
+            "TestReElection3A",
+        ]);
+        let expected = [
+            ("3A".to_owned(), Some("part-election"), vec![0, 3]),
+            ("3B".to_owned(), Some("part-log"), vec![2]),
+            (String::new(), Some("part-other"), vec![1]),
+        ];
+        assert_eq!(found, expected);
+    }
+
+    #[test]
+    fn parts_of_another_lab_get_no_wrong_title() {
+        let found = named(&["TestBasic4A", "TestSpeed4A"]);
+        assert_eq!(found, [("4A".to_owned(), None, vec![0, 1])]);
+    }
+
+    #[test]
+    fn projects_of_tinykv_have_their_own_titles() {
+        let tests = [
+            "TestPowerFails",
+            "TestDifferentDBPath",
+            "TestLeaderCycle2AA",
+            "TestProposal2AB",
+            "TestBasic2B",
+        ];
+        let expected = [
+            ("2A".to_owned(), Some("project-raft"), vec![2, 3]),
+            ("2B".to_owned(), Some("project-store"), vec![4]),
+            (String::new(), Some("part-other"), vec![1]),
+            ("+".to_owned(), Some("part-beyond"), vec![0]),
+        ];
+        assert_eq!(named_in("tinykv", &tests), expected);
+    }
+
+    #[test]
+    fn a_service_has_its_own_parts_in_all_editions() {
+        for (first, second) in [("3A", "3B"), ("4B", "4C")] {
+            let tests = [
+                format!("TestBasic{first}"),
+                format!("TestSpeed{first}"),
+                format!("TestSnapshotRPC{second}"),
+                format!("TestSnapshotSize{second}"),
+            ];
+            let tests = tests.each_ref().map(String::as_str);
+            let expected = [
+                (first.to_owned(), Some("part-service"), vec![0, 1]),
+                (second.to_owned(), Some("part-snapshots"), vec![2, 3]),
+            ];
+            assert_eq!(named(&tests), expected);
+        }
+    }
+
+    #[test]
+    fn a_short_name_has_neither_the_word_test_nor_the_part() {
+        for (test, short) in [
+            ("TestFigure8Unreliable3C", "Figure8Unreliable"),
+            ("TestFigure8", "Figure8"),
+            ("TestLeaderCycle2AA", "LeaderCycle"),
+            ("Test", "Test"),
+            ("Test选举", "选举"),
+        ] {
+            assert_eq!(short_name(test), short);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+//! What led to the failure of a run, step by step.
+
+use lab::{Cause, Crash, Waiting};
+use lab_protocol::view::Text;
+use log_check::trace::{Code, Moment};
+use protocol::watched::WatchedMoment;
+use types::{id::StoreId, time::VirtualTime};
+
+/// A part of the explanation.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Step {
+    /// What happened.
+    pub title: Text,
+    /// When, in virtual microseconds; absent if it is unknown.
+    pub us: Option<u64>,
+    /// The server that did it; absent if it is unknown.
+    pub server: Option<u32>,
+    /// Whether it is one of the moments that cannot both be right.
+    pub is_proof: bool,
+    /// The user's code behind it.
+    pub code: Option<Code>,
+    /// Its place among the moments of the cause; absent if it is none of them.
+    pub moment: Option<usize>,
+}
+
+/// All steps, in the order of time.
+pub(crate) fn steps(cause: &Cause) -> Vec<Step> {
+    let at = |title: Text, code: &Code| Step {
+        title,
+        us: None,
+        server: None,
+        is_proof: true,
+        code: Some(code.clone()),
+        moment: None,
+    };
+    let moment = |(nth, moment): (usize, &Moment)| Step {
+        title: moment.title().into(),
+        us: Some(moment.us),
+        server: moment.store(),
+        is_proof: moment.is_proof,
+        code: moment.code.clone(),
+        moment: Some(nth),
+    };
+    let mut steps: Vec<Step> = cause.moments().iter().enumerate().map(moment).collect();
+    match cause {
+        Cause::Standstill(still) => steps.push(Step {
+            title: still.kind().into(),
+            us: Some(still.since_us),
+            server: None,
+            is_proof: false,
+            code: still.line().cloned(),
+            moment: None,
+        }),
+        Cause::Crash(Crash::NoEnd(waiting)) => {
+            let waits = |one: &Waiting| at(one.title().into(), &one.code);
+            steps.extend(waiting.iter().map(waits));
+        }
+        Cause::Crash(Crash::Panic { message, code }) => {
+            steps.extend(code.iter().map(|code| at(message.as_str().into(), code)));
+        }
+        Cause::Crash(Crash::NoMemory(code)) | Cause::StackFull(code) => {
+            steps.extend(code.iter().map(|code| at(cause.kind().into(), code)));
+        }
+        _ => {}
+    }
+    steps.sort_by_key(|step| step.us);
+    steps
+}
+
+/// The step that a run opens with: the one that breaks the rule. Without a broken rule it is the
+/// one to blame, or else the last one whose time is known.
+pub(crate) fn first(steps: &[Step], cause: &Cause) -> Option<usize> {
+    let last = |is_it: &dyn Fn(&Step) -> bool| {
+        let mut steps = steps.iter();
+        steps.rposition(|step| step.us.is_some() && is_it(step))
+    };
+    last(&|step| step.is_proof)
+        .or_else(|| last(&|step| step.code.is_some() && step.code.as_ref() == cause.code()))
+        .or_else(|| last(&|_| true))
+}
+
+/// The steps that the timeline can mark.
+pub(crate) fn moments(steps: &[Step]) -> Vec<WatchedMoment> {
+    let moment = |(number, step): (u32, &Step)| {
+        Some(WatchedMoment {
+            number,
+            at: VirtualTime::try_from(step.us?).ok()?,
+            server: step.server.map(|server| StoreId::new(server.into())),
+            is_proof: step.is_proof,
+        })
+    };
+    (1..).zip(steps).filter_map(moment).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::code;
+
+    fn step(us: Option<u64>, line: u32) -> Step {
+        Step {
+            title: "".into(),
+            us,
+            server: Some(3),
+            is_proof: false,
+            code: Some(code(line)),
+            moment: None,
+        }
+    }
+
+    #[test]
+    fn a_run_opens_where_the_rule_breaks_or_else_at_the_step_to_blame() {
+        let panic = |line| {
+            Cause::Crash(Crash::Panic {
+                message: String::new(),
+                code: Some(code(line)),
+            })
+        };
+        let mut steps = [
+            step(None, 4),
+            step(Some(5), 1),
+            step(Some(8), 4),
+            step(Some(9), 2),
+        ];
+        assert_eq!(first(&steps, &panic(4)), Some(2));
+        assert_eq!(first(&steps, &panic(7)), Some(3));
+        assert_eq!(first(&steps[..1], &panic(4)), None);
+        (steps[1].is_proof, steps[3].is_proof) = (true, true);
+        assert_eq!(first(&steps, &panic(4)), Some(3));
+        let numbers = moments(&steps).into_iter().map(|moment| moment.number);
+        assert_eq!(numbers.collect::<Vec<_>>(), [2, 3, 4]);
+    }
+}

@@ -1,0 +1,401 @@
+//! Changes the state: an event comes in, the state changes, and effects go out.
+
+use std::rc::Rc;
+
+use i18n::format::clip;
+use lab::{
+    Cause, DiskHistory, Program, Refusal, RunResult, SavedRun, Schedule, StoreHistory,
+    UnreadableRun,
+};
+use lab_protocol::{Command, FromLab, Topic, Watch};
+use log_check::{
+    LoggedRun,
+    trace::{
+        FieldHistory, TestActions, evidence,
+        why::{self, Question},
+    },
+};
+use protocol::watched::WatchedMoment;
+use trace::Timed;
+use types::{id::StoreId, time::VirtualTime};
+
+use crate::lesson::{self, Lesson};
+use crate::state::{Build, Earlier, Failure, File, SavedProgram, Search, Shown, State, id};
+use crate::steps;
+
+/// So many runs follow when the planned ones found nothing.
+pub(crate) const MORE_RUNS: u32 = 1_000;
+/// Longer lines of the program's output are cut, in characters.
+const LINE_MAX: usize = 300;
+/// Stands for the schedule of a run that has no test.
+const NO_SCHEDULE: Schedule = Schedule { test: 0, number: 1 };
+
+/// An input to the state.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Event {
+    /// A command that does not need the trace.
+    Command(Command),
+    /// The user chose or dropped a file, which is being opened.
+    Chosen(File),
+    /// The file is a program of the kit, and its tests run.
+    Opened(Rc<Program>),
+    /// The file is not run.
+    Refused(Refusal),
+    /// The browser started no worker.
+    NoWorker(String),
+    /// More is known of the runs.
+    Searched(Search),
+    /// The run that is shown has ended.
+    Ran(Box<RunResult>),
+    /// The user chose a file with a run.
+    Read(Result<Box<SavedRun>, UnreadableRun>),
+    /// The run of the lesson has arrived.
+    Lesson(Result<Box<SavedRun>, UnreadableRun>),
+    /// The user opened the run in their log. `None` if it cannot be decoded.
+    Log(Option<Rc<LoggedRun>>),
+    /// The user entered or left the route.
+    Visible(bool),
+}
+
+/// An output of the state.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Effect {
+    Task(Task),
+    /// Open this trace on the stage.
+    Watch(Watch, Vec<u8>),
+    /// Close the stage.
+    Close,
+    /// Return to the dialog with the user's log.
+    BackToLog,
+}
+
+/// An effect that needs the browser.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Task {
+    /// Pause the search.
+    Stop,
+    /// Resume the search, with this many more runs than planned.
+    Resume(u32),
+    /// Run a schedule again and keep its trace.
+    Rerun(Schedule),
+    /// Fetch the saved run with this name from the site.
+    Fetch(&'static str),
+}
+
+impl Shown {
+    pub(crate) fn select(&mut self, server: Option<u32>) {
+        if std::mem::replace(&mut self.server, server) != server {
+            self.first_row = 0;
+        }
+    }
+
+    /// Discards all that was read from the trace, because a user action has rewritten it.
+    pub(crate) fn take_over(&mut self) {
+        self.is_by_hand = true;
+        (self.why, self.evidence) = (None, Vec::new());
+        (self.fields, self.actions) = (FieldHistory::default(), TestActions::default());
+        (self.stores, self.disks) = (StoreHistory::default(), DiskHistory::default());
+        (self.output, self.bytes_read) = (Vec::new(), None);
+    }
+
+    /// Adds the unread lines of `trace` to the histories.
+    pub(crate) fn read(&mut self, trace: &[u8]) {
+        let begin = self.bytes_read.replace(trace.len()).unwrap_or(0);
+        let lines = trace.get(begin..).unwrap_or_default();
+        // New lines may begin between two lines of the trace.
+        let mut us = self.output.last().map_or(0, |(us, _)| *us);
+        for line in trace::lines(lines).filter(|line| !line.is_empty()) {
+            let Some(timed) = Timed::read(line) else {
+                let text = clip(&String::from_utf8_lossy(line), LINE_MAX);
+                self.output.push((us, text));
+                continue;
+            };
+            us = us.max(timed.us);
+            self.actions.take(&timed);
+            self.fields.take(&timed);
+            self.stores.take(&timed);
+            self.disks.take(&timed);
+        }
+    }
+}
+
+impl State {
+    /// Handles an event, and returns what must be done.
+    ///
+    /// The stage is closed here whenever its run is dropped, so no handler has to do that.
+    pub(crate) fn update(&mut self, event: Event) -> Vec<Effect> {
+        let was_staged = self.staged().is_some();
+        let effect = self.handle(event);
+        let is_dropped = was_staged && self.staged().is_none();
+        let close = is_dropped.then_some(Effect::Close);
+        close.into_iter().chain(effect).collect()
+    }
+
+    fn handle(&mut self, event: Event) -> Option<Effect> {
+        match event {
+            Event::Command(command) => return self.command(command),
+            Event::Chosen(file) => (self.opening, self.failure) = (Some(file), None),
+            Event::Opened(program) => self.opened(program),
+            Event::Refused(refusal) => {
+                let name = self.opening.take().map(|file| file.name);
+                self.failure = Some(Failure::Refused(name.unwrap_or_default(), refusal));
+            }
+            Event::NoWorker(error) => {
+                self.opening = None;
+                self.failure = Some(Failure::NoWorker(error));
+            }
+            Event::Searched(search) => {
+                self.build.as_mut()?.search = search;
+                return self.pause_if_hidden();
+            }
+            Event::Ran(result) => {
+                // The user may have opened another run since this one was requested.
+                let shown = self.shown.as_ref().filter(|shown| !shown.is_staged)?;
+                return (shown.schedule == result.schedule).then(|| self.ran(result))?;
+            }
+            Event::Read(run) => return self.read(run),
+            Event::Lesson(run) => {
+                let effect = self.read(run);
+                let shown = self.shown.as_mut().filter(|_| effect.is_some())?;
+                shown.lesson = Some(Lesson::default());
+                return effect;
+            }
+            Event::Log(Some(log)) => return Some(self.show_log(log)),
+            Event::Log(None) => return self.read(Err(UnreadableRun::Damaged)),
+            Event::Visible(is_visible) => {
+                self.is_hidden = !is_visible;
+                let resumes = is_visible && std::mem::take(&mut self.resumes);
+                let resume = resumes.then_some(Effect::Task(Task::Resume(0)));
+                return resume.or_else(|| self.pause_if_hidden());
+            }
+        }
+        None
+    }
+
+    /// The cluster needs the CPU while it is shown.
+    fn pause_if_hidden(&mut self) -> Option<Effect> {
+        let pauses = self.is_hidden && self.build.as_ref()?.search.is_running;
+        self.resumes |= pauses;
+        pauses.then_some(Effect::Task(Task::Stop))
+    }
+
+    /// The page has closed the stage. Only the card of a test run is useful without it.
+    pub(crate) fn leave_stage(&mut self) {
+        let was_open = self.staged().and_then(|shown| shown.stage_us.take());
+        if was_open.is_some() {
+            self.servers = None;
+            self.shown
+                .take_if(|shown| shown.log.is_some() || shown.lesson.is_some());
+        }
+    }
+
+    /// Starts loading a run that comes with the page.
+    fn fetch(&mut self, name: &'static str) -> Effect {
+        let file = File {
+            name: name.to_owned(),
+            ..File::default()
+        };
+        (self.opening, self.failure) = (Some(file), None);
+        Effect::Task(Task::Fetch(name))
+    }
+
+    /// Shows a run from a file. The tests of a program go on.
+    fn read(&mut self, run: Result<Box<SavedRun>, UnreadableRun>) -> Option<Effect> {
+        let name = self
+            .opening
+            .take()
+            .map(|file| file.name)
+            .unwrap_or_default();
+        match run {
+            Ok(run) => {
+                let program = Rc::new(Program {
+                    files: run.files,
+                    ..Program::default()
+                });
+                self.shown = Some(Shown {
+                    saved: Some(SavedProgram {
+                        test: run.test,
+                        program,
+                    }),
+                    ..Shown::new(run.result.schedule)
+                });
+                self.ran(Box::new(run.result))
+            }
+            Err(unreadable) => {
+                self.failure = Some(Failure::BadRun(name, unreadable));
+                None
+            }
+        }
+    }
+
+    /// Shows the run in a log, at the second line of its proof or else at its end.
+    fn show_log(&mut self, mut log: Rc<LoggedRun>) -> Effect {
+        let moments = (1..).zip(&log.moments).filter_map(|(number, moment)| {
+            Some(WatchedMoment {
+                number,
+                at: VirtualTime::try_from(moment.us?).ok()?,
+                server: Some(StoreId::new(moment.server.into())),
+                is_proof: true,
+            })
+        });
+        let moments: Vec<WatchedMoment> = moments.collect();
+        let last = moments.iter().max_by_key(|moment| moment.at).copied();
+        let end = VirtualTime::try_from(log.end_us).unwrap_or_default();
+        let lines = std::mem::take(&mut Rc::make_mut(&mut log).lines);
+        let watch = Watch {
+            moments,
+            at: last.map_or(end, |last| last.at),
+            server: last.and_then(|last| last.server),
+            ..Watch::default()
+        };
+        (self.servers, self.opening, self.failure) = (None, None, None);
+        self.shown = Some(Shown {
+            is_staged: true,
+            log: Some(log),
+            ..Shown::new(NO_SCHEDULE)
+        });
+        Effect::Watch(watch, lines)
+    }
+
+    /// Answers a question about the selected server, or closes the answer.
+    pub(crate) fn ask(&mut self, topic: Option<Topic>, trace: &[u8]) {
+        let Some(shown) = self.staged() else { return };
+        shown.questions += 1;
+        let subject = topic.zip(shown.server).zip(shown.stage_us);
+        shown.why = subject.map(|((topic, store), us)| {
+            let question = Question {
+                topic: match topic {
+                    Topic::Role => why::Topic::Role,
+                    Topic::Vote => why::Topic::Vote,
+                    Topic::Commit => why::Topic::Commit,
+                },
+                region: shown.region,
+                store,
+                us,
+            };
+            (us, why::explain(trace, question))
+        });
+    }
+
+    /// The shown run as a file.
+    pub(crate) fn save(&self, with_output: bool, trace: &[u8]) -> Option<FromLab> {
+        let (shown, test) = (self.shown.as_ref()?, self.test_name()?.to_owned());
+        let mut result = shown.result.as_deref()?.clone();
+        result.lines = trace.to_vec();
+        if shown.is_by_hand {
+            // The verdict belongs to the run that the test had made.
+            (result.cause, result.reason, result.has_passed) = (None, None, false);
+        }
+        let name = format!("{test}-{}.run", shown.schedule.number);
+        let run = SavedRun {
+            test,
+            result,
+            files: Vec::new(),
+        };
+        Some(FromLab::Save {
+            name,
+            bytes: run.write(with_output),
+        })
+    }
+
+    fn ran(&mut self, mut result: Box<RunResult>) -> Option<Effect> {
+        let shown = self.shown.as_mut()?;
+        shown.is_staged = true;
+        shown.cause = result.cause.clone().or(shown.cause.take());
+        let (lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
+        shown.evidence = evidence(&lines, shown.cause.as_ref().map_or(&[], Cause::moments));
+        let entry = shown
+            .evidence
+            .iter()
+            .rev()
+            .find_map(|one| one.as_ref()?.entry);
+        let end = VirtualTime::new(result.virtual_ms * 1_000);
+        let steps = shown.cause.as_ref().map(|cause| {
+            let steps = steps::steps(cause);
+            (steps::first(&steps, cause), steps)
+        });
+        shown.result = Some(result);
+        let (first, steps) = steps.unwrap_or_default();
+        let first = first.and_then(|nth| steps::moments(&steps[nth..=nth]).pop());
+        let is_own = shown.saved.is_none();
+        let build = self.build.as_ref().filter(|_| is_own);
+        let has_hand = build.is_some_and(|build| build.program.hand);
+        self.servers = None;
+        let watch = Watch {
+            moments: steps::moments(&steps),
+            at: first.map_or(end, |first| first.at),
+            server: first.and_then(|first| first.server),
+            entry: entry.unwrap_or(0),
+            schedule: has_hand.then_some(id(schedule)),
+            ..Watch::default()
+        };
+        Some(Effect::Watch(watch, lines))
+    }
+
+    fn opened(&mut self, program: Rc<Program>) {
+        let Some(file) = self.opening.take() else {
+            return;
+        };
+        let earlier = self.build.take().map(|build| Earlier {
+            program: build.program,
+            progress: build.search.progress,
+        });
+        *self = Self {
+            build: Some(Build {
+                file,
+                program,
+                search: Search::default(),
+                earlier,
+            }),
+            is_hidden: self.is_hidden,
+            ..Self::default()
+        };
+    }
+
+    fn command(&mut self, command: Command) -> Option<Effect> {
+        match command {
+            Command::Stop => return Some(Effect::Task(Task::Stop)),
+            Command::Resume => return Some(Effect::Task(Task::Resume(0))),
+            Command::More => return Some(Effect::Task(Task::Resume(MORE_RUNS))),
+            Command::Show((test, number)) => return Some(self.show(Schedule { test, number })),
+            Command::Next => return self.next_failure().map(|next| self.show(next)),
+            Command::Example => return Some(self.fetch("own-raft.example.run")),
+            Command::Lesson => return Some(self.fetch(lesson::FILE)),
+            Command::Guess(line) => self.shown.as_mut()?.lesson.as_mut()?.guesses.push(line),
+            Command::Back => {
+                self.servers = None;
+                return self.shown.take()?.log.map(|_| Effect::BackToLog);
+            }
+            Command::StartServers => {
+                self.shown = None;
+                self.servers = Some(Shown {
+                    is_staged: true,
+                    ..Shown::new(NO_SCHEDULE)
+                });
+                let watch = Watch {
+                    is_live: true,
+                    ..Watch::default()
+                };
+                return Some(Effect::Watch(watch, Vec::new()));
+            }
+            Command::Unfold(fold) => {
+                self.unfolded.insert(fold);
+            }
+            Command::Scroll(first) => self.staged()?.first_row = first,
+            // These need the trace, so the controller calls `ask` and `save` instead.
+            Command::Why(_) | Command::Save { .. } => {}
+        }
+        None
+    }
+
+    fn show(&mut self, schedule: Schedule) -> Effect {
+        let bug = self.bug_of(schedule);
+        // The search keeps what it found in the first run.
+        let first = bug.filter(|bug| bug.first == schedule);
+        self.shown = Some(Shown {
+            cause: first.map(|bug| bug.cause.clone()),
+            ..Shown::new(schedule)
+        });
+        Effect::Task(Task::Rerun(schedule))
+    }
+}

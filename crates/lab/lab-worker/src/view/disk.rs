@@ -1,0 +1,56 @@
+//! The rows in the databases of the selected TinyKV store.
+
+use i18n::format::seconds;
+use lab::DiskRow;
+use lab_protocol::view::{self, DISK_ROWS, Disk, Panel};
+
+use super::{server_name, tr};
+use crate::{
+    rows::{RowKind, decode},
+    state::Shown,
+};
+
+/// A row, and whether it is in `raftdb`.
+type Row<'a> = (&'a DiskRow, bool);
+
+pub(super) fn disk(shown: &Shown) -> Option<Panel> {
+    let (store, now) = shown.server.zip(shown.stage_us)?;
+    let rows = shown.disks.at(store, now)?;
+    let title = [
+        ("store", server_name(store).into()),
+        ("time", seconds(now).into()),
+    ];
+    let first = (shown.first_row as usize).min(rows.len().saturating_sub(DISK_ROWS));
+    Some(Panel::Disk(Disk {
+        store,
+        title: tr("stores-disk", title),
+        states: states(&rows),
+        count: rows.len() as u32,
+        first: first as u32,
+        rows: rows[first..].iter().take(DISK_ROWS).map(row).collect(),
+    }))
+}
+
+/// The raft, apply and region states, ordered by region.
+fn states(rows: &[Row<'_>]) -> Vec<(String, Vec<(String, String)>)> {
+    let with_region = |(row, _): &Row<'_>| Some((RowKind::of(&row.key).state_of()?, decode(row)));
+    let mut found: Vec<_> = rows.iter().filter_map(with_region).collect();
+    found.sort_by_key(|(region, _)| *region);
+    let field = |(name, value): (&str, String)| (name.to_owned(), value);
+    let states = found.into_iter().map(|(_, state)| state);
+    let states = states.map(|state| (state.meaning, state.fields.into_iter().map(field).collect()));
+    states.collect()
+}
+
+fn row(&(row, is_raft): &Row<'_>) -> view::DiskRow {
+    let decoded = decode(row);
+    let field = |(name, value): &(&str, String)| format!("{name} {value}").trim().to_owned();
+    let values: Vec<String> = decoded.fields.iter().map(field).collect();
+    view::DiskRow {
+        is_raft,
+        key: row.key.to_vec(),
+        meaning: decoded.meaning,
+        values: values.join(" · "),
+        size: row.size,
+    }
+}

@@ -1,0 +1,220 @@
+//! The facts of a step: what a server receives, changes, has persisted and sends.
+
+use i18n::{Arg, format::seconds};
+use lab_protocol::view::{self, Fact, Span, Text};
+use log_check::trace::{
+    Applied, Change, Effect, Evidence, SavedDifference, Subject, TermRuns, TracedMessage,
+};
+
+use super::{server_name, t, tr};
+
+/// Terms shown of a log. The entries of a message show one more.
+const TERMS: usize = 2;
+/// A message at least this old shows when its request was sent, in microseconds.
+const LATE_US: u64 = 100_000;
+
+pub(super) fn evidence(evidence: &Evidence, us: u64) -> view::Evidence {
+    view::Evidence {
+        role: evidence.role.map(|(term, leads)| (term, leads.map(role))),
+        label: label(evidence),
+        facts: facts(evidence, us),
+    }
+}
+
+fn facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
+    let mut facts = Vec::new();
+    let mut add = |key, subjects: &[Subject], spans: Vec<Span>| {
+        if !spans.is_empty() {
+            facts.push(Fact {
+                name: t(key),
+                is_subject: subjects.contains(&evidence.subject),
+                spans,
+            });
+        }
+    };
+    if let Some(one) = &evidence.received {
+        let spans = message(one, "fact-from", us);
+        add("fact-gets", &[Subject::Received], spans);
+    }
+    let new_role = |(led, leads)| Span::Role(role(led), role(leads));
+    let changes = evidence.leads.map(new_role).into_iter();
+    let changes = changes.chain(evidence.changes.iter().map(change));
+    let subjects = [Subject::Change, Subject::VoteAndLog, Subject::Role];
+    add("fact-changes", &subjects, changes.collect());
+    let log = match (&evidence.old_log, &evidence.log) {
+        (Some(old), Some(new)) => {
+            let arrow = Span::Plain("→".into());
+            vec![entries(old, TERMS), arrow, entries(new, TERMS)]
+        }
+        (None, Some(log)) if *log != TermRuns::default() => vec![entries(log, TERMS)],
+        _ => Vec::new(),
+    };
+    add("fact-log", &[Subject::Log, Subject::VoteAndLog], log);
+    let persisted = evidence.saved.iter().map(saved);
+    add("fact-saved", &[], persisted.collect());
+    let subjects = [Subject::Effect];
+    match &evidence.effect {
+        Some(Effect::Applies(all, nth)) => add("fact-applies", &subjects, applied(all, *nth)),
+        Some(one) => add("fact-does", &subjects, vec![Span::Plain(effect(one))]),
+        None => {}
+    }
+    if let Some(one) = &evidence.sent {
+        add("fact-sends", &[Subject::Sent], message(one, "fact-to", us));
+    }
+    facts
+}
+
+/// The message `key`, followed by `text`.
+fn phrase(key: &'static str, text: Text) -> Text {
+    Arg::join("pair-space", [t(key), text])
+}
+
+/// The fact that a step is about, in a few words.
+fn label(evidence: &Evidence) -> Option<Text> {
+    let name = |message: &TracedMessage| match message.is_answer {
+        true => t("fact-answer"),
+        false => message.call.as_str().into(),
+    };
+    Some(match evidence.subject {
+        Subject::Change | Subject::VoteAndLog => {
+            let one = evidence.changes.iter().find(|change| change.is_subject)?;
+            format!("{} {} → {}", one.name, one.from, one.to).into()
+        }
+        Subject::Role => match evidence.leads? {
+            (_, true) => t("fact-wins"),
+            (_, false) => t("fact-steps-down"),
+        },
+        Subject::Log => {
+            let last = evidence.log.as_ref()?.last();
+            let text = match &evidence.old_log {
+                Some(old) => format!("{} → {last}", old.last()),
+                None => last.to_string(),
+            };
+            phrase("fact-last", text.into())
+        }
+        Subject::Received => phrase("fact-gets", name(evidence.received.as_ref()?)),
+        Subject::Sent => phrase("fact-sends", name(evidence.sent.as_ref()?)),
+        Subject::Effect => effect(evidence.effect.as_ref()?),
+    })
+}
+
+/// The trace reports only whether a server is the leader.
+fn role(leads: bool) -> Text {
+    match leads {
+        true => t("fact-leader"),
+        false => t("fact-no-leader"),
+    }
+}
+
+fn field(name: &str, old: Option<&str>, value: &str, is_persisted: bool) -> Span {
+    Span::Field {
+        name: name.to_owned(),
+        old: old.map(str::to_owned),
+        value: value.to_owned(),
+        is_persisted,
+    }
+}
+
+fn change(change: &Change) -> Span {
+    field(&change.name, Some(&change.from), &change.to, false)
+}
+
+/// A persisted value that differs from the one in memory.
+pub(super) fn saved(difference: &SavedDifference) -> Span {
+    field(&difference.name, None, &difference.value, true)
+}
+
+/// A message with its fields. `direction` is the key of its heading.
+fn message(message: &TracedMessage, direction: &'static str, now_us: u64) -> Vec<Span> {
+    let mut name = Text::from(message.call.as_str());
+    if message.is_answer {
+        name = tr("fact-answer-to", [("call", name)]);
+    }
+    let server = server_name(message.other).into();
+    let heading = tr(direction, [("message", name), ("server", server)]);
+    let mut spans = vec![Span::Strong(heading)];
+    let time = |key, us| Span::Plain(tr(key, [("time", seconds(us).into())]));
+    if now_us.saturating_sub(message.asked_us) >= LATE_US {
+        spans.push(time("fact-asked", message.asked_us));
+    }
+    let answered = message.answered_us;
+    let answered = answered.filter(|us| seconds(*us) != seconds(now_us));
+    spans.extend(answered.map(|us| time("fact-left", us)));
+    let fields = message.fields.iter();
+    spans.extend(fields.map(|(name, value)| field(name, None, value, false)));
+    spans.extend(message.entries.iter().map(|log| entries(log, TERMS + 1)));
+    spans
+}
+
+/// The entries of the newest `terms` terms.
+fn entries(log: &TermRuns, terms: usize) -> Span {
+    let older = log.runs.len().saturating_sub(terms);
+    let before = if older > 0 {
+        Some("…".into())
+    } else if log.snapshot > 0 {
+        Some(snapshot(Some(log.snapshot)))
+    } else {
+        log.runs.is_empty().then(|| t("fact-no-entries"))
+    };
+    let range = |&(first, last, term): &(u64, u64, u64)| match first == last {
+        true => (first.to_string(), term),
+        false => (format!("{first}–{last}"), term),
+    };
+    Span::Entries(before, log.runs[older..].iter().map(range).collect())
+}
+
+fn snapshot(index: Option<u64>) -> Text {
+    let index = index.map_or_else(|| "?".into(), Arg::Number);
+    tr("fact-snapshot", [("index", index)])
+}
+
+fn applied_name(message: Option<&Applied>) -> Text {
+    match message {
+        Some(Applied::Command { index, .. }) => {
+            tr("fact-entry", [("index", index.to_string().into())])
+        }
+        Some(Applied::Snapshot { index }) => snapshot(*index),
+        Some(Applied::Other) | None => "".into(),
+    }
+}
+
+/// What the service receives at this step, and what it received before and afterwards.
+fn applied(all: &[Applied], now: usize) -> Vec<Span> {
+    let group = |key, some: Option<&[Applied]>| {
+        let names = some.filter(|some| !some.is_empty())?.iter();
+        let names = Arg::join("pair-comma", names.map(Some).map(applied_name));
+        Some(Span::Plain(tr(key, [("messages", names)])))
+    };
+    let spans = [
+        Some(Span::Strong(applied_name(all.get(now)))),
+        group("fact-earlier", all.get(..now)),
+        group("fact-next", all.get(now + 1..)),
+    ];
+    spans.into_iter().flatten().collect()
+}
+
+fn effect(effect: &Effect) -> Text {
+    let number = |number: &u64| Arg::Number(*number);
+    match effect {
+        Effect::Starts => t("fact-starts"),
+        Effect::RestartsTimer => t("fact-timer"),
+        Effect::HasNotSaved => t("fact-not-saved"),
+        Effect::Counts(server, index) => {
+            let server = server_name(*server).into();
+            tr(
+                "fact-counts",
+                [("server", server), ("index", number(index))],
+            )
+        }
+        Effect::Applies(all, nth) => phrase("fact-applies", applied_name(all.get(*nth))),
+        Effect::Writes(Some(index), rows) => tr(
+            "fact-writes",
+            [("index", number(index)), ("rows", number(rows))],
+        ),
+        Effect::Writes(None, rows) => tr("fact-writes-rows", [("rows", number(rows))]),
+        Effect::SavesRegion(conf, version) => tr(
+            "fact-region",
+            [("conf", number(conf)), ("version", number(version))],
+        ),
+    }
+}

@@ -1,0 +1,43 @@
+//! The code of the lesson *Find the line*, and the feedback on the chosen line.
+
+use lab::Program;
+use lab_protocol::{
+    Command,
+    view::{self, Listing, Panel},
+};
+
+use super::{button, status, t};
+use crate::lesson::{self, Guess, Lesson};
+
+/// After this many wrong guesses, the page offers the answer.
+const TRIES: usize = 2;
+
+pub(super) fn listing(program: &Program, lesson: &Lesson) -> Panel {
+    let guess = lesson.guess(program);
+    let mut functions = lesson::listing(program);
+    for lines in &mut functions {
+        lines.retain(|line| !line.text.trim().is_empty());
+        for line in lines {
+            line.is_marked = guess.is_some_and(|(number, _)| number == line.number);
+        }
+    }
+    let guess = guess.map(|(_, guess)| feedback(program, lesson, guess));
+    Panel::Listing(Listing { functions, guess })
+}
+
+fn feedback(program: &Program, lesson: &Lesson, guess: Guess) -> view::Guess {
+    let (style, title, more) = match guess {
+        Guess::Found => (("found", "check"), "find-found", "find-found-more"),
+        Guess::Near => (("near", "info"), "find-near", "find-near-more"),
+        Guess::Missed => (("missed", "info"), "find-missed", "find-missed-more"),
+    };
+    let is_found = guess == Guess::Found;
+    let done = || button("own-lesson-done", "play", t("start-title"), Command::Back);
+    let reveal = |line| button("own-answer", "help", t("find-answer"), Command::Guess(line));
+    let answer = lesson::answer(program).filter(|_| lesson.guesses.len() >= TRIES);
+    view::Guess {
+        status: status(style, t(title), t(more)),
+        correction: is_found.then(|| lesson::CORRECT.to_owned()),
+        button: is_found.then(done).or_else(|| answer.map(reveal)),
+    }
+}

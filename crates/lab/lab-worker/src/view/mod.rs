@@ -1,0 +1,125 @@
+//! Derives the [`View`] that the page draws from the [`State`].
+
+mod client;
+mod disk;
+mod evidence;
+mod faults;
+mod lesson;
+mod run;
+pub(crate) mod search;
+mod server;
+
+use i18n::{Arg, Message};
+use lab::{Program, Refusal, UnreadableRun};
+use lab_protocol::{
+    Command,
+    view::{Button, FileStatus, Page, Quote, Status, Step, Text, View},
+};
+use trace::Code;
+
+use crate::{
+    source,
+    state::{Failure, State},
+};
+
+pub(crate) fn view(state: &State) -> View {
+    let page = match (&state.build, state.shown.as_ref(), &state.servers) {
+        (_, Some(shown), _) => Page::Run(Box::new(run::run(state, shown))),
+        (Some(build), None, Some(servers)) => Page::Run(Box::new(run::servers(build, servers))),
+        (Some(build), None, None) => Page::Tests(Box::new(search::tests(state, build))),
+        (None, None, _) => Page::Start,
+    };
+    let file = match &state.opening {
+        Some(file) => Some(FileStatus::Opening(file.name.clone())),
+        None => state.failure.as_ref().map(failure),
+    };
+    View { file, page }
+}
+
+fn failure(failure: &Failure) -> FileStatus {
+    let about = |key, file: &String| tr(key, [("file", file.as_str().into())]);
+    let (title, advice) = match failure {
+        Failure::Refused(file, refusal) => match refusal {
+            Refusal::NoModule => (about("refused-no-module", file), t("refused-steps")),
+            Refusal::NoKit => (about("refused-no-kit", file), t("refused-steps")),
+            Refusal::OtherKit => (about("refused-other-kit", file), t("refused-again")),
+            Refusal::Forbidden(name) => (
+                about("refused-forbidden", file),
+                tr("refused-import", [("name", name.as_str().into())]),
+            ),
+        },
+        Failure::BadRun(file, unreadable) => {
+            let advice = match unreadable {
+                UnreadableRun::OtherVersion => "bad-run-version",
+                UnreadableRun::Damaged => "bad-run-damaged",
+            };
+            (about("bad-run", file), t(advice))
+        }
+        Failure::NoWorker(reason) => (
+            t("no-worker"),
+            tr("no-worker-more", [("reason", reason.as_str().into())]),
+        ),
+    };
+    FileStatus::Failed(title, advice)
+}
+
+fn t(key: &'static str) -> Text {
+    Message::new(key).into()
+}
+
+fn tr<const N: usize>(key: &'static str, args: [(&'static str, Arg); N]) -> Text {
+    let with = |message: Message, (name, value)| message.with(name, value);
+    args.into_iter().fold(Message::new(key), with).into()
+}
+
+fn count(count: u32) -> Arg {
+    Arg::Count(count.into())
+}
+
+fn server_name(server: u32) -> String {
+    format!("S{server}")
+}
+
+fn button(id: &'static str, icon: &'static str, label: Text, command: Command) -> Button {
+    Button {
+        id: id.into(),
+        icon: icon.into(),
+        label,
+        command,
+    }
+}
+
+fn status((state, icon): (&'static str, &'static str), name: Text, summary: Text) -> Status {
+    Status {
+        state: state.into(),
+        icon: icon.into(),
+        name,
+        summary,
+    }
+}
+
+fn event(title: Text, us: Option<u64>, server: Option<u32>) -> Step {
+    Step {
+        title,
+        us,
+        server,
+        is_proof: false,
+        is_selected: false,
+        evidence: None,
+        quote: None,
+        lines: Vec::new(),
+    }
+}
+
+fn location(code: &Code) -> String {
+    format!("{}:{}", code.file, code.line)
+}
+
+/// The line of `code`, with `around` lines before and after it.
+fn quote(program: &Program, code: &Code, label: impl Into<Text>, around: u32) -> Quote {
+    Quote {
+        location: (code.line > 0).then(|| location(code)),
+        label: label.into(),
+        lines: source::quote(program, code, around),
+    }
+}

@@ -1,0 +1,242 @@
+//! The progress of the search, its bugs, and all tests.
+
+use i18n::{Arg, Message};
+use lab::{Bug, BugTest, Cause, Crash, TestCount, Verdict, Waiting};
+use lab_protocol::{
+    Command, Fold,
+    view::{self, Button, Remark, Status, Tests, Text},
+};
+
+use super::{button, count, quote, status, t, tr};
+use crate::{
+    state::{Build, Fate, OldBug, Part, Search, State, id, parts, short_name},
+    update::MORE_RUNS,
+};
+
+/// Schedules and tests shown of a bug until the user expands the list.
+const SCHEDULES: usize = 4;
+const TESTS: usize = 3;
+/// Blocked goroutines shown of a deadlock.
+const WAITING: usize = 2;
+
+pub(super) fn tests(state: &State, build: &Build) -> Tests {
+    let (search, program) = (&build.search, &build.program);
+    let progress = &search.progress;
+    let has_inconclusive = progress.tests.iter().any(|count| count.unclear > 0);
+    let notes = [
+        program.is_tinykv().then(|| t("tinykv-files")),
+        has_inconclusive.then(|| t("inconclusive-explained")),
+    ];
+    let file = [
+        ("file", build.file.name.as_str().into()),
+        ("time", build.file.time.as_str().into()),
+    ];
+    let bugs = progress.bugs.iter().map(|one| bug(state, build, one));
+    Tests {
+        title: title(search).into(),
+        subtitle: (progress.virtual_ms > 0)
+            .then(|| tr("tests-time", [("time", time(progress.virtual_ms).into())])),
+        progress: (progress.runs, progress.planned),
+        time_left: time_left(search),
+        control: control(search),
+        is_memory_full: search.is_memory_full,
+        earlier: build.old_bugs().iter().map(old_bug).collect(),
+        bugs: bugs.collect(),
+        heading: tr("all-tests", [("count", program.tests.len().into())]),
+        notes: notes.into_iter().flatten().collect(),
+        parts: parts(program).iter().map(|one| part(build, one)).collect(),
+        can_start_servers: program.hand,
+        file: tr("file-built", file),
+    }
+}
+
+/// A duration in its largest unit, rounded.
+pub(crate) fn time(ms: u64) -> Message {
+    let seconds = ms.div_ceil(1_000);
+    let (key, count) = match seconds {
+        0..120 => ("time-seconds", seconds),
+        120..7_200 => ("time-minutes", (seconds + 30) / 60),
+        _ => ("time-hours", (seconds + 1_800) / 3_600),
+    };
+    Message::new(key).with("count", Arg::Count(count))
+}
+
+/// The state of the search in one sentence.
+pub(crate) fn title(search: &Search) -> Message {
+    let progress = &search.progress;
+    let counted = |key, count: usize| Message::new(key).with("count", count);
+    let not_run = progress.count(Verdict::NotRun);
+    match progress.verdict() {
+        _ if !progress.bugs.is_empty() => counted("tests-bugs", progress.bugs.len()),
+        Verdict::Inconclusive => {
+            counted("tests-inconclusive", progress.count(Verdict::Inconclusive))
+        }
+        Verdict::Passed if search.is_done() => {
+            let passed = progress.tests.iter().map(|test| u64::from(test.passed));
+            Message::new("tests-none").with("count", Arg::Count(passed.sum()))
+        }
+        _ if not_run > 0 && !search.is_running => counted("tests-not-run", not_run),
+        _ if search.has_run_all() => Message::new("tests-none-yet"),
+        _ => Message::new("tests-first"),
+    }
+}
+
+/// The remaining time, or that the search is stopped. Empty before the first result.
+pub(super) fn time_left(search: &Search) -> Text {
+    match search.left_ms() {
+        _ if search.is_done() => "".into(),
+        _ if !search.is_running => t("tests-stopped"),
+        _ if search.progress.is_shortening => t("tests-shorter"),
+        Some(ms) => tr("tests-left", [("time", time(ms).into())]),
+        None => "".into(),
+    }
+}
+
+fn control(search: &Search) -> Button {
+    if search.is_running {
+        button("own-stop", "pause", t("tests-stop"), Command::Stop)
+    } else if search.is_done() {
+        let label = tr("tests-more", [("count", count(MORE_RUNS))]);
+        button("own-more", "play", label, Command::More)
+    } else {
+        button("own-go-on", "play", t("tests-go-on"), Command::Resume)
+    }
+}
+
+fn old_bug(old: &OldBug<'_>) -> Status {
+    let of_all = |key, some: usize| tr(key, [("count", some.into()), ("all", old.runs.into())]);
+    let (style, summary) = match old.fate {
+        Fate::Open => (("open", "hourglass"), t("earlier-open")),
+        Fate::Gone => (("gone", "check"), of_all("earlier-gone", old.runs)),
+        Fate::Inconclusive(runs) => (
+            ("inconclusive", "help"),
+            of_all("earlier-inconclusive", runs),
+        ),
+        Fate::Stays(runs) => (("stays", "x"), of_all("earlier-stays", runs)),
+    };
+    status(style, old.bug.cause.kind().into(), summary)
+}
+
+/// The visible items of a list, and the button that shows the others.
+fn folded<'a, T>(state: &State, fold: Fold, items: &'a [T]) -> (&'a [T], Option<Button>) {
+    let (limit, key) = match fold {
+        Fold::Tests(_) => (TESTS, "more-tests"),
+        Fold::Schedules(..) => (SCHEDULES, "more-schedules"),
+    };
+    if items.len() <= limit || state.unfolded.contains(&fold) {
+        return (items, None);
+    }
+    let label = tr(key, [("count", (items.len() - limit).into())]);
+    let more = button("own-unfold", "", label, Command::Unfold(fold));
+    (&items[..limit], Some(more))
+}
+
+fn bug(state: &State, build: &Build, bug: &Bug) -> view::Bug {
+    let (cause, program) = (&bug.cause, &build.program);
+    let line = cause.code();
+    let line = line.map(|code| quote(program, code, code.function.as_str(), 0));
+    let (quotes, detail) = match cause {
+        Cause::Crash(Crash::NoEnd(waiting)) if !waiting.is_empty() => {
+            let waits = |one: &Waiting| quote(program, &one.code, one.title(), 0);
+            (waiting.iter().take(WAITING).map(waits).collect(), None)
+        }
+        // The message of the test or of Go follows instead.
+        Cause::Rule(_) | Cause::Crash(Crash::Panic { .. }) => (Vec::from_iter(line), None),
+        _ => (Vec::from_iter(line), Some(cause.detail().into())),
+    };
+    let reason = bug.reason.clone().map(|reason| Remark {
+        // The test may have failed because of another bug.
+        text: matches!(cause, Cause::Rule(_)).then(|| t("bug-later")),
+        output: Some(reason),
+    });
+    let (tests, more) = folded(state, Fold::Tests(id(bug.first)), &bug.tests);
+    let tests = tests.iter().map(|of| bug_test(state, build, bug, of));
+    view::Bug {
+        key: format!("{}-{}", bug.first.test, bug.first.number),
+        title: cause.kind().into(),
+        watch: Command::Show(id(bug.shortest.1)),
+        quotes,
+        detail,
+        reason,
+        tests: tests.collect(),
+        more,
+    }
+}
+
+fn test_count(build: &Build, test: usize) -> TestCount {
+    let counts = &build.search.progress.tests;
+    counts.get(test).copied().unwrap_or_default()
+}
+
+fn bug_test(state: &State, build: &Build, bug: &Bug, of: &BugTest) -> view::BugTest {
+    let index = usize::from(of.test);
+    let (key, runs) = match (of.runs.saturating_sub(of.passed), of.passed) {
+        (failed, 0) => ("bug-fails", failed),
+        (0, passed) => ("bug-breaks", passed),
+        (failed, _) => ("bug-both", failed),
+    };
+    let counts = [
+        ("count", count(runs)),
+        ("all", count(test_count(build, index).runs())),
+        ("passed", count(of.passed)),
+    ];
+    let fold = Fold::Schedules(id(bug.first), of.test);
+    let (schedules, more) = folded(state, fold, &of.schedules);
+    view::BugTest {
+        test: of.test,
+        name: build.program.tests.get(index).cloned().unwrap_or_default(),
+        summary: tr(key, counts),
+        schedules: schedules.to_vec(),
+        more,
+    }
+}
+
+fn part(build: &Build, part: &Part) -> view::Part {
+    let counts = || part.tests.iter().map(|test| test_count(build, *test));
+    let verdict = Verdict::of_all(counts().map(TestCount::verdict));
+    let key = match verdict {
+        Verdict::Passed => "part-passes",
+        Verdict::NotRun => "part-not-run",
+        Verdict::Inconclusive => "part-inconclusive",
+        Verdict::Failed => "part-fails",
+    };
+    let matching = counts().filter(|one| one.verdict() == verdict).count();
+    let all = part.tests.len();
+    let summary = tr(key, [("count", matching.into()), ("all", all.into())]);
+    let names = part.tests.iter().map(|test| &build.program.tests[*test]);
+    let tests = names.zip(counts()).map(|(name, runs)| test(name, runs));
+    view::Part {
+        status: status(style(verdict), part.name.as_str().into(), summary),
+        title: part.title.map(t),
+        needs_attention: verdict >= Verdict::Inconclusive,
+        tests: tests.collect(),
+    }
+}
+
+/// The state and the icon of a verdict.
+const fn style(verdict: Verdict) -> (&'static str, &'static str) {
+    match verdict {
+        Verdict::Passed => ("passed", "check"),
+        Verdict::NotRun => ("open", "hourglass"),
+        Verdict::Inconclusive => ("inconclusive", "help"),
+        Verdict::Failed => ("bad", "x"),
+    }
+}
+
+fn test(name: &str, runs: TestCount) -> view::Test {
+    let counted = |key, runs| tr(key, [("count", count(runs))]);
+    let verdict = runs.verdict();
+    let summary = match verdict {
+        Verdict::NotRun => t("test-waits"),
+        Verdict::Inconclusive => t("test-inconclusive"),
+        Verdict::Passed if runs.unclear > 0 => counted("test-passes-partly", runs.unclear),
+        Verdict::Passed => t("test-passes"),
+        Verdict::Failed if runs.failed == 0 => counted("test-breaks", runs.broken),
+        Verdict::Failed => counted("test-fails", runs.failed),
+    };
+    view::Test {
+        status: status(style(verdict), short_name(name).into(), summary),
+        icon_suffices: verdict == Verdict::Passed && runs.unclear == 0,
+        passed: runs.passed,
+    }
+}

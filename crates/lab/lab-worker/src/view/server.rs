@@ -1,0 +1,53 @@
+//! The selected server: its fields, its log entries, and the answer to *Why?*.
+
+use lab::Program;
+use lab_protocol::view::{Answer, Field, Fields, Panel, Step};
+use log_check::trace::{LogEntry, ServerField, why::Reason};
+
+use super::{event, location, quote};
+use crate::state::Shown;
+
+/// Log entries shown.
+const ENTRIES: u64 = 6;
+
+pub(super) fn fields(shown: &Shown) -> Option<Panel> {
+    let (server, now) = shown.server.zip(shown.stage_us)?;
+    let field = |field: ServerField| Field {
+        name: field.name,
+        value: field.value,
+        location: field.code.as_ref().map(location),
+        since_us: field.since_us,
+    };
+    let entry = |entry: LogEntry| {
+        let command = entry.command.unwrap_or_else(|| "–".to_owned());
+        (format!("{} T{}", entry.index, entry.term), command)
+    };
+    let fields = shown.fields.at(server, now);
+    let entries = shown.fields.entries(server, now, ENTRIES);
+    (!fields.is_empty()).then(|| {
+        Panel::Fields(Fields {
+            server,
+            fields: fields.into_iter().map(field).collect(),
+            entries: entries.into_iter().map(entry).collect(),
+        })
+    })
+}
+
+pub(super) fn answer(shown: &Shown, program: &Program) -> Option<Panel> {
+    let (us, answer) = shown.why.as_ref()?;
+    let reason = |reason: &Reason| {
+        let (title, code) = (reason.sentence.clone().into(), reason.code.as_ref());
+        Step {
+            is_selected: Some(reason.us) == shown.stage_us,
+            quote: code.map(|code| quote(program, code, code.function.as_str(), 0)),
+            lines: reason.evidence.clone(),
+            ..event(title, Some(reason.us), Some(reason.store))
+        }
+    };
+    Some(Panel::Answer(Answer {
+        number: shown.questions,
+        us: *us,
+        summary: answer.summary.clone().into(),
+        reasons: answer.reasons.iter().map(reason).collect(),
+    }))
+}

@@ -1,0 +1,108 @@
+//! The page's state of *Run your own Raft*. The lab worker owns the rest.
+
+use std::rc::Rc;
+
+use lab_protocol::view::{FileStatus, Page, Panel, Run, RunKind, View};
+use types::{
+    action::Action,
+    id::StoreId,
+    store::{ColumnFamily, Command},
+};
+
+/// The shell command that builds the student's program.
+pub const BUILD_COMMAND: &str = "go run raftkit.go ./raft";
+/// Maximum keys returned by a scan.
+const SCAN_LIMIT: u32 = 100;
+
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Lab {
+    /// The latest view from the worker.
+    pub view: Rc<View>,
+    /// The worker's number for the run that was last opened on the stage.
+    pub run_number: u32,
+    /// Whether the worker assumes that this run is still on the stage.
+    pub(crate) is_staged: bool,
+    /// The selected server, as last sent to the worker.
+    pub(crate) selected: Option<StoreId>,
+    pub form: ClientForm,
+    /// Whether a saved run includes what the program printed.
+    pub saves_output: bool,
+    /// Whether [`BUILD_COMMAND`] was copied.
+    pub has_copied: bool,
+}
+
+/// The form of the TinyKV client.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct ClientForm {
+    /// The key, or the start of a scan.
+    pub key: String,
+    pub value: String,
+    /// The id of the store to send to, or empty for the leader.
+    pub via: String,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Verb {
+    Put,
+    Get,
+    Delete,
+    Scan,
+}
+
+impl Lab {
+    /// The open run.
+    #[must_use]
+    pub fn run(&self) -> Option<&Run> {
+        match &self.view.page {
+            Page::Run(run) => Some(run),
+            Page::Start | Page::Tests(_) => None,
+        }
+    }
+
+    #[must_use]
+    pub fn page_name(&self) -> &'static str {
+        match &self.view.page {
+            Page::Start => "start",
+            Page::Tests(_) => "tests",
+            Page::Run(run) if run.kind == RunKind::Servers => "servers",
+            Page::Run(_) => "run",
+        }
+    }
+
+    /// The number of the shown *Why?* answer.
+    #[must_use]
+    pub fn answer_number(&self) -> Option<u32> {
+        self.run()?.panels.iter().find_map(|panel| match panel {
+            Panel::Answer(answer) => Some(answer.number),
+            _ => None,
+        })
+    }
+
+    /// Whether the most recently chosen file could not be opened.
+    #[must_use]
+    pub fn has_failed(&self) -> bool {
+        matches!(self.view.file, Some(FileStatus::Failed(..)))
+    }
+}
+
+impl ClientForm {
+    pub(crate) fn action(&self, verb: Verb) -> Action {
+        let (cf, key) = (ColumnFamily::Default, self.key.clone().into());
+        let command = match verb {
+            Verb::Put => {
+                let value = self.value.clone().into();
+                Command::Put { cf, key, value }
+            }
+            Verb::Get => Command::Get { cf, key },
+            Verb::Delete => Command::Delete { cf, key },
+            Verb::Scan => Command::Scan {
+                cf,
+                start: key,
+                end: Vec::new().into(),
+                limit: SCAN_LIMIT,
+            },
+        };
+        let via = self.via.parse().ok().map(StoreId::new);
+        Action::Submit { command, via }
+    }
+}

@@ -1,0 +1,135 @@
+//! The browser side of *Run your own Raft*: its worker, its lazily fetched files, and the focus.
+
+use lab_protocol::{Command, FromLab, ToLab};
+use wasm_bindgen::JsValue;
+use yew::{AttrValue, Callback};
+
+use crate::{
+    i18n::Locale,
+    platform::{browser, focus, helper::Helper},
+    state::{State, appearance::Lang},
+};
+
+/// The Fluent files of the route, without their language and extension.
+const TEXTS: [&str; 2] = ["own-raft", "checker"];
+/// A worker that has not replied for this long is considered hung, in real milliseconds.
+const HUNG_MS: f64 = 10_000.0;
+
+/// The connection to the lab worker.
+pub struct Worker {
+    helper: Helper<ToLab, Vec<FromLab>>,
+    replies: Callback<Result<Vec<FromLab>, String>>,
+    /// When the oldest unanswered request was sent.
+    waiting_since_ms: Option<f64>,
+}
+
+impl Worker {
+    /// The worker starts with the first request.
+    #[must_use]
+    pub fn new(replies: Callback<Result<Vec<FromLab>, String>>) -> Self {
+        Self {
+            helper: Helper::new("trace", replies.clone()),
+            replies,
+            waiting_since_ms: None,
+        }
+    }
+
+    pub fn send(&mut self, request: &ToLab) {
+        self.prepare(matches!(request, ToLab::Command(Command::Back)));
+        self.helper.send(request);
+    }
+
+    /// Opens a program or a saved run.
+    pub fn open(&mut self, file: &JsValue) {
+        self.prepare(true);
+        self.helper.send_value(file);
+    }
+
+    /// Records a reply. After an error, the next request starts a new worker.
+    pub fn replied(&mut self, is_error: bool) {
+        self.waiting_since_ms = None;
+        if is_error {
+            self.helper.end();
+        }
+    }
+
+    /// Servers that the user controls run in the worker, so an infinite loop in them blocks it. If
+    /// the user then leaves the run, the worker is replaced.
+    fn prepare(&mut self, leaves_run: bool) {
+        let now = browser::now_ms();
+        let since = *self.waiting_since_ms.get_or_insert(now);
+        if leaves_run && now - since > HUNG_MS {
+            self.helper.end();
+            self.replies.emit(Ok(vec![FromLab::Close]));
+        }
+    }
+}
+
+/// Whether a batch of replies can contain a new frame.
+#[must_use]
+pub fn moves_stage(replies: &[FromLab]) -> bool {
+    let moves = |reply| matches!(reply, &FromLab::Watch(..) | &FromLab::Conductor(_));
+    replies.iter().any(moves)
+}
+
+/// The style sheet and the texts of the route.
+#[derive(Default)]
+pub struct Assets {
+    pub style: AttrValue,
+    pub words: Option<Locale>,
+    /// Whether the last download failed.
+    pub has_failed: bool,
+    requested: Option<Lang>,
+}
+
+impl Assets {
+    /// Fetches the files when the route is shown or its language changes. A failed download is
+    /// repeated when the user opens the route again.
+    pub fn fetch(&mut self, state: &State, fetched: Callback<(Lang, Option<Vec<String>>)>) {
+        let lang = state.appearance.lang;
+        if !state.setup.own_raft {
+            if std::mem::take(&mut self.has_failed) {
+                self.requested = None;
+            }
+        } else if self.requested.replace(lang) != Some(lang) {
+            let mut files = vec!["own-raft.css".to_owned()];
+            files.extend(TEXTS.map(|name| format!("{name}.{}.ftl", lang.name())));
+            browser::fetch_all(files, move |texts| fetched.emit((lang, texts)));
+        }
+    }
+
+    /// Takes the result of [`Self::fetch`]. After a failure, the previous texts remain.
+    pub fn receive(&mut self, lang: Lang, files: Option<&[String]>) {
+        if self.requested != Some(lang) {
+            return;
+        }
+        self.has_failed = files.is_none();
+        if let Some([style, texts @ ..]) = files {
+            self.style = style.clone().into();
+            self.words = Some(Locale::read(lang, &texts.join("\n")));
+        }
+    }
+}
+
+/// Moves the focus to the heading of a new page, and to a new answer.
+#[derive(Default)]
+pub struct Focus {
+    page: Option<&'static str>,
+    answer: Option<u32>,
+}
+
+impl Focus {
+    pub fn update(&mut self, state: &State, assets: &Assets) {
+        let is_shown = state.setup.own_raft && assets.words.is_some();
+        let page = is_shown.then(|| state.lab.page_name());
+        if std::mem::replace(&mut self.page, page) != page {
+            focus::focus("#own-raft h1");
+        }
+        let answer = state.lab.answer_number();
+        if std::mem::replace(&mut self.answer, answer) != answer
+            && let Some(answer) = focus::focus(".own-answer[tabindex]")
+        {
+            answer.scroll_into_view();
+        }
+    }
+}

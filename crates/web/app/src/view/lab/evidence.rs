@@ -1,0 +1,144 @@
+//! The facts of the steps: in the card, above the timeline, and at the servers on the stage.
+
+use lab_protocol::view::{Fact, Run, Span, Step};
+use types::{id::StoreId, raft::Term};
+use yew::prelude::*;
+
+use super::{
+    each, element,
+    run::{seek_button, step_class},
+    say, translated, with_texts,
+};
+use crate::{
+    i18n::Arg,
+    view::context::{ViewContext, term_class},
+};
+
+pub(super) fn facts(cx: ViewContext<'_>, step: &Step) -> Html {
+    let Some(evidence) = &step.evidence else {
+        return Html::default();
+    };
+    let row = |fact: &Fact| {
+        html! {
+            <div class={fact.is_subject.then_some("is-subject")}>
+                { translated(cx, "dt", &fact.name) }<dd>{ spans(cx, &fact.spans) }</dd>
+            </div>
+        }
+    };
+    html! { <dl class="own-facts" data-testid="own-facts">{ each(&evidence.facts, &row) }</dl> }
+}
+
+fn color(term: u64) -> &'static str {
+    term_class(Term::try_from(term).unwrap_or_default())
+}
+
+fn spans(cx: ViewContext<'_>, spans: &[Span]) -> Html {
+    let entries = |(indexes, term): &(String, u64)| {
+        html! {
+            <span class={color(*term)}>
+                { indexes.clone() }{ element("b", format!("T{term}")) }
+            </span>
+        }
+    };
+    each(spans, &|span| match span {
+        Span::Plain(text) => translated(cx, "span", text),
+        Span::Strong(text) => translated(cx, "strong", text),
+        Span::Role(old, new) => {
+            html! { <span>{ say(cx, old) + " → " }{ translated(cx, "b", new) }</span> }
+        }
+        Span::Field {
+            name,
+            old,
+            value,
+            is_persisted,
+        } => html! {
+            <code class={is_persisted.then_some("own-saved")}>
+                { format!("{name} ") }
+                if let Some(old) = old { { old.clone() }{ element("span", " → ".to_owned()) } }
+                { element("b", value.clone()) }
+            </code>
+        },
+        Span::Entries(before, ranges) => html! {
+            <span class="own-runs">
+                { before.as_ref().map(|before| translated(cx, "span", before)) }
+                { each(ranges, &entries) }
+            </span>
+        },
+    })
+}
+
+/// The run on the stage, and its steps that have evidence, each with its number.
+fn staged(cx: ViewContext<'_>) -> Option<(&Run, Vec<(usize, &Step)>)> {
+    let run = cx.state.lab.run().filter(|run| run.now_us.is_some())?;
+    let steps = (1..).zip(&run.card.steps);
+    let steps = steps.filter(|(_, step)| step.evidence.is_some());
+    Some((run, steps.collect()))
+}
+
+/// The steps from left to right, above the timeline.
+pub(super) fn close_ups(cx: ViewContext<'_>) -> Option<Html> {
+    let (run, steps) = staged(cx).filter(|(_, steps)| !steps.is_empty())?;
+    let close_up = |&(number, step): &(usize, &Step)| {
+        let (server, evidence) = (step.server?, step.evidence.as_ref()?);
+        let is_now = step.us == run.now_us;
+        let head = html! {
+            <>
+                { element("i", number.to_string()) }{ element("b", format!("S{server}")) }
+                if let Some((term, role)) = &evidence.role {
+                    <span>{ role.as_ref().map(|role| say(cx, role)) }</span>
+                    <span class={classes!("own-term", color(*term))}>
+                        { cx.tr("fact-term", [("term", Arg::Number(*term))]) }
+                    </span>
+                }
+            </>
+        };
+        Some(html! {
+            <li class={step_class(step, is_now.then_some("is-now"))}>
+                { seek_button(cx, (None, Some("own-close-up")), step, is_now, head) }
+                { facts(cx, step) }
+            </li>
+        })
+    };
+    Some(html! {
+        <section aria-label={cx.t("facts-label")}>
+            <ol class="own-close-ups">
+                { each(&steps, &|one| close_up(one).unwrap_or_default()) }
+            </ol>
+        </section>
+    })
+}
+
+/// The notes in the card of a server: its persisted values that differ from those in memory, and
+/// its steps while the stage shows one of the steps.
+#[must_use]
+pub fn store_notes(cx: ViewContext<'_>, store: StoreId) -> Option<Html> {
+    let cx = with_texts(cx)?;
+    let (run, mut steps) = staged(cx)?;
+    let is_here = |server: u32| u64::from(server) == store.get();
+    let is_at_step = steps.iter().any(|(_, step)| step.us == run.now_us);
+    steps.retain(|(_, step)| is_at_step && step.server.is_some_and(is_here));
+    let unsaved = run.unsaved.iter().find(|(server, _)| is_here(*server));
+    let note = |&(number, step): &(usize, &Step)| {
+        let label = step.evidence.as_ref().and_then(|it| it.label.as_ref());
+        let mut class = step_class(step, (step.us == run.now_us).then_some("is-now"));
+        class.push("own-label");
+        html! {
+            <span {class}>
+                { element("i", number.to_string()) }
+                { label.map(|label| translated(cx, "span", label)) }
+            </span>
+        }
+    };
+    (unsaved.is_some() || !steps.is_empty()).then(|| {
+        html! {
+            <span class="p-own">
+                if let Some((_, values)) = unsaved {
+                    <span class="own-label" data-testid="own-saved">
+                        { cx.t("fact-saved") }{ spans(cx, values) }
+                    </span>
+                }
+                { each(&steps, &note) }
+            </span>
+        }
+    })
+}

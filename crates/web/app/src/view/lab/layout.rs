@@ -1,0 +1,175 @@
+//! The layout of the route. While a run is open, the stage and the timeline are next to the page.
+
+use protocol::Goal;
+use yew::prelude::*;
+
+use super::{evidence::close_ups, page, with_texts};
+use crate::{
+    commands,
+    i18n::verdicts,
+    state::{decimals::px, page::Tool},
+    update::{LabMsg, Msg, PastMsg},
+    view::{
+        button::icon_button,
+        command_buttons,
+        context::ViewContext,
+        dock::{lanes, log},
+        icons::{icon, logo},
+        ruler, search, stage, topbar,
+    },
+};
+
+/// The speeds that have a button. Most of what explains a run happens within milliseconds.
+const SPEEDS: [u32; 3] = [10, 100, 1_000];
+/// How many entries of each log are shown.
+const LOG_COLUMNS: u64 = 9;
+/// The buttons for the selected server. A lab has only the first three.
+static ON_SERVER: [&commands::StoreCommand; 6] = [
+    &commands::ISOLATE,
+    &commands::CRASH,
+    &commands::START,
+    &commands::TRANSFER_LEADER,
+    &commands::ADD_PEER,
+    &commands::REMOVE_PEER,
+];
+
+/// The row that opens it.
+pub fn open_button(cx: ViewContext<'_>) -> Html {
+    html! {
+        <button type="button" class="wl-row" data-testid="own-raft-open"
+            onclick={cx.on(Msg::Run(commands::OWN_RAFT.command()))}>
+            { icon("play") }
+            <span><b>{ cx.t("own-raft-title") }</b>{ cx.t("own-raft-more") }</span>
+            { icon("chevron") }
+        </button>
+    }
+}
+
+/// The whole route.
+pub fn route(cx: ViewContext<'_>) -> Html {
+    let back = cx.t("past-close");
+    let lab = with_texts(cx);
+    let watches = lab.is_some() && cx.state.shows_watched();
+    let role = if watches { "complementary" } else { "main" };
+    let offline = || html! { { cx.t("own-raft-offline") } };
+    html! {
+        <div class={classes!("app", "own-raft", watches.then_some("watches"))}>
+            <style>{ cx.lab.style.clone() }</style>
+            <header class="topbar">
+                <button type="button" class="picker" data-testid="own-raft-leave"
+                    title={back.clone()} onclick={cx.on(LabMsg::Leave)}>
+                    { logo() }<b class="brand">{ cx.t("brand-name") }</b>
+                    <span class="heard">{ back }</span>
+                </button>
+                if watches { { transport(cx) } }
+                <span class="spacer"></span>
+                { search::open_button(cx) }
+                { topbar::settings_button(cx) }
+            </header>
+            <div id="own-raft" {role}>
+                { lab.map(page).or_else(|| cx.lab.has_failed.then(offline)) }
+            </div>
+            if watches {
+                // Only a TinyKV has one.
+                if cx.state.scheduler().is_some() { { ruler::ruler(cx) } }
+                { stage::stage(cx) }
+                { hand(cx) }
+                <div id="own-evidence">{ lab.and_then(close_ups) }</div>
+                { timeline(cx) }
+            }
+        </div>
+    }
+}
+
+/// What the user can do to their servers.
+fn hand(cx: ViewContext<'_>) -> Html {
+    let Some(run) = cx
+        .state
+        .watched
+        .as_ref()
+        .filter(|_| cx.state.acts_on_own_servers())
+    else {
+        return Html::default();
+    };
+    let has_regions = cx.state.scheduler().is_some();
+    let on_server = |store| {
+        let commands = &ON_SERVER[..if has_regions { ON_SERVER.len() } else { 3 }];
+        let button =
+            |one: &&'static commands::StoreCommand| command_buttons::button(cx, one.on(store));
+        html! { <div><b>{ store.to_string() }</b>{ for commands.iter().map(button) }</div> }
+    };
+    let drawing = cx.state.partition.tool == Tool::Partition;
+    html! {
+        <section class="own-hand" data-testid="own-hand" aria-label={cx.t("own-hand-label")}>
+            { for cx.state.selected.map(on_server) }
+            <form onsubmit={cx.sent(LabMsg::SendCommand)} autocomplete="off">
+                if has_regions {
+                    { command_buttons::button(cx, commands::SPLIT.command()) }
+                } else {
+                    <label for="own-command">{ cx.t("own-hand-command") }</label>
+                    <input type="text" id="own-command" class="in" data-testid="own-command"
+                        spellcheck="false" maxlength="100"
+                        value={run.command.clone()}
+                        oninput={cx.typed(LabMsg::TypeCommand)} />
+                    <button type="submit" class="btn sm" data-testid="own-command-send">
+                        { icon("play") }
+                        <span>{ format!("Start({})", run.command) }</span>
+                    </button>
+                }
+                { command_buttons::tool(cx, commands::PARTITION.command(), drawing) }
+                { command_buttons::tool(cx, commands::HEAL.command(), false) }
+            </form>
+            if let Some(broken) = &cx.state.violation {
+                <p role="alert" data-testid="own-broken">
+                    { icon("warn") }
+                    { cx.tr("own-hand-broken", [
+                        ("store", broken.store.to_string().into()),
+                        ("rule", cx.t(verdicts::invariant(broken.invariant)).into()),
+                    ]) }
+                </p>
+            }
+        </section>
+    }
+}
+
+/// Plays the run.
+fn transport(cx: ViewContext<'_>) -> Html {
+    let step = |id, sign, key, to| icon_button(cx, "ib", id, sign, cx.t(key), PastMsg::GoTo(to));
+    html! {
+        <>
+            <div class="transport" role="group" aria-label={cx.t("transport-label")}>
+                { step("past-back", "earlier", "past-back", Goal::Back) }
+                { topbar::play(cx) }
+                { step("past-forward", "step", "past-forward", Goal::Forward) }
+                if cx.state.window.small {
+                    { topbar::speed_button(cx) }
+                } else {
+                    { topbar::speeds(cx, &SPEEDS) }
+                }
+            </div>
+            { topbar::clock(cx) }
+        </>
+    }
+}
+
+/// The timeline, with the logs beside it.
+fn timeline(cx: ViewContext<'_>) -> Html {
+    let stores = cx.state.stores().len();
+    html! {
+        <section id="dock" class="dock" data-testid="dock" aria-label={cx.t("dock-label")}
+            style={format!("--lanes:{stores};--lane:{}px", px(log::lane(cx)))}>
+            <div class="dk-panel">
+                <div class="dk-head">
+                    <b>{ cx.t("timeline-title") }</b>{ lanes::controls(cx) }
+                </div>
+                { lanes::lanes(cx) }
+            </div>
+            if !cx.state.window.small {
+                <div class="dk-log">
+                    <div class="dk-head">{ log::head(cx, LOG_COLUMNS) }</div>
+                    { log::matrix(cx, LOG_COLUMNS) }
+                </div>
+            }
+        </section>
+    }
+}

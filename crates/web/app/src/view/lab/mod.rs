@@ -1,0 +1,144 @@
+//! The route *Run your own Raft*. The lab worker computes the [`View`](lab_protocol::view::View),
+//! and these functions draw it.
+
+mod evidence;
+mod layout;
+mod panels;
+mod run;
+mod start;
+mod stores;
+mod tests;
+
+use js_sys::Array;
+use lab_protocol::view::{Button, FileStatus, Page, Quote, Remark, SourceLine, Text};
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+pub use self::{
+    evidence::store_notes,
+    layout::{open_button, route},
+};
+use crate::{
+    platform::browser,
+    update::{LabMsg, Msg},
+    view::{button::labeled_button, context::ViewContext, finder::prose, icons::icon},
+};
+
+/// The context with the texts of this route, or `None` until they have loaded.
+fn with_texts(cx: ViewContext<'_>) -> Option<ViewContext<'_>> {
+    let words = cx.lab.words.as_ref()?;
+    Some(ViewContext { words, ..cx })
+}
+
+fn page(cx: ViewContext<'_>) -> Html {
+    let name = cx.state.lab.page_name();
+    let content = match &cx.state.lab.view.page {
+        Page::Start => start::start(cx),
+        Page::Tests(tests) => tests::tests(cx, tests),
+        Page::Run(run) => run::run(cx, run),
+    };
+    html! {
+        // Inside a section, a header is not the banner landmark of the page.
+        <section class="own-page" data-testid="own-page" data-page={name} key={name}>
+            { content }
+        </section>
+    }
+}
+
+fn say(cx: ViewContext<'_>, text: &Text) -> String {
+    cx.words.show(text)
+}
+
+/// An element that contains only text.
+fn element(tag: &'static str, text: String) -> Html {
+    html! { <@{tag}>{ text }</@> }
+}
+
+fn translated(cx: ViewContext<'_>, tag: &'static str, text: &Text) -> Html {
+    element(tag, say(cx, text))
+}
+
+/// A paragraph with `code` spans, or nothing without a text.
+fn paragraph(cx: ViewContext<'_>, class: &'static str, text: Option<&Text>) -> Html {
+    let text = text.map(|text| say(cx, text)).unwrap_or_default();
+    html! { if !text.is_empty() { <p {class}>{ prose(&text) }</p> } }
+}
+
+/// Draws each item. Unlike an iterator chain, this is compiled only once per item type.
+fn each<T>(items: &[T], draw: &dyn Fn(&T) -> Html) -> Html {
+    items.iter().map(draw).collect()
+}
+
+fn command_button(cx: ViewContext<'_>, class: &'static str, button: &Button) -> Html {
+    let names = (class, button.id.to_string().into(), &*button.icon);
+    labeled_button(cx, names, say(cx, &button.label), button.command.into())
+}
+
+fn file_button(cx: ViewContext<'_>, key: &str) -> Html {
+    let send = cx.send.clone();
+    let chosen = Callback::from(move |event: Event| {
+        // The file list is live, so it is copied before the field is cleared.
+        if let Some(files) = browser::chosen_files(&event) {
+            send.emit(Msg::Lab(LabMsg::Open(Some(Array::from(&files)))));
+        }
+        // Otherwise the next build with the same name would fire no change event.
+        if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
+            field.set_value("");
+        }
+    });
+    html! {
+        <label class="btn wl-file own-choose">
+            { icon("file") }{ cx.t(key) }
+            <input type="file" data-testid="own-file" onchange={chosen} />
+        </label>
+    }
+}
+
+fn file_status(cx: ViewContext<'_>) -> Html {
+    match &cx.state.lab.view.file {
+        None => Html::default(),
+        Some(FileStatus::Opening(name)) => {
+            let words = cx.tr("start-opening", [("file", name.clone().into())]);
+            busy(Some("own-opening"), words)
+        }
+        Some(FileStatus::Failed(title, advice)) => html! {
+            <p class="own-refused" role="alert" data-testid="own-refused">
+                { icon("warn") }
+                <span>{ translated(cx, "b", title) }{ prose(&say(cx, advice)) }</span>
+            </p>
+        },
+    }
+}
+
+fn busy(class: Option<&'static str>, words: String) -> Html {
+    html! { <p {class} role="status">{ words }<progress aria-hidden="true"></progress></p> }
+}
+
+fn remark(cx: ViewContext<'_>, class: Option<&'static str>, remark: Option<&Remark>) -> Html {
+    let Some(Remark { text, output }) = remark else {
+        return Html::default();
+    };
+    let text = text.as_ref().map(|text| say(cx, text) + " ");
+    html! { <p {class}>{ text }{ output.clone().map(|output| element("code", output)) }</p> }
+}
+
+fn quote(cx: ViewContext<'_>, quote: &Quote) -> Html {
+    let line = |line: &SourceLine| {
+        html! { <span class={line.is_marked.then_some("on")}>{ source_line(line) }</span> }
+    };
+    html! {
+        <>
+            <p class="own-where">
+                { quote.location.clone().map(|location| element("b", location)) }
+                { format!(" {}", say(cx, &quote.label)) }
+            </p>
+            if !quote.lines.is_empty() {
+                <pre class="own-source">{ each(&quote.lines, &line) }</pre>
+            }
+        </>
+    }
+}
+
+fn source_line(line: &SourceLine) -> Html {
+    html! { <>{ element("i", line.number.to_string()) }{ line.text.clone() }</> }
+}

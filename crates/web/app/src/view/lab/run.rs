@@ -1,0 +1,118 @@
+//! One run: the card with the steps that led to its bug, and the panels next to it.
+
+use lab_protocol::{
+    Command,
+    view::{Card, Run, RunKind, Step},
+};
+use yew::prelude::*;
+
+use super::{
+    command_button, each, element, evidence, file_status, panels, paragraph, quote, remark, say,
+    translated,
+};
+use crate::{
+    i18n::format::seconds,
+    update::LabMsg,
+    view::{button::button, context::ViewContext, icons::icon},
+};
+
+pub(super) fn run(cx: ViewContext<'_>, run: &Run) -> Html {
+    let (id, back) = match run.kind {
+        RunKind::Test => ("own-run", "run-back"),
+        RunKind::Servers => ("own-live", "run-back"),
+        RunKind::Log => ("own-logged", "logged-back"),
+        RunKind::Lesson => ("own-lesson", "start-title"),
+    };
+    let label = (run.kind == RunKind::Test).then(|| cx.t("run-label"));
+    html! {
+        <>
+            <nav class="own-back">
+                { button(cx, "btn", "own-back", "chevron", back, Command::Back) }
+                { each(&run.search, &|text| translated(cx, "span", text)) }
+            </nav>
+            { file_status(cx) }
+            <div class="own-run">
+                <section class="own-card" aria-label={label} data-testid={id}>
+                    { card(cx, &run.card) }
+                </section>
+                <div>{ each(&run.panels, &|panel| panels::panel(cx, panel, run.now_us)) }</div>
+                { run.asked_server.map(|server| panels::questions(cx, server)) }
+            </div>
+        </>
+    }
+}
+
+fn card(cx: ViewContext<'_>, card: &Card) -> Html {
+    let note = |text: &_| html! { <p class="own-note">{ icon("info") }{ say(cx, text) }</p> };
+    html! {
+        <>
+            <header class={card.tone.as_ref().map(ToString::to_string)}>
+                { card.label.as_ref().map(|label| translated(cx, "p", label)) }
+                <h1 tabindex="-1">{ say(cx, &card.title) }</h1>
+                { remark(cx, None, card.ending.as_ref()) }
+            </header>
+            if card.can_play || !card.buttons.is_empty() {
+                <p class="own-next">
+                    if card.can_play {
+                        { button(cx, "btn primary", "own-play", "play", "bug-watch", LabMsg::Play) }
+                    }
+                    { each(&card.buttons, &|one| command_button(cx, "btn", one)) }
+                </p>
+            }
+            if card.is_taken_over {
+                <p class="own-note" role="status" data-testid="own-by-hand">
+                    { icon("info") }{ cx.t("hand-since") }
+                </p>
+            }
+            { paragraph(cx, "own-advice", card.advice.as_ref()) }
+            { steps(cx, &card.steps) }
+            { each(&card.notes, &note) }
+        </>
+    }
+}
+
+fn steps(cx: ViewContext<'_>, steps: &[Step]) -> Html {
+    let step = |(number, step): (usize, &Step)| {
+        let head = html! {
+            <>{ element("i", number.to_string()) }{ translated(cx, "b", &step.title) }</>
+        };
+        let names = (Some("own-moment"), Some("own-moment"));
+        let line =
+            |line: &String| html! { <p class="own-said">{ element("code", line.clone()) }</p> };
+        html! {
+            <li class={step_class(step, step.is_selected.then_some("is-selected"))}>
+                { seek_button(cx, names, step, step.is_selected, head) }
+                { evidence::facts(cx, step) }
+                { step.quote.as_ref().map(|one| quote(cx, one)) }
+                { each(&step.lines, &line) }
+            </li>
+        }
+    };
+    html! {
+        if !steps.is_empty() { <ol class="own-moments">{ for (1..).zip(steps).map(step) }</ol> }
+    }
+}
+
+pub(super) fn step_class(step: &Step, other: Option<&'static str>) -> Classes {
+    classes!(step.is_proof.then_some("is-proof"), other)
+}
+
+/// A button that seeks to a step and shows its time. A step without a time is plain text.
+pub(super) fn seek_button(
+    cx: ViewContext<'_>,
+    (class, id): (Option<&'static str>, Option<&'static str>),
+    step: &Step,
+    is_current: bool,
+    content: Html,
+) -> Html {
+    let Some(us) = step.us else {
+        return html! { <p {class}>{ content }</p> };
+    };
+    html! {
+        <button type="button" {class} data-testid={id} aria-current={is_current.then_some("true")}
+            title={cx.tr("moment-label", [("time", seconds(us).into())])}
+            onclick={cx.on(LabMsg::Seek(us, step.server))}>
+            { content }{ element("time", seconds(us)) }
+        </button>
+    }
+}

@@ -1,0 +1,159 @@
+//! How to build the program, and an example of what the page finds.
+
+use lab_protocol::{
+    Command,
+    view::{EXAMPLE, ExampleStep, Quote, SourceLine},
+};
+use yew::prelude::*;
+
+use super::{each, element, file_button, file_status, quote};
+use crate::{
+    platform::browser,
+    state::lab::BUILD_COMMAND,
+    update::LabMsg,
+    view::{button::button, context::ViewContext, finder::prose, icons::icon},
+};
+
+/// What the command may print, on Windows and elsewhere, and the locale key of the answer.
+const ERRORS: [(&str, &str, &str); 4] = [
+    (
+        "'go' is not recognized",
+        "go: command not found",
+        "help-no-go",
+    ),
+    (OLD_GO, OLD_GO, "help-old-go"),
+    (
+        r"raft\raft.go:214:5: undefined: rf.resetTimer",
+        "raft/raft.go:214:5: undefined: rf.resetTimer",
+        "help-compile",
+    ),
+    (r".\src has no Raft", "./src has no Raft", "help-folder"),
+];
+const OLD_GO: &str = "raftkit needs Go 1.24 or newer, and this is go1.21.6";
+const GO: &str = "go.dev/dl";
+
+pub(super) fn start(cx: ViewContext<'_>) -> Html {
+    html! {
+        <>
+            <header>
+                <h1 tabindex="-1">{ cx.t("start-title") }</h1>
+                { element("p", cx.t("start-intro")) }
+            </header>
+            <div class="own-start">
+                <div>{ steps(cx) }{ errors(cx) }</div>
+                { example(cx) }
+            </div>
+        </>
+    }
+}
+
+fn steps(cx: ViewContext<'_>) -> Html {
+    let copy = if cx.state.lab.has_copied {
+        "start-copied"
+    } else {
+        "start-copy"
+    };
+    let is_bad = cx.state.lab.has_failed().then_some("is-bad");
+    let step = |number: u32, title: &str, content: Html| {
+        html! {
+            <li>
+                <i aria-hidden="true">{ number }</i>
+                <div><h2>{ prose(&cx.t(title)) }</h2>{ content }</div>
+            </li>
+        }
+    };
+    let save = html! {
+        <a class="btn primary" href="./raftkit.go" download="raftkit.go" data-testid="own-kit">
+            { icon("download") }{ cx.t("start-download") }
+        </a>
+    };
+    let run = html! {
+        <>
+            <div class="own-command">
+                { element("code", BUILD_COMMAND.to_owned()) }
+                { button(cx, "btn sm", "own-copy", "double", copy, LabMsg::CopyCommand) }
+            </div>
+            <p>{ prose(&cx.t("start-run-more")) }</p>
+            <p>{ prose(&cx.t("start-run-tinykv")) }</p>
+        </>
+    };
+    let bring = html! {
+        <>
+            <div class={classes!("own-drop", is_bad)}>
+                { file_status(cx) }
+                { file_button(cx, "start-choose") }
+                { element("span", cx.t("start-drop")) }
+            </div>
+            { element("p", cx.t("start-private")) }
+        </>
+    };
+    html! {
+        <ol class="own-steps">
+            { step(1, "start-save", save) }
+            { step(2, "start-run", run) }
+            { step(3, "start-bring", bring) }
+        </ol>
+    }
+}
+
+fn errors(cx: ViewContext<'_>) -> Html {
+    let system = browser::window().navigator().platform();
+    let is_windows = system.is_ok_and(|name| name.starts_with("Win"));
+    let error = |&(on_windows, elsewhere, key): &(&'static str, &'static str, &str)| {
+        let text = if is_windows { on_windows } else { elsewhere };
+        html! {
+            <div>
+                <dt><code>{ text }</code></dt>
+                <dd>
+                    { element("b", cx.t(key)) }{ " " }{ prose(&cx.t(&format!("{key}-more"))) }
+                    if key == "help-no-go" {
+                        { " " }
+                        <a href={format!("https://{GO}/")} target="_blank" rel="noopener">{ GO }</a>
+                    }
+                </dd>
+            </div>
+        }
+    };
+    html! {
+        <details class="own-help" data-testid="own-help">
+            <summary>{ icon("chevron") }{ cx.t("help-title") }</summary>
+            <dl>{ each(&ERRORS, &error) }</dl>
+        </details>
+    }
+}
+
+fn example(cx: ViewContext<'_>) -> Html {
+    let moment = |(nth, moment): (usize, ExampleStep)| {
+        // The vote must not be cleared here.
+        let is_marked = moment.line != EXAMPLE[0].line;
+        let line = SourceLine {
+            number: moment.line,
+            text: moment.code.to_owned(),
+            is_marked,
+        };
+        let code = Quote {
+            location: Some(format!("raft.go:{}", moment.line)),
+            label: moment.function.into(),
+            lines: vec![line],
+        };
+        html! {
+            <li class={(!is_marked).then_some("is-proof")}>
+                <p class="own-moment">
+                    <i>{ nth + 1 }</i>{ element("b", cx.t(moment.title)) }
+                    <time>{ moment.at }</time>
+                </p>
+                { quote(cx, &code) }
+            </li>
+        }
+    };
+    html! {
+        <aside class="own-example" aria-label={cx.t("example-label")}>
+            { element("p", cx.t("example-label")) }
+            { element("h2", cx.t("example-title")) }
+            <ol class="own-moments">{ for EXAMPLE.into_iter().enumerate().map(moment) }</ol>
+            { element("p", cx.t("run-passes")) }
+            { button(cx, "btn", "own-example", "play", "bug-watch", Command::Example) }{ " " }
+            { button(cx, "btn", "own-lesson-open", "lesson", "find-label", Command::Lesson) }
+        </aside>
+    }
+}
