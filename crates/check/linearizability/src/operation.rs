@@ -97,19 +97,6 @@ pub enum HistoryError {
     },
 }
 
-impl HistoryError {
-    /// The position of the invalid operation. `None` if the error concerns the whole list.
-    #[must_use]
-    pub const fn operation(&self) -> Option<usize> {
-        match self {
-            Self::TooMany { .. } => None,
-            Self::ReturnedFirst { operation, .. } | Self::Overlap { operation, .. } => {
-                Some(*operation)
-            }
-        }
-    }
-}
-
 /// A well-formed list of operations: none returns before its invocation, and the answered
 /// operations of a client do not overlap.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -9,7 +9,6 @@
 )]
 
 mod check_disk;
-mod check_history;
 mod check_links;
 mod check_log;
 mod check_raft;
@@ -29,8 +28,6 @@ enum Command {
     Replay(replay::Replay),
     /// Check exported disks offline.
     CheckDisk(check_disk::CheckDisk),
-    /// Judge a recorded history: is it linearizable? Ends with 0 yes, 1 no, 2 unknown or malformed.
-    CheckHistory(check_history::CheckHistory),
     /// Which links of students reach the goal of an exercise? Ends with 0 all, 1 not all, 2 a
     /// link, the list or the exercise cannot be checked.
     CheckLinks(check_links::CheckLinks),
@@ -46,7 +43,6 @@ enum Command {
 fn main() -> ExitCode {
     let result = match Command::parse() {
         // Their exit codes are verdicts and no success or failure.
-        Command::CheckHistory(command) => return check_history::run(&command),
         Command::CheckLinks(command) => return check_links::run(&command),
         Command::CheckLog(command) => return check_log::run(&command),
         Command::CheckRaft(command) => return check_raft::run(&command),

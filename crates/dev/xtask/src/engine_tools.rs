@@ -25,7 +25,7 @@ pub(crate) struct Arguments {
 }
 
 /// Builds the program if needed, and runs one of its commands in the caller's folder. Returns the
-/// program's exit code, which is the verdict for `check-history` and `check-log`.
+/// program's exit code, which is the verdict for `check-log` and `check-raft`.
 pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
     let built = cargo_build().status().context("cannot start cargo")?;
     ensure!(built.success(), "the engine does not compile");

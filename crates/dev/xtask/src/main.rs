@@ -66,9 +66,6 @@ enum Command {
     Replay(engine_tools::Arguments),
     /// Check exported disks offline.
     CheckDisk(engine_tools::Arguments),
-    /// Check whether a recorded history is linearizable. Exit code: 0 yes, 1 no, 2 unknown or
-    /// malformed.
-    CheckHistory(engine_tools::Arguments),
     /// Check which links of students reach the goal of an exercise. Exit code: 0 all, 1 not all, 2
     /// nothing to judge.
     CheckLinks(engine_tools::Arguments),
@@ -115,7 +112,6 @@ fn run(options: Options, steps: &mut Steps) -> Result<ExitCode> {
     match options.command {
         Command::Replay(arguments) => return engine_tools::run("replay", &arguments),
         Command::CheckDisk(arguments) => return engine_tools::run("check-disk", &arguments),
-        Command::CheckHistory(arguments) => return engine_tools::run("check-history", &arguments),
         Command::CheckLinks(arguments) => return engine_tools::run("check-links", &arguments),
         Command::CheckLog(arguments) => return engine_tools::run("check-log", &arguments),
         Command::CheckRaft(arguments) => return engine_tools::check_raft(arguments, steps),

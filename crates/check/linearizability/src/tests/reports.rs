@@ -24,11 +24,10 @@ fn a_client_that_does_two_things_at_once_is_refused() {
         busy: 8,
     };
     assert_eq!(overlap, wanted);
-    assert_eq!(overlap.operation(), Some(1));
     let twice = error(&[put(1, "a", 5, 8), put(1, "a", 5, 8)]);
-    assert_eq!(twice.operation(), Some(1));
+    assert!(matches!(twice, HistoryError::Overlap { operation: 1, .. }));
     let late = error(&[put(1, "a", 5, 8), lost(put(1, "a", 7, 0))]);
-    assert_eq!(late.operation(), Some(1));
+    assert!(matches!(late, HistoryError::Overlap { operation: 1, .. }));
 }
 
 #[test]
@@ -49,7 +48,10 @@ fn a_client_may_go_on_after_it_gave_up_and_at_the_instant_of_an_answer() {
 #[test]
 fn an_answer_before_the_question_is_refused() {
     let error = History::new(vec![put(1, "a", 0, 1), put(2, "b", 5, 4)]).expect_err("no history");
-    assert_eq!(error.operation(), Some(1));
+    assert!(matches!(
+        error,
+        HistoryError::ReturnedFirst { operation: 1, .. }
+    ));
     let words = "it returned at 4, before it was invoked at 5";
     assert_eq!(error.to_string(), words);
 }
