@@ -1,9 +1,8 @@
-//! Searches for bugs: runs clusters and raw Raft groups with random faults, checks them, and
-//! shrinks failing runs.
+//! Searches for bugs: runs clusters and raw Raft groups with random faults, and checks them.
 //!
 //! * [`random_config`] and [`draw_plan`] make a run from a seed. [`run_hash`] is its hash.
 //! * [`group`] is a *raw group*: Raft peers alone, without the store layer and its regions.
-//! * [`soak`] runs many seeds and counts rare events. [`mod@shrink`] makes a failing run smaller.
+//! * [`soak`] runs many seeds and counts rare events.
 //! * [`golden`] and [`fresh`] are runs that are the same on every platform.
 //!
 //! This crate has no clocks, threads or files. The web app does not use it.
@@ -16,7 +15,6 @@ pub mod golden;
 pub mod group;
 mod plan;
 mod runs;
-pub mod shrink;
 pub mod soak;
 
 pub use fault::FaultKind;

@@ -8,7 +8,6 @@ mod document;
 mod page;
 mod run;
 mod shard;
-mod small;
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
@@ -42,11 +41,8 @@ pub(crate) struct Soak {
     /// Print the slice of the trace that leads to each failure.
     #[arg(long)]
     trace: bool,
-    /// Make each failing run small: print how few steps and events still break the same.
-    #[arg(long, conflicts_with = "merge")]
-    shrink: bool,
     /// Run one seed of `store` or `multiraft` up to this event, and print how each peer stands.
-    #[arg(long, value_name = "EVENT", conflicts_with_all = ["merge", "shrink", "trace", "shard"])]
+    #[arg(long, value_name = "EVENT", conflicts_with_all = ["merge", "trace", "shard"])]
     until: Option<u64>,
     /// Break a rule on purpose, to see it found: a name of `docs/mutations.md` (raft) or
     /// `docs/pitfalls.md` (stores and the scheduler).
@@ -54,7 +50,7 @@ pub(crate) struct Soak {
     rule: Option<&'static str>,
     /// Write what the peers of each seed hold into this folder, one file for each seed, and judge
     /// nothing (`docs/logs.md`). Only raw groups write such lines.
-    #[arg(long, value_name = "DIR", conflicts_with_all = ["merge", "shrink", "trace", "shard"])]
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["merge", "trace", "shard"])]
     state_lines: Option<PathBuf>,
     /// Run nothing; add up what other machines came to.
     #[arg(long, value_name = "FILE", num_args = 1..)]
@@ -105,7 +101,6 @@ fn soak_seeds(options: &Soak) -> Result<(Totals, PathBuf)> {
         bug,
         jobs: options.jobs.map_or_else(run::all_cores, NonZeroUsize::get),
         trace: options.trace,
-        shrink: options.shrink,
     };
     Ok((run::all(&wanted), out))
 }

@@ -51,41 +51,6 @@ fn the_command_that_a_failure_prints_shows_the_same_failure_with_its_trace() {
 }
 
 #[test]
-fn a_failing_run_is_made_small_and_can_be_looked_at_at_any_of_its_events() {
-    let seed = "cargo xtask soak --seeds 0..1 --profile store --rule applies_once_more";
-    let small = shell(&format!("{seed} --shrink"));
-    let text = String::from_utf8_lossy(&small.stdout).into_owned();
-    let mut lines = text
-        .lines()
-        .skip_while(|line| !line.contains("made small in"));
-    let events = lines.next().unwrap_or_else(|| panic!("{text}"));
-    assert!(events.contains(" events of "), "{events}");
-    let failure = lines.next().unwrap_or_default();
-    assert!(failure.trim().starts_with("R8 monotonic: "), "{failure}");
-    let output = Command::new(env!("CARGO_BIN_EXE_cli"))
-        .args([
-            "soak",
-            "--seeds",
-            "0..1",
-            "--profile",
-            "store",
-            "--until",
-            "500",
-        ])
-        .output()
-        .expect("the program runs");
-    let text = String::from_utf8_lossy(&output.stdout).into_owned();
-    assert!(text.contains("event 1.50"), "{text}");
-    assert!(
-        text.lines()
-            .filter(|line| line.starts_with("R1 on S"))
-            .count()
-            >= 3,
-        "{text}"
-    );
-}
-
-#[test]
 fn parts_that_are_merged_tell_their_failures_with_the_rule_that_was_broken() {
     let rule = "reads_without_a_lease";
     let folder = std::env::temp_dir().join(format!("xtask-merge-{}", std::process::id()));

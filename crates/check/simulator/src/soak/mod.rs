@@ -7,7 +7,7 @@
 //!
 //! * [`run`] gives a [`SeedReport`], and [`Totals`] adds them up.
 //! * [`coverage`] names the thresholds that a long soak has missed.
-//! * [`shrink()`] makes a failing run smaller, and [`seek`] shows a run at any event.
+//! * [`seek`] shows a run at any event.
 //!
 //! Threads, files and the command line are in `cargo xtask soak`.
 
@@ -19,7 +19,6 @@ mod metrics;
 mod profile;
 mod rare;
 mod report;
-mod small;
 mod store;
 mod totals;
 
@@ -31,12 +30,11 @@ pub use failure::Failure;
 pub use profile::{Profile, ProfileError};
 pub use rare::RareEvent;
 pub use report::{Activity, SeedReport};
-pub use small::{Small, shrink};
 pub use totals::{ActivityTotals, MergeError, Range, Totals};
 
 pub(crate) use metrics::SoakMetrics;
 
-use crate::group::trial;
+use crate::group::trial::{self, Trial};
 use cluster::RuleRegistries;
 
 /// A rule that is broken on purpose, to test whether a soak finds it.
@@ -124,13 +122,25 @@ pub fn seek(seed: u64, profile: Profile, bug: Option<InjectedBug>, event: u64) -
 /// The state of each peer of a seed's raw group after each step, in the format of `docs/logs.md`.
 #[must_use]
 pub fn state_lines(seed: u64, bug: Option<InjectedBug>) -> String {
-    trial::state_lines(&small::group_of(seed, bug.and_then(|bug| bug.raft)))
+    trial::state_lines(&group_of(seed, bug.and_then(|bug| bug.raft)))
 }
 
 fn group(seed: u64, bug: Option<InjectedRaftBug>, report: &mut SeedReport) {
-    match trial::run(&small::group_of(seed, bug)) {
+    match trial::run(&group_of(seed, bug)) {
         Ok(outcome) => report.add_group(&outcome),
         Err(failure) => report.fail(Failure::of_group(&failure)),
+    }
+}
+
+fn group_of(seed: u64, bug: Option<InjectedRaftBug>) -> Trial {
+    match bug {
+        Some(bug) => Trial {
+            rules: bug.rules,
+            messages: HUNT_MESSAGES,
+            strict: false,
+            ..Trial::new(seed, bug.preset)
+        },
+        None => Trial::new(seed, preset_of(seed)),
     }
 }
 

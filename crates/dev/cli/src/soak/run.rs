@@ -8,7 +8,7 @@ use std::thread;
 
 use simulator::soak::{self, Failure, InjectedBug, Profile, Range, SeedReport, Totals};
 
-use super::{document, page, small};
+use super::{document, page};
 use crate::progress::Progress;
 
 /// What to run.
@@ -22,8 +22,6 @@ pub(super) struct Wanted {
     pub(super) jobs: usize,
     /// Whether failures are printed with what leads there.
     pub(super) trace: bool,
-    /// Whether each failing run is made small.
-    pub(super) shrink: bool,
 }
 
 /// How many threads this machine runs at once.
@@ -41,7 +39,7 @@ pub(super) fn all(wanted: &Wanted) -> Totals {
     let progress = Progress::new(range.len());
     let (sender, receiver) = mpsc::channel::<SeedReport>();
     let hook = panic::take_hook();
-    if !wanted.trace || wanted.shrink {
+    if !wanted.trace {
         // A store that panics is a failure with a line of its own.
         panic::set_hook(Box::new(|_| {}));
     }
@@ -104,13 +102,6 @@ fn in_words(failure: &Failure, wanted: &Wanted) -> String {
         for step in &failure.trace {
             words += &format!("\n    {step}");
         }
-    }
-    if wanted.shrink {
-        for line in small::lines(failure, wanted.bug) {
-            words += &format!("\n  {line}");
-        }
-    } else if wanted.trace {
-        words += "\n  with --shrink, the run is made small";
     }
     words
 }

@@ -88,7 +88,6 @@ fn wanted(from: u64, to: u64, jobs: usize) -> run::Wanted {
         bug: None,
         jobs,
         trace: false,
-        shrink: false,
     }
 }
 

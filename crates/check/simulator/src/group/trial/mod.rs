@@ -3,7 +3,6 @@
 //! all faults end, and it must converge (R17).
 
 mod plan;
-mod reproduce;
 mod settle;
 mod steps;
 
@@ -23,16 +22,10 @@ use types::{
 use super::{GroupNode, state_lines::StateLines};
 use crate::{FaultKind, soak::SoakMetrics};
 use cluster::{
-    HostEvent, Observed,
-    checker_adapter::CheckerAdapter,
-    progress_probe,
-    rng::Rng,
-    sim::{ScriptStep, Simulation},
+    HostEvent, Observed, checker_adapter::CheckerAdapter, progress_probe, rng::Rng, sim::Simulation,
 };
 use plan::TrialPlan;
 use steps::{StepEffects, Transferee};
-
-pub use reproduce::{FixedTrial, fixed_trial_of, lines, run_again, shrink_trial};
 
 /// The parameters of a trial. They determine everything that happens in it.
 #[derive(Debug, Clone, Copy)]
@@ -190,8 +183,6 @@ struct TrialRun {
     effects: StepEffects,
     /// Stores that must stay down.
     kept_down: Vec<StoreId>,
-    /// The moments at which time was stopped before the healing, and the actions there.
-    done: Vec<(VirtualTime, Option<ScriptStep>)>,
     /// When the healing began.
     healed_at: Option<VirtualTime>,
     /// How often each kind of fault changed something before the healing.
@@ -202,10 +193,7 @@ struct TrialRun {
 
 impl TrialRun {
     fn new(trial: &Trial) -> Self {
-        Self::with_plan(trial, TrialPlan::draw(trial))
-    }
-
-    fn with_plan(trial: &Trial, plan: TrialPlan) -> Self {
+        let plan = TrialPlan::draw(trial);
         let mut sim = Simulation::with_setup(plan.config.clone(), plan.setup.clone());
         sim.conductor_mut().stop_recording();
         let region = sim.conductor().region();
@@ -217,7 +205,6 @@ impl TrialRun {
             rng: Rng::new(&("deeds", trial.seed)),
             effects: StepEffects::default(),
             kept_down: Vec::new(),
-            done: Vec::new(),
             healed_at: None,
             effective_faults: BTreeMap::new(),
             state_lines: None,
@@ -279,7 +266,7 @@ impl TrialRun {
         let end = VirtualTime::new(self.plan.longest_ms * US_PER_MS);
         while self.sim.counts().messages < self.trial.messages && self.now() < end {
             let next = step_at.min(submit_at).min(end);
-            self.stop_at(next)?;
+            self.advance_to(next)?;
             if self.now() >= step_at {
                 self.take_step();
                 step_at = self.pause(self.plan.step_pause_ms);
@@ -315,16 +302,7 @@ impl TrialRun {
     }
 
     fn wait(&mut self, ms: u64) -> Result<(), Reason> {
-        self.stop_at(self.now().plus(ms * US_PER_MS))
-    }
-
-    /// Advances time to `until`, and records that it stopped there.
-    fn stop_at(&mut self, until: VirtualTime) -> Result<(), Reason> {
-        self.advance_to(until)?;
-        if self.healed_at.is_none() {
-            self.done.push((self.now(), None));
-        }
-        Ok(())
+        self.advance_to(self.now().plus(ms * US_PER_MS))
     }
 
     fn pause(&mut self, (min, max): (u64, u64)) -> VirtualTime {
@@ -333,10 +311,6 @@ impl TrialRun {
 
     /// Carries out an action, if that is possible now.
     fn act(&mut self, action: Action) {
-        if self.healed_at.is_none() {
-            let script_step = ScriptStep::Act(action.clone());
-            self.done.push((self.now(), Some(script_step)));
-        }
         drop(self.sim.act(action));
     }
 

@@ -2,7 +2,6 @@
 //! many regions there are also a scheduler and a simulated operator.
 
 mod final_write;
-mod fixed_steps;
 mod message_faults;
 mod newest;
 mod operator;
@@ -11,7 +10,6 @@ mod progress;
 mod reason;
 mod regions;
 mod settle;
-mod shrink;
 mod text;
 
 use std::collections::BTreeMap;
@@ -29,19 +27,14 @@ use super::{
 };
 use crate::FaultKind;
 use cluster::{
-    HostEvent, Observed, RuleRegistries, Server,
-    checker_adapter::CheckerAdapter,
-    key_of,
-    sim::{ScriptStep, Simulation},
+    HostEvent, Observed, RuleRegistries, Server, checker_adapter::CheckerAdapter, key_of,
+    sim::Simulation,
 };
 use message_faults::MessageFaults;
 use operator::Operator;
-use plan::LastingFault;
+use plan::{LastingFault, Plan};
 use reason::Reason;
 use text::in_words;
-
-pub(super) use plan::Plan;
-pub(super) use shrink::{run_again, shrink};
 
 /// The limit for checking a history. Few histories need even 1% of it. The hardest ones have many
 /// unknown outcomes on one key.
@@ -129,9 +122,6 @@ struct SoakRun {
     returned_stores: u64,
     /// How many values the soak's own clients wrote. This makes each value unique.
     written_values: u64,
-    /// Actions that were chosen during the run, until the healing. An entry without an action is a
-    /// moment at which time was stopped for them.
-    done: Vec<(VirtualTime, Option<ScriptStep>)>,
     /// The run ends at this event.
     stops_at: u64,
 }
@@ -164,7 +154,6 @@ impl SoakRun {
             corrupt_starts: 0,
             returned_stores: 0,
             written_values: 0,
-            done: Vec::new(),
             stops_at: u64::MAX,
         }
     }
@@ -230,16 +219,7 @@ impl SoakRun {
 
     /// Carries out an action, if that is possible now.
     fn act(&mut self, action: Action) {
-        self.try_act(action);
-    }
-
-    /// Carries out an action. Returns whether that was possible.
-    fn try_act(&mut self, action: Action) -> bool {
-        if self.effective_faults.is_none() {
-            let script_step = ScriptStep::Act(action.clone());
-            self.done.push((self.now(), Some(script_step)));
-        }
-        self.sim.act(action).is_ok()
+        drop(self.sim.act(action));
     }
 
     /// Runs to the end and checks everything, including the history.

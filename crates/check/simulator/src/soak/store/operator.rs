@@ -83,19 +83,6 @@ impl Operator {
         let nth = usize::try_from(self.rng.below(bound)).ok()?;
         from.get(nth).cloned()
     }
-
-    /// Remembers requests that must be undone at the end.
-    pub(super) fn note_request(&mut self, action: &Action) {
-        match action {
-            Action::Operator {
-                request: OperatorRequest::TakeOffline { store },
-            } => self.offline.push(*store),
-            Action::Operator {
-                request: OperatorRequest::BringOnline { store },
-            } => self.offline.retain(|other| other != store),
-            _ => {}
-        }
-    }
 }
 
 /// A leader's store, and its view of its region.
