@@ -1,8 +1,7 @@
 # A soak of a million seeds as a Kubernetes Indexed Job. Each pod takes its part by itself:
 #   kubectl apply -f docs/soak/kubernetes.yaml
 # The image holds this repository in /work with `cargo build -p xtask` done; the claim keeps what
-# the pods write. Afterwards, where the claim is mounted:
-#   cargo xtask soak --merge /out/soak-*.json
+# the pods write.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -21,13 +20,12 @@ spec:
         - name: soak
           image: registry.example/raft-playground:latest
           workingDir: /work
-          env:
-            # Kubernetes tells a pod its index in JOB_COMPLETION_INDEX, but not of how many.
-            - name: SOAK_SHARDS
-              value: "100"
           command: ["sh", "-c"]
           args:
-            - exec target/debug/xtask soak --seeds 0..1000000 --out /out/soak-$JOB_COMPLETION_INDEX.json
+            - |
+              first=$((JOB_COMPLETION_INDEX * 10000))
+              exec target/debug/xtask soak --seeds "$first..$((first + 10000))" \
+                --out "/out/soak-$JOB_COMPLETION_INDEX.json"
           resources:
             requests: { cpu: "4", memory: 4Gi }
             limits: { cpu: "4", memory: 4Gi }

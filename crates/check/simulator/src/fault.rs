@@ -1,96 +1,78 @@
 //! The kinds of faults.
 
-use std::fmt;
+use serde::Serialize;
+use strum::{Display, VariantArray};
 
-use serde::{Deserialize, Serialize};
-
-macro_rules! kinds {
-    ($($(#[$doc:meta])* $kind:ident: $name:literal;)*) => {
-        #[derive(
-            Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
-        )]
-        pub enum FaultKind {
-            $($(#[$doc])* $kind,)*
-        }
-
-        impl FaultKind {
-            pub const ALL: [Self; [$(Self::$kind),*].len()] = [$(Self::$kind),*];
-
-            /// The stable name, in reports and files.
-            #[must_use]
-            pub const fn name(self) -> &'static str {
-                match self { $(Self::$kind => $name,)* }
-            }
-        }
-    };
-}
-
-kinds! {
+/// A kind of fault. The order of the variants determines which faults a seed draws.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Display, VariantArray)]
+#[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case")]
+pub enum FaultKind {
     /// A store crashes and starts again.
-    Crash: "crash";
+    Crash,
     /// The network is partitioned into two or three groups, and healed.
-    Partition: "partition";
-    Loss: "loss";
+    Partition,
+    Loss,
     /// Messages arrive twice.
-    Duplicate: "duplicate";
+    Duplicate,
     /// Messages arrive in another order.
-    Reorder: "reorder";
+    Reorder,
     /// The network is slow.
-    Latency: "latency";
+    Latency,
     /// Disks are slow.
-    Disk: "disk latency";
+    Disk,
     /// Some links lose all messages in one direction.
-    OneWay: "one-way cut";
+    OneWay,
     /// One link has its own latency, and its own rates of loss, duplication and reordering.
-    LinkPlan: "link of its own";
+    LinkPlan,
     /// Links carry few bytes in a millisecond.
-    Bandwidth: "link bandwidth";
+    Bandwidth,
     /// A link holds all messages and later releases them at once.
-    Clog: "clogged link";
+    Clog,
     /// A single message is held for a while.
-    HoldMessage: "message held";
+    HoldMessage,
     /// A single message is dropped.
-    DropMessage: "message dropped";
+    DropMessage,
     /// A single message is delayed.
-    DelayMessage: "message delayed";
+    DelayMessage,
     /// A single message arrives twice.
-    DoubleMessage: "message doubled";
+    DoubleMessage,
     /// A store crashes during a simulation round, while the cluster waits for the stores' outputs.
-    CrashInRound: "crash in a round";
+    CrashInRound,
     /// A store delivers its output after the simulation round has stopped waiting for it.
-    LateAnswer: "late answer";
+    LateAnswer,
     /// A disk write takes so long that the virtual clock no longer waits for it.
-    LateDisk: "late disk";
+    LateDisk,
     /// The start of a store takes so long that the virtual clock no longer waits for it.
-    LateStart: "late start";
+    LateStart,
     /// A store's process is paused for a while.
-    Pause: "pause";
+    Pause,
     /// A store's clock runs at the wrong speed.
-    Drift: "clock drift";
+    Drift,
     /// A disk is full for a while.
-    DiskFull: "disk full";
+    DiskFull,
     /// A bit of a row flips on the disk of a crashed store.
-    CorruptRow: "corrupt row";
+    CorruptRow,
     /// A disk is wiped, and its machine returns as a new store.
-    Wipe: "wipe";
+    Wipe,
     /// A process crashes, and the disk write that it had requested is lost.
-    CrashBeforeWrite: "crash before the write";
+    CrashBeforeWrite,
     /// A process crashes after its disk write, before it sends the messages that waited for the
     /// write.
-    CrashAfterWrite: "crash after the write";
+    CrashAfterWrite,
     /// A process crashes after it sent the messages that waited for a disk write, before it handles
     /// anything else.
-    CrashAfterMessages: "crash after the messages";
+    CrashAfterMessages,
     /// A peer of a raw group crashes while it installs a snapshot.
-    SnapshotCrash: "crash in a snapshot install";
+    SnapshotCrash,
     /// A store crashes while it installs a region's snapshot.
-    StoreSnapshotCrash: "crash in a snapshot install of a store";
+    StoreSnapshotCrash,
     /// A store crashes after it applied a split, before it learns that the split is on disk.
-    SplitCrash: "crash between the steps of a split";
+    SplitCrash,
     /// Messages to the scheduler, from it, or both are lost.
-    SchedulerUnreachable: "scheduler unreachable";
+    SchedulerUnreachable,
     /// The scheduler crashes and restarts, or is paused for a while.
-    SchedulerRestart: "scheduler restarted";
+    SchedulerRestart,
 }
 
 impl FaultKind {
@@ -143,10 +125,4 @@ impl FaultKind {
         Self::SchedulerUnreachable,
         Self::SchedulerRestart,
     ];
-}
-
-impl fmt::Display for FaultKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
-    }
 }

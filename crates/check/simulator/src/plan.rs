@@ -348,6 +348,8 @@ impl Planner<'_> {
 mod tests {
     use std::collections::BTreeSet;
 
+    use strum::VariantArray;
+
     use super::*;
 
     fn plans() -> impl Iterator<Item = (Settings, Vec<(VirtualTime, ScriptStep)>)> {
@@ -364,7 +366,7 @@ mod tests {
                 interval_ms: (20, 200),
                 ..FaultTiming::DEFAULT
             };
-            let plan = draw_plan(seed, &settings, until, &FaultKind::ALL, timing);
+            let plan = draw_plan(seed, &settings, until, FaultKind::VARIANTS, timing);
             (settings, plan)
         })
     }

@@ -1,8 +1,7 @@
 //! The thresholds of a long soak. A run in which little happens proves little.
 
-use std::fmt;
-
-use super::{Profile, Totals};
+use super::{Profile, RareEvent, Totals};
+use crate::FaultKind;
 
 /// Shorter soaks have no thresholds.
 pub const SEEDS_JUDGED: u64 = 1_000;
@@ -16,70 +15,28 @@ pub const FAULT_MIN: u64 = 100;
 pub const EXCUSED_PERMILLE_MAX: u64 = 20;
 
 /// A threshold that was missed.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CoverageGap {
-    /// The median run acknowledged too few operations.
-    Acknowledged {
-        run: Profile,
-        median: u64,
-    },
-    /// Runs were without a leader for too long.
-    LeaderTime {
-        run: Profile,
-        /// The share with a leader, in thousandths.
-        permille: u64,
-    },
-    /// A kind of fault hardly ever changed anything.
+    #[error(
+        "the median {run} run completed {median} operations; the minimum is {ACKNOWLEDGED_MIN}"
+    )]
+    Acknowledged { run: Profile, median: u64 },
+    #[error(
+        "{run} runs had a leader {permille}‰ of the time; the minimum is {LEADER_PERMILLE_MIN}‰"
+    )]
+    LeaderTime { run: Profile, permille: u64 },
+    #[error("the fault {kind} had an effect {times} times; the minimum is {wanted}")]
     Fault {
-        kind: String,
+        kind: FaultKind,
         times: u64,
         wanted: u64,
     },
-    Excused {
-        excused: u64,
-        seeds: u64,
-    },
-    Rare {
-        event: String,
-    },
-    /// Histories without a verdict.
-    Unknown {
-        histories: u64,
-    },
-}
-
-impl fmt::Display for CoverageGap {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Acknowledged { run, median } => write!(
-                f,
-                "the median {run} run had {median} operations carried out, at least \
-                 {ACKNOWLEDGED_MIN} are wanted"
-            ),
-            Self::LeaderTime { run, permille } => write!(
-                f,
-                "{run} runs had a leader for {permille} thousandths of the time, at least \
-                 {LEADER_PERMILLE_MIN} are wanted"
-            ),
-            Self::Fault {
-                kind,
-                times,
-                wanted,
-            } => write!(
-                f,
-                "the fault \"{kind}\" changed something {times} times, at least {wanted} are wanted"
-            ),
-            Self::Excused { excused, seeds } => write!(
-                f,
-                "{excused} of {seeds} seeds were excused, at most {EXCUSED_PERMILLE_MAX} \
-                 thousandths may be"
-            ),
-            Self::Rare { event } => write!(f, "there were no {event}"),
-            Self::Unknown { histories } => {
-                write!(f, "{histories} histories have no verdict")
-            }
-        }
-    }
+    #[error("{excused} of {seeds} seeds were excused; the maximum is {EXCUSED_PERMILLE_MAX}‰")]
+    Excused { excused: u64, seeds: u64 },
+    #[error("the event {event} never occurred")]
+    Rare { event: RareEvent },
+    #[error("{histories} histories have no verdict")]
+    Unknown { histories: usize },
 }
 
 /// The thresholds that were missed. Soaks of fewer than [`SEEDS_JUDGED`] seeds have none. For raw
@@ -103,9 +60,8 @@ pub fn missed(totals: &Totals) -> Vec<CoverageGap> {
         }
     }
     let wanted = totals.seeds.saturating_mul(FAULT_MIN) / SEEDS_JUDGED;
-    for (kind, times) in &totals.faults {
-        if *times < wanted {
-            let (kind, times) = (kind.clone(), *times);
+    for (&kind, &times) in &totals.faults {
+        if times < wanted {
             missed.push(CoverageGap::Fault {
                 kind,
                 times,
@@ -117,14 +73,13 @@ pub fn missed(totals: &Totals) -> Vec<CoverageGap> {
     if u128::from(excused) * 1_000 > u128::from(seeds) * u128::from(EXCUSED_PERMILLE_MAX) {
         missed.push(CoverageGap::Excused { excused, seeds });
     }
-    for (event, times) in &totals.rare {
-        if *times == 0 {
-            let event = event.clone();
+    for (&event, &times) in &totals.rare {
+        if times == 0 {
             missed.push(CoverageGap::Rare { event });
         }
     }
-    if totals.unknown > 0 {
-        let histories = totals.unknown;
+    if !totals.unknown.is_empty() {
+        let histories = totals.unknown.len();
         missed.push(CoverageGap::Unknown { histories });
     }
     missed
@@ -133,14 +88,14 @@ pub fn missed(totals: &Totals) -> Vec<CoverageGap> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::soak::{ActivityTotals, Range};
+    use crate::soak::ActivityTotals;
 
     const RUNS: [Profile; 2] = [Profile::Store, Profile::MultiRaft];
 
     /// A soak that just reaches every threshold.
     fn enough() -> Totals {
         let seeds = 1_000;
-        let mut totals = Totals::new(Profile::All, Range { from: 0, to: seeds });
+        let mut totals = Totals::new(Profile::All);
         totals.seeds = seeds;
         let activity = ActivityTotals {
             virtual_us: 10_000_000,
@@ -197,11 +152,11 @@ mod tests {
             .faults
             .keys()
             .next()
-            .cloned()
+            .copied()
             .expect("there are some");
         totals.faults.values_mut().for_each(|times| *times = 500);
         assert_eq!(missed(&totals), []);
-        totals.faults.insert(first.clone(), 499);
+        totals.faults.insert(first, 499);
         let (kind, times, wanted) = (first, 499, 500);
         let gap = CoverageGap::Fault {
             kind,
@@ -215,9 +170,9 @@ mod tests {
     fn each_kind_of_fault_that_changed_too_little_is_a_gap() {
         for name in enough().faults.keys() {
             let gap = only_gap(|totals| {
-                totals.faults.insert(name.clone(), 99);
+                totals.faults.insert(*name, 99);
             });
-            let (kind, times, wanted) = (name.clone(), 99, 100);
+            let (kind, times, wanted) = (*name, 99, 100);
             let wanted = CoverageGap::Fault {
                 kind,
                 times,
@@ -238,22 +193,22 @@ mod tests {
     fn each_rare_event_that_never_happened_is_a_gap() {
         for name in enough().rare.keys() {
             let gap = only_gap(|totals| {
-                totals.rare.insert(name.clone(), 0);
+                totals.rare.insert(*name, 0);
             });
-            let event = name.clone();
+            let event = *name;
             assert_eq!(gap, CoverageGap::Rare { event });
         }
     }
 
     #[test]
     fn one_history_without_a_verdict_is_a_gap() {
-        let gap = only_gap(|totals| totals.unknown = 1);
+        let gap = only_gap(|totals| totals.unknown = vec![7]);
         assert_eq!(gap, CoverageGap::Unknown { histories: 1 });
     }
 
     #[test]
     fn a_short_soak_has_no_thresholds() {
-        let mut totals = Totals::new(Profile::All, Range { from: 0, to: 999 });
+        let mut totals = Totals::new(Profile::All);
         totals.seeds = 999;
         assert_eq!(missed(&totals), []);
         totals.seeds += 1;
@@ -262,7 +217,7 @@ mod tests {
 
     #[test]
     fn raw_groups_are_not_asked_for_operations_and_leaders() {
-        let mut totals = Totals::new(Profile::Raft, Range { from: 0, to: 1_000 });
+        let mut totals = Totals::new(Profile::Raft);
         totals.seeds = 1_000;
         let asked = |gap: &CoverageGap| {
             matches!(

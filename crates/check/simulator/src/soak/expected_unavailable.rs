@@ -1,12 +1,12 @@
 //! Why a healed cluster may stay unavailable: the faults destroyed its quorum.
 
-use std::fmt;
-
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The only accepted reasons. The state of the cluster decides which one holds, not the plan of
 /// faults.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::Display)]
+#[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case")]
 pub enum ExpectedUnavailable {
     /// Fewer than a quorum of the voters run and reach each other.
     QuorumLost,
@@ -16,32 +16,6 @@ pub enum ExpectedUnavailable {
     DisksCorrupt,
     /// There is a quorum only with voters whose disks were wiped.
     DisksWiped,
-}
-
-impl ExpectedUnavailable {
-    pub const ALL: [Self; 4] = [
-        Self::QuorumLost,
-        Self::DisksFull,
-        Self::DisksCorrupt,
-        Self::DisksWiped,
-    ];
-
-    /// The stable name, in reports.
-    #[must_use]
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::QuorumLost => "quorum lost",
-            Self::DisksFull => "disks of a quorum full",
-            Self::DisksCorrupt => "disks of a quorum corrupt",
-            Self::DisksWiped => "disks of a quorum wiped",
-        }
-    }
-}
-
-impl fmt::Display for ExpectedUnavailable {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
-    }
 }
 
 /// The condition of a store after the faults. All voters on a store share it.

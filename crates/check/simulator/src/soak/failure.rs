@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Display};
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use types::{
     id::{RegionId, StoreId},
     io::Stop,
@@ -13,7 +13,7 @@ use super::Profile;
 use crate::group::trial;
 
 /// A failed run. It prints as one line.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Failure {
     pub seed: u64,
     /// The kind of run that failed. It is [`Profile::All`] only if the simulator itself panicked.

@@ -1,6 +1,6 @@
 //! The clients' history, for the linearizability check (R16).
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use linearizability::Operation;
 use types::{
@@ -9,7 +9,7 @@ use types::{
     id::{ClientId, RegionId},
 };
 
-use cluster::{History, HistoryEvent, HistoryFault, OperationKind};
+use cluster::{History, HistoryEvent, HistoryFault};
 
 /// The ids of the soak's own clients begin here.
 const OWN_CLIENTS: u64 = 1 << 40;
@@ -31,7 +31,7 @@ pub(super) struct ClientHistory {
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Endings {
     /// Acknowledged operations, by kind.
-    pub(super) acknowledged: BTreeMap<OperationKind, u64>,
+    pub(super) acknowledged: u64,
     /// Operations whose client gave up before an answer came.
     pub(super) unknown: u64,
     /// How many of the `unknown` operations were answered later.
@@ -56,45 +56,22 @@ impl ClientHistory {
     /// How the operations of the workload ended. The soak's own clients do not count.
     pub(super) fn endings(&self) -> Endings {
         let mut endings = Endings::default();
-        let mut kinds: BTreeMap<(ClientId, OperationId), OperationKind> = BTreeMap::new();
         let mut given_up: BTreeSet<(ClientId, OperationId)> = BTreeSet::new();
-        let of_workload = |event: &&HistoryEvent| match event {
-            HistoryEvent::Invoked { client, .. } | HistoryEvent::Returned { client, .. } => {
-                client.get() < OWN_CLIENTS
-            }
-        };
-        for event in self.history.events.iter().filter(of_workload) {
-            match event {
-                HistoryEvent::Invoked {
-                    client,
-                    operation,
-                    command,
-                    ..
-                } => {
-                    kinds.insert((*client, *operation), OperationKind::of(command));
-                }
-                HistoryEvent::Returned {
-                    client,
-                    operation,
-                    state,
-                    ..
-                } => {
-                    let name = (*client, *operation);
-                    endings.late += u64::from(given_up.remove(&name));
-                    match state {
-                        OperationState::Done { .. } => {
-                            if let Some(kind) = kinds.get(&name) {
-                                *endings.acknowledged.entry(*kind).or_default() += 1;
-                            }
-                        }
-                        OperationState::Unknown { .. } => {
-                            endings.unknown += 1;
-                            given_up.insert(name);
-                        }
-                        OperationState::Open
-                        | OperationState::Failed { .. }
-                        | OperationState::NeverSent { .. } => {}
-                    }
+        for event in &self.history.events {
+            if let HistoryEvent::Returned {
+                client,
+                operation,
+                state,
+                ..
+            } = event
+                && client.get() < OWN_CLIENTS
+            {
+                let id = (*client, *operation);
+                endings.late += u64::from(given_up.remove(&id));
+                endings.acknowledged += u64::from(matches!(state, OperationState::Done { .. }));
+                if matches!(state, OperationState::Unknown { .. }) {
+                    endings.unknown += 1;
+                    given_up.insert(id);
                 }
             }
         }
@@ -177,7 +154,7 @@ pub(super) mod tests {
     #[test]
     fn an_operation_that_is_settled_late_was_unknown_before() {
         let endings = client_history(Some(30)).endings();
-        let acknowledged = [(OperationKind::Put, 1)].into();
+        let acknowledged = 1;
         let (unknown, late) = (1, 1);
         let wanted = Endings {
             acknowledged,

@@ -7,7 +7,6 @@
 //!
 //! * [`run`] gives a [`SeedReport`], and [`Totals`] adds them up.
 //! * [`coverage`] names the thresholds that a long soak has missed.
-//! * [`seek`] shows a run at any event.
 //!
 //! Threads, files and the command line are in `cargo xtask soak`.
 
@@ -27,12 +26,13 @@ use types::raft::Preset;
 
 pub use expected_unavailable::ExpectedUnavailable;
 pub use failure::Failure;
-pub use profile::{Profile, ProfileError};
+pub use profile::Profile;
 pub use rare::RareEvent;
 pub use report::{Activity, SeedReport};
-pub use totals::{ActivityTotals, MergeError, Range, Totals};
+pub use totals::{ActivityTotals, Totals};
 
 pub(crate) use metrics::SoakMetrics;
+pub(crate) use store::end_hashes;
 
 use crate::group::trial::{self, Trial};
 use cluster::RuleRegistries;
@@ -96,33 +96,6 @@ pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport 
         }
     }
     report
-}
-
-/// Two hashes of a run with many regions when its faults end: of everything that happened, and of
-/// the state. They are the same in every build and on every platform.
-///
-/// # Panics
-///
-/// If the run violates an invariant.
-#[must_use]
-pub fn end_hashes(seed: u64) -> (u64, u64) {
-    store::end_hashes(seed)
-}
-
-/// The state of a store run after `event` events: one line for the run, and one for each peer.
-/// Empty for raw groups, which cannot be shown.
-#[must_use]
-pub fn seek(seed: u64, profile: Profile, bug: Option<InjectedBug>, event: u64) -> Vec<String> {
-    match profile {
-        Profile::Store | Profile::MultiRaft => store::seek(seed, profile, bug, event),
-        Profile::Raft | Profile::Page | Profile::All => Vec::new(),
-    }
-}
-
-/// The state of each peer of a seed's raw group after each step, in the format of `docs/logs.md`.
-#[must_use]
-pub fn state_lines(seed: u64, bug: Option<InjectedBug>) -> String {
-    trial::state_lines(&group_of(seed, bug.and_then(|bug| bug.raft)))
 }
 
 fn group(seed: u64, bug: Option<InjectedRaftBug>, report: &mut SeedReport) {

@@ -1,29 +1,20 @@
 //! Rare events that a soak must contain.
 
-use std::fmt;
-
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use super::Profile;
 
 macro_rules! events {
-    ($($(#[$doc:meta])* $event:ident: $name:literal, $where:ident;)*) => {
-        #[derive(
-            Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
-        )]
+    ($($(#[$doc:meta])* $event:ident: $where:ident;)*) => {
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+        #[serde(rename_all = "kebab-case")]
+        #[derive(strum::Display, strum::VariantArray)]
+        #[strum(serialize_all = "kebab-case")]
         pub enum RareEvent {
             $($(#[$doc])* $event,)*
         }
 
         impl RareEvent {
-            pub const ALL: [Self; [$(Self::$event),*].len()] = [$(Self::$event),*];
-
-            /// The stable name, in reports.
-            #[must_use]
-            pub const fn name(self) -> &'static str {
-                match self { $(Self::$event => $name,)* }
-            }
-
             const fn scope(self) -> Scope {
                 match self { $(Self::$event => Scope::$where,)* }
             }
@@ -47,53 +38,53 @@ enum Scope {
 
 events! {
     /// Leadership moved to a different store.
-    LeaderChange: "leader changes", Everywhere;
+    LeaderChange: Everywhere;
     /// A follower deleted entries that conflicted with the leader's log.
-    Truncation: "truncations", Everywhere;
+    Truncation: Everywhere;
     /// A term had two or more candidates and no leader.
-    SplitVote: "votes split", Everywhere;
+    SplitVote: Everywhere;
     /// A crash lost entries that were not on disk yet.
-    EntriesLost: "crashes that lost entries", Everywhere;
+    EntriesLost: Everywhere;
     /// A store restarted from its disk.
-    Restart: "restarts", Everywhere;
+    Restart: Everywhere;
     /// A client gave up before an answer came.
-    UnknownOutcome: "unknown outcomes", Clients;
+    UnknownOutcome: Clients;
     /// An answer came after its client had given up.
-    LateOutcome: "unknown outcomes settled late", Clients;
+    LateOutcome: Clients;
     /// A full disk refused to write entries, a vote or a snapshot.
-    DiskFull: "writes refused by full disks", Clients;
+    DiskFull: Clients;
     /// A store found a corrupt row when it started, and stayed down.
-    CorruptRow: "corrupt rows found at a start", Clients;
+    CorruptRow: Clients;
     /// A machine with a wiped disk came back as a new store.
-    WipedReturn: "wiped machines that came back", Clients;
+    WipedReturn: Clients;
     /// Only some of the stores (the core) were healed.
-    LeanCore: "cores smaller than the cluster", Clients;
-    BareQuorum: "cores that were a bare quorum", Stores;
-    SnapshotInstall: "snapshot installs", Groups;
+    LeanCore: Clients;
+    BareQuorum: Stores;
+    SnapshotInstall: Groups;
     /// A group entered a joint configuration.
-    JointPhase: "joint phases", Members;
+    JointPhase: Members;
     /// A leader was elected during a joint configuration.
-    JointLeaderChange: "joint phases with a leader change", Members;
+    JointLeaderChange: Members;
     /// The transferee led in a later term.
-    TransferCompleted: "transfers completed", Members;
+    TransferCompleted: Members;
     /// A transfer was aborted after an election timeout.
-    TransferAborted: "transfers aborted", Members;
+    TransferAborted: Members;
     /// A round of heartbeats confirmed a read.
-    ReadByRound: "reads confirmed by a round", Members;
+    ReadByRound: Members;
     /// A lease confirmed a read.
-    ReadByLease: "reads confirmed by a lease", Members;
+    ReadByLease: Members;
     /// A store received an operation of a session for the second time.
-    SessionRetry: "operations sent again under their session", Regions;
-    Split: "splits", Regions;
+    SessionRetry: Regions;
+    Split: Regions;
     /// A leader changed between the first and the last store that applied a split.
-    SplitLeaderChange: "leader changes during a split", Regions;
+    SplitLeaderChange: Regions;
     /// A store installed a snapshot of a region.
-    StoreSnapshot: "snapshot installs of stores", Regions;
-    PeerRemoved: "peers removed", Regions;
-    Membership: "membership changes", Regions;
-    Compaction: "logs compacted", Regions;
+    StoreSnapshot: Regions;
+    PeerRemoved: Regions;
+    Membership: Regions;
+    Compaction: Regions;
     /// The scheduler finished an operator: a sequence of steps that changes a region.
-    OperatorFinished: "operators of the scheduler finished", Regions;
+    OperatorFinished: Regions;
 }
 
 impl RareEvent {
@@ -108,11 +99,5 @@ impl RareEvent {
             Scope::Groups => profile.has_groups(),
             Scope::Members => profile.has_groups() || profile.has_regions(),
         }
-    }
-}
-
-impl fmt::Display for RareEvent {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
     }
 }

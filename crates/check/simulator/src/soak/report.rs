@@ -6,7 +6,6 @@ use invariants::Counts;
 
 use super::{ExpectedUnavailable, Failure, Profile, RareEvent};
 use crate::{FaultKind, group::trial::Outcome};
-use cluster::{ClientFeature, OperationKind, WorkloadPlan};
 
 /// The activity of one run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -20,16 +19,13 @@ pub struct Activity {
 }
 
 /// The results of all runs of one seed.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SeedReport {
     pub seed: u64,
     /// Handled events.
     pub events: u64,
     /// One entry for each run of the seed.
     pub activity: BTreeMap<Profile, Activity>,
-    /// How often clients used each feature. A kind of operation counts once per acknowledged
-    /// operation; any other feature counts once per run.
-    pub clients: BTreeMap<ClientFeature, u64>,
     /// How often each kind of fault changed something.
     pub faults: BTreeMap<FaultKind, u64>,
     /// How often each rare event happened.
@@ -46,18 +42,10 @@ pub struct SeedReport {
 impl SeedReport {
     /// An empty report.
     #[must_use]
-    pub const fn new(seed: u64) -> Self {
+    pub fn new(seed: u64) -> Self {
         Self {
             seed,
-            events: 0,
-            activity: BTreeMap::new(),
-            clients: BTreeMap::new(),
-            faults: BTreeMap::new(),
-            rare: BTreeMap::new(),
-            excused: Vec::new(),
-            unknown: 0,
-            failures: Vec::new(),
-            run_hash: 0,
+            ..Self::default()
         }
     }
 
@@ -80,25 +68,6 @@ impl SeedReport {
 
     pub(super) fn count_event(&mut self, event: RareEvent, times: u64) {
         *self.rare.entry(event).or_default() += times;
-    }
-
-    /// Counts the features that the clients of a run used. Each acknowledged operation counts, and
-    /// every other feature counts once.
-    pub(super) fn used(
-        &mut self,
-        plan: &WorkloadPlan,
-        has_sessions: bool,
-        acknowledged: &BTreeMap<OperationKind, u64>,
-    ) {
-        for feature in ClientFeature::ALL {
-            let times = match feature {
-                ClientFeature::Operation(kind) => {
-                    acknowledged.get(&kind).copied().unwrap_or_default()
-                }
-                _ => u64::from(plan.uses(feature, has_sessions)),
-            };
-            *self.clients.entry(feature).or_default() += times;
-        }
     }
 
     pub(super) fn count_faults(&mut self, faults: &BTreeMap<FaultKind, u64>) {

@@ -1,3 +1,5 @@
+use strum::VariantArray;
+
 use super::*;
 
 #[test]
@@ -99,7 +101,8 @@ fn an_injected_bug_of_the_scheduler_is_run_where_there_is_one() {
 
 #[test]
 fn a_rule_runs_where_a_machine_decides_by_it() {
-    let runs_in = |bug: InjectedBug| Profile::ALL.map(|profile| bug.runs_in(profile));
+    let runs_in =
+        |bug: InjectedBug| Vec::from_iter(Profile::VARIANTS.iter().map(|it| bug.runs_in(*it)));
     // In the order of profiles: store, raft, multiraft, page, all.
     assert_eq!(
         runs_in(of_machines("mute")),

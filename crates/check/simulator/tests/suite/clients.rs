@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use cluster::{
-    ClientLoop, History, HistoryEvent, KeyChoice, OperationKind, SavedCluster, WORKLOAD_KEYS_MAX,
-    WorkloadPlan,
+    ClientLoop, History, HistoryEvent, KeyChoice, SavedCluster, WORKLOAD_KEYS_MAX, WorkloadPlan,
     sim::{Simulation, SimulationConfig},
 };
 use linearizability::{Budget, Verdict};
@@ -219,7 +218,7 @@ fn check_linearizable(sim: &mut Sim) -> History {
 
 #[test]
 fn histories_under_faults_are_linearizable() {
-    let mut done: BTreeMap<OperationKind, u32> = BTreeMap::new();
+    let mut kinds = Vec::new();
     for seed in 0..20 {
         let mut config = simulator::random_config(seed, seconds(10));
         config.cluster.workload = Some(WorkloadPlan {
@@ -233,14 +232,17 @@ fn histories_under_faults_are_linearizable() {
         sim.run_until(seconds(12));
         for event in check_linearizable(&mut sim).events {
             if let HistoryEvent::Invoked { command, .. } = event {
-                *done.entry(OperationKind::of(&command)).or_default() += 1;
+                let kind = std::mem::discriminant(&command);
+                match kinds.iter_mut().find(|(known, _)| *known == kind) {
+                    Some((_, count)) => *count += 1,
+                    None => kinds.push((kind, 1)),
+                }
             }
         }
         check_replay(&mut sim);
     }
-    for kind in OperationKind::ALL {
-        assert!(done[&kind] > 100, "{} of {}", done[&kind], kind.name());
-    }
+    assert_eq!(kinds.len(), 7, "every kind of command is used");
+    assert!(kinds.iter().all(|(_, count)| *count > 100), "{kinds:?}");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::process::Command;
 use std::thread;
 
-use simulator::soak::{Profile, Range, Totals, run};
+use simulator::soak::{Profile, Totals, run};
 
 /// New seeds for clusters with one region, and for raw groups.
 const SEEDS: u64 = 8;
@@ -25,32 +25,25 @@ fn first_seed() -> u64 {
     u64::from_str_radix(&digits, 16).unwrap_or(1)
 }
 
-fn totals(profile: Profile, range: Range) -> Totals {
-    let mut totals = Totals::new(profile, range);
-    for seed in range.from..range.to {
-        totals.add(&run(seed, profile, None));
-    }
-    totals
-}
-
 /// Runs so many new seeds and expects no failure.
 fn soak(profile: Profile, seeds: u64) -> Totals {
     let from = first_seed();
-    let to = from + seeds;
-    let range = Range { from, to };
-    let mut all = Totals::new(profile, Range { from, to: from });
+    let mut all = Totals::new(profile);
     thread::scope(|scope| {
-        let part = |nth| scope.spawn(move || totals(profile, range.shard(nth, THREADS)));
-        let parts: Vec<_> = (0..THREADS).map(part).collect();
-        for part in parts {
-            let part = part.join().expect("a run does not panic");
-            all.merge(part).expect("parts of one soak");
+        let part = |nth| {
+            let seeds = (from..from + seeds).filter(move |seed| seed % THREADS == nth);
+            scope.spawn(move || Vec::from_iter(seeds.map(|seed| run(seed, profile, None))))
+        };
+        for part in Vec::from_iter((0..THREADS).map(part)) {
+            for report in part.join().expect("a run does not panic") {
+                all.add(&report);
+            }
         }
     });
     let words = words(&all);
     assert!(words.is_empty(), "{}", words.join("\n"));
-    assert_eq!((all.seeds, all.ranges.as_slice()), (seeds, &[range][..]));
-    assert_eq!(all.unknown, 0, "histories without a verdict");
+    assert_eq!(all.seeds, seeds);
+    assert!(all.unknown.is_empty(), "no verdict: {:?}", all.unknown);
     all
 }
 
@@ -91,12 +84,12 @@ fn fresh_seeds_of_many_regions_break_nothing() {
 fn more_fresh_seeds_of_many_regions_break_nothing_and_have_all_events() {
     let all = soak(Profile::MultiRaft, MANY_REGION_SEEDS);
     check_liveness(&all);
-    let counts = all.faults.iter().chain(&all.rare);
-    let never: Vec<&String> = counts
-        .filter(|(_, times)| **times == 0)
-        .map(|(name, _)| name)
-        .collect();
-    assert!(never.is_empty(), "never: {never:?}");
+    assert!(
+        all.faults.values().all(|times| *times > 0),
+        "{:?}",
+        all.faults
+    );
+    assert!(all.rare.values().all(|times| *times > 0), "{:?}", all.rare);
     // The limit is 2 % of a thousand seeds. So few seeds can exceed it by chance.
     assert!(all.excused_seeds * 20 <= all.seeds, "{:?}", all.excused);
 }
@@ -110,7 +103,7 @@ fn seeds_that_failed_once_pass() {
         let [profile, seed, why] = words[..] else {
             panic!("no profile, seed and reason: {line}");
         };
-        let profile = Profile::named(profile).expect("a profile");
+        let profile = profile.parse().expect("a profile");
         let report = run(seed.parse().expect("a seed"), profile, None);
         let failures = report.failures.iter();
         failed.extend(failures.map(|failure| format!("{failure}, once {why}")));

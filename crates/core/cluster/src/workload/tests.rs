@@ -37,17 +37,20 @@ fn each_kind_of_command_is_drawn_as_often_as_its_share() {
         batch_permille: 100,
         ..WorkloadPlan::default()
     };
-    let mut counts: BTreeMap<OperationKind, u32> = BTreeMap::new();
+    let mut counts = [0_u32; 7];
     for command in commands(plan) {
-        *counts.entry(OperationKind::of(&command)).or_default() += 1;
+        counts[match command {
+            Command::Put { .. } => 0,
+            Command::Delete { .. } => 1,
+            Command::Append { .. } => 2,
+            Command::Scan { .. } => 3,
+            Command::CompareAndSet { .. } => 4,
+            Command::Batch { .. } => 5,
+            Command::Get { .. } => 6,
+        }] += 1;
     }
-    for kind in OperationKind::ALL {
-        let (count, share) = (counts[&kind], plan.share(kind));
-        assert!(
-            count.abs_diff(share) < 40,
-            "{count} {} of {share}",
-            kind.name()
-        );
+    for (count, share) in counts.into_iter().zip([200, 100, 250, 50, 150, 100, 150]) {
+        assert!(count.abs_diff(share) < 40, "{counts:?}");
     }
 }
 
@@ -187,45 +190,6 @@ fn a_plan_out_of_range_is_not_valid() {
         spoil(&mut plan);
         assert!(!plan.is_valid(), "{nth}");
     }
-}
-
-#[test]
-fn a_plan_knows_the_features_that_it_uses() {
-    let plan = WorkloadPlan {
-        append_permille: 100,
-        client_loop: ClientLoop::Open { open_max: 8 },
-        ..WorkloadPlan::default()
-    };
-    let of = |uses, has_sessions| {
-        let all = ClientFeature::ALL.into_iter();
-        let there = all.filter(|feature| plan.uses(*feature, has_sessions) == uses);
-        there.map(ClientFeature::name).collect::<Vec<_>>()
-    };
-    assert_eq!(
-        of(true, false),
-        [
-            "open loop",
-            "uniform keys",
-            "put",
-            "append",
-            "delete",
-            "get",
-            "timeouts",
-            "retries"
-        ]
-    );
-    assert_eq!(
-        of(false, true),
-        [
-            "closed loop",
-            "Zipf keys",
-            "scan",
-            "compare-and-set",
-            "batch",
-            "column families"
-        ]
-    );
-    assert_eq!(of(true, true).last(), Some(&"sessions"));
 }
 
 /// The events of two clients. Client 1 waits long for each answer. Meanwhile client 2 does many

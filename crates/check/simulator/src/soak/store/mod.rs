@@ -63,27 +63,8 @@ pub(super) fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>, report:
     }
 }
 
-/// See [`crate::soak::seek`].
-pub(super) fn seek(
-    seed: u64,
-    profile: Profile,
-    bug: Option<InjectedBug>,
-    event: u64,
-) -> Vec<String> {
-    let mut soak_run = SoakRun::with_rules(Plan::of(seed, profile, bug), bug);
-    soak_run.stops_at = event;
-    let end = soak_run.finish(&mut SeedReport::new(seed));
-    let mut lines = vec![match end {
-        Ok(()) => format!("it ends before that: {}", soak_run.moment()),
-        Err(reason) => soak_run.failure(seed, &reason).to_string(),
-    }];
-    soak_run.plan.core = soak_run.store_ids();
-    lines.extend(soak_run.peers_in_words());
-    lines
-}
-
 /// See [`crate::soak::end_hashes`].
-pub(super) fn end_hashes(seed: u64) -> (u64, u64) {
+pub(crate) fn end_hashes(seed: u64) -> (u64, u64) {
     let mut plan = Plan::draw(seed, Profile::MultiRaft);
     // WebAssembly cannot catch panics.
     plan.config.host.catch_panics = false;
@@ -122,8 +103,6 @@ struct SoakRun {
     returned_stores: u64,
     /// How many values the soak's own clients wrote. This makes each value unique.
     written_values: u64,
-    /// The run ends at this event.
-    stops_at: u64,
 }
 
 impl SoakRun {
@@ -154,7 +133,6 @@ impl SoakRun {
             corrupt_starts: 0,
             returned_stores: 0,
             written_values: 0,
-            stops_at: u64::MAX,
         }
     }
 
@@ -222,22 +200,11 @@ impl SoakRun {
         drop(self.sim.act(action));
     }
 
-    /// Runs to the end and checks everything, including the history.
-    fn finish(&mut self, report: &mut SeedReport) -> Result<(), Reason> {
-        self.carry_out()?;
-        let history = self.sim.conductor_mut().take_history();
-        self.client_history.add(history);
-        self.judge_history(report)
-    }
-
     /// Advances time to `until`, and checks the invariants after each step.
     fn advance_to(&mut self, until: VirtualTime) -> Result<(), Reason> {
         loop {
             let went_on = self.sim.advance(until);
             self.judge()?;
-            if self.sim.conductor().event().seq >= self.stops_at {
-                return Err(Reason::StopReached);
-            }
             if !went_on {
                 return Ok(());
             }
@@ -280,12 +247,9 @@ impl SoakRun {
         let activity = Activity {
             virtual_us: now.get(),
             leader_us: self.metrics.led_us(now),
-            acknowledged: endings.acknowledged.values().sum(),
+            acknowledged: endings.acknowledged,
         };
         report.activity.insert(self.plan.profile, activity);
-        let has_sessions =
-            self.sim.conductor().settings().sessions == types::settings::Override::On;
-        report.used(&self.plan.clients, has_sessions, &endings.acknowledged);
         let mut effective_faults = self
             .effective_faults
             .clone()

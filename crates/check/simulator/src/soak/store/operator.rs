@@ -14,7 +14,7 @@ use super::SoakRun;
 use cluster::rng::Rng;
 
 /// A command of the operator to a region.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::VariantArray)]
 pub(super) enum RegionCommand {
     /// Splits a region in halves, or at a key.
     Split,
@@ -37,23 +37,6 @@ pub(super) enum RegionCommand {
     Balance,
     /// Cancels the steps that the scheduler is running on the region (also called an operator).
     Cancel,
-}
-
-impl RegionCommand {
-    pub(super) const ALL: [Self; 12] = [
-        Self::Split,
-        Self::Move,
-        Self::Add,
-        Self::Remove,
-        Self::Transfer,
-        Self::Compact,
-        Self::Snapshot,
-        Self::ChangeJointly,
-        Self::Campaign,
-        Self::Service,
-        Self::Balance,
-        Self::Cancel,
-    ];
 }
 
 #[derive(Debug)]

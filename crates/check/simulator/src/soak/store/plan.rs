@@ -1,6 +1,7 @@
 //! What the seed of a store run decides: the cluster, its clients, its faults, and what is healed
 //! at the end.
 
+use strum::VariantArray;
 use types::{
     action::{Action, VALUE_BYTES_MAX},
     id::{MAX_SAFE, StoreId},
@@ -89,7 +90,7 @@ impl Plan {
                     !is_of_regions
                 })
         };
-        let mut kinds = FaultKind::ALL.to_vec();
+        let mut kinds = FaultKind::VARIANTS.to_vec();
         kinds.retain(|kind| swarm(kind, &mut rng) && !FaultKind::OF_HOSTS.contains(kind));
         let is_of_messages = |kind: &FaultKind| FaultKind::OF_MESSAGES.contains(kind);
         let (message_faults, kinds): (Vec<FaultKind>, Vec<FaultKind>) =
@@ -106,7 +107,7 @@ impl Plan {
         let mut region_commands = Vec::new();
         if has_many_regions {
             clients.keys = small(rng.between(20, 60));
-            region_commands = RegionCommand::ALL.to_vec();
+            region_commands = RegionCommand::VARIANTS.to_vec();
             region_commands.retain(|_| rng.happens(SWARM_PERMILLE));
         }
         let mut script = draw_plan(seed, &settings, until, &kinds, timing);

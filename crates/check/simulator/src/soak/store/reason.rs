@@ -35,8 +35,6 @@ pub(super) enum Reason {
         /// What prevents convergence, as a sentence for the report.
         what: String,
     },
-    /// The run reached the event at which it had to stop. This is no failure.
-    StopReached,
 }
 
 impl SoakRun {
@@ -76,7 +74,6 @@ impl SoakRun {
                     .line("R17 liveness", moment, what);
                 (what, self.peers_in_words())
             }
-            Reason::StopReached => (format!("{moment}, nothing is broken"), Vec::new()),
         };
         let preset = self.sim.conductor().settings().preset.name();
         Failure {
