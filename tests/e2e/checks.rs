@@ -278,8 +278,7 @@ async fn a_new_replay_worker_goes_on_with_a_long_history() -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_replay_worker_comes_to_the_hashes_of_the_live_cluster_and_goes_on_from_there()
--> Result<()> {
+async fn replay_worker_reproduces_live_hashes() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         let leader = page.leader().await?;
@@ -309,15 +308,6 @@ async fn the_replay_worker_comes_to_the_hashes_of_the_live_cluster_and_goes_on_f
             let frame = replayed.frame.context("no frame of the moment")?;
             ensure!(frame.event == hashes.event && frame.run_hash == hashes.run);
         }
-        let from = ReplayMoment {
-            event: early.event,
-            now: Some(early.now),
-        };
-        let fork = page.replay(ReplayJob::Fork { from, ms: 2_000 }).await??;
-        let end = fork.hashes.context("no hashes of the end")?;
-        ensure!(end.event > early.event);
-        ensure!(end.now == early.now.plus(2_000_000));
-        ensure!(end.stores.len() == 5);
         let nowhere = ReplayMoment {
             event: types::event::EventId { segment: 9, seq: 9 },
             now: None,

@@ -119,18 +119,6 @@ pub struct Conductor {
     spare: BufferPool,
 }
 
-/// What the host must still do for one store. A host that takes over a run needs this.
-pub(crate) struct Owes {
-    /// Whether the store is starting or running.
-    pub(crate) is_alive: bool,
-    /// Present if its disk must be loaded; true if the whole image is needed.
-    pub(crate) load: Option<bool>,
-    /// Whether the disk takes so long to load that virtual time goes on without it.
-    pub(crate) is_late: bool,
-    /// An open write for which the clock no longer waits.
-    pub(crate) late_write: Option<Cycle>,
-}
-
 /// A round that waits for answers, by store.
 #[derive(Debug, Clone, Default, Serialize)]
 struct OpenRound {
@@ -593,23 +581,16 @@ impl Conductor {
         self.slots.get(&store).is_some_and(|slot| slot.is_full)
     }
 
-    pub(crate) fn owes(&self) -> Vec<(StoreId, Owes)> {
-        let owes = |slot: &Slot| {
-            let (load, is_late) = match slot.life {
-                SlotLife::Starting(Load::Due { loaded: false, .. }) => (true, false),
-                SlotLife::Starting(Load::Late) => (true, true),
-                _ => (false, false),
-            };
-            let write = slot.write.filter(|write| write.due.is_none());
-            let owes = Owes {
-                is_alive: slot.is_alive(),
-                load: load.then_some(!slot.image_known),
-                is_late,
-                late_write: write.map(|write| write.cycle),
-            };
-            (slot.id, owes)
+    /// All stores. For one whose disk the host has yet to load: whether the whole image is needed.
+    pub(crate) fn pending_loads(&self) -> Vec<(StoreId, Option<bool>)> {
+        let pending = |slot: &Slot| {
+            let is_pending = matches!(
+                slot.life,
+                SlotLife::Starting(Load::Due { loaded: false, .. } | Load::Late)
+            );
+            (slot.id, is_pending.then_some(!slot.image_known))
         };
-        self.slots.values().map(owes).collect()
+        self.slots.values().map(pending).collect()
     }
 
     #[must_use]

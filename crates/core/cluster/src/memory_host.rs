@@ -80,14 +80,14 @@ impl<N: Node> MemoryHost<N> {
     ) -> Self {
         let mut host = Self::new(setup);
         host.machines = machines;
-        for (store, owes) in conductor.owes() {
+        for (store, load) in conductor.pending_loads() {
             let late = late.remove(&store);
             let machine = host.machine(store);
             if let Some(write) = late.as_ref().and_then(|late| late.write.as_ref()) {
                 // Delivering the late answer queues this write again.
                 machine.unqueue_write(write.cycle);
             }
-            match owes.load {
+            match load {
                 Some(wants_image) => host.load(store, wants_image),
                 None if machine.node().is_none() => host.crash(store),
                 None => host.flush(conductor, store),

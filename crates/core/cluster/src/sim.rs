@@ -113,22 +113,6 @@ impl<N: Node> Simulation<N> {
         simulation
     }
 
-    /// Continues a run from any moment. `late` are the answers that late stores still owe.
-    pub(crate) fn go_on(
-        conductor: Conductor,
-        (config, setup): (HostConfig, N::Setup),
-        machines: SortedMap<StoreId, Machine<N>>,
-        late: Vec<(StoreId, Box<Output>)>,
-    ) -> Self {
-        let host = SimulatedHost::take_over(config, setup, &conductor, machines, late);
-        Self {
-            conductor,
-            host,
-            script: Vec::new(),
-            recording: Vec::new(),
-        }
-    }
-
     /// Runs the cluster and the script until the time `until`.
     pub fn run_until(&mut self, until: VirtualTime) {
         while self.advance(until) {}

@@ -247,14 +247,6 @@ pub enum OtherRun {
 pub enum ReplayJob {
     /// Replays a segment up to an event, and returns a frame and the hashes of that moment.
     Replay(ReplayMoment),
-    /// Replays up to an event, and then simulates how the cluster continues. Messages in flight at
-    /// that event arrive. Later actions are left out.
-    Fork {
-        /// The moment at which the simulation starts.
-        from: ReplayMoment,
-        /// How long it runs, in milliseconds of virtual time; at most [`FORK_MS_MAX`].
-        ms: u64,
-    },
     /// Replays what is new in the recording, so that its moments are known when the user asks for
     /// them. The conductor gives itself this job.
     Follow,
@@ -365,9 +357,6 @@ pub enum Goal {
     },
 }
 
-/// The longest simulation of a fork, in milliseconds of virtual time.
-pub const FORK_MS_MAX: u64 = 600_000;
-
 /// A moment of a recording.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplayMoment {
@@ -380,7 +369,7 @@ pub struct ReplayMoment {
 /// The result of a replay job.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplayResult {
-    /// For [`ReplayJob::Replay`] and [`ReplayJob::Fork`]: the hashes that a live cluster has there.
+    /// For [`ReplayJob::Replay`]: the hashes that a live cluster has there.
     pub hashes: Option<Hashes>,
     /// The frame of the moment; absent if the job asked for none. [`ReplayJob::Scene`] and
     /// [`ReplayJob::Scenario`] return the moment that the scene is about.

@@ -12,7 +12,7 @@
 //!
 //! The program `replay-worker` ([`start_replay`]) is fetched on demand:
 //!
-//! * `replay` replays, seeks and forks recordings, and checks the clients' history.
+//! * `replay` replays and seeks recordings, and checks the clients' history.
 //! * `continued` is a simulated conductor that resumes a recorded run.
 //! * `handins` checks submissions.
 

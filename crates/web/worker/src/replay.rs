@@ -1,4 +1,4 @@
-//! The role of the replay worker. It replays, seeks and forks recordings, and checks histories, all
+//! The role of the replay worker. It replays and seeks recordings, and checks histories, all
 //! in memory. The conductor may end it at any time without losing data.
 
 use std::cell::Cell;
@@ -10,8 +10,8 @@ use cluster::{
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
 use mutants::RULE_REGISTRIES;
 use protocol::{
-    Answer, BRANCH, ClusterName, Compared, FORK_MS_MAX, Hashes, Query, QueryError, ReplayError,
-    ReplayJob, ReplayMoment, ReplayResult, StoreHash, course::CourseRun,
+    Answer, BRANCH, ClusterName, Compared, Hashes, Query, QueryError, ReplayError, ReplayJob,
+    ReplayMoment, ReplayResult, StoreHash, course::CourseRun,
 };
 use scenario::{Scenario, bug};
 use symptoms::Demo;
@@ -265,16 +265,6 @@ fn work(
             Ok(ReplayResult {
                 hashes: Some(hashes(&end)),
                 ..shown(playback, None)
-            })
-        }
-        ReplayJob::Fork { from, ms } => {
-            go(playback, exactly(from))?;
-            let mut fork = playback.fork().ok_or_else(nowhere)?;
-            fork.run_ms(ms.min(FORK_MS_MAX));
-            Ok(ReplayResult {
-                hashes: Some(hashes(&fork.end())),
-                frame: Some(Box::new(fork.conductor_mut().frame())),
-                ..ReplayResult::default()
             })
         }
         ReplayJob::Go { to, region } => {

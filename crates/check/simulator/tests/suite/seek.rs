@@ -2,7 +2,7 @@
 
 use cluster::{
     Recording, RuleRegistries, Server,
-    replay::{Divergence, Goal, Playback, SeekError, SegmentEnd, replay},
+    replay::{Continuation, Divergence, Goal, Playback, SeekError, SegmentEnd, replay},
     sim::{HostConfig, SimulationConfig},
 };
 use types::{
@@ -80,62 +80,6 @@ fn an_event_within_a_round_shows_the_end_of_the_round() {
     let shared = stands.windows(2).filter(|two| two[0] == two[1]).count();
     assert!(shared > 10, "only {shared} events share a round");
     assert!(stands.is_sorted());
-}
-
-#[test]
-fn a_fork_without_faults_is_equal_to_the_run() {
-    for seed in 0..8 {
-        let until = seconds(8);
-        let mut config = simulator::random_config(seed, until);
-        config.script.clear();
-        let mut sim = Sim::new(config);
-        sim.run_until(seconds(3));
-        let middle = sim.end();
-        sim.run_until(until);
-        let mut playback = playback(&mut sim);
-        hashes_at(&mut playback, middle.event, Some(middle.now));
-        let mut fork = playback.fork().expect("a moment is shown");
-        assert_eq!(fork.end(), middle, "seed {seed}");
-        fork.run_until(until);
-        assert_eq!(fork.end(), sim.end(), "seed {seed}");
-    }
-}
-
-#[test]
-fn a_fork_does_not_contain_later_actions() {
-    let mut sim = Sim::new(SimulationConfig::without_faults(5));
-    sim.run_ms(2_000);
-    let middle = sim.end();
-    crash(&mut sim, store(1));
-    sim.run_ms(2_000);
-    let mut playback = playback(&mut sim);
-    hashes_at(&mut playback, middle.event, None);
-    let mut fork = playback.fork().expect("a moment is shown");
-    fork.run_ms(2_000);
-    assert_eq!(fork.conductor().running().len(), 5);
-    assert_eq!(sim.conductor().running().len(), 4);
-}
-
-#[test]
-fn a_fork_of_a_run_with_faults_makes_progress() {
-    for seed in 0..12 {
-        let until = seconds(6);
-        let mut config = simulator::random_config(seed, until);
-        config.host = HostConfig::unreliable(seed);
-        let mut sim = Sim::new(config);
-        sim.run_until(until);
-        let mut playback = playback(&mut sim);
-        let last = sim.conductor().event();
-        for part in 1..6 {
-            let seq = last.seq * part / 6;
-            let event = EventId { seq, ..last };
-            hashes_at(&mut playback, event, None);
-            let mut fork = playback.fork().expect("a moment is shown");
-            let before = fork.conductor().event();
-            fork.run_ms(1_000);
-            assert!(fork.conductor().event() > before, "seed {seed}, {event}");
-        }
-    }
 }
 
 #[test]
@@ -645,19 +589,19 @@ fn a_run_pauses_where_a_search_finds_the_first_moment() {
         };
         playback.go(search).expect("it happened");
         let found = playback.hashes().expect("a moment is shown");
-        // Later actions are not part of the moment.
-        let mut run = playback.fork().expect("a moment is shown");
-        assert!(!run.conductor_mut().take_reached());
         playback.go(Goal::Back).expect("it goes back");
-        run = playback.fork().expect("a moment is shown");
-        run.conductor_mut().run_until(Some(until));
-        while run.conductor().is_round_open() || run.conductor().event() < found.event {
-            assert!(
-                !run.conductor_mut().take_reached(),
-                "{until:?} is met too early"
-            );
-            assert!(run.advance(found.now), "{until:?} is not met");
+        let excerpt = playback.excerpt().expect("a moment is shown");
+        let run = Continuation::<Server>::new(excerpt, RuleRegistries::default());
+        let run = run.and_then(|run| run.advance(found.now));
+        let mut run = run.expect("the excerpt replays").finish();
+        let (conductor, host) = (&mut run.conductor, &mut run.host);
+        conductor.run_until(Some(until));
+        while conductor.event() < found.event {
+            assert!(!conductor.take_reached(), "{until:?} is met too early");
+            let is_open = host.open_round(conductor, |conductor| conductor.next(found.now));
+            assert!(is_open, "{until:?} is not met");
+            host.close_round(conductor);
         }
-        assert!(run.conductor_mut().take_reached(), "{until:?} is not met");
+        assert!(conductor.take_reached(), "{until:?} is not met");
     }
 }

@@ -29,7 +29,6 @@ use crate::{
     recording::{Checkpoint, ExternalInput, INSTANT_MAX, Recording, RecordingError, Segment},
     round::Next,
     saved::SavedCluster,
-    sim::{HostConfig, Simulation},
 };
 
 /// How many keyframes are kept. Under load each takes up to two megabytes. A playback that follows
@@ -464,18 +463,6 @@ impl<N: Node> Playback<N> {
     #[must_use]
     pub fn disk(&self, store: StoreId) -> Option<DiskImage> {
         Some(self.shown()?.machines.get(&store)?.disk().image())
-    }
-
-    /// A simulation that continues from here, on a host without late answers. The later actions,
-    /// delays and crashes of the recorded run do not happen in it. Stores that are down lose their
-    /// pending writes.
-    #[must_use]
-    pub fn fork(&self) -> Option<Simulation<N>> {
-        let here = self.shown()?.clone();
-        let host = HostConfig::new(here.conductor.run_hash());
-        let late = here.late.into_iter().collect();
-        let host = (host, self.setup.clone());
-        Some(Simulation::go_on(here.conductor, host, here.machines, late))
     }
 }
 

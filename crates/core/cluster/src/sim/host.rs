@@ -242,43 +242,6 @@ impl<N: Node> SimulatedHost<N> {
         }
     }
 
-    /// Continues a run that another host, or a replay, has begun.
-    pub(super) fn take_over(
-        config: HostConfig,
-        setup: N::Setup,
-        conductor: &Conductor,
-        machines: SortedMap<StoreId, Machine<N>>,
-        late: Vec<(StoreId, Box<Output>)>,
-    ) -> Self {
-        let mut host = Self::new(config, setup);
-        host.machines = machines;
-        for (store, output) in late {
-            host.delay(store, LateKind::Answer(output));
-        }
-        for (store, owes) in conductor.owes() {
-            host.machines.entry(store).or_insert_with(Machine::new);
-            if let Some(image) = owes.load {
-                host.loading.insert(store, image);
-                if owes.is_late {
-                    host.delay(store, LateKind::Load);
-                }
-            }
-            if let Some(cycle) = owes.late_write {
-                host.delay(store, LateKind::Disk(cycle));
-            }
-            if conductor.is_disk_full(store) {
-                host.full.insert(store);
-            }
-            // The open writes of an earlier process are lost, also if the store is starting again.
-            if (!owes.is_alive || owes.load.is_some())
-                && let Some(machine) = host.machines.get_mut(&store)
-            {
-                machine.crash(0, |_| {});
-            }
-        }
-        host
-    }
-
     pub(super) const fn setup(&self) -> &N::Setup {
         &self.setup
     }
