@@ -12,11 +12,10 @@ use std::time::Instant;
 
 use cluster::{
     ClientLoop, ClusterConfig, History, KeyChoice, Server, WorkloadPlan,
-    checker_adapter::CheckerAdapter,
     sim::{HostConfig, Simulation, SimulationConfig},
 };
 use linearizability::{Budget, Verdict};
-use types::{raft::ConfState, settings::Settings, time::VirtualTime};
+use types::{settings::Settings, time::VirtualTime};
 
 /// Runs per case, each with its own seed. The median is printed.
 const RUNS: u64 = 7;
@@ -70,15 +69,16 @@ fn run(seed: u64, workload: Option<WorkloadPlan>, seconds: u64) {
         host: HostConfig::new(seed),
     });
     sim.conductor_mut().stop_recording();
-    let region = sim.conductor().region();
-    let voters = ConfState::of_voters(region.peers.iter().map(|peer| peer.id).collect());
-    sim.watch(CheckerAdapter::new(region.id, &voters));
+    sim.conductor_mut().watch();
     let mut history = History::default();
     for second in 1..=seconds {
         sim.run_until(VirtualTime::new(second * 1_000_000));
         history.extend(sim.conductor_mut().take_history());
     }
-    assert!(sim.violation().is_none(), "seed {seed} breaks an invariant");
+    assert!(
+        sim.conductor().violation().is_none(),
+        "seed {seed} breaks an invariant"
+    );
     let operations = history.convert().expect("a complete history").operations;
     let history = linearizability::History::new(operations).expect("a well-formed history");
     let verdict = linearizability::check(&history, Budget::default()).verdict;

@@ -1,131 +1,54 @@
 //! Passes the events of a simulated host to a [`Checker`].
 
 use invariants::{
-    Checker, ConvergenceInput, Counts, DataChange, DiskChange, LogChange, Moment, Observation,
-    PeerOnDisk, PeerSeen, ProgressTold, Violation,
+    Checker, DataChange, DiskChange, LogChange, Moment, Observation, PeerOnDisk, Violation,
 };
 use raftstore::rows::{ApplyState, LogRun, PeerState, RaftState, RegionState};
 use serde::de::DeserializeOwned;
 use types::{
     codec,
     disk::{DiskWrite, Row, RowKey, RowOp},
-    event::EventId,
-    id::{RegionId, StoreId},
+    id::RegionId,
     raft::{ConfState, LogIndex},
     sorted::SortedMap,
-    time::VirtualTime,
+    store::Region,
 };
 
 use crate::host_event::{HostEvent, Observed};
 
-/// A [`Checker`] that takes the events of a simulated host.
-#[derive(Debug, Clone, Default)]
-pub struct CheckerAdapter {
-    checker: Checker,
+/// Creates a checker for a new cluster in which all peers of the first region are voters.
+#[must_use]
+pub fn new_checker(first: &Region) -> Checker {
+    let voters = first.peers.iter().map(|peer| peer.id).collect();
+    let mut checker = Checker::new();
+    checker.begin();
+    checker.bootstrap(first.id, &ConfState::of_voters(voters));
+    checker
 }
 
-impl CheckerAdapter {
-    /// Creates a checker for a new cluster. Its first region has the members `membership`.
-    #[must_use]
-    pub fn new(region: RegionId, membership: &ConfState) -> Self {
-        let mut checker = Checker::new();
-        checker.begin();
-        checker.bootstrap(region, membership);
-        Self { checker }
+/// Checks events that the host has collected, in order.
+///
+/// # Errors
+///
+/// The first [`Violation`].
+pub fn check_events(checker: &mut Checker, events: &[Observed]) -> Result<(), Box<Violation>> {
+    for observed in events {
+        let observation = match &observed.host_event {
+            HostEvent::Fact(fact) => Observation::Fact(fact),
+            HostEvent::Sent(message) => Observation::Sent(message),
+            HostEvent::Written(change) => Observation::Disk(change),
+            HostEvent::Data(change) => Observation::Data(change),
+            HostEvent::Asked(request) => Observation::Asked(request),
+            HostEvent::Answered(reply) => Observation::Answered(reply),
+            HostEvent::Routed(reply) => Observation::Routed(reply),
+            HostEvent::Down => Observation::Down,
+            // `HostEvent::Down` follows.
+            HostEvent::Stopped(_) => continue,
+        };
+        let (at, event) = (observed.at, observed.event);
+        checker.observe(Moment { at, event }, observed.store, observation)?;
     }
-
-    /// Checks events that the host has collected, in order.
-    ///
-    /// # Errors
-    ///
-    /// The first [`Violation`].
-    pub fn take(&mut self, observed: &[Observed]) -> Result<(), Box<Violation>> {
-        for observed in observed {
-            let moment = Moment {
-                at: observed.at,
-                event: observed.event,
-            };
-            let seen = match &observed.host_event {
-                HostEvent::Fact(fact) => Observation::Fact(fact),
-                HostEvent::Sent(message) => Observation::Sent(message),
-                HostEvent::Written(change) => Observation::Disk(change),
-                HostEvent::Data(change) => Observation::Data(change),
-                HostEvent::Asked(request) => Observation::Asked(request),
-                HostEvent::Answered(reply) => Observation::Answered(reply),
-                HostEvent::Routed(reply) => Observation::Routed(reply),
-                HostEvent::Down => Observation::Down,
-                // `HostEvent::Down` follows.
-                HostEvent::Stopped(_) => continue,
-            };
-            self.observe(moment, observed.store, seen)?;
-        }
-        Ok(())
-    }
-
-    /// Checks one observation.
-    ///
-    /// # Errors
-    ///
-    /// The [`Violation`], if there is one.
-    pub fn observe(
-        &mut self,
-        moment: Moment,
-        store: StoreId,
-        seen: Observation<'_>,
-    ) -> Result<(), Box<Violation>> {
-        self.checker.observe(moment, store, seen)
-    }
-
-    /// Checks what a leader knows about its followers.
-    ///
-    /// # Errors
-    ///
-    /// The [`Violation`], if there is one.
-    pub fn progress(
-        &mut self,
-        at: VirtualTime,
-        event: EventId,
-        store: StoreId,
-        told: ProgressTold<'_>,
-    ) -> Result<(), Box<Violation>> {
-        let moment = Moment { at, event };
-        self.observe(moment, store, Observation::Progress(told))
-    }
-
-    /// Checks that a region has converged after all faults have ended.
-    ///
-    /// # Errors
-    ///
-    /// A [`Violation`] that names the difference.
-    pub fn converged(
-        &self,
-        at: VirtualTime,
-        event: EventId,
-        input: &ConvergenceInput<'_>,
-    ) -> Result<(), Box<Violation>> {
-        self.checker.converged(Moment { at, event }, input)
-    }
-
-    /// Checks that after all faults have ended, the stores have exactly the peers that they should
-    /// have.
-    ///
-    /// # Errors
-    ///
-    /// A [`Violation`] that names a missing or surplus peer.
-    pub fn regions_converged(
-        &self,
-        at: VirtualTime,
-        event: EventId,
-        peers: &[PeerSeen],
-    ) -> Result<(), Box<Violation>> {
-        self.checker.regions_converged(Moment { at, event }, peers)
-    }
-
-    /// Counts of what was checked.
-    #[must_use]
-    pub fn counts(&self) -> Counts {
-        self.checker.counts()
-    }
+    Ok(())
 }
 
 /// The changes of a store's write, one for each region.

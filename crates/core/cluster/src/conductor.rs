@@ -329,6 +329,15 @@ impl Conductor {
         self.event
     }
 
+    /// The current virtual time and event.
+    #[must_use]
+    pub const fn moment(&self) -> Moment {
+        Moment {
+            at: self.now,
+            event: self.event,
+        }
+    }
+
     /// The hash of the run: over all events and all answers, except their facts.
     #[must_use]
     pub const fn run_hash(&self) -> u64 {
@@ -511,10 +520,7 @@ impl Conductor {
     }
 
     fn notify_monitor(&mut self, tell: impl FnOnce(&mut InvariantMonitor, Moment)) {
-        let moment = Moment {
-            at: self.now,
-            event: self.event,
-        };
+        let moment = self.moment();
         if let Some(invariant_monitor) = &mut self.invariant_monitor {
             tell(invariant_monitor, moment);
         }

@@ -16,12 +16,11 @@ use types::{
     disk::DiskWrite,
     id::{Cycle, StoreId},
     io::Output,
-    raft::ConfState,
     sorted::SortedMap,
     store::{Region, Request},
 };
 
-use crate::checker_adapter::changes;
+use crate::checker_adapter::{changes, new_checker};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct InvariantMonitor {
@@ -47,14 +46,8 @@ impl InvariantMonitor {
     /// Creates a monitor. `fresh` is the first region of a new cluster. Without it, the disks are
     /// not empty, and the stores report their regions when they start.
     pub(crate) fn new(fresh: Option<&Region>) -> Self {
-        let mut checker = Checker::new();
-        if let Some(region) = fresh {
-            checker.begin();
-            let voters = region.peers.iter().map(|peer| peer.id).collect();
-            checker.bootstrap(region.id, &ConfState::of_voters(voters));
-        }
         Self {
-            checker,
+            checker: fresh.map(new_checker).unwrap_or_default(),
             ..Self::default()
         }
     }

@@ -8,7 +8,6 @@ mod event_log;
 mod host;
 mod script_step;
 
-use invariants::{Counts, Violation};
 use raftstore::image::MemoryDisk;
 use types::{
     action::{Acted, Action, MessageAction, Misuse},
@@ -25,7 +24,6 @@ pub use host::{HostConfig, HostCounts};
 pub use script_step::{CrashPoint, ScriptStep};
 
 use crate::{
-    checker_adapter::CheckerAdapter,
     conductor::{ClusterConfig, Conductor},
     host_event::Observed,
     node::{Machine, Node, check_rules},
@@ -283,24 +281,6 @@ impl<N: Node> Simulation<N> {
     /// The events since the last call, if [`HostConfig::observe`] is set.
     pub fn take_observed(&mut self) -> Vec<Observed> {
         self.host.event_log_mut().take()
-    }
-
-    /// Checks all events of the host from now on, as they happen. This needs less memory than
-    /// [`Simulation::take_observed`].
-    pub fn watch(&mut self, watch: CheckerAdapter) {
-        self.host.event_log_mut().watch(watch);
-    }
-
-    /// The first violation since [`Simulation::watch`].
-    #[must_use]
-    pub fn violation(&self) -> Option<&Violation> {
-        self.host.event_log().violation()
-    }
-
-    /// Counts of what was checked since [`Simulation::watch`].
-    #[must_use]
-    pub fn watched(&self) -> Option<Counts> {
-        self.host.event_log().counts()
     }
 
     #[must_use]

@@ -11,8 +11,8 @@ mod support;
 
 use std::collections::BTreeMap;
 
-use cluster::checker_adapter::{CheckerAdapter, changes, data_change};
-use invariants::{Moment, Observation};
+use cluster::checker_adapter::{changes, data_change};
+use invariants::{Checker, Moment, Observation};
 use raftstore::RuleRegistry;
 use types::{
     id::{ClientId, PeerId, RegionId, StoreId},
@@ -164,7 +164,9 @@ static SCRIPTS: [Script; 2] = [
 /// Checks the invariants at every event. `what` names the run in a failure.
 fn check_invariants(what: String) -> Observer {
     let voters = (1..=3).map(PeerId::new).collect();
-    let mut checker = CheckerAdapter::new(R1, &ConfState::of_voters(voters));
+    let mut checker = Checker::new();
+    checker.begin();
+    checker.bootstrap(R1, &ConfState::of_voters(voters));
     Box::new(move |now, event, store, store_event| {
         let at = VirtualTime::new(now.get());
         let mut observe = |observation: Observation<'_>| {

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use cluster::{
-    checker_adapter::CheckerAdapter,
+    checker_adapter::{check_events, new_checker},
     sim::{CrashPoint, ScriptStep, SimulationConfig},
 };
 use invariants::Invariant;
@@ -15,7 +15,7 @@ use types::{
     frame::{Life, MessageDetail, OperationState, StoreFrame},
     id::StoreId,
     io::Stop,
-    raft::{ConfState, LogIndex, Role},
+    raft::{LogIndex, Role},
     store::ReadMode,
     time::ClockRate,
 };
@@ -294,19 +294,12 @@ fn a_wiped_machine_keeps_its_links_and_its_new_id_after_a_reload() {
     check_replay(&mut sim);
 }
 
-/// A checker for a run from its beginning.
-fn watch(sim: &Sim) -> CheckerAdapter {
-    let region = sim.conductor().region();
-    let peers = region.peers.iter().map(|peer| peer.id).collect();
-    CheckerAdapter::new(region.id, &ConfState::of_voters(peers))
-}
-
 /// Wipes stores that keep their ids, one after the other. Returns the violation that this causes.
 fn forgetful(seed: u64, identity: Identity) -> Option<invariants::Violation> {
     let mut config = SimulationConfig::without_faults(seed);
     config.host.observe = true;
     let mut sim = Sim::new(config);
-    let mut watch = watch(&sim);
+    let mut watch = new_checker(sim.conductor().region());
     for _ in 0..2 {
         wait_for_leader(&mut sim, &[]);
         write(&mut sim, "key", "value");
@@ -314,7 +307,7 @@ fn forgetful(seed: u64, identity: Identity) -> Option<invariants::Violation> {
         crash(&mut sim, store);
         assert!(sim.act(Action::Wipe { store, identity }).is_ok());
         sim.run_ms(1_000);
-        if let Err(violation) = watch.take(&sim.take_observed()) {
+        if let Err(violation) = check_events(&mut watch, &sim.take_observed()) {
             return Some(*violation);
         }
         if identity == Identity::New {
@@ -353,13 +346,13 @@ fn a_crash_at_each_named_point_loses_nothing() {
                 config.script.push((seconds(turn), step));
             }
             let mut sim = Sim::new(config);
-            let mut watch = watch(&sim);
+            let mut watch = new_checker(sim.conductor().region());
             for _ in 0..100 {
                 sim.run_ms(80);
-                watch.take(&sim.take_observed()).expect("nothing is broken");
+                check_events(&mut watch, &sim.take_observed()).expect("nothing is broken");
             }
             converge(&mut sim);
-            watch.take(&sim.take_observed()).expect("nothing is broken");
+            check_events(&mut watch, &sim.take_observed()).expect("nothing is broken");
             check_replay(&mut sim);
             let counts = sim.counts();
             fired[nth] += [

@@ -11,9 +11,8 @@ use types::{
     frame::Owed,
     id::{Cycle, StoreId},
     io::{Input, Output},
-    raft::{MessageBody, RaftFact, Role},
+    raft::{RaftFact, Role},
     sorted::{SortedMap, SortedSet},
-    store::StoreMessage,
     time::VirtualTime,
     view::{Fact, FactBody, RegionChange},
 };
@@ -21,6 +20,7 @@ use types::{
 use crate::{
     conductor::{Conductor, has_voted},
     fault_counts::{holds_raft_state, installs, writes_entries},
+    host_event::HostEvent,
     node::{Machine, Node},
     parts::Part,
     rng::Rng,
@@ -155,15 +155,6 @@ fn reports_durable_write(round: &Round, store: StoreId) -> bool {
     }
 }
 
-/// Whether the leader counts a message as in flight.
-fn counts_as_in_flight(message: &StoreMessage) -> bool {
-    match message.body.raft().map(|message| &message.body) {
-        Some(MessageBody::Append { entries, .. }) => !entries.is_empty(),
-        Some(MessageBody::Snapshot { .. }) => true,
-        _ => false,
-    }
-}
-
 /// Whether a store is a leader after these facts. Absent if they do not change its role.
 fn leads_after(facts: &[Fact]) -> Option<bool> {
     let role = |fact: &Fact| match &fact.body {
@@ -284,10 +275,6 @@ impl<N: Node> SimulatedHost<N> {
             parts.extend(machine.parts(*store));
         }
         parts
-    }
-
-    pub(super) const fn event_log(&self) -> &EventLog {
-        &self.event_log
     }
 
     pub(super) const fn event_log_mut(&mut self) -> &mut EventLog {
@@ -411,7 +398,7 @@ impl<N: Node> SimulatedHost<N> {
         self.loading.remove(&store);
         self.late
             .retain(|late| late.store != store || matches!(late.kind, LateKind::Start));
-        let mut call_log = self.event_log.call_log(conductor);
+        let (log, moment) = (&mut self.event_log, conductor.moment());
         let Some(machine) = self.machines.get_mut(&store) else {
             return;
         };
@@ -422,9 +409,9 @@ impl<N: Node> SimulatedHost<N> {
         if self.unwritable.remove(&store) {
             durable = 0;
         }
-        let lost = machine.crash(durable, |write| call_log.written(store, write));
+        let lost = machine.crash(durable, |write| log.written(moment, store, write));
         if was_there {
-            call_log.down(store);
+            log.push(moment, store, || HostEvent::Down);
         }
         if durable > 0 {
             self.counts.open_writes_kept += 1;
@@ -559,12 +546,12 @@ impl<N: Node> SimulatedHost<N> {
     fn call(&mut self, conductor: &mut Conductor, delivery: &Delivery) -> Box<Output> {
         let store = delivery.store;
         let (spare, crashes_at_vote) = (conductor.take_spare(), conductor.crashes_at_vote(store));
-        let mut call_log = self.event_log.call_log(conductor);
+        let (log, moment) = (&mut self.event_log, conductor.moment());
         if let StoreRequest::Handle(envelope) = &delivery.request {
             let inputs = envelope.inputs.iter().map(|delivered| &delivered.input);
             for input in inputs.clone() {
                 if let Input::Request(request) = input {
-                    call_log.asked(store, request);
+                    log.push(moment, store, || HostEvent::Asked(request.clone()));
                 }
             }
             let messages = inputs.filter(|input| matches!(input, Input::Message(_)));
@@ -598,25 +585,19 @@ impl<N: Node> SimulatedHost<N> {
         let done = output.replies.iter().filter(|reply| reply.result.is_ok());
         self.counts.requests_done += u64::try_from(done.count()).expect("few replies");
         for fact in &output.facts {
-            call_log.fact(store, fact);
+            log.push(moment, store, || HostEvent::Fact(fact.clone()));
         }
         for message in &output.messages {
-            call_log.sent(store, message);
+            log.push(moment, store, || HostEvent::Sent(message.clone()));
         }
         for reply in &output.replies {
-            call_log.answered(store, reply);
+            log.push(moment, store, || HostEvent::Answered(reply.clone()));
         }
         for reply in &output.routes {
-            call_log.routed(store, reply);
+            log.push(moment, store, || HostEvent::Routed(reply.clone()));
         }
         if let Some(stop) = &output.stop {
-            call_log.stopped(store, stop);
-        }
-        // The limits of messages in flight can only be broken by a send.
-        if output.messages.iter().any(counts_as_in_flight)
-            && let Some(node) = machine.node()
-        {
-            call_log.check_progress(store, node);
+            log.push(moment, store, || HostEvent::Stopped(stop.clone()));
         }
         output
     }
@@ -658,14 +639,14 @@ impl<N: Node> SimulatedHost<N> {
 
     fn durable(&mut self, conductor: &mut Conductor, store: StoreId, cycle: Cycle) {
         let dies = self.write_reaches_crash_point(store);
-        let mut call_log = self.event_log.call_log(conductor);
+        let (log, moment) = (&mut self.event_log, conductor.moment());
         let machine = self.machines.get_mut(&store).expect("a store that writes");
         if machine.next_write().is_some_and(holds_raft_state) {
             self.wrote_raft_state.insert(store);
         } else {
             self.wrote_raft_state.remove(&store);
         }
-        if let Err(missing) = machine.flush(cycle, |write| call_log.written(store, write)) {
+        if let Err(missing) = machine.flush(cycle, |write| log.written(moment, store, write)) {
             panic!("{store} never wrote cycle {cycle}: {missing:?}");
         }
         if dies {

@@ -8,7 +8,7 @@ mod steps;
 
 use std::{collections::BTreeMap, fmt};
 
-use invariants::{Counts, Violation};
+use invariants::{Checker, Counts, Observation, Violation};
 use raft::{CORRECT, Rules};
 use types::{
     action::Action,
@@ -22,7 +22,7 @@ use types::{
 use super::{GroupNode, state_lines::StateLines};
 use crate::{FaultKind, soak::SoakMetrics};
 use cluster::{
-    HostEvent, Observed, checker_adapter::CheckerAdapter, progress_probe, rng::Rng, sim::Simulation,
+    HostEvent, Observed, checker_adapter::check_events, progress_probe, rng::Rng, sim::Simulation,
 };
 use plan::TrialPlan;
 use steps::{StepEffects, Transferee};
@@ -178,7 +178,7 @@ struct TrialRun {
     plan: TrialPlan,
     rng: Rng,
     sim: Simulation<GroupNode>,
-    checker: CheckerAdapter,
+    checker: Checker,
     metrics: SoakMetrics,
     effects: StepEffects,
     /// Stores that must stay down.
@@ -198,7 +198,9 @@ impl TrialRun {
         sim.conductor_mut().stop_recording();
         let region = sim.conductor().region();
         let peers = region.peers.iter().map(|peer| peer.id);
-        let checker = CheckerAdapter::new(region.id, &plan.setup.first_members(peers));
+        let mut checker = Checker::new();
+        checker.begin();
+        checker.bootstrap(region.id, &plan.setup.first_members(peers));
         let metrics = SoakMetrics::of(region.id);
         Self {
             trial: *trial,
@@ -332,8 +334,7 @@ impl TrialRun {
             return observed.iter().find_map(stopped).map_or(Ok(()), Err);
         }
         self.metrics.take(&observed);
-        let taken = self.checker.take(&observed);
-        taken.map_err(Reason::Violation)?;
+        check_events(&mut self.checker, &observed).map_err(Reason::Violation)?;
         let mut last = None;
         for seen in &observed {
             if let Some(reason) = stopped(seen) {
@@ -364,12 +365,12 @@ impl TrialRun {
     }
 
     fn judge_progress(&mut self, store: StoreId) -> Result<(), Reason> {
-        let (at, event) = (self.now(), self.sim.conductor().event());
+        let moment = self.sim.conductor().moment();
         let region = self.sim.conductor().region().id;
         let (limits, checker) = (&self.plan.setup.limits, &mut self.checker);
         let judged = self.sim.node(store).and_then(|node| {
             progress_probe::judge(region, node.raft(), limits, |progress| {
-                checker.progress(at, event, store, progress)
+                checker.observe(moment, store, Observation::Progress(progress))
             })
         });
         judged.unwrap_or(Ok(())).map_err(Reason::Violation)

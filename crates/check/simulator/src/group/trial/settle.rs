@@ -8,7 +8,7 @@ use types::{
     id::{MAX_SAFE, PeerId, StoreId},
     raft::{ConfChange, EntryKind, LogIndex, Preset},
     store::{AdminCommand, ColumnFamily, Command},
-    time::{US_PER_MS, VirtualTime},
+    time::US_PER_MS,
 };
 
 use super::{Reason, TrialRun};
@@ -218,8 +218,9 @@ impl TrialRun {
             stores,
             written,
         };
-        let (at, event): (VirtualTime, _) = (self.now(), self.sim.conductor().event());
-        let judged = self.checker.converged(at, event, &input);
+        let judged = self
+            .checker
+            .converged(self.sim.conductor().moment(), &input);
         judged.map_err(Reason::Violation)
     }
 }

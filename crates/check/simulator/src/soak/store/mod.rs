@@ -14,12 +14,9 @@ mod text;
 
 use std::collections::BTreeMap;
 
-use invariants::Moment;
+use invariants::{Checker, Moment};
 use linearizability::{Budget, History, Verdict, check};
-use types::{
-    action::Action, id::StoreId, io::Stop, raft::ConfState, scheduler::OperatorEnd,
-    time::VirtualTime,
-};
+use types::{action::Action, id::StoreId, io::Stop, scheduler::OperatorEnd, time::VirtualTime};
 
 use super::{
     Activity, ExpectedUnavailable, InjectedBug, Profile, RareEvent, SeedReport, SoakMetrics,
@@ -27,7 +24,9 @@ use super::{
 };
 use crate::FaultKind;
 use cluster::{
-    HostEvent, Observed, RuleRegistries, Server, checker_adapter::CheckerAdapter, key_of,
+    HostEvent, Observed, RuleRegistries, Server,
+    checker_adapter::{check_events, new_checker},
+    key_of,
     sim::Simulation,
 };
 use message_faults::MessageFaults;
@@ -89,7 +88,7 @@ enum End {
 struct SoakRun {
     plan: Plan,
     sim: Simulation<Server>,
-    checker: CheckerAdapter,
+    checker: Checker,
     metrics: SoakMetrics,
     client_history: ClientHistory,
     message_faults: MessageFaults,
@@ -115,8 +114,7 @@ impl SoakRun {
         let mut sim = Simulation::<Server>::with_setup(plan.config.clone(), rule_registries);
         sim.conductor_mut().stop_recording();
         let region = sim.conductor().region();
-        let voters = region.peers.iter().map(|peer| peer.id).collect();
-        let checker = CheckerAdapter::new(region.id, &ConfState::of_voters(voters));
+        let checker = new_checker(region);
         let metrics = SoakMetrics::of(region.id);
         let seed = plan.config.host.seed;
         let message_faults = MessageFaults::new(seed, plan.message_faults.clone());
@@ -167,8 +165,7 @@ impl SoakRun {
     }
 
     fn moment(&self) -> Moment {
-        let (at, event) = (self.now(), self.sim.conductor().event());
-        Moment { at, event }
+        self.sim.conductor().moment()
     }
 
     fn carry_out(&mut self) -> Result<End, Reason> {
@@ -214,7 +211,7 @@ impl SoakRun {
     fn judge(&mut self) -> Result<(), Reason> {
         let observed = self.sim.take_observed();
         self.metrics.take(&observed);
-        self.checker.take(&observed).map_err(Reason::Violation)?;
+        check_events(&mut self.checker, &observed).map_err(Reason::Violation)?;
         let mut spoke: Vec<StoreId> = observed.iter().map(|observed| observed.store).collect();
         spoke.dedup();
         for store in spoke {

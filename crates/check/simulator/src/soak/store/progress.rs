@@ -1,5 +1,6 @@
 //! Checks after every event what leaders know about their followers (R15).
 
+use invariants::Observation;
 use types::id::StoreId;
 
 use super::{Reason, SoakRun};
@@ -8,12 +9,12 @@ use cluster::Node;
 impl SoakRun {
     /// Checks the progress that leaders on this store record for their followers.
     pub(super) fn judge_progress(&mut self, store: StoreId) -> Result<(), Reason> {
-        let (at, event) = (self.now(), self.sim.conductor().event());
+        let moment = self.moment();
         let (checker, mut judged) = (&mut self.checker, Ok(()));
         if let Some(node) = self.sim.node(store) {
             node.probe_progress(&mut |progress| {
                 if judged.is_ok() {
-                    judged = checker.progress(at, event, store, progress);
+                    judged = checker.observe(moment, store, Observation::Progress(progress));
                 }
             });
         }

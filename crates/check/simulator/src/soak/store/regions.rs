@@ -142,14 +142,12 @@ impl SoakRun {
             let Some(written) = writes.get(id).and_then(FinalWrite::written) else {
                 return Err(stuck(Some(*id), "it accepts no write"));
             };
-            let conductor = self.sim.conductor();
             let input = ConvergenceInput {
                 region: *id,
                 stores: &newest.homes,
                 written,
             };
-            let (now, event) = (conductor.now(), conductor.event());
-            let judged = self.checker.converged(now, event, &input);
+            let judged = self.checker.converged(self.moment(), &input);
             judged.map_err(Reason::Violation)?;
         }
         self.check_shapes(newest)?;
@@ -188,10 +186,7 @@ impl SoakRun {
                 shape: newest.region.clone(),
             })
         }));
-        let conductor = self.sim.conductor();
-        let judged = self
-            .checker
-            .regions_converged(conductor.now(), conductor.event(), &peers);
+        let judged = self.checker.regions_converged(self.moment(), &peers);
         judged.map_err(Reason::Violation)
     }
 

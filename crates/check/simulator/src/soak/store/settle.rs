@@ -222,9 +222,7 @@ impl SoakRun {
             stores: &self.plan.core,
             written,
         };
-        let judged = self
-            .checker
-            .converged(conductor.now(), conductor.event(), &input);
+        let judged = self.checker.converged(self.moment(), &input);
         judged.map_err(Reason::Violation)
     }
 

@@ -2,7 +2,7 @@ use types::{
     action::{Action, Identity, OperationId},
     frame::OperationState,
     id::{RegionId, StoreId},
-    raft::Preset,
+    raft::{ConfState, Preset},
     scheduler::OperatorRequest,
     time::US_PER_MS,
 };

@@ -3,7 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use cluster::{History, HistoryEvent, Node, checker_adapter::CheckerAdapter, sim::Simulation};
+use cluster::{
+    History, HistoryEvent, Node,
+    checker_adapter::{check_events, new_checker},
+    sim::Simulation,
+};
 use invariants::Counts;
 use raftstore::rows::{self, Content};
 use types::{
@@ -11,7 +15,6 @@ use types::{
     codec,
     frame::OperationState,
     id::{ClientId, StoreId},
-    raft::ConfState,
     store::{Command, Proposal},
 };
 
@@ -19,22 +22,21 @@ use super::{Sim, all};
 
 /// Checks the invariants of Raft during a run.
 pub(crate) struct Invariants {
-    watch: CheckerAdapter,
+    watch: invariants::Checker,
 }
 
 impl Invariants {
     /// For a run whose first region has a peer on every store.
     pub(crate) fn of<N: Node>(sim: &Simulation<N>) -> Self {
         let region = sim.conductor().region();
-        let voters = region.peers.iter().map(|peer| peer.id).collect();
-        let watch = CheckerAdapter::new(region.id, &ConfState::of_voters(voters));
+        let watch = new_checker(region);
         Self { watch }
     }
 
     /// Checks the events since the last call. Panics if an invariant is violated.
     pub(crate) fn judge<N: Node>(&mut self, sim: &mut Simulation<N>) {
         let seed = sim.conductor().settings().seed;
-        if let Err(violation) = self.watch.take(&sim.take_observed()) {
+        if let Err(violation) = check_events(&mut self.watch, &sim.take_observed()) {
             panic!("seed {seed}: {violation}");
         }
     }
