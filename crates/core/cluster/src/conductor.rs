@@ -41,7 +41,6 @@ use crate::{
     id_allocator::IdAllocator,
     invariant_monitor::InvariantMonitor,
     network::{Network, NetworkCounts},
-    parts::Part,
     projection::Projection,
     queue::{Event, Queue, whole_ms},
     recording::{AnswerHash, Checkpoint, ExternalInput, Position, Recorder},
@@ -79,9 +78,6 @@ pub struct Conductor {
     event: EventId,
     now: VirtualTime,
     run_hash: u64,
-    /// Facts do not influence the run, except that they can trigger a planned crash.
-    #[serde(skip)]
-    fact_hash: u64,
     rng: Rng,
     queue: Queue,
     network: Network,
@@ -167,7 +163,6 @@ impl Conductor {
             event: EventId { segment, seq: 0 },
             now: saved.now,
             run_hash: codec::hash_of(&saved),
-            fact_hash: 0,
             rng: Rng::new(&("conductor", settings.seed, segment)),
             queue: Queue::default(),
             network: Network::new(saved.cut.clone(), &saved.blocked, &saved.links),
@@ -344,65 +339,10 @@ impl Conductor {
         self.run_hash
     }
 
-    /// The hash of all facts in this segment. It is equal in two runs of the same build. Another
-    /// build may report other facts about the same run.
-    #[must_use]
-    pub const fn fact_hash(&self) -> u64 {
-        self.fact_hash
-    }
-
     /// The hash of everything that influences the run, except the stores themselves.
     #[must_use]
     pub fn state_hash(&self) -> u64 {
         codec::hash_of(self)
-    }
-
-    /// The state that [`Conductor::state_hash`] covers, in parts.
-    pub(crate) fn parts(&self) -> Vec<Part> {
-        // Every field is named, so that a new one cannot be forgotten.
-        let Self {
-            settings,
-            workload,
-            region,
-            event,
-            now,
-            run_hash,
-            fact_hash: _,
-            rng,
-            queue,
-            network,
-            slots,
-            next_store,
-            ids,
-            clients,
-            client_loss,
-            round,
-            really_durable: _,
-            effects: _,
-            recorder: _,
-            projection: _,
-            admin: _,
-            history: _,
-            invariant_monitor: _,
-            counter: _,
-            meter: _,
-            spare: _,
-        } = self;
-        let general = (
-            settings, workload, region, event, now, run_hash, next_store, ids,
-        );
-        let mut parts = vec![
-            Part::new("general", &general),
-            Part::new("random numbers", rng),
-            Part::new("queue", queue),
-            Part::new("network", network),
-            Part::new("stores", slots),
-            Part::new("clients", clients),
-            Part::new("round", round),
-        ];
-        let loss = client_loss.iter();
-        parts.extend(loss.map(|loss| Part::new("lost requests", loss)));
-        parts
     }
 
     #[must_use]
@@ -597,12 +537,6 @@ impl Conductor {
             (slot.id, is_pending.then_some(!slot.image_known))
         };
         self.slots.values().map(pending).collect()
-    }
-
-    #[must_use]
-    pub fn is_paused(&self, store: StoreId) -> bool {
-        let slot = self.slots.get(&store);
-        slot.is_some_and(|slot| slot.pause.is_some())
     }
 
     /// The time on a store's own clock.

@@ -26,7 +26,6 @@ mod invariant_monitor;
 mod memory_host;
 mod network;
 mod node;
-pub mod parts;
 pub mod progress_probe;
 mod projection;
 mod queue;

@@ -20,7 +20,7 @@ use types::{
     time::StoreTime,
 };
 
-use crate::{parts::Part, progress_probe, round::StoreRequest};
+use crate::{progress_probe, round::StoreRequest};
 
 /// A state machine that boots from a disk and answers envelopes: a store, or a peer of a raw Raft
 /// group. A clone behaves like the original.
@@ -192,7 +192,7 @@ pub fn call_node<N: Node>(
 }
 
 /// A node, its disk, and its pending writes.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize)]
 pub(crate) struct Machine<N> {
     node: Option<N>,
     disk: MemoryDisk,
@@ -246,15 +246,6 @@ impl<N: Node> Machine<N> {
     /// The number of writes that are not on disk yet.
     pub(crate) const fn writing(&self) -> usize {
         self.writing.len()
-    }
-
-    /// The state of the node, of its disk, and of its pending writes.
-    pub(crate) fn parts(&self, store: StoreId) -> Vec<Part> {
-        vec![
-            Part::new(format!("memory of {store}"), &self.node),
-            Part::new(format!("disk of {store}"), &self.disk),
-            Part::new(format!("writes of {store}"), &self.writing),
-        ]
     }
 
     /// The write that reaches the disk next.

@@ -48,6 +48,29 @@ pub struct SegmentEnd {
     pub stores: Vec<StoreEnd>,
 }
 
+impl SegmentEnd {
+    /// The current hashes of a cluster. `node` returns the node of a running store.
+    pub(crate) fn new<'a, N: Node + 'a>(
+        conductor: &Conductor,
+        node: impl Fn(StoreId) -> Option<&'a N>,
+    ) -> Self {
+        let store_end = |(store, incarnation)| StoreEnd {
+            store,
+            incarnation,
+            state: node(store)
+                .expect("a running store has booted")
+                .state_hash(),
+        };
+        Self {
+            event: conductor.event(),
+            now: conductor.now(),
+            run: conductor.run_hash(),
+            conductor: conductor.state_hash(),
+            stores: conductor.running().into_iter().map(store_end).collect(),
+        }
+    }
+}
+
 /// A running store at the end of a segment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct StoreEnd {
@@ -434,21 +457,8 @@ impl<'a, N: Node> Player<'a, N> {
                 recorded,
             });
         }
-        let running = self.conductor.running();
-        let state_of = |(store, incarnation)| {
-            let node = self.machines.get(&store).and_then(Machine::node);
-            StoreEnd {
-                store,
-                incarnation,
-                state: node.expect("a running store has booted").state_hash(),
-            }
-        };
-        Ok(SegmentEnd {
-            event,
-            now: self.conductor.now(),
-            run: found,
-            conductor: self.conductor.state_hash(),
-            stores: running.into_iter().map(state_of).collect(),
-        })
+        Ok(SegmentEnd::new(&self.conductor, |store| {
+            self.machines.get(&store)?.node()
+        }))
     }
 }

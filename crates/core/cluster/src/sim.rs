@@ -11,12 +11,11 @@ mod script_step;
 use raftstore::image::MemoryDisk;
 use types::{
     action::{Acted, Action, MessageAction, Misuse},
+    codec,
     frame::{Holder, MessageFrame},
     id::StoreId,
-    io::Output,
     link::OwnLink,
     settings::Settings,
-    sorted::SortedMap,
     time::{ClockRate, US_PER_MS, VirtualTime},
 };
 
@@ -26,9 +25,8 @@ pub use script_step::{CrashPoint, ScriptStep};
 use crate::{
     conductor::{ClusterConfig, Conductor},
     host_event::Observed,
-    node::{Machine, Node, check_rules},
-    parts::{self, Part},
-    replay::{SegmentEnd, StoreEnd},
+    node::{Node, check_rules},
+    replay::SegmentEnd,
     saved::SavedCluster,
 };
 use host::SimulatedHost;
@@ -288,41 +286,17 @@ impl<N: Node> Simulation<N> {
         self.host.counts()
     }
 
-    /// The state that influences the run, in parts.
-    #[must_use]
-    pub fn parts(&self) -> Vec<Part> {
-        let mut parts = self.conductor.parts();
-        parts.extend(self.host.parts());
-        parts.push(Part::new("script", &self.script));
-        parts
-    }
-
     /// The hash of everything that influences the run: stores, disks, the conductor with its queue
     /// and clients, the host, the script, and all random number generators. If two simulations have
     /// the same setup and the same hash, they continue in the same way.
     #[must_use]
     pub fn state_hash(&self) -> u64 {
-        parts::hash(&self.parts())
+        codec::hash_of(&(&self.conductor, &self.host, &self.script))
     }
 
     /// The hashes of this moment. A replay that ends here has the same ones.
     #[must_use]
     pub fn end(&self) -> SegmentEnd {
-        let running = self.conductor.running();
-        let store_end = |(store, incarnation)| {
-            let node = self.node(store).expect("a running store has a node");
-            StoreEnd {
-                store,
-                incarnation,
-                state: node.state_hash(),
-            }
-        };
-        SegmentEnd {
-            event: self.conductor.event(),
-            now: self.conductor.now(),
-            run: self.conductor.run_hash(),
-            conductor: self.conductor.state_hash(),
-            stores: running.into_iter().map(store_end).collect(),
-        }
+        SegmentEnd::new(&self.conductor, |store| self.node(store))
     }
 }

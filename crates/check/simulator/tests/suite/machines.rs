@@ -465,7 +465,8 @@ fn pauses_end_with_the_conductor_and_clocks_never_run_backwards_over_a_reload() 
     act(&mut sim, Action::Pause { store });
     sim.reload();
     sim.run_ms(200);
-    assert!(!sim.conductor().is_paused(store));
+    let stores = sim.conductor_mut().frame().stores;
+    assert!(stores.iter().all(|store| store.life != Life::Paused));
     let after = sim
         .node(store)
         .expect("it runs")

@@ -44,7 +44,6 @@ impl Conductor {
     ) {
         let hash = hash_without_facts(&mut output);
         self.run_hash = fingerprint::chain(self.run_hash, &hash);
-        self.fact_hash = fingerprint::chain(self.fact_hash, &output.facts);
         if let Some(recorder) = &mut self.recorder {
             recorder.answer(event, store, hash);
         }

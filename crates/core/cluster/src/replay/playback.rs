@@ -20,7 +20,7 @@ use types::{
 };
 
 use super::{
-    Divergence, Player, SegmentEnd, StoreEnd, check_engine, first_conductor, why::Causes,
+    Divergence, Player, SegmentEnd, check_engine, first_conductor, why::Causes,
     why_entry::EntryHistory,
 };
 use crate::{
@@ -341,21 +341,9 @@ impl<N: Node> Playback<N> {
             machines,
             ..
         } = self.shown()?;
-        let state_of = |(store, incarnation)| {
-            let node = machines.get(&store).and_then(Machine::node);
-            StoreEnd {
-                store,
-                incarnation,
-                state: node.expect("a running store has booted").state_hash(),
-            }
-        };
-        Some(SegmentEnd {
-            event: conductor.event(),
-            now: conductor.now(),
-            run: conductor.run_hash(),
-            conductor: conductor.state_hash(),
-            stores: conductor.running().into_iter().map(state_of).collect(),
-        })
+        Some(SegmentEnd::new(conductor, |store| {
+            machines.get(&store)?.node()
+        }))
     }
 
     /// What the page shows at that moment. `region` is shown if it exists then.

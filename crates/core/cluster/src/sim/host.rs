@@ -22,7 +22,6 @@ use crate::{
     fault_counts::{holds_raft_state, installs, writes_entries},
     host_event::HostEvent,
     node::{Machine, Node},
-    parts::Part,
     rng::Rng,
     round::{Delivery, HostEffect, Next, Round, StoreRequest},
     sim::{CrashPoint, event_log::EventLog},
@@ -172,9 +171,11 @@ fn has_split(facts: &[Fact]) -> bool {
     facts.iter().any(by_split)
 }
 
-#[derive(Debug, Clone)]
+/// The serialized fields are those that influence the run.
+#[derive(Debug, Clone, Serialize)]
 pub(super) struct SimulatedHost<N: Node> {
     config: HostConfig,
+    #[serde(skip)]
     setup: N::Setup,
     rng: Rng,
     machines: SortedMap<StoreId, Machine<N>>,
@@ -193,11 +194,15 @@ pub(super) struct SimulatedHost<N: Node> {
     wrote_raft_state: SortedSet<StoreId>,
     /// Counts the calls of [`SimulatedHost::deliver_late`].
     steps: u64,
+    #[serde(skip)]
     event_log: EventLog,
+    #[serde(skip)]
     counts: HostCounts,
     /// Stores that believe that they lead a region.
+    #[serde(skip)]
     leading: SortedSet<StoreId>,
     /// The cause of the crash in progress. It only selects the counter in `counts`.
+    #[serde(skip)]
     crash_cause: CrashCause,
 }
 
@@ -243,38 +248,6 @@ impl<N: Node> SimulatedHost<N> {
 
     pub(super) fn disk(&self, store: StoreId) -> Option<&MemoryDisk> {
         self.machines.get(&store).map(Machine::disk)
-    }
-
-    /// The state of the host and of all stores, in parts.
-    pub(super) fn parts(&self) -> Vec<Part> {
-        let Self {
-            config,
-            setup: _,
-            rng,
-            machines,
-            loading,
-            late,
-            stuck,
-            crash_points,
-            full,
-            unwritable,
-            wrote_raft_state,
-            steps,
-            event_log: _,
-            counts: _,
-            leading: _,
-            crash_cause: _,
-        } = self;
-        let waits = (loading, late, stuck, crash_points);
-        let host = (config, waits, full, unwritable, wrote_raft_state, steps);
-        let mut parts = vec![
-            Part::new("host", &host),
-            Part::new("random numbers of the host", rng),
-        ];
-        for (store, machine) in machines {
-            parts.extend(machine.parts(*store));
-        }
-        parts
     }
 
     pub(super) const fn event_log_mut(&mut self) -> &mut EventLog {
