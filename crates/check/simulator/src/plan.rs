@@ -66,8 +66,7 @@ pub fn draw_plan(
     };
     let mut at = VirtualTime::new(timing.start_ms * US_PER_MS);
     while at < until && !kinds.is_empty() {
-        let bound = u64::try_from(kinds.len()).expect("few kinds");
-        let nth = usize::try_from(planner.rng.below(bound)).expect("few kinds");
+        let nth = planner.rng.index(kinds.len());
         planner.add_fault(kinds[nth], at);
         let (min, max) = timing.interval_ms;
         at = at.plus(planner.rng.between(min, max) * US_PER_MS);
@@ -262,9 +261,8 @@ impl Planner<'_> {
     /// Two random groups that are not empty. Sometimes the second one is split again.
     fn groups(&mut self) -> Vec<Vec<StoreId>> {
         let mut stores: Vec<StoreId> = (1..=self.settings.stores).map(StoreId::new).collect();
-        for last in (1..self.settings.stores).rev() {
-            let other = usize::try_from(self.rng.below(last + 1)).expect("few stores");
-            stores.swap(usize::try_from(last).expect("few stores"), other);
+        for last in (1..stores.len()).rev() {
+            stores.swap(last, self.rng.index(last + 1));
         }
         let size = usize::try_from(self.rng.between(1, self.settings.stores - 1)).expect("few");
         let mut rest = stores.split_off(size);

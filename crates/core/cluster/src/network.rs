@@ -14,7 +14,7 @@ use types::{
     event::MadeBy,
     frame::{Held, Holder, LossReason, MessageDetail, MessageFrame},
     id::StoreId,
-    link::{LinkPlan, OwnLink},
+    link::{LatencyShape, LinkPlan, OwnLink},
     raft::{AppendResult, MessageBody},
     settings::Settings,
     sorted::{SortedMap, SortedSet},
@@ -51,20 +51,12 @@ pub(crate) struct Network {
 /// How often the network did something to messages between stores, in this segment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct NetworkCounts {
-    /// Lost at a partition or on a blocked link.
-    pub lost_cut: u64,
     /// Lost by the random loss of a link.
     pub lost_chance: u64,
-    /// Lost because the receiver was down.
-    pub lost_down: u64,
     /// Lost because too many messages waited for the link.
     pub lost_full: u64,
     /// Dropped by the user.
     pub lost_hand: u64,
-    /// Duplicated at random.
-    pub doubled: u64,
-    /// Delayed at random, so that later messages can overtake it.
-    pub held_back: u64,
     /// Messages with a different outcome because their link has its own settings.
     pub own_plan: u64,
     /// Sent on a link whose latencies have a long tail.
@@ -291,7 +283,8 @@ impl Network {
             let message = message.clone();
             Box::new(Flight { frame, message })
         });
-        self.count(&plan, left > now, copy.is_some(), held_back);
+        self.counts.queued += u64::from(left > now);
+        self.counts.long_tail += u64::from(plan.latency_shape == LatencyShape::LongTail);
         let first = Box::new(Flight { frame, message });
         if plan.clogged {
             for flight in std::iter::once(first).chain(copy) {
@@ -302,28 +295,13 @@ impl Network {
         Sent::Flying(first, copy)
     }
 
-    fn count(&mut self, plan: &LinkPlan, queued: bool, doubled: bool, held_back: bool) {
-        let has_tail = plan.latency_shape == types::link::LatencyShape::LongTail;
-        let counts = &mut self.counts;
-        for (count, happened) in [
-            (&mut counts.queued, queued),
-            (&mut counts.doubled, doubled),
-            (&mut counts.held_back, held_back),
-            (&mut counts.long_tail, has_tail),
-        ] {
-            *count += u64::from(happened);
-        }
-    }
-
     pub(crate) fn lost(&mut self, reason: LossReason) {
-        let counts = &mut self.counts;
-        *match reason {
-            LossReason::Cut => &mut counts.lost_cut,
-            LossReason::Chance => &mut counts.lost_chance,
-            LossReason::Down => &mut counts.lost_down,
-            LossReason::Full => &mut counts.lost_full,
-            LossReason::Hand => &mut counts.lost_hand,
-        } += 1;
+        match reason {
+            LossReason::Chance => self.counts.lost_chance += 1,
+            LossReason::Full => self.counts.lost_full += 1,
+            LossReason::Hand => self.counts.lost_hand += 1,
+            LossReason::Cut | LossReason::Down => {}
+        }
     }
 
     /// Makes a clogged link hold a message.

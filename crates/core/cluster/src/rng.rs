@@ -41,6 +41,20 @@ impl Rng {
     pub fn happens(&mut self, permille: u64) -> bool {
         self.below(1_000) < permille
     }
+
+    /// A random index into a list of `len` items.
+    ///
+    /// # Panics
+    ///
+    /// If `len` is zero.
+    pub fn index(&mut self, len: usize) -> usize {
+        usize::try_from(self.below(len as u64)).expect("an index is below the length")
+    }
+
+    /// A random item. For an empty list, returns `None` without drawing a number.
+    pub fn pick<T: Clone>(&mut self, items: &[T]) -> Option<T> {
+        (!items.is_empty()).then(|| items[self.index(items.len())].clone())
+    }
 }
 
 /// The upper 64 bits of a product. WebAssembly has no multiplication to 128 bits, so small bounds

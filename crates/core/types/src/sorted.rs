@@ -230,14 +230,6 @@ impl<'a, K, V> Entry<'a, K, V> {
     {
         self.or_insert_with(V::default)
     }
-
-    #[must_use]
-    pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
-        if let Ok(at) = self.found {
-            change(&mut self.map.0[at].1);
-        }
-        self
-    }
 }
 
 /// The entries of a [`SortedMap`], in the order of keys.

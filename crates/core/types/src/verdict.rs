@@ -412,13 +412,11 @@ pub struct Unplaced {
     pub cf: ColumnFamily,
     pub key: Bytes,
     pub operation: Placed,
-    /// The end of an order that explains all earlier answers; at most [`PREFIX_SHOWN`] operations.
+    /// The end of an order that explains all earlier answers.
     pub prefix: Vec<Placed>,
     /// The number of operations in that order before `prefix`.
     pub earlier: u64,
 }
-
-pub const PREFIX_SHOWN: usize = 12;
 
 /// An operation of a history with its answer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

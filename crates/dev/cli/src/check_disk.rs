@@ -4,35 +4,23 @@
 //! rows and checksums, the continuity of logs, and agreement between stores.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use anyhow::{Context, Result, bail};
 use clap::Args;
-use raftstore::audit::{self, Acknowledged, Report, StoreSummary};
+use raftstore::audit::{self, Report, StoreSummary};
 
 /// Options of `check-disk`.
 #[derive(Debug, Args)]
 pub(crate) struct CheckDisk {
     /// The file with the exported disks.
     file: PathBuf,
-    /// A JSON list of `{"key": […], "value": […] or null}`: writes that clients were told of, the
-    /// last one of each key, which a majority must hold.
-    #[arg(long, value_name = "FILE")]
-    acknowledged: Option<PathBuf>,
-    /// Print the whole report as JSON and nothing else.
-    #[arg(long)]
-    json: bool,
 }
 
 /// Checks the disks; an error if anything is wrong with them.
 pub(crate) fn run(options: &CheckDisk) -> Result<()> {
     let report = check(options)?;
-    if options.json {
-        let text = serde_json::to_string_pretty(&report).context("cannot write the report")?;
-        println!("{text}");
-    } else {
-        print(&report);
-    }
+    print(&report);
     if report.is_clean() {
         return Ok(());
     }
@@ -44,25 +32,16 @@ pub(crate) fn run(options: &CheckDisk) -> Result<()> {
 }
 
 fn check(options: &CheckDisk) -> Result<Report> {
-    let bytes = read(&options.file)?;
-    let disks = types::export::decode(&bytes)
-        .with_context(|| format!("cannot read {}", options.file.display()))?;
+    let unreadable = || format!("cannot read {}", options.file.display());
+    let bytes = std::fs::read(&options.file).with_context(unreadable)?;
+    let disks = types::export::decode(&bytes).with_context(unreadable)?;
     if disks.iter().all(|(_, disk)| disk.rows.is_empty()) {
         bail!(
             "{} has no disk with rows, so there is nothing to check",
             options.file.display()
         );
     }
-    let acknowledged: Vec<Acknowledged> = match &options.acknowledged {
-        None => Vec::new(),
-        Some(file) => serde_json::from_slice(&read(file)?)
-            .with_context(|| format!("{} is no list of writes", file.display()))?,
-    };
-    Ok(audit::check_acknowledged(&disks, &acknowledged))
-}
-
-fn read(file: &Path) -> Result<Vec<u8>> {
-    std::fs::read(file).with_context(|| format!("cannot read {}", file.display()))
+    Ok(audit::check(&disks))
 }
 
 fn print(report: &Report) {
@@ -132,11 +111,7 @@ mod tests {
 
     fn result_of(name: &str, bytes: &[u8]) -> Result<()> {
         let file = file(name, bytes);
-        let options = CheckDisk {
-            file: file.clone(),
-            acknowledged: None,
-            json: false,
-        };
+        let options = CheckDisk { file: file.clone() };
         let result = run(&options);
         std::fs::remove_file(file).expect("it was just written");
         result

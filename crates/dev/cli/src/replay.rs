@@ -7,26 +7,17 @@ use clap::Args;
 use cluster::replay::{Replayed, SegmentEnd, replay_nodes};
 use cluster::{Recording, Server};
 use mutants::RULE_REGISTRIES;
-use serde_json::{Value, json};
 
 /// Options of `replay`.
 #[derive(Debug, Args)]
 pub(crate) struct Replay {
     /// The recording, as the page downloads it.
     file: PathBuf,
-    /// Print the hashes at the ends of the segments as JSON and nothing else.
-    #[arg(long)]
-    json: bool,
 }
 
 /// Runs a recording again; an error at its first difference.
 pub(crate) fn run(options: &Replay) -> Result<()> {
     let replayed = again(options)?;
-    if options.json {
-        let text = serde_json::to_string_pretty(&as_json(&replayed));
-        println!("{}", text.context("cannot write the hashes")?);
-        return Ok(());
-    }
     for end in &replayed.segments {
         print(end);
     }
@@ -55,27 +46,6 @@ fn print(end: &SegmentEnd) {
     }
 }
 
-/// Hashes as whole numbers, as in the page's own answer to a query for them.
-fn as_json(replayed: &Replayed) -> Value {
-    let segment = |end: &SegmentEnd| {
-        let stores = end.stores.iter().map(|store| {
-            json!({
-                "store": store.store,
-                "incarnation": store.incarnation,
-                "state": store.state,
-            })
-        });
-        json!({
-            "event": end.event,
-            "now": end.now,
-            "run": end.run,
-            "conductor": end.conductor,
-            "stores": stores.collect::<Vec<_>>(),
-        })
-    };
-    json!({ "segments": replayed.segments.iter().map(segment).collect::<Vec<_>>() })
-}
-
 #[cfg(test)]
 mod tests {
     use cluster::Server;
@@ -87,10 +57,7 @@ mod tests {
     fn with_file<T>(name: &str, bytes: &[u8], use_it: impl FnOnce(Replay) -> T) -> T {
         let file = std::env::temp_dir().join(format!("xtask-{}-{name}", std::process::id()));
         std::fs::write(&file, bytes).expect("the temporary folder takes files");
-        let used = use_it(Replay {
-            file: file.clone(),
-            json: true,
-        });
+        let used = use_it(Replay { file: file.clone() });
         std::fs::remove_file(file).expect("it was just written");
         used
     }
@@ -112,12 +79,6 @@ mod tests {
         let replayed = with_file("story", &bytes, |options| again(&options)).expect("equal");
         assert_eq!(replayed.segments.len(), 2);
         assert_eq!(replayed.segments.last(), Some(&end));
-        let value = as_json(&replayed);
-        assert_eq!(value["segments"][1]["run"], json!(end.run));
-        assert_eq!(
-            value["segments"][1]["stores"][0]["state"],
-            json!(end.stores[0].state)
-        );
     }
 
     #[test]

@@ -3,11 +3,10 @@
 //! The seed of a demo is its schedule. With the first one a person looks for two seconds after each
 //! step. Each other seed gives other pauses, and other delays of messages and disks.
 
-use bytes::Bytes;
 use cluster::{
     Recording, RuleRegistries, Server,
     replay::{Goal, Playback},
-    sim::{HostConfig, Simulation, SimulationConfig},
+    sim::{Simulation, SimulationConfig},
 };
 use protocol::Difference;
 use symptoms::{Demo, FIRST_SEED, Step, Target};
@@ -20,7 +19,7 @@ use types::{
     raft::Role,
     scheduler::{OperatorRequest, OperatorStep},
     settings::Settings,
-    store::{AdminCommand, AdminRequest, ColumnFamily, Command},
+    store::{AdminCommand, AdminRequest, Command},
     time::{US_PER_MS, VirtualTime},
     verdict::{Invariant, Violation},
     view::FactBody,
@@ -238,10 +237,7 @@ impl BugRun {
             stores: if demo.steps.iter().any(moves) { 5 } else { 3 },
             ..Settings::default()
         };
-        config.host = HostConfig {
-            catch_panics: true,
-            ..HostConfig::new(seed)
-        };
+        config.host.catch_panics = true;
         let mut sim = Simulation::with_setup(config, rule_registries);
         sim.conductor_mut().watch();
         sim.run_ms(begin_ms);
@@ -298,11 +294,7 @@ impl BugRun {
             vec![Action::Admin { store, request }]
         };
         let put = |nth, via| {
-            let command = Command::Put {
-                cf: ColumnFamily::Default,
-                key: Bytes::from(format!("k{nth}")),
-                value: Bytes::from(format!("v{}", self.written + nth)),
-            };
+            let command = Command::put(format!("k{nth}"), format!("v{}", self.written + nth));
             Action::Submit { command, via }
         };
         let actions = match step {
@@ -323,8 +315,7 @@ impl BugRun {
             Step::Write => (1..=3).map(|nth| put(nth, None)).collect(),
             Step::WriteHere => (1..=6).map(|nth| put(nth, Some(store))).collect(),
             Step::ReadHere => {
-                let (cf, key) = (ColumnFamily::Default, Bytes::from("k1"));
-                let command = Command::Get { cf, key };
+                let command = Command::get("k1");
                 vec![Action::Submit {
                     command,
                     via: Some(store),

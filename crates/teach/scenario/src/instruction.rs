@@ -9,7 +9,7 @@ use types::{
     link::LinkPlan,
     raft::Role,
     scheduler::{OperatorRequest, OperatorStep},
-    store::{AdminCommand, AdminRequest, ColumnFamily, Command},
+    store::{AdminCommand, AdminRequest, Command},
     time::{ClockRate, US_PER_MS},
     workload::{WORKLOAD_PARAMETERS, Workload},
 };
@@ -269,14 +269,8 @@ fn submit(name: &str, text: &str) -> Result<Verb, String> {
             key: key.into(),
             value: value.into(),
         },
-        "delete" => Command::Delete {
-            cf: ColumnFamily::Default,
-            key: key.into(),
-        },
-        _ => Command::Get {
-            cf: ColumnFamily::Default,
-            key: key.into(),
-        },
+        "delete" => Command::delete(key),
+        _ => Command::get(key),
     };
     Ok(Verb::Submit(command, via))
 }

@@ -1,9 +1,9 @@
 //! Carries scenarios out in the simulator.
 
 use cluster::{
-    ClusterConfig, HistoryJudge, Recording, RuleRegistries, Server,
+    HistoryJudge, Recording, RuleRegistries, Server,
     replay::Goal,
-    sim::{HostConfig, Simulation, SimulationConfig},
+    sim::{Simulation, SimulationConfig},
 };
 use types::{
     action::Misuse,
@@ -117,14 +117,8 @@ impl Run {
     #[must_use]
     pub fn new(settings: Settings, rule_registries: RuleRegistries) -> Self {
         let mut config = SimulationConfig::without_faults(settings.seed);
-        config.cluster = ClusterConfig {
-            settings,
-            workload: None,
-        };
-        config.host = HostConfig {
-            catch_panics: true,
-            ..HostConfig::new(settings.seed)
-        };
+        config.cluster.settings = settings;
+        config.host.catch_panics = true;
         let mut sim = Simulation::with_setup(config, rule_registries);
         sim.conductor_mut().watch();
         sim.conductor_mut().record_page_client();

@@ -5,26 +5,18 @@ use cluster::PAGE_CLIENT;
 use types::{
     frame::OperationState,
     id::{ClientId, StoreId},
-    store::{ColumnFamily, Command, CommandResult},
+    store::{Command, CommandResult},
     verdict::HistoryVerdict,
 };
 
 use super::runner::{Outcome, Runner, VALUE_BYTES};
-use crate::words;
+use crate::words::{number, store};
 
 /// The first of the clients that wait while the page's client goes on.
 const OTHER_CLIENT: u64 = PAGE_CLIENT.get() + 50;
 
-fn store(text: &str) -> Outcome<StoreId> {
-    words::store(text)
-}
-
 fn stores(texts: &[&str]) -> Outcome<Vec<StoreId>> {
     texts.iter().map(|text| store(text)).collect()
-}
-
-fn number(text: &str) -> Outcome<u64> {
-    words::number(text)
 }
 
 fn bytes(text: &str) -> Bytes {
@@ -183,10 +175,7 @@ impl Runner {
                 self.must_get(key, &pieces.concat())
             }
             ["get", key, "=", value] => self.must_get(key, value),
-            ["delete", key] => {
-                let (cf, key) = (ColumnFamily::Default, bytes(key));
-                self.demand(&Command::Delete { cf, key }).map(drop)
-            }
+            ["delete", key] => self.demand(&Command::delete(bytes(key))).map(drop),
             ["add", ref on @ ..] => stores(on)?.into_iter().try_for_each(|on| self.add_peer(on)),
             [what @ ("remove" | "lead"), ref on @ ..] => {
                 let mut on = stores(on)?.into_iter();

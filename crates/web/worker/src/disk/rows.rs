@@ -207,12 +207,8 @@ fn parts<const N: usize>(key: &JsValue) -> Result<[JsValue; N], String> {
 
 fn column_family(value: &JsValue) -> Result<ColumnFamily, String> {
     let name = value.as_string();
-    let all = [
-        ColumnFamily::Default,
-        ColumnFamily::Lock,
-        ColumnFamily::Write,
-    ];
-    all.into_iter()
+    ColumnFamily::ALL
+        .into_iter()
         .find(|cf| name.as_deref() == Some(cf.name()))
         .ok_or_else(|| format!("{value:?} is not a column family"))
 }

@@ -49,12 +49,6 @@ impl TrialRun {
         (1..=stores).map(StoreId::new).collect()
     }
 
-    fn pick<T: Copy>(&mut self, from: &[T]) -> Option<T> {
-        let bound = u64::try_from(from.len()).ok().filter(|bound| *bound > 0)?;
-        let nth = usize::try_from(self.rng.below(bound)).ok()?;
-        from.get(nth).copied()
-    }
-
     pub(super) fn admin(&mut self, store: StoreId, command: AdminCommand) {
         let region = self.sim.conductor().region().id;
         let request = AdminRequest { region, command };
@@ -64,11 +58,9 @@ impl TrialRun {
     /// Undoes the steps that are due, and takes a random new one.
     pub(super) fn take_step(&mut self) {
         self.undo();
-        let kinds = std::mem::take(&mut self.plan.step_kinds);
-        let kind = self.pick(&kinds);
-        self.plan.step_kinds = kinds;
+        let kind = self.rng.pick(&self.plan.step_kinds);
         let stores = self.stores();
-        let some_store = self.pick(&stores);
+        let some_store = self.rng.pick(&stores);
         let (Some(kind), Some(store)) = (kind, some_store) else {
             return;
         };
@@ -131,7 +123,7 @@ impl TrialRun {
         };
         let own = raft.id();
         let others: Vec<PeerId> = raft.voters().into_iter().filter(|id| *id != own).collect();
-        let Some(to) = self.pick(&others) else {
+        let Some(to) = self.rng.pick(&others) else {
             return;
         };
         let one = StoreId::new(to.get());
@@ -199,7 +191,7 @@ impl TrialRun {
             ..ConfChange::default()
         };
         for _ in 0..steps {
-            let Some(peer) = self.pick(&rest) else {
+            let Some(peer) = self.rng.pick(&rest) else {
                 break;
             };
             rest.retain(|other| *other != peer);
@@ -236,7 +228,7 @@ impl TrialRun {
         };
         // Gets go anywhere, since followers may answer them.
         let stores = self.stores();
-        let somewhere = self.pick(&stores);
+        let somewhere = self.rng.pick(&stores);
         let via = somewhere.filter(|_| matches!(command, Command::Get { .. }));
         self.act(Action::Submit { command, via });
     }

@@ -42,12 +42,6 @@ impl MessageFaults {
     fn draw(&mut self, (min, max): (u64, u64)) -> u64 {
         self.rng.between(min, max)
     }
-
-    fn pick<T: Clone>(&mut self, from: &[T]) -> Option<T> {
-        let bound = u64::try_from(from.len()).ok().filter(|bound| *bound > 0)?;
-        let nth = usize::try_from(self.rng.below(bound)).ok()?;
-        from.get(nth).cloned()
-    }
 }
 
 impl SoakRun {
@@ -77,11 +71,10 @@ impl SoakRun {
         for name in due {
             self.action(name, MessageAction::Release);
         }
-        let kinds = self.message_faults.kinds.clone();
-        let kind = self.message_faults.pick(&kinds);
+        let kind = self.message_faults.rng.pick(&self.message_faults.kinds);
         let mut messages = self.sim.conductor_mut().frame().messages;
         messages.retain(|message: &MessageFrame| message.held.is_none());
-        let message = self.message_faults.pick(&messages);
+        let message = self.message_faults.rng.pick(&messages);
         let ms = self.message_faults.draw(LASTS_MS);
         let (Some(kind), Some(message)) = (kind, message) else {
             return;

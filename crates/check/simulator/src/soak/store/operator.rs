@@ -60,12 +60,6 @@ impl Operator {
     pub(super) fn is_idle(&self) -> bool {
         self.region_commands.is_empty()
     }
-
-    fn pick<T: Clone>(&mut self, from: &[T]) -> Option<T> {
-        let bound = u64::try_from(from.len()).ok().filter(|bound| *bound > 0)?;
-        let nth = usize::try_from(self.rng.below(bound)).ok()?;
-        from.get(nth).cloned()
-    }
 }
 
 /// A leader's store, and its view of its region.
@@ -96,11 +90,10 @@ impl SoakRun {
 
     /// Gives a random command to a random region.
     pub(super) fn operate(&mut self) {
-        let region_commands = self.operator.region_commands.clone();
         let led = self.led();
         let (Some(command), Some(at)) = (
-            self.operator.pick(&region_commands),
-            self.operator.pick(&led),
+            self.operator.rng.pick(&self.operator.region_commands),
+            self.operator.rng.pick(&led),
         ) else {
             return;
         };
@@ -166,20 +159,20 @@ impl SoakRun {
     }
 
     fn member(&mut self, at: &Led) -> Option<PeerMeta> {
-        self.operator.pick(&at.region.peers)
+        self.operator.rng.pick(&at.region.peers)
     }
 
     fn other_member(&mut self, at: &Led) -> Option<PeerMeta> {
         let mut others = at.region.peers.clone();
         others.retain(|peer| peer.store != at.store);
-        self.operator.pick(&others)
+        self.operator.rng.pick(&others)
     }
 
     /// A store without a peer of the region.
     fn store_without_peer(&mut self, at: &Led) -> Option<StoreId> {
         let mut stores = self.store_ids();
         stores.retain(|store| at.region.peer_on(*store).is_none());
-        self.operator.pick(&stores)
+        self.operator.rng.pick(&stores)
     }
 
     fn split(&mut self, at: &Led) {
@@ -229,7 +222,7 @@ impl SoakRun {
             return;
         }
         let stores = self.store_ids();
-        if let Some(store) = self.operator.pick(&stores) {
+        if let Some(store) = self.operator.rng.pick(&stores) {
             self.operator.offline.push(store);
             self.ask(OperatorRequest::TakeOffline { store });
         }
@@ -237,7 +230,12 @@ impl SoakRun {
 
     fn switch_balance(&mut self) {
         let names = ["balance_region", "balance_leader"];
-        let name = self.operator.pick(&names).unwrap_or(names[0]).to_owned();
+        let name = self
+            .operator
+            .rng
+            .pick(&names)
+            .unwrap_or(names[0])
+            .to_owned();
         let value = self.operator.rng.below(2);
         self.act(Action::Set { name, value });
     }

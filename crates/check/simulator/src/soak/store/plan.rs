@@ -173,8 +173,7 @@ fn draw_settings(seed: u64, rng: &mut Rng) -> Settings {
 }
 
 fn one_of<T: Copy>(all: &[T], rng: &mut Rng) -> T {
-    let count = u64::try_from(all.len()).expect("a few values");
-    all[usize::try_from(rng.below(count)).expect("a place among them")]
+    all[rng.index(all.len())]
 }
 
 /// Adds a scheduler, and makes regions so small that they split all the time.
@@ -326,8 +325,7 @@ fn draw_core(
     };
     if !is_whole {
         while core.len() > usize::try_from(size).expect("few stores") {
-            let bound = u64::try_from(core.len()).expect("few stores");
-            core.remove(usize::try_from(rng.below(bound)).expect("few stores"));
+            core.remove(rng.index(core.len()));
         }
     }
     (core, lasting_fault)

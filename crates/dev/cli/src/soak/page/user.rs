@@ -97,7 +97,7 @@ impl User {
 
     /// Selects a region and sends a request about it, if the page offers one.
     fn request(&mut self, session: &mut Session) -> Option<Goal> {
-        session.show_region(self.index(session.frame().regions.len()));
+        session.show_region(self.rng.index(session.frame().regions.len()));
         let region = session.frame().region.id;
         let stores = session.page.stores();
         let (store, other) = (self.pick(&stores), self.pick(&stores));
@@ -211,12 +211,8 @@ impl User {
         stores
     }
 
-    fn index(&mut self, len: usize) -> usize {
-        usize::try_from(self.rng.below(len as u64)).expect("an index is below a length")
-    }
-
     fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
-        choices[self.index(choices.len())]
+        choices[self.rng.index(choices.len())]
     }
 }
 
