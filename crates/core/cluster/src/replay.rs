@@ -152,13 +152,13 @@ pub fn replay_segment<N: Node>(
     setup: &N::Setup,
 ) -> Result<SegmentEnd, Divergence> {
     check_engine(segment)?;
-    let mut player = Player::<N>::new(segment, setup);
+    let mut replayer = Replayer::<N>::new(segment, setup);
     for recorded in &segment.inputs {
-        player.reach(recorded.at.seq, !recorded.at.closed, recorded.at.now)?;
-        player.apply_input(recorded)?;
+        replayer.reach(recorded.at.seq, !recorded.at.closed, recorded.at.now)?;
+        replayer.apply_input(recorded)?;
     }
-    player.reach(segment.end.seq, false, segment.end.now)?;
-    player.finish(segment)
+    replayer.reach(segment.end.seq, false, segment.end.now)?;
+    replayer.finish(segment)
 }
 
 fn check_engine(segment: &Segment) -> Result<(), Divergence> {
@@ -183,7 +183,7 @@ fn first_conductor(segment: &Segment) -> Conductor {
 }
 
 /// A segment in the middle of its replay.
-struct Player<'a, N: Node> {
+struct Replayer<'a, N: Node> {
     conductor: Conductor,
     setup: &'a N::Setup,
     machines: SortedMap<StoreId, Machine<N>>,
@@ -198,7 +198,7 @@ struct Player<'a, N: Node> {
     has_hashes: bool,
 }
 
-impl<'a, N: Node> Player<'a, N> {
+impl<'a, N: Node> Replayer<'a, N> {
     fn new(segment: &'a Segment, setup: &'a N::Setup) -> Self {
         Self {
             conductor: first_conductor(segment),

@@ -40,7 +40,7 @@ pub struct Scenario {
     pub lesson: Option<Lesson>,
     /// The steps of the lesson, in order.
     #[serde(default)]
-    pub steps: Vec<Step>,
+    pub steps: Vec<LessonStep>,
     /// Where each line of `before` and then of `after` is in the file, counted from 1.
     #[serde(skip)]
     pub line_numbers: Vec<u32>,
@@ -67,7 +67,7 @@ pub type Changes = BTreeMap<String, SettingText>;
 /// A step of a lesson: something to read, to do, or to predict.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Step {
+pub struct LessonStep {
     /// What to read.
     pub text: Text,
     /// Present where the cluster starts anew before this step: what differs from the settings of
@@ -358,7 +358,7 @@ impl Scenario {
     }
 }
 
-impl Step {
+impl LessonStep {
     fn problem(&self) -> Option<&'static str> {
         let right = self.answers.iter().filter(|answer| answer.right).count();
         if !self.answers.is_empty() && right != 1 {

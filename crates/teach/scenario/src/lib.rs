@@ -22,11 +22,11 @@ mod written;
 
 pub use check::{CheckError, Place, check};
 pub use condition::{Condition, LIMIT_MS, Progress};
-pub use file::{Changes, ReadError, Scenario, SettingText, Step};
+pub use file::{Changes, LessonStep, ReadError, Scenario, SettingText};
 pub use goal::Goal;
 pub use instruction::{Instruction, Line};
 pub use lecture::read_for_page;
-pub use player::{Player, Reaction};
+pub use player::{LessonPlayer, Reaction};
 pub use requests::Requests;
 pub use run::{Run, RunError, run};
 pub use script::{Script, Todo};

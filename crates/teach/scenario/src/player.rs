@@ -17,7 +17,7 @@ use types::{
 };
 
 use crate::{
-    Changes, LIMIT_MS, Line, Progress, ReadError, Scenario, Step, condition::limit_us,
+    Changes, LIMIT_MS, LessonStep, Line, Progress, ReadError, Scenario, condition::limit_us,
     file::line_in_step,
 };
 
@@ -38,7 +38,7 @@ const PREDICTION_STEPS: usize = 2;
 /// the page from twice as many on.
 const FIRST_ASK: AskId = 0x4000_0000;
 
-/// What follows from what a [`Player`] hears.
+/// What follows from what a [`LessonPlayer`] hears.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Reaction {
     /// To be shown from now on.
@@ -51,7 +51,7 @@ pub enum Reaction {
 
 /// A lesson that is being read.
 #[derive(Debug)]
-pub struct Player {
+pub struct LessonPlayer {
     /// The name and the text of the file, for errors.
     file: (String, String),
     /// Whether the script that runs began in a new cluster. Then the reader has not made it fail.
@@ -109,7 +109,7 @@ enum Then {
     Next,
 }
 
-impl Player {
+impl LessonPlayer {
     /// Reads a lesson, and says how to begin at a step, counted from 0.
     ///
     /// # Errors
@@ -214,7 +214,7 @@ impl Player {
         out
     }
 
-    fn now(&self) -> &Step {
+    fn now(&self) -> &LessonStep {
         &self.scenario.steps[self.step]
     }
 
@@ -501,7 +501,7 @@ impl Player {
 
 /// A step that is not shown: what is to be done, and its end. The checker of the clients' history
 /// follows by itself.
-fn whole(step: &Step) -> Vec<String> {
+fn whole(step: &LessonStep) -> Vec<String> {
     let todo = step.todo.iter().map(Line::text);
     let until = step.until.iter().filter(|one| !one.is_of_history());
     let until = until.map(|condition| condition.text.as_str());

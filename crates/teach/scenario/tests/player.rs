@@ -10,7 +10,7 @@ use protocol::{
     AskId, ClusterName, DiskKind, FromConductor, Run as Pace, ToConductor,
     lesson::{LessonView, Press, StepState},
 };
-use scenario::{Player, Reaction, Run, Scenario, Script, Todo};
+use scenario::{LessonPlayer, Reaction, Run, Scenario, Script, Todo};
 use types::{action::Action, frame::Life, id::StoreId, settings::Settings, store::Command};
 
 /// Real time between two frames, in microseconds.
@@ -20,7 +20,7 @@ const FRAMES_MAX: usize = 7_200;
 
 /// The page without its looks: a cluster, and who reads the lesson.
 struct Page {
-    player: Player,
+    player: LessonPlayer,
     run: Run,
     /// The conductor begins it with the next frame.
     script: Option<Script>,
@@ -40,7 +40,7 @@ impl Page {
 
     fn open_text((file, text): (String, String), step: usize) -> Self {
         let (player, begin) =
-            Player::open(&file, &text, step).unwrap_or_else(|error| panic!("{error}"));
+            LessonPlayer::open(&file, &text, step).unwrap_or_else(|error| panic!("{error}"));
         let mut page = Self {
             player,
             run: Run::new(Settings::default(), RULE_REGISTRIES),
@@ -381,10 +381,10 @@ fn a_prediction_stays_for_two_more_steps() {
 #[test]
 fn a_file_that_is_no_lesson_is_refused() {
     assert!(Scenario::read("a scene", "before = []").is_ok());
-    let refused = Player::open("a scene", "before = []", 0).expect_err("it has no steps");
+    let refused = LessonPlayer::open("a scene", "before = []", 0).expect_err("it has no steps");
     assert!(refused.to_string().contains("no lesson"), "{refused}");
     for answer in ["", "<!doctype html><title>Not found</title>"] {
-        let refused = Player::open("lessons/three-of-six.toml", answer, 0);
+        let refused = LessonPlayer::open("lessons/three-of-six.toml", answer, 0);
         let refused = refused.expect_err("no lesson has this name").to_string();
         let wanted = r#"there is no lesson "three-of-six""#;
         assert!(refused.starts_with(wanted), "{refused}");

@@ -6,7 +6,7 @@
 use std::{collections::BTreeSet, fs, path::Path};
 
 use protocol::lesson::{Answer, Entry, Index, Lesson, Text};
-use scenario::{Condition, Line, Scenario, Step};
+use scenario::{Condition, LessonStep, Line, Scenario};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use symptoms::Library;
@@ -186,7 +186,7 @@ fn the_schema_knows_the_fields_and_the_words_that_the_code_knows() {
     };
     assert_eq!(known("Scenario"), fields::<Scenario>());
     assert_eq!(known("Lesson"), fields::<Lesson>());
-    assert_eq!(known("Step"), fields::<Step>());
+    assert_eq!(known("Step"), fields::<LessonStep>());
     assert_eq!(known("Answer"), fields::<Answer>());
     assert_eq!(known("Text"), fields::<Text>());
     let examples = |name: &str| -> Vec<String> {

@@ -1,7 +1,7 @@
 //! Plays a lesson, and parses scenario files for the page.
 
 use protocol::lesson::{FromLesson, ToLesson};
-use scenario::{Player, Reaction, Requests};
+use scenario::{LessonPlayer, Reaction, Requests};
 use types::codec::{decode, encode};
 
 const PAGE: port::Server<ToLesson, FromLesson> = port::Server::NEW;
@@ -16,13 +16,13 @@ pub(crate) fn run() {
 }
 
 fn on_message(
-    player: &mut Option<Player>,
+    player: &mut Option<LessonPlayer>,
     requests: &mut Requests,
     message: ToLesson,
 ) -> Vec<FromLesson> {
     let mut answers = Vec::new();
     let reactions = match (&mut *player, message) {
-        (_, ToLesson::Open { file, text, step }) => match Player::open(&file, &text, step) {
+        (_, ToLesson::Open { file, text, step }) => match LessonPlayer::open(&file, &text, step) {
             Ok((open, reactions)) => {
                 *player = Some(open);
                 reactions

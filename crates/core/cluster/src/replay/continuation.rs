@@ -66,10 +66,10 @@ impl<N: Node> Continuation<N> {
         let end = self.segment.end;
         let is_last = until >= end.now;
         let limit = if is_last { INSTANT_MAX } else { until };
-        let mut player = self.here.player(&self.segment, &self.setup);
-        while player.play_on(&self.segment, &mut self.place, limit)? {}
-        player.conductor.advance_to(until.min(end.now));
-        self.here = player.into_keyframe(&self.segment);
+        let mut replayer = self.here.replayer(&self.segment, &self.setup);
+        while replayer.play_on(&self.segment, &mut self.place, limit)? {}
+        replayer.conductor.advance_to(until.min(end.now));
+        self.here = replayer.into_keyframe(&self.segment);
         let found = self.here.conductor.run_hash();
         if is_last && found != end.run_hash {
             return Err(Divergence::RunHash {

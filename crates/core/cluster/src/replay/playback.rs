@@ -20,7 +20,7 @@ use types::{
 };
 
 use super::{
-    Divergence, Player, SegmentEnd, check_engine, first_conductor, why::Causes,
+    Divergence, Replayer, SegmentEnd, check_engine, first_conductor, why::Causes,
     why_entry::EntryHistory,
 };
 use crate::{
@@ -249,10 +249,10 @@ impl<N: Node> Playback<N> {
         // The replay has to find the end of the previous round.
         let (mut place, keyframe) = self.start(here.segment, Target::Event(here.seq, None));
         let segment = &self.recording.segments[here.segment];
-        let mut player = keyframe.player(segment, &self.setup);
+        let mut replayer = keyframe.replayer(segment, &self.setup);
         let mut before = place.seq;
-        while player.play_on(segment, &mut place, INSTANT_MAX)? {
-            if player.conductor.is_round_open() {
+        while replayer.play_on(segment, &mut place, INSTANT_MAX)? {
+            if replayer.conductor.is_round_open() {
                 continue;
             }
             if place.seq >= here.seq {
@@ -292,40 +292,40 @@ impl<N: Node> Playback<N> {
         check_engine(&self.recording.segments[nth])?;
         let (mut place, keyframe) = self.start(nth, until);
         let segment = &self.recording.segments[nth];
-        let mut player = keyframe.player(segment, &self.setup);
-        let begin = player.conductor.now();
-        let far_apart = FAR_APART_US.max(until.way(segment, &player) / KEYFRAMES_MAX as u64);
+        let mut replayer = keyframe.replayer(segment, &self.setup);
+        let begin = replayer.conductor.now();
+        let far_apart = FAR_APART_US.max(until.way(segment, &replayer) / KEYFRAMES_MAX as u64);
         // The time of the last keyframe. The starting point may already have one.
         let mut kept = self.keyframes.contains_key(&place).then_some(begin);
-        while !until.is_reached(&player.conductor) {
-            let now = player.conductor.now();
+        while !until.is_reached(&replayer.conductor) {
+            let now = replayer.conductor.now();
             let apart = match until {
                 // The user is not browsing near this goal, so few keyframes are needed.
                 Target::End => far_apart,
-                _ => (until.way(segment, &player) / 4).clamp(KEYFRAMES_APART_US, far_apart),
+                _ => (until.way(segment, &replayer) / 4).clamp(KEYFRAMES_APART_US, far_apart),
             };
             let is_due = kept.is_none_or(|kept| now.since(kept) >= apart);
-            if is_due && !player.conductor.is_round_open() {
-                drop(player.conductor.take_history());
-                player
+            if is_due && !replayer.conductor.is_round_open() {
+                drop(replayer.conductor.take_history());
+                replayer
                     .machines
                     .values_mut()
                     .for_each(Machine::shrink_copies);
-                let keyframe = Keyframe::of(&player, segment);
+                let keyframe = Keyframe::of(&replayer, segment);
                 keep(&mut self.keyframes, place, keyframe);
                 kept = Some(now);
             }
-            if !player.play_on(segment, &mut place, until.time())? {
+            if !replayer.play_on(segment, &mut place, until.time())? {
                 break;
             }
         }
         match until {
-            Target::Event(_, Some(now)) => player.advance_clock(segment, &mut place, now)?,
+            Target::Event(_, Some(now)) => replayer.advance_clock(segment, &mut place, now)?,
             Target::Event(_, None) => {}
-            Target::Time(now) => player.conductor.advance_to(now.min(segment.end.now)),
-            Target::End => player.conductor.advance_to(segment.end.now),
+            Target::Time(now) => replayer.conductor.advance_to(now.min(segment.end.now)),
+            Target::End => replayer.conductor.advance_to(segment.end.now),
         }
-        self.here = Some((place, player.into_keyframe(segment)));
+        self.here = Some((place, replayer.into_keyframe(segment)));
         Ok(())
     }
 
@@ -368,18 +368,18 @@ impl<N: Node> Playback<N> {
         let here = self.place();
         // A reload starts all stores again, so earlier segments have no causes.
         let segment = &self.recording.segments[here.segment];
-        let mut player = Keyframe::<N>::first(segment).player(segment, &self.setup);
+        let mut replayer = Keyframe::<N>::first(segment).replayer(segment, &self.setup);
         let mut place = Place::beginning(here.segment);
         // The last round is included with its answers.
-        while place < here || player.conductor.is_round_open() {
+        while place < here || replayer.conductor.is_round_open() {
             let before = place.inputs;
-            if !player.play_on(segment, &mut place, INSTANT_MAX)? {
+            if !replayer.play_on(segment, &mut place, INSTANT_MAX)? {
                 break;
             }
-            for fact in player.conductor.take_facts() {
+            for fact in replayer.conductor.take_facts() {
                 match topic {
                     WhyTopic::Entry(..) | WhyTopic::Operation(_) => {
-                        let operation_of = |request| player.conductor.page_operation(request);
+                        let operation_of = |request| replayer.conductor.page_operation(request);
                         entries.fact(fact, operation_of);
                     }
                     _ => history.fact(fact),
@@ -387,11 +387,11 @@ impl<N: Node> Playback<N> {
             }
             for input in &segment.inputs[before..place.inputs] {
                 if let ExternalInput::Act(action) = &input.input {
-                    entries.act(input.at.now, player.event(), action);
-                    history.act(input.at.now, player.event(), action.clone());
+                    entries.act(input.at.now, replayer.event(), action);
+                    history.act(input.at.now, replayer.event(), action.clone());
                 }
             }
-            drop(player.conductor.take_history());
+            drop(replayer.conductor.take_history());
         }
         Ok(match topic {
             WhyTopic::Entry(..) | WhyTopic::Operation(_) => entries.answer(&frame),
@@ -512,13 +512,13 @@ impl Target {
     }
 
     /// The virtual time that is still to be played, in microseconds. For an event it is estimated.
-    fn way<N: Node>(self, segment: &Segment, player: &Player<'_, N>) -> u64 {
-        let left = segment.end.now.since(player.conductor.now());
+    fn way<N: Node>(self, segment: &Segment, replayer: &Replayer<'_, N>) -> u64 {
+        let left = segment.end.now.since(replayer.conductor.now());
         match self {
-            Self::Time(now) => now.since(player.conductor.now()).min(left),
+            Self::Time(now) => now.since(replayer.conductor.now()).min(left),
             Self::End => left,
             Self::Event(seq, _) => {
-                let here = player.event().seq;
+                let here = replayer.event().seq;
                 let events = segment.end.seq.saturating_sub(here).max(1);
                 left / events * seq.saturating_sub(here)
             }
@@ -549,13 +549,13 @@ impl<N: Node> Keyframe<N> {
         }
     }
 
-    /// A copy of what the player has reached. No round may be open.
-    fn of(player: &Player<'_, N>, segment: &Segment) -> Self {
+    /// A copy of what the replayer has reached. No round may be open.
+    fn of(replayer: &Replayer<'_, N>, segment: &Segment) -> Self {
         Self {
-            conductor: player.conductor.clone(),
-            machines: player.machines.clone(),
-            late: player.late.clone(),
-            answers: player.answers_passed(segment),
+            conductor: replayer.conductor.clone(),
+            machines: replayer.machines.clone(),
+            late: replayer.late.clone(),
+            answers: replayer.answers_passed(segment),
         }
     }
 
@@ -567,9 +567,9 @@ impl<N: Node> Keyframe<N> {
         }
     }
 
-    pub(super) fn player<'a>(self, segment: &'a Segment, setup: &'a N::Setup) -> Player<'a, N> {
+    pub(super) fn replayer<'a>(self, segment: &'a Segment, setup: &'a N::Setup) -> Replayer<'a, N> {
         let forgotten = segment.answers_forgotten;
-        Player {
+        Replayer {
             conductor: self.conductor,
             setup,
             machines: self.machines,
@@ -582,7 +582,7 @@ impl<N: Node> Keyframe<N> {
     }
 }
 
-impl<N: Node> Player<'_, N> {
+impl<N: Node> Replayer<'_, N> {
     fn answers_passed(&self, segment: &Segment) -> usize {
         segment.answer_count() - self.forgotten - self.recorded.len()
     }

@@ -66,18 +66,18 @@ impl<N: Node> Playback<N> {
     ) -> Result<Option<u64>, SeekError> {
         let segment = &self.recording.segments[place.segment];
         check_engine(segment)?;
-        let mut player = keyframe.player(segment, &self.setup);
-        player.conductor.run_until(Some(until));
+        let mut replayer = keyframe.replayer(segment, &self.setup);
+        replayer.conductor.run_until(Some(until));
         let mut found = None;
-        while player.play_on(segment, &mut place, INSTANT_MAX)? {
-            drop(player.conductor.take_history());
-            if player.conductor.is_round_open() {
+        while replayer.play_on(segment, &mut place, INSTANT_MAX)? {
+            drop(replayer.conductor.take_history());
+            if replayer.conductor.is_round_open() {
                 continue;
             }
             if place.seq > *events.end() {
                 break;
             }
-            if player.conductor.take_reached() && events.contains(&place.seq) {
+            if replayer.conductor.take_reached() && events.contains(&place.seq) {
                 found = Some(place.seq);
                 if is_first {
                     break;
