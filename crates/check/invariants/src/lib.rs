@@ -1,9 +1,9 @@
-//! Checks invariants of Raft groups from outside: it sees facts, messages and disk writes, and
-//! shares no code with the Raft core.
+//! Checks the invariants of Raft groups and regions. It observes facts, messages and disk writes,
+//! and shares no code with the Raft core.
 //!
-//! A host reports everything to a [`Checker`], in the order in which it happened. The first
-//! [`Violation`] ends the run. It says which invariant was broken, where and when, and has the last
-//! steps of the group.
+//! The entry point is [`Checker::observe`], which the host calls for each event in order. The first
+//! [`Violation`] ends the run. It names the invariant, the location and the time, and includes the
+//! group's most recent events.
 //!
 //! # What to report, and in which order
 //!

@@ -1,12 +1,14 @@
-//! Judges histories of a key-value store: is there one order of all operations that explains every
-//! answer and respects real time (invariant R16)? The method is that of Wing and Gong ("Testing and
-//! verifying concurrent objects", 1993) with the memoization of Lowe ("Testing for
-//! linearizability", 2017), as in Porcupine: it searches one key at a time, and never visits the
-//! same configuration (the operations placed so far, and the value of the key) twice.
+//! Checks whether the history of a key-value store is linearizable: whether one order of all
+//! operations respects real time and explains every response (invariant R16).
 //!
-//! A [`History`] is a list of [`Operation`]s in any order. [`check`] returns a [`Report`] with a
-//! [`Verdict`]: an order that explains every answer, or the operation that no order explains, or
-//! "unknown" if the [`Budget`] was spent first.
+//! The entry points are [`check`] for a complete [`History`], and [`LiveHistory`] for one that is
+//! still growing. A [`Verdict`] is a valid order, the operation that no order explains, or
+//! "unknown" if the [`Budget`] ran out.
+//!
+//! The algorithm is that of Wing and Gong ("Testing and verifying concurrent objects", 1993) with
+//! the memoization of Lowe ("Testing for linearizability", 2017), as in Porcupine. It searches one
+//! key at a time and never visits a configuration (the operations placed so far, and the value of
+//! the key) twice.
 //!
 //! # What counts as order
 //!

@@ -1,10 +1,11 @@
-//! The catalogue of injected bugs: what each one breaks, its symptom, and the checks that find it.
+//! The catalog of injected bugs: what each one breaks, its symptom, and the checks that detect it.
 //!
-//! Every decision of the Raft core, of a store and of the scheduler is a small function behind a
-//! pointer ([`raft::Rules`], [`raftstore::Rules`], [`scheduler::rules::Rules`]). An injected bug
-//! replaces one of them; everything else is the real code. The names are stable: links, recordings
-//! and tables use them. `docs/mutations.md` and
-//! `docs/pitfalls.md` say what a user sees of each.
+//! Every decision of the Raft core, a store or the scheduler is a function pointer in a table
+//! ([`raft::Rules`], [`raftstore::Rules`], [`scheduler::rules::Rules`]). An injected bug replaces
+//! one of them and leaves the rest of the code unchanged.
+//!
+//! The entry point is [`RULE_REGISTRIES`], in which hosts look up a bug by name. Names are stable,
+//! because links and recordings contain them. See `docs/mutations.md` and `docs/pitfalls.md`.
 
 #![deny(clippy::float_arithmetic)]
 

@@ -1,11 +1,11 @@
-//! Searches for bugs: runs clusters and raw Raft groups with random faults, and checks them.
+//! Searches for bugs by running clusters under random faults and checking every run.
 //!
-//! * [`random_config`] and [`draw_plan`] make a run from a seed. [`run_hash`] is its hash.
-//! * [`group`] is a *raw group*: Raft peers alone, without the store layer and its regions.
-//! * [`soak`] runs many seeds and counts rare events.
-//! * [`golden`] and [`fresh`] are runs that are the same on every platform.
+//! * [`soak::run`] is the entry point. It runs and checks one seed (`docs/soak.md`).
+//! * [`random_config`] and [`draw_plan`] derive a cluster and its faults from a seed.
+//! * [`group`] hosts a *raw group*: Raft peers without the store layer.
+//! * [`golden`] and [`fresh`] are runs whose hashes must be equal on every platform.
 //!
-//! This crate has no clocks, threads or files. The web app does not use it.
+//! This crate uses no clocks, threads or files, and the page does not depend on it.
 
 #![deny(clippy::float_arithmetic)]
 

@@ -1,14 +1,12 @@
-//! The conductor: one event loop in virtual time that drives a cluster.
+//! Runs a cluster deterministically, in one event loop in virtual time.
 //!
-//! * [`Conductor`] owns the clock, the network, the duration of disk writes, and the clients. It
-//!   decides what happens next, and its host does it. Hosts are the web workers of the page,
-//!   [`MemoryHost`], the simulator ([`sim`]), and a replay ([`replay`]).
-//! * [`Recording`] holds the external inputs of a run. A replay gives the same run, with the same
-//!   hashes.
-//! * [`Node`] is what runs on a host: a store, or a substitute in a test.
+//! * [`Conductor`] is the entry point. It owns the clock, the network, disk latency and the
+//!   clients. [`Conductor::next`] returns the next step, and a *host* executes it: the page's web
+//!   workers, [`MemoryHost`], the simulator ([`sim`]) or a [`replay`].
+//! * [`Recording`] holds the external inputs of a run. Replaying it reproduces the run's hashes.
+//! * [`Node`] is the interface of what a host runs: a store, the scheduler, or a test double.
 //!
-//! This crate has no real clocks, no threads and no browser code. A call changes the conductor and
-//! returns.
+//! This crate uses no real clocks, threads or browser APIs.
 //!
 //! A store's *answer* is its output for one call: messages, a disk write, and *facts* (reports such
 //! as "became leader"). `docs/GLOSSARY.md` explains other terms, such as *round* and *segment*.

@@ -1,19 +1,18 @@
-//! Consensus for one Raft group, as a state machine without clock, disk or network.
+//! Raft consensus for one group, as a state machine without a clock, disk or network.
 //!
-//! The host owns a [`RawNode`] and tells it what happens ([`RawNode::advance_ticks`],
-//! [`RawNode::step`], [`RawNode::propose`]). It takes out a [`Ready`]: what to write, what to send
-//! now, what to send after the write, and what to apply. Readys are numbered, and several can be
-//! written at the same time. [`RawNode::persisted`] tells the peer which ones are on disk. A peer
-//! grants a vote or accepts entries only after they are on its disk, because a crash could
-//! otherwise erase them.
+//! The entry point is [`RawNode`]. The host drives it with [`RawNode::advance_ticks`],
+//! [`RawNode::step`] and [`RawNode::propose`], and then takes a [`Ready`]: the state to persist,
+//! the messages to send before and after the write, and the entries to apply. Each `Ready` is
+//! numbered, so several can be in flight, and [`RawNode::persisted`] reports which are durable. A
+//! peer grants a vote or acknowledges entries only after they are durable.
 //!
 //! Read this crate beside the paper ("In Search of an Understandable Consensus Algorithm", extended
 //! version). [`rules`] has the decisions of figure 2 as pure functions, [`log`] the log, [`quorum`]
 //! majorities, and [`progress`] what a leader knows about each follower. `docs/design/raft.md` has
 //! a table of all modules.
 //!
-//! Most peers are made with [`RawNode::new`]. To get facts from a peer, or to replace its rules,
-//! choose another type of [`instrumentation`].
+//! Create a peer with [`RawNode::new`]. To trace its decisions or to replace its rules, see
+//! [`instrumentation`].
 //!
 //! ```
 //! use bytes::Bytes;

@@ -1,12 +1,13 @@
-//! One store: its peers, what they keep on disk, and how they apply commands.
+//! A multi-raft store: the peers on one server, their storage, and the key-value state machine.
 //!
-//! * [`Store::handle`] is the entry point: an envelope goes in, an output comes out. A host may
-//!   send everything in an output at once. The store holds back what must wait for a disk write.
-//! * [`rows`] encodes and decodes disk rows, with their checksums.
-//! * [`image`] is a disk in memory.
+//! * [`Store::handle`] is the entry point. It takes an envelope of inputs and fills an output. The
+//!   host may send the whole output at once, because the store holds back messages until the
+//!   writes that they depend on are durable.
+//! * [`rows`] encodes and decodes disk rows and their checksums.
+//! * [`image`] is an in-memory disk.
 //! * [`audit`] checks exported disks.
 //!
-//! This is a complete host. It carries out each write, and tells the store when it is on disk.
+//! A minimal host performs each write and reports when it is durable:
 //!
 //! ```
 //! use raftstore::{Store, image::MemoryDisk};

@@ -1,18 +1,18 @@
-//! The scheduler, TinyKV's placement driver (PD). It knows all stores and regions, hands out ids,
-//! tells clients where a key is, and moves replicas and leaderships.
+//! The scheduler, modeled on TinyKV's placement driver (PD). It tracks stores and regions,
+//! allocates ids, routes clients, and moves replicas and leaders.
 //!
-//! * [`Scheduler::handle`] is the entry point: an envelope goes in, an output comes out, as with a
-//!   store.
-//! * [`cluster`] holds what was reported: [`cluster_map`] and [`stores`]. [`heartbeat`] checks the
-//!   reports.
-//! * [`operator`] and [`operators`] carry out changes step by step. [`steps`] makes the steps for
-//!   [`repair`], [`balance_region`], [`balance_leader`] and requests of users ([`by_hand`]).
-//! * [`ids`] hands out ids. An id is used only after it was reserved on disk.
+//! * [`Scheduler::handle`] is the entry point. Like a store, it takes an envelope of inputs and
+//!   fills an output.
+//! * [`cluster`] holds the reported state in [`cluster_map`] and [`stores`]. [`heartbeat`]
+//!   validates the reports.
+//! * [`operator`] and [`operators`] execute changes step by step. [`steps`] plans them for
+//!   [`repair`], [`balance_region`], [`balance_leader`] and user requests ([`by_hand`]).
+//! * [`ids`] allocates ids, each only after its reservation is durable.
 //! * [`rules`] holds the decisions that an injected bug can replace.
 //!
-//! Each step names the epoch for which it was made, and changes to a region go through its Raft
-//! log. So a scheduler that is cut off or restarted does no harm. It learns everything again from
-//! heartbeats. Only its ids must never repeat.
+//! Each step carries the region epoch that it was planned for, and every change goes through the
+//! region's Raft log. A partitioned or restarted scheduler is therefore safe, and it rebuilds its
+//! state from heartbeats. It only has to guarantee that no id is allocated twice.
 //!
 //! ```
 //! use raftstore::image::MemoryDisk;

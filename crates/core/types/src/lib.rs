@@ -1,26 +1,17 @@
-//! Plain values that all other crates share.
+//! The data types that all crates share, with their encoding.
 //!
-//! There is no behaviour here. A type guarantees its invariants: for example, an id is always below
-//! 2^53. Building or decoding it fails otherwise, so other code need not check again.
+//! Start with [`io`]: a store receives an [`io::Envelope`] and returns an [`io::Output`]. Types
+//! enforce their own invariants. For example, constructing or decoding an id above 2^53 - 1 fails.
 //!
 //! A *store* is a server. A *region* is a range of keys with its own Raft group, and a *peer* is
 //! one replica of a region. The *conductor* is the event loop that drives a cluster in virtual
 //! time. Its *host* (web workers, the simulator or a replay) runs the stores and their disks.
 //!
-//! * [`id`], [`time`], [`event`]: ids, instants, and the events of a run.
-//! * [`raft`]: entries, messages and facts of one Raft group.
-//! * [`store`]: regions, epochs, commands, and messages between stores; [`scheduler`]: messages
-//!   between stores and the scheduler.
-//! * [`disk`]: rows, and disk transactions; [`export`]: disks as a file.
-//! * [`io`]: the input and output of a store: [`io::Envelope`] and [`io::Output`].
-//! * [`settings`]: all settings, in one table; [`link`]: those of a single link.
-//! * [`view`]: facts, and views of a store for checkers and the inspector; [`frame`]: what the page
-//!   draws; [`verdict`]: the results of checkers.
-//! * [`action`]: what a person can do to a running cluster; [`joint`]: changes of several voters.
-//! * [`admin`]: the outcome of administrative requests.
-//! * [`permission`]: the groups of actions that an exercise can allow.
-//! * [`workload`]: readers and writers that a person starts.
-//! * [`codec`]: the encoding and the hash of values.
+//! * Protocols: [`raft`], [`store`], [`scheduler`], and the rows of a [`disk`].
+//! * User input: [`action`], [`admin`], [`settings`], [`link`], [`workload`], [`permission`].
+//! * Output for the page and the checkers: [`frame`], [`view`], [`verdict`], [`export`].
+//! * Deterministic encoding and hashing: [`codec`] and [`fingerprint`].
+//! * Collections that keep the WebAssembly programs small: [`sorted`] and [`sort`].
 
 #![deny(clippy::float_arithmetic)]
 

@@ -1,7 +1,8 @@
-//! The commands of `cargo xtask` that need the engine: soaks, replays, checks of disks.
+//! The `cargo xtask` commands that need the engine: soaks, replays and offline checks.
 //!
-//! This is a program of its own, so that `cargo xtask` is compiled quickly. `cargo xtask` builds it
-//! when one of these commands is called, and passes arguments, output and exit code on.
+//! They are a separate program so that `cargo xtask` itself compiles quickly. It builds this
+//! program on demand and forwards the arguments, output and exit code. [`Command`] lists the
+//! commands.
 
 #![allow(
     clippy::print_stdout,

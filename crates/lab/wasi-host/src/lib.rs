@@ -1,12 +1,10 @@
-//! Runs a Go program in virtual time.
+//! Runs a Go program, compiled for WASI, deterministically and in virtual time.
 //!
-//! The program is a WebAssembly module that was built for WASI. All that it learns of the world
-//! comes from a [`System`]: a clock, random numbers from a seed, its arguments and environment. Its
-//! files are in memory, and it has no network. So a run depends on its [`Settings`] alone, and an
-//! hour in which everybody sleeps takes no time.
+//! The entry point is `Program`, which runs a module in a web worker or in Node. A [`System`]
+//! provides its clock, seeded random numbers, arguments, environment and in-memory files. There is
+//! no network. A run therefore depends only on its [`Settings`], and sleeping takes no real time.
 //!
-//! `Program` runs a module in a browser's worker or in Node. Everything else is also compiled
-//! natively, for tests.
+//! `Program` exists only on WebAssembly targets. The rest also compiles natively, for tests.
 
 #![deny(clippy::float_arithmetic)]
 

@@ -1,9 +1,13 @@
-//! Scenarios: prepared runs. Each is a file in `www/scenarios/` with the settings of a cluster and
-//! what happens to it. Scenes lead to the moment that they are about; lessons go on from there, in
-//! steps with texts. `docs/scenarios.md` tells how to write one.
+//! Scripted runs of a cluster: scenes, lessons, exercises, course tests and bug demonstrations.
 //!
-//! [`Condition`] and [`Instruction`] need only a frame of the page. [`Run`] carries out a scenario
-//! in the simulator, and [`check()`] is the test of it in CI.
+//! The entry point is [`Scenario::read`], which parses a file from `www/scenarios/`. See
+//! `docs/scenarios.md` for the format.
+//!
+//! * A script consists of [`Instruction`]s and [`Condition`]s, which depend only on a frame.
+//! * [`Run`] executes a script in the simulator, and [`Script`] on the page's cluster.
+//! * [`LessonPlayer`] guides a reader through the steps of a lesson.
+//! * [`check()`] verifies that a scenario reaches its goals.
+//! * [`course`] runs the tests of TinyKV and MIT 6.824, and [`bug`] demonstrates injected bugs.
 
 pub mod bug;
 mod check;
