@@ -1,6 +1,7 @@
 //! Searches for bugs by running clusters under random faults and checking every run.
 //!
 //! * [`soak::run`] is the entry point. It runs and checks one seed (`docs/soak.md`).
+//! * [`mod@shrink`] reduces a failing run to a few steps.
 //! * [`random_config`] and [`draw_plan`] derive a cluster and its faults from a seed.
 //! * [`group`] hosts a *raw group*: Raft peers without the store layer.
 //! * [`golden`] and [`fresh`] are runs whose hashes must be equal on every platform.
@@ -15,6 +16,7 @@ pub mod golden;
 pub mod group;
 mod plan;
 mod runs;
+pub mod shrink;
 pub mod soak;
 
 pub use fault::FaultKind;

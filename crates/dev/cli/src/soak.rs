@@ -6,6 +6,7 @@
 mod document;
 mod page;
 mod run;
+mod shrink;
 
 use std::num::NonZeroUsize;
 use std::ops::Range;
@@ -35,6 +36,9 @@ pub(crate) struct Soak {
     /// Print the events that led to each failure.
     #[arg(long)]
     trace: bool,
+    /// Shrink each failing run, and print the remaining steps.
+    #[arg(long)]
+    shrink: bool,
     /// Inject a bug from `docs/mutations.md` (Raft) or `docs/pitfalls.md` (stores and the
     /// scheduler).
     #[arg(long, value_name = "NAME", value_parser = find_rule)]

@@ -49,3 +49,15 @@ fn the_command_that_a_failure_prints_shows_the_same_failure_with_its_trace() {
     hunt_and_repeat("store", "0..1", "applies_once_more");
     hunt_and_repeat("multiraft", "1..2", "every_operation_is_new");
 }
+
+#[test]
+fn shrunk_run_violates_the_same_invariant() {
+    let seed = "cargo xtask soak --seeds 0..1 --profile store --rule applies_once_more";
+    let output = shell(&format!("{seed} --shrink"));
+    let text = String::from_utf8_lossy(&output.stdout).into_owned();
+    let mut lines = text
+        .lines()
+        .skip_while(|line| !line.contains("shrunk from"));
+    let failure = lines.nth(1).unwrap_or_else(|| panic!("{text}"));
+    assert!(failure.trim().starts_with("R8 monotonic: "), "{failure}");
+}

@@ -7,6 +7,7 @@
 //!
 //! * [`run`] gives a [`SeedReport`], and [`Totals`] adds them up.
 //! * [`coverage`] names the thresholds that a long soak has missed.
+//! * [`shrink()`] reduces a failing run to a few steps.
 //!
 //! Threads, files and the command line are in `cargo xtask soak`.
 
@@ -18,6 +19,7 @@ mod metrics;
 mod profile;
 mod rare;
 mod report;
+mod small;
 mod store;
 mod totals;
 
@@ -29,12 +31,13 @@ pub use failure::Failure;
 pub use profile::Profile;
 pub use rare::RareEvent;
 pub use report::{Activity, SeedReport};
+pub use small::{Small, shrink};
 pub use totals::{ActivityTotals, Totals};
 
 pub(crate) use metrics::SoakMetrics;
 pub(crate) use store::end_hashes;
 
-use crate::group::trial::{self, Trial};
+use crate::group::trial;
 use cluster::RuleRegistries;
 
 /// A rule that is broken on purpose, to test whether a soak finds it.
@@ -99,21 +102,9 @@ pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport 
 }
 
 fn group(seed: u64, bug: Option<InjectedRaftBug>, report: &mut SeedReport) {
-    match trial::run(&group_of(seed, bug)) {
+    match trial::run(&small::group_of(seed, bug)) {
         Ok(outcome) => report.add_group(&outcome),
         Err(failure) => report.fail(Failure::of_group(&failure)),
-    }
-}
-
-fn group_of(seed: u64, bug: Option<InjectedRaftBug>) -> Trial {
-    match bug {
-        Some(bug) => Trial {
-            rules: bug.rules,
-            messages: HUNT_MESSAGES,
-            strict: false,
-            ..Trial::new(seed, bug.preset)
-        },
-        None => Trial::new(seed, preset_of(seed)),
     }
 }
 

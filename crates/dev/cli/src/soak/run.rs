@@ -8,7 +8,7 @@ use std::thread;
 
 use simulator::soak::{self, Profile, SeedReport, Totals};
 
-use super::{Soak, bug, page};
+use super::{Soak, bug, page, shrink};
 use crate::progress::Progress;
 
 /// Runs every seed and adds up. Failures are printed as they are found, in the order of seeds.
@@ -22,7 +22,7 @@ pub(super) fn all(options: &Soak) -> Totals {
     let progress = Progress::new(seeds.end - seeds.start);
     let (sender, receiver) = mpsc::channel::<SeedReport>();
     let hook = panic::take_hook();
-    if !options.trace {
+    if !options.trace || options.shrink {
         // A store that panics is a failure with a line of its own.
         panic::set_hook(Box::new(|_| {}));
     }
@@ -49,6 +49,9 @@ pub(super) fn all(options: &Soak) -> Totals {
                     progress.say(&format!("{failure}\n  {}", failure.command(options.rule)));
                     for step in failure.trace.iter().filter(|_| options.trace) {
                         progress.say(&format!("    {step}"));
+                    }
+                    if options.shrink {
+                        progress.say(&shrink::report(failure, options.rule.map(bug)));
                     }
                 }
                 if options.trace {

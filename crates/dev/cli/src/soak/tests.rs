@@ -15,6 +15,7 @@ fn options(jobs: usize) -> Soak {
         jobs: NonZeroUsize::new(jobs),
         out: None,
         trace: false,
+        shrink: false,
         rule: None,
     }
 }

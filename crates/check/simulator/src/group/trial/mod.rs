@@ -3,6 +3,7 @@
 //! all faults end, and it must converge (R17).
 
 mod plan;
+mod reproduce;
 mod settle;
 mod steps;
 
@@ -22,10 +23,16 @@ use types::{
 use super::{GroupNode, state_lines::StateLines};
 use crate::{FaultKind, soak::SoakMetrics};
 use cluster::{
-    HostEvent, Observed, checker_adapter::check_events, progress_probe, rng::Rng, sim::Simulation,
+    HostEvent, Observed,
+    checker_adapter::check_events,
+    progress_probe,
+    rng::Rng,
+    sim::{ScriptStep, Simulation},
 };
 use plan::TrialPlan;
 use steps::{StepEffects, Transferee};
+
+pub use reproduce::{FixedTrial, fixed_trial_of, lines, run_again, shrink_trial};
 
 /// The parameters of a trial. They determine everything that happens in it.
 #[derive(Debug, Clone, Copy)]
@@ -183,6 +190,8 @@ struct TrialRun {
     effects: StepEffects,
     /// Stores that must stay down.
     kept_down: Vec<StoreId>,
+    /// The moments at which time was stopped before the healing, and the actions there.
+    done: Vec<(VirtualTime, Option<ScriptStep>)>,
     /// When the healing began.
     healed_at: Option<VirtualTime>,
     /// How often each kind of fault changed something before the healing.
@@ -193,7 +202,10 @@ struct TrialRun {
 
 impl TrialRun {
     fn new(trial: &Trial) -> Self {
-        let plan = TrialPlan::draw(trial);
+        Self::with_plan(trial, TrialPlan::draw(trial))
+    }
+
+    fn with_plan(trial: &Trial, plan: TrialPlan) -> Self {
         let mut sim = Simulation::with_setup(plan.config.clone(), plan.setup.clone());
         sim.conductor_mut().stop_recording();
         let region = sim.conductor().region();
@@ -207,6 +219,7 @@ impl TrialRun {
             rng: Rng::new(&("deeds", trial.seed)),
             effects: StepEffects::default(),
             kept_down: Vec::new(),
+            done: Vec::new(),
             healed_at: None,
             effective_faults: BTreeMap::new(),
             state_lines: None,
@@ -268,7 +281,7 @@ impl TrialRun {
         let end = VirtualTime::new(self.plan.longest_ms * US_PER_MS);
         while self.sim.counts().messages < self.trial.messages && self.now() < end {
             let next = step_at.min(submit_at).min(end);
-            self.advance_to(next)?;
+            self.stop_at(next)?;
             if self.now() >= step_at {
                 self.take_step();
                 step_at = self.pause(self.plan.step_pause_ms);
@@ -304,7 +317,16 @@ impl TrialRun {
     }
 
     fn wait(&mut self, ms: u64) -> Result<(), Reason> {
-        self.advance_to(self.now().plus(ms * US_PER_MS))
+        self.stop_at(self.now().plus(ms * US_PER_MS))
+    }
+
+    /// Advances time to `until`, and records that it stopped there.
+    fn stop_at(&mut self, until: VirtualTime) -> Result<(), Reason> {
+        self.advance_to(until)?;
+        if self.healed_at.is_none() {
+            self.done.push((self.now(), None));
+        }
+        Ok(())
     }
 
     fn pause(&mut self, (min, max): (u64, u64)) -> VirtualTime {
@@ -313,6 +335,10 @@ impl TrialRun {
 
     /// Carries out an action, if that is possible now.
     fn act(&mut self, action: Action) {
+        if self.healed_at.is_none() {
+            let script_step = ScriptStep::Act(action.clone());
+            self.done.push((self.now(), Some(script_step)));
+        }
         drop(self.sim.act(action));
     }
 

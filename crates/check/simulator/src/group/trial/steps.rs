@@ -35,6 +35,20 @@ pub(super) struct StepEffects {
     blocked_until: Option<VirtualTime>,
 }
 
+impl StepEffects {
+    /// Counts the value that an action of a fixed list writes. Later values are then the same as in
+    /// the original run.
+    pub(super) fn count(&mut self, action: &Action) {
+        if let Action::Submit {
+            command: Command::Put { .. },
+            ..
+        } = action
+        {
+            self.values += 1;
+        }
+    }
+}
+
 impl TrialRun {
     /// The leader with the highest term, and its store.
     pub(super) fn leader(&self) -> Option<(StoreId, &RawNode<Instrumented>)> {

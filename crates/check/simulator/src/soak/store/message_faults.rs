@@ -48,10 +48,14 @@ impl SoakRun {
     /// Runs until the faults end. Besides the planned faults, it disturbs single messages. In a
     /// multi-raft run, a simulated operator also changes the regions.
     pub(super) fn run_faults(&mut self) -> Result<(), Reason> {
+        if let Some(steps) = self.plan.fixed_steps.take() {
+            return self.follow(steps);
+        }
         let is_idle = self.message_faults.kinds.is_empty() && self.operator.is_idle();
         while !is_idle && self.now() < self.plan.until {
             let pause = self.message_faults.draw(PAUSE_MS) * US_PER_MS;
             self.advance_to(self.now().plus(pause).min(self.plan.until))?;
+            self.done.push((self.now(), None));
             self.handle();
             self.operate();
             // An action can violate an invariant before time passes.
@@ -101,6 +105,6 @@ impl SoakRun {
             duplicate,
             action,
         };
-        self.sim.act(action).is_ok()
+        self.try_act(action)
     }
 }

@@ -2,6 +2,7 @@
 //! many regions there are also a scheduler and a simulated operator.
 
 mod final_write;
+mod fixed_steps;
 mod message_faults;
 mod newest;
 mod operator;
@@ -10,6 +11,7 @@ mod progress;
 mod reason;
 mod regions;
 mod settle;
+mod shrink;
 mod text;
 
 use std::collections::BTreeMap;
@@ -27,13 +29,16 @@ use cluster::{
     HostEvent, Observed, RuleRegistries, Server,
     checker_adapter::{check_events, new_checker},
     key_of,
-    sim::Simulation,
+    sim::{ScriptStep, Simulation},
 };
 use message_faults::MessageFaults;
 use operator::Operator;
-use plan::{LastingFault, Plan};
+use plan::LastingFault;
 use reason::Reason;
 use text::in_words;
+
+pub(super) use plan::Plan;
+pub(super) use shrink::{run_again, shrink};
 
 /// The limit for checking a history. Few histories need even 1% of it. The hardest ones have many
 /// unknown outcomes on one key.
@@ -102,6 +107,10 @@ struct SoakRun {
     returned_stores: u64,
     /// How many values the soak's own clients wrote. This makes each value unique.
     written_values: u64,
+    /// The steps chosen before healing. `None` is a pause in which no action was taken.
+    done: Vec<(VirtualTime, Option<ScriptStep>)>,
+    /// The run ends at this event.
+    stops_at: u64,
 }
 
 impl SoakRun {
@@ -131,6 +140,8 @@ impl SoakRun {
             corrupt_starts: 0,
             returned_stores: 0,
             written_values: 0,
+            done: Vec::new(),
+            stops_at: u64::MAX,
         }
     }
 
@@ -194,7 +205,24 @@ impl SoakRun {
 
     /// Carries out an action, if that is possible now.
     fn act(&mut self, action: Action) {
-        drop(self.sim.act(action));
+        self.try_act(action);
+    }
+
+    /// Carries out an action. Returns whether that was possible.
+    fn try_act(&mut self, action: Action) -> bool {
+        if self.effective_faults.is_none() {
+            let script_step = ScriptStep::Act(action.clone());
+            self.done.push((self.now(), Some(script_step)));
+        }
+        self.sim.act(action).is_ok()
+    }
+
+    /// Runs to the end and checks everything, including the history.
+    fn finish(&mut self, report: &mut SeedReport) -> Result<(), Reason> {
+        self.carry_out()?;
+        let history = self.sim.conductor_mut().take_history();
+        self.client_history.add(history);
+        self.judge_history(report)
     }
 
     /// Advances time to `until`, and checks the invariants after each step.
@@ -202,6 +230,9 @@ impl SoakRun {
         loop {
             let went_on = self.sim.advance(until);
             self.judge()?;
+            if self.sim.conductor().event().seq >= self.stops_at {
+                return Err(Reason::StopReached);
+            }
             if !went_on {
                 return Ok(());
             }

@@ -60,6 +60,19 @@ impl Operator {
     pub(super) fn is_idle(&self) -> bool {
         self.region_commands.is_empty()
     }
+
+    /// Records requests that must be undone at the end.
+    pub(super) fn note_request(&mut self, action: &Action) {
+        match action {
+            Action::Operator {
+                request: OperatorRequest::TakeOffline { store },
+            } => self.offline.push(*store),
+            Action::Operator {
+                request: OperatorRequest::BringOnline { store },
+            } => self.offline.retain(|other| other != store),
+            _ => {}
+        }
+    }
 }
 
 /// A leader's store, and its view of its region.

@@ -15,7 +15,7 @@ use super::{
     super::{InjectedBug, Profile},
     operator::RegionCommand,
 };
-use crate::{FaultKind, FaultTiming, draw_plan};
+use crate::{FaultKind, FaultTiming, draw_plan, shrink::Step};
 use cluster::{
     ClientLoop, ClusterConfig, KeyChoice, WorkloadPlan,
     rng::Rng,
@@ -34,7 +34,7 @@ const LONG_KEY: &str = "a long value";
 
 /// The random choices of a store run, drawn from its seed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Plan {
+pub(in super::super) struct Plan {
     /// [`Profile::Store`] for one region, [`Profile::MultiRaft`] for many.
     pub(super) profile: Profile,
     pub(super) config: SimulationConfig,
@@ -51,6 +51,8 @@ pub(super) struct Plan {
     /// The fault that the stores outside `core` have until the end.
     pub(super) lasting_fault: LastingFault,
     pub(super) clients: WorkloadPlan,
+    /// A fixed list of faults, instead of random ones.
+    pub(super) fixed_steps: Option<Vec<Step>>,
 }
 
 /// The lasting fault of the stores that are not healed.
@@ -136,11 +138,12 @@ impl Plan {
             core,
             lasting_fault,
             clients,
+            fixed_steps: None,
         }
     }
 
     /// The plan of a seed. With an injected Raft bug, it uses the dialect in which the bug shows.
-    pub(super) fn of(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> Self {
+    pub(in super::super) fn of(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> Self {
         let mut plan = Self::draw(seed, profile);
         if let Some(raft) = bug.and_then(|bug| bug.raft) {
             plan.set_dialect(raft.preset);
@@ -292,7 +295,7 @@ fn write_long_values(
 }
 
 /// The stores whose disks are corrupted or wiped by these steps.
-fn lost_disks<'a>(steps: impl Iterator<Item = &'a ScriptStep>) -> Vec<StoreId> {
+pub(super) fn lost_disks<'a>(steps: impl Iterator<Item = &'a ScriptStep>) -> Vec<StoreId> {
     let of_step = |script_step: &ScriptStep| match script_step {
         ScriptStep::Act(Action::CorruptRow { store, .. } | Action::Wipe { store, .. }) => {
             Some(*store)

@@ -1,5 +1,7 @@
 //! Why a run failed.
 
+use std::mem::discriminant;
+
 use invariants::Violation;
 use types::{
     id::{RegionId, StoreId},
@@ -13,6 +15,19 @@ use super::{
     },
     SoakRun,
 };
+
+/// What a healed region lacks.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Lack {
+    /// An acknowledged write.
+    Write,
+    /// A scheduler that knows its present state.
+    Scheduler,
+    /// An answer to a read.
+    Answer,
+    /// Disks that agree with each other.
+    Disks,
+}
 
 /// Why a run failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,9 +47,25 @@ pub(super) enum Reason {
     /// A healed region did not converge (R17). Without a region, the cluster as a whole did not.
     Stuck {
         region: Option<RegionId>,
+        lack: Lack,
         /// What prevents convergence, as a sentence for the report.
         what: String,
     },
+}
+
+impl Reason {
+    /// Whether `self` and `other` are the same kind of failure, ignoring place and time.
+    pub(super) fn is_same_kind(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Violation(one), Self::Violation(other)) => one.invariant == other.invariant,
+            (Self::Stopped(_, one), Self::Stopped(_, other)) => {
+                discriminant(one) == discriminant(other)
+            }
+            (Self::History { .. }, Self::History { .. }) => true,
+            (Self::Stuck { lack: one, .. }, Self::Stuck { lack: other, .. }) => one == other,
+            _ => false,
+        }
+    }
 }
 
 impl SoakRun {

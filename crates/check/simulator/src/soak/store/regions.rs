@@ -22,6 +22,7 @@ use super::{
     End, Reason, SoakRun,
     final_write::{FinalWrite, Lead},
     newest::Newest,
+    reason::Lack,
     text::peer_in_words,
 };
 
@@ -140,7 +141,7 @@ impl SoakRun {
     ) -> Result<(), Reason> {
         for (id, newest) in available(newest) {
             let Some(written) = writes.get(id).and_then(FinalWrite::written) else {
-                return Err(stuck(Some(*id), "it accepts no write"));
+                return Err(stuck(Some(*id), Lack::Write, "it accepts no write"));
             };
             let input = ConvergenceInput {
                 region: *id,
@@ -195,18 +196,22 @@ impl SoakRun {
     fn check_scheduler(&self, newest: &BTreeMap<RegionId, Newest>) -> Result<(), Reason> {
         let node = self.sim.node(StoreId::SCHEDULER);
         let Some(scheduler) = node.and_then(|node| node.scheduler()) else {
-            return Err(stuck(None, "there is no scheduler"));
+            return Err(stuck(None, Lack::Scheduler, "there is no scheduler"));
         };
         let view = scheduler.view();
         for (id, newest) in available(newest) {
             let known = view.regions.iter().find(|known| known.region.id == *id);
             let Some(known) = known else {
-                return Err(stuck(Some(*id), "the scheduler does not know it"));
+                return Err(stuck(
+                    Some(*id),
+                    Lack::Scheduler,
+                    "the scheduler does not know it",
+                ));
             };
             let is_newest = newest.region.epoch == known.region.epoch;
             if !known.is_heard || known.leader.is_none() || !is_newest {
                 let what = format!("the scheduler knows it as {known:?}");
-                return Err(stuck(Some(*id), what));
+                return Err(stuck(Some(*id), Lack::Scheduler, what));
             }
         }
         let is_excused = newest
@@ -215,7 +220,7 @@ impl SoakRun {
         if view.regions.len() > newest.len() && !is_excused {
             let (known, all) = (view.regions.len(), newest.len());
             let what = format!("the scheduler knows {known} regions of {all}");
-            return Err(stuck(None, what));
+            return Err(stuck(None, Lack::Scheduler, what));
         }
         Ok(())
     }
@@ -235,6 +240,7 @@ impl SoakRun {
                 if self.now() >= end {
                     return Err(stuck(
                         Some(*region),
+                        Lack::Answer,
                         format!("no answer to a read of {key:?}"),
                     ));
                 }
@@ -256,7 +262,11 @@ impl SoakRun {
         let report = audit::check(&disks);
         match report.findings.first() {
             None => Ok(()),
-            Some(finding) => Err(stuck(None, format!("the disks do not fit: {finding}"))),
+            Some(finding) => Err(stuck(
+                None,
+                Lack::Disks,
+                format!("the disks do not fit: {finding}"),
+            )),
         }
     }
 }
@@ -267,7 +277,7 @@ fn available(all: &BTreeMap<RegionId, Newest>) -> impl Iterator<Item = (&RegionI
         .filter(|(_, newest)| newest.expected_unavailable.is_none())
 }
 
-fn stuck(region: Option<RegionId>, what: impl Into<String>) -> Reason {
+fn stuck(region: Option<RegionId>, lack: Lack, what: impl Into<String>) -> Reason {
     let what = what.into();
-    Reason::Stuck { region, what }
+    Reason::Stuck { region, lack, what }
 }

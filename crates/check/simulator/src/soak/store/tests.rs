@@ -142,6 +142,23 @@ fn a_core_that_could_converge_and_does_not_is_never_excused() {
 }
 
 #[test]
+fn a_run_can_be_repeated_from_its_list_of_steps() {
+    for profile in [Profile::Store, Profile::MultiRaft] {
+        for seed in 0..2 {
+            let plan = Plan::draw(seed, profile);
+            let run_hash = |mut soak_run: SoakRun| {
+                let end = soak_run.finish(&mut SeedReport::new(seed));
+                assert_eq!(end, Ok(()), "{profile} {seed}");
+                (soak_run.sim.conductor().run_hash(), soak_run.reproduction())
+            };
+            let (hash, run) = run_hash(SoakRun::new(plan.clone()));
+            let again = SoakRun::new(plan.with_faults(&run));
+            assert_eq!(run_hash(again).0, hash, "{profile} {seed}");
+        }
+    }
+}
+
+#[test]
 fn a_false_answer_to_a_client_is_found_in_the_history() {
     let mut soak_run = healed(1);
     assert_eq!(soak_run.settle(), Ok(End::Converged));

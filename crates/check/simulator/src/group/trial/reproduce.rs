@@ -1,0 +1,134 @@
+//! Writes a failing trial as a list of steps, which can be run again and made smaller.
+
+use std::ptr;
+
+use raft::CORRECT;
+use types::settings::Settings;
+
+use super::{Failure, Outcome, Reason, Trial, TrialRun, plan::TrialPlan};
+use crate::shrink::{Reproduction, Shrunk, list_steps, shrink};
+use cluster::sim::ScriptStep;
+
+/// A trial with a fixed list of faults instead of random ones.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FixedTrial {
+    pub run: Reproduction,
+    /// Whether the group is healed at the end and must converge.
+    pub settles: bool,
+}
+
+impl TrialRun {
+    /// All faults so far as one list, with those of the script.
+    fn reproduction(&self) -> Reproduction {
+        let end = self.healed_at.unwrap_or_else(|| self.now());
+        let config = &self.plan.config;
+        let (steps, last) = list_steps(&config.script, &self.done, end);
+        Reproduction {
+            seed: config.cluster.settings.seed,
+            stores: config.cluster.settings.stores,
+            steps,
+            rest_us: self.healed_at.is_none().then(|| end.since(last)),
+        }
+    }
+
+    /// Runs a fixed list of faults.
+    fn follow(&mut self, run: &Reproduction) -> Result<(), Reason> {
+        for step in &run.steps {
+            if let Some(pause_us) = step.pause_us {
+                self.advance_to(self.now().plus(pause_us))?;
+            }
+            match step.script_step.clone() {
+                None => {}
+                Some(ScriptStep::Act(action)) => {
+                    self.effects.count(&action);
+                    drop(self.sim.act(action));
+                }
+                Some(ScriptStep::CrashAt { store, point }) => self.sim.crash_at(store, point),
+            }
+        }
+        match run.rest_us {
+            Some(rest_us) => self.advance_to(self.now().plus(rest_us)),
+            None => Ok(()),
+        }
+    }
+}
+
+/// The steps of a failing trial. `None` if it does not fail.
+#[must_use]
+pub fn fixed_trial_of(trial: &Trial) -> Option<(FixedTrial, Failure)> {
+    let mut trial_run = TrialRun::new(trial);
+    let reason = trial_run.carry_out().err()?;
+    let fixed = FixedTrial {
+        run: trial_run.reproduction(),
+        settles: trial_run.healed_at.is_some(),
+    };
+    let failure = trial_run.failure(reason);
+    Some((fixed, failure))
+}
+
+/// Runs a trial with a fixed list of faults.
+///
+/// # Errors
+///
+/// The first [`Failure`].
+pub fn run_again(trial: &Trial, fixed: &FixedTrial) -> Result<Outcome, Failure> {
+    let mut plan = TrialPlan::draw(trial);
+    plan.config.script.clear();
+    let settings = plan.config.cluster.settings;
+    plan.config.cluster.settings = Settings {
+        seed: fixed.run.seed,
+        stores: fixed.run.stores,
+        ..settings
+    };
+    let voters = plan.setup.first_voters;
+    plan.setup.first_voters = voters.map(|voters| voters.min(fixed.run.stores));
+    let mut trial_run = TrialRun::with_plan(trial, plan);
+    let result = trial_run.follow(&fixed.run).and_then(|()| {
+        trial_run.end_faults();
+        if fixed.settles {
+            trial_run.settle()?;
+        }
+        Ok(trial_run.outcome())
+    });
+    result.map_err(|reason| trial_run.failure(reason))
+}
+
+/// Shrinks a trial that violates an invariant, with at most `budget` tries. If the trial has an
+/// injected bug, the result must pass without the bug. `None` if no such trial is found.
+#[must_use]
+pub fn shrink_trial(trial: &Trial, budget: u32) -> Option<(FixedTrial, Shrunk, Failure)> {
+    let (fixed, failure) = fixed_trial_of(trial)?;
+    let Reason::Violation(violation) = &failure.reason else {
+        return None;
+    };
+    let (invariant, settles) = (violation.invariant, fixed.settles);
+    let is_correct = ptr::eq(trial.rules, &CORRECT);
+    let correct = Trial {
+        rules: &CORRECT,
+        ..*trial
+    };
+    let fails = |run: &Reproduction| {
+        let fixed = FixedTrial {
+            run: run.clone(),
+            settles,
+        };
+        let failure = run_again(trial, &fixed).err()?;
+        match failure.reason {
+            Reason::Violation(found) if found.invariant == invariant => {
+                // A run that also fails with the correct rules does not show the bug.
+                let passes = is_correct || run_again(&correct, &fixed).is_ok();
+                passes.then_some(failure.event.seq)
+            }
+            _ => None,
+        }
+    };
+    let shrunk = shrink(fixed.run, budget, fails)?;
+    let run = shrunk.run.clone();
+    Some((FixedTrial { run, settles }, shrunk, failure))
+}
+
+/// Describes the steps, one in a line.
+#[must_use]
+pub fn lines(run: &Reproduction) -> Vec<String> {
+    run.steps.iter().map(ToString::to_string).collect()
+}

@@ -1,0 +1,359 @@
+//! Makes a failing run smaller, with fewer steps, shorter pauses and fewer stores, as long as it
+//! fails in the same way.
+
+mod list_steps;
+
+use std::{
+    fmt,
+    mem::{Discriminant, discriminant},
+};
+
+use types::{action::Action, id::StoreId, time::US_PER_MS};
+
+pub(crate) use list_steps::list_steps;
+
+use cluster::{rng::Rng, sim::ScriptStep};
+
+/// A run as a list of steps, so that each part of it can be made smaller.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Reproduction {
+    /// Decides latencies, timeouts and all other random numbers of the cluster.
+    pub seed: u64,
+    pub stores: u64,
+    pub steps: Vec<Step>,
+    /// How long the run continues after the last step, in microseconds. With zero, the events that
+    /// are due at that instant are still handled; with `None`, they are not.
+    pub rest_us: Option<u64>,
+}
+
+/// A step of a run, and the pause before it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Step {
+    /// In microseconds. With zero, the events that are due at this instant are handled first. With
+    /// `None`, the step follows the previous one directly, so the effects of both share a round.
+    pub pause_us: Option<u64>,
+    /// `None` if time only stopped here. Such a stop can change a run, because the host delivers
+    /// late answers whenever nothing else is due.
+    pub script_step: Option<ScriptStep>,
+}
+
+impl fmt::Display for Step {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let pause_ms = self.pause_us.unwrap_or_default() / US_PER_MS;
+        write!(f, "+{pause_ms} ms ")?;
+        match &self.script_step {
+            None => f.write_str("nothing"),
+            Some(ScriptStep::Act(action)) => write!(f, "{action:?}"),
+            Some(ScriptStep::CrashAt { store, point }) => write!(f, "{store}: {}", point.name()),
+        }
+    }
+}
+
+/// The result of shrinking a run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Shrunk {
+    pub run: Reproduction,
+    /// The number of events until the run fails.
+    pub events: u64,
+    /// How many runs were tried.
+    pub tries: u32,
+}
+
+/// The fewest stores of a cluster.
+const STORES_MIN: u64 = 3;
+/// How many other seeds are tried for the smallest run so far.
+const SEEDS: u64 = 24;
+/// The random removal of steps ends after this many failed tries in a row.
+const FAILED_TRIES: u32 = 60;
+
+/// Makes `start` smaller. `fails` runs a candidate. It returns the number of events until the run
+/// failed in the wanted way, or `None` if it did not. It is called at most `budget` times.
+///
+/// `None` if the steps of `start` do not fail, neither with their own seed nor with one of the next
+/// seeds.
+pub fn shrink(
+    start: Reproduction,
+    budget: u32,
+    fails: impl FnMut(&Reproduction) -> Option<u64>,
+) -> Option<Shrunk> {
+    let mut search = Search {
+        best: start.clone(),
+        events: u64::MAX,
+        tries: 0,
+        budget,
+        fails,
+    };
+    if !search.accepts(start) {
+        search.try_other_seeds();
+    }
+    if search.events == u64::MAX {
+        return None;
+    }
+    let mut rounds_without_success = 0;
+    loop {
+        let before = search.events;
+        search.remove_stores();
+        search.remove_kinds();
+        search.remove_random_steps();
+        search.remove_steps();
+        search.shorten_pauses();
+        search.try_other_seeds();
+        // The random removal differs each time, so one round without success need not be the last.
+        rounds_without_success = if search.events < before {
+            0
+        } else {
+            rounds_without_success + 1
+        };
+        if rounds_without_success == 2 || search.tries >= search.budget {
+            break;
+        }
+    }
+    Some(Shrunk {
+        run: search.best,
+        events: search.events,
+        tries: search.tries,
+    })
+}
+
+struct Search<F> {
+    best: Reproduction,
+    events: u64,
+    tries: u32,
+    budget: u32,
+    fails: F,
+}
+
+impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
+    /// Tries a run. It becomes the best one if it fails after fewer events, or with fewer steps
+    /// after the same number of events.
+    fn accepts(&mut self, run: Reproduction) -> bool {
+        if self.tries >= self.budget {
+            return false;
+        }
+        self.tries += 1;
+        let Some(events) = (self.fails)(&run) else {
+            return false;
+        };
+        let is_smaller = events < self.events
+            || events == self.events && run.steps.len() < self.best.steps.len();
+        if is_smaller {
+            self.best = run;
+            self.events = events;
+        }
+        is_smaller
+    }
+
+    /// Removes many random steps at once, with new seeds. Removing a single step changes all random
+    /// numbers after it, and so the rest of the run. A search that only removes step by step gets
+    /// stuck.
+    fn remove_random_steps(&mut self) {
+        let mut failed = 0;
+        while failed < FAILED_TRIES && !self.best.steps.is_empty() && self.tries < self.budget {
+            let mut rng = Rng::new(&("leap", self.tries, self.events));
+            let mut run = self.best.clone();
+            run.seed = rng.below(types::id::MAX_SAFE);
+            if rng.happens(500) {
+                run.steps = random_piece(&run.steps, &mut rng);
+            } else {
+                let permille = rng.between(200, 950);
+                run.steps.retain(|_| rng.happens(permille));
+            }
+            for step in &mut run.steps {
+                if rng.happens(200) {
+                    step.pause_us = step.pause_us.map(half);
+                }
+            }
+            failed = if self.accepts(run) { 0 } else { failed + 1 };
+        }
+    }
+
+    /// Removes steps: first halves, then smaller and smaller pieces (delta debugging).
+    fn remove_steps(&mut self) {
+        let mut size = self.best.steps.len().div_ceil(2);
+        while size > 0 {
+            let mut from = 0;
+            while from < self.best.steps.len() {
+                let to = (from + size).min(self.best.steps.len());
+                let mut run = self.best.clone();
+                run.steps.drain(from..to);
+                if !self.accepts(run) {
+                    from = to;
+                }
+            }
+            size /= 2;
+        }
+    }
+
+    /// Halves all pauses together. Then it removes each pause, or halves it if that fails.
+    fn shorten_pauses(&mut self) {
+        loop {
+            let mut run = self.best.clone();
+            for step in &mut run.steps {
+                step.pause_us = step.pause_us.map(half);
+            }
+            if !self.accepts(run) {
+                break;
+            }
+        }
+        for nth in 0..self.best.steps.len() {
+            for shorter in [|_| 0, half] {
+                let mut run = self.best.clone();
+                let Some(step) = run.steps.get_mut(nth) else {
+                    return;
+                };
+                if step.pause_us.unwrap_or_default() == 0 {
+                    break;
+                }
+                step.pause_us = step.pause_us.map(shorter);
+                if self.accepts(run) {
+                    break;
+                }
+            }
+        }
+    }
+
+    /// Removes all steps of one kind, for each kind.
+    fn remove_kinds(&mut self) {
+        let mut nth = 0;
+        while let Some(step) = self.best.steps.get(nth) {
+            let kind = kind(step);
+            let is_first = !self.best.steps[..nth]
+                .iter()
+                .any(|step| self::kind(step) == kind);
+            let mut run = self.best.clone();
+            run.steps.retain(|step| self::kind(step) != kind);
+            if !is_first || !self.accepts(run) {
+                nth += 1;
+            }
+        }
+    }
+
+    fn remove_stores(&mut self) {
+        for stores in STORES_MIN..self.best.stores {
+            let mut run = self.best.clone();
+            run.stores = stores;
+            run.steps.retain(|step| is_among(step, stores));
+            if self.accepts(run) {
+                break;
+            }
+        }
+    }
+
+    fn try_other_seeds(&mut self) {
+        let first = self.best.seed;
+        for nth in 1..=SEEDS {
+            let mut run = self.best.clone();
+            run.seed = first.wrapping_add(nth) & types::id::MAX_SAFE;
+            self.accepts(run);
+        }
+    }
+}
+
+/// A random piece of the list: a half of it, or less, down to a sixteenth.
+fn random_piece(steps: &[Step], rng: &mut Rng) -> Vec<Step> {
+    let size = (steps.len() >> rng.between(1, 4)).max(1);
+    let starts = u64::try_from(steps.len() - size).unwrap_or_default() + 1;
+    let from = usize::try_from(rng.below(starts)).unwrap_or_default();
+    steps[from..from + size].to_vec()
+}
+
+/// Steps are of the same kind if these values are equal.
+fn kind(step: &Step) -> Option<(Discriminant<ScriptStep>, Option<Discriminant<Action>>)> {
+    let script_step = step.script_step.as_ref()?;
+    let action = match script_step {
+        ScriptStep::Act(action) => Some(discriminant(action)),
+        ScriptStep::CrashAt { .. } => None,
+    };
+    Some((discriminant(script_step), action))
+}
+
+/// Half of a pause, rounded down to whole milliseconds.
+const fn half(us: u64) -> u64 {
+    us / 2 / US_PER_MS * US_PER_MS
+}
+
+/// Whether a step names only the stores from 1 to `stores`.
+fn is_among(step: &Step, stores: u64) -> bool {
+    let there = |store: &StoreId| store.get() <= stores;
+    match &step.script_step {
+        None => true,
+        Some(ScriptStep::CrashAt { store, .. }) => there(store),
+        Some(ScriptStep::Act(action)) => match action {
+            Action::Partition { groups } => groups.iter().flatten().all(there),
+            Action::Block { ways } => ways.iter().all(|(from, to)| there(from) && there(to)),
+            Action::Submit { via, .. } => via.as_ref().is_none_or(there),
+            // Other actions on a missing store are refused and change nothing.
+            _ => true,
+        },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A run with `steps` steps. Those in `matter` are `Heal`, the others change a setting.
+    fn run(steps: usize, matter: &[usize]) -> Reproduction {
+        let step = |nth: usize| Step {
+            pause_us: Some(8 * US_PER_MS),
+            script_step: Some(ScriptStep::Act(if matter.contains(&nth) {
+                Action::Heal
+            } else {
+                Action::Set {
+                    name: format!("{nth}"),
+                    value: 0,
+                }
+            })),
+        };
+        Reproduction {
+            seed: 1,
+            stores: 5,
+            steps: (0..steps).map(step).collect(),
+            rest_us: Some(0),
+        }
+    }
+
+    fn cost(run: &Reproduction) -> u64 {
+        let pauses = run.steps.iter().filter_map(|step| step.pause_us);
+        let pauses = pauses.sum::<u64>() / US_PER_MS;
+        let steps = u64::try_from(run.steps.len()).expect("few");
+        100 + steps + pauses + run.stores
+    }
+
+    fn heals(run: &Reproduction) -> usize {
+        let heals = |step: &&Step| step.script_step == Some(ScriptStep::Act(Action::Heal));
+        run.steps.iter().filter(heals).count()
+    }
+
+    #[test]
+    fn only_what_the_failure_needs_is_left() {
+        let start = run(100, &[13, 57, 90]);
+        let shrunk = shrink(start, 2_000, |run| (heals(run) == 3).then(|| cost(run)));
+        let shrunk = shrunk.expect("it fails");
+        assert_eq!(shrunk.run.steps.len(), 3);
+        assert_eq!((shrunk.events, shrunk.run.stores), (106, 3));
+        assert!(shrunk.tries < 1_000, "{}", shrunk.tries);
+    }
+
+    #[test]
+    fn the_budget_is_kept_and_what_does_not_fail_is_not_shrunk() {
+        let start = run(100, &[13, 57, 90]);
+        let mut tries = 0;
+        let shrunk = shrink(start.clone(), 50, |run| {
+            tries += 1;
+            (heals(run) == 3).then(|| cost(run))
+        });
+        assert_eq!(shrunk.map(|shrunk| shrunk.tries), Some(tries));
+        assert!(tries <= 50);
+        assert_eq!(shrink(start, 50, |_| None), None);
+    }
+
+    #[test]
+    fn a_run_that_fails_under_another_seed_only_is_found() {
+        let start = run(10, &[3]);
+        let fails =
+            |run: &Reproduction| (run.seed.is_multiple_of(7) && heals(run) == 1).then(|| cost(run));
+        let shrunk = shrink(start, 500, fails).expect("a neighbour fails");
+        assert_eq!(shrunk.run.steps.len(), 1);
+    }
+}

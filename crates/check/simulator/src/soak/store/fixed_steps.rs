@@ -1,0 +1,105 @@
+//! The faults of a store run as a fixed list, and runs with such a list.
+
+use types::{
+    id::StoreId,
+    time::{US_PER_MS, VirtualTime},
+};
+
+use super::{
+    Reason, SoakRun,
+    plan::{Plan, lost_disks},
+};
+use crate::shrink::{Reproduction, Step, list_steps};
+use cluster::sim::ScriptStep;
+
+impl Plan {
+    /// The same cluster with the faults of `run`. Clients start no operation after its last step.
+    pub(in super::super) fn with_faults(&self, run: &Reproduction) -> Self {
+        let mut plan = self.clone();
+        let settings = &mut plan.config.cluster.settings;
+        let is_smaller = run.stores < settings.stores;
+        (settings.seed, settings.stores) = (run.seed, run.stores);
+        if is_smaller {
+            settings.replicas = settings.replicas.min((run.stores - 1) / 2 * 2 + 1);
+        }
+        // If the cluster shrank or has no core, heal all stores that keep their disks.
+        if is_smaller || plan.core.is_empty() {
+            plan.lost_disks = lost_disks(
+                run.steps
+                    .iter()
+                    .filter_map(|step| step.script_step.as_ref()),
+            );
+            plan.core = (1..=run.stores).map(StoreId::new).collect();
+            plan.core.retain(|store| !plan.lost_disks.contains(store));
+        }
+        plan.config.script.clear();
+        let pauses = run.steps.iter().filter_map(|step| step.pause_us);
+        plan.until = VirtualTime::new(pauses.sum());
+        plan.clients.until = Some(plan.until);
+        plan.config.cluster.workload = Some(plan.clients);
+        plan.fixed_steps = Some(run.steps.clone());
+        plan
+    }
+
+    /// Describes the cluster with these faults in one line.
+    pub(in super::super) fn in_words(&self, run: &Reproduction) -> String {
+        let plan = self.with_faults(run);
+        let (settings, clients) = (plan.config.cluster.settings, plan.clients);
+        let core: Vec<String> = plan.core.iter().map(ToString::to_string).collect();
+        format!(
+            "{} stores (preset {}), clients: {} on {} keys for {} ms, healed: {}",
+            settings.stores,
+            settings.preset.name(),
+            clients.clients,
+            clients.keys,
+            plan.until.get() / US_PER_MS,
+            core.join(" ")
+        )
+    }
+}
+
+impl SoakRun {
+    /// The faults so far, as a list. The last step is a pause until the healing. If the healing has
+    /// not begun, the pause ends one millisecond from now.
+    pub(super) fn reproduction(&self) -> Reproduction {
+        let (end, until) = match self.effective_faults {
+            Some(_) => (self.plan.until, self.plan.until),
+            None => (self.now(), self.now().plus(US_PER_MS)),
+        };
+        let (mut steps, last) = list_steps(&self.plan.config.script, &self.done, end);
+        steps.push(Step {
+            pause_us: Some(until.since(last)),
+            script_step: None,
+        });
+        let settings = self.plan.config.cluster.settings;
+        Reproduction {
+            seed: settings.seed,
+            stores: settings.stores,
+            steps,
+            rest_us: None,
+        }
+    }
+
+    /// Runs a fixed list of steps instead of random ones.
+    pub(super) fn follow(&mut self, steps: Vec<Step>) -> Result<(), Reason> {
+        for Step {
+            pause_us,
+            script_step,
+        } in steps
+        {
+            if let Some(pause_us) = pause_us {
+                self.advance_to(self.now().plus(pause_us))?;
+            }
+            match script_step {
+                None => {}
+                Some(ScriptStep::Act(action)) => {
+                    self.operator.note_request(&action);
+                    self.act(action);
+                    self.judge()?;
+                }
+                Some(ScriptStep::CrashAt { store, point }) => self.sim.crash_at(store, point),
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,256 @@
+//! Makes a failing store run smaller: fewer faults, and a smaller cluster with fewer clients.
+//!
+//! Every try runs to its end, with the healing and the check of the history. A try with more events
+//! than the smallest run so far is stopped.
+
+use types::{
+    settings::Settings,
+    time::{US_PER_MS, VirtualTime},
+};
+
+use super::{
+    super::{
+        Failure, InjectedBug, Profile, SeedReport,
+        small::{Rerun, Small},
+    },
+    Plan, Reason, SoakRun,
+};
+use crate::shrink::{Reproduction, Step, shrink as fewer_steps};
+use cluster::{ClientLoop, KeyChoice, sim::HostConfig};
+
+/// The budget is spent in this many parts. After each part the cluster is simplified. The last part
+/// is reserved for removing useless steps.
+const PARTS: u32 = 4;
+
+/// See [`crate::soak::shrink`].
+pub(in super::super) fn shrink(
+    seed: u64,
+    profile: Profile,
+    bug: Option<InjectedBug>,
+    budget: u32,
+) -> Option<Small> {
+    let plan = Plan::of(seed, profile, bug);
+    let mut soak_run = SoakRun::with_rules(plan.clone(), bug);
+    let reason = soak_run.finish(&mut SeedReport::new(seed)).err()?;
+    let before = soak_run.failure(seed, &reason);
+    let events = soak_run.moment().event.seq;
+    let mut search = ClusterSearch {
+        plan,
+        bug,
+        reason,
+        events,
+        broken_at: None,
+        tries: 0,
+        budget,
+    };
+    let run = search.shrink(soak_run.reproduction())?;
+    let run = search.remove_useless_steps(run);
+    let (tries, events) = (search.tries, (events, search.events));
+    let rerun = Rerun::Stores(Box::new(search.plan), run);
+    Small::new(before, events, tries, rerun, bug)
+}
+
+/// Runs a small run again.
+pub(in super::super) fn run_again(
+    seed: u64,
+    plan: &Plan,
+    run: &Reproduction,
+    bug: Option<InjectedBug>,
+) -> Result<(), Failure> {
+    let mut soak_run = SoakRun::with_rules(plan.with_faults(run), bug);
+    let result = soak_run.finish(&mut SeedReport::new(seed));
+    result.map_err(|reason| soak_run.failure(seed, &reason))
+}
+
+struct ClusterSearch {
+    /// The cluster. Its faults come with each run.
+    plan: Plan,
+    bug: Option<InjectedBug>,
+    /// A smaller run must fail in this way.
+    reason: Reason,
+    /// The number of events in the smallest failing run so far.
+    events: u64,
+    /// When the smallest run fails. `None` if it fails after the healing began.
+    broken_at: Option<VirtualTime>,
+    tries: u32,
+    budget: u32,
+}
+
+impl ClusterSearch {
+    /// Removes everything that the failure does not need, from the run and from its cluster. `None`
+    /// if no run fails in the same way.
+    fn shrink(&mut self, mut run: Reproduction) -> Option<Reproduction> {
+        let share = self.budget.div_ceil(PARTS);
+        let mut is_found = false;
+        self.simplify(&run, &SIMPLER);
+        while self.tries + share < self.budget {
+            let last = self.events;
+            let Some(shrunk) = fewer_steps(run.clone(), share, |run| self.fails(run)) else {
+                break;
+            };
+            is_found = true;
+            run = self.cut_short(shrunk.run);
+            self.simplify(&run, &SIMPLER);
+            if self.events == last {
+                break;
+            }
+        }
+        is_found.then_some(run)
+    }
+
+    /// The number of events until a run fails in the same way. `None` if it does not, or if it
+    /// takes more events than the smallest run so far.
+    fn fails(&mut self, run: &Reproduction) -> Option<u64> {
+        self.tries += 1;
+        let plan = self.plan.with_faults(run);
+        let mut report = SeedReport::new(run.seed);
+        let mut soak_run = SoakRun::with_rules(plan.clone(), self.bug);
+        soak_run.stops_at = self.events + 1;
+        let reason = soak_run.finish(&mut report).err()?;
+        let events = soak_run.moment().event.seq;
+        if !reason.is_same_kind(&self.reason) || events > self.events {
+            return None;
+        }
+        // A run that also fails with the correct rules does not show the bug.
+        let is_sound = |_| SoakRun::with_rules(plan, None).finish(&mut report).is_ok();
+        if !self.bug.is_none_or(is_sound) {
+            return None;
+        }
+        self.events = events;
+        self.broken_at = soak_run.effective_faults.is_none().then(|| soak_run.now());
+        Some(events)
+    }
+
+    /// Returns `other` if it fails, too, or else `run`.
+    fn prefer(&mut self, other: Reproduction, run: Reproduction) -> Reproduction {
+        if self.tries < self.budget && self.fails(&other).is_some() {
+            other
+        } else {
+            run
+        }
+    }
+
+    /// Removes the steps after the failure.
+    fn cut_short(&mut self, run: Reproduction) -> Reproduction {
+        let Some(broken_at) = self.broken_at else {
+            return run;
+        };
+        let mut left_us = broken_at.get() + US_PER_MS;
+        let mut short = run.clone();
+        short.steps.clear();
+        for step in &run.steps {
+            let pause_us = step.pause_us.unwrap_or_default();
+            if pause_us > left_us {
+                let (pause_us, script_step) = (Some(left_us), None);
+                short.steps.push(Step {
+                    pause_us,
+                    script_step,
+                });
+                return self.prefer(short, run);
+            }
+            left_us -= pause_us;
+            short.steps.push(step.clone());
+        }
+        run
+    }
+
+    /// Removes steps that change nothing, and stops of time that do not matter.
+    fn remove_useless_steps(&mut self, mut run: Reproduction) -> Reproduction {
+        for nth in (0..run.steps.len()).rev() {
+            if run.steps[nth].script_step.is_some() {
+                let mut without_it = run.clone();
+                without_it.steps[nth].script_step = None;
+                run = self.prefer(without_it, run);
+            }
+            if run.steps[nth].script_step.is_none() && nth + 1 < run.steps.len() {
+                let mut merged = run.clone();
+                let stop = merged.steps.remove(nth);
+                let pauses = [stop.pause_us, merged.steps[nth].pause_us];
+                merged.steps[nth].pause_us = Some(pauses.into_iter().flatten().sum());
+                run = self.prefer(merged, run);
+            }
+        }
+        run
+    }
+
+    /// Simplifies the cluster in all these ways at once. If the run then no longer fails, it tries
+    /// each half of them alone.
+    fn simplify(&mut self, run: &Reproduction, ways: &[fn(&mut Plan)]) {
+        let mut plan = self.plan.clone();
+        for simplify in ways {
+            simplify(&mut plan);
+        }
+        if plan == self.plan || self.tries >= self.budget {
+            return;
+        }
+        let before = std::mem::replace(&mut self.plan, plan);
+        if self.fails(run).is_some() {
+            return;
+        }
+        self.plan = before;
+        if ways.len() > 1 {
+            let (one, other) = ways.split_at(ways.len() / 2);
+            self.simplify(run, one);
+            self.simplify(run, other);
+        }
+    }
+}
+
+/// Ways to make a cluster simpler. Except for the last one, the result is a cluster that some seed
+/// could have drawn.
+const SIMPLER: [fn(&mut Plan); 20] = [
+    |plan| plan.config.host = reliable_host(plan.config.host.seed),
+    |plan| plan.core.clear(),
+    |plan| plan.clients.scan_permille = 0,
+    |plan| plan.clients.batch_permille = 0,
+    |plan| plan.clients.family_permille = 0,
+    |plan| plan.clients.delete_permille = 0,
+    |plan| plan.clients.compare_and_set_permille = 0,
+    |plan| plan.clients.append_permille = 0,
+    |plan| plan.clients.client_loop = ClientLoop::Closed,
+    |plan| plan.clients.key_choice = KeyChoice::Uniform,
+    |plan| plan.clients.keys = plan.clients.keys.min(2),
+    |plan| plan.clients.keys = plan.clients.keys.div_ceil(2),
+    |plan| plan.clients.clients = 1,
+    |plan| plan.clients.clients = plan.clients.clients.div_ceil(2),
+    |plan| {
+        let settings = &mut plan.config.cluster.settings;
+        (settings.heartbeat_ticks, settings.election_ticks) = (4, 8);
+    },
+    |plan| {
+        of_regions(plan, |settings| {
+            (
+                settings.region_heartbeat_ticks,
+                settings.store_heartbeat_ticks,
+            ) = (4, 10);
+        });
+    },
+    |plan| {
+        of_regions(plan, |settings| {
+            (settings.balance_region, settings.balance_leader) = (false, false);
+        });
+    },
+    |plan| {
+        of_regions(plan, |settings| {
+            (settings.repair, settings.replicas) = (false, 3);
+        });
+    },
+    |plan| of_regions(plan, |settings| settings.max_raft_state_bytes = 0),
+    |plan| of_regions(plan, |settings| settings.region_max_bytes = 0),
+];
+
+/// A host that causes no faults by itself.
+fn reliable_host(seed: u64) -> HostConfig {
+    HostConfig {
+        observe: true,
+        catch_panics: true,
+        ..HostConfig::new(seed)
+    }
+}
+
+/// Changes settings that matter only with a scheduler.
+fn of_regions(plan: &mut Plan, change: impl Fn(&mut Settings)) {
+    if plan.profile == Profile::MultiRaft {
+        change(&mut plan.config.cluster.settings);
+    }
+}
