@@ -1,5 +1,5 @@
-//! Membership changes of a leader and its followers (thesis, chapter 4). As in etcd, a change takes
-//! effect when its entry is applied.
+//! Membership changes (thesis, chapter 4). As in etcd, a change takes effect when its entry is
+//! applied.
 
 use types::codec;
 use types::id::PeerId;
@@ -15,7 +15,8 @@ use crate::peer::Peer;
 use crate::progress::Progress;
 use crate::rules::{ChangeCheck, MemberKind};
 
-/// Decodes the membership change of an entry. `None` for entries of another kind.
+/// Decodes the membership change in `entry`. Returns `None` if the entry is of another kind or
+/// cannot be decoded.
 #[must_use]
 pub fn conf_change_of(entry: &Entry) -> Option<ConfChange> {
     match entry.kind {
@@ -25,7 +26,7 @@ pub fn conf_change_of(entry: &Entry) -> Option<ConfChange> {
 }
 
 impl<O: Instrumentation> Peer<O> {
-    /// Appends a membership change. Refused while an earlier change is not applied.
+    /// Appends a membership change. Fails if an earlier change has not been applied yet.
     pub(crate) fn propose_conf_change(
         &mut self,
         change: &ConfChange,
@@ -76,8 +77,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// In which voter sets the leader counts `member`. A learner is in none, unless an injected
-    /// bug changes this.
+    /// Returns the voter sets that `member` counts toward. A learner counts toward none, unless a
+    /// bug is injected.
     pub(crate) fn voter_sets_of(&self, member: PeerId) -> VoterSets {
         let voter_sets = self.membership.voter_sets(member);
         let is_voter = voter_sets.incoming || voter_sets.outgoing;
@@ -93,8 +94,8 @@ impl<O: Instrumentation> Peer<O> {
         Progress::new(member, next, self.voter_sets_of(member))
     }
 
-    /// Adjusts a leader's followers to the new membership. The commit index may rise, because a
-    /// smaller group needs a smaller quorum.
+    /// Updates the leader's progress tracking for the new membership. The commit index may advance,
+    /// because a smaller group has a smaller quorum.
     fn follow_membership(&mut self) {
         let next = self.log.last_index().next();
         let members = self.membership.members();
@@ -126,9 +127,9 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Leaves a joint configuration with `auto_leave`, once the change that began it is applied.
-    /// This waits while the leader accepts no proposals: during a leadership transfer, a new entry
-    /// would keep the transferee from catching up. (etcd drops the proposal and tries again.)
+    /// Leaves an `auto_leave` joint configuration once the change that entered it is applied. This
+    /// is deferred while the leader rejects proposals: during a leadership transfer, a new entry
+    /// would keep the transferee from catching up. (etcd drops the proposal and retries.)
     pub(crate) fn leave_joint_when_due(&mut self) {
         let is_due = self.membership.state().auto_leave
             && self.applied >= self.pending_change

@@ -1,4 +1,4 @@
-//! Refuses messages that no correct peer sends. All checks run before a message changes anything.
+//! Rejects messages that no correct peer would send. All checks run before any state changes.
 
 use types::id::PeerId;
 use types::raft::{
@@ -12,7 +12,7 @@ use crate::membership::Membership;
 use crate::peer::Peer;
 
 impl<O: Instrumentation> Peer<O> {
-    // Checks that need no log: addresses, ranges of numbers, order of entries.
+    // Checks that do not need the log: addresses, numeric ranges and entry order.
 
     pub(crate) fn check_form(&self, message: &Message) -> Result<(), StepError> {
         let (from, kind) = (message.from, message.body.kind());
@@ -50,7 +50,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    // Checks a message of the current term or a later one against this peer's log.
+    // Checks a message from the current or a later term against the local log.
 
     pub(crate) fn check_content(&self, message: &Message) -> Result<(), StepError> {
         let (from, term) = (message.from, message.term);
@@ -92,7 +92,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Refuses a position that contradicts a committed entry (paper, figure 3: State Machine
+    /// Rejects a position that conflicts with a committed entry (paper, figure 3: State Machine
     /// Safety).
     fn check_committed(&self, from: PeerId, theirs: LogPosition) -> Result<(), StepError> {
         let (index, commit) = (theirs.index, self.hard_state.commit);
@@ -119,8 +119,8 @@ pub(crate) fn is_leaders(kind: MessageKind) -> bool {
     )
 }
 
-/// The largest term or index in a message. Other code adds 1 to these numbers, so they must not be
-/// near the end of their range.
+/// Returns the largest term, index or round in a message. These values are incremented later, so
+/// they must not be close to overflowing.
 fn largest(message: &Message) -> u64 {
     let larger = |at: LogPosition| at.index.get().max(at.term.get());
     let said = match &message.body {

@@ -1,4 +1,4 @@
-//! The configuration of a peer, and the state that it loads from disk.
+//! Peer configuration, and the state restored from disk at startup.
 
 use serde::Serialize;
 use types::id::PeerId;
@@ -9,34 +9,35 @@ use crate::log::chain_entry;
 use crate::membership::Membership;
 use crate::node::Ready;
 
-/// The largest term or index that a peer accepts from a message or a disk: 2^52. Their types hold
-/// numbers about twice as large, so adding to an accepted number never overflows.
+/// The largest term or index accepted from a message or from disk: 2^52. The types hold values
+/// about twice as large, so adding to an accepted value never overflows.
 pub const ACCEPTED_MAX: u64 = 1 << 52;
 
-/// Limits on memory and on the size of messages.
+/// Limits on memory use and message size.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct Limits {
-    /// How many appends with entries may be in flight to one follower; at least 1. Above 1, appends
-    /// are pipelined.
+    /// Maximum number of non-empty appends in flight to one follower; at least 1. Values above 1
+    /// enable pipelining.
     pub in_flight_appends: usize,
-    /// A follower gets no further append while this many bytes of entries are in flight to it. The
-    /// last append may exceed this limit.
+    /// Maximum bytes of entries in flight to one follower. This is a soft limit: the last append
+    /// may exceed it.
     pub in_flight_bytes: usize,
-    /// The most entries in one append; at least 1.
+    /// Maximum number of entries per append; at least 1.
     pub append_entries: usize,
-    /// The most bytes of entries in one append. A single larger entry is still sent.
+    /// Maximum bytes of entries per append. A single entry that exceeds the limit is still sent.
     pub append_bytes: usize,
-    /// A leader refuses proposals that would make its uncommitted entries larger than this, in
-    /// bytes. If nothing is uncommitted, it accepts a proposal of any size.
+    /// Maximum total bytes of uncommitted entries. The leader rejects proposals that would exceed
+    /// the limit, unless there are no uncommitted bytes.
     pub uncommitted_bytes: usize,
-    /// The most bytes of committed entries in one Ready. A single larger entry is still handed out.
+    /// Maximum bytes of committed entries per Ready. A single entry that exceeds the limit is still
+    /// returned.
     pub committed_bytes: usize,
-    /// How many reads may wait until a quorum confirms the leader.
+    /// Maximum number of reads waiting for a quorum to confirm leadership.
     pub waiting_reads: usize,
 }
 
 impl Limits {
-    /// The default, as a constant.
+    /// The default limits, usable in `const` contexts.
     pub const USUAL: Self = Self {
         in_flight_appends: 64,
         in_flight_bytes: 8 << 20,
@@ -54,17 +55,17 @@ impl Default for Limits {
     }
 }
 
-/// Lease reads: the leader answers reads without a round of heartbeats (thesis, section 6.4.1).
-/// They are safe only if the clocks of the stores run at nearly the same speed.
+/// Settings for lease reads, which the leader serves without a heartbeat round (thesis, section
+/// 6.4.1). Lease reads are safe only if clock drift between stores is bounded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct Lease {
-    /// How long a lease lasts, in microseconds of the leader's clock. It starts when the leader
-    /// sends a round of heartbeats, and holds if a quorum answers. It must be shorter than
-    /// `refusal_us` by the largest clock drift.
+    /// Lease duration, in microseconds on the leader's clock. The lease starts when the leader
+    /// sends a heartbeat round and becomes valid once a quorum responds. Must be shorter than
+    /// `refusal_us` by the maximum clock drift.
     pub duration_us: u64,
-    /// How long a peer refuses to vote after it heard from its leader, and after it started, in
-    /// microseconds of its own clock. Usually the shortest election timeout. A vote that the leader
-    /// asked for (a leadership transfer) is not refused.
+    /// How long a peer withholds its vote after startup or after a message from its leader, in
+    /// microseconds on its own clock. Usually the minimum election timeout. Does not apply to a
+    /// leadership transfer.
     pub refusal_us: u64,
 }
 
@@ -72,49 +73,49 @@ pub struct Lease {
 pub struct Config {
     /// Must not be zero.
     pub id: PeerId,
-    /// The voters with which the group began, in any order. Ignored if the disk already holds a
-    /// membership ([`Restored::conf_state`]).
+    /// The initial voters of the group, in any order. Ignored if a membership is restored from disk
+    /// ([`Restored::conf_state`]).
     ///
-    /// A peer that joins later gets the same list as the first peers, because it then applies all
-    /// membership changes in the log. The list is empty for a peer that will start from a snapshot.
+    /// A peer that joins later gets the same list as the initial peers, because it replays all
+    /// membership changes in the log. The list is empty for a peer that starts from a snapshot.
     pub voters: Vec<PeerId>,
-    /// The shortest election timeout T, in ticks. Each timeout is drawn from [T, 2T-1]. T must be
-    /// larger than `heartbeat_ticks`. If T is ten times as large, a few lost heartbeats start no
-    /// election.
+    /// The minimum election timeout T, in ticks. Each timeout is chosen at random from [T, 2T-1]. T
+    /// must be greater than `heartbeat_ticks`; a ratio of 10 tolerates a few lost heartbeats
+    /// without triggering an election.
     pub election_ticks: u32,
-    /// Ticks between two heartbeats of a leader; at least 1.
+    /// The heartbeat interval, in ticks; at least 1.
     pub heartbeat_ticks: u32,
-    /// Whether a new leader appends an empty entry (paper, section 8). TinyKV demands it, MIT 6.824
-    /// forbids it. Without it, entries of earlier terms commit only together with the next
+    /// Whether a new leader appends a no-op entry (paper, section 8). TinyKV requires it and MIT
+    /// 6.824 forbids it. Without it, entries from earlier terms are committed only with the next
     /// proposal.
     pub no_op_on_election: bool,
-    /// Whether a heartbeat is an empty append, which also checks the log (paper, figure 2; MIT
-    /// 6.824). Otherwise it is a message of its own (TinyKV, etcd).
+    /// Whether heartbeats are empty appends, which also run the log consistency check (paper,
+    /// figure 2; MIT 6.824). Otherwise they are a separate message type (TinyKV, etcd).
     pub heartbeat_as_append: bool,
-    /// Whether a peer asks the others if it could win before it increases its term (thesis, section
-    /// 9.6).
+    /// Enables pre-vote: a peer checks that it could win an election before it increments its term
+    /// (thesis, section 9.6).
     pub pre_vote: bool,
-    /// Whether a leader steps down if it has heard from no quorum for an election timeout.
-    /// Followers then also refuse votes while they hear from their leader (thesis, sections 4.2.3
-    /// and 6.2).
+    /// Whether the leader steps down if no quorum responds within an election timeout. Followers
+    /// then also ignore vote requests while their leader is active (thesis, sections 4.2.3 and
+    /// 6.2).
     pub check_quorum: bool,
     /// Whether a leader that is no longer a voter steps down (etcd: `StepDownOnRemoval`). In
     /// TinyKV, the store destroys it instead.
     pub step_down_on_removal: bool,
-    /// Enables lease reads. While there is no lease, reads use a round of heartbeats. A leader with
-    /// leases steps down without a quorum, as with `check_quorum`.
+    /// Enables lease reads. Without a valid lease, reads fall back to a heartbeat round. The leader
+    /// also steps down when it loses its quorum, as with `check_quorum`.
     pub lease: Option<Lease>,
     pub limits: Limits,
-    /// The seed for election timeouts. It must differ between the peers of a group, or they
+    /// The RNG seed for election timeouts. Must differ between the peers of a group, or they will
     /// campaign at the same time.
     pub seed: u64,
-    /// The peer's clock when it starts, in microseconds. Only leases use it.
+    /// The peer's clock at startup, in microseconds. Used only for leases.
     pub clock_us: u64,
 }
 
 impl Config {
-    /// The defaults of TinyKV: an election after 10 to 19 ticks, a heartbeat every tick, and an
-    /// empty entry on election.
+    /// Creates a configuration with TinyKV's defaults: an election timeout of 10 to 19 ticks, a
+    /// heartbeat every tick, and a no-op entry on election.
     #[must_use]
     pub fn new(id: PeerId, voters: Vec<PeerId>) -> Self {
         Self {
@@ -134,14 +135,15 @@ impl Config {
         }
     }
 
-    /// As [`Config::new`], with the choices of a preset.
+    /// Like [`Config::new`], but with the options of `preset`.
     #[must_use]
     pub fn preset(preset: Preset, id: PeerId, voters: Vec<PeerId>) -> Self {
         Self::dialect(&preset.dialect(), id, voters)
     }
 
-    /// As [`Config::new`], with a dialect: the choices in which TinyKV, MIT 6.824 and etcd differ.
-    /// Ignores `fixed_membership`, `own_compaction` and `sessions`, which concern the host.
+    /// Like [`Config::new`], but with the options of `dialect`, which captures the differences
+    /// between TinyKV, MIT 6.824 and etcd. Ignores `fixed_membership`, `own_compaction` and
+    /// `sessions`, which are implemented by the host.
     #[must_use]
     pub fn dialect(dialect: &Dialect, id: PeerId, voters: Vec<PeerId>) -> Self {
         Self {
@@ -158,7 +160,11 @@ impl Config {
         (self.election_ticks, self.heartbeat_ticks)
     }
 
-    /// Checks that the fields fit together.
+    /// Validates the configuration.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`ConfigError`] if the ID, voters, timeouts, limits or lease are invalid.
     pub fn validate(&self) -> Result<(), ConfigError> {
         if self.id == PeerId::ZERO {
             return Err(ConfigError::ZeroPeer);
@@ -177,8 +183,8 @@ impl Config {
     }
 }
 
-/// Checks 1 <= heartbeat < election <= 2^31 - 1. The longest timeout is nearly twice as long and
-/// must fit into 32 bits.
+/// Checks that 1 <= heartbeat < election <= 2^31 - 1. The maximum timeout is nearly twice
+/// `election_ticks` and must fit in 32 bits.
 pub(crate) const fn check_timing(
     election_ticks: u32,
     heartbeat_ticks: u32,
@@ -193,29 +199,34 @@ pub(crate) const fn check_timing(
     Ok(())
 }
 
-/// The state that a peer loads from its disk when it starts. The default is an empty disk.
+/// The state that a peer loads from disk at startup. The default represents an empty disk.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Restored {
     pub hard_state: HardState,
-    /// The last entry that was compacted. (0, 0) if the log is complete, and (5, 5) in a new region
-    /// of TinyKV.
+    /// The last compacted entry: (0, 0) if nothing has been compacted, and (5, 5) for a new TinyKV
+    /// region.
     pub truncated: LogPosition,
     /// The prefix hash ([`chain_entry`]) up to `truncated`; zero at (0, 0).
     pub truncated_hash: u64,
     /// The entries after `truncated`, without gaps.
     pub entries: Vec<Entry>,
-    /// The last entry that the state machine has applied. The peer hands out committed entries from
-    /// the next one on.
+    /// The index of the last entry applied to the state machine. The peer returns committed entries
+    /// starting at the next index.
     pub applied: LogIndex,
-    /// The membership after all entries up to `applied`. `None` on an empty disk; then
-    /// [`Config::voters`] is used.
+    /// The membership as of `applied`. `None` for an empty disk, in which case [`Config::voters`]
+    /// is used.
     pub conf_state: Option<ConfState>,
 }
 
 impl Restored {
     /// Checks that truncated <= applied <= commit <= last, that the entries have no gaps, and that
-    /// their terms never decrease or exceed the current term. A disk that this crate wrote always
+    /// their terms never decrease or exceed the current term. State written by this crate always
     /// passes.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`ConfigError`] if a check fails, or if the term or last index exceeds
+    /// `ACCEPTED_MAX`.
     pub fn validate(&self) -> Result<(), ConfigError> {
         let mut before = self.truncated;
         for entry in &self.entries {
@@ -258,8 +269,8 @@ impl Restored {
         self.entries.last().map_or(self.truncated, Entry::position)
     }
 
-    /// Writes a Ready. With this, tests and examples can use this value as the peer's disk (etcd:
-    /// `MemoryStorage`). Returns whether it overwrote entries.
+    /// Persists a Ready, so that tests and examples can use this value as in-memory storage (etcd:
+    /// `MemoryStorage`). Returns `true` if existing entries were overwritten.
     pub fn write(&mut self, ready: &Ready) -> bool {
         if let Some(hard_state) = ready.hard_state {
             self.hard_state = hard_state;

@@ -1,5 +1,5 @@
-//! Leader election (paper, sections 5.2 and 5.4.1), pre-vote (thesis, section 9.6), and how a
-//! leader notices that it lost its quorum (thesis, section 6.2).
+//! Leader election (paper, sections 5.2 and 5.4.1), pre-vote (thesis, section 9.6) and check quorum
+//! (thesis, section 6.2).
 
 use bytes::Bytes;
 use types::id::{MAX_SAFE, PeerId};
@@ -14,8 +14,8 @@ use crate::quorum::{VoteResult, majority};
 use crate::rules::{CampaignCheck, PreVoteRequest, VoteLeaseCheck, VoteRequest};
 
 impl<O: Instrumentation> Peer<O> {
-    /// Starts an election if the rules allow it, with a pre-vote before it if that is enabled. A
-    /// leadership transfer needs no pre-vote.
+    /// Starts an election if the rules allow it, preceded by a pre-vote if enabled. A leadership
+    /// transfer skips the pre-vote.
     pub(crate) fn campaign(&mut self, reason: RoleReason) {
         let transfer = reason == RoleReason::TransferAsked;
         let check = CampaignCheck {
@@ -36,8 +36,9 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Handles `TimeoutNow`: the leader wants this peer to take over. The leader sends it only
-    /// once, so the peer remembers it until it has applied all committed membership changes.
+    /// Handles `TimeoutNow`, the leader's request to take over. It is sent only once, so if
+    /// committed membership changes are still unapplied, the election is deferred instead of
+    /// dropped.
     pub(crate) fn handle_timeout_now(&mut self) {
         self.campaigns_once_applied = self.has_unapplied_membership();
         if !self.campaigns_once_applied {
@@ -45,7 +46,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Starts the election that waited for a membership change or a snapshot to be applied.
+    /// Starts an election that was deferred until a membership change or snapshot was applied.
     pub(crate) fn campaign_when_applied(&mut self) {
         if self.campaigns_once_applied && !self.has_unapplied_membership() {
             self.campaigns_once_applied = false;
@@ -53,8 +54,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Whether a leader may still hold a lease because this peer promised not to vote. Then this
-    /// peer does not campaign either.
+    /// Whether a leader's lease may still depend on this peer not voting. If so, this peer must not
+    /// campaign either.
     fn is_bound_by_lease(&self, transfer: bool) -> bool {
         let check = VoteLeaseCheck {
             check_quorum: false,
@@ -63,7 +64,7 @@ impl<O: Instrumentation> Peer<O> {
         rule!(self.instrumentation, in_lease(&check))
     }
 
-    /// Whether a newer membership is already committed here, but not yet applied.
+    /// Whether a newer membership is committed locally but not yet applied.
     fn has_unapplied_membership(&self) -> bool {
         self.has_unapplied_snapshot() || self.has_unapplied_change()
     }
@@ -81,8 +82,9 @@ impl<O: Instrumentation> Peer<O> {
                 .any(|entry| entry.kind == EntryKind::ConfChange)
     }
 
-    /// Asks the other voters whether they would vote for this peer in the next term. The peer stays
-    /// in its current term. Its own answer counts at once, because a pre-vote promises nothing.
+    /// Asks the other voters whether they would vote for this peer in the next term, without
+    /// changing the current term. The peer's own pre-vote counts immediately, because pre-votes are
+    /// not binding.
     fn become_pre_candidate(&mut self, reason: RoleReason) {
         self.start_candidacy(Role::PreCandidate, reason);
         let (term, last) = (self.term().next(), self.log.last());
@@ -93,8 +95,8 @@ impl<O: Instrumentation> Peer<O> {
         self.count_vote(self.id, true);
     }
 
-    /// Starts an election in a new term. The vote requests leave, and the peer's own vote counts,
-    /// once the disk holds the new term and the vote.
+    /// Starts an election in a new term. Vote requests are sent, and the peer's own vote is
+    /// counted, only after the new term and vote are persisted.
     fn become_candidate(&mut self, reason: RoleReason) {
         self.enter_term(self.term().next());
         self.hard_state.vote = Some(self.id);
@@ -124,8 +126,8 @@ impl<O: Instrumentation> Peer<O> {
         voters
     }
 
-    /// Answers a pre-vote request for `term`. A positive answer carries that term, so the candidate
-    /// can tell which request it answers.
+    /// Responds to a pre-vote request for `term`. A granted pre-vote carries that term, so the
+    /// candidate can match the response to its request.
     pub(crate) fn handle_pre_vote(&mut self, candidate: PeerId, term: Term, last: LogPosition) {
         let verdict = rule!(
             self.instrumentation,
@@ -154,7 +156,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Answers a vote request of the current term.
+    /// Responds to a vote request for the current term.
     pub(crate) fn handle_vote_request(&mut self, candidate: PeerId, last: LogPosition) {
         let verdict = rule!(
             self.instrumentation,
@@ -207,7 +209,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// A vote for an earlier term does not count (see the rule
+    /// Handles a vote from an earlier term, which is counted only if a bug is injected (see
     /// [`vote_counts`](crate::rules::vote_counts)).
     pub(crate) fn count_stale_vote(&mut self, message: &Message) {
         if let MessageBody::RequestVoteResponse { granted: true, .. } = message.body
@@ -218,7 +220,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Counts a candidate's vote for itself, once it is on disk.
+    /// Counts the candidate's own vote once it is persisted.
     pub(crate) fn count_own_vote(&mut self) {
         let is_open = self.role == Role::Candidate && !self.votes.contains_key(&self.id);
         if is_open
@@ -231,8 +233,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Counts the first vote of each voter. The candidate wins or gives up as soon as the result is
-    /// certain.
+    /// Records a vote, ignoring duplicates. The election ends as soon as its result is decided.
     fn count_vote(&mut self, voter: PeerId, granted: bool) {
         if self.votes.contains_key(&voter) || !self.membership.is_voter(voter) {
             return;
@@ -262,8 +263,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// The result of an election in which `answer` gives each voter's vote, or `None` if it has not
-    /// voted. In a joint configuration, both voter sets must elect.
+    /// Tallies an election. `answer` returns each voter's vote, or `None` if it has not voted. A
+    /// joint configuration requires a majority of both voter sets.
     fn vote_result(&self, answer: impl Fn(&Self, PeerId) -> Option<bool>) -> VoteResult {
         let half = |voters: &[PeerId]| {
             let said = |wanted: bool| {
@@ -287,7 +288,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Steps down if no quorum has answered since the last check.
+    /// Steps down if no quorum has responded since the last check.
     pub(crate) fn step_down_without_quorum(&mut self) {
         let heard: Vec<PeerId> = self
             .followers
@@ -301,8 +302,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Becomes leader. The first append to each follower starts after the last entry. An empty
-    /// entry commits the entries of earlier terms (paper, section 8).
+    /// Becomes leader and resets each follower's next index to just past the last entry. If
+    /// configured, appends a no-op entry to commit entries from earlier terms (paper, section 8).
     fn become_leader(&mut self) {
         self.role = Role::Leader;
         self.leader = Some(self.id);
@@ -325,7 +326,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Forgets the leader, so that this peer may vote for another candidate at once (etcd:
+    /// Clears the known leader, so that this peer can vote for another candidate immediately (etcd:
     /// `ForgetLeader`).
     pub(crate) fn forget_leader(&mut self) {
         if self.role == Role::Follower && self.leader.take().is_some() {
@@ -340,21 +341,21 @@ impl<O: Instrumentation> Peer<O> {
         LogPosition { index, term }
     }
 
-    /// Learns the commit index from a refused vote only. Learning that a membership change is
-    /// committed ends the candidacy, and that would waste a granted vote.
+    /// Takes the commit index from a vote response only if the vote was rejected. Discovering a
+    /// committed membership change ends the candidacy, which would waste a granted vote.
     pub(crate) fn learn_from_refusal(&mut self, from: PeerId, granted: bool, commit: LogPosition) {
         if !granted {
             self.learn_commit(from, commit);
         }
     }
 
-    /// Another peer knows that `committed` is committed. If this peer's log has the same position,
-    /// everything up to it is committed here, too (Log Matching, paper, section 5.3).
+    /// Advances the commit index to `committed`, as reported by another peer, if the local log
+    /// contains that position. This is safe by the Log Matching property (paper, section 5.3).
     ///
-    /// Example: of the voters 1 and 2, peer 1 leads and removes peer 2. The entry is committed, and
-    /// peer 2 is gone. Peer 1 restarts, and its disk has the entry but not the new commit index. So
-    /// it still needs the vote of peer 2. Store 2 refuses, but names the last committed position.
-    /// Then peer 1 can apply the removal, and its own vote is enough.
+    /// Example: in a group with voters 1 and 2, leader 1 removes peer 2. The entry is committed and
+    /// peer 2 is destroyed. Peer 1 restarts with the entry but without the new commit index, so it
+    /// still needs peer 2's vote. Store 2 rejects the request but includes the last committed
+    /// position. Peer 1 can then apply the removal and win with its own vote.
     pub(crate) fn learn_commit(&mut self, from: PeerId, committed: LogPosition) {
         let is_news = committed.index > self.hard_state.commit;
         if is_news && !self.leads() && self.log.term(committed.index) == Some(committed.term) {

@@ -1,4 +1,4 @@
-//! Errors for calls and messages that a peer refuses. A refusal changes nothing.
+//! Errors for rejected calls and messages. An error leaves the peer's state unchanged.
 
 use types::id::PeerId;
 use types::raft::{LogIndex, LogPosition, MessageKind, Term};
@@ -8,22 +8,22 @@ use crate::config::Lease;
 /// The configuration or the state from disk is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConfigError {
-    /// Id 0 means "no peer".
+    /// ID 0 is reserved to mean "no peer".
     #[error("0 is not a valid peer id; give every peer an id of at least 1")]
     ZeroPeer,
     #[error("{voter} is listed twice among the voters; list it once")]
     RepeatedVoter { voter: PeerId },
-    /// A peer is both learner and voter, or it is listed to become a learner without being an
-    /// outgoing voter.
+    /// A peer is both a learner and a voter, or is in `learners_next` without being an outgoing
+    /// voter.
     #[error("{peer} is a learner and a voter at once; list it as one of them")]
     VotingLearner { peer: PeerId },
     /// `auto_leave` is set, but the membership is not joint.
     #[error("the membership has auto_leave, but no outgoing voters")]
     AutoLeaveWithoutJoint,
-    /// The limits are zero, so the leader could send no entries.
+    /// An append limit is zero, so the leader could never send entries.
     #[error("the limits allow no append or no entry in flight; allow at least one of each")]
     NothingInFlight,
-    /// The leader would trust its lease for longer than followers refuse to vote for others.
+    /// The lease would outlast the period in which followers withhold their votes.
     #[error(
         "a lease of {} us outlasts the {} us for which votes are refused; make it shorter by the \
          drift bound",
@@ -31,7 +31,7 @@ pub enum ConfigError {
         lease.refusal_us
     )]
     LeaseTooLong { lease: Lease },
-    /// The timeouts cannot change while leases are on: other peers rely on them.
+    /// The timeouts cannot change while leases are enabled, because other peers rely on them.
     #[error("leases depend on the timeouts; change them only if there are no leases")]
     LeaseHeld,
     #[error(
@@ -48,7 +48,7 @@ pub enum ConfigError {
         before: LogPosition,
         after: LogPosition,
     },
-    /// truncated <= applied <= commit <= last is violated.
+    /// The invariant `truncated <= applied <= commit <= last` is violated.
     #[error(
         "{}; the disk lost or mixed writes",
         disorder([
@@ -64,16 +64,16 @@ pub enum ConfigError {
         commit: LogIndex,
         last: LogIndex,
     },
-    /// The last entry has a later term than the current term on disk. The term must be written
-    /// before such an entry.
+    /// The last entry's term is greater than the persisted current term. A term must be persisted
+    /// before any of its entries.
     #[error("the restored term {term} is below that of the last entry, {last}; the disk lost it")]
     TermBehindLog { term: Term, last: LogPosition },
-    /// A number is above 2^52, which no real group reaches.
+    /// The term or index exceeds 2^52, which no real group reaches.
     #[error("term {term} or index {index} is above 2^52; the disk is damaged")]
     TooLarge { term: Term, index: LogIndex },
 }
 
-/// Names the first two indexes that are in the wrong order.
+/// Describes the first pair of indexes that is out of order.
 fn disorder(indexes: [(&str, &LogIndex); 4]) -> String {
     let later = |nth| indexes.iter().skip(nth + 1);
     let pairs = indexes.iter().enumerate();
@@ -84,7 +84,7 @@ fn disorder(indexes: [(&str, &LogIndex); 4]) -> String {
     })
 }
 
-/// A message that no correct peer sends to this one.
+/// An invalid message that no correct peer would send.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StepError {
     /// The message is addressed to another peer, or comes from this peer itself.
@@ -97,7 +97,7 @@ pub enum StepError {
     /// A response from a peer that is not a member (TinyKV: `ErrStepPeerNotFound`).
     #[error("{from} is not in the group, its {kind:?} is dropped")]
     UnknownPeer { from: PeerId, kind: MessageKind },
-    /// The term is zero, or a number is above 2^52.
+    /// The term is zero, or a term, index or round exceeds 2^52.
     #[error("the {kind:?} of {from} carries a term of zero or a number above 2^52; drop it")]
     OutOfRange { from: PeerId, kind: MessageKind },
     /// The entries of an append have a gap, or terms that decrease or exceed the message's term.
@@ -108,8 +108,8 @@ pub enum StepError {
         before: LogPosition,
         after: LogPosition,
     },
-    /// The message contradicts an entry that is committed here. Some peer has a bug, or its disk
-    /// lost data.
+    /// The message conflicts with a locally committed entry. This indicates a bug or data loss on
+    /// one of the peers.
     #[error(
         "{from} says that {index} has {theirs}, but it is committed here with {ours} \
          (commit {commit}); one of the two disks lost data"
@@ -118,14 +118,14 @@ pub enum StepError {
         from: PeerId,
         /// The index of the entry.
         index: LogIndex,
-        /// Its term according to the message.
+        /// The entry's term according to the message.
         theirs: Term,
-        /// Its term in this peer's log.
+        /// The entry's term in the local log.
         ours: Term,
         commit: LogIndex,
     },
-    /// A leader sends no commit index beyond the entries that this peer acknowledged. But this
-    /// peer's log is shorter, so its disk lost acknowledged entries.
+    /// The heartbeat's commit index is past the end of the local log. A leader never sends a commit
+    /// index beyond what the follower has acknowledged, so the local disk has lost entries.
     #[error(
         "{from} knows that this peer had entries up to {commit}, but its log ends at {last}; \
          this disk lost acknowledged entries"
@@ -136,8 +136,8 @@ pub enum StepError {
         commit: LogIndex,
         last: LogIndex,
     },
-    /// Another peer acts as leader of the term that this peer leads. So a voter voted twice in this
-    /// term.
+    /// Another peer claims to be leader in this leader's term, which means that a voter voted
+    /// twice.
     #[error("{from} also leads {term}, which this peer leads; a voter voted twice")]
     RivalLeader { from: PeerId, term: Term },
     /// The snapshot's membership does not contain this peer.
@@ -152,28 +152,28 @@ pub enum StepError {
     },
     #[error("the snapshot of {from} has no possible membership: {error}")]
     BadSnapshot { from: PeerId, error: ConfigError },
-    /// A follower acknowledges entries that its leader never had.
+    /// A follower acknowledged entries past the end of the leader's log.
     #[error("{from} claims to match up to {index}, but the leader's log ends at {last}")]
     MatchBeyondLog {
         from: PeerId,
         /// The match index that the follower reports.
         index: LogIndex,
-        /// The last index of the leader.
+        /// The leader's last index.
         last: LogIndex,
     },
 }
 
-/// A membership change that does not fit the current membership.
+/// A membership change that is invalid for the current membership.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ConfChangeError {
     /// A joint configuration must be left before the next change.
     #[error("the group is in a joint phase; leave it first")]
     StillJoint,
-    /// The change leaves a joint configuration, but there is none.
+    /// The change leaves a joint configuration, but the configuration is not joint.
     #[error("the group is in no joint phase; there is nothing to leave")]
     NotJoint,
-    /// A snapshot was received after the entry was handed out. Its membership already contains the
-    /// change.
+    /// A snapshot that already includes the change arrived after the entry was returned to the
+    /// host.
     #[error("a snapshot brought a newer membership; drop changes from before it")]
     BehindSnapshot,
     #[error("the change removes every voter; keep at least one")]
@@ -203,10 +203,10 @@ pub enum CompactError {
     NotApplied { to: LogIndex, applied: LogIndex },
 }
 
-/// A snapshot from the host that cannot be sent to the follower.
+/// The reason why a snapshot provided by the host cannot be sent to the follower.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum SnapshotError {
-    /// The follower no longer needs it, or this peer is no longer leader.
+    /// The follower no longer needs a snapshot, or this peer is no longer the leader.
     #[error("{to} no longer needs a snapshot; drop it")]
     NotWanted { to: PeerId },
     /// Entries between the snapshot's end and the log's first entry are missing, so the follower
@@ -216,7 +216,7 @@ pub enum SnapshotError {
         last: LogPosition,
         truncated: LogPosition,
     },
-    /// The snapshot ends beyond the applied index, or at another term than the log.
+    /// The snapshot ends past the applied index, or its term does not match the log.
     #[error("the snapshot ends at {last}, which is not an applied entry of this log")]
     NotOurs { last: LogPosition },
 }
@@ -228,7 +228,7 @@ pub enum ProposeError {
         None => "the next leader".to_owned(),
     })]
     NotLeader { leader: Option<PeerId> },
-    /// A leader accepts no proposals during a leadership transfer (thesis, section 3.10).
+    /// The leader rejects proposals during a leadership transfer (thesis, section 3.10).
     #[error("leadership is being transferred to {to}; propose to it, or try again later")]
     Transferring { to: PeerId },
     /// The leader is no longer a member of the group.
@@ -237,13 +237,13 @@ pub enum ProposeError {
     /// See [`crate::Limits::uncommitted_bytes`].
     #[error("{bytes} bytes would be uncommitted, more than {limit}; propose again later")]
     TooMuchUncommitted {
-        /// How much would be uncommitted with this proposal.
+        /// The total uncommitted bytes, including this proposal.
         bytes: usize,
         limit: usize,
     },
     #[error("the membership change at {index} is not applied yet; propose the next one after it")]
     ChangePending {
-        /// Where the earlier change is in the log.
+        /// The log index of the pending change.
         index: LogIndex,
     },
     #[error(transparent)]
@@ -255,7 +255,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_disk_in_disorder_is_told_by_the_two_indexes_that_contradict_each_other() {
+    fn disorder_error_names_the_conflicting_indexes() {
         for ([truncated, applied, commit, last], wanted) in [
             ([3, 4, 4, 3], "last 3 is before applied 4"),
             ([3, 4, 5, 4], "last 4 is before commit 5"),

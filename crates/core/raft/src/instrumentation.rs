@@ -1,12 +1,12 @@
-//! Whether a peer reports facts, and whether its rules can be replaced. A fact records a change and
-//! its reason, for example "became leader".
+//! Optional tracing and rule replacement. A traced peer emits facts: records of a state change and
+//! its cause, such as "became leader".
 //!
-//! This is a type parameter of [`crate::RawNode`], like the hasher of a map.
+//! The instrumentation is a type parameter of [`crate::RawNode`], like the hasher of a `HashMap`.
 //!
-//! - [`Uninstrumented`], the default: the correct rules are compiled in, and there are no facts.
-//!   This is the fastest choice.
-//! - [`Instrumented`]: the peer looks up each rule in a table, and reports facts if asked to. Tests
-//!   use it to inject bugs, and stores use it to show what happens.
+//! - [`Uninstrumented`] (default): the correct rules are compiled in and no facts are emitted. This
+//!   is the fastest option.
+//! - [`Instrumented`]: the peer looks up each rule in a table and optionally emits facts. Tests use
+//!   it to inject bugs, and stores use it for visualization.
 //!
 //! ```
 //! use raft::{CORRECT, Config, Instrumented, RawNode, Restored, Rules};
@@ -33,18 +33,18 @@ use std::fmt::Debug;
 
 use crate::rules::{CORRECT, Rules};
 
-/// Whether a peer reports facts, and which rules it uses. Facts never influence a decision.
+/// Selects a peer's rules and whether it emits facts. Facts never affect a decision.
 pub trait Instrumentation: Copy + Debug {
-    /// The rules to use instead of [`CORRECT`]. With `None`, the compiler can inline the correct
-    /// rules.
+    /// The rules to use instead of [`CORRECT`]. Returning `None` lets the compiler inline the
+    /// correct rules.
     fn replaced(self) -> Option<&'static Rules>;
 
-    /// Whether the peer reports facts ([`crate::Ready::facts`]) and computes prefix hashes. Must
-    /// not change during a peer's life. A Ready with nothing but facts also has a number.
+    /// Whether the peer emits facts ([`crate::Ready::facts`]) and computes prefix hashes. Must not
+    /// change during the peer's lifetime. A Ready that contains only facts still consumes a number.
     fn traces(self) -> bool;
 }
 
-/// The correct rules and no facts. This costs nothing at run time.
+/// Uses the correct rules and emits no facts. Has no runtime overhead.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Uninstrumented;
 
@@ -60,23 +60,23 @@ impl Instrumentation for Uninstrumented {
     }
 }
 
-/// Rules and facts are chosen at run time.
+/// Selects rules and tracing at runtime.
 #[derive(Debug, Clone, Copy)]
 pub struct Instrumented {
     pub rules: &'static Rules,
-    /// Whether the peer reports facts and computes prefix hashes.
+    /// Whether the peer emits facts and computes prefix hashes.
     pub trace: bool,
 }
 
 impl Instrumented {
-    /// The correct rules, with facts.
+    /// The correct rules, with tracing enabled.
     pub const TRACED: Self = Self {
         rules: &CORRECT,
         trace: true,
     };
 }
 
-/// The correct rules, without facts.
+/// The correct rules, with tracing disabled.
 impl Default for Instrumented {
     fn default() -> Self {
         Self {

@@ -6,10 +6,10 @@
 //! numbered, so several can be in flight, and [`RawNode::persisted`] reports which are durable. A
 //! peer grants a vote or acknowledges entries only after they are durable.
 //!
-//! Read this crate beside the paper ("In Search of an Understandable Consensus Algorithm", extended
-//! version). [`rules`] has the decisions of figure 2 as pure functions, [`log`] the log, [`quorum`]
-//! majorities, and [`progress`] what a leader knows about each follower. `docs/design/raft.md` has
-//! a table of all modules.
+//! This crate follows the paper "In Search of an Understandable Consensus Algorithm" (extended
+//! version). [`rules`] implements the decisions of figure 2 as pure functions, [`log`] stores
+//! entries, [`quorum`] computes majorities, and [`progress`] tracks replication to each follower.
+//! `docs/design/raft.md` lists all modules.
 //!
 //! Create a peer with [`RawNode::new`]. To trace its decisions or to replace its rules, see
 //! [`instrumentation`].
@@ -61,8 +61,8 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! This crate has no regions, disks, clocks or threads, and no random numbers without a seed. It
-//! does not forward proposals to the leader; clients must find the leader themselves.
+//! This crate has no notion of regions and uses no disks, clocks, threads or unseeded randomness.
+//! It does not forward proposals; clients must find the leader themselves.
 
 #![deny(clippy::float_arithmetic)]
 

@@ -1,4 +1,4 @@
-//! The log of one peer. All entries after the last compacted one are in memory.
+//! The Raft log. All entries after the last compacted one are kept in memory.
 //!
 //! ```text
 //!  truncated  first ......... applied .... applying .... commit ....  last
@@ -16,8 +16,9 @@ use types::raft::{Entries, Entry, EntryKind, LogIndex, LogPosition, Term};
 
 use crate::instrumentation::{Instrumentation, Uninstrumented};
 
-/// The prefix hash after `entry`: a hash of `before` (the prefix hash of the previous entry) and of
-/// all fields of `entry`. Two logs with equal prefix hashes are equal up to there.
+/// Computes the prefix hash through `entry` from `before` (the previous entry's prefix hash) and
+/// all fields of `entry`. Two logs with the same prefix hash at an index are identical up to that
+/// index.
 #[must_use]
 pub fn chain_entry(before: u64, entry: &Entry) -> u64 {
     let mut head = [0; 17];
@@ -37,11 +38,10 @@ const LARGE_BATCH: usize = 1_024;
 /// Consecutive entries that share one allocation; never empty.
 #[derive(Debug, Clone)]
 struct Batch {
-    /// The index of the first entry. A copy of it is here so that a search need not read the
-    /// entries.
+    /// The index of the first entry, cached so that searches do not have to load the entries.
     first: LogIndex,
     entries: Entries,
-    /// If this batch was merged from several, the first index of each of them.
+    /// For a merged batch, the first index of each original batch.
     merged: Option<Arc<[LogIndex]>>,
 }
 
@@ -58,21 +58,20 @@ impl Batch {
         self.first.plus(self.entries.len() as u64 - 1)
     }
 
-    /// The first index of each batch that this one was merged from, or only its own.
+    /// The first index of each original batch, or just `first` if this batch was not merged.
     fn starts(&self) -> impl Iterator<Item = LogIndex> {
         let inside = self.first.next()..=self.last();
         let merged = self.merged.iter().flat_map(|starts| starts.iter().copied());
         std::iter::once(self.first).chain(merged.filter(move |start| inside.contains(start)))
     }
 
-    /// The position of `index` in this batch. It may be after the end, but not before `first`.
+    /// The offset of `index` in this batch. `index` may be past the end, but not before `first`.
     fn offset(&self, index: LogIndex) -> usize {
         offset(self.first, index)
     }
 }
 
-/// The log of one peer. Indexes start at `truncated + 1` and have no gaps, and terms never
-/// decrease.
+/// A peer's log. Indexes are contiguous from `truncated + 1`, and terms never decrease.
 ///
 /// Entries are stored in batches: one for each received append, and one for the proposals between
 /// two Readys. Messages and Readys share these batches instead of copying the entries.
@@ -87,13 +86,13 @@ pub struct Log<O: Instrumentation = Uninstrumented> {
     last: LogPosition,
     /// The position of the first entry of each term. The first of them may already be compacted.
     terms: VecDeque<LogPosition>,
-    /// The last entry that is on this peer's disk.
+    /// The index of the last persisted entry.
     persisted: LogIndex,
-    /// The last entry that was handed to the host to be written.
+    /// The index of the last entry passed to the host for writing.
     writing: LogIndex,
     #[serde(skip)]
     truncated_hash: u64,
-    /// The prefix hash of each entry. Empty if the peer reports no facts.
+    /// The prefix hash of each entry. Empty if tracing is disabled.
     #[serde(skip)]
     hashes: VecDeque<u64>,
     #[serde(skip)]
@@ -140,7 +139,7 @@ impl<O: Instrumentation> Log<O> {
         self.truncated.index.next()
     }
 
-    /// The index of the last entry. In an empty log, that of `truncated`.
+    /// The index of the last entry, or of `truncated` if the log is empty.
     #[must_use]
     pub fn last_index(&self) -> LogIndex {
         self.last.index
@@ -151,13 +150,13 @@ impl<O: Instrumentation> Log<O> {
         self.last
     }
 
-    /// The last index that is on this peer's disk.
+    /// The index of the last persisted entry.
     #[must_use]
     pub fn persisted(&self) -> LogIndex {
         self.persisted
     }
 
-    /// The term at `index`. Known from `truncated` to the last entry.
+    /// The term at `index`, or `None` if `index` is before `truncated` or past the last entry.
     #[must_use]
     pub fn term(&self, index: LogIndex) -> Option<Term> {
         if index >= self.last.index {
@@ -177,7 +176,7 @@ impl<O: Instrumentation> Log<O> {
         self.entries(index, index).next()
     }
 
-    /// The entries in `[from, to]` that the log has.
+    /// Iterates over the entries in `[from, to]`, clamped to the bounds of the log.
     pub fn entries(&self, from: LogIndex, to: LogIndex) -> impl Iterator<Item = &Entry> {
         let from = from.max(self.first_index());
         self.batches
@@ -188,9 +187,9 @@ impl<O: Instrumentation> Log<O> {
             .take_while(move |entry| entry.index <= to)
     }
 
-    /// Entries for one message or Ready, and their size in bytes. Takes entries of `[from, to]`
-    /// until there are `count`, or until the next would exceed `bytes`; but at least one. The log
-    /// must have this range. If one batch holds it, nothing is copied.
+    /// Returns a prefix of `[from, to]` for one message or Ready, and its size in bytes. The prefix
+    /// is limited to `count` entries and `bytes` bytes, but always has at least one entry. The
+    /// range must be within the log. No entries are copied if a single batch holds the range.
     pub(crate) fn within_limits(
         &self,
         from: LogIndex,
@@ -208,8 +207,8 @@ impl<O: Instrumentation> Log<O> {
         (entries.cloned().collect(), limit.bytes)
     }
 
-    /// The batch that holds all of `[from, to]`, and where in it. `None` if the range spans several
-    /// batches.
+    /// Returns the batch that holds all of `[from, to]` and the range within it, or `None` if no
+    /// single batch does.
     fn batch_with(&self, from: LogIndex, to: LogIndex) -> Option<(&Batch, Range<usize>)> {
         let newest = self.batches.back()?;
         let batch = if newest.first <= from {
@@ -226,7 +225,8 @@ impl<O: Instrumentation> Log<O> {
         self.batches.partition_point(|batch| batch.last() < index)
     }
 
-    /// The prefix hash up to `index`. `None` outside of the log, or if the peer reports no facts.
+    /// The prefix hash up to `index`, or `None` if `index` is outside the log or tracing is
+    /// disabled.
     #[must_use]
     pub fn prefix_hash(&self, index: LogIndex) -> Option<u64> {
         if !self.instrumentation.traces() || index < self.truncated.index {
@@ -239,8 +239,9 @@ impl<O: Instrumentation> Log<O> {
         }
     }
 
-    /// The last entry up to `index` whose term is at most `term`, or `truncated` if there is none.
-    /// With this, a leader skips a whole term for each refused append (paper, end of section 5.3).
+    /// Returns the last entry at or before `index` whose term is at most `term`, or `truncated` if
+    /// there is none. This lets the leader skip a whole term per rejected append (paper, end of
+    /// section 5.3).
     #[must_use]
     pub fn find_conflict_by_term(&self, index: LogIndex, term: Term) -> LogPosition {
         let mut end = index.min(self.last.index);
@@ -284,7 +285,7 @@ impl<O: Instrumentation> Log<O> {
         self.batches.push_back(Batch::new(first, entries));
     }
 
-    /// Adds a new entry of a leader.
+    /// Appends an entry created by this peer as leader.
     pub(crate) fn push_new(&mut self, term: Term, kind: EntryKind, data: Bytes) -> LogPosition {
         let entry = Entry {
             term,
@@ -297,7 +298,7 @@ impl<O: Instrumentation> Log<O> {
         self.last
     }
 
-    /// Makes a batch from the leader's newest entries.
+    /// Moves the entries in `tail` into a new batch.
     pub(crate) fn seal(&mut self) {
         if let Some(first) = self.tail.first().map(|entry| entry.index) {
             let entries = self.tail.drain(..).collect();
@@ -305,8 +306,7 @@ impl<O: Instrumentation> Log<O> {
         }
     }
 
-    /// Merges small batches, so that a copy of the log needs less memory. The log behaves as
-    /// before.
+    /// Merges small batches so that clones of the log use less memory. Does not affect behavior.
     pub(crate) fn merge_batches(&mut self) {
         let large = self
             .batches
@@ -329,7 +329,7 @@ impl<O: Instrumentation> Log<O> {
         self.batches.push_back(batch);
     }
 
-    /// Records term, position and hash of a new last entry.
+    /// Records the term, position and hash of a newly appended entry.
     fn count(&mut self, entry: &Entry) {
         assert!(
             entry.index == self.last.index.next() && entry.term >= self.last.term,
@@ -350,7 +350,7 @@ impl<O: Instrumentation> Log<O> {
         self.last = position;
     }
 
-    /// Deletes all entries from `from` on.
+    /// Deletes all entries at or after `from`.
     pub(crate) fn cut(&mut self, from: LogIndex) {
         if from < self.first_index() || from > self.last.index {
             return;
@@ -413,7 +413,7 @@ impl<O: Instrumentation> Log<O> {
         }
     }
 
-    /// Replaces the log by a snapshot that ends at `last`. The old log agrees with the snapshot up
+    /// Resets the log to a snapshot that ends at `last`. The old log matches the snapshot only up
     /// to `equal`, so no later index counts as persisted until the snapshot is written.
     pub(crate) fn reset(&mut self, last: LogPosition, prefix_hash: u64, equal: LogIndex) {
         self.batches.clear();
@@ -427,7 +427,7 @@ impl<O: Instrumentation> Log<O> {
         self.writing = last.index;
     }
 
-    /// Records that entries up to `to` are on disk. Returns whether the persisted index rose.
+    /// Marks entries up to `to` as persisted. Returns `true` if the persisted index advanced.
     pub(crate) fn persist(&mut self, to: LogIndex) -> bool {
         let to = to.min(self.last_index());
         let is_news = to > self.persisted;
@@ -435,12 +435,12 @@ impl<O: Instrumentation> Log<O> {
         is_news
     }
 
-    /// Whether some entries were not yet handed to the host to be written.
+    /// Whether any entries have not yet been passed to the host for writing.
     pub(crate) fn has_unwritten(&self) -> bool {
         self.writing < self.last_index()
     }
 
-    /// Hands the new entries to the host to be written.
+    /// Returns the entries that the host must write next, and marks them as being written.
     pub(crate) fn take_unwritten(&mut self) -> Entries {
         if !self.has_unwritten() {
             return Entries::default();
@@ -476,7 +476,7 @@ fn as_if_unmerged<S: Serializer>(
     sequence.end()
 }
 
-/// Counts how many entries fit into a message or a Ready.
+/// Limits the number and total size of the entries in a message or Ready.
 struct SizeLimit {
     count: usize,
     count_max: usize,
@@ -510,7 +510,7 @@ impl SizeLimit {
     }
 }
 
-/// How far `index` is after `first`.
+/// The distance from `first` to `index`.
 fn offset(first: LogIndex, index: LogIndex) -> usize {
     usize::try_from(index.since(first)).unwrap_or(usize::MAX)
 }

@@ -1,9 +1,9 @@
-//! The members of a group, and which membership follows from a change (paper, section 6; thesis,
-//! chapter 4; etcd: `confchange`).
+//! Group membership and how configuration changes transform it (paper, section 6; thesis, chapter
+//! 4; etcd: `confchange`).
 //!
-//! Every majority before a change shares a peer with every majority after it. So two leaders cannot
-//! be elected in one term, although peers apply the change at different times. For this, only one
-//! change may be in progress.
+//! Every majority before a change overlaps every majority after it, so two leaders cannot be
+//! elected in one term even though peers apply the change at different times. This holds only if at
+//! most one change is in progress.
 
 use serde::Serialize;
 use types::id::PeerId;
@@ -26,7 +26,7 @@ pub(crate) struct VoterSets {
 }
 
 impl Membership {
-    /// Checks a membership from a disk or a snapshot.
+    /// Validates a membership loaded from disk or from a snapshot.
     pub(crate) fn new(mut state: ConfState) -> Result<Self, ConfigError> {
         for list in lists(&mut state) {
             sort::ascending(list);
@@ -103,7 +103,7 @@ impl Membership {
         voters
     }
 
-    /// The membership after `change`, or an error if the change does not fit this one.
+    /// Returns the membership after applying `change`, or an error if the change is invalid.
     pub(crate) fn after(&self, change: &ConfChange) -> Result<Self, ConfChangeError> {
         if change.is_leave_joint() {
             return self.leave_joint();
@@ -119,7 +119,7 @@ impl Membership {
         for &single in &change.changes {
             next.take_step(single);
         }
-        // TinyKV removes the last voter to delete a group. But a group with members needs a voter.
+        // TinyKV deletes a group by removing its last voter. Any non-empty group needs a voter.
         let lives_on = next.is_joint() || !next.state.learners.is_empty();
         if lives_on && next.state.voters.is_empty() {
             return Err(ConfChangeError::NoVoters);
@@ -140,9 +140,9 @@ impl Membership {
         Ok(next)
     }
 
-    /// Applies one step of a change. Peer 0 marks a step that was cancelled (TinyKV, etcd). An
-    /// outgoing voter cannot be a learner at the same time, so it becomes one when the joint
-    /// configuration is left.
+    /// Applies one step of a change. Peer ID 0 marks a canceled step (TinyKV, etcd). An outgoing
+    /// voter cannot also be a learner, so its demotion is deferred until the group leaves the joint
+    /// configuration.
     fn take_step(&mut self, change: SingleChange) {
         let state = &mut self.state;
         match change {

@@ -1,4 +1,4 @@
-//! The interface of a peer: the calls that its host makes, and the [`Ready`] that it gets back.
+//! The public interface of a peer: [`RawNode`] and the [`Ready`] that it returns to the host.
 
 use bytes::Bytes;
 use serde::Serialize;
@@ -22,42 +22,41 @@ use crate::read::ReadState;
 use crate::rules::Rules;
 use crate::timer::Timer;
 
-/// Work for the host. In this order, the host:
+/// A batch of work for the host, which must do the following in order:
 ///
-/// - sends `messages`;
-/// - writes `snapshot`, `hard_state` and `entries` in one transaction, after those of all earlier
-///   Readys;
-/// - sends `messages_after_persist` and calls [`RawNode::persisted`], once the write is on disk.
+/// - Send `messages`.
+/// - Write `snapshot`, `hard_state` and `entries` in one transaction, after the writes of all
+///   earlier Readys.
+/// - Once the write is durable, send `messages_after_persist` and call [`RawNode::persisted`].
 ///
-/// It can apply `committed` at any time after it got the Ready, and then calls
-/// [`RawNode::applied`].
+/// The host can apply `committed` at any time, and must then call [`RawNode::applied`].
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Ready {
-    /// Readys are numbered 1, 2, 3….
+    /// The sequence number of this Ready, starting at 1.
     pub number: u64,
     /// Term, vote and commit index, if any of them changed.
     pub hard_state: Option<HardState>,
-    /// Entries to write. They replace all entries on disk from the first one's index on.
+    /// Entries to persist. They replace any stored entries at or after the first entry's index.
     pub entries: Entries,
-    /// These can be sent at once: a crash cannot make them false.
+    /// Messages that can be sent immediately, because they do not depend on unpersisted state.
     pub messages: Vec<Message>,
-    /// These wait until this Ready and all earlier ones are on disk.
+    /// Messages to send after this Ready and all earlier ones are persisted.
     ///
-    /// A host may write several Readys at once. Then it must drop messages whose term is lower than
-    /// that of the hard state written last: the disk never held the vote or the entries that they
-    /// promise.
+    /// A host that combines several Readys into one write must drop messages whose term is lower
+    /// than that of the last hard state written: the vote or entries that they acknowledge never
+    /// reached the disk.
     pub messages_after_persist: Vec<Message>,
-    /// A snapshot from the leader. It replaces the whole log and the state machine. Entries that
-    /// were handed out earlier need not be applied any more. Write it before `entries`. Call
-    /// [`RawNode::applied`] when the state machine has the snapshot's state.
+    /// A snapshot from the leader, which replaces the whole log and the state machine. Committed
+    /// entries from earlier Readys no longer need to be applied. Write it before `entries`, and
+    /// call [`RawNode::applied`] once the state machine has been restored from it.
     pub snapshot: Option<Box<Snapshot>>,
-    /// Followers that need a snapshot. The host makes it and passes it to
+    /// Followers that need a snapshot. The host generates it and passes it to
     /// [`RawNode::send_snapshot`].
     pub snapshots_wanted: Vec<PeerId>,
     /// Reads that the host can serve as soon as their index is applied.
     pub reads: Vec<ReadState>,
-    /// Committed entries to apply, in order. Each entry is handed out once, and is on this peer's
-    /// disk. There are at most [`crate::Limits::committed_bytes`] at a time.
+    /// Committed entries to apply, in order. Each entry is returned once and is already persisted
+    /// locally. The total size is limited by [`crate::Limits::committed_bytes`].
     pub committed: Entries,
     /// What changed since the last Ready, and why. Empty unless [`Instrumentation::traces`].
     pub facts: Vec<RaftFact>,
@@ -65,9 +64,9 @@ pub struct Ready {
 }
 
 impl Ready {
-    /// Whether this Ready needs a write of its own. If only the commit index changed, the host can
-    /// write it together with a later Ready. If a crash loses it, the peer learns it again from its
-    /// leader (etcd: `MustSync`).
+    /// Whether this Ready requires a disk write. If only the commit index changed, the host can
+    /// defer it to a later write: after a crash, the peer gets it from the leader again (etcd:
+    /// `MustSync`).
     #[must_use]
     pub fn must_persist(&self) -> bool {
         self.must_persist
@@ -76,8 +75,8 @@ impl Ready {
 
 /// One peer of a Raft group.
 ///
-/// Its serialized bytes (postcard) are its whole state, except for facts and the
-/// [`Instrumentation`]. So two peers with equal bytes behave the same from then on.
+/// The serialized form (postcard) captures all state except facts and the [`Instrumentation`], so
+/// two peers that serialize to the same bytes behave identically.
 #[derive(Debug, Clone, Serialize)]
 #[serde(bound = "")]
 pub struct RawNode<O: Instrumentation = Uninstrumented> {
@@ -89,26 +88,26 @@ pub struct RawNode<O: Instrumentation = Uninstrumented> {
 }
 
 impl RawNode {
-    /// A peer that uses the correct rules and reports no facts.
+    /// Creates a peer that uses the correct rules and emits no facts.
     ///
     /// # Errors
     ///
-    /// As [`RawNode::with_instrumentation`].
+    /// See [`RawNode::with_instrumentation`].
     pub fn new(config: Config, restored: Restored) -> Result<Self, ConfigError> {
         Self::with_instrumentation(config, restored, Uninstrumented)
     }
 }
 
 impl RawNode<Instrumented> {
-    /// Replaces the rules for all later decisions. Earlier decisions stay.
+    /// Replaces the rules for future decisions. Past decisions are not affected.
     pub fn set_rules(&mut self, rules: &'static Rules) {
         self.peer.instrumentation.rules = rules;
     }
 }
 
 impl<O: Instrumentation> RawNode<O> {
-    /// Starts a peer as a follower that knows no leader. Its first Ready has the committed entries
-    /// that the state machine lacks.
+    /// Creates a peer as a follower with no known leader. Its first Ready returns the committed
+    /// entries that have not been applied yet.
     ///
     /// # Errors
     ///
@@ -128,20 +127,20 @@ impl<O: Instrumentation> RawNode<O> {
         })
     }
 
-    /// Tells the peer that `ticks` have passed. A timer that expires fires once and starts
-    /// again at zero, even if it should have fired several times. So a peer that was paused does
-    /// not catch up on missed heartbeats.
+    /// Advances the logical clock by `ticks`. An expired timer fires once and restarts from zero,
+    /// even if several periods have elapsed, so a paused peer does not catch up on missed
+    /// heartbeats.
     pub fn advance_ticks(&mut self, ticks: u32) {
         self.peer.advance(ticks);
     }
 
-    /// Changes the timeouts of a running peer. If the shortest election timeout changes, a new
-    /// timeout is drawn. The ticks that have already passed still count.
+    /// Changes the timeouts of a running peer. If the minimum election timeout changes, the timeout
+    /// is randomized again. Elapsed ticks are preserved.
     ///
     /// # Errors
     ///
-    /// [`ConfigError::Ticks`] if the values do not fit together, [`ConfigError::LeaseHeld`] if
-    /// leases are on.
+    /// Returns [`ConfigError::Ticks`] if the values are invalid, or [`ConfigError::LeaseHeld`] if
+    /// leases are enabled.
     pub fn set_timing(
         &mut self,
         election_ticks: u32,
@@ -150,35 +149,35 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.set_timing(election_ticks, heartbeat_ticks)
     }
 
-    /// Tells the peer its own clock, in microseconds. An earlier time than before is ignored. Only
-    /// leases use it.
+    /// Sets the peer's clock, in microseconds. The clock never moves backward: an earlier time is
+    /// ignored. Used only for leases.
     pub fn set_clock(&mut self, now_us: u64) {
         self.peer.clock_us = self.peer.clock_us.max(now_us);
     }
 
-    /// The ticks until the next timer fires; at least 1. Any call to this peer can change the
-    /// answer.
+    /// Returns the number of ticks until the next timer fires; at least 1. Any mutating call can
+    /// change this value.
     #[must_use]
     pub fn ticks_to_deadline(&self) -> u32 {
         self.peer.timer.to_deadline(self.peer.timer_mode())
     }
 
-    /// Handles a message. Late and duplicate messages are no errors.
+    /// Handles a message. Late and duplicate messages are not errors.
     ///
     /// # Errors
     ///
-    /// [`StepError`] if no correct peer sends this message. Nothing has changed then.
+    /// Returns [`StepError`] if the message is invalid. The peer's state is unchanged in that case.
     pub fn step(&mut self, message: Message) -> Result<(), StepError> {
         self.peer.step(message)
     }
 
-    /// Whether this message is a snapshot that would replace the log and the state machine. If so,
-    /// a host that transfers the data separately fetches it before it calls [`RawNode::step`]. A
-    /// snapshot without anything new needs no data.
+    /// Whether `message` is a snapshot that would replace the log and the state machine. A host
+    /// that transfers snapshot data separately must fetch it before calling [`RawNode::step`] if
+    /// this returns `true`. Otherwise the data is not needed.
     ///
     /// # Errors
     ///
-    /// As [`RawNode::step`].
+    /// See [`RawNode::step`].
     pub fn would_restore(&self, message: &Message) -> Result<bool, StepError> {
         self.peer.would_restore(message)
     }
@@ -188,18 +187,19 @@ impl<O: Instrumentation> RawNode<O> {
     ///
     /// # Errors
     ///
-    /// [`ProposeError`] if this peer accepts no proposals now. Nothing has changed then.
+    /// Returns [`ProposeError`] if this peer cannot accept the proposal. The log is unchanged in
+    /// that case.
     pub fn propose(&mut self, data: Bytes) -> Result<LogPosition, ProposeError> {
         self.peer.propose(data)
     }
 
-    /// Appends an empty entry, if the leader has no entry of its own term yet. Entries of earlier
-    /// terms can commit only with it (paper, section 5.4.2). With [`Config::no_op_on_election`],
-    /// every new leader does this itself.
+    /// Appends a no-op entry if the leader has no entry from its current term yet. Entries from
+    /// earlier terms cannot be committed without one (paper, section 5.4.2). With
+    /// [`Config::no_op_on_election`], a new leader does this automatically.
     ///
     /// # Errors
     ///
-    /// As [`RawNode::propose`].
+    /// See [`RawNode::propose`].
     pub fn propose_no_op(&mut self) -> Result<(), ProposeError> {
         self.peer.propose_no_op()
     }
@@ -209,8 +209,8 @@ impl<O: Instrumentation> RawNode<O> {
     ///
     /// # Errors
     ///
-    /// As [`RawNode::propose`]. Also if an earlier change is not applied yet, or if this one does
-    /// not fit the current membership.
+    /// See [`RawNode::propose`]. Also fails if an earlier change has not been applied yet, or if
+    /// the change is invalid for the current membership.
     pub fn propose_conf_change(
         &mut self,
         change: &ConfChange,
@@ -218,65 +218,67 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.propose_conf_change(change)
     }
 
-    /// Applies a membership change that was committed ([`crate::conf_change_of`] decodes it). Call
-    /// it before [`RawNode::applied`] for that entry. If the host rejects the change, it skips this
-    /// call.
+    /// Applies a committed membership change, as decoded by [`crate::conf_change_of`]. Call this
+    /// before [`RawNode::applied`] for that entry. To reject the change, skip this call.
     ///
     /// # Errors
     ///
-    /// [`ConfChangeError`] if the change does not fit the current membership. It then has no effect
-    /// on any peer, because all of them apply the same log. Also if a snapshot that already
-    /// contains the change has arrived meanwhile.
+    /// Returns [`ConfChangeError`] if the change is invalid for the current membership. All peers
+    /// apply the same log, so they all reject it. Also fails if a snapshot that includes the change
+    /// has arrived in the meantime.
     pub fn apply_conf_change(&mut self, change: &ConfChange) -> Result<ConfState, ConfChangeError> {
         self.peer.apply_conf_change(change)
     }
 
-    /// Transfers leadership to `to`. A follower forwards the request to its leader. If `to` is the
-    /// leader itself, a running transfer is cancelled. A transfer that takes longer than an
-    /// election timeout ends.
+    /// Transfers leadership to `to` (thesis, section 3.10). A follower forwards the request to its
+    /// leader. If `to` is the leader itself, any transfer in progress is canceled. A transfer is
+    /// aborted after an election timeout.
     ///
     /// # Errors
     ///
-    /// [`TransferError`]
+    /// Returns [`TransferError`] if no leader is known, or if this peer is the leader and `to` is
+    /// not a voter.
     pub fn transfer_leader(&mut self, to: PeerId) -> Result<(), TransferError> {
         self.peer.transfer_to(to)
     }
 
-    /// Asks for a read index: a linearizable read may be served as soon as this index is applied.
-    /// The answer comes in [`Ready::reads`]. A follower asks its leader. There is no answer if
-    /// messages are lost or the leader changes; then ask again.
+    /// Requests a read index (thesis, section 6.4): a linearizable read can be served once that
+    /// index is applied. The result is returned in [`Ready::reads`]. A follower forwards the
+    /// request to its leader. The request is dropped if a message is lost or the leader changes, so
+    /// the caller must be prepared to retry.
     ///
     /// # Errors
     ///
-    /// [`ReadError`]
+    /// Returns [`ReadError`] if no leader is known or too many reads are pending.
     pub fn read_index(&mut self, id: ReadId) -> Result<(), ReadError> {
         self.peer.read_index(id)
     }
 
-    /// Sends a snapshot that [`Ready::snapshots_wanted`] asked for.
+    /// Sends a snapshot requested through [`Ready::snapshots_wanted`].
     ///
     /// # Errors
     ///
-    /// [`SnapshotError`]
+    /// Returns [`SnapshotError`] if the snapshot is no longer needed, is too old, or does not end
+    /// at an applied entry of this log.
     pub fn send_snapshot(&mut self, to: PeerId, snapshot: Snapshot) -> Result<(), SnapshotError> {
         self.peer.send_snapshot(to, snapshot)
     }
 
-    /// Sends a snapshot to a follower that does not need one. Does nothing if this peer does not
-    /// lead, or if the follower already waits for a snapshot.
+    /// Forces a snapshot to a follower that does not need one. Does nothing if this peer is not the
+    /// leader or the follower is already waiting for a snapshot.
     ///
-    /// A follower ignores a snapshot of entries that it has. So the leader appends an empty entry
-    /// that it does not send to this follower. Once the others have committed and applied it,
-    /// [`Ready::snapshots_wanted`] asks for a snapshot that includes it. If they cannot commit it
-    /// within 30 heartbeats, the follower gets entries again.
+    /// A follower ignores a snapshot of entries it already has, so the leader appends a no-op entry
+    /// and withholds it from this follower. Once that entry is committed and applied,
+    /// [`Ready::snapshots_wanted`] requests a snapshot that includes it. If that takes more than 30
+    /// heartbeats, normal replication resumes.
     pub fn want_snapshot(&mut self, to: PeerId) {
         self.peer.force_snapshot(to);
     }
 
-    /// Reports that a snapshot for `to` has arrived, was lost, or cannot be made now. The leader
-    /// continues with appends after the follower's next heartbeat response, and asks for another
-    /// snapshot if one is still needed. If the network can lose snapshots, the host must call this,
-    /// because the leader cannot notice it.
+    /// Reports that the snapshot for `to` was delivered, was lost, or could not be generated. The
+    /// leader resumes appends after the follower's next heartbeat response, and requests another
+    /// snapshot if necessary. The leader cannot detect a lost snapshot, so the host must call this
+    /// if the network can lose one.
     pub fn report_snapshot(&mut self, to: PeerId, arrived: bool) {
         self.peer.report_snapshot(to, arrived);
     }
@@ -290,24 +292,24 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.compact(to)
     }
 
-    /// Forgets the leader, so that this peer may vote for another candidate at once.
+    /// Clears the known leader, so that this peer can vote for another candidate immediately.
     pub fn forget_leader(&mut self) {
         self.peer.forget_leader();
     }
 
-    /// Starts an election now, as if the election timer had expired. Ignored if this peer leads or
-    /// is no voter.
+    /// Starts an election as if the election timer had expired. Ignored if this peer is the leader
+    /// or is not a voter.
     pub fn campaign(&mut self) {
         self.peer.campaign(RoleReason::Asked);
     }
 
-    /// Returns the facts since the last Ready, for a host that wants to add its own facts in the
-    /// right order.
+    /// Takes the facts emitted since the last Ready, so that the host can interleave its own facts
+    /// in the right order.
     pub fn take_facts(&mut self) -> Vec<RaftFact> {
         std::mem::take(&mut self.peer.facts)
     }
 
-    /// Whether [`RawNode::ready`] would return something.
+    /// Whether [`RawNode::ready`] would return `Some`.
     #[must_use]
     pub fn has_ready(&self) -> bool {
         let peer = &self.peer;
@@ -327,14 +329,14 @@ impl<O: Instrumentation> RawNode<O> {
                 .any(|follower| follower.is_due(&peer.config.limits))
     }
 
-    /// Returns all pending work. The host may take the next Ready before it has written this one.
+    /// Returns all pending work. The host may take the next Ready before this one is persisted.
     pub fn ready(&mut self) -> Option<Ready> {
         let mut ready = Ready::default();
         self.ready_into(&mut ready).then_some(ready)
     }
 
-    /// Like [`RawNode::ready`], but reuses the memory of an old Ready. Returns `false` if there is
-    /// nothing to do; then `ready` is unchanged.
+    /// Like [`RawNode::ready`], but reuses the buffers of `ready`. Returns `false` and leaves
+    /// `ready` unchanged if there is no work.
     pub fn ready_into(&mut self, ready: &mut Ready) -> bool {
         if !self.has_ready() {
             return false;
@@ -394,11 +396,11 @@ impl<O: Instrumentation> RawNode<O> {
         committed
     }
 
-    /// Tells the peer that Ready `number` and all earlier ones are on disk.
+    /// Notifies the peer that Ready `number` and all earlier ones are persisted.
     ///
     /// # Panics
     ///
-    /// If there was no such Ready yet.
+    /// Panics if Ready `number` has not been returned yet.
     pub fn persisted(&mut self, number: u64) {
         assert!(
             number <= self.number,
@@ -408,11 +410,11 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.persisted(number);
     }
 
-    /// Tells the peer that all entries up to `to` are applied.
+    /// Notifies the peer that all entries up to `to` are applied.
     ///
     /// # Panics
     ///
-    /// If `to` was not handed out yet.
+    /// Panics if the entry at `to` has not been returned for applying yet.
     pub fn applied(&mut self, to: LogIndex) {
         assert!(
             to <= self.peer.applying,
@@ -434,32 +436,33 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.membership.state()
     }
 
-    /// The voters, sorted. In a joint configuration, those of both voter sets.
+    /// The voters, sorted by ID. Includes both voter sets of a joint configuration.
     #[must_use]
     pub fn voters(&self) -> Vec<PeerId> {
         self.peer.membership.voters()
     }
 
-    /// The peer that shall become leader, during a leadership transfer.
+    /// The target of the leadership transfer in progress, if any.
     #[must_use]
     pub fn transferee(&self) -> Option<PeerId> {
         self.peer.transfer.map(|transfer| transfer.to)
     }
 
-    /// When this leader's lease ends, in microseconds of its own clock. `None` without a lease.
+    /// The lease expiry time, in microseconds on this leader's clock, or `None` if there is no
+    /// lease.
     #[must_use]
     pub fn lease_until_us(&self) -> Option<u64> {
         self.peer.lease_until_us()
     }
 
-    /// How many reads wait until a quorum confirms this leader.
+    /// The number of reads waiting for a quorum to confirm leadership.
     #[must_use]
     pub fn waiting_reads(&self) -> usize {
         self.peer.reads.count()
     }
 
-    /// Which voters have the entry at `index`, as far as this leader knows. This explains why it is
-    /// committed or not.
+    /// Returns which voters are known to have the entry at `index`, to explain why it is or is not
+    /// committed.
     #[must_use]
     pub fn entry_quorum(&self, index: LogIndex) -> EntryQuorum {
         let own = self.peer.log.persisted();
@@ -481,7 +484,7 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.leader
     }
 
-    /// Term, vote and commit index in memory. The disk may hold older ones.
+    /// The in-memory term, vote and commit index. The persisted values may be older.
     #[must_use]
     pub fn hard_state(&self) -> HardState {
         self.peer.hard_state
@@ -507,14 +510,13 @@ impl<O: Instrumentation> RawNode<O> {
         &self.peer.log
     }
 
-    /// Merges parts of the log, so that a copy of this peer needs less memory. The behaviour stays
-    /// the same.
+    /// Merges log batches so that clones of this peer use less memory. Does not affect behavior.
     pub fn shrink_copies(&mut self) {
         self.peer.log.merge_batches();
     }
 
-    /// What a leader knows about each follower, sorted by id. Empty if this peer does not lead. The
-    /// leader's own match index is [`Log::persisted`].
+    /// The replication progress of each follower, sorted by ID. Empty if this peer is not the
+    /// leader. The leader's own match index is [`Log::persisted`].
     pub fn progress(&self) -> impl ExactSizeIterator<Item = &Progress> {
         self.peer.followers.iter()
     }
@@ -530,11 +532,10 @@ impl<O: Instrumentation> RawNode<O> {
     }
 }
 
-/// Moves all of `from` into `to`. `from` gets the emptied memory of `to`, so that no new memory is
-/// needed.
+/// Replaces the contents of `to` with those of `from`. Swaps the buffers to avoid allocating.
 pub(crate) fn move_all<T>(from: &mut Vec<T>, to: &mut Vec<T>) {
     to.clear();
-    // An empty `from` keeps its own memory.
+    // If `from` is empty, let it keep its buffer.
     if !from.is_empty() {
         std::mem::swap(from, to);
     }

@@ -1,4 +1,4 @@
-//! The state of one peer, its changes of role, and the check of terms that every message passes.
+//! Peer state, role transitions, and the term check applied to every message.
 
 use serde::Serialize;
 use types::id::PeerId;
@@ -28,47 +28,47 @@ pub(crate) struct Peer<O: Instrumentation> {
     pub(crate) id: PeerId,
     pub(crate) config: Config,
     pub(crate) membership: Membership,
-    /// Which voter sets contain this peer.
+    /// The voter sets that contain this peer.
     pub(crate) voter_sets: VoterSets,
     pub(crate) hard_state: HardState,
-    /// The term and the vote that are on this peer's disk.
+    /// The last persisted term and vote.
     pub(crate) durable: HardState,
     pub(crate) role: Role,
     pub(crate) leader: Option<PeerId>,
     /// The votes that a candidate has received.
     pub(crate) votes: SortedMap<PeerId, bool>,
-    /// What a leader knows about each follower, sorted by id. Empty in other roles.
+    /// The replication progress of each follower, sorted by ID. Empty unless this peer is the
+    /// leader.
     pub(crate) followers: Vec<Progress>,
-    /// The last index at which a leader's log may have a membership change that is not applied
-    /// (etcd: `pendingConfIndex`).
+    /// Upper bound on the index of an unapplied membership change in the leader's log (etcd:
+    /// `pendingConfIndex`).
     pub(crate) pending_change: LogIndex,
     pub(crate) transfer: Option<Transfer>,
     /// The leader sent `TimeoutNow` before this peer had applied all committed membership changes.
     /// The peer starts its election once they are applied.
     pub(crate) campaigns_once_applied: bool,
     pub(crate) reads: Reads,
-    /// The bytes of uncommitted proposals. May be too high, and is counted again when it reaches
-    /// the limit.
+    /// Total bytes of uncommitted proposals. May be an overestimate, and is recomputed when it
+    /// reaches the limit.
     pub(crate) uncommitted_bytes: usize,
     pub(crate) log: Log<O>,
-    /// A received snapshot that was not yet handed to the host to be written.
+    /// A received snapshot that has not yet been passed to the host for writing.
     pub(crate) snapshot: Option<Box<Snapshot>>,
-    /// For how many ticks this leader's disk has lacked committed entries without finishing a
-    /// write.
+    /// Ticks for which the leader's persisted index has been stuck behind the commit index.
     pub(crate) disk_stalled_ticks: u32,
-    /// Followers for which the host shall make a snapshot.
+    /// Followers for which the host must generate a snapshot.
     pub(crate) snapshots_wanted: Vec<PeerId>,
-    /// The last entry that was handed to the host to be applied (etcd: `applying`).
+    /// The index of the last entry passed to the host for applying (etcd: `applying`).
     pub(crate) applying: LogIndex,
     pub(crate) applied: LogIndex,
     pub(crate) timer: Timer,
     /// This peer's clock, in microseconds.
     pub(crate) clock_us: u64,
-    /// Until this time of its own clock, the peer votes for no other candidate. A leader's lease
-    /// relies on this. Not used if leases are off.
+    /// The local time until which this peer withholds its vote, to protect the leader's lease.
+    /// Unused if leases are disabled.
     pub(crate) no_vote_until_us: u64,
     pub(crate) writes: Writes,
-    /// Messages that can leave at once.
+    /// Messages that can be sent immediately.
     pub(crate) outbox: Vec<Message>,
     /// Messages that must wait for the next disk write.
     pub(crate) after_persist: Vec<Message>,
@@ -76,7 +76,7 @@ pub(crate) struct Peer<O: Instrumentation> {
     pub(crate) facts: Vec<RaftFact>,
     #[serde(skip)]
     pub(crate) instrumentation: O,
-    /// Memory for counting a quorum, reused to save allocations.
+    /// Scratch buffer for quorum calculations, reused to avoid allocations.
     #[serde(skip)]
     pub(crate) scratch: Vec<LogIndex>,
 }
@@ -147,7 +147,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Adds a fact, if the peer reports facts. `fact` is only called then.
+    /// Records a fact if tracing is enabled. Otherwise `fact` is not called.
     pub(crate) fn report(&mut self, fact: impl FnOnce(&Self) -> RaftFact) {
         if self.instrumentation.traces() {
             let fact = fact(self);
@@ -178,7 +178,7 @@ impl<O: Instrumentation> Peer<O> {
         });
     }
 
-    /// The prefix hash for a fact; zero outside of the log.
+    /// The prefix hash to include in a fact, or zero if `index` is outside the log.
     pub(crate) fn prefix_hash(&self, index: LogIndex) -> u64 {
         self.log.prefix_hash(index).unwrap_or_default()
     }
@@ -203,8 +203,8 @@ impl<O: Instrumentation> Peer<O> {
         self.role == Role::Leader
     }
 
-    /// Starts the time in which this peer votes for no other candidate. Also done at every start,
-    /// because the peer may have heard from a leader just before it crashed.
+    /// Starts the period in which this peer withholds its vote. Also called at startup, because the
+    /// peer may have acknowledged a leader just before it crashed.
     pub(crate) fn grant_lease(&mut self) {
         if let Some(lease) = self.config.lease {
             self.no_vote_until_us = self.clock_us.saturating_add(lease.refusal_us);
@@ -216,7 +216,7 @@ impl<O: Instrumentation> Peer<O> {
         self.grant_lease();
     }
 
-    /// Which timers run in the current role.
+    /// The timers that run in the current role.
     pub(crate) fn timer_mode(&self) -> TimerMode {
         if !self.leads() {
             TimerMode::Election
@@ -227,7 +227,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Advances the timers and does what is due.
+    /// Advances the timers and handles any that expire.
     pub(crate) fn advance(&mut self, ticks: u32) {
         let fired = self.timer.advance(ticks, self.timer_mode());
         if !self.leads() {
@@ -250,20 +250,19 @@ impl<O: Instrumentation> Peer<O> {
         self.transfer_if_disk_stalls(ticks);
     }
 
-    /// Whether this leader must check that it still has a quorum. Leases need the check, because
-    /// heartbeats keep followers from voting. A leader without a quorum could otherwise block
-    /// elections for ever.
+    /// Whether the leader must check that it still has a quorum. Leases require this: heartbeats
+    /// keep followers from voting, so a leader without a quorum could block elections forever.
     fn needs_quorum_check(&self) -> bool {
         self.config.check_quorum || self.config.lease.is_some()
     }
 
-    /// Sends a message of the current term, at once or after the next disk write. `accepts` means
-    /// that it grants a vote or accepts entries.
+    /// Queues a message with the current term, to be sent immediately or after the next disk write.
+    /// `accepts` is true if the message grants a vote or acknowledges entries.
     pub(crate) fn send(&mut self, to: PeerId, body: MessageBody, accepts: bool) {
         self.send_in(self.hard_state.term, to, body, accepts);
     }
 
-    /// As `send`, with another term. Pre-vote messages carry the next term.
+    /// Like `send`, but with an explicit term. Pre-vote messages carry the next term.
     pub(crate) fn send_in(&mut self, term: Term, to: PeerId, body: MessageBody, accepts: bool) {
         let kind = body.kind();
         let from = self.id;
@@ -287,8 +286,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Handles a message (paper, figure 2, "Rules for Servers"). All checks come first, so a
-    /// refused message changes nothing.
+    /// Handles a message (paper, figure 2, "Rules for Servers"). Validation runs first, so an
+    /// invalid message changes no state.
     pub(crate) fn step(&mut self, message: Message) -> Result<(), StepError> {
         self.check_form(&message)?;
         if message.term < self.term() {
@@ -298,8 +297,8 @@ impl<O: Instrumentation> Peer<O> {
         }
         self.check_content(&message)?;
         if self.ignores_vote_request(&message) {
-            // A request for a later term gets no answer, as in etcd. A candidate of the same term
-            // gets a refusal, so that it need not wait for its timeout.
+            // As in etcd, drop requests for a later term. Reject a candidate in the same term
+            // explicitly, so that it does not have to wait for its timeout.
             if message.term == self.term() {
                 self.refuse_vote(&message);
             }
@@ -344,11 +343,11 @@ impl<O: Instrumentation> Peer<O> {
             MessageBody::Snapshot { snapshot } => self.handle_snapshot(from, snapshot),
             MessageBody::TimeoutNow => self.handle_timeout_now(),
             MessageBody::TransferLeader { transferee } if self.leads() => {
-                // If the transfer is impossible, nothing happens, as in TinyKV.
+                // As in TinyKV, ignore an invalid transfer request.
                 let _ = self.transfer_to(transferee);
             }
             MessageBody::ReadIndex { id } if self.leads() => {
-                // If too many reads wait, this one gets no answer. The follower asks again.
+                // Drop the read if too many are pending. The follower will retry.
                 let _ = self.ask_read(from, id);
             }
             MessageBody::ReadIndexResponse { id, index } => self.reads.answer(id, index),
@@ -365,8 +364,8 @@ impl<O: Instrumentation> Peer<O> {
         };
         let is_free = self.hard_state.vote.is_none() && self.leader.is_none();
         if message.term == self.term() && !is_free {
-            // In this term, the peer has voted or knows the leader. The usual rules for votes
-            // refuse the request.
+            // The peer has already voted or knows the leader in this term, so the normal voting
+            // rules apply.
             return false;
         }
         let in_lease = rule!(self.instrumentation, in_lease(&self.vote_lease(transfer)));
@@ -378,7 +377,7 @@ impl<O: Instrumentation> Peer<O> {
         in_lease
     }
 
-    /// What can keep this peer from voting for another candidate than its leader.
+    /// Collects the conditions that can make this peer ignore a vote request.
     pub(crate) fn vote_lease(&self, transfer: bool) -> VoteLeaseCheck {
         VoteLeaseCheck {
             transfer,
@@ -389,10 +388,10 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// A message of a later term makes this peer a follower. A message from the leader of the
-    /// current term ends a candidacy (paper, sections 5.1 and 5.2).
+    /// Becomes a follower on a message with a higher term, or on a message from the leader of the
+    /// current term (paper, sections 5.1 and 5.2).
     fn compare_terms(&mut self, message: &Message) {
-        // A pre-vote request and a positive answer to it name a term that has not started.
+        // Pre-vote requests and granted pre-votes carry a term that has not started yet.
         if let MessageBody::PreVote { .. } | MessageBody::PreVoteResponse { granted: true, .. } =
             message.body
         {
@@ -439,8 +438,8 @@ impl<O: Instrumentation> Peer<O> {
                     result: AppendResult::Stale,
                 }
             }
-            // The sender may be elected again, and then numbers its heartbeat rounds from 1. Answer
-            // with round 0, so that a late response confirms none of the new rounds.
+            // If the sender is re-elected, its heartbeat rounds restart at 1. Respond with round 0,
+            // so that a delayed response cannot confirm one of the new rounds.
             MessageBody::Heartbeat { .. } => self.heartbeat_response(0),
             MessageBody::PreVoteResponse { .. }
             | MessageBody::RequestVoteResponse { .. }
@@ -454,8 +453,8 @@ impl<O: Instrumentation> Peer<O> {
         self.send(from, answer, false);
     }
 
-    /// Enters `term`, which is the current or a later one. Messages that wait for a disk write are
-    /// dropped: they belong to the old term, and the disk will skip its state.
+    /// Enters `term`, which must not be lower than the current term. On a term change, messages
+    /// waiting for a disk write are dropped, because the old term's state will never be persisted.
     pub(crate) fn enter_term(&mut self, term: Term) {
         let from = self.hard_state.term;
         self.hard_state.vote = rule!(self.instrumentation, vote_in_term(self.hard_state, term));
@@ -495,7 +494,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Records that Ready `number` and all earlier ones are on disk.
+    /// Records that Ready `number` and all earlier ones are persisted.
     pub(crate) fn persisted(&mut self, number: u64) {
         let mut to = LogIndex::ZERO;
         while let Some(write) = self.writes.finish(number) {

@@ -1,4 +1,4 @@
-//! What a leader knows about one follower, and how much it may send to it.
+//! The leader's per-follower replication progress and flow control.
 
 use std::collections::VecDeque;
 
@@ -12,13 +12,13 @@ use crate::membership::VoterSets;
 /// How a leader replicates to a follower (etcd: `tracker.StateType`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub enum ProgressState {
-    /// The leader does not know yet where the logs agree. It sends one append at a time, and waits
-    /// for its answer or for a heartbeat response.
+    /// The leader does not yet know where the logs match. It sends one append at a time and waits
+    /// for the append response or a heartbeat response.
     Probe {
         /// Whether an append is in flight.
         waiting: bool,
     },
-    /// The logs agree. Appends are pipelined, within [`Limits::in_flight_appends`] and
+    /// The logs match. Appends are pipelined, subject to [`Limits::in_flight_appends`] and
     /// [`Limits::in_flight_bytes`].
     Replicate,
     /// The follower needs entries that were compacted, or the host forces a snapshot
@@ -29,21 +29,22 @@ pub enum ProgressState {
     },
 }
 
-/// The longest wait between two retransmissions, counted in heartbeat responses.
+/// The maximum retransmission interval, in heartbeat responses.
 const LONGEST_PATIENCE: u32 = 8;
 
-/// Decides when a leader sends something again that a follower seems to lack.
+/// Retransmission timer for data that a follower appears to be missing.
 ///
-/// On a slow link, heartbeats overtake entries, so perhaps nothing is lost. Retransmissions would
-/// then fill the link. So each one doubles the wait (`patience`), as in TCP (RFC 6298). Progress
-/// without a retransmission sets the wait from the measured delay.
+/// On a slow link, heartbeats overtake entries, so the data may just be delayed, and retransmitting
+/// it would congest the link. Each retransmission therefore doubles the interval (`patience`), as
+/// in TCP (RFC 6298). Progress without a retransmission resets the interval from the measured
+/// delay.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 struct RepairTimer {
-    /// Heartbeat responses since something was sent again, or the follower last made progress.
+    /// Heartbeat responses since the last retransmission or the follower's last progress.
     waited: u32,
     /// The leader retransmits when `waited` reaches this value.
     patience: u32,
-    /// Whether something was sent again since the follower last made progress.
+    /// Whether the leader has retransmitted since the follower last made progress.
     is_repeated: bool,
 }
 
@@ -58,7 +59,7 @@ impl Default for RepairTimer {
 }
 
 impl RepairTimer {
-    /// Counts a heartbeat response. Returns whether to send something again.
+    /// Counts a heartbeat response. Returns `true` if a retransmission is due.
     fn is_due(&mut self) -> bool {
         self.waited += 1;
         let is_due = self.waited >= self.patience;
@@ -70,7 +71,7 @@ impl RepairTimer {
         is_due
     }
 
-    /// The follower made progress, or lacks nothing.
+    /// Stops the timer because the follower made progress or is up to date.
     fn stop(&mut self) {
         if !self.is_repeated {
             self.patience = LONGEST_PATIENCE.min(2 * self.waited + 1);
@@ -79,8 +80,8 @@ impl RepairTimer {
     }
 }
 
-/// For how many heartbeats a leader waits until a forced snapshot is possible. The snapshot needs a
-/// new committed entry, and the group may be unable to commit without this follower.
+/// How many heartbeats the leader waits for a forced snapshot to become possible. The snapshot
+/// needs a newly committed entry, and the group may be unable to commit without this follower.
 const FORCED_SNAPSHOT_HEARTBEATS: u8 = 30;
 
 /// A leader's view of one follower. `matched` and `next` are matchIndex and nextIndex of the
@@ -91,28 +92,28 @@ pub struct Progress {
     matched: LogIndex,
     next: LogIndex,
     state: ProgressState,
-    /// The last index and the bytes of each append in flight, oldest first. Empty for a probe.
+    /// The last index and byte size of each in-flight append, oldest first. Empty while probing.
     in_flight: VecDeque<(LogIndex, usize)>,
     in_flight_bytes: usize,
     /// Whether the current probe was sent before.
     is_repeated: bool,
-    /// Whether there is something new to send: entries, or only a commit index.
+    /// Whether there are new entries or a new commit index to send.
     append_requested: bool,
-    /// One empty append may be sent although the window is full. If the appends in flight were
-    /// lost, the follower refuses it, and the leader sends them again.
+    /// Allows one empty append even though the window is full. If the in-flight appends were lost,
+    /// the follower rejects it, which makes the leader resend them.
     may_send_empty: bool,
     /// Decides when to retransmit an append that may be lost.
     repair: RepairTimer,
-    /// Whether the follower has answered since the leader last checked its quorum.
+    /// Whether the follower has responded since the last quorum check.
     recently_active: bool,
-    /// For how many more heartbeats the leader waits for a forced snapshot to become possible. Zero
-    /// if the snapshot is not forced.
+    /// Heartbeats left to wait for a forced snapshot to become possible. Zero if the snapshot is
+    /// not forced.
     forced_heartbeats_left: u8,
     /// The last index sent before the newest heartbeat, and the leader's commit index at that time.
     sent_before_heartbeat: Option<(LogIndex, LogIndex)>,
-    /// The newest round of heartbeats that the follower answered.
+    /// The latest heartbeat round that the follower acknowledged.
     pub(crate) answered_round: u64,
-    /// Which voter sets contain the follower.
+    /// The voter sets that contain the follower.
     pub(crate) voter_sets: VoterSets,
 }
 
@@ -142,7 +143,7 @@ impl Progress {
         self.id
     }
 
-    /// The follower has the leader's log up to this index on disk.
+    /// The highest index of the leader's log that the follower is known to have persisted.
     #[must_use]
     pub fn matched(&self) -> LogIndex {
         self.matched
@@ -158,7 +159,7 @@ impl Progress {
         self.state
     }
 
-    /// The state without its details.
+    /// The replication state without its associated data.
     #[must_use]
     pub fn kind(&self) -> ProgressKind {
         match self.state {
@@ -168,7 +169,7 @@ impl Progress {
         }
     }
 
-    /// How many appends with entries are in flight.
+    /// The number of in-flight appends that count toward the window.
     #[must_use]
     pub fn in_flight(&self) -> usize {
         match self.state {
@@ -177,13 +178,13 @@ impl Progress {
         }
     }
 
-    /// How many bytes of entries are in flight, not counting a probe.
+    /// The total bytes of in-flight entries, excluding probes.
     #[must_use]
     pub fn in_flight_bytes(&self) -> usize {
         self.in_flight_bytes
     }
 
-    /// Whether the follower votes, in either voter set.
+    /// Whether the follower is in either voter set.
     #[must_use]
     pub fn is_voter(&self) -> bool {
         self.voter_sets.incoming || self.voter_sets.outgoing
@@ -193,12 +194,12 @@ impl Progress {
         self.recently_active = true;
     }
 
-    /// Returns whether the follower was active, and starts the next period.
+    /// Returns and clears the `recently_active` flag.
     pub(crate) fn take_active(&mut self) -> bool {
         std::mem::take(&mut self.recently_active)
     }
 
-    /// Requests an append in the next Ready. If there are no entries, it is empty.
+    /// Requests an append in the next Ready, even if there are no entries to send.
     pub(crate) fn request_append(&mut self) {
         self.append_requested = true;
     }
@@ -222,7 +223,7 @@ impl Progress {
             || (!self.in_flight.is_empty() && self.in_flight_bytes >= limits.in_flight_bytes)
     }
 
-    /// Records an append that was sent. `end` is its last index, or `None` without entries.
+    /// Records a sent append. `end` is its last index, or `None` if it was empty.
     pub(crate) fn sent(&mut self, end: Option<LogIndex>, bytes: usize) {
         self.append_requested = false;
         self.may_send_empty = false;
@@ -240,8 +241,8 @@ impl Progress {
         }
     }
 
-    /// The follower's log matches up to `index`. The leader's log begins after `truncated`. Returns
-    /// whether the match index rose.
+    /// Records that the follower's log matches up to `index`. `truncated` is the leader's last
+    /// compacted index. Returns `true` if the match index advanced.
     pub(crate) fn acknowledge(&mut self, index: LogIndex, truncated: LogIndex) -> bool {
         if index < self.matched {
             return false;
@@ -284,8 +285,8 @@ impl Progress {
         self.repair = RepairTimer::default();
     }
 
-    /// Whether the refused append still matters. `refused` is its `prev` index. A late refusal must
-    /// not undo what was acknowledged since.
+    /// Whether a rejection is still relevant. `refused` is the `prev` index of the rejected append.
+    /// A stale rejection must not undo later acknowledgments.
     pub(crate) fn is_refusal_current(&self, refused: LogIndex) -> bool {
         match self.state {
             ProgressState::Probe { .. } => refused.next() == self.next,
@@ -294,8 +295,8 @@ impl Progress {
         }
     }
 
-    /// Probes from `next` after a refusal. Returns `false` if `next` did not go back. The same
-    /// append would be refused again, so the next probe waits for a heartbeat response.
+    /// Probes from `next` after a rejection. Returns `false` if `next` did not decrease. The same
+    /// append would then be rejected again, so the next probe waits for a heartbeat response.
     pub(crate) fn back_up(&mut self, refused: LogIndex, next: LogIndex) -> bool {
         let has_moved = next <= refused;
         self.probe(next, !has_moved);
@@ -313,7 +314,7 @@ impl Progress {
         self.repair = RepairTimer::default();
     }
 
-    /// The follower needs entries that were compacted.
+    /// Enters the snapshot state because the follower needs compacted entries.
     pub(crate) fn needs_snapshot(&mut self) {
         self.probe(self.next, false);
         self.append_requested = false;
@@ -322,7 +323,7 @@ impl Progress {
     }
 
     /// Forces a snapshot. It must end after `last`, the newest entry that the follower may have,
-    /// because a follower ignores a snapshot of what it has.
+    /// because a follower ignores a snapshot of entries it already has.
     pub(crate) fn force_snapshot_after(&mut self, last: LogIndex) {
         self.next = last.next();
         self.needs_snapshot();
@@ -335,8 +336,8 @@ impl Progress {
         self.state == ProgressState::Snapshot { last: None }
     }
 
-    /// Counts one heartbeat at which a forced snapshot was still impossible. Returns whether to
-    /// wait longer.
+    /// Counts a heartbeat spent waiting for a forced snapshot. Returns `false` once the wait times
+    /// out.
     pub(crate) fn keep_waiting(&mut self) -> bool {
         self.forced_heartbeats_left = self.forced_heartbeats_left.saturating_sub(1);
         self.forced_heartbeats_left > 0
@@ -349,9 +350,9 @@ impl Progress {
         self.next = last.max(self.matched).next();
     }
 
-    /// The snapshot arrived, was lost, or cannot be made. The leader waits for the next heartbeat
-    /// response before it probes. So the follower has time to acknowledge the snapshot, and a lost
-    /// snapshot is not sent again at once.
+    /// Leaves the snapshot state after the snapshot was delivered, was lost, or could not be
+    /// generated. Probing waits for the next heartbeat response, which gives the follower time to
+    /// acknowledge the snapshot and avoids resending a lost one immediately.
     pub(crate) fn end_snapshot(&mut self, arrived: bool) {
         if let ProgressState::Snapshot { last } = self.state {
             let after = last
@@ -361,15 +362,15 @@ impl Progress {
         }
     }
 
-    /// Remembers what was sent before this heartbeat.
+    /// Records the last index sent and the commit index at the time of a heartbeat.
     pub(crate) fn heartbeat_sent(&mut self, commit: LogIndex) {
         self.sent_before_heartbeat = Some((self.next.prev(), commit));
     }
 
-    /// The last index and the commit index that a heartbeat response must confirm. If it does not,
-    /// something was lost, and the leader sends it again. Appends sent after the heartbeat may
-    /// still be in flight, so they do not count. A probed follower may lack anything, so it must
-    /// confirm the leader's own values.
+    /// Returns the last index and commit index that the follower should have reached when it
+    /// responds to a heartbeat. If it has not, a message was lost and the leader retransmits.
+    /// Appends sent after the heartbeat may still be in flight, so they are excluded. Outside the
+    /// replicate state, the leader's current values are used.
     pub(crate) fn expected_in_response(
         &self,
         last: LogIndex,
@@ -381,8 +382,8 @@ impl Progress {
         }
     }
 
-    /// Whether something may be sent again after a heartbeat response. `is_needed` means that the
-    /// follower lacks something.
+    /// Whether the leader may retransmit after a heartbeat response. `is_needed` is true if the
+    /// follower is behind.
     pub(crate) fn may_repair(&mut self, is_needed: bool) -> bool {
         if is_needed {
             self.repair.is_due()
@@ -392,8 +393,8 @@ impl Progress {
         }
     }
 
-    /// The follower answered a heartbeat, so the leader may repeat a probe. If the window of
-    /// appends in flight is full, the leader may still send one empty append.
+    /// Handles a heartbeat response: allows another probe, or one empty append if the window is
+    /// full.
     pub(crate) fn heartbeat_answered(&mut self, limits: &Limits) {
         match &mut self.state {
             ProgressState::Probe { waiting } => *waiting = false,
@@ -441,7 +442,7 @@ mod tests {
     }
 
     #[test]
-    fn a_probe_sends_one_append_until_it_is_answered() {
+    fn probe_sends_one_append_at_a_time() {
         let mut progress = progress(5);
         assert!(progress.is_due(&limits()));
         progress.sent(Some(at(7)), 1);
@@ -453,7 +454,7 @@ mod tests {
     }
 
     #[test]
-    fn an_acknowledged_follower_is_sent_to_without_waiting_until_the_window_is_full() {
+    fn replicate_pipelines_until_window_is_full() {
         let mut progress = progress(1);
         assert!(progress.acknowledge(at(1), at(0)));
         for index in 2..2 + limits().in_flight_appends as u64 {
@@ -467,7 +468,7 @@ mod tests {
     }
 
     #[test]
-    fn a_heartbeat_response_lets_one_empty_append_pass_a_full_window() {
+    fn heartbeat_response_allows_one_empty_append() {
         let mut progress = progress(1);
         progress.acknowledge(at(1), at(0));
         for index in 2..2 + limits().in_flight_appends as u64 {
@@ -484,7 +485,7 @@ mod tests {
     }
 
     #[test]
-    fn a_window_is_full_by_bytes_as_well() {
+    fn window_is_limited_by_bytes() {
         let mut progress = progress(1);
         progress.acknowledge(at(1), at(0));
         progress.sent(Some(at(2)), 999);
@@ -497,7 +498,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_sent_while_a_snapshot_is_on_its_way() {
+    fn replication_pauses_while_snapshot_is_in_flight() {
         let mut progress = progress(3);
         progress.needs_snapshot();
         progress.snapshot_sent(at(9));
@@ -516,7 +517,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_failed_snapshot_the_follower_is_probed_once_it_is_heard() {
+    fn failed_snapshot_probes_after_heartbeat_response() {
         let mut progress = progress(3);
         progress.needs_snapshot();
         progress.end_snapshot(false);
@@ -527,7 +528,7 @@ mod tests {
     }
 
     #[test]
-    fn a_late_acknowledgement_takes_nothing_back() {
+    fn stale_ack_does_not_lower_match_index() {
         let mut progress = progress(1);
         assert!(progress.acknowledge(at(9), at(0)));
         assert!(!progress.acknowledge(at(4), at(0)));
@@ -535,7 +536,7 @@ mod tests {
     }
 
     #[test]
-    fn a_late_refusal_is_told_from_one_that_matters() {
+    fn stale_rejection_is_detected() {
         let mut progress = progress(10);
         assert!(progress.is_refusal_current(at(9)));
         assert!(!progress.is_refusal_current(at(8)));
@@ -545,7 +546,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_empties_the_window() {
+    fn rejection_clears_window() {
         let mut progress = progress(1);
         progress.acknowledge(at(1), at(0));
         progress.sent(Some(at(2)), 1);
@@ -556,7 +557,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_that_leaves_no_way_back_is_not_repeated_at_once() {
+    fn probe_pauses_when_next_index_cannot_decrease() {
         let mut progress = progress(6);
         progress.sent(None, 0);
         assert!(!progress.back_up(at(5), at(6)));

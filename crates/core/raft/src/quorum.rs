@@ -1,19 +1,19 @@
-//! Majorities of one group of voters, and of the two voter sets of a joint configuration (paper,
-//! section 6). There, each set needs a majority of its own.
+//! Quorum calculations for simple and joint configurations (paper, section 6). A joint
+//! configuration requires a separate majority of each voter set.
 
 use serde::Serialize;
 use types::id::PeerId;
 use types::raft::{ConfState, LogIndex};
 use types::sort;
 
-/// How many voters are a majority; at least 1, so an empty group elects no leader.
+/// The size of a majority of `voters`. At least 1, so an empty group cannot elect a leader.
 #[must_use]
 pub const fn majority(voters: usize) -> usize {
     voters / 2 + 1
 }
 
-/// The highest value that a majority has reached, given each voter's value: a match index, or the
-/// last round of heartbeats that it answered. Zero without voters. Sorts `values`.
+/// Returns the highest value that a majority has reached, given each voter's match index or last
+/// acknowledged heartbeat round. Returns zero if there are no voters. Sorts `values` in place.
 ///
 /// # Example
 ///
@@ -32,7 +32,7 @@ pub fn reached<T: Copy + Ord + Default>(values: &mut [T]) -> T {
         .unwrap_or_default()
 }
 
-/// What a joint configuration has reached: the lower of both results (paper, section 6: "agreement
+/// Combines the results of both voter sets by taking the lower one (paper, section 6: "agreement
 /// requires separate majorities from both").
 #[must_use]
 pub fn jointly_reached<T: Ord>(incoming: T, outgoing: T) -> T {
@@ -42,13 +42,13 @@ pub fn jointly_reached<T: Ord>(incoming: T, outgoing: T) -> T {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum VoteResult {
     Won,
-    /// A majority can no longer say yes.
+    /// Too many voters rejected the candidate for it to win.
     Lost,
-    /// The missing votes decide.
+    /// The result depends on the outstanding votes.
     Open,
 }
 
-/// The result of an election, given the numbers of voters, granted votes and refused votes.
+/// The result of an election, given the numbers of voters, granted votes and rejections.
 #[must_use]
 pub const fn vote_result(voters: usize, yes: usize, no: usize) -> VoteResult {
     if yes >= majority(voters) {
@@ -60,7 +60,7 @@ pub const fn vote_result(voters: usize, yes: usize, no: usize) -> VoteResult {
     }
 }
 
-/// In a joint configuration, a candidate must win both elections.
+/// Combines the results of both voter sets. A candidate must win in both.
 #[must_use]
 pub const fn joint_vote_result(incoming: VoteResult, outgoing: VoteResult) -> VoteResult {
     match (incoming, outgoing) {
@@ -70,14 +70,14 @@ pub const fn joint_vote_result(incoming: VoteResult, outgoing: VoteResult) -> Vo
     }
 }
 
-/// One voter set, and which of its members have an entry.
+/// The replication status of an entry within one voter set.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Half {
     /// Voters whose log matches the leader's up to the index.
     pub have: Vec<PeerId>,
     /// Voters that are not known to have the entry.
     pub lack: Vec<PeerId>,
-    /// How many are a majority.
+    /// The size of a majority of this set.
     pub needed: usize,
 }
 
@@ -97,7 +97,7 @@ impl Half {
     }
 }
 
-/// Why an entry is on a quorum, or why it is not.
+/// The replication status of an entry, which shows whether a quorum has it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct EntryQuorum {
     /// The voter set, or the new one in a joint configuration.

@@ -1,5 +1,5 @@
-//! Linearizable reads without a log entry: ReadIndex and lease reads (thesis, section 6.4). A read
-//! gets an index once a quorum has confirmed the leader, or at once while the leader has a lease.
+//! Linearizable reads that bypass the log: ReadIndex and lease reads (thesis, section 6.4). A read
+//! completes once a quorum confirms leadership, or immediately if the leader holds a lease.
 
 use std::collections::VecDeque;
 
@@ -16,44 +16,44 @@ use crate::rules::LeaseCheck;
 /// A read that may be served once `index` is applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct ReadState {
-    /// The id that the host chose.
+    /// The ID that the host passed to `read_index`.
     pub id: ReadId,
     pub index: LogIndex,
 }
 
-/// A read that waits until a quorum answers a round of heartbeats.
+/// A read waiting for a quorum to acknowledge a heartbeat round.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 struct WaitingRead {
     from: PeerId,
     id: ReadId,
     index: LogIndex,
-    /// The round that must be answered.
+    /// The heartbeat round that must be acknowledged.
     round: u64,
 }
 
-/// How many rounds are remembered while leases are on. The leader forgets older ones, even if they
-/// are not answered yet.
+/// Maximum number of heartbeat rounds tracked for leases. Older rounds are dropped even if they
+/// have not been acknowledged.
 const ROUNDS_KEPT: usize = 64;
 
-/// The reads and the lease of one peer.
+/// A peer's pending reads and lease state.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Reads {
-    /// The last round of heartbeats that this leader sent in its term.
+    /// The last heartbeat round sent in this leader's term.
     round: u64,
-    /// The newest rounds, and when each was sent, in microseconds of this peer's clock.
+    /// Recent rounds and their send times, in microseconds on the local clock.
     sent_us: VecDeque<(u64, u64)>,
-    /// Reads that wait for a round, in the order of rounds.
+    /// Reads waiting for a heartbeat round, ordered by round.
     waiting: VecDeque<WaitingRead>,
-    /// Reads that came before an entry of the leader's term was committed.
+    /// Reads received before the leader committed an entry in its term.
     early: Vec<(PeerId, ReadId)>,
     lease_until_us: Option<u64>,
     is_lease_given_up: bool,
-    /// Answers for this peer's host.
+    /// Confirmed reads to return to the host.
     answers: Vec<ReadState>,
 }
 
 impl Reads {
-    /// Drops reads and lease when a leadership begins or ends. Answers for this peer's host stay.
+    /// Drops pending reads and the lease on a leadership change. Confirmed reads are kept.
     pub(crate) fn reset(&mut self) {
         let answers = std::mem::take(&mut self.answers);
         *self = Self {
@@ -67,8 +67,8 @@ impl Reads {
         self.lease_until_us = None;
     }
 
-    /// Ends the lease because the voters changed. The quorum that confirmed it may no longer be a
-    /// quorum.
+    /// Invalidates the lease after a membership change, because the peers that confirmed it may no
+    /// longer form a quorum.
     pub(crate) fn suspend_lease(&mut self) {
         self.lease_until_us = None;
         self.sent_us.clear();
@@ -86,14 +86,14 @@ impl Reads {
         crate::node::move_all(&mut self.answers, out);
     }
 
-    /// Whether a read waits for a round that was not sent yet.
+    /// Whether a read is waiting for a round that has not been sent yet.
     pub(crate) fn needs_round(&self) -> bool {
         self.waiting
             .back()
             .is_some_and(|read| read.round > self.round)
     }
 
-    /// Whether a read or a lease needs to know which round a follower answers.
+    /// Whether heartbeats need round numbers, which only reads and leases use.
     pub(crate) fn needs_round_numbers(&self, lease: Option<Lease>) -> bool {
         lease.is_some() || !self.waiting.is_empty()
     }
@@ -104,7 +104,7 @@ impl Reads {
 }
 
 impl<O: Instrumentation> Peer<O> {
-    /// Starts a read for this peer's host.
+    /// Starts a read requested by the host.
     pub(crate) fn read_index(&mut self, id: ReadId) -> Result<(), ReadError> {
         if self.leads() {
             return self.ask_read(self.id, id);
@@ -119,7 +119,7 @@ impl<O: Instrumentation> Peer<O> {
         Ok(())
     }
 
-    /// Starts a read as leader, for its own host or for a follower.
+    /// Starts a read on the leader, on behalf of the host or a follower.
     pub(crate) fn ask_read(&mut self, from: PeerId, id: ReadId) -> Result<(), ReadError> {
         let limit = self.config.limits.waiting_reads;
         if self.reads.count() >= limit {
@@ -141,7 +141,7 @@ impl<O: Instrumentation> Peer<O> {
         Ok(())
     }
 
-    /// Starts the reads that waited until an entry of the current term was committed.
+    /// Starts the reads that were deferred until an entry was committed in the current term.
     pub(crate) fn start_early_reads(&mut self) {
         if !self.reads.early.is_empty()
             && rule!(
@@ -204,7 +204,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// The number of the next round of heartbeats. Zero if neither a read nor a lease needs it.
+    /// Starts a heartbeat round and returns its number, or zero if no read or lease needs one.
     pub(crate) fn next_round(&mut self) -> u64 {
         if !self.reads.needs_round_numbers(self.config.lease) {
             return 0;
@@ -220,12 +220,12 @@ impl<O: Instrumentation> Peer<O> {
         self.reads.round
     }
 
-    /// Answers the reads whose round a quorum has answered, and extends the lease.
+    /// Confirms the reads whose round a quorum has acknowledged, and extends the lease.
     pub(crate) fn confirm_rounds(&mut self) {
         if !self.reads.needs_round_numbers(self.config.lease) {
             return;
         }
-        // `quorum_of` computes with indexes, so a round is passed as one.
+        // `quorum_of` operates on log indexes, so wrap the round number in one.
         let own = LogIndex::new(self.reads.round);
         let answered = self
             .quorum_of(own, |follower| LogIndex::new(follower.answered_round))
@@ -259,7 +259,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// When the lease ends, in microseconds of this peer's clock. `None` without a lease.
+    /// The lease expiry time, in microseconds on the local clock, or `None` if there is no lease.
     pub(crate) fn lease_until_us(&self) -> Option<u64> {
         self.reads.lease_until_us.filter(|_| self.leads())
     }

@@ -1,4 +1,4 @@
-//! Replication and commitment of entries (paper, sections 5.3 and 5.4.2).
+//! Log replication and commitment (paper, sections 5.3 and 5.4.2).
 
 use bytes::Bytes;
 use types::id::PeerId;
@@ -15,17 +15,17 @@ use crate::rules::{
     CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Refusal, RepairCheck, Splice, SpliceCheck,
 };
 
-// The leader's side.
+// Leader side.
 
-/// The most bytes of entries in a probe. On a slow link, larger ones would delay everything else,
-/// and the follower may refuse them.
+/// Maximum bytes of entries in a probe. The follower may reject it, and on a slow link a large
+/// probe would delay other messages.
 const PROBE_BYTES: usize = 4 << 10;
-/// The most bytes of entries in a repeated probe. Heartbeat responses trigger repetitions, and on a
-/// slow link the first probe may still be in flight.
+/// Maximum bytes of entries in a retransmitted probe. Heartbeat responses trigger retransmissions,
+/// and on a slow link the first probe may still be in flight.
 const REPEATED_PROBE_BYTES: usize = 256;
 
 impl<O: Instrumentation> Peer<O> {
-    /// Whether this peer accepts proposals.
+    /// Returns an error if this peer cannot currently accept proposals.
     pub(crate) fn check_accepts_proposals(&self) -> Result<(), ProposeError> {
         if !self.leads() {
             let leader = self.leader;
@@ -60,7 +60,7 @@ impl<O: Instrumentation> Peer<O> {
         Ok(self.append_own(EntryKind::Normal, data))
     }
 
-    /// Appends an empty entry, if the log has no entry of the current term.
+    /// Appends a no-op entry if the log has no entry from the current term.
     pub(crate) fn propose_no_op(&mut self) -> Result<(), ProposeError> {
         self.check_accepts_proposals()?;
         if self.log.last().term < self.hard_state.term {
@@ -75,7 +75,7 @@ impl<O: Instrumentation> Peer<O> {
         sizes.fold(0, usize::saturating_add)
     }
 
-    /// Appends an entry of the current term, and requests that it be sent.
+    /// Appends an entry in the current term and schedules its replication.
     pub(crate) fn append_own(&mut self, kind: EntryKind, data: Bytes) -> LogPosition {
         let position = self.log.push_new(self.hard_state.term, kind, data);
         self.report_appended(position.index);
@@ -100,7 +100,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// A leader that steps down sends no more entries. Only an injected bug changes this.
+    /// Does nothing unless a bug is injected: a leader that has stepped down must not send entries.
     pub(crate) fn send_after_stepping_down(&mut self, led: Term) {
         if rule!(self.instrumentation, sends_entries(led, self.term())) {
             for at in 0..self.followers.len() {
@@ -112,8 +112,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Sends an append to follower `at`. If the entry before it was compacted, the follower needs a
-    /// snapshot instead.
+    /// Sends an append to follower `at`, or requests a snapshot if the preceding entry has been
+    /// compacted.
     fn send_append(&mut self, at: usize, with_entries: bool) {
         let follower = &self.followers[at];
         let (to, next) = (follower.id(), follower.next());
@@ -147,7 +147,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// The entries from `from` on that fit into one append, and their size in bytes.
+    /// Returns the entries starting at `from` that fit in one append, and their size in bytes.
     fn entries_to_send(&self, from: LogIndex, bytes: usize) -> (Entries, usize) {
         let last = self.log.last_index();
         if from > last {
@@ -157,7 +157,7 @@ impl<O: Instrumentation> Peer<O> {
         self.log.within_limits(from, last, count, bytes)
     }
 
-    /// The entries for a probe. None if the first one is too large.
+    /// Returns the entries for a probe and their size. Empty if the first entry is too large.
     fn entries_for_probe(&self, from: LogIndex, is_repeated: bool) -> (Entries, usize) {
         let most = if is_repeated {
             REPEATED_PROBE_BYTES
@@ -173,16 +173,16 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Sends heartbeats, as empty appends if the dialect wants that.
+    /// Sends heartbeats, as empty appends if `heartbeat_as_append` is set.
     pub(crate) fn send_heartbeats(&mut self) {
         self.end_stuck_snapshots();
         if !self.config.heartbeat_as_append {
             self.send_round();
             return;
         }
-        // Appends are delivered in order. After large entries or during a snapshot, an empty append
-        // could arrive after the election timeout. So the leader also sends plain heartbeats, which
-        // do not wait.
+        // Appends are delivered in order, so an empty append queued behind large entries or a
+        // snapshot could arrive after the election timeout. In that case, also send plain
+        // heartbeats, which bypass the queue.
         let mut is_queued = false;
         for at in 0..self.followers.len() {
             match self.followers[at].state() {
@@ -201,7 +201,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Sends a round of heartbeats. Their answers confirm the leader for reads.
+    /// Sends a heartbeat round. The responses confirm leadership for pending reads.
     pub(crate) fn send_round(&mut self) {
         let round = self.next_round();
         for at in 0..self.followers.len() {
@@ -217,7 +217,7 @@ impl<O: Instrumentation> Peer<O> {
         self.confirm_rounds();
     }
 
-    /// Handles the answer to an append or a snapshot.
+    /// Handles the response to an append or a snapshot.
     pub(crate) fn handle_append_response(&mut self, from: PeerId, result: AppendResult) {
         let Some(at) = self.follower(from) else {
             return;
@@ -232,7 +232,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// The follower has the leader's log up to `index` on disk.
+    /// Handles an acknowledgment that the follower has persisted the log up to `index`.
     fn handle_match(&mut self, at: usize, from: PeerId, index: LogIndex) {
         let (last, truncated) = (self.log.last_index(), self.log.truncated().index);
         let follower = &mut self.followers[at];
@@ -251,7 +251,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// The follower's log has no entry that matches `prev` of the append.
+    /// Handles an append that the follower rejected because `prev` did not match its log.
     fn handle_refusal(&mut self, at: usize, refused: LogIndex, hint: LogPosition) {
         if !self.followers[at].is_refusal_current(refused) {
             return;
@@ -272,8 +272,8 @@ impl<O: Instrumentation> Peer<O> {
         self.report_progress(at);
     }
 
-    /// Handles a heartbeat response. If the follower lacks something that was sent before the
-    /// heartbeat, it is sent again.
+    /// Handles a heartbeat response, and retransmits if the follower is missing data that was sent
+    /// before the heartbeat.
     pub(crate) fn handle_heartbeat_response(
         &mut self,
         from: PeerId,
@@ -313,7 +313,8 @@ impl<O: Instrumentation> Peer<O> {
         self.followers.binary_search_by_key(&id, Progress::id).ok()
     }
 
-    /// Advances the commit index as far as a quorum has the log, and tells the followers.
+    /// Advances the commit index to the highest index replicated on a quorum, and notifies
+    /// followers.
     pub(crate) fn advance_commit(&mut self) {
         let own = rule!(
             self.instrumentation,
@@ -345,8 +346,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// The highest value that a quorum has reached. `own` is this peer's value, and `value` returns
-    /// that of a follower.
+    /// Returns the highest value that a quorum has reached. `own` is this peer's value, and `value`
+    /// returns a follower's.
     pub(crate) fn quorum_of(
         &mut self,
         own: LogIndex,
@@ -386,7 +387,7 @@ impl<O: Instrumentation> Peer<O> {
         rule!(self.instrumentation, reached(&mut self.scratch))
     }
 
-    /// The value of each voter, sorted by id. This goes into facts.
+    /// Returns each voter's value, sorted by ID, for inclusion in facts.
     pub(crate) fn by_voter<T>(&self, own: T, value: impl Fn(&Progress) -> T) -> Vec<(PeerId, T)>
     where
         T: Copy + Default,
@@ -405,10 +406,10 @@ impl<O: Instrumentation> Peer<O> {
     }
 }
 
-// The follower's side.
+// Follower side.
 
 impl<O: Instrumentation> Peer<O> {
-    /// Handles a leader's append. The answer says up to where the logs match.
+    /// Handles an append from the leader, and responds with the match index or a rejection.
     pub(crate) fn handle_append(
         &mut self,
         from: PeerId,
@@ -502,8 +503,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Handles a heartbeat. Its commit index is never beyond the entries that this peer has
-    /// acknowledged, so all of them are the leader's.
+    /// Handles a heartbeat. Its commit index never exceeds what this peer has acknowledged, so no
+    /// log consistency check is needed.
     pub(crate) fn handle_heartbeat(&mut self, from: PeerId, commit: LogIndex, round: u64) {
         self.on_leader_contact();
         self.follow_commit(commit, commit);

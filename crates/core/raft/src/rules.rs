@@ -1,8 +1,8 @@
-//! The decisions of Raft as small pure functions. Each one names the section of the paper or of the
-//! thesis that asks for it.
+//! Raft's decisions as small pure functions. Each cites the section of the paper or thesis that it
+//! implements.
 //!
-//! A peer's [`crate::Instrumentation`] can supply a [`Rules`] table with one rule replaced. In this
-//! way the crate `mutants` injects bugs.
+//! A peer's [`crate::Instrumentation`] can supply a [`Rules`] table with one rule replaced. This is
+//! how the `mutants` crate injects bugs.
 //!
 //! "Paper" is the extended version of "In Search of an Understandable Consensus Algorithm".
 //! "Thesis" is "Consensus: Bridging Theory and Practice". A pitfall such as X2 is a mistake that
@@ -42,8 +42,8 @@ macro_rules! rule {
     };
 }
 
-/// One function for each rule. [`CORRECT`] has the right ones; the functions of the same names
-/// explain them.
+/// A table with one function per rule. [`CORRECT`] holds the correct implementations. Each field is
+/// documented by the function of the same name.
 #[derive(Debug, Clone, Copy)]
 pub struct Rules {
     pub answers_stale: fn(MessageKind) -> bool,

@@ -13,10 +13,10 @@ use crate::peer::Peer;
 use crate::progress::ProgressState;
 use crate::rules::{SnapshotCheck, SnapshotVerdict};
 
-// The leader's side.
+// Leader side.
 
 impl<O: Instrumentation> Peer<O> {
-    /// Asks the host for a snapshot for follower `at`, because its next entry was compacted.
+    /// Requests a snapshot from the host for follower `at`, whose next entry has been compacted.
     pub(crate) fn request_snapshot(&mut self, at: usize) {
         self.followers[at].needs_snapshot();
         let to = self.followers[at].id();
@@ -26,8 +26,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Forces a snapshot for a follower, see [`crate::RawNode::want_snapshot`]. The leader stops
-    /// its appends to the follower and appends an empty entry, at which the snapshot can end.
+    /// Forces a snapshot for a follower; see [`crate::RawNode::want_snapshot`]. Pauses replication
+    /// to the follower and appends a no-op entry for the snapshot to end at.
     pub(crate) fn force_snapshot(&mut self, to: PeerId) {
         if self.check_accepts_proposals().is_err() {
             return;
@@ -44,8 +44,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Asks the host again, if it has not provided the snapshot. A forced snapshot must first
-    /// include the new empty entry.
+    /// Repeats the snapshot request if the host has not provided one. A forced snapshot is not
+    /// requested until its no-op entry is applied.
     pub(crate) fn request_snapshot_again(&mut self, at: usize) {
         let follower = &self.followers[at];
         let (to, is_of_use) = (follower.id(), follower.next() <= self.applied);
@@ -54,8 +54,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// At each heartbeat: ends a forced snapshot if its empty entry could not be committed and
-    /// applied in time. The follower then gets entries again.
+    /// Called on each heartbeat. Aborts any forced snapshot whose no-op entry was not committed and
+    /// applied in time, so that normal replication resumes.
     pub(crate) fn end_stuck_snapshots(&mut self) {
         for at in 0..self.followers.len() {
             let follower = &mut self.followers[at];
@@ -92,8 +92,8 @@ impl<O: Instrumentation> Peer<O> {
         Ok(())
     }
 
-    /// Ends the snapshot state of a follower. `arrived` is false if the snapshot was lost or could
-    /// not be made.
+    /// Moves a follower out of the snapshot state. `arrived` is false if the snapshot was lost or
+    /// could not be generated.
     pub(crate) fn report_snapshot(&mut self, to: PeerId, arrived: bool) {
         if let Some(at) = self.follower(to) {
             self.followers[at].end_snapshot(arrived);
@@ -116,7 +116,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 }
 
-// The follower's side.
+// Follower side.
 
 impl<O: Instrumentation> Peer<O> {
     /// Whether the message is a snapshot that would replace the log and the state machine.
@@ -143,7 +143,7 @@ impl<O: Instrumentation> Peer<O> {
         )
     }
 
-    /// Handles a leader's snapshot. The answer says up to where the logs match.
+    /// Handles a snapshot from the leader, and responds with the match index.
     pub(crate) fn handle_snapshot(&mut self, from: PeerId, snapshot: Box<Snapshot>) {
         self.on_leader_contact();
         let last = snapshot.last;
@@ -166,8 +166,8 @@ impl<O: Instrumentation> Peer<O> {
         });
     }
 
-    /// Replaces the log and the membership by those of the snapshot. All committed entries of this
-    /// peer are part of the snapshot; the others are lost.
+    /// Replaces the log and membership with the snapshot's. The snapshot covers all locally
+    /// committed entries; uncommitted ones are discarded.
     fn restore(&mut self, snapshot: Box<Snapshot>) {
         let equal = self.hard_state.commit;
         let (last, prefix_hash) = (snapshot.last, snapshot.prefix_hash);

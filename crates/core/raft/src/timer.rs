@@ -4,27 +4,27 @@ use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256StarStar;
 use serde::Serialize;
 
-/// What the ticks of a peer count towards.
+/// Selects which timers run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum TimerMode {
-    /// The next election, for a follower or a candidate.
+    /// The election timer of a follower or candidate.
     Election,
-    /// The next heartbeats of a leader.
+    /// The leader's heartbeat timer.
     Heartbeat,
-    /// The next heartbeats of a leader, and its check of the quorum or of a leadership transfer.
-    /// That check comes once per shortest election timeout.
+    /// The leader's heartbeat timer, plus a timer for quorum checks and transfer timeouts that
+    /// fires once per minimum election timeout.
     HeartbeatAndQuorum,
 }
 
-/// Which timers have expired.
+/// The timers that have expired.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Fired {
     pub(crate) election: bool,
     pub(crate) heartbeat: bool,
 }
 
-/// The timers of a peer, and the random numbers for its election timeouts. Replays depend on the
-/// exact sequence of Xoshiro256** from a seed, so the generator must not change.
+/// A peer's timers and the RNG for its election timeouts. Replays depend on the exact Xoshiro256**
+/// sequence for a seed, so the generator must not change.
 #[derive(Debug, Clone, Serialize)]
 pub struct Timer {
     random: Xoshiro256StarStar,
@@ -49,14 +49,14 @@ impl Timer {
         timer
     }
 
-    /// Ticks since the peer heard from its leader, granted a vote, or drew its timeout. For a
-    /// leader that checks its quorum, ticks since the last check.
+    /// Ticks since the peer last received a message from its leader, granted a vote, or randomized
+    /// its timeout. On a leader that checks its quorum, ticks since the last check.
     #[must_use]
     pub fn elapsed(&self) -> u32 {
         self.elapsed
     }
 
-    /// The current election timeout in ticks, from [T, 2T-1].
+    /// The current randomized election timeout, in ticks, in the range [T, 2T-1].
     #[must_use]
     pub fn timeout(&self) -> u32 {
         self.timeout
@@ -68,7 +68,7 @@ impl Timer {
         self.heartbeat_elapsed
     }
 
-    /// The ticks until a timer expires; at least 1.
+    /// The number of ticks until the next timer expires; at least 1.
     pub(crate) fn to_deadline(&self, mode: TimerMode) -> u32 {
         let heartbeat = self.heartbeat_ticks.saturating_sub(self.heartbeat_elapsed);
         let left = match mode {
@@ -81,8 +81,8 @@ impl Timer {
         left.max(1)
     }
 
-    /// Advances the timers. An expired one starts again at zero and fires once, even if `ticks` is
-    /// several times its length.
+    /// Advances the timers. An expired timer fires once and restarts from zero, even if `ticks`
+    /// spans several periods.
     pub(crate) fn advance(&mut self, ticks: u32, mode: TimerMode) -> Fired {
         let pass = |elapsed: &mut u32, limit: u32| {
             *elapsed = elapsed.saturating_add(ticks);
@@ -109,13 +109,13 @@ impl Timer {
         }
     }
 
-    /// Whether the leader was heard within the shortest election timeout.
+    /// Whether the leader contacted this peer within the minimum election timeout.
     pub(crate) fn is_leader_fresh(&self) -> bool {
         self.elapsed < self.election_ticks
     }
 
-    /// Changes the timeouts. A new election timeout is drawn only if the shortest one changed.
-    /// Ticks that have passed still count.
+    /// Changes the timeouts. The election timeout is randomized again only if its minimum changed.
+    /// Elapsed ticks are preserved.
     pub(crate) fn set(&mut self, election_ticks: u32, heartbeat_ticks: u32) {
         self.heartbeat_ticks = heartbeat_ticks;
         if election_ticks != self.election_ticks {
@@ -136,9 +136,9 @@ impl Timer {
         self.timeout = self.election_ticks + self.draw_below(self.election_ticks);
     }
 
-    /// A uniform number in [0, bound): the upper half of a 64-bit product. Products that would make
-    /// some results likelier are drawn again (Lemire, "Fast Random Integer Generation in an
-    /// Interval", 2019).
+    /// Returns a uniformly random number in [0, bound), using the high half of a 64-bit product and
+    /// rejection sampling to avoid bias (Lemire, "Fast Random Integer Generation in an Interval",
+    /// 2019).
     fn draw_below(&mut self, bound: u32) -> u32 {
         let unfair = bound.wrapping_neg() % bound;
         loop {
@@ -156,7 +156,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn timeouts_cover_every_value_from_t_to_2t_minus_1_about_equally() {
+    fn timeouts_are_uniform_between_t_and_2t() {
         let mut timer = Timer::new(7, 10, 1);
         let mut counts = [0_u32; 30];
         for _ in 0..10_000 {
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn the_stream_of_timeouts_is_fixed_by_the_seed() {
+    fn timeout_sequence_is_determined_by_seed() {
         let mut timer = Timer::new(42, 1_000, 1);
         let drawn: Vec<u32> = (0..5)
             .map(|_| {
@@ -184,11 +184,11 @@ mod tests {
         assert_eq!(drawn, STREAM_OF_SEED_42);
     }
 
-    /// Replays depend on these numbers. If they change, raise `ENGINE_VERSION`.
+    /// Replays depend on these values. If they change, bump `ENGINE_VERSION`.
     const STREAM_OF_SEED_42: [u32; 5] = [1378, 1680, 1924, 1991, 1769];
 
     #[test]
-    fn a_deadline_that_is_overrun_by_many_ticks_counts_once() {
+    fn overrun_timer_fires_once() {
         let mut timer = Timer::new(1, 10, 3);
         assert!(timer.advance(1_000, TimerMode::Heartbeat).heartbeat);
         assert_eq!(timer.to_deadline(TimerMode::Heartbeat), 3);

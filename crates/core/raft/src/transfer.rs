@@ -21,7 +21,7 @@ pub(crate) struct Transfer {
 
 impl<O: Instrumentation> Peer<O> {
     /// Starts a leadership transfer. A follower forwards the request to its leader. If `to` is the
-    /// leader itself, a running transfer is cancelled.
+    /// leader itself, any transfer in progress is canceled.
     pub(crate) fn transfer_to(&mut self, to: PeerId) -> Result<(), TransferError> {
         if !self.leads() {
             let leader = self.leader.ok_or(TransferError::NoLeader)?;
@@ -56,9 +56,9 @@ impl<O: Instrumentation> Peer<O> {
         Ok(())
     }
 
-    /// Transfers leadership if this leader's disk has been stuck for an election timeout, although
-    /// a quorum has committed entries. A leader can apply and answer only what is on its own disk,
-    /// so another peer should lead.
+    /// Transfers leadership if the leader's disk has stalled for an election timeout while the rest
+    /// of the group has committed entries. A leader can apply only entries it has persisted, so it
+    /// cannot serve requests in this state.
     pub(crate) fn transfer_if_disk_stalls(&mut self, ticks: u32) {
         if !self.leads() || self.log.persisted() >= self.hard_state.commit {
             self.disk_stalled_ticks = 0;
@@ -79,9 +79,8 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Sends `TimeoutNow` once the transferee has the whole log. The transferee may be elected
-    /// while this leader's lease still runs, so the leader gives up its lease for the rest of its
-    /// term.
+    /// Sends `TimeoutNow` once the transferee has caught up. The transferee may be elected before
+    /// this leader's lease expires, so the lease is disabled for the rest of the term.
     pub(crate) fn send_timeout_now_when_caught_up(&mut self) {
         let Some(Transfer {
             to,
@@ -99,8 +98,8 @@ impl<O: Instrumentation> Peer<O> {
             may_hand_over(matched, self.log.last_index())
         ) {
             self.reads.give_up_lease();
-            // The transferee must know the commit index first. If it learned of a committed
-            // membership change during its election, it would have to give up.
+            // Send the commit index first. If the transferee discovered a committed membership
+            // change during its election, it would have to abort.
             self.send_appends();
             self.send(to, MessageBody::TimeoutNow, false);
             self.transfer = Some(Transfer {

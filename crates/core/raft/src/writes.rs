@@ -1,4 +1,4 @@
-//! The Readys that are being written to disk.
+//! Tracks Readys whose disk writes are in progress.
 
 use std::collections::VecDeque;
 
@@ -11,10 +11,10 @@ pub(crate) struct Write {
     number: u64,
     /// The hard state that is on disk once the write is done.
     pub(crate) hard_state: HardState,
-    /// The last index of the log in this write. If it has no entries, the last index before it.
+    /// The last log index at the time of this write.
     pub(crate) written: LogIndex,
-    /// The last of these entries that was not replaced in memory since. The entries that replaced
-    /// them belong to another write, even if index and term are the same.
+    /// The last written entry that has not since been replaced in memory. Replacement entries
+    /// belong to a later write, even if they have the same index and term.
     pub(crate) intact: LogIndex,
 }
 
@@ -38,7 +38,7 @@ impl Writes {
         });
     }
 
-    /// Records that entries from `from` on were deleted from the log.
+    /// Records that the log entries at or after `from` were deleted.
     pub(crate) fn cut(&mut self, from: LogIndex) {
         for write in &mut self.open {
             write.intact = write.intact.min(from.prev());
@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_cut_reaches_every_write_on_its_way() {
+    fn cut_applies_to_all_pending_writes() {
         let mut writes = Writes::default();
         let hard_state = HardState::default();
         writes.start(1, hard_state, LogIndex::new(5));

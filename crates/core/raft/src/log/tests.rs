@@ -14,7 +14,7 @@ fn entry(index: u64, term: u64) -> Entry {
     }
 }
 
-/// A log that starts after index 5 of term 2 and has entries with these terms.
+/// Creates a log truncated at index 5, term 2, followed by entries with the given terms.
 fn log(terms: &[u64]) -> Log {
     let truncated = LogPosition {
         index: LogIndex::new(5),
@@ -24,7 +24,7 @@ fn log(terms: &[u64]) -> Log {
     Log::new(truncated, 77, entries, Instrumented::TRACED)
 }
 
-/// Adds one entry as a batch of its own.
+/// Appends a batch with a single entry.
 fn push(log: &mut Log, entry: Entry) {
     log.push_batch(vec![entry].into());
 }
@@ -34,7 +34,7 @@ fn at(index: u64) -> LogIndex {
 }
 
 #[test]
-fn terms_are_known_from_the_truncated_position_to_the_last() {
+fn term_is_known_from_truncated_to_last() {
     let log = log(&[2, 3]);
     let terms: Vec<Option<u64>> = (4..=8).map(|i| log.term(at(i)).map(Term::get)).collect();
     assert_eq!(terms, [None, Some(2), Some(2), Some(3), None]);
@@ -42,7 +42,7 @@ fn terms_are_known_from_the_truncated_position_to_the_last() {
 }
 
 #[test]
-fn ranges_outside_of_the_log_are_cut_to_what_it_holds() {
+fn ranges_are_clamped_to_log_bounds() {
     let log = log(&[2, 3, 3]);
     let indexes = |from, to| -> Vec<u64> {
         log.entries(at(from), at(to))
@@ -57,7 +57,7 @@ fn ranges_outside_of_the_log_are_cut_to_what_it_holds() {
 }
 
 #[test]
-fn a_cut_takes_the_prefix_hashes_with_it() {
+fn cut_removes_prefix_hashes() {
     let mut log = log(&[2, 3]);
     let before = log.prefix_hash(at(6));
     log.cut(at(7));
@@ -74,7 +74,7 @@ fn a_cut_takes_the_prefix_hashes_with_it() {
 }
 
 #[test]
-fn a_prefix_hash_depends_on_every_part_of_an_entry() {
+fn prefix_hash_covers_every_entry_field() {
     let base = entry(1, 1);
     let others = [
         entry(2, 1),
@@ -94,7 +94,7 @@ fn a_prefix_hash_depends_on_every_part_of_an_entry() {
 }
 
 #[test]
-fn entries_are_given_out_for_writing_once_and_again_after_a_cut() {
+fn take_unwritten_returns_each_entry_once() {
     let mut log = log(&[2]);
     assert!(!log.has_unwritten());
     push(&mut log, entry(7, 3));
@@ -106,7 +106,7 @@ fn entries_are_given_out_for_writing_once_and_again_after_a_cut() {
 }
 
 #[test]
-fn nothing_behind_the_last_entry_becomes_durable() {
+fn persisted_is_clamped_to_last_index() {
     let mut log = log(&[2]);
     push(&mut log, entry(7, 3));
     assert!(log.persist(at(99)));
@@ -117,12 +117,12 @@ fn nothing_behind_the_last_entry_becomes_durable() {
 
 #[test]
 #[should_panic(expected = "cannot follow")]
-fn a_gap_is_our_own_broken_invariant() {
+fn appending_with_a_gap_panics() {
     push(&mut log(&[2]), entry(8, 2));
 }
 
 #[test]
-fn merged_runs_are_fewer_and_change_nothing() {
+fn merging_batches_preserves_state_hash() {
     let mut log = log(&[]);
     for index in 6..=5_000 {
         push(&mut log, entry(index, 2));
@@ -139,7 +139,7 @@ fn merged_runs_are_fewer_and_change_nothing() {
 #[derive(Debug, Clone)]
 enum Change {
     Push(u64),
-    /// A batch of entries. Each number says by how much the term rises.
+    /// A batch of entries, each given as its term increment.
     Batch(Vec<u64>),
     Cut(u64),
     Compact(u64),
@@ -160,8 +160,8 @@ fn change() -> impl Strategy<Value = Change> {
     ]
 }
 
-/// A simple model of a log: the terms of all entries from index 6 on, and how many of them are on
-/// disk and compacted.
+/// A reference model of the log: the terms of all entries from index 6, and how many entries are
+/// persisted and compacted.
 #[derive(Debug, Default)]
 struct Model {
     terms: Vec<u64>,
@@ -174,7 +174,7 @@ impl Model {
         self.terms.last().copied().unwrap_or(2)
     }
 
-    /// Performs the operation on the model and on the log.
+    /// Applies the operation to both the model and the log.
     fn follow(&mut self, change: Change, log: &mut Log) {
         let place = |index: u64| usize::try_from(index.saturating_sub(5)).expect("small");
         match change {
@@ -220,7 +220,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(1_000))]
 
     #[test]
-    fn a_log_behaves_as_a_plain_list_of_terms(
+    fn log_matches_reference_model(
         changes in prop::collection::vec(change(), 0..40),
         probe in 0_u64..25,
         term in 0_u64..10,

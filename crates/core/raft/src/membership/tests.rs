@@ -31,7 +31,7 @@ fn drop_peer(peer: u64) -> SingleChange {
 }
 
 #[test]
-fn one_change_is_made_in_one_step() {
+fn single_change_skips_joint_consensus() {
     let next = of(&[1, 2, 3])
         .after(&ConfChange::single(add(4)))
         .expect("simple");
@@ -43,7 +43,7 @@ fn one_change_is_made_in_one_step() {
 }
 
 #[test]
-fn several_changes_at_once_go_through_a_joint_phase_that_ends_by_itself() {
+fn multiple_changes_enter_joint_with_auto_leave() {
     let changes = change(Transition::Auto, &[add(4), drop_peer(1)]);
     let joint = of(&[1, 2, 3]).after(&changes).expect("joint");
     assert_eq!(joint.state().voters, ids(&[2, 3, 4]));
@@ -54,7 +54,7 @@ fn several_changes_at_once_go_through_a_joint_phase_that_ends_by_itself() {
 }
 
 #[test]
-fn an_explicit_joint_phase_lasts_until_a_change_ends_it() {
+fn explicit_joint_config_does_not_auto_leave() {
     let joint = of(&[1])
         .after(&change(Transition::JointExplicit, &[add(2)]))
         .expect("joint");
@@ -64,7 +64,7 @@ fn an_explicit_joint_phase_lasts_until_a_change_ends_it() {
 }
 
 #[test]
-fn a_voter_that_is_demoted_in_a_joint_phase_keeps_its_old_vote_until_the_end() {
+fn demoted_voter_keeps_vote_until_leaving_joint() {
     let demoted = change(Transition::Auto, &[learn(1), add(4)]);
     let joint = of(&[1, 2, 3]).after(&demoted).expect("joint");
     let one = PeerId::new(1);
@@ -83,7 +83,7 @@ fn a_voter_that_is_demoted_in_a_joint_phase_keeps_its_old_vote_until_the_end() {
 }
 
 #[test]
-fn a_learner_is_promoted_and_a_voter_demoted_in_one_step_each() {
+fn promotion_and_demotion_are_single_changes() {
     let learner = of(&[1, 2])
         .after(&ConfChange::single(learn(3)))
         .expect("simple");
@@ -99,7 +99,7 @@ fn a_learner_is_promoted_and_a_voter_demoted_in_one_step_each() {
 }
 
 #[test]
-fn a_change_without_effect_keeps_the_membership() {
+fn no_op_change_keeps_membership() {
     let group = of(&[1, 2]);
     for same in [add(1), drop_peer(9), SingleChange::AddVoter(PeerId::ZERO)] {
         assert_eq!(group.after(&ConfChange::single(same)).as_ref(), Ok(&group));
@@ -107,7 +107,7 @@ fn a_change_without_effect_keeps_the_membership() {
 }
 
 #[test]
-fn the_last_voter_may_be_removed_in_one_step_but_a_joint_phase_needs_voters() {
+fn only_simple_change_can_remove_last_voter() {
     let nobody = of(&[1])
         .after(&ConfChange::single(drop_peer(1)))
         .expect("simple");
@@ -117,7 +117,7 @@ fn the_last_voter_may_be_removed_in_one_step_but_a_joint_phase_needs_voters() {
 }
 
 #[test]
-fn a_group_does_not_live_on_without_voters() {
+fn change_that_leaves_only_learners_is_rejected() {
     let refused = Err(ConfChangeError::NoVoters);
     let demoted = of(&[1]).after(&ConfChange::single(learn(1)));
     assert_eq!(demoted, refused);
@@ -129,13 +129,13 @@ fn a_group_does_not_live_on_without_voters() {
 }
 
 #[test]
-fn only_a_joint_phase_can_be_left() {
+fn leave_joint_fails_when_not_joint() {
     let refused = of(&[1, 2]).after(&ConfChange::leave_joint());
     assert_eq!(refused, Err(ConfChangeError::NotJoint));
 }
 
 #[test]
-fn a_membership_that_contradicts_itself_is_refused() {
+fn inconsistent_membership_is_rejected() {
     let learner_votes = ConfState {
         learners: ids(&[1]),
         ..ConfState::of_voters(ids(&[1, 2]))
@@ -181,7 +181,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(5_000))]
 
     #[test]
-    fn one_step_and_joint_changes_arrive_at_the_same_membership(
+    fn simple_and_joint_changes_give_same_membership(
         start in prop::collection::btree_set(1_u64..7, 1..6),
         changes in prop::collection::vec(single_change(), 1..6),
     ) {
@@ -189,8 +189,8 @@ proptest! {
         let mut one_by_one = start.clone();
         for &single in &changes {
             let Ok(next) = one_by_one.after(&ConfChange::single(single)) else {
-                // Step by step, the group would have no voters in between. All at once, the same
-                // changes may be valid.
+                // Applied one at a time, the changes would leave the group without voters. They may
+                // still be valid as a single joint change.
                 return Ok(());
             };
             one_by_one = next;
@@ -209,7 +209,7 @@ proptest! {
     }
 
     #[test]
-    fn every_majority_before_a_change_meets_every_majority_after_it(
+    fn majorities_overlap_across_a_change(
         start in prop::collection::btree_set(1_u64..7, 1..6),
         changes in prop::collection::vec(single_change(), 1..5),
     ) {

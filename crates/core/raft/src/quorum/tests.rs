@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::*;
 
-/// The definition: the highest index that more than half of the voters have.
+/// Reference implementation: the highest index that more than half of the voters have.
 fn reached_naive(matched: &[LogIndex]) -> LogIndex {
     matched
         .iter()
@@ -73,7 +73,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(5_000))]
 
     #[test]
-    fn the_reached_index_is_that_of_the_definition(
+    fn reached_index_matches_naive_implementation(
         matched in prop::collection::vec(0_u64..12, 0..10),
     ) {
         let mut matched: Vec<LogIndex> = matched.into_iter().map(LogIndex::new).collect();
@@ -82,7 +82,7 @@ proptest! {
     }
 
     #[test]
-    fn a_joint_configuration_reaches_the_highest_index_that_a_quorum_has(
+    fn joint_reached_index_matches_naive_implementation(
         incoming in 1_u8..128,
         outgoing in 1_u8..128,
         matched in prop::collection::vec(0_u64..6, 7),
@@ -107,7 +107,7 @@ proptest! {
     }
 
     #[test]
-    fn a_joint_election_is_decided_when_missing_votes_cannot_change_it(
+    fn joint_vote_result_matches_naive_implementation(
         incoming in 1_u8..128,
         outgoing in 1_u8..128,
         answers in prop::collection::vec(prop::option::of(any::<bool>()), 7),
@@ -130,7 +130,7 @@ proptest! {
 }
 
 #[test]
-fn the_vote_result_is_that_of_the_definition_for_every_small_group() {
+fn vote_result_matches_naive_implementation() {
     for voters in 1..=9 {
         for yes in 0..=voters {
             for no in 0..=voters - yes {
@@ -145,13 +145,13 @@ fn the_vote_result_is_that_of_the_definition_for_every_small_group() {
 }
 
 #[test]
-fn an_empty_group_elects_no_leader_and_commits_nothing() {
+fn empty_group_cannot_elect_or_commit() {
     assert_ne!(vote_result(0, 0, 0), VoteResult::Won);
     assert_eq!(reached::<LogIndex>(&mut []), LogIndex::ZERO);
 }
 
 #[test]
-fn why_lists_the_voters_with_and_without_an_entry() {
+fn entry_quorum_lists_voters_with_and_without_entry() {
     let [one, two, three] = [1, 2, 3].map(PeerId::new);
     let conf_state = ConfState {
         voters: vec![one, two, three],

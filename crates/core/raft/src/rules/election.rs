@@ -5,17 +5,17 @@ use types::raft::{HardState, LogIndex, LogPosition, MessageKind, Role, Term, Vot
 
 use crate::quorum::VoteResult;
 
-/// Whether to answer a message of an earlier term. The answer tells its sender about the newer
-/// term. Requests are answered (paper, figure 2: "reply false if term < currentTerm"; pitfall X7),
-/// responses are not.
+/// Whether to respond to a message from an earlier term, which informs the sender of the newer
+/// term. Only requests get a response (paper, figure 2: "reply false if term < currentTerm";
+/// pitfall X7).
 #[must_use]
 pub fn answers_stale(kind: MessageKind) -> bool {
     !kind.is_response()
 }
 
-/// The vote in `term`, which is the current or a later one. A new term starts without a vote.
-/// Within a term the vote never changes, whatever role the peer takes (paper, section 5.2: at most
-/// one vote per term; pitfall X5).
+/// Returns the peer's vote on entering `term`, which is the current or a later term. A new term
+/// clears the vote. Within a term, role changes never clear it (paper, section 5.2: at most one
+/// vote per term; pitfall X5).
 #[must_use]
 pub fn vote_in_term(own: HardState, term: Term) -> Option<PeerId> {
     if term == own.term { own.vote } else { None }
@@ -27,11 +27,11 @@ pub struct CampaignCheck {
     /// Whether the peer is in either voter set.
     pub is_voter: bool,
     pub role: Role,
-    /// Whether a committed membership change is not applied here yet.
+    /// Whether a committed membership change has not been applied locally yet.
     pub has_unapplied_change: bool,
-    /// Whether a received snapshot is not applied yet.
+    /// Whether a received snapshot has not been applied yet.
     pub has_unapplied_snapshot: bool,
-    /// Whether a leader may hold a lease because this peer promised not to vote.
+    /// Whether a leader's lease may still depend on this peer not voting.
     pub in_lease: bool,
 }
 
@@ -39,8 +39,8 @@ pub struct CampaignCheck {
 ///
 /// - It must be a voter (pitfall X8: a peer without members would elect itself).
 /// - It must have applied all committed membership changes (etcd: `hup`). Otherwise it could win
-///   with the votes of a quorum that is no longer one.
-/// - It must not break its promise to a leader with a lease.
+///   with a quorum of an outdated configuration.
+/// - It must not violate a leader's lease.
 #[must_use]
 pub fn may_campaign(check: &CampaignCheck) -> bool {
     check.is_voter
@@ -53,23 +53,23 @@ pub fn may_campaign(check: &CampaignCheck) -> bool {
 /// The input of [`in_lease`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct VoteLeaseCheck {
-    /// Whether the leader itself asked the candidate to take over.
+    /// Whether the election is part of a leadership transfer.
     pub transfer: bool,
     /// Whether leaders step down without a quorum. If they do not, ignoring vote requests could
     /// protect a leader that can no longer commit.
     pub check_quorum: bool,
     pub knows_leader: bool,
-    /// Whether the leader was heard within the shortest election timeout, in ticks. True for a
-    /// leader itself.
+    /// Whether the leader contacted this peer within the minimum election timeout. Always true on
+    /// the leader itself.
     pub is_leader_fresh: bool,
-    /// Whether this peer's promise not to vote still holds, by its own clock. A leader's lease
-    /// relies on that promise.
+    /// Whether this peer must still withhold its vote to protect the leader's lease, according to
+    /// the local clock.
     pub is_lease_granted: bool,
 }
 
-/// Whether to ignore a vote request, even of a later term, because the leader is alive. Otherwise a
-/// removed server could disturb the group (thesis, section 4.2.3), and a leader's lease would not
-/// be safe (section 6.4.1).
+/// Whether to ignore a vote request, even from a later term, because the leader is still active.
+/// Otherwise a removed server could disrupt the group (thesis, section 4.2.3), and leases would be
+/// unsafe (section 6.4.1).
 #[must_use]
 pub fn in_lease(check: &VoteLeaseCheck) -> bool {
     let by_ticks = check.check_quorum && check.knows_leader && check.is_leader_fresh;
@@ -83,12 +83,12 @@ pub struct PreVoteRequest {
     pub term: Term,
     /// The current term of this peer.
     pub own_term: Term,
-    /// The same request as a real vote request.
+    /// The equivalent real vote request.
     pub vote: VoteRequest,
 }
 
-/// Whether this peer would vote for the candidate. In a later term it has no vote and no leader yet
-/// (thesis, section 9.6).
+/// Whether this peer would vote for the candidate (thesis, section 9.6). For a later term, the
+/// current vote and leader are ignored.
 #[must_use]
 pub fn decide_pre_vote(request: &PreVoteRequest) -> VoteVerdict {
     if request.term > request.own_term {
@@ -102,8 +102,8 @@ pub fn decide_pre_vote(request: &PreVoteRequest) -> VoteVerdict {
     }
 }
 
-/// Whether a leader may go on. `heard` is the result of an election in which all voters that
-/// answered within an election timeout say yes, and all others no (thesis, section 6.2).
+/// Whether the leader passes the quorum check (thesis, section 6.2). `heard` is tallied like an
+/// election in which a voter votes yes if it responded within the election timeout.
 #[must_use]
 pub fn keeps_leading(heard: VoteResult) -> bool {
     heard == VoteResult::Won
@@ -115,17 +115,17 @@ pub struct VoteRequest {
     pub candidate: PeerId,
     /// The candidate's last entry.
     pub candidate_last: LogPosition,
-    /// The candidate that got this peer's vote in this term.
+    /// The candidate that this peer voted for in this term, if any.
     pub vote: Option<PeerId>,
     /// The known leader of this term.
     pub leader: Option<PeerId>,
-    /// The last entry of this peer.
+    /// The last entry in the local log.
     pub own_last: LogPosition,
 }
 
-/// Whether to grant a vote (paper, figure 2, RequestVote). The peer votes for one candidate per
-/// term, and only if the candidate's log is at least as up to date as its own. It grants a repeated
-/// request again.
+/// Whether to grant a vote (paper, figure 2, RequestVote). A peer votes for one candidate per term,
+/// and only if the candidate's log is at least as up to date as its own. A duplicate request is
+/// granted again.
 #[must_use]
 pub fn decide_vote(request: &VoteRequest) -> VoteVerdict {
     match (request.vote, request.leader) {
@@ -143,29 +143,29 @@ pub fn is_up_to_date(candidate: LogPosition, own: LogPosition) -> bool {
     (candidate.term, candidate.index) >= (own.term, own.index)
 }
 
-/// Whether a vote request restarts the election timer. Only a granted one does (paper, section
-/// 5.2). Otherwise a candidate that cannot win would keep the others from trying (pitfall X6).
+/// Whether a vote request resets the election timer. Only a granted vote does (paper, section 5.2).
+/// Otherwise a candidate that cannot win could keep other peers from campaigning (pitfall X6).
 #[must_use]
 pub fn vote_resets_timer(verdict: VoteVerdict) -> bool {
     verdict == VoteVerdict::Granted
 }
 
-/// Whether a candidate's vote for itself counts. It does once it is on disk. After a crash, the
-/// peer could otherwise vote for another candidate in the same term.
+/// Whether a candidate's own vote counts. It must be persisted first, or the peer could crash and
+/// then vote for another candidate in the same term.
 #[must_use]
 pub fn own_vote_counts(current: HardState, durable: HardState) -> bool {
     durable.term == current.term && durable.vote == current.vote
 }
 
-/// Whether a vote counts that was given in the term `given`. A vote of an earlier term does not:
-/// the voter may have voted for another candidate since (paper, section 5.2; pitfall X26).
+/// Whether a vote cast in term `given` counts. A vote from an earlier term does not, because the
+/// voter may since have voted for another candidate (paper, section 5.2; pitfall X26).
 #[must_use]
 pub fn vote_counts(given: Term, own: Term) -> bool {
     given == own
 }
 
-/// The first `next` index of each follower after an election, if the leader's log ends at `last`
-/// (paper, figure 2). It must be set again at every election (pitfall S0-10).
+/// The initial `next` index of each follower when the new leader's log ends at `last` (paper,
+/// figure 2). It must be reinitialized after every election (pitfall S0-10).
 #[must_use]
 pub fn next_at_election(last: LogIndex) -> LogIndex {
     last.next()

@@ -1,4 +1,4 @@
-//! Replication, the follower's side (paper, sections 5.3 and 7).
+//! Follower-side replication rules (paper, sections 5.3 and 7).
 
 use types::raft::{LogIndex, LogPosition, Term};
 
@@ -8,7 +8,7 @@ pub struct PrevCheck {
     /// The position of the entry before the new ones, according to the leader (prevLogIndex and
     /// prevLogTerm).
     pub prev: LogPosition,
-    /// The term of this peer's entry at `prev.index`. `None` outside of its log.
+    /// The term of the local entry at `prev.index`, or `None` if it is outside the log.
     pub own_term: Option<Term>,
     /// The last compacted index of this peer's log.
     pub truncated: LogIndex,
@@ -16,13 +16,13 @@ pub struct PrevCheck {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PrevVerdict {
-    /// The logs agree up to `prev`.
+    /// The logs match up to `prev`.
     Matches,
-    /// `prev` was compacted here. So it was committed, and the logs agree there.
+    /// `prev` has been compacted locally, so it is committed and must match.
     Behind,
     /// This peer's log ends before `prev`.
     Missing,
-    /// This peer's entry at this index has another term.
+    /// The local entry at `prev.index` has a different term.
     Conflict { own: Term },
 }
 
@@ -44,7 +44,7 @@ pub struct SpliceCheck {
     pub first: LogIndex,
     /// The index of the last received entry. Lower than `first` if there are none.
     pub end: LogIndex,
-    /// The first index at which this peer's entry and the received one have different terms.
+    /// The first index at which the local and received entries have different terms.
     pub conflict: Option<LogIndex>,
     pub own_last: LogIndex,
 }
@@ -52,18 +52,18 @@ pub struct SpliceCheck {
 /// What to do with received entries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Splice {
-    /// The log already has all of them.
+    /// The log already contains all received entries.
     Keep,
-    /// Append the entries from `from` on.
+    /// Append the entries starting at `from`.
     Append { from: LogIndex },
-    /// Delete this peer's log from `from` on, then append the received entries from there.
+    /// Delete the local entries starting at `from`, then append the received ones.
     Replace { from: LogIndex },
 }
 
-/// How received entries change the log. Own entries are deleted only from the first real conflict
-/// on (paper, figure 2, AppendEntries, rules 3 and 4). Example: the log has entries 1 to 9, and a
-/// late append with entries 4 to 6 arrives. Deleting 7 to 9 would lose entries that this peer has
-/// acknowledged (pitfall X4).
+/// Decides how to merge received entries into the log. Local entries are deleted only from the
+/// first actual conflict (paper, figure 2, AppendEntries, rules 3 and 4). Example: the log has
+/// entries 1 to 9, and a delayed append with entries 4 to 6 arrives. Deleting 7 to 9 would lose
+/// acknowledged entries (pitfall X4).
 #[must_use]
 pub fn splice(check: &SpliceCheck) -> Splice {
     match check.conflict {
@@ -100,17 +100,17 @@ pub struct SnapshotCheck {
     /// The last entry in the snapshot.
     pub last: LogPosition,
     pub commit: LogIndex,
-    /// The term of this peer's entry at `last.index`. `None` outside of its log.
+    /// The term of the local entry at `last.index`, or `None` if it is outside the log.
     pub own_term: Option<Term>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SnapshotVerdict {
-    /// Everything in it is already committed here.
+    /// Everything in the snapshot is already committed locally.
     Stale,
-    /// The log has all of its entries. So only the commit index rises.
+    /// The log already contains the snapshot's entries, so only the commit index advances.
     FastForward,
-    /// It replaces the whole log and the state machine.
+    /// The snapshot replaces the whole log and the state machine.
     Restore,
 }
 

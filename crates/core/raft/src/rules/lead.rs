@@ -1,11 +1,11 @@
-//! Replication, the leader's side (paper, section 5.3), and leadership transfer (thesis, section
+//! Leader-side replication rules (paper, section 5.3) and leadership transfer (thesis, section
 //! 3.10).
 
 use types::id::PeerId;
 use types::raft::{LogIndex, Term};
 
-/// Whether a peer that led the term `led` may still send entries in the term `own`. Only the leader
-/// of a term may (paper, section 5.2; pitfall X27).
+/// Whether the leader of term `led` may still send entries in term `own`. Only the leader of the
+/// current term may (paper, section 5.2; pitfall X27).
 #[must_use]
 pub fn sends_entries(led: Term, own: Term) -> bool {
     led == own
@@ -15,16 +15,16 @@ pub fn sends_entries(led: Term, own: Term) -> bool {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Refusal {
     pub matched: LogIndex,
-    /// The `prev` index of the refused append.
+    /// The `prev` index of the rejected append.
     pub refused: LogIndex,
-    /// The last entry of the leader at which both logs can still agree. It is before `refused`, not
-    /// after the follower's hint, and its term is not later than the hint's.
+    /// The last index at which the logs can still match. It is before `refused`, and neither its
+    /// index nor its term exceeds the follower's hint.
     pub agreeable: LogIndex,
 }
 
-/// The next index to send after a refused append: the one after `agreeable`. This skips whole terms
-/// instead of going back one entry at a time (paper, end of section 5.3). The result is never below
-/// the match index and never higher than before.
+/// Returns the next index to send after a rejected append: the one after `agreeable`. This skips
+/// whole terms instead of backing up one entry at a time (paper, end of section 5.3). The result is
+/// always above the match index and never higher than before.
 #[must_use]
 pub fn next_after_refusal(refusal: &Refusal) -> LogIndex {
     let floor = refusal.matched.next();
@@ -32,8 +32,8 @@ pub fn next_after_refusal(refusal: &Refusal) -> LogIndex {
     refusal.agreeable.next().clamp(floor, ceiling)
 }
 
-/// The leader's own match index: what its disk holds. Entries that are only in memory do not count
-/// for the quorum.
+/// The leader's own match index, which is its persisted index. Entries that are only in memory do
+/// not count toward the quorum.
 #[must_use]
 pub fn own_match(durable: LogIndex, _last: LogIndex) -> LogIndex {
     durable
@@ -42,9 +42,9 @@ pub fn own_match(durable: LogIndex, _last: LogIndex) -> LogIndex {
 /// The input of [`leader_commit`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CommitCheck {
-    /// The highest index that a quorum has on disk.
+    /// The highest index that a quorum has persisted.
     pub reached: LogIndex,
-    /// The term of that entry. `None` outside of the log.
+    /// The term at `reached`, or `None` if it is outside the log.
     pub reached_term: Option<Term>,
     pub term: Term,
     pub commit: LogIndex,
@@ -63,8 +63,8 @@ pub enum CommitVerdict {
     },
 }
 
-/// Whether the leader's commit index rises. A leader counts replicas only for entries of its own
-/// term. Entries of earlier terms commit together with them (paper, section 5.4.2; pitfall X1).
+/// Whether the leader can advance its commit index. A leader counts replicas only for entries from
+/// its own term; earlier entries are committed indirectly (paper, section 5.4.2; pitfall X1).
 #[must_use]
 pub fn leader_commit(check: &CommitCheck) -> CommitVerdict {
     match check.reached_term {
@@ -87,25 +87,23 @@ pub fn heartbeat_commit(matched: LogIndex, commit: LogIndex) -> LogIndex {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RepairCheck {
     pub matched: LogIndex,
-    /// The last index that was sent before the heartbeat. For a follower that is probed, the
-    /// leader's last index.
+    /// The last index sent before the heartbeat, or the leader's last index while probing.
     pub last: LogIndex,
     /// The follower's commit index, from its heartbeat response.
     pub follower_commit: LogIndex,
-    /// The leader's commit index when it sent the heartbeat. For a follower that is probed, the
-    /// current one.
+    /// The leader's commit index when it sent the heartbeat, or the current one while probing.
     pub commit: LogIndex,
 }
 
-/// Whether a heartbeat response shows that an append or its answer was lost. Then the leader sends
-/// an append (pitfall X25).
+/// Whether a heartbeat response shows that an append or its response was lost, in which case the
+/// leader sends another append (pitfall X25).
 #[must_use]
 pub fn needs_repair(check: &RepairCheck) -> bool {
     check.matched < check.last || check.follower_commit < check.commit
 }
 
-/// Whether a leader accepts proposals. Not during a leadership transfer: the new leader could never
-/// get the complete log (thesis, section 3.10).
+/// Whether the leader accepts proposals. It rejects them during a leadership transfer, or the
+/// transferee might never catch up (thesis, section 3.10).
 #[must_use]
 pub fn may_propose(transferee: Option<PeerId>) -> bool {
     transferee.is_none()

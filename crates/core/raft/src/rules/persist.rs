@@ -6,7 +6,7 @@ use types::raft::{HardState, LogIndex, MessageKind};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PersistCheck {
     pub kind: MessageKind,
-    /// Whether it grants a vote or accepts entries.
+    /// Whether the message grants a vote or acknowledges entries.
     pub accepts: bool,
     /// The hard state in memory, which the message relies on.
     pub current: HardState,
@@ -16,15 +16,15 @@ pub struct PersistCheck {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Release {
-    /// At once. The disk write of the same Ready need not be done.
+    /// Send immediately, without waiting for the Ready to be persisted.
     AtOnce,
-    /// After this Ready and all earlier ones are on disk.
+    /// Send after this Ready and all earlier ones are persisted.
     AfterPersist,
 }
 
-/// Whether a message must wait for the disk. These must: vote requests, granted votes, accepted
-/// entries, and refusals if term or vote are not on disk yet. After a crash, the peer could
-/// otherwise contradict them. Appends, heartbeats and heartbeat responses can leave at once.
+/// Whether a message must wait for the disk write. Vote requests, granted votes and append
+/// acknowledgments always wait, and rejections wait if the term or vote is not persisted yet.
+/// Otherwise the peer could contradict them after a crash. All other messages are sent immediately.
 #[must_use]
 pub fn release(promise: &PersistCheck) -> Release {
     let state_is_durable = promise.durable.term == promise.current.term
@@ -58,8 +58,8 @@ pub fn release(promise: &PersistCheck) -> Release {
     }
 }
 
-/// The last index that a finished write has made durable. `written` is the last index that was
-/// written. `intact` is the last of these entries that was not replaced since.
+/// The last index that a completed write made durable. `written` is the last index in the write,
+/// and `intact` is the last of its entries that has not been replaced since.
 ///
 /// Example: entries 5 to 9 are being written when a new leader replaces 7 to 9. When the first
 /// write is done, only 5 and 6 are durable.
@@ -75,8 +75,8 @@ pub fn may_apply(commit: LogIndex, durable: LogIndex) -> LogIndex {
     commit.min(durable)
 }
 
-/// The last entry that counts as handed out to be applied. `given` is the last one in the Ready.
-/// The commit index may be higher, because a Ready has a limited size. Returning the commit index
+/// The last index to record as passed to the host for applying. `given` is the last committed entry
+/// in the Ready. The commit index may be higher because a Ready is limited in size, and using it
 /// would skip the entries in between (pitfall X9).
 #[must_use]
 pub fn handed_over(given: LogIndex, _commit: LogIndex) -> LogIndex {

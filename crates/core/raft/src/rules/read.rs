@@ -1,35 +1,35 @@
-//! Reads without a log entry (thesis, section 6.4).
+//! Reads that bypass the log (thesis, section 6.4).
 
 use types::raft::Term;
 
-/// Whether a leader may use its commit index for reads. After its election it may not know the
-/// latest one, until an entry of its own term is committed (thesis, section 6.4, step 1).
+/// Whether the leader may use its commit index for reads. A new leader's commit index may be stale
+/// until it commits an entry in its own term (thesis, section 6.4, step 1).
 #[must_use]
 pub fn may_answer_reads(commit_term: Option<Term>, term: Term) -> bool {
     commit_term == Some(term)
 }
 
-/// The round of heartbeats that a read waits for. `round` is the last one that was sent. Its
-/// answers may be older than the read, so the next round is needed (thesis, section 6.4, step 3).
+/// The heartbeat round that a read must wait for. `round` is the last round sent. Its responses may
+/// predate the read, so the next round is required (thesis, section 6.4, step 3).
 #[must_use]
 pub fn read_waits_for(round: u64) -> u64 {
     round + 1
 }
 
-/// The input of [`holds_lease`]. All times are of the leader's own clock, in microseconds.
+/// The input of [`holds_lease`]. All times are in microseconds on the leader's clock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LeaseCheck {
     pub now_us: u64,
-    /// When the lease ends. `None` until a quorum has answered a round of heartbeats.
+    /// The lease expiry time, or `None` until a quorum has acknowledged a heartbeat round.
     pub until_us: Option<u64>,
-    /// How long after `until_us` the voters still refuse to vote, if no clock drifts.
+    /// How long after `until_us` the voters still withhold their votes, assuming no clock drift.
     pub margin_us: u64,
-    /// Whether the leader started a leadership transfer in this term. The transferee may be elected
-    /// before the lease ends.
+    /// Whether the leader sent `TimeoutNow` in this term. The transferee may be elected before the
+    /// lease expires.
     pub is_given_up: bool,
 }
 
-/// Whether a leader may answer reads without a round of heartbeats (thesis, section 6.4.1).
+/// Whether the leader may serve reads without a heartbeat round (thesis, section 6.4.1).
 #[must_use]
 pub fn holds_lease(check: &LeaseCheck) -> bool {
     !check.is_given_up

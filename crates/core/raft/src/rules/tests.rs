@@ -22,7 +22,7 @@ fn position(index: u64, term: u64) -> LogPosition {
 }
 
 #[test]
-fn a_later_last_term_beats_a_longer_log() {
+fn higher_last_term_beats_longer_log() {
     assert!(is_up_to_date(position(1, 3), position(9, 2)));
     assert!(!is_up_to_date(position(9, 2), position(1, 3)));
     assert!(is_up_to_date(position(4, 2), position(4, 2)));
@@ -30,21 +30,21 @@ fn a_later_last_term_beats_a_longer_log() {
 }
 
 #[test]
-fn the_vote_holds_within_its_term_and_is_free_in_the_next() {
+fn vote_is_cleared_only_by_a_new_term() {
     let own = hard_state(4, 2, 0);
     assert_eq!(vote_in_term(own, Term::new(4)), Some(PeerId::new(2)));
     assert_eq!(vote_in_term(own, Term::new(5)), None);
 }
 
 #[test]
-fn only_the_own_term_counts_votes_and_sends_entries() {
+fn votes_and_appends_require_current_term() {
     let (older, own) = (Term::new(3), Term::new(4));
     assert!(vote_counts(own, own) && !vote_counts(older, own));
     assert!(sends_entries(own, own) && !sends_entries(older, own));
 }
 
 #[test]
-fn a_vote_is_durable_when_term_and_vote_are_whatever_the_commit_index() {
+fn own_vote_counts_once_term_and_vote_are_persisted() {
     let current = hard_state(4, 1, 9);
     assert!(own_vote_counts(current, hard_state(4, 1, 0)));
     assert!(!own_vote_counts(current, hard_state(3, 1, 0)));
@@ -52,7 +52,7 @@ fn a_vote_is_durable_when_term_and_vote_are_whatever_the_commit_index() {
 }
 
 #[test]
-fn only_an_entry_of_the_leaders_term_commits_by_counting() {
+fn only_current_term_entries_commit_by_counting() {
     let check = |reached, term| {
         leader_commit(&CommitCheck {
             reached: at(reached),
@@ -69,7 +69,7 @@ fn only_an_entry_of_the_leaders_term_commits_by_counting() {
 }
 
 #[test]
-fn after_a_refusal_the_next_index_stays_between_the_match_and_the_refused() {
+fn next_index_after_rejection_stays_in_bounds() {
     for matched in 0..6 {
         for refused in 0..9 {
             for agreeable in 0..9 {
@@ -89,7 +89,7 @@ fn after_a_refusal_the_next_index_stays_between_the_match_and_the_refused() {
 }
 
 #[test]
-fn entries_replace_the_own_only_from_the_first_conflict_on() {
+fn splice_replaces_only_from_first_conflict() {
     let check = |first, end, conflict: Option<u64>| {
         splice(&SpliceCheck {
             first: at(first),
@@ -106,12 +106,12 @@ fn entries_replace_the_own_only_from_the_first_conflict_on() {
 }
 
 #[test]
-fn only_what_promises_nothing_new_leaves_before_the_disk_has_it() {
+fn release_delays_messages_that_need_persistence() {
     use MessageKind::{
         Append, AppendResponse, Heartbeat, HeartbeatResponse, RequestVote, RequestVoteResponse,
     };
-    // Columns: kind, `accepts`, whether term and vote are on disk, whether the message leaves at
-    // once.
+    // Columns: kind, `accepts`, whether the term and vote are persisted, whether the message is
+    // sent immediately.
     for (kind, accepts, is_durable, at_once) in [
         (Append, false, false, true),
         (Heartbeat, false, false, true),

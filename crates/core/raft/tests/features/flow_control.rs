@@ -134,7 +134,7 @@ fn an_entry_that_is_larger_than_an_append_travels_alone() {
 }
 
 #[test]
-fn a_heartbeat_response_lets_one_empty_append_pass_a_full_window() {
+fn heartbeat_response_allows_one_empty_append() {
     let mut node = limited(SMALL);
     propose_one_by_one(&mut node, 4, 3);
     assert_eq!(follower(&node).in_flight(), 3);
