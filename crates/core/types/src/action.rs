@@ -1,4 +1,4 @@
-//! What a person can do to a running cluster. Every action is recorded.
+//! User actions on a running cluster. Every action is recorded.
 
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
@@ -17,42 +17,41 @@ use crate::{
 use std::fmt;
 
 number! {
-    /// An operation of the page's client: one command with all its retries.
+    /// Identifies an operation of the page's client: one command, including all its retries.
     OperationId, "op "
 }
 
-/// An action of a person or a script.
+/// An action performed by a user or a script.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "kebab-case")]
 pub enum Action {
-    /// Crashes a store: its process ends and its memory is lost. Its disk stays.
+    /// Crashes a store. Its process exits and loses its memory, but its disk is preserved.
     Crash { store: StoreId },
     /// Starts a crashed store from its disk.
     Start { store: StoreId },
-    /// Partitions the network: messages arrive only within a group. This replaces an earlier
-    /// partition.
+    /// Partitions the network so that messages are delivered only within a group. Replaces any
+    /// existing partition.
     Partition {
         /// The groups; each store is in exactly one.
         groups: Vec<Vec<StoreId>>,
     },
-    /// Removes the partition and all blocks, and lets clogged links deliver again. Latency and loss
-    /// of single links stay, and so do messages that a person holds.
+    /// Removes the partition and all blocks, and unclogs all links. Per-link latency and loss are
+    /// unchanged, and messages held by the user stay held.
     Heal,
-    /// Gives a command to the page's client.
+    /// Submits a command through the page's client.
     Submit {
         command: Command,
-        /// The only store to ask. If absent, the client looks for the leader.
+        /// Send the command only to this store. If `None`, the client locates the leader.
         via: Option<StoreId>,
     },
     /// Changes a setting of the running cluster.
     Set {
-        /// Its name in the [settings table](crate::settings::TABLE).
+        /// The setting's name in the [settings table](crate::settings::TABLE).
         name: String,
-        /// Its new value.
         value: u64,
     },
-    /// Loses all messages on these links, in one direction. This replaces earlier blocks. An empty
-    /// list ends them, and so does [`Action::Heal`].
+    /// Drops all messages on the given directed links, replacing any existing blocks. An empty list
+    /// or [`Action::Heal`] removes all blocks.
     Block {
         /// Sender and receiver of each link.
         ways: Vec<(StoreId, StoreId)>,
@@ -76,57 +75,57 @@ pub enum Action {
         from: StoreId,
         /// The receiver.
         to: StoreId,
-        /// Absent to follow the cluster's settings again.
+        /// The link's properties, or `None` to revert to the cluster settings.
         plan: Option<LinkPlan>,
     },
-    /// Holds, releases, drops, delays or duplicates a message in flight.
+    /// Holds, releases, drops, delays or duplicates an in-flight message.
     Message {
         id: MadeBy,
-        /// Whether this is about the second copy of a duplicated message.
+        /// Whether to target the second copy of a duplicated message.
         duplicate: bool,
         action: MessageAction,
     },
-    /// Pauses a store's process until it is resumed or crashed. Messages for it wait. Its disk
-    /// finishes the open write.
+    /// Pauses a store's process until it is resumed or crashed. Incoming messages are queued, and a
+    /// disk write in progress still completes.
     Pause { store: StoreId },
-    /// Resumes a paused store. All waiting messages arrive at once.
+    /// Resumes a paused store and delivers all queued messages at once.
     Resume { store: StoreId },
     /// Changes how fast a store's clock runs.
     Drift { store: StoreId, rate: ClockRate },
-    /// Fills a store's disk, or frees space again. While it is full, writes fail and are tried
-    /// again. Messages that wait for these writes are not sent.
+    /// Fills a store's disk or frees space on it. While the disk is full, writes fail and are
+    /// retried, and messages that depend on them are not sent.
     FillDisk { store: StoreId, full: bool },
-    /// Flips a bit in a row on the disk of a crashed store. The store finds this when it starts,
+    /// Flips a bit in a row on a crashed store's disk. The store detects the corruption at startup
     /// and stays down until its disk is wiped.
     CorruptRow {
         store: StoreId,
-        /// The number of the row in the order of keys, modulo the number of rows. It also selects
-        /// the bit.
+        /// The row's position in key order, modulo the number of rows. Also selects the bit.
         nth: u64,
     },
-    /// Wipes the disk of a crashed store, and starts it again.
+    /// Wipes a crashed store's disk and restarts the store.
     Wipe { store: StoreId, identity: Identity },
-    /// Injects a bug into a store, or removes it. The bug stays if the store restarts.
+    /// Injects a bug into a store, or removes it. The bug persists across restarts.
     Rule {
         store: StoreId,
-        /// The name of the injected bug; absent for the correct rules.
+        /// The name of the bug to inject, or `None` for the correct rules.
         name: Option<String>,
     },
-    /// Adds a store with an empty disk and a new id. It has no peers at first. In a partitioned
-    /// network it joins the first group.
+    /// Adds a store with a new ID, an empty disk and no peers. If the network is partitioned, the
+    /// store joins the first group.
     AddStore,
-    /// Removes a store and its disk, even while it runs. To lose no data, let the scheduler move
-    /// its replicas away first ([`OperatorRequest::TakeOffline`]).
+    /// Removes a store and its disk, even if it is running. To avoid data loss, first have the
+    /// scheduler move its replicas away ([`OperatorRequest::TakeOffline`]).
     RemoveStore { store: StoreId },
-    /// Clears the region cache of the page's client. It then asks the scheduler, like a new client.
+    /// Clears the region cache of the page's client, so that it queries the scheduler again.
     ForgetRoutes,
-    /// Stalls a store's disk for [`DISK_STALL_MS`], as slow hardware does. Until then no write
-    /// becomes durable, and messages that wait for one are not sent.
+    /// Stalls a store's disk for [`DISK_STALL_MS`] to simulate slow hardware. During the stall, no
+    /// write completes and messages that depend on one are not sent.
     StallDisk { store: StoreId },
-    /// Crashes a store the next time it reaches `moment`. This replaces its earlier planned crash.
+    /// Schedules a crash for the next time the store reaches `moment`, replacing any crash already
+    /// scheduled for it.
     CrashAt {
         store: StoreId,
-        /// Absent to cancel the planned crash.
+        /// When to crash, or `None` to cancel the scheduled crash.
         moment: Option<CrashMoment>,
     },
     /// Starts clients that read and write, replacing the running workload. `None` stops them. With
@@ -134,23 +133,22 @@ pub enum Action {
     Workload(Option<Workload>),
 }
 
-/// A point in the middle of a store's work at which a crash can be planned.
+/// A point in a store's execution at which a crash can be scheduled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CrashMoment {
-    /// The store has voted, for itself or another store, but the vote is not on its disk yet.
+    /// The store has voted, for itself or another store, but has not persisted the vote yet.
     BeforeVote,
-    /// New entries are on its disk. It has not acknowledged them, and does not know them to be
-    /// committed.
+    /// The store has persisted new entries, but has not acknowledged them or seen them committed.
     AfterAppend,
-    /// Its disk says that a snapshot replaces the log, but does not have the data yet.
+    /// The store has persisted a snapshot's metadata, but not its data.
     InSnapshot,
 }
 
-/// For how long a disk stalls, in virtual milliseconds.
+/// The duration of a disk stall, in virtual milliseconds.
 pub const DISK_STALL_MS: u64 = 3_000;
 
 impl Action {
-    /// The store that this action targets; absent unless it targets exactly one.
+    /// The store that this action targets, or `None` unless it targets exactly one.
     #[must_use]
     pub const fn store(&self) -> Option<StoreId> {
         match self {
@@ -210,7 +208,7 @@ impl Action {
         }
     }
 
-    /// The store that may fall silent because this action stops its process or its disk.
+    /// The store whose process or disk this action stops, which may make the store unresponsive.
     #[must_use]
     pub const fn silences(&self) -> Option<StoreId> {
         match self {
@@ -225,37 +223,36 @@ impl Action {
     }
 }
 
-/// The largest number of stores in a cluster.
+/// The maximum number of stores in a cluster.
 pub const STORES_MAX: u64 = 9;
 
-/// An action on a message in flight.
+/// An action on an in-flight message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MessageAction {
-    /// Holds it until it is released, even if the network heals.
+    /// Holds the message until it is released, even if the network heals.
     Hold,
-    /// Releases a held message. It arrives at the next whole millisecond. On a clogged link it
-    /// waits with the others.
+    /// Releases a held message, which arrives at the next whole millisecond. On a clogged link, it
+    /// is queued instead.
     Release,
     Drop,
-    /// Delays it. Other messages can overtake it.
+    /// Delays the message. Other messages can overtake it.
     Delay {
-        /// 1 to [`DELAY_MS_MAX`].
+        /// The delay in milliseconds, from 1 to [`DELAY_MS_MAX`].
         ms: u64,
     },
     /// Sends a second copy with the same latency.
     Double,
 }
 
-/// The longest delay of a message, in milliseconds.
+/// The maximum message delay, in milliseconds.
 pub const DELAY_MS_MAX: u64 = 600_000;
 
-/// The id of a store after its disk was wiped.
+/// The ID that a store gets after its disk is wiped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Identity {
-    /// A new id. The cluster treats it as another store, and the old one is gone.
+    /// A new ID. The cluster treats it as a different store, and the old one never returns.
     New,
-    /// The same id. This is unsafe, because the store has forgotten its votes and the entries that
-    /// it acknowledged.
+    /// The same ID. This is unsafe, because the store has lost its votes and acknowledged entries.
     Kept,
 }
 
@@ -265,11 +262,11 @@ pub enum Acted {
     Done,
     /// The client has accepted the command.
     Submitted(OperationId),
-    /// The id of the added or wiped store.
+    /// The ID of the added or wiped store.
     ReturnsAs(StoreId),
 }
 
-/// Why an action was refused. Nothing has changed.
+/// The reason why an action was rejected. A rejected action has no effect.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error, IntoStaticStr)]
 pub enum Misuse {
     #[error("there is no {store}")]
@@ -306,7 +303,7 @@ pub enum Misuse {
     /// The batch is empty, or has too many changes.
     #[error("a batch has 1 to {limit} changes, not {changes}")]
     BadBatch { changes: u64, limit: u64 },
-    /// The keys and values of a batch are too long together.
+    /// The total size of a batch's keys and values exceeds the limit.
     #[error("{bytes} bytes are too many for a batch; the limit is {limit}")]
     BatchTooLong { bytes: u64, limit: u64 },
     #[error("a key needs at least one byte")]
@@ -319,23 +316,23 @@ pub enum Misuse {
     /// A held message can only be released, dropped or duplicated.
     #[error("message {id} is held")]
     MessageHeld { id: MadeBy },
-    /// The user does not hold the message.
+    /// The message is not held by the user.
     #[error("message {id} is not held")]
     MessageNotHeld { id: MadeBy },
-    /// Both copies of the message are in flight.
+    /// The message has already been duplicated, and both copies are in flight.
     #[error("message {id} is on its way twice already")]
     MessageDoubled { id: MadeBy },
     #[error("a message can be delayed by 1 to {limit} ms, not {ms}")]
     BadDelay { ms: u64, limit: u64 },
     #[error(transparent)]
     Setting(#[from] SettingError),
-    /// The cluster has the setting `fixed_membership`.
+    /// The `fixed_membership` setting is enabled.
     #[error("this cluster's membership is fixed; open one with fixed_membership off")]
     FixedMembership,
     /// The setting cannot change while leases are in use.
     #[error("{name} stays while reads rest on leases; open a cluster with another read_mode")]
     UnderLease {
-        /// The setting.
+        /// The setting's name.
         name: String,
     },
     /// The cluster runs the user's own Raft implementation, which does not support this action.
@@ -346,10 +343,10 @@ pub enum Misuse {
     RunEnded,
     #[error("{name} of a workload is {min} to {max}")]
     BadWorkload { name: String, min: u32, max: u32 },
-    /// The setting cannot change while a cluster runs.
+    /// The setting cannot be changed on a running cluster.
     #[error("{name} takes effect in a new cluster only")]
     NotLive {
-        /// The setting.
+        /// The setting's name.
         name: String,
     },
     /// See [`AdminCommand::names_new_ids`].
@@ -359,11 +356,11 @@ pub enum Misuse {
     BadVoters,
 }
 
-/// The longest key, in bytes.
+/// The maximum key size, in bytes.
 pub const KEY_BYTES_MAX: u64 = 4 * 1024;
-/// The longest value, in bytes.
+/// The maximum value size, in bytes.
 pub const VALUE_BYTES_MAX: u64 = 1024 * 1024;
-/// The largest number of changes in a batch.
+/// The maximum number of changes in a batch.
 pub const BATCH_CHANGES_MAX: u64 = 1_000;
-/// The largest total size of the keys and values in a batch, in bytes.
+/// The maximum total size of the keys and values in a batch, in bytes.
 pub const BATCH_BYTES_MAX: u64 = VALUE_BYTES_MAX + KEY_BYTES_MAX;

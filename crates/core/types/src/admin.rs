@@ -56,7 +56,7 @@ pub enum AdminError {
     StoreDown(StoreId),
     #[error("the scheduler is down or unreachable; restart or reconnect it")]
     SchedulerUnavailable,
-    /// The scheduler has not heard from the region or the store, or has no ids reserved on disk.
+    /// The scheduler has no heartbeat from the region or store yet, or has no durably reserved IDs.
     #[error("the scheduler is not ready; try again")]
     SchedulerNotReady,
     #[error("{0} has no peer of the region; choose another store")]

@@ -1,21 +1,21 @@
-//! The encoding (postcard) and the hash (XXH3, 64 bits) of everything that is sent, stored,
+//! The encoding (postcard) and hash function (64-bit XXH3) for all data that is sent, stored,
 //! recorded or compared.
 
 use postcard::ser_flavors::Flavor;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-/// Why bytes cannot be decoded.
+/// A decoding failure.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DecodeError {
-    /// The bytes are no value of the expected type.
+    /// The bytes are not a valid encoding of the expected type.
     #[error("not a {what}: {reason}")]
     Malformed {
         /// The expected type.
         what: String,
-        /// The decoder's message.
+        /// The decoder's error message.
         reason: String,
     },
-    /// There are more bytes after the value.
+    /// The input has extra bytes after the value.
     #[error("a {what} followed by {left} bytes that do not belong to it")]
     TrailingBytes {
         /// The expected type.
@@ -25,35 +25,33 @@ pub enum DecodeError {
     },
 }
 
-/// The canonical bytes of `value`.
+/// Returns the canonical encoding of `value`.
 ///
 /// # Panics
 ///
-/// Never for the types of this workspace. Postcard only fails for maps and sequences of unknown
-/// length.
+/// Panics if `value` contains a map or sequence of unknown length. No type in this workspace does.
 pub fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(FIRST_BYTES);
     encode_to(value, &mut bytes);
     bytes
 }
 
-/// Replaces the content of `bytes` with the canonical bytes of `value`. Reuse `bytes` to avoid
-/// allocations.
+/// Replaces the contents of `bytes` with the canonical encoding of `value`, reusing its allocation.
 ///
 /// # Panics
 ///
-/// As [`encode`].
+/// See [`encode`].
 pub fn encode_to<T: Serialize + ?Sized>(value: &T, bytes: &mut Vec<u8>) {
     bytes.clear();
     postcard::serialize_with_flavor(value, Growing(bytes))
         .expect("a value of this workspace has a postcard form");
 }
 
-/// Calls `show` with the canonical bytes of a value. Small values need no allocation.
+/// Calls `show` with the canonical encoding of `value`. Does not allocate for small values.
 ///
 /// # Panics
 ///
-/// As [`encode`].
+/// See [`encode`].
 pub fn with_bytes<T: Serialize + ?Sized, R>(value: &T, show: impl FnOnce(&[u8]) -> R) -> R {
     let mut small = [0; SMALL_BYTES];
     let bytes = &mut small[..];
@@ -65,10 +63,10 @@ pub fn with_bytes<T: Serialize + ?Sized, R>(value: &T, show: impl FnOnce(&[u8]) 
 
 /// The initial capacity for an encoded value.
 const FIRST_BYTES: usize = 64;
-/// The size of the buffer on the stack in [`with_bytes`].
+/// The size of the stack buffer in [`with_bytes`].
 const SMALL_BYTES: usize = 96;
-/// Up to this length, copying byte by byte is faster than calling `memcpy`. Nearly all pieces are
-/// numbers of one to five bytes.
+/// Up to this length, copying byte by byte is faster than `memcpy`. Almost all writes are integers
+/// of one to five bytes.
 const SHORT_BYTES: usize = 10;
 
 /// Appends to a vector.
@@ -135,20 +133,20 @@ impl Flavor for Fixed<'_> {
     }
 }
 
-/// Reads exactly one `T` from `bytes`.
+/// Decodes exactly one `T` from `bytes`.
 ///
 /// # Errors
 ///
-/// [`DecodeError`] when the bytes hold something else, or more.
+/// Returns [`DecodeError`] if the input is malformed or has trailing bytes.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, DecodeError> {
     decode_borrowed(bytes)
 }
 
-/// As [`decode`], for a value that may point into `bytes`.
+/// Like [`decode`], but the value may borrow from `bytes`.
 ///
 /// # Errors
 ///
-/// `DecodeError` if the bytes are not exactly one `T`.
+/// Returns `DecodeError` if the input is malformed or has trailing bytes.
 pub fn decode_borrowed<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, DecodeError> {
     let what = || {
         std::any::type_name::<T>()
@@ -173,7 +171,7 @@ pub fn decode_borrowed<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, Dec
     }
 }
 
-/// The hash of `bytes`.
+/// Returns the 64-bit XXH3 hash of `bytes`.
 #[must_use]
 pub fn hash(bytes: &[u8]) -> u64 {
     xxhash_rust::xxh3::xxh3_64(bytes)
@@ -185,7 +183,7 @@ pub fn chain(before: u64, bytes: &[u8]) -> u64 {
     xxhash_rust::xxh3::xxh3_64_with_seed(bytes, before)
 }
 
-/// The hash of a value's canonical bytes.
+/// Returns the hash of a value's canonical encoding.
 pub fn hash_of<T: Serialize + ?Sized>(value: &T) -> u64 {
     hash(&encode(value))
 }
@@ -195,7 +193,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn left_over_bytes_are_refused() {
+    fn trailing_bytes_are_rejected() {
         let mut bytes = encode(&7_u64);
         assert_eq!(decode::<u64>(&bytes), Ok(7));
         bytes.push(0);
@@ -206,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn every_way_to_encode_gives_postcards_bytes() {
+    fn all_encoders_match_postcard() {
         let words = ["", "a word", "a longer word", &"a long word ".repeat(20)];
         for word in words {
             let value = (7_u8, u64::MAX, Some(word), vec![1_u32, 300, 70_000]);
@@ -220,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn hashes_are_the_same_in_every_build() {
+    fn hashes_are_stable_across_builds() {
         assert_eq!(hash(b"raft"), 0xe9e2_3e5c_c534_e90c);
         assert_ne!(chain(1, b"raft"), chain(2, b"raft"));
     }

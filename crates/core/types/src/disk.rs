@@ -1,7 +1,7 @@
 //! Rows and transactions of a store's disk.
 //!
-//! `raftstore` makes keys, values and checksums. The host only writes them. A disk has nine tables,
-//! with the names of TinyKV.
+//! `raftstore` produces the keys, values and checksums; the host only stores them. A disk has nine
+//! tables, named as in TinyKV.
 
 use std::borrow::Cow;
 
@@ -15,17 +15,17 @@ use crate::{
     store::ColumnFamily,
 };
 
-/// The version of the layout of rows. A store refuses a disk with a newer version.
+/// The version of the row format. A store rejects a disk with a newer version.
 pub const DISK_VERSION: u32 = 4;
 
-/// A table of a store's disk. In the browser it is an object store of its database.
+/// A table on a store's disk. In the browser, each table is an IndexedDB object store.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, VariantArray,
 )]
 pub enum Table {
-    /// The store's id and the number of its last transaction.
+    /// The store's ID and the number of its last transaction.
     Meta,
-    /// Log entries, many in a row. Key: region, and index of the first entry.
+    /// Log entries, several per row. Key: region and index of the first entry.
     RaftLog,
     /// Term, vote, commit index, last index and its term. Key: region.
     RaftState,
@@ -35,16 +35,16 @@ pub enum Table {
     RegionState,
     /// The last operation of each client with a session. Key: region and client.
     Sessions,
-    /// The users' data. Key: column family and key.
+    /// User data. Key: column family and key.
     Data,
-    /// The scheduler's next id, and the stores and regions that it knows.
+    /// The scheduler's ID allocator and its known stores and regions.
     Scheduler,
     /// Snapshots that are still being received or applied. Key: region and part.
     Snapshots,
 }
 
 impl Table {
-    /// Every table, in the order of the enum.
+    /// All tables, in declaration order.
     pub const ALL: [Self; Self::VARIANTS.len()] =
         *Self::VARIANTS.first_chunk().expect("all of them");
 
@@ -65,10 +65,10 @@ impl Table {
     }
 }
 
-/// The key of a row. The order of keys is the order of the enum and its fields, in every host.
+/// The key of a row. In every host, keys sort by variant and then by field, in declaration order.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum RowKey {
-    /// In [`Table::Meta`]: the id of this store.
+    /// In [`Table::Meta`]: the store's ID.
     StoreIdent,
     /// In [`Table::Meta`]: the number of the last transaction.
     LastCycle,
@@ -88,26 +88,25 @@ pub enum RowKey {
     Session { region: RegionId, client: ClientId },
     /// In [`Table::Data`].
     Data {
-        /// The column family.
         cf: ColumnFamily,
         /// The user's key.
         key: Bytes,
     },
     /// In [`Table::Scheduler`].
     Scheduler(SchedulerKey),
-    /// In [`Table::Snapshots`]: a part of a region's snapshot. Part 0 describes it, and the others
-    /// are its chunks.
+    /// In [`Table::Snapshots`]: one part of a region's snapshot. Part 0 is the metadata, and the
+    /// rest are chunks.
     Snapshot { region: RegionId, part: u32 },
 }
 
-/// The key of a row of the scheduler.
+/// The key of a scheduler row.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum SchedulerKey {
-    /// The last reserved id.
+    /// The last reserved ID.
     Ids,
-    /// A store that the scheduler knows.
+    /// A store known to the scheduler.
     Store { store: StoreId },
-    /// A region that the scheduler knows.
+    /// A region known to the scheduler.
     Region { region: RegionId },
 }
 
@@ -128,7 +127,7 @@ impl RowKey {
     }
 }
 
-/// A readable field of a row, for the inspector and the browser's developer tools.
+/// A decoded field of a row, for display in the inspector and the browser's developer tools.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Field {
     /// The name that TinyKV uses, if it has this field.
@@ -145,7 +144,7 @@ pub enum FieldValue {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowValue {
-    /// The value of the row, as it is stored.
+    /// The encoded value.
     pub bytes: Bytes,
     /// CRC-32 (IEEE) over the encoded key and `bytes`.
     pub crc: u32,
@@ -171,9 +170,9 @@ pub enum RowOp {
 /// An atomic disk transaction. Its last operation writes [`RowKey::LastCycle`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DiskWrite {
-    /// One more than that of the previous write.
+    /// The transaction number, one greater than the previous write's.
     pub cycle: Cycle,
-    /// They take effect in this order.
+    /// The operations, applied in order.
     pub ops: Vec<RowOp>,
 }
 

@@ -1,17 +1,18 @@
-//! Ids of the events of a run.
+//! Event identifiers.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// The id of an event. It is unique in the whole history of a cluster.
+/// Identifies an event uniquely within a cluster's entire history.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
 pub struct EventId {
-    /// Counts the starts of the conductor, from 1.
+    /// The number of times the conductor has started, beginning at 1.
     pub segment: u32,
-    /// Counts the events since that start, from 1. Zero is the start itself.
+    /// The event's sequence number within the segment, beginning at 1. Zero denotes the start
+    /// itself.
     pub seq: u64,
 }
 
@@ -32,13 +33,13 @@ impl fmt::Display for EventId {
     }
 }
 
-/// The id of a message, reply or fact: the event that caused it, and a number.
+/// Identifies a message, reply or fact by the event that produced it and a sequence number.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
 pub struct MadeBy {
     pub event: EventId,
-    /// Counts everything that the event caused, from 0, in the order of stores and outputs.
+    /// The zero-based position among everything the event produced, ordered by store and output.
     pub nth: u32,
 }
 

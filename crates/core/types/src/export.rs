@@ -1,6 +1,7 @@
-//! The file for downloaded disks. `cargo xtask check-disk` reads it.
+//! The file format for exported disks, which `cargo xtask check-disk` reads.
 //!
-//! It has magic bytes, a version, and then the disks as postcard bytes. Rows contain checksums.
+//! A file consists of magic bytes, a version and the postcard-encoded disks. Each row has its own
+//! checksum.
 
 use crate::{
     codec::{self, DecodeError},
@@ -11,29 +12,29 @@ use crate::{
 /// The first bytes of the file.
 pub const MAGIC: [u8; 8] = *b"RPDISKS\0";
 
-/// The version of the file's layout. Rows have their own version, [`crate::disk::DISK_VERSION`].
+/// The file format version. Rows are versioned separately by [`crate::disk::DISK_VERSION`].
 pub const VERSION: u32 = 4;
 
 const VERSION_BYTES: usize = size_of::<u32>();
 
-/// Why a file of disks cannot be read.
+/// An error reading an export file.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ExportError {
     /// The bytes do not start with [`MAGIC`].
     #[error("this is not a file of exported disks")]
     NotAnExport,
-    /// Another version of the playground wrote the file.
+    /// The file was written by a different version of the playground.
     #[error("the file has layout {found} and this build reads {VERSION}; use its build")]
     OtherVersion {
         /// The version in the file.
         found: u32,
     },
-    /// The file is damaged or cut off.
+    /// The file is corrupt or truncated.
     #[error(transparent)]
     Damaged(#[from] DecodeError),
 }
 
-/// Makes a file of disks.
+/// Encodes `disks` as an export file.
 #[must_use]
 pub fn encode(disks: &[(StoreId, DiskImage)]) -> Vec<u8> {
     let mut bytes = MAGIC.to_vec();
@@ -42,11 +43,11 @@ pub fn encode(disks: &[(StoreId, DiskImage)]) -> Vec<u8> {
     bytes
 }
 
-/// Reads a file of disks.
+/// Decodes an export file.
 ///
 /// # Errors
 ///
-/// [`ExportError`] for anything that [`encode`] of this version did not make.
+/// Returns [`ExportError`] if `bytes` was not produced by this version's [`encode`].
 pub fn decode(bytes: &[u8]) -> Result<Vec<(StoreId, DiskImage)>, ExportError> {
     let rest = bytes.strip_prefix(&MAGIC).ok_or(ExportError::NotAnExport)?;
     let Some((version, disks)) = rest.split_first_chunk::<VERSION_BYTES>() else {
@@ -68,13 +69,13 @@ mod tests {
     }
 
     #[test]
-    fn disks_come_back_as_they_were() {
+    fn export_round_trips() {
         assert_eq!(decode(&encode(&one_disk())), Ok(one_disk()));
         assert_eq!(decode(&encode(&[])), Ok(Vec::new()));
     }
 
     #[test]
-    fn what_is_no_export_is_refused() {
+    fn invalid_export_is_rejected() {
         assert_eq!(decode(b"RPDISK"), Err(ExportError::NotAnExport));
         assert_eq!(decode(&MAGIC), Err(ExportError::NotAnExport));
         let mut newer = encode(&one_disk());

@@ -1,11 +1,11 @@
-//! A fast hash of events and outputs, for the hash of a run.
+//! A fast hash of events and outputs, used to compute the run hash.
 //!
-//! There are thousands of them in each virtual second. So values are hashed without being encoded:
-//! each number is mixed in as a word of 64 bits. Every step is reversible, so two runs that differ
-//! once have different hashes from then on. The hash is equal natively and in WebAssembly.
-//! `std::hash` is not, because it hashes lengths with the size of a pointer.
+//! There are thousands of events per virtual second, so values are hashed directly instead of being
+//! encoded first: each number is mixed in as a 64-bit word. Every step is invertible, so two runs
+//! that differ once have different hashes from then on. Native and WebAssembly builds produce the
+//! same hash, unlike `std::hash`, which hashes lengths as `usize`.
 //!
-//! It does not protect against people who construct two values with the same hash.
+//! This is not a cryptographic hash and does not resist deliberate collisions.
 
 use std::fmt::Display;
 
@@ -14,14 +14,14 @@ use serde::{
     ser::{self, Serializer},
 };
 
-/// 2^64 divided by the golden ratio, made odd: its products spread the bits of small numbers well.
+/// 2^64 divided by the golden ratio, rounded to odd. Multiplying by it mixes small numbers well.
 const ODD: u64 = 0x9e37_79b9_7f4a_7c15;
 
-/// The hash of a value.
+/// Returns the fingerprint of `value`.
 ///
 /// # Panics
 ///
-/// Never for the types of this workspace: only a value that cannot be serialised has no hash.
+/// Panics if `value` contains a float, or a sequence or map of unknown length.
 #[must_use]
 pub fn of<T: Serialize + ?Sized>(value: &T) -> u64 {
     chain(0, value)
@@ -31,7 +31,7 @@ pub fn of<T: Serialize + ?Sized>(value: &T) -> u64 {
 ///
 /// # Panics
 ///
-/// As [`of`].
+/// See [`of`].
 #[must_use]
 pub fn chain<T: Serialize + ?Sized>(before: u64, value: &T) -> u64 {
     let mut words = Words(before);
@@ -41,7 +41,7 @@ pub fn chain<T: Serialize + ?Sized>(before: u64, value: &T) -> u64 {
     words.0
 }
 
-/// The state of the hash.
+/// The hasher state.
 struct Words(u64);
 
 impl Words {
@@ -70,7 +70,7 @@ impl Words {
     }
 }
 
-/// Why a value has no hash.
+/// The error for a value that cannot be hashed.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
 struct Unfit(String);
@@ -81,7 +81,7 @@ impl ser::Error for Unfit {
     }
 }
 
-/// Each number becomes one word.
+/// Implements serializer methods that hash a number as one word.
 macro_rules! numbers {
     ($($method:ident: $number:ty),* $(,)?) => {
         $(
@@ -250,7 +250,7 @@ impl Serializer for &mut Words {
         Ok(self)
     }
 
-    /// As in `codec`, so that types with two representations use the compact one.
+    /// Returns `false`, as in `codec`, so that types use their compact representation.
     fn is_human_readable(&self) -> bool {
         false
     }
@@ -324,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn values_that_differ_have_different_hashes() {
+    fn distinct_values_have_distinct_hashes() {
         let hashes = [
             of(&Shape::Empty),
             of(&Shape::One(0)),
@@ -348,7 +348,7 @@ mod tests {
     }
 
     #[test]
-    fn every_bit_of_every_number_counts_wherever_it_stands() {
+    fn every_input_bit_affects_the_hash() {
         let numbers = [0_u64; 32];
         let mut seen = BTreeSet::from([of(&numbers)]);
         for place in 0..numbers.len() {
@@ -361,14 +361,14 @@ mod tests {
     }
 
     #[test]
-    fn hashes_are_the_same_in_every_build() {
+    fn hashes_are_stable_across_builds() {
         let value = (StoreId::new(3), RegionId::new(7), "word", Some(-5_i32));
         assert_eq!(of(&value), 2_507_742_605_173_006_985);
         assert_ne!(chain(1, &value), chain(2, &value));
     }
 
     #[test]
-    fn fractions_have_none() {
+    fn floats_are_rejected() {
         let refused = 0.5_f64.serialize(&mut Words(0));
         assert!(refused.is_err());
     }

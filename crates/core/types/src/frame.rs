@@ -1,7 +1,7 @@
-//! A frame: what the page draws of a cluster at one instant.
+//! Frames: the cluster state that the page renders at one instant.
 //!
-//! The conductor makes frames from what really happened: the stores from their facts, the messages
-//! from its own queue. The page must not draw anything later than the newest frame.
+//! The conductor builds store state from the stores' facts and messages from its own queue. The
+//! page must not render anything later than the newest frame.
 
 use serde::{Deserialize, Serialize};
 
@@ -32,28 +32,27 @@ pub struct Frame {
     pub run_hash: u64,
     pub pace: Pace,
     pub settings: Settings,
-    /// The newest known version of the shown region.
+    /// The latest known version of the displayed region.
     pub region: Region,
-    /// All regions, in the order of keys.
+    /// All regions, in key order.
     pub regions: Vec<RegionFrame>,
-    /// Absent if the cluster has no scheduler.
+    /// The scheduler's process state, or `None` if the cluster has no scheduler.
     pub scheduler: Option<Life>,
-    /// The stores, by id. Their Raft state is that of the shown region.
+    /// The stores, sorted by ID. Their Raft state refers to the displayed region.
     pub stores: Vec<StoreFrame>,
-    /// The messages in flight, by id.
+    /// The in-flight messages, sorted by ID.
     pub messages: Vec<MessageFrame>,
     /// Messages that were lost in the last [`LOST_SHOWN_US`] of virtual time.
     pub lost: Vec<LostMessage>,
     /// The groups of a partition; empty if there is none.
     pub cut: Vec<Vec<StoreId>>,
-    /// The blocked links, from sender to receiver.
+    /// The blocked links, as (sender, receiver) pairs.
     pub blocked: Vec<(StoreId, StoreId)>,
-    /// The links that do not follow the settings.
+    /// The links that override the cluster settings.
     pub links: Vec<OwnLink>,
     /// The newest operations, oldest first; at most [`OPERATIONS_SHOWN`].
     pub operations: Vec<OperationFrame>,
-    /// Where leaders appended the newest operations to their logs, oldest first; at most
-    /// [`OPERATIONS_SHOWN`].
+    /// The log positions of the most recent operations, oldest first; at most [`OPERATIONS_SHOWN`].
     pub logged: Vec<LoggedOperation>,
     /// All pending administrative requests and the most recent finished ones, oldest first.
     pub admin: Vec<AdminOperation>,
@@ -64,12 +63,12 @@ pub struct Frame {
     pub facts_skipped: u64,
     /// The checkers' verdicts so far. The conductor's caller fills in `history`.
     pub checks: Checks,
-    /// The newest messages that arrived since the previous frame, in that order; at most
-    /// [`ARRIVED_SHOWN`]. Many are in flight for less time than there is between two frames.
+    /// The most recent messages delivered since the previous frame, in arrival order; at most
+    /// [`ARRIVED_SHOWN`]. Many messages are sent and delivered between two frames.
     pub arrived: Vec<MessageFrame>,
 }
 
-/// Frames contain a lost message for this long, in microseconds of virtual time.
+/// How long a lost message remains in frames, in microseconds of virtual time.
 pub const LOST_SHOWN_US: u64 = 400_000;
 pub const ARRIVED_SHOWN: usize = 256;
 pub const OPERATIONS_SHOWN: usize = 64;
@@ -79,46 +78,46 @@ pub const ENTRIES_SHOWN: usize = 32;
 /// How fast virtual time passes. The conductor has no real clock, so its caller fills this in.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Pace {
-    /// False while it is paused.
+    /// `false` while the cluster is paused.
     pub running: bool,
-    /// The chosen speed, in thousandths of real time: 10 to 10,000.
+    /// The requested speed, in thousandths of real time, from 10 to 10,000.
     pub asked_permille: u32,
-    /// The speed of the last second, in thousandths of real time.
+    /// The speed achieved over the last second, in thousandths of real time.
     pub reached_permille: u32,
     /// Real milliseconds since the conductor started.
     pub real_ms: u64,
-    /// The work of the host, such as a disk write, for which the virtual clock has stopped.
+    /// The host operation, such as a disk write, that is blocking virtual time.
     pub held_by: Option<Owed>,
 }
 
-/// A real event that virtual time waits for.
+/// A host operation that must complete before virtual time can advance.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Owed {
-    /// A store's answer to an envelope.
+    /// A store's response to an envelope.
     Answer { store: StoreId },
-    /// A store's disk.
+    /// A store's disk write.
     Disk { store: StoreId, cycle: Cycle },
-    /// A starting store that still loads its disk.
+    /// A store loading its disk at startup.
     Load { store: StoreId },
 }
 
 /// The state of a store's process.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Life {
-    /// It waits until its previous process has ended, and then loads its disk.
+    /// Waiting for the previous process to exit, or loading the disk.
     Starting,
     Up,
-    /// It has not answered for at least 100 ms of real time.
+    /// Unresponsive for at least 100 ms of real time.
     Late,
-    /// A person paused it.
+    /// Paused by the user.
     Paused,
-    /// A person crashed it.
+    /// Crashed by the user.
     Crashed,
-    /// It ended itself.
+    /// Stopped because of a fatal error.
     Stopped(Stop),
 }
 
-/// A region in the overview of all keys.
+/// A region in the key space overview.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionFrame {
     /// The newest version that a peer has reported.
@@ -127,83 +126,83 @@ pub struct RegionFrame {
     pub leader: Option<StoreId>,
     /// The leader's term.
     pub term: Term,
-    /// The size of its keys and values in bytes, from the leader's last heartbeat to the scheduler.
+    /// The size of the region's keys and values in bytes, from the leader's last region heartbeat.
     pub size: Option<u64>,
     /// The learners in the newest membership that a peer has applied.
     pub learners: Vec<PeerId>,
-    /// Present during joint consensus.
+    /// The old and new voters, or `None` outside joint consensus.
     pub joint: Option<JointVoters>,
 }
 
-/// A store, and its peer of the shown region.
+/// A store and its peer of the displayed region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreFrame {
     pub id: StoreId,
     /// While the store is down, the fields below show its last known state.
     pub life: Life,
     pub incarnation: Incarnation,
-    /// The name of the injected bug; absent for the correct rules.
+    /// The name of the injected bug, or `None` for the correct rules.
     pub rules: Option<String>,
-    /// The bug that the store last reported to use. It differs from `rules` while the store is down
-    /// or the change is in flight.
+    /// The injected bug that the store last reported. Differs from `rules` while the store is down
+    /// or a change is in flight.
     pub rules_in_force: Option<String>,
-    /// Its peer of the shown region; absent if it has none.
+    /// The store's peer of the displayed region, if any.
     pub peer: Option<PeerId>,
     /// The number of regions with a peer on this store.
     pub regions: u64,
-    /// Those regions, by id, with the role of the store's own peer in each.
+    /// Those regions, sorted by ID, with the local peer's role in each.
     pub roles: Vec<(RegionId, Role)>,
     /// The membership that its peer has applied, or `None` if the peer has not reported one.
     pub members: Option<Members>,
     pub role: Role,
     pub term: Term,
-    /// The store that it voted for in this term.
+    /// The store that this peer voted for in the current term.
     pub vote: Option<StoreId>,
     pub leader: Option<StoreId>,
     /// The last entry that was compacted.
     pub truncated: LogPosition,
-    /// The last entry.
+    /// The last log entry.
     pub last: LogPosition,
-    /// The index of the last entry on the disk.
+    /// The index of the last persisted entry.
     pub durable: LogIndex,
     pub commit: LogIndex,
     /// The applied index in memory.
     pub applied: LogIndex,
-    /// The applied index on the disk.
+    /// The persisted applied index.
     pub flushed: LogIndex,
-    /// Its newest entries, oldest first; at most [`ENTRIES_SHOWN`].
+    /// The newest log entries, oldest first; at most [`ENTRIES_SHOWN`].
     pub entries: Vec<EntryBrief>,
-    /// The start and the end of the election timeout. Absent if no timer runs.
+    /// The election timer's start time and deadline, or `None` if it is not running.
     pub timer: Option<(VirtualTime, VirtualTime)>,
-    /// For a candidate: the voters that answered, and whether they granted their vote.
+    /// For a candidate: the voters that responded, and whether each granted its vote.
     pub votes: Vec<(StoreId, bool)>,
     /// For a leader: the match index and the next index of each store.
     pub progress: Vec<(StoreId, LogIndex, LogIndex)>,
     /// For a leader: when it last received a message of this region from each store.
     pub received_at: Vec<(StoreId, VirtualTime)>,
-    /// The open disk transaction.
+    /// The disk transaction in progress.
     pub writing: Option<Cycle>,
     /// Disk transactions in the last second of virtual time.
     pub writes_per_second: u32,
-    /// While its disk is full, the open write fails and is tried again.
+    /// Whether the disk is full. While it is, the pending write fails and is retried.
     pub disk_full: bool,
     pub clock_rate: ClockRate,
-    /// The moment of the store's planned crash, if it has one.
+    /// The store's scheduled crash point, if any.
     pub crashes_at: Option<CrashMoment>,
 }
 
 /// The membership of a region as one peer has applied it. It may be older than the region's.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Members {
-    /// The stores of all voters, old and new, sorted by id.
+    /// The stores of all old and new voters, sorted by ID.
     pub voters: Vec<StoreId>,
-    /// Present during joint consensus.
+    /// The old and new voters, or `None` outside joint consensus.
     pub joint: Option<JointVoters>,
     /// Whether the peer itself is a learner.
     pub is_learner: bool,
 }
 
-/// A message in flight, from the conductor's queue.
+/// An in-flight message from the conductor's queue.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MessageFrame {
     pub id: MadeBy,
@@ -214,15 +213,15 @@ pub struct MessageFrame {
     pub term: Term,
     pub detail: MessageDetail,
     pub sent: VirtualTime,
-    /// When it arrives. For a held message, when it would have arrived.
+    /// The arrival time. For a held message, the time at which it would have arrived.
     pub due: VirtualTime,
-    /// Whether it is the second copy of a duplicated message.
+    /// Whether this is the second copy of a duplicated message.
     pub duplicate: bool,
-    /// Present while it is held and does not move.
+    /// Set while the message is held.
     pub held: Option<Held>,
 }
 
-/// Since when and why a message is held.
+/// When and why a message was held.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Held {
     pub since: VirtualTime,
@@ -232,18 +231,18 @@ pub struct Held {
 /// Why a message is held.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Holder {
-    /// A person holds it.
+    /// Held by the user.
     Hand,
-    /// Its link is clogged.
+    /// Queued on a clogged link.
     Link,
 }
 
-/// The most important content of a message.
+/// A summary of a message's payload.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MessageDetail {
-    /// Only its kind and term matter.
+    /// No details beyond the kind and term.
     Plain,
-    /// Entries from the first index up to the second one.
+    /// The first and last index of the entries.
     Entries(LogIndex, LogIndex),
     /// Whether the vote was granted.
     Vote(bool),
@@ -252,11 +251,11 @@ pub enum MessageDetail {
     /// The log does not match.
     Rejected,
     Commit(LogIndex),
-    /// A chunk of a snapshot, counted from one.
+    /// The number of a snapshot chunk, starting at 1.
     Chunk(u32),
 }
 
-/// A message that did not arrive.
+/// A message that was dropped.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LostMessage {
     pub message: MessageFrame,
@@ -264,42 +263,42 @@ pub struct LostMessage {
     pub reason: LossReason,
 }
 
-/// Why a message did not arrive.
+/// The reason why a message was dropped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LossReason {
     /// The network is partitioned, or the link is blocked.
     Cut,
-    /// The link loses some messages at random.
+    /// Random packet loss on the link.
     Chance,
     /// The receiver is down.
     Down,
-    /// Too many messages waited for the link.
+    /// The link's queue overflowed.
     Full,
-    /// A person dropped it.
+    /// Dropped by the user.
     Hand,
 }
 
-/// A fact or an action, for the answers of *Why?* and for the timeline.
+/// A fact or an action, as shown in *Why?* explanations and on the timeline.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Happening {
     Fact(Box<FactFrame>),
     Act {
         at: VirtualTime,
-        /// The last event before it.
+        /// The last event before the action.
         event: EventId,
         action: Action,
     },
 }
 
-/// The subject of the question *Why?*.
+/// The subject of a *Why?* query.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WhyTopic {
     /// The role of a store, or why it is down or has no replica.
     Role(StoreId),
     /// The vote of a store in its term, or why it has none.
     Vote(StoreId),
-    /// A fact that a store reported because of this event: it became a leader or candidate, voted,
-    /// refused a message, or destroyed its peer.
+    /// A fact that a store reported in response to this event: it became leader or candidate,
+    /// voted, rejected a message, or destroyed its peer.
     Report(StoreId, EventId),
     /// Why the region has no leader.
     NoLeader,
@@ -316,46 +315,46 @@ pub enum WhyTopic {
 pub struct OperationFrame {
     pub id: OperationId,
     pub command: Command,
-    /// The only store to ask, if a person chose one.
+    /// The store that the user directed the operation to, if any.
     pub via: Option<StoreId>,
-    /// The store that was asked last.
+    /// The store that the latest attempt was sent to.
     pub asked: Option<StoreId>,
-    /// How often it was sent.
+    /// The number of attempts.
     pub sendings: u32,
     pub submitted: VirtualTime,
     pub state: OperationState,
 }
 
-/// A leader has appended an operation to its log.
+/// An operation that a leader has appended to its log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedOperation {
     pub operation: OperationId,
     pub region: RegionId,
-    /// The entry. Another leader can overwrite it later.
+    /// The entry's position. A later leader can still overwrite it.
     pub at: LogPosition,
 }
 
-/// The state of an operation, as its client knows it.
+/// The state of an operation from the client's point of view.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OperationState {
-    /// The client waits for an answer, or for a leader.
+    /// Waiting for a response or for a leader.
     Open,
-    /// It was carried out.
+    /// The operation succeeded.
     Done {
-        /// When the answer arrived.
+        /// When the response arrived.
         at: VirtualTime,
         result: CommandResult,
     },
-    /// It was not carried out and never will be.
+    /// The operation was not executed and never will be.
     Failed {
-        /// When the client learned this.
+        /// When the client detected the failure.
         at: VirtualTime,
         error: ReplyError,
     },
-    /// No answer arrived in time. The operation may have been carried out, or may be later. A late
-    /// answer still changes this state.
+    /// The operation timed out. It may have been executed, or may still be. A late response updates
+    /// this state.
     Unknown { since: VirtualTime },
-    /// The client gave up. It never reached a store that could carry it out.
+    /// The client gave up without reaching a store that could execute the operation.
     NeverSent {
         /// When the client gave up.
         at: VirtualTime,

@@ -1,17 +1,17 @@
-//! Ids and indexes: whole numbers below 2^53, which JavaScript can represent exactly.
+//! IDs and indexes. All are integers below 2^53, so JavaScript can represent them exactly.
 
 use std::fmt;
 
 use serde::Deserialize;
 
-/// The largest value of any id, index or instant: 2^53 - 1, JavaScript's largest exact integer.
+/// The maximum value of any ID, index or timestamp: 2^53 - 1 (`Number.MAX_SAFE_INTEGER`).
 pub const MAX_SAFE: u64 = (1 << 53) - 1;
 
-/// A number is too large for an id.
+/// The error returned when a number exceeds `MAX_SAFE`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("{value} is above {MAX_SAFE}, the largest number that this field can hold")]
 pub struct OutOfRange {
-    /// The number that was refused.
+    /// The rejected value.
     pub value: u64,
 }
 
@@ -25,7 +25,7 @@ macro_rules! number {
         pub struct $name(u64);
 
         impl serde::Serialize for $name {
-            // Most encoded values are such numbers, so this is a hot path.
+            // Most encoded values are IDs or indexes, so this is a hot path.
             #[inline]
             fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
                 serializer.serialize_u64(self.0)
@@ -35,31 +35,31 @@ macro_rules! number {
         impl $name {
             pub const ZERO: Self = Self(0);
 
-            /// Wraps a number that is known to fit.
+            /// Wraps a value that is known to be in range.
             ///
             /// # Panics
             ///
-            /// When `value` is above [`MAX_SAFE`](crate::id::MAX_SAFE). Use `try_from` for
-            /// numbers from outside.
+            /// Panics if `value` exceeds [`MAX_SAFE`](crate::id::MAX_SAFE). Use `try_from` for
+            /// untrusted input.
             #[must_use]
             pub const fn new(value: u64) -> Self {
                 assert!(value <= $crate::id::MAX_SAFE, "number above 2^53 - 1");
                 Self(value)
             }
 
-            /// The bare number.
+            /// Returns the underlying integer.
             #[must_use]
             pub const fn get(self) -> u64 {
                 self.0
             }
 
-            /// The number after this one.
+            /// Returns `self + 1`.
             #[must_use]
             pub const fn next(self) -> Self {
                 Self::new(self.0 + 1)
             }
 
-            /// The number before this one, or zero.
+            /// Returns `self - 1`, saturating at zero.
             #[must_use]
             pub const fn prev(self) -> Self {
                 Self(self.0.saturating_sub(1))
@@ -70,7 +70,7 @@ macro_rules! number {
                 Self::new(self.0 + more)
             }
 
-            /// `self - other`, or zero if `other` is larger.
+            /// Returns `self - other`, saturating at zero.
             #[must_use]
             pub const fn since(self, other: Self) -> u64 {
                 self.0.saturating_sub(other.0)
@@ -105,31 +105,31 @@ macro_rules! number {
 pub(crate) use number;
 
 number! {
-    /// A store: a node of the cluster, with its own disk. Counts from 1. Ids are never reused.
+    /// Identifies a store: a cluster node with its own disk. IDs start at 1 and are never reused.
     StoreId, "S"
 }
 impl StoreId {
-    /// The scheduler's node. It is no store, but it has a disk and a clock like one.
+    /// The scheduler's node. It is not a store, but it also has a disk and a clock.
     pub const SCHEDULER: Self = Self::ZERO;
 }
 number! {
-    /// A region: a range of keys with its Raft group. Counts from 1. Ids are never reused.
+    /// Identifies a region: a key range and its Raft group. IDs start at 1 and are never reused.
     RegionId, "R"
 }
 number! {
-    /// A peer: the replica of a region on a store. Counts from 1. Ids are never reused.
+    /// Identifies a peer: one replica of a region. IDs start at 1 and are never reused.
     PeerId, "P"
 }
 number! {
-    /// A client of the key-value service.
+    /// Identifies a client of the key-value service.
     ClientId, "C"
 }
 number! {
-    /// Counts the starts of a store, from 1.
+    /// The number of times a store has started, beginning at 1.
     Incarnation, ""
 }
 number! {
-    /// The number of a disk transaction of a store, from 1. Zero means that there was none.
+    /// The sequence number of a store's disk transaction, starting at 1. Zero means none.
     Cycle, ""
 }
 
@@ -138,7 +138,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_number_that_javascript_cannot_hold_is_refused() {
+    fn values_above_max_safe_are_rejected() {
         assert_eq!(StoreId::try_from(MAX_SAFE).map(StoreId::get), Ok(MAX_SAFE));
         assert_eq!(
             StoreId::try_from(MAX_SAFE + 1),
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_print_as_people_name_them() {
+    fn ids_display_with_prefix() {
         assert_eq!(StoreId::new(2).to_string(), "S2");
         assert_eq!(RegionId::new(7).to_string(), "R7");
     }

@@ -18,61 +18,62 @@ use crate::{
     view::Fact,
 };
 
-/// The configuration of a starting store. It comes before the first envelope.
+/// A store's startup configuration, delivered before the first envelope.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BootConfig {
     pub store: StoreId,
     pub incarnation: Incarnation,
-    /// The seed of its random stream, made from (cluster seed, store, incarnation).
+    /// The store's RNG seed, derived from the cluster seed, store ID and incarnation.
     pub seed: u64,
-    /// The first region, for an empty disk.
+    /// The region to bootstrap if the disk is empty.
     pub first_region: Region,
     pub options: StoreOptions,
     pub scheduler: SchedulerOptions,
-    /// The name of the injected bug; absent for the correct rules.
+    /// The name of the injected bug, or `None` for the correct rules.
     pub rules: Option<String>,
 }
 
-/// The settings for stores.
+/// The settings that apply to a store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreOptions {
-    /// The length of a raft tick, in microseconds of store time.
+    /// The length of a Raft tick, in microseconds of store time.
     pub tick_us: u64,
-    /// Ticks between two heartbeats of a leader.
+    /// The Raft heartbeat interval, in ticks.
     pub heartbeat_ticks: u32,
-    /// The shortest election timeout, in ticks. Each timeout is drawn from `[election_ticks,
-    /// 2 * election_ticks)`.
+    /// The minimum election timeout, in ticks. Each timeout is chosen at random from
+    /// `[election_ticks, 2 * election_ticks)`.
     pub election_ticks: u32,
     pub dialect: Dialect,
-    /// With more applied entries than this, the leader proposes to compact the log (TinyKV:
-    /// `RaftLogGcCountLimit`). Zero turns it off.
+    /// The number of applied entries above which the leader proposes log compaction (TinyKV:
+    /// `RaftLogGcCountLimit`). Zero disables it.
     pub log_gc_entries: u64,
-    /// With more bytes of log than this, a peer compacts its own log (MIT 6.824: `maxraftstate`).
-    /// Zero turns it off.
+    /// The log size in bytes above which a peer compacts its own log (MIT 6.824: `maxraftstate`).
+    /// Zero disables it.
     pub max_raft_state_bytes: u64,
-    /// With more bytes of keys and values than this, a region is split (TinyKV: `RegionMaxSize`).
-    /// Zero turns it off.
+    /// The size of keys and values in bytes above which a region is split (TinyKV:
+    /// `RegionMaxSize`). Zero disables automatic splits.
     pub region_max_bytes: u64,
-    /// The size of the first part after a split (TinyKV: `RegionSplitSize`).
+    /// The target size in bytes of the left region after a split (TinyKV: `RegionSplitSize`).
     pub region_split_bytes: u64,
-    /// Ticks between two checks of a region's size.
+    /// The interval between split checks, in ticks.
     pub split_check_ticks: u32,
-    /// Ticks between two heartbeats of a region to the scheduler.
+    /// The interval between region heartbeats to the scheduler, in ticks.
     pub region_heartbeat_ticks: u32,
-    /// Ticks between two heartbeats of the store to the scheduler; zero if there is no scheduler.
+    /// The interval between store heartbeats to the scheduler, in ticks. Zero if there is no
+    /// scheduler.
     pub store_heartbeat_ticks: u32,
-    /// With more peers than this, idle regions hibernate (TiKV: hibernate regions). Zero turns it
-    /// off.
+    /// The number of peers on the store above which idle regions hibernate (TiKV: Hibernate
+    /// Region). Zero disables hibernation.
     pub hibernate_above: u32,
     pub read_mode: ReadMode,
-    /// The largest chunk of a snapshot, in bytes. A smaller snapshot is sent within its message.
+    /// The maximum size of a snapshot chunk, in bytes. A smaller snapshot is sent inline.
     pub snapshot_chunk_bytes: u32,
 }
 
 /// All inputs of one store at one instant.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Envelope {
-    /// The store's own clock. The store computes from it how many ticks have passed.
+    /// The store's local time, from which it derives the number of elapsed ticks.
     pub now: StoreTime,
     /// Empty if only time has passed.
     pub inputs: Vec<Delivered>,
@@ -88,60 +89,60 @@ pub struct Delivered {
 /// One input of a store.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Input {
-    /// The time in [`Output::wake_at`] has come.
+    /// The deadline in [`Output::wake_at`] has been reached.
     Wake,
     Message(StoreMessage),
     Request(Request),
     /// The write of this cycle is durable.
     Durable(Cycle),
     Admin(AdminRequest),
-    /// For a store: new options. Some of them cannot change while it runs, and are ignored.
+    /// New options for a store. Options that cannot change at runtime are ignored.
     Options(StoreOptions),
-    /// For a store.
+    /// A message from the scheduler to a store.
     FromScheduler(FromScheduler),
-    /// For the scheduler.
+    /// A message from a store to the scheduler.
     ToScheduler {
         from: StoreId,
         message: ToScheduler,
     },
-    /// For the scheduler: a client looks for the region of a key.
+    /// A client's request to the scheduler to look up the region of a key.
     FindRoute(RouteRequest),
-    /// For the scheduler: a request of a person.
+    /// A user's request to the scheduler.
     Operator(OperatorRequest),
-    /// For the scheduler: new options.
+    /// New options for the scheduler.
     SchedulerOptions(SchedulerOptions),
-    /// Use the injected bug with this name from now on, or the correct rules.
+    /// Switches to the named injected bug, or to the correct rules if `None`.
     Rules(Option<String>),
 }
 
-/// The results of an [`Envelope`]. The store has already held back what must wait for its disk, so
-/// the host can send everything at once.
+/// The result of processing an [`Envelope`]. The store withholds anything that must wait for a disk
+/// write, so the host can send all output immediately.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Output {
-    /// The next disk transaction. The store starts no other until this one is durable. The host and
-    /// the conductor share it.
+    /// The next disk transaction. The store does not start another until this one is durable.
+    /// Shared between the host and the conductor.
     pub write: Option<Arc<DiskWrite>>,
     /// Messages to other stores.
     pub messages: Vec<StoreMessage>,
-    /// Answers to clients.
+    /// Responses to clients.
     pub replies: Vec<Reply>,
     pub to_scheduler: Vec<ToScheduler>,
-    /// Messages of the scheduler, each with its receiver.
+    /// Messages from the scheduler, each with its destination store.
     pub from_scheduler: Vec<(StoreId, FromScheduler)>,
-    /// The scheduler's answers to clients.
+    /// The scheduler's responses to route requests.
     pub routes: Vec<RouteReply>,
     pub admin_replies: Vec<AdminReply>,
-    /// In the order in which they happened.
+    /// Facts, in the order in which they occurred.
     pub facts: Vec<Fact>,
-    /// When to send [`Input::Wake`], unless another input comes earlier. This replaces the time of
-    /// the previous output.
+    /// When to send [`Input::Wake`] if no other input arrives first. Replaces the deadline from the
+    /// previous output.
     pub wake_at: Option<StoreTime>,
-    /// Present if the store ended itself. It gets no more inputs.
+    /// Set if the store stopped because of a fatal error. It receives no further input.
     pub stop: Option<Stop>,
 }
 
 impl Output {
-    /// Empties it and keeps its allocations.
+    /// Clears the output but keeps its allocations.
     pub fn clear(&mut self) {
         self.write = None;
         self.messages.clear();
@@ -156,13 +157,13 @@ impl Output {
     }
 }
 
-/// Why a store ended itself. Other stores continue.
+/// A fatal error that stops one store. Other stores keep running.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Stop {
     /// A row's checksum does not match.
     #[error("a row of {} is corrupt: {reason}", table.name())]
     CorruptRow { table: Table, reason: String },
-    /// The rows of a region contradict each other.
+    /// A region's rows are inconsistent with each other.
     #[error("the disk of {region} contradicts itself: {reason}")]
     InconsistentDisk { region: RegionId, reason: String },
     /// The disk was written by a newer version of the playground.
@@ -179,14 +180,14 @@ pub enum Stop {
         /// The term of the entry in the message.
         term: Term,
     },
-    /// Committed entries did not come in order. Applying them would make the replicas differ.
+    /// Committed entries arrived out of order. Applying them would make the replicas diverge.
     #[error("{region}: entry {found} is to be applied where {expected} comes next")]
     EntriesSkipped {
         region: RegionId,
         expected: LogIndex,
         found: LogIndex,
     },
-    /// The store's code panicked. This is a bug of the playground.
+    /// The store panicked, which is a bug in the playground.
     #[error("panic: {message}")]
     Panic { message: String },
 }

@@ -1,4 +1,4 @@
-//! Changes of several voters at once: joint consensus (paper, section 6).
+//! The voter sets of a joint configuration (paper, section 6).
 
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +9,7 @@ use crate::{
     store::Region,
 };
 
-/// The stores of a region's old and new voters during joint consensus, sorted by id.
+/// The stores of a region's old and new voters during joint consensus, sorted by ID.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JointVoters {
     pub old: Vec<StoreId>,
@@ -17,7 +17,7 @@ pub struct JointVoters {
 }
 
 impl JointVoters {
-    /// Absent unless `members` are a joint configuration.
+    /// Returns `None` unless `members` is a joint configuration.
     #[must_use]
     pub fn of(members: &ConfState, region: &Region) -> Option<Self> {
         let stores = |peers: &[PeerId]| {

@@ -18,10 +18,10 @@ pub enum LatencyShape {
 }
 
 impl LatencyShape {
-    /// In the order of their numbers in the settings.
+    /// All shapes, in the order of their numeric setting values.
     pub const ALL: [Self; 2] = [Self::Uniform, Self::LongTail];
 
-    /// The name in settings.
+    /// The name used in settings.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -31,28 +31,28 @@ impl LatencyShape {
     }
 }
 
-/// The properties of one directed link. They replace the settings with the same names, and have the
-/// same ranges.
+/// The properties of one directed link. They override the cluster settings of the same names and
+/// have the same ranges.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkPlan {
-    /// In milliseconds.
+    /// The minimum latency, in milliseconds.
     pub latency_ms_min: u64,
-    /// In milliseconds.
+    /// The maximum latency, in milliseconds.
     pub latency_ms_max: u64,
     pub latency_shape: LatencyShape,
-    /// Messages lost, in thousandths.
+    /// The probability that a message is lost, in thousandths.
     pub loss_permille: u64,
-    /// Messages delivered twice, in thousandths.
+    /// The probability that a message is delivered twice, in thousandths.
     pub duplicate_permille: u64,
-    /// Messages delayed so long that others can overtake them, in thousandths.
+    /// The probability that a message is delayed enough to be reordered, in thousandths.
     pub reorder_permille: u64,
     /// The bandwidth, in bytes per millisecond; zero for no limit.
     pub bytes_per_ms: u64,
-    /// Whether it keeps all messages and delivers none.
+    /// Whether the link queues all messages instead of delivering them.
     pub clogged: bool,
 }
 
-/// A link with its own properties.
+/// A link that overrides the cluster settings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OwnLink {
     pub from: StoreId,
@@ -61,7 +61,7 @@ pub struct OwnLink {
 }
 
 impl LinkPlan {
-    /// The properties that the settings give to all links.
+    /// Returns the default link properties defined by `settings`.
     #[must_use]
     pub fn of(settings: &Settings) -> Self {
         Self {
@@ -76,17 +76,17 @@ impl LinkPlan {
         }
     }
 
-    /// Whether nothing arrives over the link.
+    /// Whether the link delivers no messages at all.
     #[must_use]
     pub const fn is_closed(&self) -> bool {
         self.clogged || self.loss_permille >= 1_000
     }
 
-    /// Checks that all numbers are in their ranges.
+    /// Checks that all values are in range.
     ///
     /// # Errors
     ///
-    /// [`SettingError`], as for the settings with the same names.
+    /// Returns the same [`SettingError`] as the corresponding cluster setting would.
     pub fn validate(&self) -> Result<(), SettingError> {
         let settings = Settings {
             latency_ms_min: self.latency_ms_min,
@@ -106,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_link_has_the_ranges_of_the_settings() {
+    fn validate_uses_setting_ranges() {
         let plan = LinkPlan::of(&Settings::default());
         assert_eq!(plan.validate(), Ok(()));
         let spoil: [fn(&mut LinkPlan); 7] = [
@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn the_settings_of_all_links_are_those_of_each() {
+    fn plan_inherits_cluster_settings() {
         let mut settings = Settings::default();
         for (name, text) in [
             ("latency_shape", "long-tail"),

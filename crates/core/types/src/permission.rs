@@ -2,28 +2,28 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A group of actions that the parameter `allow` can name.
+/// A group of actions that can be listed in the `allow` parameter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Permission {
-    /// Crash stores, now or at a later moment.
+    /// Crash stores, immediately or at a scheduled point.
     Crash,
     /// Restart stores.
     Restart,
-    /// Pause stores, and resume them.
+    /// Pause and resume stores.
     Pause,
-    /// Separate stores by partitions and blocked links, and heal the network.
+    /// Partition the network, block links, and heal the network.
     Partition,
-    /// Read and write keys, also by a workload.
+    /// Read and write keys, and run workloads.
     Client,
     /// Start elections.
     Campaign,
     /// Transfer leadership.
     Transfer,
-    /// Hold, drop, delay and copy messages, and change links.
+    /// Hold, drop, delay and duplicate messages, and configure links.
     Messages,
     /// Split regions, move their replicas, and compact their logs.
     Regions,
-    /// Fill, damage and wipe disks.
+    /// Fill, stall, corrupt and wipe disks.
     Disks,
     /// Add and remove stores.
     Stores,
@@ -58,8 +58,8 @@ pub const WORDS: &str = "none, crash, restart, pause, partition, client, campaig
 pub const NONE: &str = "none";
 
 impl Permission {
-    /// Reads a value of `allow`: names with spaces between them, or [`NONE`]. Returns nothing if a
-    /// name is unknown, or if there is none.
+    /// Parses an `allow` value: space-separated names, or [`NONE`]. Returns `None` if the list is
+    /// empty or contains an unknown name.
     #[must_use]
     pub fn read_all(text: &str) -> Option<Vec<Self>> {
         if text == NONE {

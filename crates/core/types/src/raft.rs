@@ -25,32 +25,32 @@ number! {
     Term, "T"
 }
 number! {
-    /// An index in the log. The first entry has index 1. In a TinyKV region it has index 6, because
-    /// the log starts as if it had been truncated up to 5.
+    /// A log index. The first entry has index 1, or 6 in a TinyKV region, whose log starts as if
+    /// truncated at index 5.
     LogIndex, ""
 }
 
-/// The meaning of an entry's data.
+/// The type of an entry's payload.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum EntryKind {
-    /// A command of the state machine.
+    /// A state machine command.
     Normal,
-    /// An empty entry. A leader starts its term with one (paper, section 8). It also appends one if
-    /// a person sends a snapshot to a follower, so that the snapshot covers an entry that the
-    /// follower does not have, and if a client knows a newer epoch than the leader.
+    /// An empty entry. A leader appends one at the start of its term (paper, section 8), when the
+    /// user forces a snapshot (so that it covers an entry the follower does not have), and when a
+    /// client's epoch is newer than the leader's.
     NoOp,
     /// A membership change.
     ConfChange,
 }
 
-/// An entry of the log.
+/// A log entry.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     /// The term of the leader that created it.
     pub term: Term,
     pub index: LogIndex,
     pub kind: EntryKind,
-    /// The command. Clones share it.
+    /// The payload, shared between clones.
     pub data: Bytes,
 }
 
@@ -64,8 +64,8 @@ impl Entry {
     }
 }
 
-/// The index and term of an entry. They also identify the whole log up to there (paper, section
-/// 5.3: Log Matching Property).
+/// The index and term of an entry. By the Log Matching property, they also identify the whole log
+/// up to that entry (paper, section 5.3).
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
@@ -80,13 +80,13 @@ impl fmt::Display for LogPosition {
     }
 }
 
-/// The persistent state of a peer besides its log (paper, figure 2). Raft would be safe without
-/// `commit`, but with it a restarted peer can apply its entries at once.
+/// A peer's persistent state other than the log (paper, figure 2). Persisting `commit` is not
+/// required for safety, but it lets a restarted peer apply entries immediately.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct HardState {
     /// The latest term that this peer has seen.
     pub term: Term,
-    /// The candidate that got its vote in `term`.
+    /// The candidate that this peer voted for in `term`, if any.
     pub vote: Option<PeerId>,
     /// The highest index known to be committed.
     pub commit: LogIndex,
@@ -98,7 +98,7 @@ pub struct HardState {
 pub enum Role {
     #[default]
     Follower,
-    /// Asks whether it could win an election, before it increases its term (thesis, section 9.6).
+    /// Checks whether it could win an election before incrementing its term (thesis, section 9.6).
     PreCandidate,
     Candidate,
     Leader,
@@ -130,31 +130,31 @@ pub enum Preset {
     /// TinyKV: a no-op entry after an election, heartbeats without a log check, no pre-vote.
     #[default]
     TinyKv,
-    /// MIT 6.824 of 2021: no no-op entry, heartbeats are empty appends, the membership is fixed,
-    /// each peer compacts its own log, and clients have sessions.
+    /// MIT 6.824 (2021): no no-op entry, heartbeats as empty appends, fixed membership, per-peer
+    /// log compaction, and client sessions.
     Mit6824,
-    /// etcd: pre-vote, check-quorum, reads by index.
+    /// etcd: pre-vote, check quorum and ReadIndex reads.
     Etcd,
 }
 
-/// The differences between the variants of Raft. Each one is also a setting of a new cluster.
+/// The options in which Raft variants differ. Each is also a setting for new clusters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Dialect {
     /// Whether a new leader appends an empty entry (paper, section 8). TinyKV requires it, MIT
     /// 6.824 forbids it.
     pub no_op_on_election: bool,
-    /// Whether a heartbeat is an empty append, which also checks the log (paper, figure 2; MIT
-    /// 6.824). Otherwise it has its own type of message (TinyKV, etcd).
+    /// Whether heartbeats are empty appends, which also run the log consistency check (paper,
+    /// figure 2; MIT 6.824). Otherwise they are a separate message type (TinyKV, etcd).
     pub heartbeat_as_append: bool,
-    /// Whether a peer asks if it could win an election before it increases its term (thesis,
+    /// Whether a peer checks that it could win an election before incrementing its term (thesis,
     /// section 9.6).
     pub pre_vote: bool,
-    /// Whether a leader steps down if it cannot reach a quorum, and a peer refuses votes while it
-    /// hears from its leader (thesis, sections 4.2.3 and 6.2).
+    /// Whether a leader steps down if it cannot reach a quorum, and followers ignore vote requests
+    /// while their leader is active (thesis, sections 4.2.3 and 6.2).
     pub check_quorum: bool,
     /// Whether a leader that is no longer a voter steps down (etcd: `StepDownOnRemoval`).
     pub step_down_on_removal: bool,
-    /// Whether the membership of groups never changes (MIT 6.824).
+    /// Whether membership changes are disabled (MIT 6.824).
     pub fixed_membership: bool,
     /// Whether each peer compacts its own log, depending on its size in bytes (MIT 6.824:
     /// `maxraftstate`). Otherwise the leader decides for all peers, depending on the number of
@@ -184,7 +184,7 @@ impl Preset {
         }
     }
 
-    /// The name in files and links. It never changes.
+    /// The stable name used in files and links.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {

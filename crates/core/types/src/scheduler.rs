@@ -1,4 +1,4 @@
-//! Messages between the scheduler (TinyKV's placement driver) and stores, clients and people.
+//! Messages between the scheduler (TinyKV's placement driver) and stores, clients and users.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -11,30 +11,30 @@ use crate::{
     time::StoreTime,
 };
 
-/// The options of the scheduler. Names and defaults are those of TinyKV. Times are in microseconds.
+/// Scheduler options. Names and defaults follow TinyKV. Durations are in microseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SchedulerOptions {
     /// The number of replicas that each region should have.
     pub max_replicas: u64,
     /// Whether the scheduler moves replicas until all stores have a similar amount of data.
     pub balance_region: bool,
-    /// Whether it moves leaders until all stores lead a similar number of regions.
+    /// Whether the scheduler moves leaders until all stores lead a similar number of regions.
     pub balance_leader: bool,
-    /// Whether it replaces lost replicas, adds missing ones, and removes surplus ones.
+    /// Whether to replace lost replicas, add missing ones and remove extra ones.
     pub repair: bool,
     /// Whether a new replica joins as a learner and becomes a voter when it has caught up. In
     /// TinyKV it is a voter from the start.
     pub via_learner: bool,
-    /// A store counts as disconnected if it sends nothing for this long.
+    /// The time without a message after which a store is considered disconnected.
     pub disconnected_us: u64,
-    /// A store counts as down if it sends nothing for this long. Its replicas are then
+    /// The time without a message after which a store is considered down and its replicas are
     /// replaced.
     pub store_down_us: u64,
-    /// The time between two checks of all regions.
+    /// The interval between patrols, each of which checks all regions.
     pub patrol_us: u64,
-    /// The time limit for a leadership transfer or a split, as one step of an operator.
+    /// The timeout for a leadership transfer or split step of an operator.
     pub leader_operator_us: u64,
-    /// The time limit for a whole operator (the steps that change one region), unless it only
+    /// The timeout for a whole operator (the steps that change one region), unless it only
     /// transfers leadership.
     pub region_operator_us: u64,
 }
@@ -58,18 +58,18 @@ impl Default for SchedulerOptions {
     }
 }
 
-/// A region's heartbeat to the scheduler, from its leader.
+/// A heartbeat from a region's leader to the scheduler.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionHeartbeat {
     /// The region, as the leader has applied it.
     pub region: Region,
     pub leader: PeerMeta,
-    /// The leader's term. If two peers claim to lead, the scheduler believes the higher term.
+    /// The leader's term. If two peers claim leadership, the higher term wins.
     pub term: Term,
     /// Peers that need a snapshot, because the leader has compacted entries that they lack.
     pub pending: Vec<PeerId>,
     pub learners: Vec<PeerId>,
-    /// The size of its keys and values in bytes; absent if the leader does not know it.
+    /// The size of the region's keys and values in bytes, or `None` if the leader does not know it.
     pub approximate_size: Option<u64>,
 }
 
@@ -78,9 +78,9 @@ pub struct RegionHeartbeat {
 pub struct StoreHeartbeat {
     /// The number of regions with a peer on this store.
     pub regions: u64,
-    /// The number of regions that it leads.
+    /// The number of regions that this store leads.
     pub leaders: u64,
-    /// The size of its keys and values, in bytes.
+    /// The size of the store's keys and values, in bytes.
     pub size: u64,
 }
 
@@ -89,29 +89,30 @@ pub struct StoreHeartbeat {
 pub enum ToScheduler {
     Region(RegionHeartbeat),
     Store(StoreHeartbeat),
-    /// Asks for the ids for a split.
+    /// Requests region and peer IDs for a split.
     AskSplit {
         /// The region to split, as its leader has applied it.
         region: Region,
         /// The first key of the new region.
         key: Bytes,
     },
-    /// A peer without a leader asks whether it was removed from its region (TiKV: `validate_peer`).
-    /// If so, the answer is [`FromScheduler::Removed`]. Otherwise there is none.
+    /// Sent by a leaderless peer to check whether it was removed from its region (TiKV:
+    /// `validate_peer`). The scheduler responds with [`FromScheduler::Removed`] if so, and does not
+    /// respond otherwise.
     ValidatePeer {
         region: RegionId,
         /// The epoch that the peer has applied.
         epoch: RegionEpoch,
         peer: PeerMeta,
     },
-    /// Requests one peer id for each store in [`VoterChange::added`].
+    /// Requests one peer ID for each store in [`VoterChange::added`].
     AskPeerIds(VoterChange),
 }
 
-/// A user's membership change that is waiting for the ids of its new peers.
+/// A user's membership change that is waiting for the IDs of its new peers.
 ///
-/// The ids are valid only while the region has this `conf_ver`. That guarantees that they are
-/// higher than the id of every removed peer, whose tombstone would reject a lower one.
+/// The IDs are valid only while the region has this `conf_ver`. This guarantees that they are
+/// higher than the ID of every removed peer, whose tombstone would reject a lower one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoterChange {
     /// The event that delivered the user's request.
@@ -126,8 +127,8 @@ pub struct VoterChange {
     pub jointly: bool,
 }
 
-/// A message from the scheduler to a store. It contains the epoch that it was made for, and the
-/// store ignores it if that is outdated.
+/// A message from the scheduler to a store. It carries the epoch that it was created for, and the
+/// store ignores it if that epoch is stale.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromScheduler {
     /// One step of an operator, for the leader of a region.
@@ -136,7 +137,7 @@ pub enum FromScheduler {
         epoch: RegionEpoch,
         step: OperatorStep,
     },
-    /// The answer to [`ToScheduler::AskSplit`].
+    /// The response to [`ToScheduler::AskSplit`].
     SplitIds {
         /// The region to split.
         region: RegionId,
@@ -144,16 +145,16 @@ pub enum FromScheduler {
         /// The first key of the new region.
         key: Bytes,
         new_region: RegionId,
-        /// The ids of the new region's peers, in the order of the old region's peers.
+        /// The IDs of the new region's peers, in the same order as the old region's peers.
         new_peers: Vec<PeerId>,
     },
     /// The peer was removed: a newer version of its region does not contain it.
     Removed {
-        /// The newest version that the scheduler knows.
+        /// The latest version of the region known to the scheduler.
         region: Region,
         peer: PeerId,
     },
-    /// The response to [`ToScheduler::AskPeerIds`]: consecutive ids, starting at `first`.
+    /// The response to [`ToScheduler::AskPeerIds`]: consecutive IDs starting at `first`.
     PeerIds { change: VoterChange, first: PeerId },
 }
 
@@ -167,7 +168,7 @@ pub enum OperatorStep {
     AddLearner {
         peer: PeerMeta,
     },
-    /// Makes a learner a voter.
+    /// Promotes a learner to a voter.
     PromoteLearner {
         peer: PeerMeta,
     },
@@ -179,13 +180,13 @@ pub enum OperatorStep {
     },
     /// Splits the region.
     Split {
-        /// The first key of the new region; absent to split it in the middle.
+        /// The first key of the new region, or `None` to split in the middle.
         key: Option<Bytes>,
     },
 }
 
 impl OperatorStep {
-    /// Whether it changes the membership.
+    /// Whether this step changes the membership.
     #[must_use]
     pub const fn changes_members(&self) -> bool {
         match self {
@@ -198,7 +199,7 @@ impl OperatorStep {
     }
 }
 
-/// The region of a key.
+/// Routing information for a key: its region and that region's leader.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Route {
     pub region: Region,
@@ -206,19 +207,19 @@ pub struct Route {
     pub leader: Option<PeerMeta>,
 }
 
-/// A client's question for the region of a key.
+/// A client's request to look up the region that contains a key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RouteRequest {
     pub id: RequestId,
     pub key: Bytes,
 }
 
-/// The answer to a [`RouteRequest`].
+/// The response to a [`RouteRequest`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RouteReply {
-    /// The id of the question.
+    /// The ID of the request.
     pub id: RequestId,
-    /// Absent if no region with this key has sent a heartbeat yet.
+    /// `None` if no region containing the key has sent a heartbeat yet.
     pub route: Option<Route>,
 }
 
@@ -250,18 +251,18 @@ pub enum OperatorRequest {
     /// Splits a region.
     Split {
         region: RegionId,
-        /// The first key of the new region; absent to split it in the middle.
+        /// The first key of the new region, or `None` to split in the middle.
         key: Option<Bytes>,
     },
     /// Cancels the operator of a region.
     Cancel {
         region: RegionId,
     },
-    /// Moves all replicas away from a store. It gets no new ones.
+    /// Moves all replicas off a store and stops placing new ones on it.
     TakeOffline {
         store: StoreId,
     },
-    /// Ends [`OperatorRequest::TakeOffline`].
+    /// Reverts [`OperatorRequest::TakeOffline`].
     BringOnline {
         store: StoreId,
     },
@@ -282,7 +283,7 @@ impl OperatorRequest {
         }
     }
 
-    /// Whether it changes the membership.
+    /// Whether this request changes the membership.
     #[must_use]
     pub const fn changes_members(&self) -> bool {
         match self {
@@ -305,27 +306,28 @@ impl OperatorRequest {
 pub enum StoreState {
     #[default]
     Up,
-    /// Its replicas move away.
+    /// The store's replicas are being moved away.
     Offline,
 }
 
-/// A store's health, from the time since its last message to the scheduler.
+/// A store's health, based on the time since its last message to the scheduler.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum StoreHealth {
-    /// Silent for less than [`SchedulerOptions::disconnected_us`].
+    /// The last message arrived less than [`SchedulerOptions::disconnected_us`] ago.
     Connected,
-    /// Silent for longer, but less than [`SchedulerOptions::store_down_us`].
+    /// No message for at least `disconnected_us`, but less than
+    /// [`SchedulerOptions::store_down_us`].
     Disconnected,
-    /// Silent for at least `store_down_us`. Repair replaces its replicas.
+    /// No message for at least `store_down_us`. If repair is enabled, its replicas are replaced.
     Down,
 }
 
-/// The load of a store, computed from the heartbeats of regions.
+/// A store's load, computed from region heartbeats.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct StoreStatus {
     /// The number of regions with a peer on this store.
     pub regions: u64,
-    /// The number of regions that it leads.
+    /// The number of regions that this store leads.
     pub leaders: u64,
     /// The number of its peers that need a snapshot.
     pub pending: u64,
@@ -338,7 +340,7 @@ pub struct StoreStatus {
 /// Why the scheduler created an operator.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum OperatorReason {
-    /// A person asked for it.
+    /// The user requested it.
     ByHand,
     /// Some stores have much more data than others.
     BalanceRegion,
@@ -364,11 +366,11 @@ pub enum OperatorEnd {
     TimedOut,
     /// The store that should get a replica or the leadership is disconnected.
     OutOfReach,
-    /// Something else changed the region's membership.
+    /// A concurrent change modified the region's membership.
     Overtaken,
     /// The region no longer exists: other regions cover its range.
     RegionGone,
-    /// A person cancelled it, or requested something else for this region.
+    /// The user canceled the operator or made another request for the region.
     CalledOff,
 }
 
@@ -378,69 +380,69 @@ pub struct OperatorView {
     pub region: RegionId,
     pub reason: OperatorReason,
     pub steps: Vec<OperatorStep>,
-    /// The position of the next step. If all are done, the number of steps.
+    /// The index of the next step, or the number of steps if all are done.
     pub current: u32,
     pub made_at: StoreTime,
-    /// When it times out.
+    /// The operator's deadline.
     pub ends_at: StoreTime,
-    /// Absent while it runs.
+    /// `None` while the operator is running.
     pub end: Option<OperatorEnd>,
 }
 
-/// The scheduler's knowledge of a store.
+/// The scheduler's view of a store.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KnownStore {
     pub store: StoreId,
     pub state: StoreState,
     pub health: StoreHealth,
-    /// When the store's last message arrived. Without one, when the scheduler started or first
-    /// learned of the store.
+    /// When the store's last message arrived. Initially, when the scheduler started or first
+    /// discovered the store.
     pub heard_at: StoreTime,
     pub status: StoreStatus,
-    /// Its last heartbeat.
+    /// The store's last heartbeat.
     pub reported: Option<StoreHeartbeat>,
 }
 
-/// The scheduler's knowledge of a region.
+/// The scheduler's view of a region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KnownRegion {
     pub region: Region,
     pub leader: Option<PeerMeta>,
-    /// Its peers that need a snapshot.
+    /// The peers that need a snapshot.
     pub pending: Vec<PeerId>,
     pub learners: Vec<PeerId>,
-    /// The size of its keys and values in bytes; zero if unknown.
+    /// The size of the region's keys and values in bytes, or zero if unknown.
     pub approximate_size: u64,
-    /// Whether it has sent a heartbeat since the scheduler started.
+    /// Whether the region has sent a heartbeat since the scheduler started.
     pub is_heard: bool,
 }
 
 /// The state of the scheduler, for the inspector.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SchedulerView {
-    /// Its clock.
+    /// The scheduler's local time.
     pub now: StoreTime,
-    /// The last write that it started.
+    /// The last write that was started.
     pub written: Cycle,
     /// The last write that is durable.
     pub durable: Cycle,
     pub options: SchedulerOptions,
-    /// The name of the injected bug; absent for the correct rules.
+    /// The name of the injected bug, or `None` for the correct rules.
     pub rules: Option<String>,
     /// Whether repair and balancing may run: enough regions have reported, or enough time passed.
     pub is_prepared: bool,
-    /// The next new id.
+    /// The next ID to allocate.
     pub next_id: u64,
-    /// The first id that is not durably reserved.
+    /// The first ID that is not durably reserved.
     pub reserved_to: u64,
-    /// Sorted by id.
+    /// The known stores, sorted by ID.
     pub stores: Vec<KnownStore>,
-    /// In the order of keys.
+    /// The known regions, in key order.
     pub regions: Vec<KnownRegion>,
-    /// The running operators, by region.
+    /// The running operators, sorted by region.
     pub operators: Vec<OperatorView>,
-    /// The last finished operators, oldest first.
+    /// The most recently ended operators, oldest first.
     pub ended: Vec<OperatorView>,
-    /// The number of messages that it refused as invalid.
+    /// The number of messages rejected as invalid.
     pub refused: u64,
 }

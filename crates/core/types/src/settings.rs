@@ -1,5 +1,5 @@
-//! All settings, in one table. The struct, forms, validation, links and URL parameters are made
-//! from it.
+//! The table of all settings. The `Settings` struct, forms, validation, links and URL parameters
+//! are generated from it.
 
 mod election;
 mod value;
@@ -21,7 +21,7 @@ use crate::{
 /// When a changed setting takes effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Scope {
-    /// At once.
+    /// Immediately.
     Live,
     /// Only in a new cluster.
     NewCluster,
@@ -63,74 +63,74 @@ settings! {
     stores: u64 = 5, NewCluster, range(3, 9, "");
     /// The variant of Raft.
     preset: Preset = Preset::TinyKv, NewCluster, choice::<Preset>();
-    /// The seed of all random numbers, below 2^53.
+    /// The seed for all random number generators, below 2^53.
     seed: u64 = 1, NewCluster, range(0, MAX_SAFE, "");
-    /// The length of a raft tick, in milliseconds.
+    /// The length of a Raft tick, in milliseconds.
     tick_ms: u64 = 50, Live, range(1, 1_000, "ms");
-    /// Ticks between two heartbeats.
+    /// The Raft heartbeat interval, in ticks.
     heartbeat_ticks: u64 = 2, Live, range(1, 100, "ticks");
-    /// The shortest election timeout, in ticks.
+    /// The minimum election timeout, in ticks.
     election_ticks: u64 = 10, Live, range(3, 1_000, "ticks");
-    /// The shortest latency between two stores, in milliseconds.
+    /// The minimum latency between two stores, in milliseconds.
     latency_ms_min: u64 = 10, Live, range(1, 10_000, "ms");
-    /// The longest latency between two stores, in milliseconds.
+    /// The maximum latency between two stores, in milliseconds.
     latency_ms_max: u64 = 25, Live, range(1, 10_000, "ms");
-    /// The distribution of latencies between the shortest and the longest.
+    /// The distribution of latencies between the minimum and the maximum.
     latency_shape: LatencyShape = LatencyShape::Uniform, Live, choice::<LatencyShape>();
-    /// Messages lost, in thousandths.
+    /// The probability that a message is lost, in thousandths.
     loss_permille: u64 = 0, Live, range(0, 1_000, "permille");
-    /// Messages delivered twice, in thousandths.
+    /// The probability that a message is delivered twice, in thousandths.
     duplicate_permille: u64 = 0, Live, range(0, 1_000, "permille");
-    /// Messages delayed so long that others can overtake them, in thousandths.
+    /// The probability that a message is delayed enough to be reordered, in thousandths.
     reorder_permille: u64 = 0, Live, range(0, 1_000, "permille");
     /// The bandwidth of a link, in bytes per millisecond; zero for no limit.
     bytes_per_ms: u64 = 0, Live, range(0, 1_000_000, "bytes/ms");
-    /// The shortest disk write, in milliseconds.
+    /// The minimum duration of a disk write, in milliseconds.
     disk_ms_min: u64 = 2, Live, range(0, 10_000, "ms");
-    /// The longest disk write, in milliseconds.
+    /// The maximum duration of a disk write, in milliseconds.
     disk_ms_max: u64 = 6, Live, range(0, 10_000, "ms");
-    /// After this many milliseconds without an answer, the result of an operation is unknown.
+    /// The client timeout, in milliseconds. The outcome of an operation that times out is unknown.
     client_timeout_ms: u64 = 3_000, Live, range(100, 600_000, "ms");
     /// Whether there is a scheduler.
     scheduler: bool = false, NewCluster, choice::<bool>();
-    /// The number of replicas of each region. Those of the first region are on the first stores.
+    /// The number of replicas per region. The first region is placed on the first stores.
     replicas: u64 = 9, NewCluster, range(1, 9, "");
-    /// The leader proposes to compact the log above this many applied entries; zero for never.
-    /// TinyKV has 128,000, but here one browser tab holds all logs, and copies for rewinding.
+    /// The number of applied entries above which the leader proposes log compaction. Zero disables
+    /// it. TinyKV uses 128,000, but here one browser tab holds all logs and their rewind copies.
     log_gc_entries: u64 = 1_000, Live, range(0, 1_000_000_000, "entries");
-    /// With `own_compaction`, a peer compacts its log above this size; zero for never.
+    /// With `own_compaction`, the log size above which a peer compacts its log. Zero disables it.
     max_raft_state_bytes: u64 = 1_000, Live, range(0, 1_000_000_000, "bytes");
-    /// A region is split when its keys and values exceed this size; zero for never.
+    /// The size of keys and values above which a region is split. Zero disables automatic splits.
     region_max_bytes: u64 = 150_994_944, Live, range(0, 1_000_000_000, "bytes");
-    /// The size of the first part after a split.
+    /// The target size of the left region after a split.
     region_split_bytes: u64 = 100_663_296, Live, range(1, 1_000_000_000, "bytes");
-    /// Ticks between two checks of a region's size.
+    /// The interval between split checks, in ticks.
     split_check_ticks: u64 = 2, Live, range(1, 100_000, "ticks");
-    /// Ticks between two heartbeats of a region to the scheduler.
+    /// The interval between region heartbeats to the scheduler, in ticks.
     region_heartbeat_ticks: u64 = 2, Live, range(1, 100_000, "ticks");
-    /// Ticks between two heartbeats of a store to the scheduler.
+    /// The interval between store heartbeats to the scheduler, in ticks.
     store_heartbeat_ticks: u64 = 10, Live, range(1, 100_000, "ticks");
-    /// On a store with more peers than this, idle regions stop their timers; zero for never.
+    /// The number of peers on a store above which idle regions hibernate. Zero disables it.
     hibernate_above: u64 = 64, Live, range(0, 1_000_000, "");
     /// How reads are served.
     read_mode: ReadMode = ReadMode::Log, NewCluster, choice::<ReadMode>();
-    /// The largest chunk of a snapshot, in bytes.
+    /// The maximum size of a snapshot chunk, in bytes.
     snapshot_chunk_bytes: u64 = 65_536, Live, range(1, 1_048_576, "bytes");
-    /// Whether clients number their operations, so that each is carried out at most once. By
-    /// default only in MIT 6.824.
+    /// Whether clients number their operations, so that each is executed at most once. Enabled by
+    /// default only for MIT 6.824.
     sessions: Override = Override::Preset, NewCluster, choice::<Override>();
     /// Whether a new leader appends an empty entry.
     no_op_on_election: Override = Override::Preset, NewCluster, choice::<Override>();
     /// Whether a heartbeat is an empty append, as in the paper, instead of its own message type.
     heartbeat_as_append: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// Whether a peer asks if it could win an election before it increases its term.
+    /// Whether a peer checks that it could win an election before incrementing its term.
     pre_vote: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// Whether a leader steps down if it cannot reach a quorum, and a peer refuses votes while it
-    /// hears from its leader.
+    /// Whether a leader steps down if it cannot reach a quorum, and followers ignore vote requests
+    /// while their leader is active.
     check_quorum: Override = Override::Preset, NewCluster, choice::<Override>();
     /// Whether a leader steps down when it is no longer a voter.
     step_down_on_removal: Override = Override::Preset, NewCluster, choice::<Override>();
-    /// Whether membership changes are refused.
+    /// Whether membership changes are rejected.
     fixed_membership: Override = Override::Preset, NewCluster, choice::<Override>();
     /// Whether each peer decides when to compact its log. Otherwise the leader decides for all.
     own_compaction: Override = Override::Preset, NewCluster, choice::<Override>();
@@ -138,7 +138,7 @@ settings! {
     balance_region: bool = false, Live, choice::<bool>();
     /// Whether the scheduler moves leaders until all stores lead a similar number of regions.
     balance_leader: bool = false, Live, choice::<bool>();
-    /// Whether the scheduler replaces lost replicas, adds missing ones, and removes surplus ones.
+    /// Whether the scheduler replaces lost replicas, adds missing ones and removes extra ones.
     repair: bool = false, Live, choice::<bool>();
     /// Whether the scheduler adds a replica as a learner, and promotes it when it has caught up.
     via_learner: bool = false, Live, choice::<bool>();
@@ -149,8 +149,8 @@ settings! {
     empty_log_at_start: Override = Override::Preset, NewCluster, choice::<Override>();
 }
 
-/// A row of the settings table. In forms, links and recordings every value is a number. For a
-/// choice, it is the position of the chosen name.
+/// A row of the settings table. Forms, links and recordings represent every value as a number; for
+/// a choice, this is the index of the selected option.
 pub struct SettingSpec {
     /// The name in files, links and URLs; `settings-<name>` is its locale key.
     pub name: &'static str,
@@ -162,11 +162,11 @@ pub struct SettingSpec {
 }
 
 impl SettingSpec {
-    /// The row of a setting.
+    /// Looks up a setting by name.
     ///
     /// # Errors
     ///
-    /// [`SettingError::Unknown`].
+    /// Returns [`SettingError::Unknown`] if there is no such setting.
     pub fn named(name: &str) -> Result<&'static Self, SettingError> {
         let unknown = || SettingError::Unknown {
             name: name.to_owned(),
@@ -175,7 +175,7 @@ impl SettingSpec {
         row.ok_or_else(unknown)
     }
 
-    /// The unit, for example `ms`; can be empty.
+    /// The unit, such as `ms`. May be empty.
     #[must_use]
     pub const fn unit(&self) -> &'static str {
         self.domain.unit
@@ -191,7 +191,7 @@ impl SettingSpec {
         self.domain.max
     }
 
-    /// The names of the values from 0 on, if it is a choice; otherwise empty.
+    /// For a choice, the option names, indexed by value. Otherwise empty.
     #[must_use]
     pub const fn names(&self) -> &'static [&'static str] {
         self.domain.names
@@ -203,12 +203,13 @@ impl SettingSpec {
         (self.get)(settings)
     }
 
-    /// Changes the value in `settings`. Call [`Settings::validate`] afterwards to check that it
-    /// fits the other settings.
+    /// Sets the value in `settings`. Call [`Settings::validate`] afterward to check that it is
+    /// consistent with the other settings.
     ///
     /// # Errors
     ///
-    /// [`SettingError::OutOfRange`]. Then the value is unchanged.
+    /// Returns [`SettingError::OutOfRange`] if `value` is out of range, leaving the setting
+    /// unchanged.
     pub fn set(&self, settings: &mut Settings, value: u64) -> Result<(), SettingError> {
         let Domain { min, max, .. } = self.domain;
         if !(min..=max).contains(&value) {
@@ -224,12 +225,12 @@ impl SettingSpec {
         Ok(())
     }
 
-    /// Parses a whole number or the name of a choice. An empty text means `on`, if there is such a
-    /// choice. It does not check the range.
+    /// Parses an integer or an option name. An empty string means `on` if that is an option. Does
+    /// not check the range.
     ///
     /// # Errors
     ///
-    /// [`SettingError::NotANumber`], or [`SettingError::NoSuchChoice`] where values have names.
+    /// Returns [`SettingError::NotANumber`], or [`SettingError::NoSuchChoice`] for a choice.
     pub fn parse(&self, text: &str) -> Result<u64, SettingError> {
         let trimmed = match text.trim() {
             "" if self.names().contains(&"on") => "on",
@@ -253,7 +254,7 @@ impl SettingSpec {
         })
     }
 
-    /// The text of `value` in forms and links: the name of the choice, or the number.
+    /// Formats `value` for forms and links, as an option name or a number.
     #[must_use]
     pub fn text(&self, value: u64) -> String {
         let mut choices = (0..).zip(self.names());
@@ -271,14 +272,14 @@ pub enum SettingError {
     Unknown { name: String },
     #[error("{name}: {text:?} is not a whole number")]
     NotANumber {
-        /// The setting.
+        /// The setting's name.
         name: String,
         text: String,
     },
-    /// Neither the name of a choice nor a whole number.
+    /// The text is neither an option name nor an integer.
     #[error("{name}: {text:?} is none of {choices}")]
     NoSuchChoice {
-        /// The setting.
+        /// The setting's name.
         name: String,
         text: String,
         /// The valid names.
@@ -286,14 +287,14 @@ pub enum SettingError {
     },
     #[error("{name}: {value} is outside of {min} to {max}")]
     OutOfRange {
-        /// The setting.
+        /// The setting's name.
         name: String,
         value: u64,
         min: u64,
         max: u64,
     },
-    /// Two settings contradict each other: a minimum is larger than its maximum, or heartbeats are
-    /// not more frequent than election timeouts.
+    /// Two settings conflict: a minimum exceeds its maximum, or the heartbeat interval is not
+    /// shorter than the election timeout.
     #[error("{smaller} is too large for {larger}")]
     Order { smaller: String, larger: String },
 }
@@ -306,7 +307,8 @@ impl Settings {
         Some(spec.get(self))
     }
 
-    /// Sets a setting from text, for example from a URL parameter. An error changes nothing.
+    /// Parses `text`, such as a URL parameter, and assigns it to the named setting. On error, the
+    /// settings are unchanged.
     ///
     /// # Errors
     ///
@@ -320,7 +322,7 @@ impl Settings {
         Ok(())
     }
 
-    /// Returns the settings if all values are in their ranges and do not contradict each other.
+    /// Returns the settings if all values are in range and consistent with each other.
     ///
     /// # Errors
     ///
@@ -363,7 +365,7 @@ impl Settings {
         }
     }
 
-    /// Whether clients number their operations.
+    /// Whether clients use sessions to deduplicate their operations.
     #[must_use]
     pub fn has_sessions(&self) -> bool {
         self.sessions.or(self.preset == Preset::Mit6824)
@@ -427,13 +429,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_defaults_are_valid() {
+    fn defaults_are_valid() {
         assert_eq!(Settings::default().validate(), Ok(Settings::default()));
         assert_eq!(Settings::default().stores, 5);
     }
 
     #[test]
-    fn a_bad_setting_is_refused_and_changes_nothing() {
+    fn invalid_value_leaves_settings_unchanged() {
         let mut settings = Settings::default();
         assert!(matches!(
             settings.set("stroes", "3"),
@@ -461,7 +463,7 @@ mod tests {
     }
 
     #[test]
-    fn a_preset_is_set_by_its_name_and_by_its_number() {
+    fn preset_can_be_set_by_name_or_number() {
         for (number, preset) in (0_u64..).zip(Preset::ALL) {
             for text in [preset.name().to_owned(), number.to_string()] {
                 let mut settings = Settings::default();
@@ -475,7 +477,7 @@ mod tests {
     }
 
     #[test]
-    fn a_preset_that_nobody_knows_is_refused_with_the_names_that_there_are() {
+    fn unknown_preset_error_lists_valid_names() {
         let mut settings = Settings::default();
         assert_eq!(
             settings.set("preset", "zookeeper"),
@@ -506,7 +508,7 @@ mod tests {
     }
 
     #[test]
-    fn every_difference_of_the_dialects_is_a_setting_that_goes_before_the_preset() {
+    fn dialect_settings_override_preset() {
         type Field = fn(&Dialect) -> bool;
         let fields: [(&str, Field); 8] = [
             ("no_op_on_election", |dialect| dialect.no_op_on_election),
@@ -543,7 +545,7 @@ mod tests {
     }
 
     #[test]
-    fn clients_have_sessions_in_6_824_or_where_they_are_wanted() {
+    fn sessions_follow_preset_unless_overridden() {
         let has = |preset: &str, sessions: &str| {
             let mut settings = Settings::default();
             settings.set("preset", preset).expect("a preset");

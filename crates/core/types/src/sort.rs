@@ -1,19 +1,19 @@
-//! Sorts with little code. Elements that compare as equal keep their order.
+//! Stable sorting optimized for code size.
 //!
-//! The standard library adds about 4 KB to a program for each type and order that it sorts. Here
-//! all long lists share one copy of it, and short ones need none.
+//! The standard library's sort adds about 4 KB to the binary for each element type and comparator.
+//! Here, all long lists share one instantiation of it, and short lists use insertion sort.
 
 use std::cmp::Ordering;
 
-/// Lists up to this length are sorted by insertion, as the standard library does.
+/// Lists up to this length use insertion sort, as in the standard library.
 const SHORT: usize = 20;
 
-/// Sorts from the smallest element to the largest.
+/// Sorts in ascending order.
 pub fn ascending<T: Ord>(list: &mut [T]) {
     by(list, T::cmp);
 }
 
-/// Sorts from the smallest key to the largest.
+/// Sorts by key, in ascending order.
 pub fn by_key<T, K: Ord>(list: &mut [T], key: impl Fn(&T) -> K) {
     by(list, |a, b| key(a).cmp(&key(b)));
 }
@@ -35,13 +35,13 @@ pub fn by<T>(list: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
     }
 }
 
-/// The pairs of positions to swap, one after the other, so that a list is sorted.
+/// Returns the sequence of swaps that sorts a list.
 fn swaps(length: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<(usize, usize)> {
     let mut sources: Vec<usize> = (0..length).collect();
     sources.sort_by(|a, b| compare(*a, *b));
     let mut swaps = Vec::new();
     for first in 0..length {
-        // The element at `first` moves along its cycle, and each swap fills one place for good.
+        // Follow the permutation cycle from `first`. Each swap puts one element in its final place.
         let mut place = first;
         loop {
             let source = std::mem::replace(&mut sources[place], place);
@@ -58,7 +58,7 @@ fn swaps(length: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<(usiz
 #[cfg(test)]
 mod tests {
     #[test]
-    fn short_and_long_lists_are_sorted_as_the_standard_library_does_it() {
+    fn sort_matches_std_for_short_and_long_lists() {
         for (length, step) in (0..70).flat_map(|length| [(length, 1), (length, 37), (length, 58)]) {
             let mut ours: Vec<(u32, u32)> = (0..length).map(|nth| (nth, nth * step % 11)).collect();
             let mut theirs = ours.clone();

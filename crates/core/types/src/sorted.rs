@@ -1,10 +1,10 @@
-//! Maps and sets for few entries, as sorted lists.
+//! Small maps and sets backed by sorted vectors.
 //!
-//! Most maps in a cluster have one entry for each store or region. For these, a list is faster than
-//! a tree, and needs a tenth of the code: with trees, the page's engine would be a third larger.
+//! Most maps in a cluster have one entry per store or region. At that size, a vector is faster than
+//! a tree and generates a tenth of the code: with trees, the page's engine would be a third larger.
 //! For many thousands of entries, use a [`BTreeMap`](std::collections::BTreeMap).
 //!
-//! The methods and the serialised form are those of `BTreeMap` and `BTreeSet`.
+//! The methods and serialized form match `BTreeMap` and `BTreeSet`.
 
 use std::{
     borrow::Borrow,
@@ -20,12 +20,12 @@ use serde::{
     de::{MapAccess, Visitor},
 };
 
-/// The keys of a [`SortedMap`], in order.
+/// An iterator over the keys of a [`SortedMap`], in order.
 pub type Keys<'a, K, V> = Map<slice::Iter<'a, (K, V)>, fn(&(K, V)) -> &K>;
-/// The values of a [`SortedMap`], in the order of keys.
+/// An iterator over the values of a [`SortedMap`], in key order.
 pub type Values<'a, K, V> = Map<slice::Iter<'a, (K, V)>, fn(&(K, V)) -> &V>;
 
-/// A map as a sorted list.
+/// A map backed by a sorted vector.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SortedMap<K, V>(Vec<(K, V)>);
 
@@ -42,7 +42,6 @@ impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for SortedMap<K, V> {
 }
 
 impl<K, V> SortedMap<K, V> {
-    /// An empty map.
     #[must_use]
     pub const fn new() -> Self {
         Self(Vec::new())
@@ -63,17 +62,17 @@ impl<K, V> SortedMap<K, V> {
         self.0.clear();
     }
 
-    /// The entries, in the order of keys.
+    /// Iterates over the entries in key order.
     pub fn iter(&self) -> Iter<'_, K, V> {
         Iter(self.0.iter())
     }
 
-    /// The keys, in order.
+    /// Iterates over the keys in order.
     pub fn keys(&self) -> Keys<'_, K, V> {
         self.0.iter().map(|(key, _)| key)
     }
 
-    /// The values, in the order of keys.
+    /// Iterates over the values in key order.
     pub fn values(&self) -> Values<'_, K, V> {
         self.0.iter().map(|(_, value)| value)
     }
@@ -90,13 +89,13 @@ impl<K, V> SortedMap<K, V> {
         self.0.into_iter().map(|(_, value)| value)
     }
 
-    /// The entry of the smallest key.
+    /// Returns the entry with the smallest key.
     #[must_use]
     pub fn first_key_value(&self) -> Option<(&K, &V)> {
         self.0.first().map(|(key, value)| (key, value))
     }
 
-    /// The entry of the largest key.
+    /// Returns the entry with the largest key.
     #[must_use]
     pub fn last_key_value(&self) -> Option<(&K, &V)> {
         self.0.last().map(|(key, value)| (key, value))
@@ -154,7 +153,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         self.find(key).is_ok()
     }
 
-    /// The entries with keys from `bounds`, in order.
+    /// Iterates over the entries whose keys are within `bounds`, in key order.
     pub fn range<Q: Ord + ?Sized, R: RangeBounds<Q>>(&self, bounds: R) -> Iter<'_, K, V>
     where
         K: Borrow<Q>,
@@ -174,7 +173,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         Iter(self.0[first..first + count].iter())
     }
 
-    /// Sets the value of a key. Returns the previous one.
+    /// Inserts a value and returns the key's previous value, if any.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.find(&key) {
             Ok(at) => Some(std::mem::replace(&mut self.0[at].1, value)),
@@ -203,7 +202,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     }
 }
 
-/// The place of a key in a [`SortedMap`].
+/// An occupied or vacant entry in a [`SortedMap`].
 pub struct Entry<'a, K, V> {
     map: &'a mut SortedMap<K, V>,
     key: K,
@@ -232,7 +231,7 @@ impl<'a, K, V> Entry<'a, K, V> {
     }
 }
 
-/// The entries of a [`SortedMap`], in the order of keys.
+/// An iterator over the entries of a [`SortedMap`], in key order.
 pub struct Iter<'a, K, V>(slice::Iter<'a, (K, V)>);
 
 impl<K, V> Clone for Iter<'_, K, V> {
@@ -339,7 +338,7 @@ impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Visitor<'de> for Entri
     }
 }
 
-/// A set as a sorted list.
+/// A set backed by a sorted vector.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SortedSet<K>(Vec<K>);
 
@@ -356,7 +355,6 @@ impl<K: fmt::Debug> fmt::Debug for SortedSet<K> {
 }
 
 impl<K> SortedSet<K> {
-    /// An empty set.
     #[must_use]
     pub const fn new() -> Self {
         Self(Vec::new())
@@ -372,7 +370,7 @@ impl<K> SortedSet<K> {
         self.0.is_empty()
     }
 
-    /// Removes everything and keeps the allocation.
+    /// Removes all elements and keeps the allocation.
     pub fn clear(&mut self) {
         self.0.clear();
     }
@@ -402,7 +400,7 @@ impl<K: Ord> SortedSet<K> {
         self.0.binary_search(key).is_ok()
     }
 
-    /// Adds an element. Returns whether it was missing.
+    /// Adds an element. Returns `true` if it was not already present.
     pub fn insert(&mut self, key: K) -> bool {
         let place = self.0.binary_search(&key);
         if let Err(at) = place {
@@ -411,7 +409,7 @@ impl<K: Ord> SortedSet<K> {
         place.is_err()
     }
 
-    /// Removes an element. Returns whether it was there.
+    /// Removes an element. Returns `true` if it was present.
     pub fn remove(&mut self, key: &K) -> bool {
         let place = self.0.binary_search(key);
         if let Ok(at) = place {
@@ -475,7 +473,7 @@ mod tests {
     use crate::codec;
 
     #[test]
-    fn a_sorted_map_does_what_a_tree_does() {
+    fn sorted_map_matches_btree_map() {
         let (mut map, mut tree) = (SortedMap::new(), BTreeMap::new());
         for key in [5_u64, 1, 9, 5, 300, 2] {
             assert_eq!(map.insert(key, key + 1), tree.insert(key, key + 1));
@@ -503,7 +501,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sorted_set_does_what_a_tree_does() {
+    fn sorted_set_matches_btree_set() {
         let (mut set, mut tree) = (SortedSet::new(), BTreeSet::new());
         for key in [5_u64, 1, 9, 5, 300] {
             assert_eq!(set.insert(key), tree.insert(key));

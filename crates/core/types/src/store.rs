@@ -18,8 +18,8 @@ pub struct PeerMeta {
     pub store: StoreId,
 }
 
-/// Counts the changes of a region. A store refuses a client's request if its `version` is older or
-/// newer than the store's own.
+/// The version of a region's metadata. A store rejects a client request whose `version` differs
+/// from its own.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
@@ -42,10 +42,10 @@ pub struct Region {
     pub id: RegionId,
     /// The first key.
     pub start: Bytes,
-    /// The first key after the range; empty if it has no end.
+    /// The exclusive end key. Empty means unbounded.
     pub end: Bytes,
     pub epoch: RegionEpoch,
-    /// In the order in which they joined.
+    /// The peers, in the order in which they joined.
     pub peers: Vec<PeerMeta>,
 }
 
@@ -62,14 +62,14 @@ impl Region {
         self.peers.iter().copied().find(|peer| peer.store == store)
     }
 
-    /// The peer with this id.
+    /// The peer with the given ID.
     #[must_use]
     pub fn peer(&self, id: PeerId) -> Option<PeerMeta> {
         self.peers.iter().copied().find(|peer| peer.id == id)
     }
 }
 
-/// A column family, as in TinyKV. The same key can have another value in each.
+/// A column family, as in TinyKV. Each column family is a separate key space.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
@@ -77,17 +77,17 @@ pub enum ColumnFamily {
     /// Values.
     #[default]
     Default,
-    /// Locks of transactions.
+    /// Transaction locks.
     Lock,
-    /// Commit records of transactions.
+    /// Transaction commit records.
     Write,
 }
 
 impl ColumnFamily {
-    /// Every column family, in order.
+    /// All column families, in declaration order.
     pub const ALL: [Self; 3] = [Self::Default, Self::Lock, Self::Write];
 
-    /// The name. TinyKV stores user data under `<name>_` + key.
+    /// The column family's name. TinyKV stores user data under `<name>_` + key.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -103,19 +103,20 @@ impl ColumnFamily {
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
 pub enum ReadMode {
-    /// The read becomes an entry of the log, like a write (TinyKV, MIT 6.824).
+    /// Reads go through the log, like writes (TinyKV, MIT 6.824).
     #[default]
     Log,
     /// The leader first confirms its leadership with a round of heartbeats (thesis, section 6.4).
     ReadIndex,
-    /// The leader answers at once while its lease is valid. Otherwise as [`ReadMode::ReadIndex`].
+    /// The leader responds immediately while its lease is valid, and otherwise falls back to
+    /// [`ReadMode::ReadIndex`].
     Lease,
 }
 
 impl ReadMode {
     pub const ALL: [Self; 3] = [Self::Log, Self::ReadIndex, Self::Lease];
 
-    /// The name in settings.
+    /// The name used in settings.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -129,7 +130,7 @@ impl ReadMode {
 /// A client's command. Writes go through the log. For reads, see [`ReadMode`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Command {
-    /// Writes a value. It can be empty.
+    /// Writes a value, which may be empty.
     Put {
         #[serde(default)]
         cf: ColumnFamily,
@@ -154,49 +155,48 @@ pub enum Command {
         cf: ColumnFamily,
         /// The first key.
         start: Bytes,
-        /// The first key after the range; empty if it has no end.
+        /// The exclusive end key. Empty means unbounded.
         end: Bytes,
-        /// The largest number of keys to return.
+        /// The maximum number of keys to return.
         limit: u32,
     },
-    /// Adds bytes at the end of a value. An absent key counts as an empty value. The column family
-    /// is [`ColumnFamily::Default`].
+    /// Appends bytes to a value in [`ColumnFamily::Default`]. A missing key is treated as an empty
+    /// value.
     Append {
         key: Bytes,
-        /// The bytes to add.
+        /// The bytes to append.
         value: Bytes,
     },
-    /// Writes a value if the key has the expected one. Otherwise it changes nothing. The column
-    /// family is [`ColumnFamily::Default`].
+    /// Writes a value to [`ColumnFamily::Default`] only if the current value equals `expected`.
     CompareAndSet {
         key: Bytes,
-        /// Absent if the key must not exist.
+        /// The expected value, or `None` if the key must not exist.
         expected: Option<Bytes>,
         /// The value to write.
         new: Bytes,
     },
-    /// Makes all changes atomically. All keys must be in the same region. Otherwise the answer is
-    /// [`ReplyError::KeyNotInRegion`]. As in TinyKV, transactions over several regions are up to
-    /// the client.
+    /// Applies all changes atomically. Fails with [`ReplyError::KeyNotInRegion`] unless all keys
+    /// are in the same region. As in TinyKV, cross-region transactions are the client's
+    /// responsibility.
     Batch {
-        /// 1 to [`BATCH_CHANGES_MAX`](crate::action::BATCH_CHANGES_MAX) changes. If a key occurs
-        /// several times, the last change counts.
+        /// Between 1 and [`BATCH_CHANGES_MAX`](crate::action::BATCH_CHANGES_MAX) changes. If a key
+        /// occurs more than once, the last change wins.
         changes: Vec<Change>,
     },
 }
 
-/// A change of one key in a [`Command::Batch`] (TinyKV: `storage.Modify`).
+/// A change to one key in a [`Command::Batch`] (TinyKV: `storage.Modify`).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Change {
     #[serde(default)]
     pub cf: ColumnFamily,
     pub key: Bytes,
-    /// The value to write; absent to remove the key.
+    /// The value to write, or `None` to delete the key.
     pub value: Option<Bytes>,
 }
 
 impl Change {
-    /// The size of key and value, in bytes.
+    /// The combined size of the key and value, in bytes.
     #[must_use]
     pub fn bytes(&self) -> usize {
         self.key.len() + self.value.as_ref().map_or(0, Bytes::len)
@@ -214,7 +214,7 @@ impl Command {
         }
     }
 
-    /// Removes a key of [`ColumnFamily::Default`].
+    /// Deletes a key from [`ColumnFamily::Default`].
     #[must_use]
     pub fn delete(key: impl Into<Bytes>) -> Self {
         Self::Delete {
@@ -223,7 +223,7 @@ impl Command {
         }
     }
 
-    /// Reads a key of [`ColumnFamily::Default`].
+    /// Reads a key from [`ColumnFamily::Default`].
     #[must_use]
     pub fn get(key: impl Into<Bytes>) -> Self {
         Self::Get {
@@ -232,8 +232,8 @@ impl Command {
         }
     }
 
-    /// Reads at most `limit` keys of [`ColumnFamily::Default`] in the range `[start, end)`. An
-    /// empty `end` means no end.
+    /// Reads at most `limit` keys in `[start, end)` from [`ColumnFamily::Default`]. An empty `end`
+    /// means unbounded.
     #[must_use]
     pub fn scan(start: impl Into<Bytes>, end: impl Into<Bytes>, limit: u32) -> Self {
         Self::Scan {
@@ -244,7 +244,7 @@ impl Command {
         }
     }
 
-    /// Its keys, each with its column family. For a scan, only the first key.
+    /// The command's keys and their column families. For a scan, only the start key.
     pub fn keys(&self) -> impl Iterator<Item = (ColumnFamily, &Bytes)> {
         let (single, changes) = match self {
             Self::Put { cf, key, .. }
@@ -267,7 +267,7 @@ impl Command {
         self.keys().next().map_or(&NONE, |(_, key)| key)
     }
 
-    /// Whether it can change data.
+    /// Whether the command can modify data.
     #[must_use]
     pub const fn is_write(&self) -> bool {
         match self {
@@ -287,7 +287,7 @@ pub enum CommandResult {
     Put,
     Delete,
     Get {
-        /// Absent if the key does not exist.
+        /// `None` if the key does not exist.
         value: Option<Bytes>,
     },
     /// Keys and values, in order.
@@ -298,17 +298,17 @@ pub enum CommandResult {
     CompareAndSet {
         /// Whether the new value was written.
         swapped: bool,
-        /// The value before; absent if the key did not exist.
+        /// The previous value, or `None` if the key did not exist.
         found: Option<Bytes>,
     },
     Batch,
 }
 
-/// The id of a request. A retry of the same command is a new request.
+/// Identifies a request. Each retry of a command is a new request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct RequestId {
     pub client: ClientId,
-    /// Counts the client's requests.
+    /// The client's request sequence number.
     pub seq: u64,
 }
 
@@ -327,9 +327,9 @@ pub struct Request {
     /// That region's epoch, as far as the client knows.
     pub epoch: RegionEpoch,
     pub command: Command,
-    /// The number of the operation in the client's session. Retries have the same number, so that
-    /// the operation is carried out at most once. The client waits for each operation before it
-    /// starts the next one (MIT 6.824, lab 3). Absent without sessions.
+    /// The operation's sequence number in the client's session, or `None` without sessions. Retries
+    /// reuse the number, so the operation is executed at most once. A client has only one
+    /// outstanding operation at a time (MIT 6.824, lab 3).
     pub session: Option<u64>,
 }
 
@@ -343,7 +343,7 @@ impl Request {
     }
 }
 
-/// The content of an entry with [`EntryKind::Normal`](crate::raft::EntryKind::Normal).
+/// The payload of an [`EntryKind::Normal`](crate::raft::EntryKind::Normal) entry.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Proposal {
     Request(Request),
@@ -354,8 +354,7 @@ pub enum Proposal {
     Split(Split),
 }
 
-/// A split of a region. The part before the key keeps the region's id. The part from the key on is
-/// a new region.
+/// A region split. The range before `key` keeps the region's ID, and the rest becomes a new region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Split {
     /// The region's epoch when the split was proposed.
@@ -363,7 +362,7 @@ pub struct Split {
     /// The first key of the new region.
     pub key: Bytes,
     pub new_region: RegionId,
-    /// The ids of the new region's peers, in the order of the old region's peers.
+    /// The IDs of the new region's peers, in the same order as the old region's peers.
     pub new_peers: Vec<PeerId>,
 }
 
@@ -380,7 +379,7 @@ pub struct ChangeContext {
 /// [`AdminReply`](crate::admin::AdminReply).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AdminCommand {
-    /// Transfers the leadership. A follower forwards this to its leader.
+    /// Transfers leadership. A follower forwards the request to its leader.
     TransferLeader { to: PeerId },
     /// Proposes a membership change. Only the leader can do this.
     ChangePeers { change: ConfChange },
@@ -391,10 +390,10 @@ pub enum AdminCommand {
     },
     /// Starts an election.
     Campaign,
-    /// Forgets the leader, so that the peer can vote for another one.
+    /// Clears the peer's known leader, so that it can vote for another candidate.
     ForgetLeader,
-    /// Carries out a step as if it came from the scheduler. A new peer gets the id in the step.
-    /// Bare Raft groups without stores ignore this, and all commands below.
+    /// Executes a step as if it came from the scheduler. A new peer uses the ID given in the step.
+    /// Standalone Raft groups (without stores) ignore this and all following variants.
     Step(OperatorStep),
     /// Changes several peers at once, with joint consensus. Steps that do not change the membership
     /// are ignored.
@@ -404,21 +403,21 @@ pub enum AdminCommand {
         /// The first key of the new region.
         key: Bytes,
         new_region: RegionId,
-        /// The ids of the new region's peers, in the order of the old region's peers.
+        /// The IDs of the new region's peers, in the same order as the old region's peers.
         new_peers: Vec<PeerId>,
     },
     /// Sends a snapshot to a follower, even if it does not need one.
     SendSnapshot { to: PeerId },
-    /// Adds a voter on a store in a single step. The leader requests the id of the new peer.
+    /// Adds a voter on a store in a single step. The leader requests an ID for the new peer.
     AddVoter { store: StoreId },
-    /// Makes exactly these stores the voters, with joint consensus. The leader requests the ids of
-    /// new peers.
+    /// Replaces the voters with exactly these stores, using joint consensus. The leader requests
+    /// IDs for new peers.
     ChangeVoters { voters: Vec<StoreId> },
 }
 
 impl AdminCommand {
-    /// Whether the command supplies the id of a new peer or region. Only hosts that allocate ids
-    /// themselves, such as tests of a single store, may send such a command.
+    /// Whether the command supplies the ID of a new peer or region. Only hosts that allocate IDs
+    /// themselves, such as single-store tests, may send such a command.
     #[must_use]
     pub const fn names_new_ids(&self) -> bool {
         matches!(
@@ -429,7 +428,7 @@ impl AdminCommand {
         )
     }
 
-    /// Whether it changes the membership.
+    /// Whether the command changes the membership.
     #[must_use]
     pub const fn changes_members(&self) -> bool {
         match self {
@@ -455,16 +454,16 @@ pub struct AdminRequest {
     pub command: AdminCommand,
 }
 
-/// The answer to a client. Each request has exactly one, unless its store crashes.
+/// The response to a client request. Each request gets exactly one, unless the store crashes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reply {
-    /// The id of the request.
+    /// The ID of the request.
     pub id: RequestId,
     pub result: Result<CommandResult, ReplyError>,
 }
 
-/// Why a request was not carried out. Except after [`ReplyError::Undetermined`], the request
-/// certainly has no effect, now or later.
+/// The reason why a request failed. Except for [`ReplyError::Undetermined`], the request is
+/// guaranteed never to take effect.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum ReplyError {
     /// This store's peer does not lead the region.
@@ -474,13 +473,13 @@ pub enum ReplyError {
         /// The leader, if this peer knows it.
         leader: Option<PeerMeta>,
     },
-    /// The region's epoch has another `version` than the request's.
+    /// The region's epoch `version` differs from the request's.
     #[error("epoch mismatch; the region is now {current:?}")]
     EpochNotMatch {
         /// The regions that now cover the range.
         current: Vec<Region>,
     },
-    /// A key is outside of the region.
+    /// A key is outside the region.
     #[error("key is not in {region}")]
     KeyNotInRegion { region: RegionId },
     /// No such region on this store.
@@ -492,17 +491,17 @@ pub enum ReplyError {
         /// The term of that leader's entry.
         term: Term,
     },
-    /// The store has too much work. The client may try again.
+    /// The store is overloaded. The client may retry.
     #[error("server is busy: {reason}")]
     ServerIsBusy { reason: BusyReason },
-    /// The peer proposed the command, but cannot learn its result: the peer was removed, or a
-    /// snapshot replaced its log. The command may have been carried out, or may be later.
+    /// The peer proposed the command but cannot determine its outcome, because the peer was removed
+    /// or a snapshot replaced its log. The command may have been executed, or may still be.
     #[error("{region}: the peer cannot tell any more what became of the command")]
     Undetermined { region: RegionId },
-    /// A later operation of the same session was already carried out.
+    /// A later operation in the same session has already been executed.
     #[error("a later operation of the session, {seq}, was carried out before")]
     SessionAhead {
-        /// The number of the last operation that was carried out.
+        /// The sequence number of the last executed operation.
         seq: u64,
     },
     /// The value would grow beyond [`VALUE_BYTES_MAX`](crate::action::VALUE_BYTES_MAX).
@@ -510,10 +509,10 @@ pub enum ReplyError {
     ValueTooLong { bytes: u64, limit: u64 },
 }
 
-/// Why a store has too much work.
+/// The reason why a store is overloaded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BusyReason {
-    /// Too much applied data is not on the disk yet.
+    /// Too much applied data has not been flushed to disk yet.
     DirtyData,
     /// Too many proposals are not committed yet.
     Uncommitted,
@@ -569,38 +568,38 @@ pub enum HibernateMessage {
     WakeUp,
 }
 
-/// Messages to transfer a snapshot. The receiver asks for one chunk after the other. The sender
-/// only answers, and resends a chunk only if the receiver reports it as lost.
+/// The snapshot transfer protocol. The receiver requests chunks one at a time. The sender only
+/// responds, and resends a chunk only if the receiver reports it lost.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TransferMessage {
-    /// Asks for a chunk.
+    /// Requests a chunk.
     Want {
-        /// The number of the chunk, from 0.
+        /// The zero-based chunk index.
         nth: u32,
-        /// How many copies of it were lost.
+        /// The number of copies of this chunk that were lost.
         lost: u32,
     },
     Chunk {
-        /// The number of the chunk, from 0.
+        /// The zero-based chunk index.
         nth: u32,
         bytes: Bytes,
         /// CRC-32 (IEEE) over `bytes`.
         crc: u32,
     },
-    /// The sender has already sent this copy of the chunk, before this message and on the same
-    /// link. If the receiver does not have the chunk, it was lost.
+    /// The sender has already sent this copy of the chunk on the same link. If the receiver does
+    /// not have it by now, it was lost.
     Sent {
-        /// As in the request.
+        /// Echoed from the request.
         nth: u32,
-        /// As in the request.
+        /// Echoed from the request.
         lost: u32,
     },
-    /// The sender does not have this snapshot, or no longer.
+    /// The sender does not have this snapshot.
     Gone,
 }
 
 impl PeerMessage {
-    /// The kind, without the content.
+    /// The message type without its payload.
     #[must_use]
     pub const fn kind(&self) -> MessageKind {
         match self {
@@ -619,7 +618,7 @@ impl PeerMessage {
         }
     }
 
-    /// The term; zero if the message has none.
+    /// The message's term, or zero if it has none.
     #[must_use]
     pub const fn term(&self) -> Term {
         match self {
@@ -633,7 +632,7 @@ impl PeerMessage {
         }
     }
 
-    /// The message of the Raft core, if it is one.
+    /// Returns the inner Raft message, if this is one.
     #[must_use]
     pub const fn raft(&self) -> Option<&Message> {
         match self {
@@ -647,11 +646,11 @@ impl PeerMessage {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreMessage {
     pub region: RegionId,
-    /// The region's epoch at the sender.
+    /// The sender's region epoch.
     pub epoch: RegionEpoch,
     pub from: PeerMeta,
     pub to: PeerMeta,
-    /// The region's range `[start, end)`. Present if the message can create the receiving peer.
+    /// The region's range `[start, end)`. Set only if the message can create the receiving peer.
     pub range: Option<(Bytes, Bytes)>,
     pub body: PeerMessage,
 }
@@ -661,7 +660,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_region_contains_its_start_and_not_its_end() {
+    fn region_range_is_half_open() {
         let mut region = Region {
             id: RegionId::new(1),
             start: Bytes::from_static(b"b"),

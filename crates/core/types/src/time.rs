@@ -1,5 +1,5 @@
-//! Instants in whole microseconds: virtual time, which only the conductor knows, and the time on a
-//! store's own clock, which can drift.
+//! Timestamps in microseconds: virtual time, which only the conductor sees, and each store's local
+//! time, which can drift.
 
 use std::fmt;
 
@@ -20,8 +20,8 @@ number! {
 /// Microseconds in a millisecond.
 pub const US_PER_MS: u64 = 1_000;
 
-/// The speed of a store's clock as an exact ratio: it advances by `ahead` while virtual time
-/// advances by `of`. For example, 11 and 10 make a clock that is 10 % too fast.
+/// The speed of a store's clock as an exact ratio: the clock advances by `ahead` for every `of`
+/// units of virtual time. For example, 11/10 is a clock that runs 10% fast.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClockRate {
     pub ahead: u32,
@@ -29,20 +29,20 @@ pub struct ClockRate {
 }
 
 impl ClockRate {
-    /// A correct clock.
+    /// A clock without drift.
     pub const TRUE: Self = Self { ahead: 1, of: 1 };
-    /// The slowest clock.
+    /// The slowest allowed clock.
     pub const HALF: Self = Self { ahead: 1, of: 2 };
-    /// The fastest clock.
+    /// The fastest allowed clock.
     pub const DOUBLE: Self = Self { ahead: 2, of: 1 };
-    /// How many times faster the fastest clock runs than the slowest. A machine that waits for
-    /// another machine's timer must wait at least this many times as long.
+    /// The ratio of the fastest to the slowest clock rate. A timeout that depends on another node's
+    /// timer must be at least this many times as long as that timer.
     pub const DRIFT_MAX: u64 = 4;
-    /// The largest value of either field.
+    /// The maximum value of either field.
     pub const PART_MAX: u32 = 1_000_000;
 
-    /// Whether both fields are 1 to [`ClockRate::PART_MAX`], and the clock runs at half to twice
-    /// the correct speed.
+    /// Whether both fields are between 1 and [`ClockRate::PART_MAX`], and the rate is between 0.5
+    /// and 2.
     #[must_use]
     pub const fn is_valid(self) -> bool {
         self.ahead >= 1
@@ -54,8 +54,8 @@ impl ClockRate {
     }
 }
 
-/// A store's clock: what it showed when its rate last changed, and the rate since then. It never
-/// jumps.
+/// A store's clock, represented by its reading at the last rate change and its rate since then. The
+/// clock never jumps.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreClock {
     since: VirtualTime,
@@ -92,14 +92,14 @@ impl StoreClock {
         StoreTime::new(self.stood.get() + scaled(passed, self.rate.ahead, self.rate.of, false))
     }
 
-    /// The first instant at which it shows at least `at`, if its rate does not change.
+    /// The earliest virtual time at which the clock reads at least `at`, assuming a constant rate.
     #[must_use]
     pub fn shows(&self, at: StoreTime) -> VirtualTime {
         let left = at.get().saturating_sub(self.stood.get());
         VirtualTime::new(self.since.get() + scaled(left, self.rate.of, self.rate.ahead, true))
     }
 
-    /// Changes its rate from `now` on.
+    /// Changes the rate, effective from `now`.
     pub fn set_rate(&mut self, rate: ClockRate, now: VirtualTime) {
         *self = Self {
             since: now,
@@ -109,7 +109,7 @@ impl StoreClock {
     }
 }
 
-/// `us * times / of`, rounded down or up; at most what a `u64` holds.
+/// Computes `us * times / of`, rounding up if `up` is set and saturating at `u64::MAX`.
 fn scaled(us: u64, times: u32, of: u32, up: bool) -> u64 {
     if times == of {
         return us;
@@ -128,7 +128,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_clock_that_drifts_never_jumps_and_is_read_backwards_exactly() {
+    fn drifting_clock_is_continuous_and_invertible() {
         let mut clock = StoreClock::default();
         let rate = |ahead, of| ClockRate { ahead, of };
         clock.set_rate(rate(11, 10), VirtualTime::new(1_000));
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn rates_beyond_half_and_twice_are_refused() {
+    fn rates_outside_half_to_double_are_invalid() {
         for (ahead, of, good) in [(1, 1, true), (1, 2, true), (2, 1, true), (999, 1_000, true)] {
             assert_eq!(ClockRate { ahead, of }.is_valid(), good);
         }

@@ -1,4 +1,5 @@
-//! Events at which a run can be paused. The same events can be searched for in the past.
+//! Breakpoints: events at which a run can pause. They can also be searched for in the run's
+//! history.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,64 +10,64 @@ use crate::{
     view::{FactBody, RegionChange},
 };
 
-/// An event that a person waits for, or searches for in the past.
+/// An event to pause at, or to search for in the history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Until {
     pub event: UntilEvent,
-    /// The only store that counts; absent for any.
+    /// Match only this store. `None` matches any store.
     pub store: Option<StoreId>,
-    /// The only region that counts; absent for any.
+    /// Match only this region. `None` matches any region.
     pub region: Option<RegionId>,
 }
 
-/// A kind of events that people wait for.
+/// The kind of event to match.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum UntilEvent {
     /// A peer becomes the leader.
     Leader,
-    /// A peer votes for another one.
+    /// A peer votes for another peer.
     Vote,
-    /// A peer votes for another one, or for itself.
+    /// A peer votes for another peer or for itself.
     AnyVote,
     /// A leader commits an entry.
     Commit,
     /// A leader sends a snapshot.
     Snapshot,
-    /// The members of a region change.
+    /// A region's membership changes.
     Members,
     /// A region is split.
     Split,
-    /// The first peer of a region reaches this term. If a store is chosen, only its peer counts.
+    /// A region first reaches this term. If a store is specified, only its peer is considered.
     Term(Term),
-    /// The first peer of a region learns that this index is committed. If a store is chosen, only
-    /// its peer counts.
+    /// This index is first committed in a region. If a store is specified, only its peer is
+    /// considered.
     Index(LogIndex),
-    /// A store sends such a message. It may get lost.
+    /// A store sends a message of this kind, whether or not it is delivered.
     Sent(MessageKind),
-    /// A store receives such a message.
+    /// A store receives a message of this kind.
     Received(MessageKind),
-    /// An operation of the page's client ends. Its store is the one that was asked last.
+    /// An operation of the page's client ends. It is attributed to the last store contacted.
     Operation,
     /// An invariant is violated. A live run always pauses there; a replay checks no invariants.
     Violation,
 }
 
-/// Something that happened in a run.
+/// An event that occurred during a run.
 #[derive(Debug, Clone, Copy)]
 pub enum Occurrence<'a> {
     /// A store reported a fact.
     Fact {
         fact: &'a FactFrame,
-        /// The highest term and commit index in the region before this fact. If a store is chosen,
-        /// only its peer counts.
+        /// The region's highest term and commit index before this fact. If a store is specified,
+        /// only its peer is considered.
         before: (Term, LogIndex),
     },
-    /// An event that no fact reports. It may belong to no store or region.
+    /// An event that is not reported as a fact. It may have no store or region.
     Other(Until),
 }
 
 impl UntilEvent {
-    /// The event at any store, in any region.
+    /// Matches this event on any store and in any region.
     #[must_use]
     pub const fn anywhere(self) -> Until {
         Until {
@@ -107,7 +108,7 @@ impl UntilEvent {
 }
 
 impl Until {
-    /// Whether `occurrence` is this event.
+    /// Whether `occurrence` matches this condition.
     #[must_use]
     pub fn is_met(self, occurrence: &Occurrence<'_>) -> bool {
         let (store, region) = match occurrence {
@@ -186,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_term_or_an_index_is_reached_once_although_higher_ones_follow() {
+    fn term_and_index_match_only_when_first_reached() {
         let facts = [
             term(S1, 6, 7),
             term(S1, 7, 9),
@@ -205,7 +206,7 @@ mod tests {
             })
             .collect();
         for (event, place) in [
-            // Terms and indexes that are passed over are reached, too.
+            // A term or index that is skipped over still counts as reached.
             (UntilEvent::Term(Term::new(8)), Some(1)),
             (UntilEvent::Term(Term::new(9)), Some(1)),
             (UntilEvent::Term(Term::new(11)), None),
@@ -218,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_chosen_message_counts_and_only_at_the_chosen_store() {
+    fn message_event_filters_by_kind_store_and_region() {
         let (append, heartbeat) = (MessageKind::Append, MessageKind::Heartbeat);
         let run = [
             message(UntilEvent::Sent(append), S1),
@@ -239,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn an_operation_belongs_to_no_region_and_to_the_store_that_was_asked() {
+    fn operation_event_filters_by_store_but_not_region() {
         let ended = Until {
             store: Some(S1),
             ..UntilEvent::Operation.anywhere()

@@ -1,4 +1,4 @@
-//! The results of checkers: the violated invariant, the store, the time, and the steps before it.
+//! Checker results: which invariant was violated, where and when, and the steps leading up to it.
 
 use std::fmt;
 
@@ -29,7 +29,8 @@ impl fmt::Display for Moment {
     }
 }
 
-/// The invariants. R1 to R17 are about one Raft group, M1 to M15 about several regions.
+/// The checked invariants. R1 to R17 apply to a single Raft group, and M1 to M15 to multi-region
+/// clusters.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, VariantArray,
 )]
@@ -38,8 +39,8 @@ pub enum Invariant {
     ElectionSafety,
     /// R2: a leader never removes or overwrites entries of its own log (paper, section 5.3).
     LeaderAppendOnly,
-    /// R3: if two logs have an entry with the same index and term, they are equal up to there
-    /// (paper, section 5.3).
+    /// R3: if two logs have an entry with the same index and term, they are identical up to that
+    /// entry (paper, section 5.3).
     LogMatching,
     /// R4: a new leader has all entries that were committed in earlier terms (paper, section 5.4).
     LeaderCompleteness,
@@ -59,8 +60,8 @@ pub enum Invariant {
     Order,
     /// R11: a leader counts replicas only for entries of its own term (paper, section 5.4.2).
     CurrentTermCommit,
-    /// R12: a peer sends or counts votes and accepted entries only after they are on its disk
-    /// (paper, figure 2).
+    /// R12: a peer sends or counts votes and acknowledgments only after persisting them (paper,
+    /// figure 2).
     PersistBeforePromise,
     /// R13: there is one membership change at a time, old and new quorums intersect, and learners
     /// never count (thesis, chapter 4).
@@ -70,9 +71,10 @@ pub enum Invariant {
     /// R15: `match < next`, the number of appends in flight is limited, and a follower that waits
     /// for a snapshot gets no entries.
     Progress,
-    /// R16: the clients' histories are linearizable. The crate `linearizability` checks this.
+    /// R16: client histories are linearizable. Checked by the `linearizability` crate.
     Linearizable,
-    /// R17: after all faults end, a group has one leader and equal logs, and accepts writes.
+    /// R17: once all faults end, a group converges on one leader and identical logs, and accepts
+    /// writes.
     Liveness,
     /// M2: regions on the same store do not overlap.
     RangesApart,
@@ -80,15 +82,16 @@ pub enum Invariant {
     EpochNamesShape,
     /// M6: the two regions after a split cover exactly the old range.
     SplitTiles,
-    /// M8: a removed peer returns only by a later membership change. Its id is never reused.
+    /// M8: a removed peer returns only through a later membership change, and its ID is never
+    /// reused.
     GoneForGood,
     /// M1: the newest versions of all regions cover every key exactly once.
     KeysTiled,
-    /// M3: a command is carried out by a region that contains its key.
+    /// M3: a command is executed only by a region that contains its key.
     ServedInRange,
-    /// M5: a command is carried out only if the region still has the version that the client named.
+    /// M5: a command is executed only if the region's version still matches the request's.
     EpochChecked,
-    /// M7: a delayed split does not create a peer that was removed meanwhile.
+    /// M7: a delayed split does not recreate a peer that has since been removed.
     SplitTooLate,
     /// M9: a snapshot is installed completely, or not at all.
     InstallWhole,
@@ -98,7 +101,7 @@ pub enum Invariant {
     LeaversGone,
     /// M13: the scheduler never returns an older version of a region than before.
     RoutesForward,
-    /// M14: a disk transaction with data of several groups is lost for all of them, or for none.
+    /// M14: a disk transaction that spans several groups is atomic across all of them.
     BatchWhole,
     /// M15: a split keeps all keys and values.
     PairsConserved,
@@ -108,7 +111,7 @@ impl Invariant {
     pub const ALL: [Self; Self::VARIANTS.len()] =
         *Self::VARIANTS.first_chunk().expect("all of them");
 
-    /// The number after M; absent for the invariants R1 to R17.
+    /// The number of an M invariant, or `None` for R1 to R17.
     const fn of_regions(self) -> Option<u8> {
         match self {
             Self::KeysTiled => Some(1),
@@ -129,7 +132,7 @@ impl Invariant {
         }
     }
 
-    /// The number after the letter.
+    /// The number in the invariant's label, such as 3 for R3.
     #[must_use]
     pub const fn number(self) -> u8 {
         match self.of_regions() {
@@ -138,7 +141,7 @@ impl Invariant {
         }
     }
 
-    /// R for an invariant of one group, M for one about several regions.
+    /// `R` for a single-group invariant, `M` for a multi-region one.
     #[must_use]
     pub const fn letter(self) -> char {
         if self.of_regions().is_some() {
@@ -193,12 +196,12 @@ impl fmt::Display for Invariant {
     }
 }
 
-/// A violated invariant. `Display` gives one line. `Debug` adds a line for each step of the trace.
+/// An invariant violation. `Display` prints one line; `Debug` adds one line per trace step.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[error("{invariant}: {store} in {region}, {term}, index {index}, {moment}: {message}")]
 pub struct Violation {
     pub invariant: Invariant,
-    /// The store that violated it.
+    /// The store that violated the invariant.
     pub store: StoreId,
     pub region: RegionId,
     /// The term that the violation concerns; by default the store's own term.
@@ -221,7 +224,7 @@ impl fmt::Debug for Violation {
     }
 }
 
-/// A step of a group before a violation.
+/// One step in the trace leading up to a violation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TraceStep {
     pub moment: Moment,
@@ -239,51 +242,51 @@ impl fmt::Display for TraceStep {
 pub enum Seen {
     /// The store started with this term and this last entry.
     Started(Term, LogPosition),
-    /// Its process ended.
+    /// The store's process exited.
     Down,
-    /// It entered a term.
+    /// The peer entered a term.
     Term(Term),
-    /// It took a role in a term.
+    /// The peer took a role in a term.
     Role(Role, Term),
-    /// It gave its vote in a term.
+    /// The peer voted for a candidate in a term.
     Voted(PeerId, Term),
-    /// It refused a vote in a term.
+    /// The peer rejected a candidate in a term.
     Refused(PeerId, Term),
-    /// It counted the vote of a peer, and whether the vote was granted.
+    /// The candidate counted a peer's vote: granted (`true`) or rejected.
     Counted(PeerId, bool),
-    /// It appended entries up to this one.
+    /// The peer appended entries up to this position.
     Appended(LogPosition),
-    /// It removed the entries from this index on.
+    /// The peer deleted the entries starting at this index.
     ConflictsDeleted(LogIndex),
-    /// Its disk has confirmed the log up to this index.
+    /// The log is persisted up to this index.
     Durable(LogIndex),
-    /// It committed up to here.
+    /// The commit index advanced to this index.
     Committed(LogIndex),
-    /// It applied up to here.
+    /// The applied index advanced to this index.
     Applied(LogIndex),
-    /// Its applied data reached its disk up to here.
+    /// Applied data was flushed to disk up to this index.
     Flushed(LogIndex),
-    /// It learned the match index of a follower. The last value is the next index to send.
+    /// The leader updated a follower's match index and next index.
     Progressed(PeerId, LogIndex, LogIndex),
-    /// It applied a membership with this number of voters, and whether it is joint.
+    /// The peer applied a membership: the number of voters, and whether it is joint.
     Membership(u32, bool),
-    /// It made a snapshot for a follower.
+    /// The leader generated a snapshot for a follower.
     SnapshotMade(PeerId, LogPosition),
-    /// A snapshot replaced its log.
+    /// A snapshot replaced the log.
     SnapshotRestored(LogPosition),
-    /// It compacted its log up to this entry.
+    /// The log was compacted up to this entry.
     Compacted(LogPosition),
-    /// It started to transfer its leadership.
+    /// The leader started a leadership transfer.
     TransferStarted(PeerId),
     /// The transfer ended.
     TransferEnded(PeerId),
-    /// It received a read.
+    /// The leader received a read.
     ReadAsked(PeerId, ReadId),
-    /// It answered a read.
+    /// The leader confirmed a read.
     ReadConfirmed(PeerId, ReadId, LogIndex),
-    /// It wrote a term, a vote and a log up to this index to its disk.
+    /// The peer persisted a term, a vote and the log up to this index.
     Disk(Option<Term>, Option<PeerId>, Option<LogIndex>),
-    /// It sent a message with this kind, receiver, term and index.
+    /// The peer sent a message: kind, receiver, term and index.
     Sent(MessageKind, PeerId, Term, LogIndex),
 }
 
@@ -345,7 +348,7 @@ fn disk(
     }
 }
 
-/// The verdicts about a live run so far.
+/// The checker results so far for a live run.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Checks {
     /// The number of facts, messages and disk changes that were checked since the conductor
@@ -379,52 +382,53 @@ impl Violation {
 /// Whether the clients' history so far is linearizable (R16).
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct HistoryCheck {
-    /// The number of judged operations.
+    /// The number of operations checked.
     pub judged: u64,
-    /// The number of history events that still wait to be checked.
+    /// The number of history events waiting to be checked.
     pub behind: u64,
     pub verdict: HistoryVerdict,
 }
 
-/// The verdict about a history.
+/// The result of a linearizability check.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum HistoryVerdict {
-    /// Some sequential order of the operations explains all answers so far.
+    /// Some sequential order of the operations is consistent with all responses so far.
     #[default]
     Linearizable,
-    /// This key could not be judged, because too many operations were open at once or the search
-    /// took too long. All other keys are linearizable.
+    /// The check was inconclusive for this key, because too many operations were concurrent or the
+    /// search took too long. All other keys are linearizable.
     Undecided {
         /// The key's column family.
         cf: ColumnFamily,
         key: Bytes,
     },
-    /// No order explains all answers. This is final.
+    /// No sequential order is consistent with all responses. This verdict is final.
     Broken(Box<Unplaced>),
-    /// The history is not judged: the replay worker cannot run, or a part of the history is lost.
+    /// The history is not checked, because the replay worker cannot run or part of the history was
+    /// lost.
     Unwatched,
 }
 
-/// An operation with an answer that no sequential order of the operations explains.
+/// An operation whose response is inconsistent with every sequential order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unplaced {
     /// The key's column family.
     pub cf: ColumnFamily,
     pub key: Bytes,
     pub operation: Placed,
-    /// The end of an order that explains all earlier answers.
+    /// The last operations of an order that is consistent with all earlier responses.
     pub prefix: Vec<Placed>,
     /// The number of operations in that order before `prefix`.
     pub earlier: u64,
 }
 
-/// An operation of a history with its answer.
+/// An operation in a history, with its response.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Placed {
     pub client: ClientId,
     pub operation: OperationId,
     pub command: Command,
-    /// Absent if it is unknown.
+    /// `None` if the result is unknown.
     pub result: Option<CommandResult>,
 }
 
@@ -433,7 +437,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn invariants_have_the_numbers_of_the_specification() {
+    fn invariant_numbers_match_specification() {
         let of_raft = Invariant::ALL
             .into_iter()
             .filter(|invariant| invariant.letter() == 'R');
@@ -442,7 +446,7 @@ mod tests {
         let of_regions = Invariant::ALL.into_iter().filter(|it| it.letter() == 'M');
         let mut numbers: Vec<u8> = of_regions.map(Invariant::number).collect();
         numbers.sort_unstable();
-        // M11 is about merging.
+        // M11 covers region merges, which are not implemented.
         let wanted: Vec<u8> = (1..=15).filter(|number| *number != 11).collect();
         assert_eq!(numbers, wanted);
         assert_eq!(Invariant::SplitTiles.to_string(), "M6 split tiles");
@@ -453,7 +457,7 @@ mod tests {
     }
 
     #[test]
-    fn a_violation_is_one_line_that_names_store_region_term_index_and_event() {
+    fn violation_displays_as_one_line() {
         let violation = Violation {
             invariant: Invariant::ElectionSafety,
             store: StoreId::new(2),
@@ -483,7 +487,7 @@ mod tests {
     }
 
     #[test]
-    fn a_step_prints_as_one_line() {
+    fn trace_step_displays_as_one_line() {
         let step = TraceStep {
             moment: Moment::default(),
             store: StoreId::new(3),

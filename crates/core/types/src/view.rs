@@ -1,4 +1,4 @@
-//! Facts, and views of a store, for checkers and people.
+//! Facts and views of a store's state, for the checkers and the UI.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -15,16 +15,16 @@ use crate::{
 /// A record of something that happened in a store, with its causes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fact {
-    /// The event that triggered it.
+    /// The event that triggered this fact.
     pub cause: EventId,
-    /// The event that it had to wait for, for example a write that became durable.
+    /// The event that this fact had to wait for, such as a disk write completing.
     pub waited_for: Option<EventId>,
     pub region: RegionId,
     pub body: FactBody,
 }
 
 impl Fact {
-    /// The region that it is about; absent if it is about the whole store.
+    /// The region that this fact concerns, or `None` if it concerns the whole store.
     #[must_use]
     pub const fn of_region(&self) -> Option<RegionId> {
         match self.body {
@@ -34,7 +34,7 @@ impl Fact {
     }
 }
 
-/// The content of a fact. Facts are made and moved often, so large and rare parts are boxed.
+/// The payload of a fact. Facts are created and moved often, so large, rare fields are boxed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum FactBody {
@@ -42,7 +42,7 @@ pub enum FactBody {
     Started {
         incarnation: Incarnation,
         peer: PeerId,
-        /// Its list of peers is empty while `peer` waits for its first snapshot.
+        /// The region. Its peer list is empty while `peer` is waiting for its first snapshot.
         region: Box<Region>,
         hard_state: HardState,
         /// The last entry that was compacted.
@@ -58,9 +58,9 @@ pub enum FactBody {
         /// A hash of the region's data at that index, the same on every replica.
         data_hash: u64,
     },
-    /// Applied data reached the disk.
+    /// Applied data was flushed to disk.
     Flushed {
-        /// The applied index on the disk.
+        /// The persisted applied index.
         to: LogIndex,
     },
     /// A leader appended a request to its log.
@@ -80,24 +80,24 @@ pub enum FactBody {
         members: Box<ConfState>,
         by: RegionChange,
     },
-    /// The peer left the store for good.
+    /// The peer was permanently removed from the store.
     PeerRemoved {
         peer: PeerId,
     },
     /// A bug was injected into the peer, or removed. A peer that starts without a bug does not
     /// report this.
     RulesChanged {
-        /// The name of the injected bug; absent for the correct rules.
+        /// The name of the injected bug, or `None` for the correct rules.
         name: Option<String>,
     },
-    /// The store has reached the moment of its planned crash. The conductor reports this, because
-    /// the store no longer can. It concerns all regions of the store, not only that of the fact.
+    /// The store reached its scheduled crash point. The conductor reports this on the store's
+    /// behalf. It applies to all of the store's regions, not just the fact's region.
     Crashed(crate::action::CrashMoment),
 }
 
 impl FactBody {
-    /// Whether the page's *Why?* feature can explain this fact: a campaign, a won election, an
-    /// answer to a candidate, refused entries, or a destroyed peer.
+    /// Whether the page's *Why?* feature can explain this fact: a campaign, a won election, a vote
+    /// decision, a rejected append, or a destroyed peer.
     #[must_use]
     pub const fn has_reasons(&self) -> bool {
         match self {
@@ -112,12 +112,12 @@ impl FactBody {
     }
 }
 
-/// Why a region changed its range or its peers.
+/// The cause of a change to a region's range or peers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum RegionChange {
-    /// It was split, or made by a split.
+    /// The region was split, or was created by a split.
     Split,
-    /// A peer joined or left, or got or lost its vote.
+    /// A peer was added, removed, promoted or demoted.
     Membership,
     /// A snapshot contained a newer version of the region.
     Snapshot,
@@ -130,7 +130,7 @@ pub struct StoreView {
     pub incarnation: Incarnation,
     /// The time on the store's clock when it last handled inputs.
     pub now: StoreTime,
-    /// The last write that it started.
+    /// The last write that was started.
     pub written: Cycle,
     /// The last write that is durable.
     pub durable: Cycle,
@@ -149,29 +149,29 @@ pub struct PeerView {
     pub hard_state: HardState,
     /// The last entry that was compacted.
     pub truncated: LogPosition,
-    /// The last entry.
+    /// The last log entry.
     pub last: LogPosition,
-    /// The index of the last entry on the disk.
+    /// The index of the last persisted entry.
     pub persisted: LogIndex,
     /// The last index applied in memory.
     pub applied: LogIndex,
-    /// The applied index on the disk.
+    /// The persisted applied index.
     pub flushed: LogIndex,
-    /// Whether its timers are stopped because the region is idle.
+    /// Whether the peer's timers are stopped because the region is idle.
     pub is_hibernating: bool,
     /// Ticks since the election timer was reset, and the election timeout in ticks.
     pub election: (u32, u32),
     /// Ticks since the last heartbeat, and the heartbeat interval in ticks.
     pub heartbeat: (u32, u32),
-    /// For a leader: its knowledge of each peer.
+    /// For a leader: the replication progress of each peer.
     pub progress: Vec<ProgressView>,
-    /// For a candidate: the peers that answered, and whether they granted their vote.
+    /// For a candidate: the peers that responded, and whether each granted its vote.
     pub votes: Vec<(PeerId, bool)>,
     /// The newest entries, oldest first; at most 1,024.
     pub log: Vec<LogEntryView>,
     /// The first keys and values, by column family and key; at most 1,024.
     pub data: Vec<(ColumnFamily, Bytes, Bytes)>,
-    /// The number of all keys.
+    /// The total number of keys.
     pub data_len: u64,
     pub snapshot: SnapshotState,
 }
@@ -181,37 +181,37 @@ pub struct PeerView {
 pub enum SnapshotState {
     #[default]
     Idle,
-    /// A leader will make a snapshot for a follower.
+    /// The leader is generating a snapshot for a follower.
     Generating,
-    /// A leader keeps a snapshot while followers receive it.
+    /// The leader is sending a snapshot to one or more followers.
     Sending {
-        /// The last entry that it covers.
+        /// The last entry included in the snapshot.
         last: LogPosition,
         chunks: u32,
-        /// The number of followers that receive it.
+        /// The number of followers receiving the snapshot.
         receivers: u32,
     },
-    /// A follower receives a snapshot in chunks.
+    /// The follower is receiving a snapshot in chunks.
     Receiving {
-        /// The last entry that it covers.
+        /// The last entry included in the snapshot.
         last: LogPosition,
         /// The number of received chunks.
         got: u32,
-        /// The number of all chunks.
+        /// The total number of chunks.
         of: u32,
     },
-    /// A follower replaces its data with a received snapshot, in several writes.
+    /// The follower is replacing its data with a received snapshot, over several writes.
     Applying {
-        /// The last entry that it covers.
+        /// The last entry included in the snapshot.
         last: LogPosition,
-        /// The number of keys that were written so far, including the open write.
+        /// The number of keys written so far, including the write in progress.
         moved: u64,
-        /// The number of all keys.
+        /// The total number of keys.
         of: u64,
     },
 }
 
-/// A leader's knowledge of a peer.
+/// The leader's replication progress for a peer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProgressView {
     pub peer: PeerId,
@@ -225,7 +225,7 @@ pub struct ProgressView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogEntryView {
     pub entry: Entry,
-    /// Absent if it has no command.
+    /// `None` if the entry does not contain a command.
     pub proposal: Option<crate::store::Proposal>,
 }
 
@@ -237,13 +237,13 @@ pub struct RowsView {
     pub rows: Vec<RowView>,
 }
 
-/// A row with its readable fields.
+/// A row with its decoded fields.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowView {
     pub row: Row,
     /// The key that TinyKV would use.
     pub key: Bytes,
-    /// Empty for a damaged row.
+    /// Empty if the row is corrupt.
     pub fields: Vec<Field>,
 }
 

@@ -1,17 +1,16 @@
-//! Readers and writers that a person starts, and what they achieve.
+//! Generated client workloads and their throughput and latency statistics.
 
 use serde::{Deserialize, Serialize};
 
-/// Clients that read and write by themselves. They keep their rate also if answers are late, as the
-/// users of a service do.
+/// An open-loop workload: clients read and write at a fixed rate, even if responses are slow.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Workload {
     pub clients: u32,
-    /// Operations that all clients together start in a virtual second, on average.
+    /// The average number of operations per virtual second, across all clients.
     pub per_second: u32,
-    /// The share of puts. The other operations are gets.
+    /// The percentage of operations that are puts. The rest are gets.
     pub write_percent: u32,
-    /// The keys are `k000`, `k001` and so on. All are equally likely.
+    /// The number of keys, named `k000`, `k001` and so on. Keys are chosen uniformly at random.
     pub keys: u32,
     /// The size that values are padded to. A value starts with `client@event`, which can be longer.
     pub value_bytes: u32,
@@ -20,10 +19,11 @@ pub struct Workload {
 /// A field of [`Workload`], with its valid values.
 #[derive(Debug, Clone, Copy)]
 pub struct WorkloadParameter {
-    /// Its name in scenarios.
+    /// The name used in scenarios.
     pub name: &'static str,
     pub place: fn(&mut Workload) -> &mut u32,
-    /// What the page offers, in ascending order. Every number from the first to the last is valid.
+    /// The values offered in the UI, in ascending order. Any value between the first and the last
+    /// is valid.
     pub choices: &'static [u32],
 }
 
@@ -74,7 +74,7 @@ impl WorkloadParameter {
         *(self.place)(&mut workload)
     }
 
-    /// The lowest and the highest valid number.
+    /// The minimum and maximum valid values.
     #[must_use]
     pub const fn range(&self) -> (u32, u32) {
         (self.choices[0], self.choices[self.choices.len() - 1])
@@ -94,10 +94,10 @@ impl Workload {
 
 /// The length of a [`LoadSample`], in virtual microseconds.
 pub const SAMPLE_US: u64 = 500_000;
-/// A frame has the samples of 16 s, so a page that gets few frames misses none.
+/// The number of samples per frame. They cover 16 s, so none are missed at low frame rates.
 pub const SAMPLES_SHOWN: usize = 32;
 
-/// What the clients of a workload achieved in a short time.
+/// The throughput and latency of a workload over one sampling interval.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoadSample {
     /// The sample begins at virtual time `number` * [`SAMPLE_US`].
@@ -108,13 +108,14 @@ pub struct LoadSample {
     pub latency_us: u64,
 }
 
-/// The workload in a frame.
+/// The workload's state and statistics in a frame.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoadFrame {
-    /// Absent if no workload runs.
+    /// The running workload, if any.
     pub running: Option<Workload>,
-    /// The acknowledged operations of all workloads since the cluster was opened.
+    /// The total number of acknowledged operations across all workloads since the cluster was
+    /// opened.
     pub done: u64,
-    /// The newest complete samples, oldest first. There are none for times without a workload.
+    /// The most recent complete samples, oldest first. No samples are taken while no workload runs.
     pub samples: Vec<LoadSample>,
 }

@@ -1,4 +1,4 @@
-//! Consecutive entries in shared memory.
+//! A reference-counted slice of consecutive log entries.
 
 use std::fmt;
 use std::ops::{Deref, Range};
@@ -8,12 +8,11 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::Entry;
 
-/// A list of entries that clones share. The log, appends to all followers, disk writes and
-/// committed entries use the same memory. It behaves like a slice, and is encoded like a
-/// `Vec<Entry>`.
+/// A cheaply cloneable list of entries. The log, append messages, disk writes and committed entries
+/// all share one allocation. Dereferences to a slice and is encoded like a `Vec<Entry>`.
 #[derive(Clone, Default)]
 pub struct Entries {
-    /// `None` when empty, so that an append without entries needs no memory.
+    /// `None` when empty, so that an empty append does not allocate.
     shared: Option<Arc<[Entry]>>,
     start: u32,
     end: u32,
@@ -31,18 +30,18 @@ impl Entries {
         self.start == self.end
     }
 
-    /// The entries at the positions in `range`, in the same memory.
+    /// Returns the entries at the positions in `range`, without copying.
     ///
     /// # Panics
     ///
-    /// If the range is out of bounds.
+    /// Panics if the range is out of bounds.
     #[must_use]
     pub fn slice(&self, range: Range<usize>) -> Self {
         assert!(range.start <= range.end && range.end <= self.len());
         if range.is_empty() {
             return Self::default();
         }
-        // The length fits into an `u32`, so both positions do.
+        // The length fits in a `u32`, so both positions do.
         let at = |position: usize| self.start + position as u32;
         Self {
             shared: self.shared.clone(),

@@ -1,4 +1,4 @@
-//! Facts: a peer reports what it did and why, for checkers, the page and *Why?*.
+//! Facts: records of what a peer did and why, used by the checkers, the page and *Why?*.
 
 use serde::{Deserialize, Serialize};
 
@@ -14,7 +14,7 @@ pub struct JointCount {
 }
 
 impl JointCount {
-    /// Counts the voters for which `did` is true; absent outside joint consensus.
+    /// Counts the voters for which `did` returns `true`. Returns `None` outside joint consensus.
     #[must_use]
     pub fn of(members: &ConfState, did: &dyn Fn(PeerId) -> bool) -> Option<Self> {
         let count = |voters: &[PeerId]| {
@@ -28,7 +28,7 @@ impl JointCount {
     }
 }
 
-/// Something that happened in a peer's Raft state, with the values that the decision depended on.
+/// A change in a peer's Raft state, with the values that the decision was based on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum RaftFact {
@@ -37,49 +37,49 @@ pub enum RaftFact {
         from: Term,
         to: Term,
     },
-    /// The peer changed its role, or follows another leader.
+    /// The peer's role or known leader changed.
     RoleChanged {
         role: Role,
         leader: Option<PeerId>,
         term: Term,
         reason: RoleReason,
     },
-    /// A vote request was answered.
+    /// The peer decided on a vote request.
     VoteDecided {
         candidate: PeerId,
         term: Term,
         verdict: VoteVerdict,
-        /// The last entry of the candidate.
+        /// The candidate's last entry.
         candidate_last: LogPosition,
-        /// The last entry of this peer.
+        /// This peer's last entry.
         own_last: LogPosition,
         pre_vote: bool,
     },
-    /// A candidate counted a vote. Its own vote counts, too.
+    /// A candidate counted a vote, possibly its own.
     VoteCounted {
         voter: PeerId,
         granted: bool,
         /// The number of granted votes so far.
         yes: u32,
-        /// The number of refused votes so far.
+        /// The number of rejections so far.
         no: u32,
         /// The size of a majority. During joint consensus, the majority of the larger voter set.
         needed: u32,
-        /// The granted votes among the old and the new voters; absent outside joint consensus.
+        /// The votes granted by the old and new voters, or `None` outside joint consensus.
         joint: Option<JointCount>,
         pre_vote: bool,
     },
     /// Entries were added to the end of the log.
     Appended {
         entries: Vec<EntryBrief>,
-        /// The hash of the whole log up to the last of them.
+        /// The prefix hash of the log through the last appended entry.
         prefix_hash: u64,
     },
-    /// The entries from this index on were removed, because they conflict with the leader's.
+    /// The entries starting at `from` were deleted because they conflict with the leader's.
     ConflictsDeleted {
         from: LogIndex,
     },
-    /// The log is on the disk up to this index.
+    /// The log is persisted up to `to`.
     Durable {
         to: LogIndex,
     },
@@ -90,7 +90,7 @@ pub enum RaftFact {
         prefix_hash: u64,
         evidence: CommitEvidence,
     },
-    /// A leader learned the match index of a follower.
+    /// The leader's replication progress for a follower changed.
     Progressed {
         peer: PeerId,
         matched: LogIndex,
@@ -98,7 +98,7 @@ pub enum RaftFact {
         next: LogIndex,
         kind: ProgressKind,
     },
-    /// The membership changed, by an applied entry or a snapshot.
+    /// An applied entry or a snapshot changed the membership.
     ConfChanged {
         conf_state: ConfState,
     },
@@ -110,14 +110,14 @@ pub enum RaftFact {
     /// A snapshot replaced the log up to `last`.
     SnapshotRestored {
         last: LogPosition,
-        /// The hash of the leader's log up to there.
+        /// The prefix hash of the leader's log up to `last`.
         prefix_hash: u64,
     },
     /// The log was compacted up to this entry.
     Compacted {
         to: LogPosition,
     },
-    /// A leader started a leadership transfer. It accepts no proposals until that ends.
+    /// The leader started a leadership transfer, and rejects proposals until it ends.
     TransferStarted {
         to: PeerId,
     },
@@ -130,10 +130,10 @@ pub enum RaftFact {
         /// This peer, or the follower that forwarded the read.
         from: PeerId,
         id: ReadId,
-        /// The commit index at that time. The read must see at least the state up to here.
+        /// The commit index when the read arrived. The read must reflect at least this index.
         commit: LogIndex,
     },
-    /// A leader answered a read.
+    /// The leader confirmed a read.
     ReadConfirmed {
         from: PeerId,
         id: ReadId,
@@ -141,14 +141,14 @@ pub enum RaftFact {
         index: LogIndex,
         evidence: ReadEvidence,
     },
-    /// A follower refused a leader's entries.
+    /// A follower rejected an append.
     AppendRefused {
         leader: PeerId,
         reason: AppendRefusal,
     },
 }
 
-/// Why entries are refused (paper, figure 2, AppendEntries).
+/// The reason why an append was rejected (paper, figure 2, AppendEntries).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AppendRefusal {
     /// Rule 1: the leader's `term` is lower than the follower's `own` term.
@@ -165,20 +165,20 @@ pub enum AppendRefusal {
 /// How a leader replicates to a follower (etcd: `ProgressState`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum ProgressKind {
-    /// It sends one append at a time until it knows where the logs agree.
+    /// The leader sends one append at a time until it finds where the logs match.
     Probe,
-    /// It sends appends without waiting for the answers.
+    /// The leader pipelines appends without waiting for responses.
     Replicate,
-    /// It waits until the follower has a snapshot.
+    /// The leader waits for the follower to install a snapshot.
     Snapshot,
 }
 
 /// How a leadership transfer ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum TransferEnd {
-    /// A higher term began, so this peer is no longer the leader.
+    /// This peer stepped down.
     Deposed,
-    /// After an election timeout this peer was still the leader.
+    /// The transfer did not complete within an election timeout.
     TimedOut,
     /// Another transfer was requested.
     Cancelled,
@@ -186,21 +186,21 @@ pub enum TransferEnd {
     Removed,
 }
 
-/// Why a leader could answer a read.
+/// How the leader confirmed a read.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReadEvidence {
-    /// A quorum answered a round of heartbeats that was sent after the read had arrived.
+    /// A quorum acknowledged a heartbeat round that was sent after the read arrived.
     Round {
         /// The number of the first such round.
         needed: u64,
-        /// The newest round that each voter answered.
+        /// The latest round that each voter acknowledged.
         answered: Vec<(PeerId, u64)>,
     },
-    /// Its lease was still valid.
+    /// The leader's lease was still valid.
     Lease {
-        /// The time on its own clock, in microseconds.
+        /// The time on the leader's clock, in microseconds.
         now_us: u64,
-        /// The end of the lease on its own clock, in microseconds.
+        /// The lease expiry time on the leader's clock, in microseconds.
         until_us: u64,
     },
 }
@@ -208,58 +208,57 @@ pub enum ReadEvidence {
 /// Why a peer changed its role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RoleReason {
-    /// Its store started.
+    /// The peer started.
     Started,
-    /// It heard from no leader during the whole election timeout of this many ticks.
+    /// The election timeout of `ticks` ticks expired.
     ElectionTimeout { ticks: u32 },
-    /// A person asked it to campaign.
+    /// The user requested an election.
     Asked,
-    /// It received a message with a higher term.
+    /// The peer received a message with a higher term.
     HigherTerm,
-    /// It received a message from the leader of its term.
+    /// The peer received a message from the leader of the current term.
     LeaderHeard,
-    /// A majority granted its vote.
+    /// The candidate received a majority of votes.
     Won,
-    /// A majority refused its vote.
+    /// Too many voters rejected the candidate for it to win.
     Lost,
-    /// A majority would grant its vote.
+    /// The pre-candidate received a majority of pre-votes.
     PreVoteWon,
-    /// The leader transferred its leadership to it.
+    /// The leader is transferring leadership to this peer.
     TransferAsked,
-    /// A leader did not hear from a quorum for an election timeout.
+    /// No quorum responded to the leader within an election timeout.
     QuorumLost,
     /// A leader or candidate is no longer a voter.
     Removed,
-    /// A candidate learned that a committed entry, which it has not applied yet, changes the
-    /// membership.
+    /// The candidate discovered a committed membership change that it has not applied yet.
     ChangeLearned,
-    /// A person asked it to forget its leader.
+    /// The user cleared the peer's known leader.
     LeaderForgotten,
 }
 
-/// The answer to a vote request (paper, sections 5.2 and 5.4.1).
+/// The decision on a vote request (paper, sections 5.2 and 5.4.1).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum VoteVerdict {
     Granted,
-    /// Refused: this peer already voted for another candidate in this term.
+    /// Rejected: this peer already voted for another candidate in this term.
     AlreadyVoted {
         vote: PeerId,
     },
-    /// Refused: this term has a leader.
+    /// Rejected: this term already has a leader.
     HasLeader {
         leader: PeerId,
     },
-    /// Refused: the candidate's log is less up to date than that of this peer.
+    /// Rejected: the candidate's log is less up to date than this peer's.
     LogBehind,
-    /// Refused: the request has a lower term than this peer.
+    /// Rejected: the request's term is lower than this peer's.
     StaleTerm {
         own: Term,
     },
-    /// Not answered: this peer heard from its leader within the shortest election timeout, and the
-    /// request is not part of a leadership transfer.
+    /// Ignored: the leader contacted this peer within the minimum election timeout, and the request
+    /// is not part of a leadership transfer.
     LeaderLives {
-        /// Absent if this peer has just started. It then refuses votes for the shortest election
-        /// timeout, because a leader's lease may still rely on it.
+        /// `None` if this peer has just started. It then withholds its vote for the minimum
+        /// election timeout, because a leader's lease may still depend on it.
         leader: Option<PeerId>,
     },
 }
@@ -269,11 +268,11 @@ pub enum VoteVerdict {
 pub enum CommitEvidence {
     /// A majority stores an entry of the leader's own term (paper, section 5.4.2).
     Quorum {
-        /// The match index of each voter. That of the leader is its own durable index.
+        /// The match index of each voter. For the leader, this is its persisted index.
         matched: Vec<(PeerId, LogIndex)>,
         /// The term of the entry.
         term: Term,
-        /// How many old and new voters store the entry; absent outside joint consensus.
+        /// How many old and new voters have the entry, or `None` outside joint consensus.
         joint: Option<JointCount>,
     },
     /// The leader sent its commit index, and the log matches the leader's up to `matched`.
@@ -281,7 +280,7 @@ pub enum CommitEvidence {
         leader_commit: LogIndex,
         matched: LogIndex,
     },
-    /// A vote request or its answer named a committed entry that is also in this peer's log.
+    /// A vote request or response referred to a committed entry that is also in this peer's log.
     Vote {
         from: PeerId,
         committed: LogPosition,

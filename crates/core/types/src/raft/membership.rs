@@ -1,4 +1,4 @@
-//! The membership of a group, and its changes.
+//! Group membership and membership changes.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -10,13 +10,13 @@ use crate::sort;
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct ConfState {
     pub voters: Vec<PeerId>,
-    /// Peers that get the log but do not vote.
+    /// Peers that receive the log but do not vote.
     pub learners: Vec<PeerId>,
     /// During joint consensus: the voters of the old configuration. Otherwise empty.
     pub outgoing: Vec<PeerId>,
-    /// Voters of `outgoing` that become learners after the joint phase.
+    /// Voters in `outgoing` that become learners when the group leaves the joint configuration.
     pub learners_next: Vec<PeerId>,
-    /// Whether the leader ends the joint phase automatically.
+    /// Whether the leader leaves the joint configuration automatically.
     pub auto_leave: bool,
 }
 
@@ -57,7 +57,7 @@ pub enum SingleChange {
     AddVoter(PeerId),
     /// The peer becomes a learner; a voter is demoted.
     AddLearner(PeerId),
-    /// The peer leaves.
+    /// Removes the peer from the group.
     Remove(PeerId),
 }
 
@@ -73,27 +73,27 @@ impl SingleChange {
 /// Whether a membership change uses joint consensus.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize)]
 pub enum Transition {
-    /// Only if there are several changes. The leader ends the joint phase automatically.
+    /// Use joint consensus only for multiple changes, and leave it automatically.
     #[default]
     Auto,
-    /// Always. The leader ends the joint phase automatically.
+    /// Always use joint consensus, and leave it automatically.
     JointImplicit,
-    /// Always. The joint phase lasts until [`ConfChange::leave_joint`] is proposed.
+    /// Always use joint consensus, and stay in it until [`ConfChange::leave_joint`] is proposed.
     JointExplicit,
 }
 
-/// A membership change: the content of an entry with [`super::EntryKind::ConfChange`].
+/// A membership change: the payload of a [`super::EntryKind::ConfChange`] entry.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct ConfChange {
     pub transition: Transition,
-    /// An empty list ends a joint phase.
+    /// The steps of the change. An empty list leaves the joint configuration.
     pub changes: Vec<SingleChange>,
-    /// Data of the application that uses the Raft core. The core does not read it.
+    /// Application data, opaque to the Raft core.
     pub context: Bytes,
 }
 
 impl ConfChange {
-    /// A change of a single step.
+    /// Creates a change with a single step.
     #[must_use]
     pub fn single(change: SingleChange) -> Self {
         Self {
@@ -102,19 +102,19 @@ impl ConfChange {
         }
     }
 
-    /// The change that ends a joint phase.
+    /// Creates the change that leaves a joint configuration.
     #[must_use]
     pub fn leave_joint() -> Self {
         Self::default()
     }
 
-    /// Whether it ends a joint phase.
+    /// Whether this change leaves a joint configuration.
     #[must_use]
     pub fn is_leave_joint(&self) -> bool {
         self.changes.is_empty() && self.transition == Transition::Auto
     }
 
-    /// Whether it goes through a joint phase.
+    /// Whether this change enters a joint configuration.
     #[must_use]
     pub fn enters_joint(&self) -> bool {
         self.transition != Transition::Auto || self.changes.len() > 1

@@ -17,40 +17,39 @@ pub struct Message {
     pub body: MessageBody,
 }
 
-/// The id of a read. The reader chooses it. Two requests with the same id are the same read.
+/// Identifies a read. Chosen by the caller; two requests with the same ID are the same read.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
 pub struct ReadId(pub u64);
 
-/// The state machine at an index. It replaces the log up to there (paper, section 7).
+/// A snapshot of the state machine, which replaces the log up to `last` (paper, section 7).
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Snapshot {
-    /// The last entry that it covers.
+    /// The last entry included in the snapshot.
     pub last: LogPosition,
     /// The membership at that index.
     pub conf_state: ConfState,
-    /// The hash of the log up to `last`; zero if facts are turned off.
+    /// The prefix hash of the log up to `last`, or zero if tracing is disabled.
     pub prefix_hash: u64,
-    /// The state machine. The Raft core does not read it. It is empty if the host transfers the
-    /// data in another way.
+    /// The state machine data, opaque to the Raft core. Empty if the host transfers it separately.
     pub data: Bytes,
 }
 
-/// The content of a message. The names are those of the paper and of TinyKV.
+/// The payload of a message. Names follow the paper and TinyKV.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MessageBody {
     /// Asks whether the receiver would grant its vote in the message's term. That term is one above
     /// the sender's own (thesis, section 9.6).
     PreVote {
-        /// The last entry of the sender.
+        /// The sender's last entry.
         last: LogPosition,
         /// The last entry that the sender knows to be committed. If the receiver has this entry, it
         /// can commit it, too (raft-rs: `maybe_commit_by_vote`). For example, a leader that removed
         /// itself may be the only peer that knows that the removal is committed.
         commit: LogPosition,
     },
-    /// Answers [`MessageBody::PreVote`].
+    /// The response to [`MessageBody::PreVote`].
     PreVoteResponse {
         granted: bool,
         /// The sender's last committed entry, as in [`MessageBody::PreVote`].
@@ -58,15 +57,15 @@ pub enum MessageBody {
     },
     /// Asks for a vote (paper, section 5.2).
     RequestVote {
-        /// The last entry of the candidate.
+        /// The candidate's last entry.
         last: LogPosition,
-        /// Whether the leader transfers its leadership to the candidate. Then the receiver ignores
-        /// the leader's lease (thesis, section 4.2.3).
+        /// Whether the election is part of a leadership transfer, in which case the receiver
+        /// ignores the leader's lease (thesis, section 4.2.3).
         transfer: bool,
         /// The sender's last committed entry, as in [`MessageBody::PreVote`].
         commit: LogPosition,
     },
-    /// Answers [`MessageBody::RequestVote`].
+    /// The response to [`MessageBody::RequestVote`].
     RequestVoteResponse {
         granted: bool,
         /// The sender's last committed entry, as in [`MessageBody::PreVote`].
@@ -76,42 +75,42 @@ pub enum MessageBody {
     Append {
         /// The entry before `entries`. The receiver must have it.
         prev: LogPosition,
-        /// Can be empty. Then the message only checks `prev` and sends `commit`.
+        /// May be empty, in which case the message only checks `prev` and updates the commit index.
         entries: Entries,
         /// The leader's commit index.
         commit: LogIndex,
     },
-    /// Answers [`MessageBody::Append`].
+    /// The response to [`MessageBody::Append`].
     AppendResponse { result: AppendResult },
     /// Resets the receiver's election timer.
     Heartbeat {
-        /// The leader's commit index, but at most the receiver's match index.
+        /// The leader's commit index, capped at the receiver's match index.
         commit: LogIndex,
-        /// The number of this round of heartbeats; zero if no read or lease waits for it.
+        /// The heartbeat round number, or zero if no read or lease needs one.
         round: u64,
     },
-    /// Answers [`MessageBody::Heartbeat`].
+    /// The response to [`MessageBody::Heartbeat`].
     HeartbeatResponse {
-        /// The follower's commit index. If it is too low, the leader sends its own again.
+        /// The follower's commit index. If it is behind, the leader resends its own.
         commit: LogIndex,
         /// The follower's last index.
         last: LogIndex,
-        /// The round of the answered heartbeat.
+        /// The round number of the heartbeat being acknowledged.
         round: u64,
     },
-    /// Replaces entries that the leader has already compacted (paper, section 7). The answer is a
-    /// [`MessageBody::AppendResponse`].
+    /// Replaces entries that the leader has already compacted (paper, section 7). The follower
+    /// responds with [`MessageBody::AppendResponse`].
     Snapshot {
         /// Boxed, so that other messages stay small.
         snapshot: Box<Snapshot>,
     },
-    /// Asks a follower to start an election at once (thesis, section 3.10).
+    /// Asks a follower to start an election immediately (thesis, section 3.10).
     TimeoutNow,
-    /// Asks the leader to transfer its leadership to this peer. Followers forward it.
+    /// Asks the leader to transfer leadership to `transferee`. Sent by a follower.
     TransferLeader { transferee: PeerId },
     /// Asks the leader for an index at which a read is up to date (thesis, section 6.4).
     ReadIndex { id: ReadId },
-    /// Answers [`MessageBody::ReadIndex`]. The reader must apply this index first.
+    /// The response to [`MessageBody::ReadIndex`]. The reader must apply `index` before reading.
     ReadIndexResponse { id: ReadId, index: LogIndex },
 }
 
@@ -123,18 +122,18 @@ pub enum AppendResult {
     Matched { index: LogIndex },
     /// The follower does not have the entry `prev`.
     Rejected {
-        /// `prev.index`, to recognise late answers.
+        /// The `prev.index` of the rejected append, used to detect stale responses.
         refused: LogIndex,
         /// The highest position at which the logs can still match: the follower's last entry with a
         /// term of at most `prev.term` (paper, end of section 5.3).
         hint: LogPosition,
     },
-    /// The append had a lower term than the follower. The answer has the follower's term.
+    /// The append's term was lower than the follower's. The response carries the follower's term.
     Stale,
 }
 
 impl MessageBody {
-    /// The kind, without the content.
+    /// The message type without its payload.
     #[must_use]
     pub const fn kind(&self) -> MessageKind {
         match self {
@@ -185,7 +184,7 @@ pub enum MessageKind {
     TransferLeader,
     ReadIndex,
     ReadIndexResponse,
-    /// Tells a peer that it was removed from its group.
+    /// Notifies a peer that it was removed from its group.
     Tombstone,
     /// Asks for a chunk of a snapshot.
     ChunkRequest,
@@ -205,13 +204,13 @@ impl MessageKind {
     pub const ALL: [Self; Self::VARIANTS.len()] =
         *Self::VARIANTS.first_chunk().expect("all of them");
 
-    /// The name in scenarios, documents and tests. It never changes.
+    /// The stable name used in scenarios, documentation and tests.
     #[must_use]
     pub const fn name(self) -> &'static str {
         self.into_str()
     }
 
-    /// Whether it answers another message.
+    /// Whether this is a Raft response message.
     #[must_use]
     pub const fn is_response(self) -> bool {
         matches!(

@@ -1,49 +1,49 @@
-//! Warns if stores with these settings can hardly elect a leader. This follows from the time for a
-//! vote, the election timeout, and the share of lost messages.
+//! Detects settings under which a cluster is unlikely to elect a leader, based on the vote
+//! round-trip time, the election timeout and the message loss rate.
 
 use serde::{Deserialize, Serialize};
 
 use super::Settings;
 
-/// There should be a leader within this time, in milliseconds.
+/// The time within which a leader is expected, in milliseconds.
 const PATIENCE_MS: u64 = 60_000;
 /// The size of a heartbeat or vote on a link, in bytes.
 const MESSAGE_BYTES: u64 = 64;
-/// A reordered message takes up to this many times the longest latency.
+/// The maximum extra delay of a reordered message, as a multiple of the maximum latency.
 const HELD_BACK: u64 = 6;
-/// Probabilities are in millionths.
+/// A probability of 1. Probabilities are expressed in millionths.
 const ONE: u64 = 1_000_000;
-/// There is a warning if the probability of no leader in time is above this.
+/// Warn if the probability of not electing a leader in time exceeds this value.
 const DOUBT: u64 = 50;
 
-/// Why there may be no leader for a long time.
+/// A reason why electing a leader may take a long time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum ElectionWarning {
     /// Votes take longer than the election timeout.
     #[error("a vote takes up to {vote_ms} ms, but the election timeout is only {timeout_ms} ms")]
     TooSlow {
-        /// The longest time until a candidate has its votes, in milliseconds.
+        /// The worst-case time for a candidate to collect its votes, in milliseconds.
         vote_ms: u64,
-        /// The shortest election timeout, in milliseconds.
+        /// The minimum election timeout, in milliseconds.
         timeout_ms: u64,
     },
     /// Too many votes are lost.
     #[error("{loss_permille} of 1000 messages are lost, so candidates hardly get enough votes")]
     TooLossy {
-        /// Messages lost, in thousandths.
+        /// The message loss rate, in thousandths.
         loss_permille: u64,
     },
-    /// Elections are too rare.
+    /// The election timeout is so long that too few elections take place.
     #[error("the first election can take {timeout_ms} ms to begin")]
     TooSeldom {
-        /// The longest election timeout, in milliseconds.
+        /// The maximum election timeout, in milliseconds.
         timeout_ms: u64,
     },
 }
 
 impl Settings {
-    /// Why a cluster with these settings may have no leader in its first minute; `None` if it will
-    /// have one.
+    /// Returns why a cluster with these settings may have no leader after its first minute, or
+    /// `None` if that is very unlikely.
     #[must_use]
     pub fn election_warning(&self) -> Option<ElectionWarning> {
         let timeout_ms = self.tick_ms * self.election_ticks;
@@ -55,11 +55,11 @@ impl Settings {
         if self.reorder_permille > 0 {
             way_ms += HELD_BACK * self.latency_ms_max;
         }
-        // A vote must wait for the open disk write, and then for its own.
+        // A vote must wait for the disk write in progress, and then for its own write.
         let reach_ms = 2 * self.disk_ms_max + way_ms;
         let rounds = 1 + u32::from(self.dialect().pre_vote);
         let vote_ms = 2 * reach_ms + 2 * way_ms * u64::from(rounds - 1);
-        // The link must have sent a heartbeat and an append before the next heartbeat.
+        // The link must be able to send a heartbeat and an append in each heartbeat interval.
         let is_full = 2 * sent_ms >= self.tick_ms * self.heartbeat_ticks;
         let too_slow = ElectionWarning::TooSlow {
             vote_ms,
@@ -92,7 +92,7 @@ impl Settings {
     }
 }
 
-/// `share` to the power of `times`.
+/// Raises the probability `share` to the power of `times`.
 fn power(share: u64, times: u64) -> u64 {
     let mut power = ONE;
     for _ in 0..times {
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn usual_settings_and_mild_trouble_bring_no_warning() {
+    fn reasonable_settings_produce_no_warning() {
         for change in [
             &[][..],
             &[("preset", "mit6824")],
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn settings_that_elect_nobody_are_told_with_their_reason() {
+    fn unworkable_settings_produce_matching_warning() {
         use ElectionWarning::{TooLossy, TooSeldom, TooSlow};
         assert!(matches!(warning(&[("tick_ms", "1")]), Some(TooSlow { .. })));
         for late in ["latency_ms_max", "disk_ms_max"] {

@@ -1,4 +1,4 @@
-//! The types of settings, and their numbers in forms, links and recordings.
+//! Setting value types and their numeric representation in forms, links and recordings.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +9,7 @@ use crate::{link::LatencyShape, raft::Preset, store::ReadMode};
 pub enum Override {
     Off,
     On,
-    /// Like the preset.
+    /// Use the preset's value.
     #[default]
     Preset,
 }
@@ -32,7 +32,7 @@ impl From<bool> for Override {
     }
 }
 
-/// The valid numbers of a setting.
+/// The valid values of a setting.
 pub(super) struct Domain {
     pub(super) unit: &'static str,
     pub(super) min: u64,
@@ -40,7 +40,7 @@ pub(super) struct Domain {
     pub(super) names: &'static [&'static str],
 }
 
-/// Whole numbers from `min` to `max`.
+/// The integers from `min` to `max`, inclusive.
 pub(super) const fn range(min: u64, max: u64, unit: &'static str) -> Domain {
     let names = &[];
     Domain {
@@ -61,11 +61,11 @@ pub(super) const fn choice<T: Choice>() -> Domain {
     }
 }
 
-/// A type that a setting can have.
+/// A type that can be used as a setting's value.
 pub(super) trait Value: Sized {
     fn number(self) -> u64;
 
-    /// The value with this number.
+    /// Converts from the numeric representation, or returns `None` if `number` is invalid.
     fn from_number(number: u64) -> Option<Self>;
 }
 
@@ -79,11 +79,11 @@ impl Value for u64 {
     }
 }
 
-/// A type with a few values that have names.
+/// A type with a small set of named values.
 pub(super) trait Choice: Copy + PartialEq + 'static {
-    /// Every value, in the order of their numbers.
+    /// All values, indexed by their numeric representation.
     const VALUES: &'static [Self];
-    /// Their names in files, links and URLs.
+    /// The names of the values in files, links and URLs.
     const NAMES: &'static [&'static str];
 }
 
