@@ -1,4 +1,5 @@
-//! Balances leaders: moves a leadership from the store with the most leaders to one with fewer.
+//! The leader balancer, which transfers leadership from stores with many leaders to stores with
+//! few.
 
 use types::{
     id::{RegionId, StoreId},
@@ -9,7 +10,7 @@ use types::{
 
 use crate::{operators::Operators, region::RegionInfo, rng::Rng, rules::Rules, steps::PlanContext};
 
-/// The most transfers at the same time (TinyKV: `LeaderScheduleLimit`).
+/// The maximum number of concurrent leader transfers (TinyKV: `LeaderScheduleLimit`).
 pub const LIMIT: usize = 4;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! Balances regions (TinyKV 3C): moves a replica from the fullest store to the emptiest one.
+//! The region balancer (TinyKV 3C), which moves replicas from the fullest store to the emptiest.
 
 use types::{
     id::{RegionId, StoreId},
@@ -15,7 +15,7 @@ use crate::{
     steps::PlanContext,
 };
 
-/// The most moves at the same time (TinyKV: `RegionScheduleLimit`).
+/// The maximum number of concurrent replica moves (TinyKV: `RegionScheduleLimit`).
 pub const LIMIT: usize = 2_048;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -25,9 +25,9 @@ pub struct Move {
     pub to: StoreId,
 }
 
-/// Plans the next move, or returns `None` if no move improves the balance. It tries the fullest
-/// store first. The target is the emptiest store without a replica of the region. Stores that are
-/// down or being emptied are left out.
+/// Plans the next move, or returns `None` if no move improves the balance. Sources are tried from
+/// fullest to emptiest, and the target is the emptiest store without a replica of the region.
+/// Stores that are down or offline are excluded.
 #[must_use]
 pub fn plan(
     ctx: &PlanContext<'_>,
@@ -67,9 +67,8 @@ pub fn plan(
     })
 }
 
-/// Picks a random region of a store. It prefers regions where the store's peer needs a snapshot,
-/// then where it is a follower, then where it is the leader. It skips regions with a wrong number
-/// of replicas: `repair` handles those.
+/// Picks a random region on `store`, preferring pending peers, then followers, then leaders. Skips
+/// regions with the wrong number of replicas, which `repair` handles.
 fn pick<'a>(
     ctx: &PlanContext<'a>,
     operators: &Operators,

@@ -1,4 +1,4 @@
-//! Starting the scheduler from its disk.
+//! Scheduler startup: bootstrapping an empty disk or loading an existing one.
 
 use raftstore::rows::{self as store_rows, Content, StoreIdent};
 use types::{
@@ -24,14 +24,14 @@ use crate::{
 };
 
 impl Scheduler {
-    /// Starts the scheduler and fills `output`. With an empty image, it knows only
-    /// `config.first_region`, and its first write has cycle 1. `event` is unused: stores name it as
-    /// the cause of their facts, but the scheduler reports no facts.
+    /// Starts the scheduler and fills `output`. With an empty image, it bootstraps
+    /// `config.first_region`, and its first write has cycle 1. `event` is unused: stores record it
+    /// as the cause of their facts, but the scheduler emits none.
     ///
     /// # Errors
     ///
-    /// A [`Stop`] if the disk is damaged, belongs to another store, or has a newer format. Nothing
-    /// is written then.
+    /// Returns [`Stop`] if the disk is corrupt, belongs to another store, or has a newer format.
+    /// Nothing is written in that case.
     pub fn boot(
         config: &BootConfig,
         image: &DiskImage,
@@ -42,11 +42,11 @@ impl Scheduler {
         Self::boot_with(config, RuleRegistry::default(), image, now, event, output)
     }
 
-    /// As [`Scheduler::boot`], with `rules` instead of the ones that `config` names.
+    /// Like [`Scheduler::boot`], but uses `rules` instead of the rules named in `config`.
     ///
     /// # Errors
     ///
-    /// As [`Scheduler::boot`].
+    /// See [`Scheduler::boot`].
     pub fn boot_by(
         config: &BootConfig,
         rules: &'static Rules,
@@ -62,11 +62,11 @@ impl Scheduler {
         Ok(scheduler)
     }
 
-    /// As [`Scheduler::boot`], with a registry of injected bugs. `config.rules` names one of them.
+    /// Like [`Scheduler::boot`], but looks up `config.rules` in a registry of injected bugs.
     ///
     /// # Errors
     ///
-    /// As [`Scheduler::boot`].
+    /// See [`Scheduler::boot`].
     pub fn boot_with(
         config: &BootConfig,
         rule_registry: RuleRegistry<Rules>,
@@ -145,8 +145,8 @@ impl Scheduler {
         }
         let reason = "the row of the reserved ids is missing";
         let ids = ids.ok_or_else(|| rows::corrupt(reason.to_owned()))?;
-        // Skips the rest of the reserved block. The scheduler does not remember which of these ids
-        // it has handed out.
+        // Skip the rest of the reserved block, because there is no record of which of its IDs were
+        // allocated.
         self.ids = Ids::starting_at(ids.reserved_to);
         self.written = store_rows::last_cycle(image)?;
         self.durable = self.written;

@@ -1,4 +1,4 @@
-//! Turns requests of users into steps.
+//! Converts user requests into operator steps.
 
 use types::{
     admin::AdminError,
@@ -12,11 +12,12 @@ use crate::{
     steps::{self, PlanContext},
 };
 
-/// The steps for a request about a region. `new` is the id for a new peer.
+/// Plans the steps for a request about a region. `new` is the ID for the new peer, if one is
+/// needed.
 ///
 /// # Errors
 ///
-/// Why the request is impossible in the last reported state of the region.
+/// Returns `AdminError` if the request is invalid for the region's last reported state.
 pub fn steps(
     ctx: &PlanContext<'_>,
     info: &RegionInfo,

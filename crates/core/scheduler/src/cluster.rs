@@ -1,4 +1,4 @@
-//! The regions and stores as they were reported, and how a heartbeat changes them.
+//! The reported state of all regions and stores, and region heartbeat processing.
 
 use serde::Serialize;
 use types::{
@@ -16,17 +16,17 @@ use crate::{
     stores::Stores,
 };
 
-/// An outdated heartbeat of a region.
+/// The reason why a region heartbeat is stale.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Stale {
-    /// A region with a later epoch is known in this key range.
+    /// A region with a newer epoch is known for this key range.
     #[error("{region} reports epoch {found}; {newer} is known")]
     Epoch {
         region: RegionId,
         found: RegionEpoch,
         newer: RegionEpoch,
     },
-    /// A leader of a later term has already reported.
+    /// A leader with a higher term has already sent a heartbeat.
     #[error("{region} is reported by its leader of {found}; that of {newer} has reported")]
     Term {
         region: RegionId,
@@ -40,8 +40,8 @@ pub enum Stale {
 pub struct Cluster {
     map: ClusterMap,
     stores: Stores,
-    /// The regions that have reported since the scheduler started, with the latest term of their
-    /// leaders.
+    /// The highest leader term of each region that has sent a heartbeat since the scheduler
+    /// started.
     heard: SortedMap<RegionId, Term>,
 }
 
@@ -60,18 +60,18 @@ impl Cluster {
         &mut self.stores
     }
 
-    /// Whether a region has reported since the scheduler started.
+    /// Whether `region` has sent a heartbeat since the scheduler started.
     #[must_use]
     pub fn is_heard(&self, region: RegionId) -> bool {
         self.heard.contains_key(&region)
     }
 
-    /// Handles a region's heartbeat, which the leader of `term` sent. Also updates the totals of
-    /// all stores that gain or lose a region by this (TinyKV 3C: `processRegionHeartbeat`).
+    /// Processes a region heartbeat from the leader of `term`, and updates the statistics of all
+    /// affected stores (TinyKV 3C: `processRegionHeartbeat`).
     ///
     /// # Errors
     ///
-    /// [`Stale`] if the heartbeat is outdated. Nothing has changed then.
+    /// Returns [`Stale`] if the heartbeat is out of date. The cluster is unchanged in that case.
     pub fn process_region_heartbeat(
         &mut self,
         rules: &Rules,
@@ -131,8 +131,8 @@ impl Cluster {
         displaced
     }
 
-    /// Whether enough regions have reported to start balancing (TinyKV: `prepareChecker`): four
-    /// fifths of all regions, and four fifths of those on each store.
+    /// Whether enough regions have sent a heartbeat to start scheduling (TinyKV: `prepareChecker`):
+    /// 80% of all regions, and 80% of the regions on each store.
     #[must_use]
     pub fn has_enough_heartbeats(&self) -> bool {
         let is_enough = |heard: u64, all: u64| heard * 5 >= all * 4;

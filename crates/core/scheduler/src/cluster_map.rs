@@ -1,4 +1,4 @@
-//! Finds regions by id, by key range, and by store.
+//! An index of regions by ID, key range and store.
 
 use std::ops::Bound;
 
@@ -13,7 +13,7 @@ use types::{
 
 use crate::region::RegionInfo;
 
-/// The regions of one store, by the role of its peer in them.
+/// The regions on one store, grouped by the role of its peer.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct StoreRegions {
     leaders: SortedSet<RegionId>,
@@ -38,13 +38,12 @@ impl StoreRegions {
         self.learners.iter().copied()
     }
 
-    /// The regions in which the store's peer needs a snapshot. They are also in one of the other
-    /// lists.
+    /// The regions in which the store's peer needs a snapshot. Each is also listed under its role.
     pub fn pending(&self) -> impl Iterator<Item = RegionId> {
         self.pending.iter().copied()
     }
 
-    /// The number and the total size of its regions.
+    /// The store's region counts and total sizes.
     #[must_use]
     pub fn status(&self) -> StoreStatus {
         let count = |set: &SortedSet<RegionId>| set.len() as u64;
@@ -62,17 +61,17 @@ impl StoreRegions {
     }
 }
 
-/// What changed in the map when a region was added.
+/// The entries that were displaced by inserting a region.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Displaced {
     /// The previous state of the same region.
     pub before: Option<RegionInfo>,
-    /// Other regions with an overlapping range. They were removed.
+    /// Other regions that were removed because their ranges overlapped.
     pub evicted: Vec<RegionInfo>,
 }
 
-/// All known regions (TinyKV: `core.RegionsInfo`). They never overlap. There can be gaps, for
-/// example if one half of a split has not reported yet.
+/// All known regions (TinyKV: `core.RegionsInfo`). Regions never overlap, but there can be gaps,
+/// such as when one half of a split has not sent a heartbeat yet.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct ClusterMap {
     regions: SortedMap<RegionId, RegionInfo>,
@@ -96,7 +95,7 @@ impl ClusterMap {
         self.regions.get(&id)
     }
 
-    /// The region that contains a key. `None` if the key is in a gap.
+    /// Returns the region that contains `key`, or `None` if the key is in a gap.
     #[must_use]
     pub fn find(&self, key: &[u8]) -> Option<&RegionInfo> {
         let below = (Bound::Unbounded, Bound::Included(key));
@@ -105,7 +104,7 @@ impl ClusterMap {
         info.region.contains(key).then_some(info)
     }
 
-    /// All regions, sorted by id.
+    /// All regions, sorted by ID.
     pub fn iter(&self) -> impl Iterator<Item = &RegionInfo> {
         self.regions.values()
     }
@@ -116,7 +115,7 @@ impl ClusterMap {
         ids.filter_map(|id| self.regions.get(id))
     }
 
-    /// The regions with an id above `after`, sorted by id.
+    /// The regions with an ID greater than `after`, sorted by ID.
     pub fn after(&self, after: RegionId) -> impl Iterator<Item = &RegionInfo> {
         let above = (Bound::Excluded(after), Bound::Unbounded);
         self.regions.range(above).map(|(_, info)| info)
@@ -127,7 +126,7 @@ impl ClusterMap {
         self.by_store.get(&store)
     }
 
-    /// The number and the total size of a store's regions.
+    /// A store's region counts and total sizes.
     #[must_use]
     pub fn status_of(&self, store: StoreId) -> StoreStatus {
         self.on(store).map(StoreRegions::status).unwrap_or_default()
@@ -151,8 +150,8 @@ impl ClusterMap {
         ids.filter_map(|(_, id)| self.regions.get(id))
     }
 
-    /// Adds or replaces a region. All other regions that overlap it are removed, because the latest
-    /// report is right.
+    /// Inserts or replaces a region. The latest report wins, so any overlapping regions are
+    /// removed.
     pub fn put(&mut self, info: RegionInfo) -> Displaced {
         let before = self.remove(info.id());
         let overlapped: Vec<RegionId> =

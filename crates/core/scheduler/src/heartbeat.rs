@@ -1,4 +1,4 @@
-//! Checks the heartbeat of a region before it is used.
+//! Validation of region heartbeats.
 
 use types::{
     id::{MAX_SAFE, PeerId, StoreId},
@@ -9,10 +9,10 @@ use types::{
 
 use crate::refused::Refused;
 
-/// The most peers of a region.
+/// The maximum number of peers per region.
 pub const PEERS_MAX: usize = 64;
 
-/// Refuses a heartbeat that a correct leader would never send. `id_max` is the largest valid id.
+/// Rejects a heartbeat that no correct leader would send. `id_max` is the largest valid ID.
 pub fn check(heartbeat: &RegionHeartbeat, from: StoreId, id_max: u64) -> Result<(), Refused> {
     let RegionHeartbeat {
         region,
@@ -35,7 +35,7 @@ pub fn check(heartbeat: &RegionHeartbeat, from: StoreId, id_max: u64) -> Result<
     Ok(())
 }
 
-/// Refuses a region that cannot exist. `id_max` is the largest valid id.
+/// Rejects malformed region metadata. `id_max` is the largest valid ID.
 pub(crate) fn check_shape(region: &Region, id_max: u64) -> Result<(), Refused> {
     if region.peers.is_empty() {
         return Err(Refused::NoPeers);

@@ -1,29 +1,30 @@
-//! Ids of regions and peers: one counter, reserved on disk in blocks before it is used.
+//! Allocates region and peer IDs from one counter, reserving them on disk in blocks.
 
 use serde::Serialize;
 use types::id::MAX_SAFE;
 
 use crate::rules::Rules;
 
-/// How many ids are reserved at a time (TinyKV: `allocStep`).
+/// The number of IDs reserved at a time (TinyKV: `allocStep`).
 pub const BLOCK: u64 = 1_000;
-/// The largest id that a message may introduce. It is half of the id range, so a message with a
-/// huge id cannot exhaust the counter.
+/// The largest ID that an incoming message may introduce. It is half of the ID range, so a message
+/// with a huge ID cannot exhaust the allocator.
 pub const SEEN_MAX: u64 = MAX_SAFE / 2;
 
-/// The counter for ids. It hands out only ids that are reserved on disk. After a crash, it
-/// continues after the reserved ones, so no id is used twice.
+/// The ID allocator. It returns only IDs that are reserved on disk, and resumes past the reserved
+/// range after a crash, so no ID is allocated twice.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Ids {
     next: u64,
-    /// The first id that is not reserved on disk.
+    /// The first ID that is not reserved on disk.
     reserved_to: u64,
-    /// The value that `reserved_to` gets when the current write is durable.
+    /// The value of `reserved_to` once the pending write is durable.
     written_to: u64,
 }
 
 impl Ids {
-    /// A counter from `next` on. It can hand out ids after the first block is on disk.
+    /// Creates an allocator that starts at `next`. It cannot allocate until the first block is
+    /// persisted.
     #[must_use]
     pub const fn starting_at(next: u64) -> Self {
         Self {
@@ -38,13 +39,13 @@ impl Ids {
         self.next
     }
 
-    /// The first id that is not reserved on disk.
+    /// The first ID that is not reserved on disk.
     #[must_use]
     pub const fn reserved_to(&self) -> u64 {
         self.reserved_to
     }
 
-    /// The largest id that can exist. Above [`SEEN_MAX`], only ids of this scheduler are valid.
+    /// The largest valid ID. Above [`SEEN_MAX`], only IDs allocated by this scheduler are valid.
     #[must_use]
     pub fn id_max(&self) -> u64 {
         self.next.saturating_sub(1).max(SEEN_MAX)
@@ -55,7 +56,7 @@ impl Ids {
         (rules.may_hand_out)(self.next, count, self.reserved_to)
     }
 
-    /// Hands out `count` consecutive ids and returns the first one. `None` if too few are reserved
+    /// Allocates `count` consecutive IDs and returns the first, or `None` if too few are reserved
     /// on disk.
     pub fn take(&mut self, rules: &Rules, count: u64) -> Option<u64> {
         let end = self.next.checked_add(count);
@@ -63,13 +64,12 @@ impl Ids {
         Some(std::mem::replace(&mut self.next, end))
     }
 
-    /// Moves the counter past `id`, which is already in use.
+    /// Advances the counter past `id`, which is already in use.
     pub fn observe(&mut self, id: u64) {
         self.next = self.next.max(id.saturating_add(1).min(SEEN_MAX + 1));
     }
 
-    /// Returns the end of the next block if it must be written now. This is when less than half a
-    /// block is left.
+    /// Returns the end of the next block to reserve if less than half a block remains.
     pub fn to_write(&mut self) -> Option<u64> {
         let end = (self.next + BLOCK).min(MAX_SAFE);
         let is_low = self.written_to.saturating_sub(self.next) < BLOCK / 2;
@@ -80,7 +80,7 @@ impl Ids {
         Some(end)
     }
 
-    /// Called when the last write is on disk. The ids of its block can be handed out from now on.
+    /// Marks the pending reservation as durable, which makes its IDs available.
     pub const fn durable(&mut self) {
         self.reserved_to = self.written_to;
     }
@@ -92,7 +92,7 @@ mod tests {
     use crate::rules::CORRECT;
 
     #[test]
-    fn no_id_is_handed_out_before_its_block_is_durable() {
+    fn ids_are_not_allocated_until_block_is_durable() {
         let mut ids = Ids::starting_at(7);
         assert_eq!(ids.take(&CORRECT, 1), None);
         assert_eq!(ids.to_write(), Some(1_007));
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn the_next_block_is_written_before_the_last_one_is_used_up() {
+    fn next_block_is_reserved_before_current_runs_out() {
         let mut ids = Ids::starting_at(1);
         assert_eq!(ids.to_write(), Some(1_001));
         assert_eq!(ids.to_write(), None);
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_in_use_are_skipped_and_the_last_id_causes_no_panic() {
+    fn observed_ids_are_skipped_without_overflow() {
         let mut ids = Ids::starting_at(1);
         ids.observe(40);
         assert_eq!((ids.next(), ids.to_write()), (41, Some(1_041)));

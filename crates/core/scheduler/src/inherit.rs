@@ -1,5 +1,6 @@
-//! Handles a region (the parent) that splits while an operator runs. The new region (the child)
-//! copies every replica, even one that the operator has just added. So it needs its own operator.
+//! Handles a region (the parent) that splits while an operator is running. The new region (the
+//! child) inherits every replica, including one the operator just added, so it needs its own
+//! operator.
 
 use types::{scheduler::OperatorStep, store::PeerMeta};
 
@@ -19,8 +20,8 @@ pub fn added_peer(steps: &[OperatorStep], child: &RegionInfo) -> Option<PeerMeta
     })
 }
 
-/// The steps that finish the parent's operator in `child`. `None` if the parent split before the
-/// replica was added, or if nothing is left to do.
+/// Returns the steps that complete the parent's operator in `child`, or `None` if the parent split
+/// before the replica was added or nothing is left to do.
 #[must_use]
 pub fn steps(
     ctx: &PlanContext<'_>,

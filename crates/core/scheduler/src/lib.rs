@@ -1,5 +1,5 @@
 //! The scheduler, modeled on TinyKV's placement driver (PD). It tracks stores and regions,
-//! allocates ids, routes clients, and moves replicas and leaders.
+//! allocates IDs, routes clients, and moves replicas and leaders.
 //!
 //! * [`Scheduler::handle`] is the entry point. Like a store, it takes an envelope of inputs and
 //!   fills an output.
@@ -7,12 +7,12 @@
 //!   validates the reports.
 //! * [`operator`] and [`operators`] execute changes step by step. [`steps`] plans them for
 //!   [`repair`], [`balance_region`], [`balance_leader`] and user requests ([`by_hand`]).
-//! * [`ids`] allocates ids, each only after its reservation is durable.
+//! * [`ids`] allocates IDs, each only after its reservation is durable.
 //! * [`rules`] holds the decisions that an injected bug can replace.
 //!
 //! Each step carries the region epoch that it was planned for, and every change goes through the
 //! region's Raft log. A partitioned or restarted scheduler is therefore safe, and it rebuilds its
-//! state from heartbeats. It only has to guarantee that no id is allocated twice.
+//! state from heartbeats. It only has to guarantee that no ID is allocated twice.
 //!
 //! ```
 //! use raftstore::image::MemoryDisk;

@@ -1,4 +1,4 @@
-//! One operator: its steps, its progress, and its end.
+//! An operator: a sequence of steps for one region, with its progress and deadlines.
 
 use serde::Serialize;
 use types::{
@@ -22,26 +22,26 @@ pub struct Operator {
     epoch: RegionEpoch,
     reason: OperatorReason,
     steps: Vec<OperatorStep>,
-    /// The last steps of earlier operators that this one replaced. The region's leader may still
-    /// carry them out.
+    /// The in-flight steps of the operators that this one replaced. The region's leader may still
+    /// execute them.
     sent_before: Vec<OperatorStep>,
-    /// How many steps are done.
+    /// The number of completed steps.
     done: u32,
     made_at: StoreTime,
-    /// When the operator is cancelled, whatever step it has reached.
+    /// The deadline for the whole operator.
     latest_deadline: StoreTime,
-    /// The time limit for a leadership transfer or a split, in microseconds.
+    /// The timeout for a leadership transfer or split step, in microseconds.
     leader_step_us: u64,
-    /// When the operator is cancelled, unless its current step is done by then.
+    /// The deadline for the current step.
     deadline: StoreTime,
     /// Whether the region was split and only the new region has reported so far. The operator's
     /// region is then missing from the map, but the operator must keep running.
     awaits_split_report: bool,
-    /// The user requests that get a response when this operator ends.
+    /// The user requests to respond to when this operator ends.
     requests: Vec<EventId>,
 }
 
-/// What to do about an operator after a heartbeat of its region.
+/// The action to take for an operator after a region heartbeat.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum NextAction {
     /// Send this step to the region's leader, even if it was sent before.
@@ -50,7 +50,7 @@ pub enum NextAction {
 }
 
 impl Operator {
-    /// An operator for a region in its current state.
+    /// Creates an operator based on the region's current state.
     #[must_use]
     pub fn new(
         info: &RegionInfo,
@@ -93,7 +93,8 @@ impl Operator {
         std::mem::take(&mut self.requests)
     }
 
-    /// Remembers the current step of the replaced operator `other`: the leader may still run it.
+    /// Records the current step of the replaced operator `other`, which the leader may still
+    /// execute.
     #[must_use]
     pub fn replacing(mut self, other: Self) -> Self {
         let last = other.left().first().cloned();
@@ -102,7 +103,7 @@ impl Operator {
         self
     }
 
-    /// Sets the deadline of the next step. Two kinds of steps get less time:
+    /// Sets the deadline for the next step. Two kinds of step have a shorter timeout:
     ///
     /// - A leadership transfer blocks writes, and the leader may be unable to reach the target.
     /// - A split may be impossible now (fewer than two keys), and should not happen much later.
@@ -140,19 +141,19 @@ impl Operator {
         &self.steps
     }
 
-    /// When the operator is cancelled, unless its current step is done by then.
+    /// The deadline for the current step, after which the operator times out.
     #[must_use]
     pub const fn deadline(&self) -> StoreTime {
         self.deadline
     }
 
-    /// The steps that are not done.
+    /// The remaining steps.
     #[must_use]
     pub fn left(&self) -> &[OperatorStep] {
         self.steps.get(self.done as usize..).unwrap_or_default()
     }
 
-    /// The store that gets a replica, a vote or the leadership in the current step.
+    /// The store that receives a replica, a promotion or leadership in the current step.
     #[must_use]
     pub fn receiver(&self) -> Option<StoreId> {
         match self.left().first()? {
@@ -173,7 +174,8 @@ impl Operator {
         })
     }
 
-    /// Compares the steps with a new heartbeat of the region, and decides what to do next.
+    /// Advances past the steps that a new region heartbeat shows as complete, and returns the next
+    /// action.
     pub fn next_action(&mut self, info: &RegionInfo, rules: &Rules, now: StoreTime) -> NextAction {
         while self.left().first().is_some_and(|it| self.is_done(it, info)) {
             self.done += 1;
@@ -191,7 +193,7 @@ impl Operator {
             own: self.own_changes(info),
         };
         let is_overtaken = match &step {
-            // A split works with any membership, so it can wait for a joint change to end.
+            // A split does not depend on the membership, so it can wait for a joint change to end.
             OperatorStep::Split { key } => {
                 key.as_ref().is_some_and(|key| !info.region.contains(key))
             }
@@ -217,8 +219,8 @@ impl Operator {
         }
     }
 
-    /// How many of the region's membership changes were made by this operator, or by the ones that
-    /// it replaced. More changes than these end the operator.
+    /// Counts the membership changes made by this operator and those it replaced. Any further
+    /// change cancels the operator.
     fn own_changes(&self, info: &RegionInfo) -> u64 {
         let is_here = |id| info.region.peer(id).is_some();
         let steps = self.steps.iter().take(self.done as usize + 1);
@@ -232,7 +234,7 @@ impl Operator {
         changed.count() as u64
     }
 
-    /// The operator for the page. `end` is `None` while it runs.
+    /// Returns a view of the operator for the UI. `end` is `None` while it is running.
     #[must_use]
     pub fn view(&self, end: Option<OperatorEnd>) -> OperatorView {
         OperatorView {

@@ -1,4 +1,4 @@
-//! The operators in progress, at most one for each region, and the latest finished ones.
+//! Tracks running operators (at most one per region) and recently ended ones.
 
 use std::collections::VecDeque;
 
@@ -20,7 +20,7 @@ use crate::{
     steps::PlanContext,
 };
 
-/// How many finished operators are kept for the page.
+/// The number of ended operators kept for display.
 const ENDED_MAX: usize = 32;
 
 /// All operators (TinyKV: `OperatorController`).
@@ -43,19 +43,19 @@ impl Operators {
         self.running.values()
     }
 
-    /// The latest finished operators, oldest first.
+    /// The most recently ended operators, oldest first.
     pub fn ended(&self) -> impl Iterator<Item = &OperatorView> {
         self.ended.iter()
     }
 
-    /// How many operators run for one of these reasons.
+    /// The number of running operators created for any of `reasons`.
     #[must_use]
     pub fn count(&self, reasons: &[OperatorReason]) -> usize {
         let running = self.running.values();
         running.filter(|it| reasons.contains(&it.reason())).count()
     }
 
-    /// When the next operator must be cancelled, if nothing changes until then.
+    /// The earliest time at which a running operator expires, assuming no further input.
     #[must_use]
     pub fn next_deadline(&self, ctx: &PlanContext<'_>) -> Option<StoreTime> {
         let ends = self.running.values().map(|operator| {
@@ -66,7 +66,7 @@ impl Operators {
         ends.min()
     }
 
-    /// Starts an operator. If the region already has one, that one is cancelled.
+    /// Starts an operator, canceling the region's existing one, if any.
     pub fn start(&mut self, operator: Operator) {
         let region = operator.region();
         let operator = match self.running.get(&region).cloned() {
@@ -85,7 +85,8 @@ impl Operators {
         }
     }
 
-    /// The steps and the reason of the region's latest operator, and whether it was cancelled.
+    /// Returns the steps and reason of the region's latest operator, and whether it ended without
+    /// finishing.
     #[must_use]
     pub fn latest_steps(
         &self,
@@ -133,8 +134,8 @@ impl Operators {
         std::mem::take(&mut self.replies)
     }
 
-    /// Handles a heartbeat of a region with an operator. Returns the message for its leader, if a
-    /// step is not done yet.
+    /// Advances the region's operator after a heartbeat. Returns the message to send to the leader
+    /// if a step remains.
     pub fn dispatch(
         &mut self,
         info: &RegionInfo,
@@ -152,8 +153,8 @@ impl Operators {
                 };
                 info.leader_store().map(|store| (store, message))
             }
-            // The patrol ends a timed-out operator, and also removes the replica that it added. See
-            // [`Operators::expired`].
+            // Leave a timed-out operator to the patrol, which also removes the replica it added.
+            // See [`Operators::expired`].
             NextAction::End(OperatorEnd::TimedOut) => None,
             NextAction::End(end) => {
                 self.end(info.id(), end);
@@ -162,11 +163,11 @@ impl Operators {
         }
     }
 
-    /// The operators to cancel: their time is over, their region is gone, or their current step
-    /// needs a store that is out of reach.
+    /// Returns the operators to cancel: those that timed out, whose region no longer exists, or
+    /// whose current step targets an unreachable store.
     ///
-    /// PD cancels in the last case, too. TinyKV waits until the time is over. Meanwhile the region
-    /// may have a member without data, or a leader that accepts no writes because of a leadership
+    /// PD also cancels in the last case. TinyKV waits for the timeout, which can leave the region
+    /// with a member that has no data, or with a leader that rejects writes during a leadership
     /// transfer.
     #[must_use]
     pub fn expired(&self, ctx: &PlanContext<'_>) -> Vec<(RegionId, OperatorEnd)> {
@@ -186,9 +187,9 @@ impl Operators {
         expired.collect()
     }
 
-    /// How many bytes the running operators will still add to a store, and remove from it (PD:
-    /// `OpInfluence`). TinyKV ignores this. But sizes change only when a move is done, so a
-    /// balancer would start too many moves at once.
+    /// Returns the bytes that running operators have yet to add to and remove from a store (PD:
+    /// `OpInfluence`). TinyKV ignores this, but store sizes change only when a move completes, so
+    /// without it the balancer would start too many moves at once.
     #[must_use]
     pub fn influence(&self, cluster: &Cluster, store: StoreId) -> (u64, u64) {
         let (mut comes, mut goes) = (0_u64, 0_u64);

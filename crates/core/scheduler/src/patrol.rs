@@ -1,4 +1,4 @@
-//! The patrol is the scheduler's periodic work: it cancels stuck operators, repairs and balances.
+//! The patrol: periodic work that cancels stuck operators, repairs replicas and runs the balancers.
 
 use serde::Serialize;
 use types::{
@@ -18,18 +18,18 @@ use crate::{
     steps,
 };
 
-/// The shortest time between two runs of a balancer (TinyKV: `MinScheduleInterval`). Used after it
-/// has found something to do.
+/// The minimum interval between balancer runs, used after a run that created an operator (TinyKV:
+/// `MinScheduleInterval`).
 pub const INTERVAL_MIN_US: u64 = 10_000;
-/// The longest time between two runs of a balancer (TinyKV: `MaxScheduleInterval`).
+/// The maximum interval between balancer runs (TinyKV: `MaxScheduleInterval`).
 pub const INTERVAL_MAX_US: u64 = 5_000_000;
-/// How many random plans a balancer tries in one run (TinyKV: `maxScheduleRetries`).
+/// The number of planning attempts per balancer run (TinyKV: `maxScheduleRetries`).
 pub const TRIES: u32 = 10;
-/// After this time, the patrol starts even if too few regions have reported (TinyKV:
+/// The time after which scheduling starts even if too few regions have sent a heartbeat (TinyKV:
 /// `collectTimeout`).
 pub const PREPARE_US: u64 = 300_000_000;
 
-/// When a balancer runs next.
+/// Schedules a balancer's runs with exponential backoff.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(crate) struct BalancerTimer {
     at: StoreTime,
@@ -37,8 +37,8 @@ pub(crate) struct BalancerTimer {
 }
 
 impl BalancerTimer {
-    /// Runs again soon if the balancer has found something to do. Otherwise the interval grows by
-    /// 30 %.
+    /// Resets the interval to the minimum if the balancer found work, and increases it by 30%
+    /// otherwise.
     fn reschedule(&mut self, found: bool, now: StoreTime) {
         self.interval_us = if found {
             INTERVAL_MIN_US
@@ -49,13 +49,13 @@ impl BalancerTimer {
     }
 }
 
-/// When each part of the patrol runs next.
+/// The next run time of each patrol task.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(crate) struct PatrolTimers {
     regions: BalancerTimer,
     leaders: BalancerTimer,
     repair_at: StoreTime,
-    /// The last region that repair has checked.
+    /// The last region checked for repair.
     last_checked: RegionId,
 }
 
@@ -74,9 +74,9 @@ impl PatrolTimers {
     }
 }
 
-/// Whether to remove `peer`, which may never get any data: true if it is a learner, or if the
-/// quorum is smaller without it. Removing one of four voters lowers the quorum from three to two.
-/// Removing one of three leaves it at two.
+/// Whether to remove `peer`, which may never receive any data. True if it is a learner or if
+/// removing it shrinks the quorum: going from four voters to three lowers the quorum from three to
+/// two, but going from three to two does not.
 fn is_harmful(info: &RegionInfo, peer: PeerMeta) -> bool {
     info.is_learner(peer.id) || info.voters().count().is_multiple_of(2)
 }
@@ -110,8 +110,8 @@ impl Scheduler {
         }
     }
 
-    /// Cancels an operator that cannot succeed, and removes the replica that it has added. TinyKV
-    /// leaves this replica. It would count in every quorum, although it may never have any data.
+    /// Cancels an operator that cannot succeed, and removes the replica that it added. TinyKV keeps
+    /// this replica, which then counts toward the quorum size although it may never have any data.
     fn give_up(&mut self, region: RegionId, end: OperatorEnd, output: &mut Output) {
         let added_peer = self.operators.get(region).and_then(Operator::added_peer);
         self.operators.end(region, end);
@@ -122,9 +122,8 @@ impl Scheduler {
         }
     }
 
-    /// Called before a region's operator is cancelled or replaced. If the operator added a surplus
-    /// replica, that replica is to be removed later, unless the next operator adds the same one
-    /// (`next`).
+    /// Called before a region's operator is canceled or replaced. Marks any extra replica that it
+    /// added for later removal, unless the next operator adds the same one (`next`).
     pub(crate) fn note_unwanted(&mut self, region: RegionId, next: Option<PeerMeta>) {
         let added_peer = self.operators.get(region).and_then(Operator::added_peer);
         let Some(added_peer) = added_peer.filter(|it| next != Some(*it)) else {
@@ -144,9 +143,9 @@ impl Scheduler {
         }
     }
 
-    /// Called after a split of `parent` created `child`. If an operator was moving a replica of the
-    /// parent, the child has both the old and the new replica, and gets an operator that finishes
-    /// the move. If the move was cancelled, the child's surplus new replica is marked as unwanted.
+    /// Called after `parent` split off `child`. If an operator was moving a replica of the parent,
+    /// the child has both the old and the new replica, and gets an operator that completes the
+    /// move. If the move was canceled, the child's extra replica is marked for removal.
     pub(crate) fn inherit(&mut self, parent: RegionId, child: &RegionInfo, output: &mut Output) {
         let Some((steps, reason, is_given_up)) = self.operators.latest_steps(parent) else {
             return;
@@ -164,9 +163,9 @@ impl Scheduler {
         usize::try_from(self.options.max_replicas).unwrap_or(usize::MAX)
     }
 
-    /// Removes the replica that a cancelled operator has added, if `is_harmful` is true for it. The
-    /// leader may add the replica after the cancellation, so this runs at each heartbeat. It does
-    /// nothing while the region has another operator.
+    /// Removes the replica added by a canceled operator if `is_harmful` holds for it. The leader
+    /// may add the replica after the cancellation, so this runs on every heartbeat. Does nothing
+    /// while the region has another operator.
     pub(crate) fn remove_added_replica(&mut self, info: &RegionInfo, output: &mut Output) {
         let region = info.id();
         let unwanted = self.unwanted.get(&region).copied();
@@ -184,7 +183,7 @@ impl Scheduler {
         }
     }
 
-    /// When the scheduler has something to do next.
+    /// The next time at which the scheduler has work to do.
     pub(crate) fn wake_at(&self) -> Option<StoreTime> {
         let options = &self.options;
         let by_itself = if self.is_prepared {
@@ -204,7 +203,7 @@ impl Scheduler {
             .min()
     }
 
-    /// Checks some regions. The next run continues with the ones after them.
+    /// Checks the next batch of regions for repair, resuming where the last run stopped.
     fn repair(&mut self, output: &mut Output) {
         let map = self.cluster.map();
         let next = map.after(self.timers.last_checked).take(repair::SCAN);
@@ -280,7 +279,7 @@ impl Scheduler {
         true
     }
 
-    /// An id for a new peer. `None` if no id is reserved on disk.
+    /// Allocates an ID for a new peer, or returns `None` if none is reserved on disk.
     pub(crate) fn new_peer_id(&mut self) -> Option<PeerId> {
         self.ids.take(self.table, 1).map(PeerId::new)
     }

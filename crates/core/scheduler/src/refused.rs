@@ -1,54 +1,53 @@
-//! The reasons why the scheduler refuses an input.
+//! The reasons why the scheduler rejects an input.
 
 use serde::{Deserialize, Serialize};
 
-/// Why an input was refused. A refusal changes nothing.
+/// The reason why an input was rejected.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, thiserror::Error,
 )]
 pub enum Refused {
-    /// A region reported an old epoch or term.
+    /// A region heartbeat has a stale epoch or term.
     #[error("an outdated heartbeat")]
     StaleHeartbeat,
     #[error("a region without peers")]
     NoPeers,
-    /// More than [`crate::heartbeat::PEERS_MAX`].
+    /// The region has more than [`crate::heartbeat::PEERS_MAX`] peers.
     #[error("a region with too many peers")]
     TooManyPeers,
-    /// Two peers with the same id or on the same store.
+    /// Two peers have the same ID or are on the same store.
     #[error("a region with a peer twice")]
     DoublePeer,
-    /// A key range without any key.
+    /// The region's key range is empty.
     #[error("a region without a key")]
     EmptyRange,
-    /// The sender is not the leader's store, or the leader is no voter of the region.
+    /// The sender is not the leader's store, or the leader is not a voter in the region.
     #[error("a heartbeat from a peer that cannot lead")]
     BadLeader,
-    /// A pending peer or a learner is not a member, or a store asks about a peer of another store.
+    /// A pending peer or learner is not a member, or a store asked about another store's peer.
     #[error("a peer that is not a member of the region")]
     UnknownMember,
-    /// An id that is zero or above [`crate::ids::SEEN_MAX`], or an epoch that is too large for
-    /// JavaScript.
+    /// An ID is zero or above [`crate::ids::SEEN_MAX`], or an epoch exceeds 2^53 - 1.
     #[error("an id or an epoch out of range")]
     OutOfRange,
     #[error("a message about an unknown region")]
     UnknownRegion,
-    /// A store asks for ids to split a region, but the region's epoch is old.
+    /// A split request has a stale region epoch.
     #[error("a request for a region with an old epoch")]
     StaleEpoch,
-    /// A store asks for ids to split a region, but the key does not divide it.
+    /// The split key is outside the region or equal to its start key.
     #[error("a split key that does not divide the region")]
     BadSplitKey,
-    /// No ids are reserved on disk at the moment. The sender must ask again.
+    /// No IDs are currently reserved on disk. The sender must retry.
     #[error("no ids are reserved on disk yet")]
     NoIds,
-    /// A request of a user that cannot be carried out. The response has the reason.
+    /// A user request cannot be executed. The response contains the reason.
     #[error("a request that cannot be carried out")]
     Impossible,
     /// A disk write was reported as durable, but it is not the write in progress.
     #[error("the completion of a write that is not open")]
     UnknownCycle,
-    /// The registry has no rules with this name. The scheduler keeps its current ones.
+    /// The registry has no rules with this name. The current rules stay in effect.
     #[error("unknown rules")]
     UnknownRules,
     /// Only stores handle this input.

@@ -1,4 +1,4 @@
-//! A region, as its leader last reported it.
+//! A region's state as last reported by its leader.
 
 use serde::{Deserialize, Serialize};
 use types::{
@@ -7,7 +7,7 @@ use types::{
     store::{PeerMeta, Region, RegionEpoch},
 };
 
-/// Larger sizes count as this one (1 TiB), so that sums cannot overflow.
+/// The cap on a reported region size (1 TiB), which keeps sums from overflowing.
 pub const SIZE_MAX: u64 = 1 << 40;
 
 /// A region and the state of its peers (TinyKV: `core.RegionInfo`).
@@ -19,12 +19,12 @@ pub struct RegionInfo {
     /// Peers that need a snapshot, because the leader has compacted entries that they lack.
     pub pending: Vec<PeerId>,
     pub learners: Vec<PeerId>,
-    /// The bytes of its keys and values. Zero if the leader does not know.
+    /// The size of the region's keys and values in bytes, or zero if unknown.
     pub approximate_size: u64,
 }
 
 impl RegionInfo {
-    /// A region that has sent no heartbeat yet.
+    /// Creates the state for a region that has not sent a heartbeat yet.
     #[must_use]
     pub const fn without_heartbeat(region: Region) -> Self {
         Self {
@@ -46,7 +46,7 @@ impl RegionInfo {
         self.region.epoch
     }
 
-    /// Its size for balancing; at least 1, so that empty regions count, too.
+    /// The size used for balancing. At least 1, so that empty regions also count.
     #[must_use]
     pub fn weight(&self) -> u64 {
         self.approximate_size.max(1)
@@ -73,13 +73,13 @@ impl RegionInfo {
         peers.filter(|peer| !self.is_learner(peer.id))
     }
 
-    /// Its voters except the leader.
+    /// The voters other than the leader.
     pub fn followers(&self) -> impl Iterator<Item = PeerMeta> {
         let leader = self.leader.map(|leader| leader.id);
         self.voters().filter(move |peer| Some(peer.id) != leader)
     }
 
-    /// Whether it has a known leader, no pending peers and no learners.
+    /// Whether the region has a known leader, no pending peers and no learners.
     #[must_use]
     pub fn is_healthy(&self) -> bool {
         self.leader.is_some() && self.pending.is_empty() && self.learners.is_empty()

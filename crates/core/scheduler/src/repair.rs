@@ -1,5 +1,5 @@
-//! Replica repair (TinyKV: `ReplicaChecker`): gives each region the right number of replicas, on
-//! stores that are up and are not being emptied.
+//! Replica repair (TinyKV: `ReplicaChecker`): keeps each region at the configured number of
+//! replicas, on stores that are neither down nor offline.
 
 use types::{
     id::StoreId,
@@ -9,11 +9,11 @@ use types::{
 
 use crate::{region::RegionInfo, steps::PlanContext};
 
-/// The most repairs at the same time (TinyKV: `ReplicaScheduleLimit`).
+/// The maximum number of concurrent repairs (TinyKV: `ReplicaScheduleLimit`).
 pub const LIMIT: usize = 64;
-/// How many regions are checked in one patrol (TinyKV: `patrolScanRegionLimit`).
+/// The number of regions checked per patrol (TinyKV: `patrolScanRegionLimit`).
 pub const SCAN: usize = 128;
-/// The reasons that count towards [`LIMIT`].
+/// The operator reasons that count toward [`LIMIT`].
 pub const REASONS: [OperatorReason; 5] = [
     OperatorReason::ReplaceDown,
     OperatorReason::ReplaceOffline,
@@ -22,10 +22,10 @@ pub const REASONS: [OperatorReason; 5] = [
     OperatorReason::PromoteLearner,
 ];
 
-/// A change that a region needs.
+/// A repair that a region needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Need {
-    /// Move a replica away from a store that is down or is being emptied.
+    /// Move a replica off a store that is down or offline.
     Replace {
         from: StoreId,
         to: StoreId,
@@ -38,7 +38,7 @@ pub enum Need {
         from: StoreId,
         reason: OperatorReason,
     },
-    /// Give a learner a vote.
+    /// Promote a learner to a voter.
     Promote {
         peer: PeerMeta,
     },
@@ -55,13 +55,13 @@ impl Need {
     }
 }
 
-/// The most urgent change of a region. In this order:
+/// Returns the most urgent repair for a region, if any. In order of priority:
 ///
-/// - replace a replica on a store that is down, then one on a store that is being emptied (or only
-///   remove it, if there are too many)
-/// - promote a learner that was left over
-/// - add a missing replica
-/// - remove a surplus one
+/// - Replace a replica on a down store, then one on an offline store. If the region has too many
+///   replicas, just remove it.
+/// - Promote a leftover learner.
+/// - Add a missing replica.
+/// - Remove an extra replica.
 #[must_use]
 pub fn check(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Need> {
     fix(ctx, info, OperatorReason::ReplaceDown, is_down)
@@ -112,7 +112,7 @@ fn add_missing(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Need> {
     best_store(ctx, info).map(|to| Need::Add { to })
 }
 
-/// Removes a surplus voter. Learners do not count, because one may be about to replace a voter.
+/// Removes an extra voter. Learners are not counted, because one may be about to replace a voter.
 fn remove_extra(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Need> {
     if info.voters().count() as u64 <= ctx.options.max_replicas {
         return None;

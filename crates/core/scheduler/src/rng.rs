@@ -1,11 +1,11 @@
-//! Seeded random numbers, for the choices that TinyKV's scheduler makes at random.
+//! A seeded RNG for the choices that TinyKV's scheduler makes at random.
 
 use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256StarStar;
 use serde::Serialize;
 
-/// Random numbers from a seed (Xoshiro256**). Replays depend on the exact sequence, so the
-/// generator must not change.
+/// A seeded RNG (Xoshiro256**). Replays depend on the exact sequence, so the generator must not
+/// change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Rng(Xoshiro256StarStar);
 
@@ -15,7 +15,7 @@ impl Rng {
         Self(Xoshiro256StarStar::seed_from_u64(seed))
     }
 
-    /// A random item. If there is none, no number is drawn.
+    /// Returns a random item, or `None` without advancing the RNG if `items` is empty.
     pub fn pick<T: Copy>(&mut self, items: &[T]) -> Option<T> {
         let count = u64::try_from(items.len()).ok().filter(|count| *count > 0)?;
         // Scales the random number to the number of items. The bias is below `count / 2^64`.
@@ -39,7 +39,7 @@ mod tests {
     }
 
     #[test]
-    fn every_item_is_picked() {
+    fn every_item_can_be_picked() {
         let mut rng = Rng::new(1);
         let picks: std::collections::BTreeSet<u8> =
             (0..100).filter_map(|_| rng.pick(&[1, 2, 3])).collect();

@@ -1,7 +1,7 @@
-//! The rows of the scheduler: reserved ids, stores and regions.
+//! The scheduler's persistent state: reserved IDs, stores and regions.
 //!
-//! The regions are stored so that a restarted scheduler knows routes at once. The next heartbeat of
-//! a region replaces its row.
+//! Regions are persisted so that a restarted scheduler can serve routes immediately. A region's
+//! next heartbeat replaces its row.
 
 use raftstore::rows::{self, Content, StoreIdent};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -16,7 +16,7 @@ use types::{
 
 use crate::region::RegionInfo;
 
-/// `reserved_to` is the first id that is not reserved.
+/// The ID reservation. `reserved_to` is the first ID that is not reserved.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct IdsRow {
     pub(crate) reserved_to: u64,
@@ -28,7 +28,7 @@ pub(crate) struct StoreRow {
     pub(crate) state: StoreState,
 }
 
-/// The content of a disk.
+/// The decoded contents of the scheduler's disk.
 #[derive(Debug, Default)]
 pub(crate) struct LoadedRows {
     pub(crate) ident: Option<StoreIdent>,
@@ -37,7 +37,7 @@ pub(crate) struct LoadedRows {
     pub(crate) regions: Vec<RegionInfo>,
 }
 
-/// The content of a row for the page. Empty if the row is damaged.
+/// Decodes a row's fields for display. Returns an empty list if the row is corrupt.
 #[must_use]
 pub fn fields(row: &Row) -> Vec<Field> {
     match (&row.key, rows::decode(row)) {
@@ -48,7 +48,7 @@ pub fn fields(row: &Row) -> Vec<Field> {
     }
 }
 
-/// All rows of a disk for the page.
+/// Decodes all rows of a disk for display.
 #[must_use]
 pub fn rows_view(store: StoreId, image: DiskImage) -> RowsView {
     let view = |row: Row| RowView {
@@ -128,11 +128,12 @@ fn text(name: &'static str, value: String) -> Field {
     Field { name, value }
 }
 
-/// Reads a disk. The identity comes first, because it has the format version of the other rows.
+/// Decodes a disk image. The store identity is read first, because it holds the format version of
+/// the other rows.
 ///
 /// # Errors
 ///
-/// The first damaged row.
+/// Returns an error for the first corrupt row.
 pub(crate) fn read(image: &DiskImage) -> Result<LoadedRows, Stop> {
     let mut kept = LoadedRows::default();
     let is_ident = |row: &&Row| row.key == RowKey::StoreIdent;

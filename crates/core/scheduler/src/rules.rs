@@ -1,4 +1,4 @@
-//! The decisions of the scheduler as small pure functions.
+//! The scheduler's decisions as small pure functions.
 //!
 //! A scheduler calls them through a [`Rules`] table, so that an injected bug can replace one of
 //! them. A pitfall such as X21 is a mistake that the rule avoids; `docs/pitfalls.md` lists them.
@@ -6,8 +6,8 @@
 pub use raftstore::RuleRegistry;
 use types::{raft::Term, store::RegionEpoch};
 
-/// One function for each rule. [`CORRECT`] has the right ones; the functions of the same names
-/// explain them.
+/// A table with one function per rule. [`CORRECT`] holds the correct implementations. Each field is
+/// documented by the function of the same name.
 #[derive(Debug, Clone, Copy)]
 pub struct Rules {
     pub check_heartbeat: fn(&HeartbeatCheck<'_>) -> HeartbeatVerdict,
@@ -29,22 +29,22 @@ pub static CORRECT: Rules = Rules {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HeartbeatCheck<'a> {
     pub epoch: RegionEpoch,
-    /// The epoch that the scheduler knows of this region, if any.
+    /// The region's last known epoch, if any.
     pub known: Option<RegionEpoch>,
     /// The epochs of all other known regions that overlap the reported range.
     pub overlapped: &'a [RegionEpoch],
     pub term: Term,
-    /// The latest term in which a leader reported this region. `None` if the scheduler has
-    /// forgotten it, for example after a restart.
+    /// The highest term in which a leader has reported this region, or `None` if unknown, such as
+    /// after a restart.
     pub known_term: Option<Term>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum HeartbeatVerdict {
     Fresh,
-    /// The reported epoch is old.
+    /// The reported epoch is stale.
     Stale {
-        /// The later epoch that is known.
+        /// The newer known epoch.
         newer: RegionEpoch,
     },
     /// A leader of a later term has already reported this region.
@@ -53,14 +53,14 @@ pub enum HeartbeatVerdict {
     },
 }
 
-/// Whether to accept a region's heartbeat (TinyKV 3C). Without this check, a leader that was cut
-/// off could overwrite the map of regions with outdated data (pitfall X21).
+/// Whether to accept a region heartbeat (TinyKV 3C). Without this check, a partitioned leader could
+/// overwrite the region map with stale data (pitfall X21).
 ///
-/// - For a known region, neither number of the epoch may be lower than before.
+/// - For a known region, neither `version` nor `conf_ver` may decrease.
 /// - A new region must not be older than any region that it overlaps.
-/// - A known region that now overlaps others must have at least their `version`, which rises with
-///   each split.
-/// - The term must not be lower than before. PD checks terms since TiKV 3.0, TinyKV does not.
+/// - A known region that now overlaps others must have at least their `version`, which increases
+///   with each split.
+/// - The term must not decrease. PD has checked terms since TiKV 3.0; TinyKV does not.
 #[must_use]
 pub fn check_heartbeat(check: &HeartbeatCheck<'_>) -> HeartbeatVerdict {
     let is_older = |than: RegionEpoch| {
@@ -85,27 +85,27 @@ pub fn check_heartbeat(check: &HeartbeatCheck<'_>) -> HeartbeatVerdict {
 /// The input of [`is_worth_moving`]. All sizes are in bytes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MoveCheck {
-    /// The total size of the store that would lose the replica.
+    /// The total region size of the source store.
     pub source: u64,
-    /// The total size of the store that would get it.
+    /// The total region size of the target store.
     pub target: u64,
     pub region: u64,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MoveVerdict {
-    /// The move makes the stores more equal.
+    /// The move improves the balance.
     Worth,
-    /// The difference is too small. After the move, a move back would be just as good.
+    /// The difference is too small, so the replica might be moved right back.
     TooClose {
-        /// Zero if the target already has more.
+        /// Zero if the target is already larger than the source.
         difference: u64,
     },
 }
 
-/// Whether to move a replica from a fuller store to an emptier one. The sizes must differ by more
-/// than twice the replica, so that the source still has more afterwards (TinyKV 3C). Otherwise the
-/// replica would move back and forth (pitfall X22).
+/// Whether to move a replica from a fuller store to an emptier one. The store sizes must differ by
+/// more than twice the region's size, so that the source is still larger afterward (TinyKV 3C).
+/// Otherwise the replica would move back and forth (pitfall X22).
 #[must_use]
 pub fn is_worth_moving(check: &MoveCheck) -> MoveVerdict {
     let difference = check.source.saturating_sub(check.target);
@@ -116,10 +116,10 @@ pub fn is_worth_moving(check: &MoveCheck) -> MoveVerdict {
     }
 }
 
-/// Two stores must differ by at least this many leaders before a leadership is moved.
+/// The minimum difference in leader count between two stores that triggers a transfer.
 pub const LEADER_MARGIN: u64 = 10;
 
-/// Whether to move a leadership from a store with `source` leaders to one with `target` leaders.
+/// Whether to transfer a leader from a store with `source` leaders to one with `target` leaders.
 /// The source must have at least [`LEADER_MARGIN`] more (TinyKV: twice a tolerance of five).
 #[must_use]
 pub fn is_worth_leading(source: u64, target: u64) -> bool {
@@ -132,19 +132,20 @@ pub struct ChangeCheck {
     /// The region's `conf_ver` when the operator was created.
     pub first_conf_ver: u64,
     pub conf_ver: u64,
-    /// How many membership changes the operator itself has made.
+    /// The number of membership changes made by the operator itself.
     pub own: u64,
 }
 
-/// Whether something other than the operator changed the region's members. The operator is then
-/// cancelled, because it was planned for the old members (TinyKV: `OperatorController.Dispatch`).
+/// Whether something other than the operator changed the region's membership. If so, the operator
+/// is canceled, because it was planned for the old membership (TinyKV:
+/// `OperatorController.Dispatch`).
 #[must_use]
 pub fn is_overtaken(check: &ChangeCheck) -> bool {
     check.conf_ver.saturating_sub(check.first_conf_ver) > check.own
 }
 
-/// Whether `count` ids starting at `next` may be handed out. All must be reserved on disk (below
-/// `reserved_to`), or the scheduler would hand them out again after a crash.
+/// Whether `count` IDs starting at `next` may be allocated. All must be reserved on disk (below
+/// `reserved_to`), or the scheduler could allocate them again after a crash.
 #[must_use]
 pub fn may_hand_out(next: u64, count: u64, reserved_to: u64) -> bool {
     next.checked_add(count)
@@ -171,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_of_an_earlier_term_is_refused_at_any_epoch() {
+    fn lower_term_is_rejected_at_any_epoch() {
         for known in [epoch(2, 2), epoch(1, 2), epoch(2, 1)] {
             let judged = |term: u64, known_term: Option<u64>| {
                 let check = HeartbeatCheck {
@@ -192,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn a_known_region_must_not_fall_back_in_either_half_of_its_epoch() {
+    fn known_region_epoch_must_not_decrease() {
         let known = Some(epoch(2, 2));
         assert!(is_fresh(epoch(2, 2), known, &[]));
         assert!(is_fresh(epoch(3, 2), known, &[]) && is_fresh(epoch(2, 3), known, &[]));
@@ -200,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_region_must_not_be_older_than_any_that_it_overlaps() {
+    fn new_region_must_not_be_older_than_overlaps() {
         let overlapped = [epoch(1, 1), epoch(2, 3), epoch(1, 2)];
         assert!(is_fresh(epoch(2, 3), None, &overlapped));
         assert!(!is_fresh(epoch(2, 2), None, &overlapped));
@@ -209,14 +210,14 @@ mod tests {
     }
 
     #[test]
-    fn a_known_region_displaces_only_what_was_not_cut_later() {
+    fn known_region_cannot_evict_higher_version() {
         let known = Some(epoch(1, 1));
         assert!(is_fresh(epoch(1, 3), known, &[epoch(9, 3)]));
         assert!(!is_fresh(epoch(1, 2), known, &[epoch(1, 3)]));
     }
 
     #[test]
-    fn a_move_leaves_the_source_with_more() {
+    fn move_must_leave_source_larger_than_target() {
         let worth = |source, target, region| {
             let check = MoveCheck {
                 source,
@@ -230,13 +231,13 @@ mod tests {
     }
 
     #[test]
-    fn a_lead_moves_from_ten_more_on() {
+    fn leader_transfer_requires_margin_of_ten() {
         assert!(is_worth_leading(12, 2) && !is_worth_leading(11, 2));
         assert!(!is_worth_leading(2, 40));
     }
 
     #[test]
-    fn ids_are_handed_out_only_if_they_are_reserved_on_disk() {
+    fn only_reserved_ids_can_be_allocated() {
         assert!(may_hand_out(7, 3, 10) && !may_hand_out(7, 4, 10));
         assert!(!may_hand_out(u64::MAX, 1, u64::MAX));
     }

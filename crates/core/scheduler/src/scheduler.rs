@@ -36,20 +36,20 @@ use crate::{
     steps::PlanContext,
 };
 
-/// The most splits that are remembered until the new region reports. Some splits never happen, and
-/// the scheduler is not told.
+/// The maximum number of pending splits to track. The limit is needed because the scheduler is not
+/// notified when a split is abandoned.
 const SPLITS_MAX: usize = 64;
 
-/// The shortest allowed time between two patrols.
+/// The minimum interval between patrols, in microseconds.
 pub const PATROL_MIN_US: u64 = 1_000;
 
-/// The scheduler. See the crate's documentation.
+/// The scheduler state machine. See the crate documentation for an overview.
 #[derive(Debug, Clone, Serialize)]
 pub struct Scheduler {
     pub(crate) id: StoreId,
     pub(crate) incarnation: Incarnation,
     pub(crate) options: SchedulerOptions,
-    /// The name of the injected bug; absent for the correct rules.
+    /// The name of the injected bug, or `None` for the correct rules.
     pub(crate) rules: Option<String>,
     #[serde(skip)]
     pub(crate) table: &'static Rules,
@@ -57,12 +57,12 @@ pub struct Scheduler {
     pub(crate) rule_registry: RuleRegistry<Rules>,
     pub(crate) now: StoreTime,
     pub(crate) started: StoreTime,
-    /// When any store last sent a message.
+    /// The time of the last message from any store.
     pub(crate) heard_at: StoreTime,
     pub(crate) cluster: Cluster,
     pub(crate) ids: Ids,
     pub(crate) operators: Operators,
-    /// Replicas that a cancelled operator may have added. When a region reports such a replica,
+    /// Replicas that a canceled operator may have added. When a region reports one,
     /// `remove_added_replica` decides whether to remove it.
     pub(crate) unwanted: SortedMap<RegionId, PeerMeta>,
     /// Maps the new region of each requested split to its parent, until the new region reports.
@@ -78,12 +78,12 @@ pub struct Scheduler {
     pub(crate) changed_stores: SortedSet<StoreId>,
     /// The last write that was started.
     pub(crate) written: Cycle,
-    /// The last write that is done. At most one write is open.
+    /// The last write that is durable. At most one write is in progress.
     pub(crate) durable: Cycle,
     pub(crate) refused: SortedMap<Refused, u64>,
 }
 
-/// Raises values that are too small to work with.
+/// Clamps options to their minimum usable values.
 pub(crate) fn validated(options: SchedulerOptions) -> SchedulerOptions {
     SchedulerOptions {
         max_replicas: options.max_replicas.max(1),
@@ -93,11 +93,10 @@ pub(crate) fn validated(options: SchedulerOptions) -> SchedulerOptions {
 }
 
 impl Scheduler {
-    /// Handles all inputs of one instant and fills `output`. The messages in it can be sent at
-    /// once.
+    /// Handles all inputs for one instant and fills `output`. Its messages can be sent immediately.
     pub fn handle(&mut self, envelope: &Envelope, output: &mut Output) {
         output.clear();
-        // The time never goes back, even if the clock does.
+        // Keep time monotonic even if the clock moves backward.
         self.now = self.now.max(envelope.now);
         for delivered in &envelope.inputs {
             if let Err(refused) = self.handle_input(delivered, output) {
@@ -114,7 +113,7 @@ impl Scheduler {
         codec::hash_of(self)
     }
 
-    /// How many inputs were refused, for each reason.
+    /// The number of rejected inputs, by reason.
     #[must_use]
     pub const fn refused(&self) -> &SortedMap<Refused, u64> {
         &self.refused
@@ -154,7 +153,7 @@ impl Scheduler {
         }
     }
 
-    /// Uses the rules with this name from now on. `None` means the correct ones.
+    /// Switches to the named rules, or to the correct ones if `name` is `None`.
     pub(crate) fn choose(&mut self, name: Option<&str>) -> Result<(), Refused> {
         let find = |name| self.rule_registry.find(name);
         self.table = name
@@ -186,8 +185,8 @@ impl Scheduler {
         let silence_us = self.now.since(self.heard_at);
         self.heard_at = self.now;
         if silence_us >= self.options.disconnected_us {
-            // No store could reach the scheduler, so it was probably cut off itself. This time does
-            // not count as the stores' silence.
+            // No store has reached the scheduler for a while, so the scheduler itself was probably
+            // partitioned. Do not count this time against the stores.
             self.cluster.stores_mut().subtract_silence(silence_us);
         }
         let (store, is_known) = self.cluster.stores_mut().get_or_add(from, self.now);
@@ -226,8 +225,8 @@ impl Scheduler {
         }
     }
 
-    /// Tells a peer that it was removed, if the scheduler knows a newer membership without the
-    /// peer. A peer that is just joining is therefore not affected.
+    /// Notifies a peer of its removal if the scheduler knows a newer membership that excludes it. A
+    /// peer that is still joining is therefore not affected.
     fn notify_if_removed(
         &self,
         region: RegionId,
@@ -262,8 +261,8 @@ impl Scheduler {
             self.cluster
                 .process_region_heartbeat(rules, info.clone(), report.term, now);
         let Ok(displaced) = displaced else {
-            // A leader that was removed while it was cut off still sends heartbeats. This is how it
-            // learns of its removal.
+            // A leader that was removed while partitioned keeps sending heartbeats, so use them to
+            // notify it of its removal.
             let (id, epoch) = (report.region.id, report.region.epoch);
             self.notify_if_removed(id, epoch, report.leader, output);
             return Err(Refused::StaleHeartbeat);
@@ -364,8 +363,8 @@ impl Scheduler {
         }
     }
 
-    /// Starts a user's request, and responds whether it was accepted. If it starts an operator, a
-    /// second response follows when the operator ends.
+    /// Starts a user's request and responds with whether it was accepted. If it starts an operator,
+    /// a second response follows when the operator ends.
     fn handle_request(
         &mut self,
         event: EventId,
@@ -435,8 +434,8 @@ impl Scheduler {
         Ok(AdminState::Done)
     }
 
-    /// Starts an operator and sends its first step. The step is sent again with each heartbeat of
-    /// the region until it is done.
+    /// Starts an operator and sends its first step. The step is resent on each region heartbeat
+    /// until it completes.
     pub(crate) fn start_operator(
         &mut self,
         info: &RegionInfo,
@@ -463,15 +462,15 @@ impl Scheduler {
         }
     }
 
-    /// Completes an output with the next disk write and the next wake-up time.
+    /// Adds the next disk write, the next wake-up time and any operator responses to `output`.
     pub(crate) fn finish(&mut self, first: Vec<RowOp>, output: &mut Output) {
         output.write = self.next_write(first).map(Arc::new);
         output.wake_at = self.wake_at();
         output.admin_replies.extend(self.operators.take_replies());
     }
 
-    /// The next disk write, unless one is in progress. It has all changes since the last write, so
-    /// the rows on disk are always consistent.
+    /// Builds the next disk write, unless one is in progress. It contains all changes since the
+    /// last write, so the persisted rows are always consistent.
     fn next_write(&mut self, first: Vec<RowOp>) -> Option<DiskWrite> {
         if self.written != self.durable {
             return None;

@@ -1,4 +1,4 @@
-//! The steps that operators are made of.
+//! Builds the step sequences for adding, removing and moving replicas.
 
 use types::{
     id::{MAX_SAFE, PeerId, StoreId},
@@ -9,7 +9,7 @@ use types::{
 
 use crate::{cluster::Cluster, region::RegionInfo};
 
-/// The state of the cluster, for functions that plan steps.
+/// The cluster state needed to plan steps.
 #[derive(Debug, Clone, Copy)]
 pub struct PlanContext<'a> {
     pub cluster: &'a Cluster,
@@ -18,14 +18,15 @@ pub struct PlanContext<'a> {
 }
 
 impl PlanContext<'_> {
-    /// Whether a store can get a replica or a leadership.
+    /// Whether `store` can receive a replica or a leader.
     #[must_use]
     pub fn can_receive(&self, store: StoreId) -> bool {
         let store = self.cluster.stores().get(store);
         store.is_some_and(|store| store.can_receive(self.options, self.now))
     }
 
-    /// When a store counts as unreachable, if it stays silent. `None` if the store is unknown.
+    /// The time at which `store` becomes unreachable if it sends no more messages, or `None` if the
+    /// store is unknown.
     #[must_use]
     pub fn out_of_reach_at(&self, store: StoreId) -> Option<StoreTime> {
         let store = self.cluster.stores().get(store)?;
@@ -36,8 +37,8 @@ impl PlanContext<'_> {
         Some(StoreTime::new(at.min(MAX_SAFE)))
     }
 
-    /// Whether a peer can become the region's leader: it is a voter, it needs no snapshot, and its
-    /// store is reachable and not being taken offline.
+    /// Whether `peer` can become the region's leader: it is a voter, does not need a snapshot, and
+    /// is on a reachable store that is not offline.
     #[must_use]
     pub fn can_lead(&self, info: &RegionInfo, peer: PeerMeta) -> bool {
         let votes = info.region.peer(peer.id) == Some(peer) && !info.is_learner(peer.id);
@@ -45,7 +46,7 @@ impl PlanContext<'_> {
     }
 }
 
-/// The steps that add a peer. With `via_learner`, it is a learner first.
+/// Returns the steps that add a peer. With `via_learner`, the peer joins as a learner first.
 #[must_use]
 pub fn add_peer(options: &SchedulerOptions, peer: PeerMeta) -> Vec<OperatorStep> {
     if options.via_learner {
@@ -59,8 +60,9 @@ pub fn add_peer(options: &SchedulerOptions, peer: PeerMeta) -> Vec<OperatorStep>
     }
 }
 
-/// The steps that remove the peer on store `from`. A leader first transfers its leadership to a
-/// suitable follower; `or` is the fallback. `None` if `from` has no peer, or no successor is found.
+/// Returns the steps that remove the peer on store `from`. If it is the leader, leadership is first
+/// transferred to a suitable follower, falling back to `or`. Returns `None` if `from` has no peer
+/// or there is no successor.
 #[must_use]
 pub fn remove_peer(
     ctx: &PlanContext<'_>,
@@ -79,9 +81,9 @@ pub fn remove_peer(
     Some(steps)
 }
 
-/// The steps that move a replica from one store to another, where its id is `new` (TinyKV:
-/// `CreateMovePeerOperator`). The new replica is added first, so that there is never one too few.
-/// `None` if there is no replica on `from`, or already one on `to`.
+/// Returns the steps that move a replica from store `from` to store `to`, with peer ID `new`
+/// (TinyKV: `CreateMovePeerOperator`). The new replica is added first, so the region is never
+/// under-replicated. Returns `None` if `from` has no replica or `to` already has one.
 #[must_use]
 pub fn move_peer(
     ctx: &PlanContext<'_>,

@@ -8,24 +8,23 @@ use types::{
     time::StoreTime,
 };
 
-/// A store as the scheduler knows it (TinyKV: `core.StoreInfo`).
+/// The scheduler's record of a store (TinyKV: `core.StoreInfo`).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct StoreInfo {
     pub id: StoreId,
-    /// `Offline` means that the store is being emptied.
+    /// `Offline` means that the store's replicas are being moved away.
     pub state: StoreState,
-    /// When the store last sent a message. Before the first one, when it became known or when the
+    /// The time of the store's last message. Initially, when the store was discovered or the
     /// scheduler started.
     pub heard_at: StoreTime,
-    /// Its totals, computed from the reports of region leaders. Must be updated when the map of
-    /// regions changes.
+    /// Statistics computed from region heartbeats. Must be updated whenever the region map changes.
     pub status: StoreStatus,
-    /// The store's own report.
+    /// The store's last heartbeat.
     pub reported: Option<StoreHeartbeat>,
 }
 
 impl StoreInfo {
-    /// A store that became known at `now`.
+    /// Creates a record for a store discovered at `now`.
     #[must_use]
     pub fn new(id: StoreId, now: StoreTime) -> Self {
         Self {
@@ -51,14 +50,14 @@ impl StoreInfo {
         }
     }
 
-    /// Whether balancing includes the store: it is not down, and not being emptied (TinyKV 3C).
+    /// Whether the store takes part in balancing: it is neither down nor offline (TinyKV 3C).
     #[must_use]
     pub fn takes_part(&self, options: &SchedulerOptions, now: StoreTime) -> bool {
         self.state == StoreState::Up && self.health(options, now) != StoreHealth::Down
     }
 
-    /// Whether the store can get a replica or a leadership: it is reachable, and not being emptied.
-    /// TinyKV also uses unreachable stores, and then waits for them without an end.
+    /// Whether the store can receive a replica or a leader: it is reachable and not offline. TinyKV
+    /// also selects unreachable stores, and then stalls waiting for them.
     #[must_use]
     pub fn can_receive(&self, options: &SchedulerOptions, now: StoreTime) -> bool {
         self.state == StoreState::Up && self.health(options, now) == StoreHealth::Connected
@@ -86,7 +85,7 @@ impl Stores {
         self.0.get_mut(&id)
     }
 
-    /// Moves every store's `heard_at` forward by `us`, so that this time does not count as silence.
+    /// Advances every store's `heard_at` by `us`, to exclude that period from health checks.
     pub(crate) fn subtract_silence(&mut self, us: u64) {
         for store in self.0.values_mut() {
             let heard_at = store.heard_at.get().saturating_add(us).min(MAX_SAFE);
@@ -94,7 +93,7 @@ impl Stores {
         }
     }
 
-    /// The store with this id, which is added if it is new. Also returns whether it was known.
+    /// Returns the store with this ID, inserting it if necessary, and whether it already existed.
     pub(crate) fn get_or_add(&mut self, id: StoreId, now: StoreTime) -> (&mut StoreInfo, bool) {
         let is_known = self.0.contains_key(&id);
         let store = self.0.entry(id).or_insert_with(|| StoreInfo::new(id, now));
@@ -107,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_silent_store_is_disconnected_first_and_down_later() {
+    fn unresponsive_store_becomes_disconnected_then_down() {
         let options = SchedulerOptions::default();
         let store = StoreInfo::new(StoreId::new(1), StoreTime::new(5));
         let health = |us: u64| store.health(&options, StoreTime::new(5 + us));
@@ -118,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_that_is_being_emptied_receives_nothing() {
+    fn offline_store_is_excluded_from_scheduling() {
         let options = SchedulerOptions::default();
         let mut store = StoreInfo::new(StoreId::new(1), StoreTime::ZERO);
         assert!(store.can_receive(&options, StoreTime::ZERO));

@@ -1,11 +1,11 @@
-//! The state of the scheduler for the page.
+//! The scheduler's state for display in the UI.
 
 use types::scheduler::{KnownRegion, KnownStore, SchedulerView};
 
 use crate::scheduler::Scheduler;
 
 impl Scheduler {
-    /// Everything that the page shows about the scheduler.
+    /// Returns everything that the UI shows about the scheduler.
     #[must_use]
     pub fn view(&self) -> SchedulerView {
         let stores = self.cluster.stores().iter().map(|store| KnownStore {

@@ -1,5 +1,5 @@
-//! Each injected bug of the scheduler has a visible effect. Each test also runs the same steps
-//! without the bug.
+//! Checks that each injected scheduler bug has an observable effect. Each test also runs the same
+//! steps without the bug.
 
 use scheduler::{
     Refused, Scheduler,
@@ -26,7 +26,7 @@ static ACCEPTS_EVERY_HEARTBEAT: Rules = Rules {
     ..CORRECT
 };
 
-/// Pitfall X22: a replica moves for any difference.
+/// Pitfall X22: any size difference triggers a move.
 static NO_MARGIN: Rules = Rules {
     is_worth_moving: |check| {
         if check.source > check.target {
@@ -53,8 +53,8 @@ static HANDS_OUT_ANY_ID: Rules = Rules {
     ..CORRECT
 };
 
-/// The region is split and both new leaders report. Then a leader that was cut off reports the old
-/// region. Returns the region that the scheduler names for key `z`.
+/// Splits the region and reports both halves, then has a partitioned leader report the old region.
+/// Returns the region that key `z` routes to.
 fn after_an_old_leader_spoke(rules: &'static Rules) -> Option<u64> {
     let mut rig = Rig::by(config(passive()), rules);
     let old = heartbeat(&first_region());
@@ -70,12 +70,12 @@ fn after_an_old_leader_spoke(rules: &'static Rules) -> Option<u64> {
 }
 
 #[test]
-fn x21_an_old_leader_restores_the_old_map_if_every_heartbeat_is_accepted() {
+fn x21_accepting_all_heartbeats_restores_stale_map() {
     assert_eq!(after_an_old_leader_spoke(&CORRECT), Some(9));
     assert_eq!(after_an_old_leader_spoke(&ACCEPTS_EVERY_HEARTBEAT), Some(1));
 }
 
-/// How many steps leaders get in the second hundred seconds, if the stores are nearly balanced.
+/// Counts the steps sent to a nearly balanced cluster between 100 s and 200 s.
 fn steps_of_a_balanced_cluster(rules: &'static Rules, options: SchedulerOptions) -> u64 {
     let rig = Rig::by(config(options), rules);
     let mut cluster = ObedientLeaders::new(rig, on_three_stores(5));
@@ -90,7 +90,7 @@ fn steps_of_a_balanced_cluster(rules: &'static Rules, options: SchedulerOptions)
 }
 
 #[test]
-fn x22_replicas_move_for_ever_without_the_margin() {
+fn x22_replicas_oscillate_without_margin() {
     let options = SchedulerOptions {
         balance_region: true,
         ..passive()
@@ -101,7 +101,7 @@ fn x22_replicas_move_for_ever_without_the_margin() {
 }
 
 #[test]
-fn leaders_move_for_ever_without_their_margin() {
+fn leaders_oscillate_without_margin() {
     let options = SchedulerOptions {
         balance_leader: true,
         ..passive()
@@ -112,7 +112,7 @@ fn leaders_move_for_ever_without_their_margin() {
 }
 
 #[test]
-fn steps_continue_for_old_members_without_the_check_for_other_changes() {
+fn stale_operator_continues_without_conf_ver_check() {
     let told_after_a_foreign_change = |rules| {
         let mut rig = Rig::by(config(passive()), rules);
         rig.stores_report(&[4]);
@@ -143,7 +143,7 @@ fn steps_continue_for_old_members_without_the_check_for_other_changes() {
 }
 
 #[test]
-fn ids_are_used_twice_if_they_are_handed_out_before_they_are_durable() {
+fn ids_are_reused_if_allocated_before_durable() {
     let named_around_a_crash = |rules| {
         let mut rig = Rig::held(config(passive()), rules);
         let mut words = Vec::new();
@@ -161,7 +161,7 @@ fn ids_are_used_twice_if_they_are_handed_out_before_they_are_durable() {
 }
 
 #[test]
-fn rules_are_chosen_by_name_from_the_registry_of_the_host() {
+fn rules_are_selected_by_name_from_registry() {
     let registry = RuleRegistry::new(|name| {
         (name == "accepts_every_heartbeat").then_some(&ACCEPTS_EVERY_HEARTBEAT)
     });

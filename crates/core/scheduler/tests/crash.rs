@@ -1,4 +1,4 @@
-//! The disk of the scheduler, and crashes at every moment.
+//! Tests for scheduler persistence and crash recovery.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ use crate::support::{
     region, store,
 };
 
-/// The ids that this message uses for the first time.
+/// Returns the newly allocated IDs in `message`.
 fn named(message: &FromScheduler) -> Vec<u64> {
     match message {
         FromScheduler::SplitIds {
@@ -30,7 +30,7 @@ fn named(message: &FromScheduler) -> Vec<u64> {
         FromScheduler::PeerIds { change, first } => {
             (first.get()..).take(change.added.len()).collect()
         }
-        // This message has only ids that were in use before.
+        // This message contains only existing IDs.
         FromScheduler::Removed { .. } => Vec::new(),
         FromScheduler::Step { step, .. } => match step {
             OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
@@ -42,7 +42,7 @@ fn named(message: &FromScheduler) -> Vec<u64> {
 }
 
 #[test]
-fn no_id_is_handed_out_before_it_is_reserved_on_disk() {
+fn ids_are_not_allocated_before_reservation() {
     let mut rig = Rig::held(config(passive()), &CORRECT);
     rig.region_heartbeat(&heartbeat(&first_region()));
     assert_eq!(rig.asks_split(&first_region(), "m"), None);
@@ -58,13 +58,13 @@ fn no_id_is_handed_out_before_it_is_reserved_on_disk() {
     let message = rig
         .asks_split(&first_region(), "m")
         .expect("ids are reserved now");
-    // Stores 1 to 4, peers 1 to 3 and region 1 already use ids up to 4.
+    // IDs up to 4 are already used by stores 1 to 4, peers 1 to 3 and region 1.
     assert_eq!(named(&message), [6, 7, 8, 5]);
     assert_eq!(rig.by_hand(request).len(), 1);
 }
 
-/// Requests ids, and crashes the scheduler twice: at the write `crash_at` and two writes later.
-/// Each time, the write is lost, or done if `is_durable`. Returns all ids that were handed out.
+/// Requests IDs while crashing the scheduler at write `crash_at` and again two writes later. The
+/// interrupted write is persisted if `is_durable`, and lost otherwise. Returns all allocated IDs.
 fn ids_with_a_crash(crash_at: u64, is_durable: bool) -> Vec<u64> {
     let mut rig = Rig::held(config(passive()), &CORRECT);
     let mut ids = Vec::new();
@@ -97,7 +97,7 @@ fn ids_with_a_crash(crash_at: u64, is_durable: bool) -> Vec<u64> {
 }
 
 #[test]
-fn no_id_is_handed_out_twice_after_a_crash_at_any_write() {
+fn ids_are_unique_after_crash_at_any_write() {
     for crash_at in 1..=4 {
         for is_durable in [false, true] {
             let ids = ids_with_a_crash(crash_at, is_durable);
@@ -114,7 +114,7 @@ fn no_id_is_handed_out_twice_after_a_crash_at_any_write() {
 }
 
 #[test]
-fn ids_start_beyond_those_of_the_first_region() {
+fn ids_start_above_bootstrap_region_ids() {
     let mut config = config(passive());
     for (region, peer_id, on, next) in [(9, 2, 3, 10), (1, 8, 3, 9), (1, 2, 7, 8)] {
         config.first_region =
@@ -125,7 +125,7 @@ fn ids_start_beyond_those_of_the_first_region() {
 }
 
 #[test]
-fn ids_that_are_in_use_are_never_handed_out() {
+fn ids_in_use_are_never_allocated() {
     let mut rig = Rig::new(passive());
     let by_hand = region(
         2_000,
@@ -146,7 +146,7 @@ fn ids_that_are_in_use_are_never_handed_out() {
 }
 
 #[test]
-fn a_restarted_scheduler_knows_its_stores_and_regions() {
+fn restart_restores_stores_and_regions() {
     let mut rig = Rig::new(passive());
     rig.stores_report(&[1, 2, 3, 4, 5]);
     rig.region_heartbeat(&heartbeat(&first_region()));
@@ -167,7 +167,7 @@ fn a_restarted_scheduler_knows_its_stores_and_regions() {
 }
 
 #[test]
-fn a_restarted_scheduler_waits_for_reports_before_it_repairs() {
+fn repair_waits_for_heartbeats_after_restart() {
     let mut rig = Rig::new(SchedulerOptions {
         repair: true,
         ..passive()
@@ -183,7 +183,7 @@ fn a_restarted_scheduler_waits_for_reports_before_it_repairs() {
 }
 
 #[test]
-fn writes_come_one_at_a_time_and_hold_all_that_changed_meanwhile() {
+fn changes_are_batched_while_write_is_pending() {
     let mut rig = Rig::held(config(passive()), &CORRECT);
     let first = rig.open.clone().expect("an empty disk is written at once");
     rig.region_heartbeat(&heartbeat(&first_region()));
@@ -220,7 +220,7 @@ fn writes_come_one_at_a_time_and_hold_all_that_changed_meanwhile() {
 }
 
 #[test]
-fn a_heartbeat_that_changes_nothing_writes_nothing() {
+fn size_only_heartbeat_triggers_no_write() {
     let mut rig = Rig::held(config(passive()), &CORRECT);
     rig.region_heartbeat(&heartbeat(&first_region()));
     while rig.open.is_some() {
@@ -240,7 +240,7 @@ fn boots(image: &DiskImage, owner: StoreId) -> Result<Scheduler, Stop> {
 }
 
 #[test]
-fn a_damaged_or_foreign_disk_stops_the_scheduler() {
+fn boot_fails_on_corrupt_or_foreign_disk() {
     let mut rig = Rig::new(passive());
     rig.stores_report(&[1, 2]);
     rig.region_heartbeat(&heartbeat(&first_region()));
@@ -278,7 +278,7 @@ fn a_damaged_or_foreign_disk_stops_the_scheduler() {
 }
 
 #[test]
-fn a_row_that_holds_what_belongs_under_another_key_stops_the_scheduler() {
+fn boot_fails_when_row_does_not_match_its_key() {
     let mut rig = Rig::new(passive());
     rig.stores_report(&[4]);
     let image = rig.disk.image();
@@ -312,7 +312,7 @@ fn a_row_that_holds_what_belongs_under_another_key_stops_the_scheduler() {
 }
 
 #[test]
-fn rows_of_regions_that_overlap_stop_the_scheduler() {
+fn boot_fails_on_overlapping_regions() {
     let mut rig = Rig::new(passive());
     rig.region_heartbeat(&heartbeat(&first_region()));
     let mut image = rig.disk.image();
@@ -349,7 +349,7 @@ fn every_row_has_readable_fields() {
 }
 
 #[test]
-fn the_last_id_causes_no_panic() {
+fn allocation_continues_above_seen_max() {
     let mut rig = Rig::new(passive());
     let last = MAX_SAFE / 2;
     let huge = region(last, ("", ""), epoch(2, 2), &[peer(last - 1, 1)]);
@@ -358,7 +358,7 @@ fn the_last_id_causes_no_panic() {
         .asks_split(&huge, "m")
         .expect("half of all ids are left");
     assert_eq!(named(&message), [last + 2, last + 1]);
-    // The new regions may use these ids, although ids from others must not be so large.
+    // IDs above `SEEN_MAX` are accepted because this scheduler allocated them.
     let right = region(last + 1, ("m", ""), epoch(2, 3), &[peer(last + 2, 1)]);
     rig.region_heartbeat(&heartbeat(&right));
     assert_eq!(rig.route("z").map(|it| it.region.id), Some(right.id));

@@ -1,4 +1,4 @@
-//! Messages that no correct store sends. They are refused and counted, and never cause a panic.
+//! Tests that invalid messages are rejected and counted, and never cause a panic.
 
 use scheduler::{Refused, heartbeat::PEERS_MAX, region::RegionInfo, rng::Rng};
 use types::{
@@ -28,7 +28,7 @@ fn is_refused(rig: &mut Rig, input: &Input, reason: Refused) {
 
 type Change = fn(&mut RegionHeartbeat);
 
-/// Reports region 1 with one change at a time. Each must be refused for the given reason.
+/// Sends a heartbeat for region 1 with each change in turn, and checks the rejection reason.
 fn each_is_refused(changes: &[(Change, Refused)]) {
     let mut rig = Rig::new(passive());
     rig.region_heartbeat(&heartbeat(&first_region()));
@@ -40,7 +40,7 @@ fn each_is_refused(changes: &[(Change, Refused)]) {
 }
 
 #[test]
-fn a_heartbeat_that_no_leader_sends_changes_nothing() {
+fn malformed_heartbeats_are_rejected() {
     use Refused::{BadLeader, DoublePeer, EmptyRange, NoPeers, TooManyPeers, UnknownMember};
     each_is_refused(&[
         (|it| it.region.peers.clear(), NoPeers),
@@ -71,7 +71,7 @@ fn too_many_peers() -> Vec<PeerMeta> {
 }
 
 #[test]
-fn invalid_ids_and_old_epochs_are_refused() {
+fn invalid_ids_and_stale_epochs_are_rejected() {
     use Refused::{OutOfRange, StaleHeartbeat};
     each_is_refused(&[
         (|it| it.region.id = RegionId::ZERO, OutOfRange),
@@ -87,7 +87,7 @@ fn invalid_ids_and_old_epochs_are_refused() {
 }
 
 #[test]
-fn an_invalid_request_for_ids_is_refused() {
+fn invalid_split_requests_are_rejected() {
     let mut rig = Rig::new(passive());
     let mut current = first_region();
     current.epoch = epoch(2, 2);
@@ -122,7 +122,7 @@ fn an_invalid_request_for_ids_is_refused() {
 }
 
 #[test]
-fn inputs_for_others_are_refused() {
+fn unexpected_inputs_are_rejected() {
     let mut rig = Rig::new(passive());
     let message = ToScheduler::Store(StoreHeartbeat {
         regions: 0,
@@ -157,7 +157,7 @@ fn inputs_for_others_are_refused() {
 }
 
 #[test]
-fn options_out_of_range_count_as_the_nearest_that_are_not() {
+fn out_of_range_options_are_clamped() {
     let mut rig = Rig::new(SchedulerOptions {
         max_replicas: 0,
         patrol_us: 0,
@@ -173,8 +173,7 @@ fn options_out_of_range_count_as_the_nearest_that_are_not() {
     assert!(rig.wake_at.is_some_and(|at| at > rig.now));
 }
 
-/// A random input. It uses only small numbers, so that inputs often concern the same regions and
-/// stores.
+/// Generates a random input. IDs are small, so inputs often refer to the same regions and stores.
 fn any_input(rng: &mut Rng) -> Input {
     let number = |rng: &mut Rng| rng.pick(&[0, 1, 2, 3, 4, 5, 6, 7]).unwrap_or(0);
     let key = |rng: &mut Rng| rng.pick(&["", "a", "c", "m", "z"]).unwrap_or("");
@@ -232,7 +231,7 @@ fn any_input(rng: &mut Rng) -> Input {
 }
 
 #[test]
-fn random_inputs_never_break_the_map() {
+fn random_inputs_preserve_region_map_invariants() {
     let mut taken = 0;
     for seed in 0..40 {
         let mut rig = Rig::new(options());

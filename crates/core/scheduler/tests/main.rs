@@ -1,4 +1,4 @@
-//! Tests of the scheduler. Those of TinyKV are in `course`.
+//! Scheduler integration tests. The TinyKV course tests are in `course`.
 
 mod broken;
 mod crash;

@@ -1,4 +1,5 @@
-//! Operators: steps are sent one by one, repeated until they are done, and cancelled in time.
+//! Tests that operator steps are sent in order, resent until they complete, and canceled on
+//! timeout.
 
 use types::{
     id::{PeerId, RegionId},
@@ -24,7 +25,8 @@ fn add_peer(on: u64) -> OperatorRequest {
     }
 }
 
-/// A scheduler without repair and balancing. Region 1 and stores 1 to 5 have reported.
+/// Returns a scheduler with repair and balancing disabled, and with heartbeats from region 1 and
+/// stores 1 to 5.
 fn rig(options: SchedulerOptions) -> Rig {
     let mut rig = Rig::new(options);
     rig.stores_report(&[1, 2, 3, 4, 5]);
@@ -36,7 +38,7 @@ fn last_end(rig: &Rig) -> Option<OperatorEnd> {
     rig.scheduler.operators().ended().last()?.end
 }
 
-/// Requests a new peer on store 4. Returns the peer that the region's leader is told to add.
+/// Requests a new peer on store 4, and returns the peer from the resulting `AddPeer` step.
 fn order_peer(rig: &mut Rig) -> PeerMeta {
     match only_step(&rig.by_hand(add_peer(4))) {
         (_, OperatorStep::AddPeer { peer }) => peer,
@@ -44,7 +46,7 @@ fn order_peer(rig: &mut Rig) -> PeerMeta {
     }
 }
 
-/// Region 1 after this peer was added.
+/// Returns a heartbeat for region 1 with `peer` added.
 fn with(peer: PeerMeta) -> RegionHeartbeat {
     let mut message = heartbeat(&first_region());
     message.region.peers.push(peer);
@@ -53,7 +55,7 @@ fn with(peer: PeerMeta) -> RegionHeartbeat {
 }
 
 #[test]
-fn a_peer_is_added_once_it_is_there_and_has_caught_up() {
+fn add_peer_finishes_when_peer_catches_up() {
     let mut rig = rig(passive());
     let (to, step) = only_step(&rig.by_hand(add_peer(4)));
     let added = match step {
@@ -79,7 +81,7 @@ fn a_peer_is_added_once_it_is_there_and_has_caught_up() {
 }
 
 #[test]
-fn a_step_goes_to_the_current_leader() {
+fn step_is_sent_to_current_leader() {
     let mut rig = rig(passive());
     let (_, step) = only_step(&rig.by_hand(add_peer(4)));
     let mut message = heartbeat(&first_region());
@@ -88,7 +90,7 @@ fn a_step_goes_to_the_current_leader() {
 }
 
 #[test]
-fn a_leader_that_is_moved_transfers_its_leadership_first() {
+fn moving_leader_transfers_leadership_first() {
     let mut rig = rig(passive());
     let request = OperatorRequest::MovePeer {
         region: R1,
@@ -119,7 +121,7 @@ fn a_leader_that_is_moved_transfers_its_leadership_first() {
 }
 
 #[test]
-fn only_a_follower_that_is_up_to_date_and_within_reach_takes_over() {
+fn successor_must_be_up_to_date_and_reachable() {
     let request = OperatorRequest::RemovePeer {
         region: R1,
         store: store(1),
@@ -136,7 +138,7 @@ fn only_a_follower_that_is_up_to_date_and_within_reach_takes_over() {
     rig.region_heartbeat(&message);
     let second = OperatorStep::TransferLeader { to: peer(3, 3) };
     assert_eq!(transfer_to(&mut rig), Some(second));
-    // Store 3 is silent and peer 2 is pending, so no peer can take over.
+    // Store 3 is disconnected and peer 2 is pending, so no peer can take over.
     rig.now = rig.now.plus(19 * SECOND);
     rig.stores_report(&[1, 2]);
     rig.now = rig.now.plus(SECOND);
@@ -144,7 +146,7 @@ fn only_a_follower_that_is_up_to_date_and_within_reach_takes_over() {
 }
 
 #[test]
-fn a_learner_gets_its_vote_once_it_has_caught_up() {
+fn learner_is_promoted_after_catching_up() {
     let mut rig = rig(SchedulerOptions {
         via_learner: true,
         ..passive()
@@ -169,7 +171,7 @@ fn a_learner_gets_its_vote_once_it_has_caught_up() {
 }
 
 #[test]
-fn a_transfer_is_given_up_after_ten_seconds_and_a_move_after_ten_minutes() {
+fn operator_timeout_depends_on_its_kind() {
     let mut rig = rig(SchedulerOptions {
         disconnected_us: 1_000 * SECOND,
         ..passive()
@@ -194,7 +196,7 @@ fn a_transfer_is_given_up_after_ten_seconds_and_a_move_after_ten_minutes() {
 }
 
 #[test]
-fn a_replica_for_a_store_that_falls_silent_is_given_up_when_it_counts_as_out_of_reach() {
+fn add_peer_is_canceled_when_target_disconnects() {
     let mut rig = rig(passive());
     let added = order_peer(&mut rig);
     let allowed_us = passive().disconnected_us;
@@ -216,7 +218,7 @@ fn a_replica_for_a_store_that_falls_silent_is_given_up_when_it_counts_as_out_of_
 }
 
 #[test]
-fn a_replica_that_joins_after_its_operator_ended_is_removed() {
+fn replica_added_after_operator_ended_is_removed() {
     let mut rig = rig(passive());
     let added = order_peer(&mut rig);
     // The leader has received the step, but has not reported its result.
@@ -225,13 +227,13 @@ fn a_replica_that_joins_after_its_operator_ended_is_removed() {
     assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
     let goes = OperatorStep::RemovePeer { peer: added };
     assert_eq!(only_step(&rig.region_heartbeat(&with(added))).1, goes);
-    // The scheduler does this only once. Later, a user may want this replica.
+    // The removal is attempted only once, because a user may later want this replica.
     rig.by_hand(OperatorRequest::Cancel { region: R1 });
     assert_eq!(rig.region_heartbeat(&with(added)), []);
 }
 
 #[test]
-fn a_third_replica_stays_though_its_store_falls_silent() {
+fn third_replica_is_kept_when_its_store_disconnects() {
     let mut rig = rig(passive());
     let mut two = first_region();
     two.peers.pop();
@@ -249,7 +251,7 @@ fn a_third_replica_stays_though_its_store_falls_silent() {
 }
 
 #[test]
-fn a_request_of_a_user_for_an_unreachable_store_is_refused() {
+fn user_request_for_unreachable_store_is_rejected() {
     let mut rig = rig(passive());
     rig.pass(passive().disconnected_us - 1);
     rig.stores_report(&[1, 2, 5]);
@@ -271,7 +273,7 @@ fn a_request_of_a_user_for_an_unreachable_store_is_refused() {
 }
 
 #[test]
-fn a_move_whose_next_leader_falls_silent_is_given_up_when_it_counts_as_out_of_reach() {
+fn move_is_canceled_when_transferee_disconnects() {
     let mut rig = rig(SchedulerOptions {
         leader_operator_us: 1_000 * SECOND,
         ..passive()
@@ -286,7 +288,7 @@ fn a_move_whose_next_leader_falls_silent_is_given_up_when_it_counts_as_out_of_re
     let OperatorStep::AddPeer { peer: added } = step else {
         panic!("another step: {step:?}")
     };
-    // The region has its new replica. Now the leadership must leave the old one.
+    // The new replica is ready, so the next step transfers leadership away from the old one.
     let message = with(added);
     let (_, step) = only_step(&rig.region_heartbeat(&message));
     let OperatorStep::TransferLeader { to } = step else {
@@ -303,7 +305,7 @@ fn a_move_whose_next_leader_falls_silent_is_given_up_when_it_counts_as_out_of_re
 }
 
 #[test]
-fn a_replica_that_does_not_catch_up_in_time_is_removed() {
+fn replica_is_removed_when_catch_up_times_out() {
     let mut rig = rig(SchedulerOptions {
         disconnected_us: 1_000 * SECOND,
         ..passive()
@@ -312,14 +314,14 @@ fn a_replica_that_does_not_catch_up_in_time_is_removed() {
     let mut message = with(added);
     message.pending = vec![added.id];
     rig.now = rig.now.plus(600 * SECOND);
-    // The leader reports exactly when the time is over.
+    // The heartbeat arrives exactly at the deadline.
     let goes = OperatorStep::RemovePeer { peer: added };
     assert_eq!(only_step(&rig.region_heartbeat(&message)).1, goes);
     assert_eq!(last_end(&rig), Some(OperatorEnd::TimedOut));
 }
 
 #[test]
-fn an_operator_that_is_done_in_its_last_moment_is_finished() {
+fn operator_completed_at_deadline_succeeds() {
     let mut rig = rig(passive());
     let to = store(2);
     rig.by_hand(OperatorRequest::TransferLeader { region: R1, to });
@@ -331,7 +333,7 @@ fn an_operator_that_is_done_in_its_last_moment_is_finished() {
 }
 
 #[test]
-fn another_membership_change_cancels_an_operator() {
+fn concurrent_membership_change_cancels_operator() {
     let mut rig = rig(passive());
     rig.by_hand(add_peer(4));
     let foreign = with(peer(77, 5));
@@ -340,7 +342,7 @@ fn another_membership_change_cancels_an_operator() {
 }
 
 #[test]
-fn a_split_under_an_operator_does_not_disturb_it() {
+fn split_does_not_cancel_operator() {
     let mut rig = rig(passive());
     let (_, step) = only_step(&rig.by_hand(add_peer(4)));
     let mut message = heartbeat(&first_region());
@@ -350,7 +352,7 @@ fn a_split_under_an_operator_does_not_disturb_it() {
 }
 
 #[test]
-fn a_split_by_hand_is_done_when_the_version_rises() {
+fn manual_split_finishes_when_version_increases() {
     let mut rig = rig(passive());
     for key in [None, Some(b"m".to_vec().into())] {
         let split = OperatorRequest::Split {
@@ -369,7 +371,7 @@ fn a_split_by_hand_is_done_when_the_version_rises() {
 }
 
 #[test]
-fn a_request_of_a_user_replaces_the_running_operator() {
+fn user_request_replaces_running_operator() {
     let mut rig = rig(passive());
     rig.by_hand(add_peer(4));
     let (_, step) = only_step(&rig.by_hand(add_peer(5)));
@@ -384,7 +386,7 @@ fn a_request_of_a_user_replaces_the_running_operator() {
 }
 
 #[test]
-fn a_late_step_of_the_previous_operator_does_not_end_the_next_one() {
+fn late_step_of_replaced_operator_is_tolerated() {
     let mut rig = rig(passive());
     let (_, first) = only_step(&rig.by_hand(add_peer(4)));
     let (_, second) = only_step(&rig.by_hand(add_peer(5)));
@@ -394,8 +396,8 @@ fn a_late_step_of_the_previous_operator_does_not_end_the_next_one() {
     assert_eq!(only_step(&rig.region_heartbeat(&with(peer))).1, second);
 }
 
-/// The heartbeats of both halves of region 1 after a split at `m`. Both halves have copies of these
-/// peers.
+/// Returns the heartbeats of both halves of region 1 after a split at `m`. Each half has a replica
+/// on every store in `peers`.
 fn cut(peers: &[PeerMeta], conf_ver: u64) -> (RegionHeartbeat, RegionHeartbeat) {
     let of = |id: u64, range, first: u64| {
         let named = |(nth, it): (u64, &PeerMeta)| PeerMeta {
@@ -411,7 +413,7 @@ fn cut(peers: &[PeerMeta], conf_ver: u64) -> (RegionHeartbeat, RegionHeartbeat) 
 }
 
 #[test]
-fn a_region_that_is_split_off_during_a_move_is_moved_too() {
+fn region_split_during_move_inherits_the_move() {
     for parent_first in [true, false] {
         let mut rig = rig(passive());
         let moves = OperatorRequest::MovePeer {
@@ -457,7 +459,7 @@ fn a_region_that_is_split_off_during_a_move_is_moved_too() {
 }
 
 #[test]
-fn a_surplus_replica_is_removed_after_its_operator_was_cancelled() {
+fn extra_replica_is_removed_after_cancel() {
     let mut rig = rig(passive());
     let added = order_peer(&mut rig);
     rig.by_hand(OperatorRequest::Cancel { region: R1 });
@@ -466,7 +468,7 @@ fn a_surplus_replica_is_removed_after_its_operator_was_cancelled() {
 }
 
 #[test]
-fn a_split_that_is_not_possible_is_given_up_soon() {
+fn split_step_uses_short_timeout() {
     let mut rig = rig(passive());
     let split = OperatorRequest::Split {
         region: R1,
@@ -479,7 +481,7 @@ fn a_split_that_is_not_possible_is_given_up_soon() {
 }
 
 #[test]
-fn an_operator_ends_with_its_region() {
+fn operator_ends_when_region_disappears() {
     let mut rig = rig(passive());
     rig.by_hand(add_peer(4));
     let other = region(9, ("", ""), epoch(2, 2), &[peer(11, 2)]);
@@ -488,7 +490,7 @@ fn an_operator_ends_with_its_region() {
 }
 
 #[test]
-fn an_impossible_request_is_refused() {
+fn invalid_requests_are_rejected() {
     let mut rig = rig(passive());
     let (r1, r9) = (R1, RegionId::new(9));
     let remove = |on| OperatorRequest::RemovePeer {
@@ -537,7 +539,7 @@ fn an_impossible_request_is_refused() {
 }
 
 #[test]
-fn the_last_voter_of_a_region_is_never_removed() {
+fn last_voter_is_never_removed() {
     let mut rig = rig(passive());
     let mut message = heartbeat(&first_region());
     message.region.epoch.conf_ver = 3;
@@ -558,7 +560,7 @@ fn the_last_voter_of_a_region_is_never_removed() {
 }
 
 #[test]
-fn a_restarted_scheduler_has_no_operators() {
+fn restart_drops_running_operators() {
     let mut rig = rig(passive());
     rig.by_hand(add_peer(4));
     rig.restart().expect("its disk is sound");

@@ -1,4 +1,4 @@
-//! The patrol: repair and balancing.
+//! Tests for replica repair and balancing.
 
 use std::collections::BTreeMap;
 
@@ -28,13 +28,13 @@ fn only_repair() -> SchedulerOptions {
     }
 }
 
-/// Regions whose leaders carry out each step at once.
+/// Simulated regions whose leaders execute each step immediately.
 pub(crate) struct ObedientLeaders {
     pub(crate) rig: Rig,
     pub(crate) words: BTreeMap<RegionId, RegionHeartbeat>,
-    /// How many steps the leaders have received.
+    /// The number of steps that the leaders have executed.
     pub(crate) steps: u64,
-    /// Stores that send nothing.
+    /// Stores that send no heartbeats.
     pub(crate) silent: Vec<StoreId>,
 }
 
@@ -51,7 +51,7 @@ impl ObedientLeaders {
         }
     }
 
-    /// One second: all stores and leaders report, and the leaders carry out their steps.
+    /// Simulates one second: stores and leaders send heartbeats, and leaders execute their steps.
     pub(crate) fn run_second(&mut self, stores: &[u64]) {
         self.rig.now = self.rig.now.plus(SECOND);
         let silent = &self.silent;
@@ -161,7 +161,7 @@ fn one_region(options: SchedulerOptions) -> ObedientLeaders {
 }
 
 #[test]
-fn a_replica_on_a_store_that_is_down_is_replaced_and_no_sooner() {
+fn replica_is_replaced_only_after_store_is_down() {
     let mut cluster = one_region(only_repair());
     cluster.run_second(&[1, 2, 3, 4]);
     cluster.silent = vec![store(3)];
@@ -178,15 +178,15 @@ fn a_replica_on_a_store_that_is_down_is_replaced_and_no_sooner() {
 }
 
 #[test]
-fn a_scheduler_that_was_cut_off_does_not_count_the_silence_of_stores() {
+fn scheduler_partition_does_not_mark_stores_down() {
     let mut cluster = one_region(only_repair());
     cluster.run_second(&[1, 2, 3, 4]);
     cluster.rig.pass(3_600 * SECOND);
-    // After the interruption, only the leader and the empty store have reported so far.
+    // After the partition, only the leader's store and the empty store have sent a heartbeat.
     cluster.run_second(&[1, 4]);
     assert_eq!(cluster.steps, 0);
     assert_eq!(cluster.rig.scheduler.operators().running().count(), 0);
-    // The other two still count as down after the usual time.
+    // The other two stores are still marked down after the normal timeout.
     cluster.silent = vec![store(2), store(3)];
     for _ in 0..1_796 {
         cluster.run_second(&[1, 4]);
@@ -199,7 +199,7 @@ fn a_scheduler_that_was_cut_off_does_not_count_the_silence_of_stores() {
 }
 
 #[test]
-fn a_leadership_leaves_a_store_that_is_being_emptied_before_the_replica() {
+fn offline_store_transfers_leader_before_removal() {
     let mut cluster = one_region(only_repair());
     cluster.run_second(&[1, 2, 3, 4]);
     cluster
@@ -219,7 +219,7 @@ fn a_leadership_leaves_a_store_that_is_being_emptied_before_the_replica() {
 }
 
 #[test]
-fn missing_replicas_are_added_where_least_is_stored() {
+fn missing_replicas_go_to_emptiest_stores() {
     let mut rig = Rig::new(only_repair());
     rig.stores_report(&[1, 2, 3]);
     let full = RegionHeartbeat {
@@ -242,7 +242,7 @@ fn missing_replicas_are_added_where_least_is_stored() {
 }
 
 #[test]
-fn a_surplus_replica_is_removed_from_the_fullest_store_but_not_from_the_leader() {
+fn extra_follower_is_removed_from_fullest_store() {
     let four = [peer(1, 1), peer(2, 2), peer(3, 3), peer(4, 4)];
     let crowded = heartbeat(&region(1, ("", "m"), epoch(4, 2), &four));
     let other = [peer(21, 1), peer(22, 2), peer(23, 4)];
@@ -251,13 +251,13 @@ fn a_surplus_replica_is_removed_from_the_fullest_store_but_not_from_the_leader()
     for _ in 0..5 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
-    // Stores 1, 2 and 4 have equally much. Store 1 leads, and of the other two, the last one loses
-    // its replica.
+    // Stores 1, 2 and 4 are the same size. Store 1 has the leader, so the tie between the other two
+    // goes to the higher ID.
     assert_eq!(cluster.stores_of(1), [1, 2, 3]);
     assert_eq!(cluster.reasons(), [OperatorReason::RemoveExtra]);
 }
 
-/// Region 1 has four replicas. Returns the step that removes one of them.
+/// Gives region 1 four replicas, and returns the step that removes one of them.
 fn removal_of(change: impl Fn(&mut ObedientLeaders)) -> (OperatorStep, OperatorReason) {
     let four = [peer(1, 1), peer(2, 2), peer(3, 3), peer(4, 4)];
     let crowded = heartbeat(&region(1, ("", "m"), epoch(4, 2), &four));
@@ -275,7 +275,7 @@ fn removal_of(change: impl Fn(&mut ObedientLeaders)) -> (OperatorStep, OperatorR
 }
 
 #[test]
-fn of_replicas_too_many_one_out_of_reach_goes_first_then_one_that_is_pending() {
+fn removal_prefers_unreachable_then_pending_replica() {
     let remove = |id, on| OperatorStep::RemovePeer { peer: peer(id, on) };
     let extra = OperatorReason::RemoveExtra;
     let led_by_4 = |cluster: &mut ObedientLeaders| {
@@ -305,14 +305,14 @@ fn of_replicas_too_many_one_out_of_reach_goes_first_then_one_that_is_pending() {
         }
     };
     assert_eq!(removal_of(silent_for(21)), (remove(2, 2), extra));
-    // A replica on a store that is down is removed as well. It is not replaced, because there are
-    // enough others.
+    // A replica on a down store is also removed. It is not replaced, because enough replicas
+    // remain.
     let down = OperatorReason::ReplaceDown;
     assert_eq!(removal_of(silent_for(1_801)), (remove(2, 2), down));
 }
 
 #[test]
-fn a_surplus_learner_is_not_promoted() {
+fn extra_learner_is_not_promoted() {
     let mut message = heartbeat(&first_region());
     message.region.peers.push(peer(4, 4));
     message.learners = vec![peer(4, 4).id];
@@ -324,7 +324,7 @@ fn a_surplus_learner_is_not_promoted() {
 }
 
 #[test]
-fn a_learner_that_was_left_behind_gets_its_vote() {
+fn leftover_learner_is_promoted() {
     let mut message = heartbeat(&first_region());
     message.learners = vec![first_region().peers[2].id];
     let mut cluster = ObedientLeaders::new(Rig::new(only_repair()), vec![message]);
@@ -341,7 +341,7 @@ fn a_learner_that_was_left_behind_gets_its_vote() {
 }
 
 #[test]
-fn only_enabled_parts_of_the_patrol_run() {
+fn only_enabled_patrol_tasks_run() {
     let mut words = on_three_stores(40);
     words[0].region.peers.truncate(1);
     let mut cluster = ObedientLeaders::new(Rig::new(passive()), words);
@@ -395,7 +395,7 @@ fn leaders(cluster: &ObedientLeaders) -> [u64; 3] {
 }
 
 #[test]
-fn leaders_move_while_stores_differ_by_ten_and_no_longer() {
+fn leader_balancing_stops_within_margin() {
     let balance_leader = SchedulerOptions {
         balance_leader: true,
         ..passive()
@@ -428,7 +428,7 @@ fn leaders_move_while_stores_differ_by_ten_and_no_longer() {
 }
 
 #[test]
-fn the_store_with_most_leaders_gives_first_and_only_to_one_within_reach() {
+fn leaders_move_from_busiest_to_reachable_store() {
     let balance_leader = SchedulerOptions {
         balance_leader: true,
         ..passive()
@@ -464,7 +464,7 @@ fn the_store_with_most_leaders_gives_first_and_only_to_one_within_reach() {
 }
 
 #[test]
-fn moves_that_are_under_way_count_as_done() {
+fn balancer_accounts_for_running_moves() {
     let balance_region = SchedulerOptions {
         balance_region: true,
         ..passive()
@@ -472,7 +472,7 @@ fn moves_that_are_under_way_count_as_done() {
     let mut rig = Rig::new(balance_region);
     rig.give(on_three_stores(20).iter().map(says).collect());
     rig.stores_report(&[1, 2, 3, 4]);
-    // The leaders do not carry out any step.
+    // The leaders never execute any steps.
     for _ in 0..300 {
         rig.pass(100_000);
         rig.stores_report(&[1, 2, 3, 4]);
@@ -492,7 +492,7 @@ fn moves_that_are_under_way_count_as_done() {
 }
 
 #[test]
-fn a_store_that_is_down_loses_nothing_to_balance() {
+fn balancer_ignores_down_store() {
     let mut cluster = ObedientLeaders::new(Rig::new(passive()), on_three_stores(20));
     cluster.silent = vec![store(3)];
     for _ in 0..1_801 {
@@ -524,7 +524,7 @@ fn sizes(cluster: &ObedientLeaders, stores: u64) -> Vec<u64> {
 }
 
 #[test]
-fn regions_move_until_stores_are_even_and_then_stay() {
+fn region_balancing_converges() {
     let balance_region = SchedulerOptions {
         balance_region: true,
         ..passive()
@@ -559,7 +559,7 @@ fn regions_move_until_stores_are_even_and_then_stay() {
 }
 
 #[test]
-fn a_store_out_of_reach_gets_nothing() {
+fn unreachable_store_receives_no_replicas() {
     let options = SchedulerOptions {
         balance_region: true,
         balance_leader: true,
@@ -589,7 +589,7 @@ fn a_store_out_of_reach_gets_nothing() {
 }
 
 #[test]
-fn four_fifths_of_all_regions_report_before_it_acts_or_five_minutes_pass() {
+fn scheduling_waits_for_heartbeats_or_timeout() {
     // Each region has one replica too few.
     let words = on_three_stores(10);
     let mut rig = Rig::new(SchedulerOptions {
@@ -619,7 +619,7 @@ fn four_fifths_of_all_regions_report_before_it_acts_or_five_minutes_pass() {
 }
 
 #[test]
-fn a_region_that_has_not_reported_since_the_start_is_left_alone() {
+fn repair_skips_region_without_heartbeat() {
     let mut lone = on_three_stores(10);
     lone[9].region.peers.truncate(1);
     let mut rig = Rig::new(only_repair());
@@ -639,7 +639,7 @@ fn a_region_that_has_not_reported_since_the_start_is_left_alone() {
 }
 
 #[test]
-fn every_region_is_looked_at_in_turn() {
+fn repair_scans_all_regions_in_batches() {
     // There are more regions than one patrol checks, and the last one lacks a replica.
     let mut words = on_three_stores(300);
     words[299].region.peers.truncate(2);
@@ -655,7 +655,7 @@ fn every_region_is_looked_at_in_turn() {
 }
 
 #[test]
-fn the_same_inputs_have_the_same_results() {
+fn scheduling_is_deterministic() {
     let run = || {
         let options = SchedulerOptions::default();
         let mut cluster =
@@ -676,7 +676,7 @@ fn the_same_inputs_have_the_same_results() {
 }
 
 #[test]
-fn a_balancer_that_finds_nothing_runs_less_and_less_often() {
+fn idle_balancer_backs_off() {
     let balance_region = SchedulerOptions {
         balance_region: true,
         ..passive()

@@ -1,4 +1,4 @@
-//! Peers ask whether they were removed. The scheduler answers only if they were.
+//! Tests for `ValidatePeer`. The scheduler responds only if the peer was removed.
 
 use scheduler::Refused;
 use types::{
@@ -18,7 +18,7 @@ fn later() -> Region {
     region
 }
 
-/// A scheduler that knows the region after this change.
+/// Returns a scheduler that has seen the region after this change.
 fn updated_scheduler() -> Rig {
     let mut rig = Rig::new(passive());
     assert_eq!(rig.region_heartbeat(&heartbeat(&later())), []);
@@ -46,7 +46,7 @@ fn yes(who: PeerMeta) -> (StoreId, FromScheduler) {
 }
 
 #[test]
-fn a_removed_peer_with_an_earlier_membership_is_told_of_its_removal() {
+fn removed_peer_with_stale_epoch_is_notified() {
     let mut rig = updated_scheduler();
     let gone = peer(3, 3);
     for at in [epoch(1, 1), epoch(2, 1), epoch(2, 9)] {
@@ -57,11 +57,11 @@ fn a_removed_peer_with_an_earlier_membership_is_told_of_its_removal() {
 }
 
 #[test]
-fn a_member_and_a_possible_future_member_get_no_answer() {
+fn current_or_joining_peer_gets_no_response() {
     let mut rig = updated_scheduler();
     let still_there = asks(1, epoch(1, 1), peer(2, 2));
     assert_eq!(answers(&mut rig, still_there), []);
-    // Peer 5 may have joined in a later change than the scheduler knows.
+    // Peer 5 may have joined in a change that the scheduler has not seen yet.
     for at in [epoch(3, 1), epoch(3, 2), epoch(4, 1)] {
         assert_eq!(answers(&mut rig, asks(1, at, peer(5, 5))), []);
     }
@@ -69,7 +69,7 @@ fn a_member_and_a_possible_future_member_get_no_answer() {
 }
 
 #[test]
-fn a_request_for_an_unknown_region_or_another_store_is_refused() {
+fn unknown_region_or_wrong_store_is_rejected() {
     let mut rig = updated_scheduler();
     let gone = peer(3, 3);
     assert_eq!(answers(&mut rig, asks(9, epoch(1, 1), gone)), []);
@@ -85,7 +85,7 @@ fn a_request_for_an_unknown_region_or_another_store_is_refused() {
 }
 
 #[test]
-fn only_a_removed_leader_is_told_of_its_removal() {
+fn stale_leader_is_notified_only_if_removed() {
     let mut rig = updated_scheduler();
     let mut message = heartbeat(&first_region());
     message.leader = peer(3, 3);

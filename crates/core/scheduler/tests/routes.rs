@@ -1,18 +1,18 @@
-//! Routes: which region has a key, and which store leads it.
+//! Tests for routing a key to its region and leader.
 
 use scheduler::Refused;
 
 use crate::support::{Rig, epoch, first_region, heartbeat, passive, peer, region};
 
 #[test]
-fn before_any_report_the_first_region_has_all_keys_and_no_leader() {
+fn bootstrap_region_routes_all_keys_without_leader() {
     let mut rig = Rig::new(passive());
     let route = rig.route("k").expect("it is there from the start");
     assert_eq!((route.region, route.leader), (first_region(), None));
 }
 
 #[test]
-fn a_route_names_the_leader_that_reported_last() {
+fn route_returns_last_reported_leader() {
     let mut rig = Rig::new(passive());
     let mut message = heartbeat(&first_region());
     rig.region_heartbeat(&message);
@@ -23,7 +23,7 @@ fn a_route_names_the_leader_that_reported_last() {
 }
 
 #[test]
-fn a_leader_that_was_cut_off_does_not_take_the_place_of_its_successor_at_an_equal_epoch() {
+fn deposed_leader_does_not_replace_successor() {
     let mut rig = Rig::new(passive());
     let old = heartbeat(&first_region());
     rig.region_heartbeat(&old);
@@ -33,7 +33,7 @@ fn a_leader_that_was_cut_off_does_not_take_the_place_of_its_successor_at_an_equa
     rig.region_heartbeat(&old);
     assert_eq!(rig.route("k").and_then(|it| it.leader), Some(peer(2, 2)));
     assert_eq!(rig.scheduler.refused()[&Refused::StaleHeartbeat], 1);
-    // Even a later `conf_ver` does not help: the old leader changed the members before its
+    // Rejected even with a higher `conf_ver`: the old leader changed the membership before its
     // successor was elected.
     let mut grown = old;
     grown.region.epoch.conf_ver += 1;
@@ -46,7 +46,7 @@ fn a_leader_that_was_cut_off_does_not_take_the_place_of_its_successor_at_an_equa
 }
 
 #[test]
-fn a_half_that_has_not_reported_after_a_split_is_a_hole() {
+fn unreported_split_half_has_no_route() {
     let mut rig = Rig::new(passive());
     rig.region_heartbeat(&heartbeat(&first_region()));
     let peers = first_region().peers;
@@ -61,11 +61,11 @@ fn a_half_that_has_not_reported_after_a_split_is_a_hole() {
 }
 
 #[test]
-fn an_old_leader_does_not_restore_a_region_that_was_replaced() {
+fn stale_leader_does_not_restore_evicted_region() {
     let mut rig = Rig::new(passive());
     let old = heartbeat(&first_region());
     rig.region_heartbeat(&old);
-    // The new half reports first. So region 1 is unknown until it reports, too.
+    // The new half reports first, so region 1 is unknown until it also reports.
     let right = region(5, ("m", ""), epoch(1, 2), &[peer(6, 2)]);
     rig.region_heartbeat(&heartbeat(&right));
     let cluster = rig.scheduler.cluster();
@@ -77,7 +77,7 @@ fn an_old_leader_does_not_restore_a_region_that_was_replaced() {
     rig.region_heartbeat(&old);
     assert_eq!(rig.route("a"), None);
     assert_eq!(rig.route("z").map(|it| it.region), Some(right));
-    // The old leader changes the members, but it does not know of the split.
+    // The old leader changes the membership without having seen the split.
     let mut grown = old;
     grown.region.epoch.conf_ver = 9;
     rig.region_heartbeat(&grown);
@@ -85,7 +85,7 @@ fn an_old_leader_does_not_restore_a_region_that_was_replaced() {
 }
 
 #[test]
-fn routes_are_there_at_once_after_a_restart() {
+fn routes_are_available_right_after_restart() {
     let mut rig = Rig::new(passive());
     let left = region(1, ("", "m"), epoch(1, 2), &first_region().peers);
     let right = region(5, ("m", ""), epoch(1, 2), &[peer(6, 2)]);

@@ -1,4 +1,4 @@
-//! Functions that the tests share: they build regions, and run a scheduler with its disk and clock.
+//! Shared test helpers: region builders and a scheduler harness with a disk and a clock.
 
 #![allow(dead_code, reason = "each test target needs its own part of it")]
 
@@ -51,7 +51,7 @@ pub(crate) fn region(id: u64, range: (&str, &str), at: RegionEpoch, peers: &[Pee
     }
 }
 
-/// A heartbeat from the region's first peer, as leader.
+/// Returns a heartbeat with the region's first peer as leader.
 pub(crate) fn heartbeat(region: &Region) -> RegionHeartbeat {
     RegionHeartbeat {
         region: region.clone(),
@@ -77,7 +77,7 @@ pub(crate) fn passive() -> SchedulerOptions {
     }
 }
 
-/// The first region of every test: all keys, with peers 1 to 3 on stores 1 to 3.
+/// The bootstrap region for all tests. It covers all keys, with peers 1 to 3 on stores 1 to 3.
 pub(crate) fn first_region() -> Region {
     region(
         1,
@@ -103,22 +103,22 @@ pub(crate) fn config(scheduler: SchedulerOptions) -> BootConfig {
     }
 }
 
-/// A scheduler with its disk and its clock.
+/// A test harness that runs a scheduler with an in-memory disk and a manual clock.
 pub(crate) struct Rig {
     pub(crate) config: BootConfig,
     pub(crate) rules: &'static Rules,
     pub(crate) scheduler: Scheduler,
     pub(crate) disk: MemoryDisk,
     pub(crate) now: StoreTime,
-    /// The open write, if the disk is slow.
+    /// The pending write, if `holds_disk` is set.
     pub(crate) open: Option<Arc<DiskWrite>>,
-    /// Whether the disk is slow: writes stay open until the test finishes them.
+    /// Whether writes stay pending until the test completes them.
     pub(crate) holds_disk: bool,
     pub(crate) wake_at: Option<StoreTime>,
 }
 
 impl Rig {
-    /// A scheduler with an empty disk. Its first write is done.
+    /// Starts a scheduler on an empty disk and completes its first write.
     pub(crate) fn new(options: SchedulerOptions) -> Self {
         Self::by(config(options), &CORRECT)
     }
@@ -130,7 +130,7 @@ impl Rig {
         rig
     }
 
-    /// A scheduler with an empty, slow disk.
+    /// Starts a scheduler on an empty disk whose writes must be completed manually.
     pub(crate) fn held(config: BootConfig, rules: &'static Rules) -> Self {
         let mut output = Output::default();
         let (now, disk) = (StoreTime::ZERO, MemoryDisk::new());
@@ -148,7 +148,7 @@ impl Rig {
         }
     }
 
-    /// Delivers inputs. Unless the disk is slow, resulting writes are finished, too.
+    /// Delivers `inputs`. Also completes any resulting writes, unless `holds_disk` is set.
     pub(crate) fn give(&mut self, inputs: Vec<Input>) -> Output {
         let inputs = inputs.into_iter();
         let inputs = inputs.map(|input| Delivered {
@@ -173,7 +173,7 @@ impl Rig {
         output
     }
 
-    /// Finishes the open write.
+    /// Completes the pending write.
     pub(crate) fn close_write(&mut self) -> Output {
         let Some(write) = self.open.take() else {
             return Output::default();
@@ -182,7 +182,7 @@ impl Rig {
         self.give(vec![Input::Durable(write.cycle)])
     }
 
-    /// Crashes the scheduler, so that an open write is lost, and starts it again from its disk.
+    /// Crashes the scheduler, losing any pending write, and restarts it from its disk.
     pub(crate) fn restart(&mut self) -> Result<(), Stop> {
         self.open = None;
         let image = self.disk.image();
@@ -271,7 +271,7 @@ pub(crate) fn asks_split(region: &Region, key: &str) -> Input {
     }
 }
 
-/// The only step among these messages, and the store that it is for.
+/// Asserts that there is exactly one message, a step, and returns it with its destination store.
 pub(crate) fn only_step(words: &[(StoreId, FromScheduler)]) -> (StoreId, OperatorStep) {
     match words {
         [(store, FromScheduler::Step { step, .. })] => (*store, step.clone()),

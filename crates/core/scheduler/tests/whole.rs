@@ -1,5 +1,5 @@
-//! The scheduler with real stores. Messages and disk writes take no time. The simulator tests the
-//! same with faults.
+//! End-to-end tests of the scheduler with real stores. Messages and disk writes are instantaneous;
+//! the simulator covers the same behavior under faults.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -58,7 +58,7 @@ impl TestCluster {
         self.handle_output(id, output);
     }
 
-    /// Carries out a store's output: writes, messages and replies.
+    /// Processes a store's output: writes, messages and replies.
     fn handle_output(&mut self, id: StoreId, output: Output) {
         assert_eq!(output.stop, None, "{id}");
         if let Some(write) = output.write {
@@ -114,7 +114,7 @@ impl TestCluster {
         }
     }
 
-    /// Sends a command to the leader that the scheduler names, until it succeeds.
+    /// Sends a command to the leader that the scheduler routes it to, retrying until it succeeds.
     fn ask(&mut self, command: &Command) -> CommandResult {
         for _ in 0..60 {
             let key = String::from_utf8(command.key().to_vec()).expect("keys are text");
@@ -158,8 +158,8 @@ impl TestCluster {
         }
     }
 
-    /// The stores of each region, in key order. Also checks that the regions cover all keys, and
-    /// that no peer id is used twice.
+    /// Returns the stores of each region, in key order. Also checks that the regions cover all keys
+    /// and that peer IDs are unique.
     fn region_stores(&self) -> Vec<BTreeSet<u64>> {
         let map = self.rig.scheduler.cluster().map();
         let regions: Vec<&RegionInfo> = map.in_key_order().collect();
@@ -187,7 +187,7 @@ fn pair(at: u64) -> (bytes::Bytes, bytes::Bytes) {
 }
 
 #[test]
-fn regions_that_grow_are_split_with_ids_of_the_scheduler() {
+fn large_regions_split_with_scheduler_ids() {
     let mut cluster = TestCluster::new(3, passive());
     cluster.fill(60);
     cluster.run_seconds(3);
@@ -198,7 +198,7 @@ fn regions_that_grow_are_split_with_ids_of_the_scheduler() {
 }
 
 #[test]
-fn a_replica_moves_by_hand_with_its_data() {
+fn manual_move_preserves_data() {
     for via_learner in [false, true] {
         let mut cluster = TestCluster::new(
             4,
@@ -239,7 +239,7 @@ fn a_replica_moves_by_hand_with_its_data() {
 }
 
 #[test]
-fn the_replicas_of_a_dead_store_are_replaced_without_losing_data() {
+fn down_store_replicas_are_replaced_without_data_loss() {
     let mut cluster = TestCluster::new(
         4,
         SchedulerOptions {
@@ -252,7 +252,7 @@ fn the_replicas_of_a_dead_store_are_replaced_without_losing_data() {
     cluster.fill(40);
     cluster.stores.remove(&store(2));
     cluster.run_seconds(2);
-    // The scheduler crashes, too, and restarts while store 2 is silent.
+    // The scheduler also crashes and restarts while store 2 is down.
     cluster.rig.restart().expect("its disk is sound");
     cluster.run_seconds(40);
     let region_stores = cluster.region_stores();
@@ -265,7 +265,7 @@ fn the_replicas_of_a_dead_store_are_replaced_without_losing_data() {
 }
 
 #[test]
-fn a_new_store_takes_its_share() {
+fn regions_are_rebalanced_onto_new_store() {
     let mut cluster = TestCluster::new(
         3,
         SchedulerOptions {

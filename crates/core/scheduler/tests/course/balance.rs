@@ -1,4 +1,4 @@
-//! 4 tests of the course about balancing.
+//! The four course tests for region balancing.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +23,7 @@ use crate::{
     variant::Variant,
 };
 
-/// A cluster in which the test sets the sizes of stores, as in the course's mock.
+/// A cluster whose store sizes are set by the test, as in the course's mock cluster.
 struct Mock {
     variant: Variant,
     cluster: Cluster,
@@ -73,8 +73,8 @@ impl Mock {
         self.change_store(id, |it| it.heard_at = StoreTime::ZERO);
     }
 
-    /// Adds a region of 10 bytes on these stores. The first one leads. Its heartbeat changes the
-    /// totals of the stores, so they are restored.
+    /// Adds a 10-byte region on the given stores, led by the first. Its heartbeat overwrites the
+    /// store statistics, so they are restored afterward.
     fn put_region(&mut self, id: u64, stores: &[u64], pending_on: Option<u64>) {
         let range = (id.to_string(), (id + 1).to_string());
         let peers = stores.iter().map(|on| peer(id * 100 + on, *on));
@@ -95,8 +95,8 @@ impl Mock {
         }
     }
 
-    /// Runs balance-region and checks its steps. Returns the region, and the stores that lose and
-    /// get a replica. The result must not depend on random numbers.
+    /// Runs the region balancer and checks its steps. Returns the region, the source store and the
+    /// target store. The result must not depend on the RNG seed.
     fn schedule(&self) -> Option<(u64, u64, u64)> {
         let look = PlanContext {
             cluster: &self.cluster,
@@ -144,7 +144,7 @@ pub(crate) fn replicas1(variant: Variant) {
     let mut mock = Mock::new(variant, 1, &[60, 80, 80, 160]);
     mock.put_region(1, &[4], None);
     assert_eq!(mock.schedule(), Some((1, 4, 1)));
-    // A store that is being emptied gets no replicas.
+    // An offline store receives no replicas.
     mock.change_store(1, |it| it.state = StoreState::Offline);
     mock.set_store(2, 60);
     assert_eq!(mock.schedule(), Some((1, 4, 2)));

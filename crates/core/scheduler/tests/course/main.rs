@@ -1,6 +1,6 @@
-//! The 22 tests of TinyKV's project 3C. Ours have the same names.
+//! Ports of the 22 tests in TinyKV project 3C, with the same names.
 //!
-//! `tinykv` has the table of the tests, which is also in `docs/course-tests.md`.
+//! `tinykv` contains the table of tests, which also appears in `docs/course-tests.md`.
 
 #[path = "../support.rs"]
 mod support;

@@ -1,4 +1,4 @@
-//! 18 tests of the course about heartbeats of regions.
+//! The 18 course tests for region heartbeats.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,7 +33,7 @@ fn three_regions() -> Vec<RegionInfo> {
     (0..3).map(of).collect()
 }
 
-/// The expected totals of a store, counted in the simplest way.
+/// The expected statistics of a store, computed naively.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct StoreTotals {
     leaders: BTreeSet<RegionId>,
@@ -66,8 +66,7 @@ fn count_by_store(regions: &[RegionInfo]) -> BTreeMap<StoreId, StoreTotals> {
     count_by_store
 }
 
-/// Checks that the cluster knows exactly these regions, and that the totals of all stores are
-/// right.
+/// Checks that the cluster contains exactly these regions and that all store statistics match.
 fn check(cluster: &Cluster, regions: &[RegionInfo]) {
     assert_eq!(cluster.map().len(), regions.len());
     for info in regions {
@@ -93,7 +92,7 @@ fn check(cluster: &Cluster, regions: &[RegionInfo]) {
     );
 }
 
-/// A cluster to which all three regions have reported.
+/// Returns a cluster that has received a heartbeat from each of the three regions.
 fn reported(variant: Variant) -> (Cluster, Vec<RegionInfo>) {
     let (mut cluster, regions) = (Cluster::default(), three_regions());
     for count in 1..=regions.len() {
@@ -103,7 +102,7 @@ fn reported(variant: Variant) -> (Cluster, Vec<RegionInfo>) {
     (cluster, regions)
 }
 
-/// Changes and reports each region. Every report must be accepted.
+/// Applies `change` to each region and checks that its heartbeat is accepted.
 fn each_is_taken(variant: Variant, change: impl Fn(&mut RegionInfo)) -> (Cluster, Vec<RegionInfo>) {
     let (mut cluster, mut regions) = reported(variant);
     change_all(variant, &mut cluster, &mut regions, change);
@@ -123,7 +122,7 @@ fn change_all(
     }
 }
 
-/// Reports an outdated region. It must be refused and change nothing.
+/// Checks that a stale heartbeat is rejected and leaves the cluster unchanged.
 fn is_refused(variant: Variant, cluster: &mut Cluster, old: &RegionInfo, regions: &[RegionInfo]) {
     let before = cluster.clone();
     let Err(Stale::Epoch { region, found, .. }) = variant.report(cluster, old) else {
@@ -319,7 +318,7 @@ pub(crate) fn heartbeat_split(variant: Variant) {
     is_refused(variant, &mut cluster, &whole, &[right, left, middle]);
 }
 
-/// Splits each region in the middle. Both halves get new ids.
+/// Splits each region in the middle. Both halves get new IDs.
 fn split(regions: &[Region], next: &mut u64) -> Vec<Region> {
     let middle = |region: &Region| {
         let start = region.start.first().copied().map_or(0, u16::from);
@@ -343,7 +342,7 @@ fn split(regions: &[Region], next: &mut u64) -> Vec<Region> {
     halves
 }
 
-/// Merges neighbours in pairs. The results get new ids.
+/// Merges adjacent pairs of regions. The merged regions get new IDs.
 fn merge(regions: &[Region], next: &mut u64) -> Vec<Region> {
     let joined = regions.chunks(2).map(|pair| {
         *next += 1;
@@ -408,7 +407,7 @@ pub(crate) fn region_split_and_merge(variant: Variant) {
 pub(crate) fn concurrent_handle_region(variant: Variant) {
     const COUNT: u64 = 2_000;
     let mut config = config(options());
-    // The first reports have no epoch, and neither has the first region.
+    // The first heartbeats have a zero epoch, so the bootstrap region needs one too.
     config.first_region.epoch = RegionEpoch::default();
     let mut rig = Rig::by(config, variant.rules);
     rig.stores_report(&[1, 2, 3]);
@@ -436,7 +435,7 @@ pub(crate) fn concurrent_handle_region(variant: Variant) {
             &peers,
         ))
     };
-    // Mixed order, with a different number of heartbeats each time.
+    // Send the heartbeats in shuffled order and in batches of varying size.
     let mut order: Vec<u64> = (0..COUNT).map(|at| at * 1_013 % COUNT).collect();
     let mut size = 1;
     while !order.is_empty() {

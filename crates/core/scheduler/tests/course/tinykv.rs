@@ -1,4 +1,4 @@
-//! All tests of the course, with the mistakes that must make each of them fail.
+//! All course tests, each with the injected bugs that it must detect.
 
 use std::panic::{self, AssertUnwindSafe};
 
@@ -14,14 +14,14 @@ struct Row {
     script: fn(Variant),
     /// A description for `docs/course-tests.md`.
     does: &'static str,
-    /// The mistakes that must make this test fail, by their names in [`BROKEN`].
+    /// The bugs that must make this test fail, as named in [`BROKEN`].
     red_under: &'static [&'static str],
 }
 
 macro_rules! rows {
     ($($name:ident = $course:literal, $script:path: $does:literal,
         red_under: [$($broken:literal),+];)*) => {
-        /// All tests, in the order of the course.
+        /// All tests, in course order.
         static ROWS: &[Row] = &[$(Row {
             name: stringify!($name),
             course: $course,
@@ -112,7 +112,7 @@ rows! {
 }
 
 impl Row {
-    /// The failure message of this test with a mistake. `None` if the test passes.
+    /// Runs this test with the named bug and returns its failure message, or `None` if it passes.
     fn failure_with(&self, broken: &str) -> Option<String> {
         let variant = BROKEN.iter().find(|(name, _)| *name == broken);
         let (_, variant) = variant.expect("a variant of that name");
@@ -133,7 +133,7 @@ impl Row {
 /// Also writes a table of the failure messages to `target/`.
 #[test]
 #[expect(clippy::disallowed_methods, reason = "a table for people")]
-fn each_test_fails_with_the_mistakes_that_it_lists() {
+fn each_test_detects_its_listed_bugs() {
     let mut table =
         "| course test | our test | broken | symptom |\n| --- | --- | --- | --- |\n".to_owned();
     let mut unnoticed = Vec::new();

@@ -1,4 +1,4 @@
-//! The scheduler's functions for the course tests: the correct ones, or ones with a mistake.
+//! Correct and deliberately buggy scheduler variants for the course tests.
 
 use scheduler::{
     cluster::{Cluster, Stale},
@@ -8,23 +8,23 @@ use scheduler::{
 };
 use types::{raft::Term, store::RegionEpoch, time::StoreTime};
 
-/// The rules of a scheduler, and how heartbeats reach it.
+/// A set of scheduler rules and a heartbeat delivery mode.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Variant {
     pub(crate) rules: &'static Rules,
     delivery: Delivery,
 }
 
-/// How heartbeats reach the scheduler. This injects the mistakes that are not in a rule.
+/// How heartbeats reach the scheduler. Used to inject bugs that no rule covers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Delivery {
     Whole,
-    /// Without the list of pending peers.
+    /// The list of pending peers is stripped.
     WithoutPending,
     WithoutLeader,
     /// Heartbeats of the third region are lost.
     SomeLost,
-    /// Unchanged, but the totals of the stores are not updated.
+    /// Heartbeats are delivered intact, but store statistics are not updated.
     Uncounted,
 }
 
@@ -66,8 +66,8 @@ const fn is_older(epoch: RegionEpoch, other: RegionEpoch) -> bool {
     epoch.version < other.version || epoch.conf_ver < other.conf_ver
 }
 
-/// Refuses a heartbeat if `is_wrong` is true for its epoch and the known one. Otherwise the correct
-/// rule decides.
+/// Rejects a heartbeat if `is_wrong` holds for its epoch and the known epoch. Otherwise defers to
+/// the correct rule.
 fn refuse_if(
     check: &HeartbeatCheck<'_>,
     is_wrong: fn(RegionEpoch, RegionEpoch) -> bool,
@@ -80,7 +80,7 @@ fn refuse_if(
 
 macro_rules! broken {
     ($($name:literal = $variant:expr;)*) => {
-        /// All mistakes, by name. `docs/course-tests.md` uses the same names.
+        /// All injected bugs, by name. `docs/course-tests.md` uses the same names.
         pub(crate) static BROKEN: &[(&str, Variant)] = &[$(($name, $variant)),*];
     };
 }
