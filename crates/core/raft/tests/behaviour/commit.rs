@@ -1,4 +1,4 @@
-//! When an entry is committed (paper, sections 5.3 and 5.4.2).
+//! Tests for the commit rules (paper, sections 5.3 and 5.4.2).
 
 use bytes::Bytes;
 use raft::Restored;
@@ -9,7 +9,7 @@ use crate::group::{
 };
 
 #[test]
-fn an_entry_commits_when_and_only_when_a_majority_holds_it() {
+fn entry_commits_only_with_majority() {
     for (peers, acknowledging, expected) in [
         (1, &[][..], true),
         (3, &[], false),
@@ -42,7 +42,7 @@ fn an_entry_commits_when_and_only_when_a_majority_holds_it() {
 }
 
 #[test]
-fn a_new_commit_index_is_sent_to_every_follower_at_once() {
+fn new_commit_index_is_broadcast_immediately() {
     let mut node = lone(1, 3, Restored::default());
     lead(&mut node);
     drain(&mut node);
@@ -55,7 +55,7 @@ fn a_new_commit_index_is_sent_to_every_follower_at_once() {
             other => panic!("{other:?}"),
         })
         .collect();
-    // Peer 3 has not answered its probe yet, so nothing more is sent to it.
+    // Peer 3 has not responded to its probe yet, so nothing more is sent to it.
     assert_eq!(news, [(2, index(1))]);
     node.step(message(3, 1, 1, matched(1)))
         .expect("a valid message");
@@ -67,7 +67,7 @@ fn a_new_commit_index_is_sent_to_every_follower_at_once() {
 }
 
 #[test]
-fn entries_of_earlier_terms_commit_with_the_first_of_the_leaders_own() {
+fn old_term_entries_commit_with_current_term_entry() {
     for log in [&[][..], &[2], &[1, 2], &[1]] {
         let restored = Restored {
             hard_state: crate::group::hard_state(2, 0, 0),
@@ -88,7 +88,7 @@ fn entries_of_earlier_terms_commit_with_the_first_of_the_leaders_own() {
 }
 
 #[test]
-fn only_entries_of_the_current_term_commit_by_counting() {
+fn only_current_term_entries_commit_by_counting() {
     for (acknowledged, expected) in [(1, 0), (2, 0), (3, 3)] {
         let mut node = lone(1, 3, restored(&[1, 2]));
         lead(&mut node);
@@ -105,9 +105,9 @@ fn only_entries_of_the_current_term_commit_by_counting() {
 }
 
 #[test]
-fn the_old_entry_of_figure_8_survives_only_because_it_was_not_committed_by_counting() {
-    // Figure 8 of the paper. In (c), S1 leads term 4 and replicates an entry of term 2 to a
-    // majority. In (d), S5 is elected all the same, and overwrites it with an entry of term 3.
+fn figure_8_old_term_entry_can_be_overwritten() {
+    // Figure 8 of the paper. In (c), S1 leads term 4 and replicates an entry from term 2 to a
+    // majority. In (d), S5 is still elected and overwrites it with an entry from term 3.
     let mut group = Group::from_logs(&[&[1, 2], &[1, 2], &[1], &[1], &[1, 3]]);
     for id in 1..=5 {
         let member = group.member(id);
@@ -145,7 +145,7 @@ fn the_old_entry_of_figure_8_survives_only_because_it_was_not_committed_by_count
 }
 
 #[test]
-fn what_a_cut_off_leader_could_not_commit_commits_under_its_successor() {
+fn next_leader_commits_partitioned_leader_entries() {
     let mut group = Group::new(5);
     group.campaign(1);
     for id in [3, 4, 5] {
@@ -161,7 +161,7 @@ fn what_a_cut_off_leader_could_not_commit_commits_under_its_successor() {
 }
 
 #[test]
-fn a_minority_commits_nothing() {
+fn minority_cannot_commit() {
     let mut group = Group::new(5);
     group.campaign(1);
     for kept in [1, 2] {
@@ -186,7 +186,7 @@ fn a_minority_commits_nothing() {
 }
 
 #[test]
-fn a_single_voter_commits_alone() {
+fn single_voter_commits_alone() {
     let mut group = Group::new(1);
     group.campaign(1);
     group.propose(1, "one");
@@ -196,7 +196,7 @@ fn a_single_voter_commits_alone() {
 }
 
 #[test]
-fn proposals_commit_when_and_only_when_a_majority_answers() {
+fn proposal_commits_only_if_majority_responds() {
     for (peers, silent, commits) in [(3, 0, true), (3, 1, true), (5, 2, true), (4, 2, false)] {
         let mut group = Group::new(peers);
         group.campaign(1);
@@ -213,7 +213,7 @@ fn proposals_commit_when_and_only_when_a_majority_answers() {
 }
 
 #[test]
-fn votes_do_not_count_as_acknowledgements() {
+fn votes_do_not_count_as_append_acks() {
     let mut node = lone(1, 3, Restored::default());
     lead(&mut node);
     drain(&mut node);

@@ -24,14 +24,14 @@ fn follower(of: u64) -> RawNode {
 }
 
 #[test]
-fn a_new_peer_is_a_follower_without_a_leader_in_term_zero() {
+fn new_peer_starts_as_follower_in_term_zero() {
     let node = lone(1, 3, Restored::default());
     assert_eq!((node.role(), node.leader()), (Role::Follower, None));
     assert_eq!(node.hard_state(), HardState::default());
 }
 
 #[test]
-fn every_role_follows_an_append_of_a_higher_term() {
+fn higher_term_append_makes_any_role_follower() {
     let mut candidate = lone(1, 3, Restored::default());
     candidate.campaign();
     let mut leader = lone(1, 3, Restored::default());
@@ -46,7 +46,7 @@ fn every_role_follows_an_append_of_a_higher_term() {
 }
 
 #[test]
-fn a_vote_request_of_a_higher_term_makes_every_role_a_follower_without_a_leader() {
+fn higher_term_vote_request_makes_any_role_follower() {
     let mut candidate = follower(1);
     candidate.campaign();
     let mut leader = follower(1);
@@ -62,7 +62,7 @@ fn a_vote_request_of_a_higher_term_makes_every_role_a_follower_without_a_leader(
 }
 
 #[test]
-fn a_leader_sends_one_heartbeat_to_each_follower_when_the_interval_has_passed() {
+fn leader_sends_heartbeats_each_interval() {
     let mut node = lone(1, 3, Restored::default());
     lead(&mut node);
     drain(&mut node);
@@ -78,7 +78,7 @@ fn a_leader_sends_one_heartbeat_to_each_follower_when_the_interval_has_passed() 
 }
 
 #[test]
-fn many_ticks_at_once_make_one_round_of_heartbeats() {
+fn tick_burst_sends_one_heartbeat_round() {
     let mut node = lone(1, 3, Restored::default());
     lead(&mut node);
     drain(&mut node);
@@ -87,7 +87,7 @@ fn many_ticks_at_once_make_one_round_of_heartbeats() {
 }
 
 #[test]
-fn a_follower_and_a_candidate_send_no_heartbeats() {
+fn non_leaders_send_no_heartbeats() {
     let mut candidate = follower(1);
     candidate.campaign();
     for mut node in [follower(1), candidate] {
@@ -98,7 +98,7 @@ fn a_follower_and_a_candidate_send_no_heartbeats() {
 }
 
 #[test]
-fn a_peer_without_a_leader_campaigns_in_a_new_term() {
+fn election_timeout_starts_campaign_in_new_term() {
     let mut candidate = follower(0);
     candidate.campaign();
     for mut node in [follower(1), candidate] {
@@ -116,7 +116,7 @@ fn a_peer_without_a_leader_campaigns_in_a_new_term() {
 }
 
 #[test]
-fn the_deadline_says_after_how_many_ticks_a_peer_campaigns() {
+fn ticks_to_deadline_predicts_campaign() {
     for id in 1..=50 {
         let mut node = lone(id, 50, Restored::default());
         let deadline = node.ticks_to_deadline();
@@ -129,7 +129,7 @@ fn the_deadline_says_after_how_many_ticks_a_peer_campaigns() {
 }
 
 #[test]
-fn followers_and_candidates_wait_for_every_number_of_ticks_from_t_to_2t_minus_1() {
+fn election_timeouts_cover_full_range() {
     let mut node = lone(1, 3, Restored::default());
     let mut of_candidate = [0_u32; 20];
     let mut of_follower = [0_u32; 20];
@@ -151,7 +151,7 @@ fn followers_and_candidates_wait_for_every_number_of_ticks_from_t_to_2t_minus_1(
 }
 
 #[test]
-fn a_new_follower_draws_a_new_timeout() {
+fn stepping_down_randomizes_timeout() {
     let mut is_redrawn = false;
     for id in 1..=20 {
         let mut node = lone(id, 20, Restored::default());
@@ -169,7 +169,7 @@ fn a_new_follower_draws_a_new_timeout() {
 }
 
 #[test]
-fn every_message_of_the_leader_restarts_the_election_timer() {
+fn leader_messages_reset_election_timer() {
     let accepted = append(position(0, 0), vec![], 0);
     let refused = append(position(9, 1), vec![], 0);
     for body in [accepted, refused, heartbeat(0)] {
@@ -184,7 +184,7 @@ fn every_message_of_the_leader_restarts_the_election_timer() {
 }
 
 #[test]
-fn five_peers_seldom_time_out_in_the_same_tick() {
+fn peers_rarely_time_out_simultaneously() {
     let mut nodes: Vec<_> = (1..=5).map(|id| lone(id, 5, Restored::default())).collect();
     let mut together = 0;
     for _ in 0..1_000 {
@@ -200,7 +200,7 @@ fn five_peers_seldom_time_out_in_the_same_tick() {
 }
 
 #[test]
-fn a_majority_of_votes_makes_a_leader_and_nothing_less_does() {
+fn candidate_needs_majority_of_votes() {
     use Role::{Candidate, Follower, Leader};
     type Row<'a> = (u64, &'a [(u64, bool)], Role);
     let rows: [Row<'_>; 11] = [
@@ -230,7 +230,7 @@ fn a_majority_of_votes_makes_a_leader_and_nothing_less_does() {
 }
 
 #[test]
-fn a_candidate_yields_to_the_leader_of_its_own_or_a_later_term() {
+fn candidate_yields_to_current_or_newer_leader() {
     for (of, body) in [
         (1, append(position(0, 0), vec![], 0)),
         (2, append(position(0, 0), vec![], 0)),
@@ -250,7 +250,7 @@ fn a_candidate_yields_to_the_leader_of_its_own_or_a_later_term() {
 }
 
 #[test]
-fn yielding_in_the_same_term_keeps_the_vote() {
+fn stepping_down_in_same_term_keeps_vote() {
     let mut node = follower(0);
     node.campaign();
     drain(&mut node);
@@ -266,7 +266,7 @@ fn yielding_in_the_same_term_keeps_the_vote() {
 }
 
 #[test]
-fn a_group_elects_a_leader_when_and_only_when_a_majority_answers() {
+fn election_succeeds_only_if_majority_responds() {
     for (peers, silent, expected) in [
         (3, 0, Role::Leader),
         (3, 1, Role::Leader),
@@ -285,7 +285,7 @@ fn a_group_elects_a_leader_when_and_only_when_a_majority_answers() {
 }
 
 #[test]
-fn leadership_goes_round() {
+fn each_peer_can_become_leader() {
     let mut group = Group::new(3);
     for id in 1..=3 {
         group.campaign(id);
@@ -298,7 +298,7 @@ fn leadership_goes_round() {
 }
 
 #[test]
-fn a_leader_ignores_being_asked_to_campaign() {
+fn leader_ignores_campaign() {
     let mut group = Group::new(1);
     group.campaign(1);
     group.campaign(1);
@@ -309,7 +309,7 @@ fn a_leader_ignores_being_asked_to_campaign() {
 }
 
 #[test]
-fn a_peer_outside_of_its_group_answers_and_never_campaigns() {
+fn non_member_responds_but_never_campaigns() {
     let outside = raft::Config {
         voters: vec![peer(2), peer(3)],
         ..config(1, 3)
@@ -325,7 +325,7 @@ fn a_peer_outside_of_its_group_answers_and_never_campaigns() {
 }
 
 #[test]
-fn an_isolated_candidate_comes_back_into_the_leaders_term() {
+fn isolated_candidate_rejoins_in_leader_term() {
     for by_append in [false, true] {
         let mut group = Group::new(3);
         group.isolate(3);
@@ -347,7 +347,7 @@ fn an_isolated_candidate_comes_back_into_the_leaders_term() {
 }
 
 #[test]
-fn an_old_heartbeat_is_answered_with_the_newer_term_so_that_its_leader_steps_down() {
+fn stale_heartbeat_response_deposes_old_leader() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.member(3).node.advance_ticks(19);
@@ -370,7 +370,7 @@ fn an_old_heartbeat_is_answered_with_the_newer_term_so_that_its_leader_steps_dow
 }
 
 #[test]
-fn every_request_of_an_older_term_is_answered_and_no_response_is() {
+fn only_stale_requests_get_a_response() {
     let of_term_one = [
         append(position(0, 0), entries(&[1]), 0),
         heartbeat(0),
@@ -402,7 +402,7 @@ fn every_request_of_an_older_term_is_answered_and_no_response_is() {
 }
 
 #[test]
-fn a_split_vote_is_settled_in_the_next_term() {
+fn split_vote_resolves_in_next_term() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.isolate(1);
@@ -417,7 +417,7 @@ fn a_split_vote_is_settled_in_the_next_term() {
 }
 
 #[test]
-fn duelling_candidates_end_as_followers_when_the_loser_is_refused() {
+fn dueling_candidates_end_as_followers() {
     let mut group = Group::new(3);
     group.cut(1, 3);
     group.member(1).node.campaign();
@@ -436,7 +436,7 @@ fn duelling_candidates_end_as_followers_when_the_loser_is_refused() {
 }
 
 #[test]
-fn an_isolated_candidate_concedes_and_takes_the_leaders_log() {
+fn isolated_candidate_concedes_and_catches_up() {
     let mut group = Group::new(3);
     group.isolate(1);
     group.campaign(1);
@@ -454,7 +454,7 @@ fn an_isolated_candidate_concedes_and_takes_the_leaders_log() {
 }
 
 #[test]
-fn a_new_leader_can_overwrite_a_longer_log_of_an_older_term() {
+fn new_leader_overwrites_uncommitted_newer_entry() {
     // Peer 3 led term 2 with the votes of 4 and 5. It left an entry that no other peer has.
     let mut group = Group::from_logs(&[&[1], &[1], &[2], &[], &[]]);
     for id in [4, 5] {
@@ -481,7 +481,7 @@ fn a_new_leader_can_overwrite_a_longer_log_of_an_older_term() {
 }
 
 #[test]
-fn a_leader_probes_every_follower_anew_after_each_election() {
+fn progress_is_reset_after_each_election() {
     let mut node = lone(1, 3, restored(&[1, 1, 1]));
     for round in 0..2 {
         lead(&mut node);
@@ -505,7 +505,7 @@ fn a_leader_probes_every_follower_anew_after_each_election() {
     }
 }
 
-/// One of three peers as in MIT 6.824, where a new leader appends no empty entry.
+/// Returns one peer of three, configured as in MIT 6.824: a new leader appends no no-op entry.
 fn without_a_no_op() -> RawNode {
     let config = raft::Config {
         no_op_on_election: false,
@@ -515,7 +515,7 @@ fn without_a_no_op() -> RawNode {
 }
 
 #[test]
-fn without_a_no_op_a_new_leader_announces_itself_with_empty_appends() {
+fn leader_without_no_op_sends_empty_appends() {
     let mut node = without_a_no_op();
     lead(&mut node);
     assert_eq!(node.log().last_index(), index(0));
@@ -529,7 +529,7 @@ fn without_a_no_op_a_new_leader_announces_itself_with_empty_appends() {
 }
 
 #[test]
-fn a_leader_appends_an_empty_entry_when_asked_and_none_behind_another_of_its_term() {
+fn propose_no_op_appends_at_most_once_per_term() {
     let mut node = without_a_no_op();
     assert!(node.propose_no_op().is_err(), "it does not lead");
     lead(&mut node);
@@ -546,7 +546,7 @@ fn a_leader_appends_an_empty_entry_when_asked_and_none_behind_another_of_its_ter
 }
 
 #[test]
-fn the_timeouts_of_a_running_peer_can_change() {
+fn set_timing_changes_timeouts_at_runtime() {
     let mut node = lone(1, 3, Restored::default());
     node.advance_ticks(7);
     node.set_timing(100, 30).expect("fitting timeouts");
@@ -567,7 +567,7 @@ fn the_timeouts_of_a_running_peer_can_change() {
 }
 
 #[test]
-fn timeouts_that_contradict_each_other_are_refused_and_change_nothing() {
+fn set_timing_rejects_invalid_timeouts() {
     let mut node = lone(1, 3, Restored::default());
     let before = node.timer().timeout();
     for (election, heartbeat) in [(10, 10), (10, 0), (u32::MAX, 1)] {

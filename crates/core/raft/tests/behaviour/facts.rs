@@ -1,4 +1,4 @@
-//! The facts that a peer reports about each change, in order.
+//! Tests for the content and order of the facts that a peer emits.
 
 use bytes::Bytes;
 use raft::{Restored, Uninstrumented};
@@ -29,7 +29,7 @@ fn hash(node: &RawNode, at: u64) -> u64 {
 }
 
 #[test]
-fn a_start_is_reported_with_the_durable_state() {
+fn startup_reports_persisted_state() {
     let state = Restored {
         hard_state: hard_state(1, 0, 1),
         ..restored(&[1, 1])
@@ -59,7 +59,7 @@ fn a_start_is_reported_with_the_durable_state() {
 }
 
 #[test]
-fn an_election_is_reported_vote_by_vote() {
+fn election_reports_each_vote() {
     let mut node = lone(1, 3, Restored::default());
     facts(&mut node);
     let ticks = node.timer().timeout();
@@ -120,7 +120,7 @@ fn an_election_is_reported_vote_by_vote() {
 }
 
 #[test]
-fn a_commit_is_reported_with_the_match_index_of_every_voter() {
+fn commit_reports_match_index_of_each_voter() {
     let mut node = lone(1, 3, Restored::default());
     lead(&mut node);
     facts(&mut node);
@@ -154,7 +154,7 @@ fn a_commit_is_reported_with_the_match_index_of_every_voter() {
 }
 
 #[test]
-fn a_follower_reports_what_it_deleted_appended_and_committed() {
+fn follower_reports_truncate_append_and_commit() {
     let mut node = lone(1, 3, restored(&[1, 2, 2]));
     facts(&mut node);
     let body = append(position(1, 1), vec![entry(2, 3)], 2);
@@ -193,7 +193,7 @@ fn a_follower_reports_what_it_deleted_appended_and_committed() {
 }
 
 #[test]
-fn every_answer_to_a_vote_request_is_reported_with_its_reason() {
+fn vote_decisions_are_reported_with_reason() {
     let mut node = lone(1, 3, restored(&[1, 2]));
     let mut ask = |from, of, last| {
         facts(&mut node);
@@ -230,7 +230,7 @@ fn every_answer_to_a_vote_request_is_reported_with_its_reason() {
 }
 
 #[test]
-fn every_change_of_role_is_reported_with_its_reason() {
+fn role_changes_are_reported_with_reason() {
     let mut node = lone(1, 3, Restored::default());
     let reasons = |node: &mut RawNode| -> Vec<RoleReason> {
         let told = facts(node).into_iter();
@@ -267,7 +267,7 @@ fn equal_logs_have_equal_prefix_hashes() {
 }
 
 #[test]
-fn a_prefix_hash_goes_on_from_the_truncated_one() {
+fn prefix_hash_continues_from_truncated_hash() {
     let whole = lone(1, 3, restored(&[1, 1, 2]));
     let behind = Restored {
         hard_state: hard_state(2, 0, 2),
@@ -282,7 +282,7 @@ fn a_prefix_hash_goes_on_from_the_truncated_one() {
 }
 
 #[test]
-fn an_unwatched_peer_reports_no_facts() {
+fn uninstrumented_peer_reports_no_facts() {
     let mut node = start_with(config(1, 1), Restored::default(), Uninstrumented);
     node.campaign();
     node.propose(Bytes::new()).expect_err("not yet");

@@ -1,4 +1,4 @@
-//! The harness, with peers that report all facts.
+//! Wrappers around the test harness that enable tracing.
 
 use raft::{Config, Instrumentation, Instrumented, Restored, Rules};
 use types::raft::{Entry, Message, RaftFact};
@@ -12,7 +12,7 @@ pub(crate) use crate::harness::{
 pub(crate) type RawNode = raft::RawNode<Instrumented>;
 pub(crate) type Group = Network<Instrumented>;
 
-/// One peer of a group of `peers`, without the others.
+/// Starts a standalone peer that is configured for a group of `peers`.
 pub(crate) fn lone(id: u64, peers: u64, restored: Restored) -> RawNode {
     start(config(id, peers), restored)
 }
@@ -29,7 +29,7 @@ pub(crate) fn start_with<O: Instrumentation>(
     raft::RawNode::with_instrumentation(config, restored, instrumentation).expect("a valid start")
 }
 
-/// Takes all Readys of a single peer: messages, committed entries, facts.
+/// Processes all Readys of one peer and returns its messages, committed entries and facts.
 pub(crate) fn drain_all<O: Instrumentation>(
     node: &mut raft::RawNode<O>,
 ) -> (Vec<Message>, Vec<Entry>, Vec<RaftFact>) {
@@ -37,7 +37,7 @@ pub(crate) fn drain_all<O: Instrumentation>(
     (taken.messages, taken.committed, taken.facts)
 }
 
-/// Makes one of three peers leader of its next term, with the vote of peer 2.
+/// Elects a peer in a group of three as leader of its next term, using peer 2's vote.
 pub(crate) fn lead<O: Instrumentation>(node: &mut raft::RawNode<O>) {
     elect(node, &[2]);
 }

@@ -1,4 +1,4 @@
-//! Messages that no correct peer sends. Each is refused with an error and changes nothing.
+//! Tests that invalid messages are rejected with an error and change no state.
 
 use bytes::Bytes;
 use proptest::prelude::*;
@@ -33,7 +33,7 @@ fn leader() -> RawNode {
     node
 }
 
-/// Sends a message that must be refused, and checks that the peer did not change.
+/// Delivers a message that must be rejected, and checks that the peer is unchanged.
 fn refuse(node: &mut RawNode, message: Message) -> StepError {
     let before = codec::encode(node);
     let error = node
@@ -49,7 +49,7 @@ fn refuse(node: &mut RawNode, message: Message) -> StepError {
 }
 
 #[test]
-fn an_append_that_contradicts_a_committed_entry_is_refused() {
+fn append_conflicting_with_commit_is_rejected() {
     for body in [
         append(position(1, 1), vec![entry(2, 2)], 0),
         append(position(2, 2), vec![], 0),
@@ -68,20 +68,20 @@ fn an_append_that_contradicts_a_committed_entry_is_refused() {
 }
 
 #[test]
-fn an_append_may_overwrite_what_is_not_committed() {
+fn append_may_overwrite_uncommitted_entries() {
     let mut node = follower();
     let body = append(position(2, 1), vec![entry(3, 4)], 0);
     node.step(message(2, 1, 4, body)).expect("a valid message");
 }
 
 #[test]
-fn a_heartbeat_beyond_the_log_shows_that_the_disk_lost_something() {
+fn heartbeat_commit_beyond_log_is_rejected() {
     let error = refuse(&mut follower(), message(2, 1, 3, heartbeat(4)));
     assert!(matches!(error, StepError::CommitBeyondLog { .. }));
 }
 
 #[test]
-fn a_second_leader_of_the_own_term_is_refused() {
+fn second_leader_in_same_term_is_rejected() {
     for body in [append(position(0, 0), vec![], 0), heartbeat(0)] {
         let mut node = leader();
         let error = refuse(&mut node, message(2, 1, 4, body));
@@ -91,13 +91,13 @@ fn a_second_leader_of_the_own_term_is_refused() {
 }
 
 #[test]
-fn an_acknowledgement_of_what_the_leader_never_had_is_refused() {
+fn ack_beyond_leader_log_is_rejected() {
     let error = refuse(&mut leader(), message(2, 1, 4, matched(5)));
     assert!(matches!(error, StepError::MatchBeyondLog { .. }));
 }
 
 #[test]
-fn entries_that_do_not_follow_each_other_are_refused() {
+fn non_contiguous_entries_are_rejected() {
     for body in [
         append(position(3, 3), vec![entry(5, 3)], 0),
         append(position(3, 3), vec![entry(4, 3), entry(4, 3)], 0),
@@ -111,7 +111,7 @@ fn entries_that_do_not_follow_each_other_are_refused() {
 }
 
 #[test]
-fn numbers_beyond_all_groups_are_refused() {
+fn out_of_range_terms_and_indexes_are_rejected() {
     let huge = ACCEPTED_MAX + 1;
     for (of, body) in [
         (huge, vote(true)),
@@ -131,7 +131,7 @@ fn numbers_beyond_all_groups_are_refused() {
 }
 
 #[test]
-fn messages_for_others_and_from_oneself_are_refused() {
+fn misaddressed_messages_are_rejected() {
     for (from, to) in [(2, 3), (1, 1), (0, 1)] {
         let error = refuse(&mut follower(), message(from, to, 4, heartbeat(0)));
         assert!(matches!(error, StepError::NotForMe { .. }));
@@ -139,7 +139,7 @@ fn messages_for_others_and_from_oneself_are_refused() {
 }
 
 #[test]
-fn an_answer_from_outside_of_the_group_is_refused_and_a_request_is_answered() {
+fn non_member_can_send_requests_but_not_responses() {
     let error = refuse(&mut follower(), message(9, 1, 4, vote(true)));
     assert!(matches!(error, StepError::UnknownPeer { .. }));
     let mut node = follower();
@@ -149,7 +149,7 @@ fn an_answer_from_outside_of_the_group_is_refused_and_a_request_is_answered() {
 }
 
 #[test]
-fn the_largest_term_from_outside_leaves_room_for_the_next_election() {
+fn max_accepted_term_leaves_room_for_elections() {
     let mut node = follower();
     node.step(message(2, 1, ACCEPTED_MAX, heartbeat(0)))
         .expect("in range");
@@ -336,7 +336,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 400, ..ProptestConfig::default() })]
 
     #[test]
-    fn arbitrary_messages_never_panic_and_a_refused_one_changes_nothing(
+    fn arbitrary_messages_preserve_invariants(
         inputs in prop::collection::vec(input(), 1..200),
     ) {
         let mut node = follower();

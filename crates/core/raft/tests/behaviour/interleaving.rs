@@ -1,4 +1,4 @@
-//! Random orders of messages, disk writes and crashes.
+//! Property tests over random interleavings of messages, disk writes and crashes.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use types::raft::{LogIndex, Message, Role, Term};
 
 use crate::group::{Group, index};
 
-/// One random event. A number selects a message or a peer, modulo how many there are.
+/// A random event. Its argument selects a peer, or a message modulo the number in flight.
 #[derive(Debug, Clone)]
 enum Step {
     Deliver(usize),
@@ -133,8 +133,8 @@ fn take_step(group: &mut Group, step: &Step) -> Result<(), String> {
     Ok(())
 }
 
-/// Crashes a peer. It must apply all entries again. With an injected bug, the disk may lack
-/// committed entries, so the commit index is lowered to fit.
+/// Crashes a peer and makes it reapply all entries. With an injected bug, the disk may be missing
+/// committed entries, so the commit index is clamped to the log.
 fn crash(group: &mut Group, id: u64) {
     let disk = &mut group.member(id).disk;
     disk.applied = LogIndex::ZERO;
@@ -171,7 +171,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
 
     #[test]
-    fn any_order_of_messages_writes_and_crashes_is_safe(
+    fn random_interleavings_are_safe(
         steps in prop::collection::vec(any_step(), 100..500),
     ) {
         let outcome = run(&CORRECT, &steps);
@@ -179,10 +179,11 @@ proptest! {
     }
 }
 
-/// With these random orders, each wrong rule is caught after one or two runs.
+/// An RNG seed that exposes each injected bug within one or two runs.
 const QUICK_ORDERS: [u8; 32] = [58; 32];
 
-/// Runs random orders until one violates a check. Returns how many it took, or `None`.
+/// Runs random interleavings until one fails a check. Returns the number of runs, or `None` if none
+/// fails.
 fn runs_until_caught(rules: &'static Rules) -> Option<usize> {
     let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &QUICK_ORDERS);
     let mut runner = TestRunner::new_with_rng(ProptestConfig::default(), rng);
@@ -194,7 +195,7 @@ fn runs_until_caught(rules: &'static Rules) -> Option<usize> {
 }
 
 #[test]
-fn the_check_catches_rules_that_do_not_wait_for_the_disk() {
+fn checks_detect_durability_bugs() {
     static OWN_MATCH: Rules = Rules {
         own_match: |_, last| last,
         ..CORRECT
@@ -218,7 +219,7 @@ fn the_check_catches_rules_that_do_not_wait_for_the_disk() {
 }
 
 #[test]
-fn random_orders_do_commit_and_change_leaders() {
+fn random_interleavings_commit_and_change_leaders() {
     let mut runner = TestRunner::deterministic();
     let strategy = prop::collection::vec(any_step(), 500..501);
     let (mut commits, mut leaders) = (0, 0);

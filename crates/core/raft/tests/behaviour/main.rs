@@ -1,6 +1,6 @@
-//! The basic protocol of the paper, in groups with fixed members.
+//! Tests for the basic protocol from the paper, with fixed membership.
 //!
-//! Disks write at once by default. Tests with slow disks are in [`persistence`].
+//! Disk writes complete immediately by default. Tests with slow disks are in [`persistence`].
 
 #[path = "../harness/mod.rs"]
 mod harness;

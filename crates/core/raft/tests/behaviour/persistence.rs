@@ -1,5 +1,5 @@
-//! Which messages wait for a slow disk (paper, figure 2: "updated on stable storage before
-//! responding to RPCs").
+//! Tests for which messages must wait for a disk write (paper, figure 2: "updated on stable storage
+//! before responding to RPCs").
 
 use bytes::Bytes;
 use raft::{Ready, Restored};
@@ -27,7 +27,7 @@ fn fresh() -> RawNode {
 }
 
 #[test]
-fn a_vote_request_waits_for_the_disk() {
+fn vote_request_waits_for_persistence() {
     let mut node = fresh();
     node.campaign();
     let ready = take(&mut node);
@@ -43,7 +43,7 @@ fn a_vote_request_waits_for_the_disk() {
 }
 
 #[test]
-fn the_vote_for_oneself_counts_once_it_is_durable() {
+fn own_vote_counts_once_durable() {
     let mut node = fresh();
     node.campaign();
     let ready = take(&mut node);
@@ -59,7 +59,7 @@ fn the_vote_for_oneself_counts_once_it_is_durable() {
 }
 
 #[test]
-fn a_single_voter_leads_once_its_own_vote_is_durable_and_commits_once_its_entry_is() {
+fn single_voter_waits_for_disk_to_lead_and_commit() {
     let mut node = lone(1, 1, Restored::default());
     drain(&mut node);
     node.campaign();
@@ -76,7 +76,7 @@ fn a_single_voter_leads_once_its_own_vote_is_durable_and_commits_once_its_entry_
 }
 
 #[test]
-fn a_vote_for_oneself_of_an_earlier_term_does_not_count_when_it_becomes_durable() {
+fn own_vote_from_earlier_term_does_not_count() {
     let mut node = lone(1, 1, Restored::default());
     drain(&mut node);
     node.campaign();
@@ -90,7 +90,7 @@ fn a_vote_for_oneself_of_an_earlier_term_does_not_count_when_it_becomes_durable(
 }
 
 #[test]
-fn a_given_vote_waits_for_the_disk() {
+fn granted_vote_waits_for_persistence() {
     let mut node = fresh();
     step(&mut node, 2, 1, request_vote(position(0, 0)));
     let ready = take(&mut node);
@@ -100,7 +100,7 @@ fn a_given_vote_waits_for_the_disk() {
 }
 
 #[test]
-fn a_refusal_leaves_at_once_when_what_it_rests_on_is_durable() {
+fn vote_rejection_waits_only_for_pending_hard_state() {
     let mut node = fresh();
     step(&mut node, 2, 1, request_vote(position(0, 0)));
     let first = take(&mut node);
@@ -121,7 +121,7 @@ fn a_refusal_leaves_at_once_when_what_it_rests_on_is_durable() {
 }
 
 #[test]
-fn an_acceptance_of_entries_waits_for_the_disk_and_a_refusal_does_not() {
+fn append_ack_waits_for_disk_but_rejection_does_not() {
     let mut node = lone(1, 3, restored(&[1]));
     drain(&mut node);
     step(
@@ -147,7 +147,7 @@ fn an_acceptance_of_entries_waits_for_the_disk_and_a_refusal_does_not() {
 }
 
 #[test]
-fn an_acceptance_without_new_entries_waits_for_the_writes_before_it() {
+fn duplicate_append_ack_waits_for_earlier_writes() {
     let mut node = lone(1, 3, restored(&[1]));
     drain(&mut node);
     step(
@@ -184,7 +184,7 @@ fn an_acceptance_without_new_entries_waits_for_the_writes_before_it() {
 }
 
 #[test]
-fn heartbeats_appends_and_answers_to_heartbeats_leave_while_the_disk_is_busy() {
+fn heartbeats_and_appends_do_not_wait_for_disk() {
     let mut node = fresh();
     lead(&mut node);
     node.advance_ticks(1);
@@ -203,7 +203,7 @@ fn heartbeats_appends_and_answers_to_heartbeats_leave_while_the_disk_is_busy() {
 }
 
 #[test]
-fn a_leader_counts_itself_once_its_own_disk_has_the_entry() {
+fn leader_counts_itself_only_after_persisting() {
     let mut node = fresh();
     lead(&mut node);
     let ready = take(&mut node);
@@ -218,7 +218,7 @@ fn a_leader_counts_itself_once_its_own_disk_has_the_entry() {
 }
 
 #[test]
-fn followers_commit_without_the_leaders_disk_but_the_leader_applies_only_what_is_durable() {
+fn leader_applies_only_locally_persisted_entries() {
     let mut node = fresh();
     lead(&mut node);
     let ready = take(&mut node);
@@ -231,7 +231,7 @@ fn followers_commit_without_the_leaders_disk_but_the_leader_applies_only_what_is
 }
 
 #[test]
-fn a_commit_index_alone_need_not_reach_the_disk() {
+fn commit_only_ready_needs_no_persist() {
     let mut node = lone(1, 3, restored(&[1]));
     drain(&mut node);
     step(&mut node, 2, 1, append(position(1, 1), vec![], 1));
@@ -243,7 +243,7 @@ fn a_commit_index_alone_need_not_reach_the_disk() {
 }
 
 #[test]
-fn readys_are_numbered_and_later_ones_cover_earlier_ones() {
+fn persisting_a_ready_covers_earlier_ones() {
     let mut node = fresh();
     lead(&mut node);
     let first = take(&mut node);
@@ -258,18 +258,18 @@ fn readys_are_numbered_and_later_ones_cover_earlier_ones() {
 
 #[test]
 #[should_panic(expected = "Ready 99 cannot be durable")]
-fn a_ready_that_was_never_given_out_cannot_be_durable() {
+fn persisted_panics_on_unknown_ready() {
     fresh().persisted(99);
 }
 
 #[test]
 #[should_panic(expected = "3 cannot be applied")]
-fn an_entry_that_was_never_given_out_cannot_be_applied() {
+fn applied_panics_on_unreturned_entry() {
     fresh().applied(index(3));
 }
 
 #[test]
-fn an_old_append_that_finishes_late_does_not_mark_a_newer_entry_durable() {
+fn late_write_does_not_mark_replacement_durable() {
     let mut node = lone(1, 3, restored(&[1]));
     drain(&mut node);
     step(
@@ -293,10 +293,9 @@ fn an_old_append_that_finishes_late_does_not_mark_a_newer_entry_durable() {
 }
 
 #[test]
-fn the_same_entry_written_anew_is_not_durable_by_the_write_that_was_overwritten_between() {
-    // The peer writes entry 2 of term 2. A leader of term 3 replaces it, and a leader of term 4
-    // brings the first one back. The disk has it after the first write, but no longer after the
-    // second.
+fn rewritten_entry_is_durable_only_after_last_write() {
+    // The peer writes entry 2 from term 2. The leader of term 3 replaces it, and the leader of term
+    // 4 restores it. The entry is on disk after the first write, but not after the second.
     let mut node = lone(1, 3, restored(&[1]));
     drain(&mut node);
     step(
@@ -329,7 +328,7 @@ fn the_same_entry_written_anew_is_not_durable_by_the_write_that_was_overwritten_
 }
 
 #[test]
-fn cutting_the_log_takes_back_what_was_durable_behind_the_cut() {
+fn log_truncation_lowers_persisted_index() {
     let mut node = lone(1, 3, restored(&[1, 1, 1]));
     drain(&mut node);
     assert_eq!(node.log().persisted(), index(3));
@@ -350,7 +349,7 @@ fn cutting_the_log_takes_back_what_was_durable_behind_the_cut() {
 }
 
 #[test]
-fn a_promise_of_an_earlier_term_that_was_not_taken_out_is_dropped() {
+fn unsent_vote_from_earlier_term_is_dropped() {
     let mut node = fresh();
     step(&mut node, 2, 1, request_vote(position(0, 0)));
     step(&mut node, 3, 2, request_vote(position(0, 0)));
@@ -360,7 +359,7 @@ fn a_promise_of_an_earlier_term_that_was_not_taken_out_is_dropped() {
 }
 
 #[test]
-fn nothing_is_left_to_do_when_a_ready_is_done() {
+fn idle_group_has_no_ready() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.propose(1, "word");
@@ -370,7 +369,7 @@ fn nothing_is_left_to_do_when_a_ready_is_done() {
 }
 
 #[test]
-fn a_leader_whose_disk_hangs_commits_through_the_others() {
+fn followers_commit_despite_stalled_leader_disk() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.member(1).is_slow = true;
@@ -383,7 +382,7 @@ fn a_leader_whose_disk_hangs_commits_through_the_others() {
 }
 
 #[test]
-fn a_follower_that_loses_its_unfinished_write_has_promised_nothing() {
+fn follower_does_not_ack_write_lost_in_crash() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.silence(3);
@@ -400,7 +399,7 @@ fn a_follower_that_loses_its_unfinished_write_has_promised_nothing() {
 }
 
 #[test]
-fn a_candidate_that_forgets_its_vote_request_cannot_be_elected_by_it() {
+fn candidate_sends_nothing_before_vote_is_durable() {
     let mut group = Group::new(3);
     group.member(1).is_slow = true;
     group.campaign(1);
@@ -414,7 +413,7 @@ fn a_candidate_that_forgets_its_vote_request_cannot_be_elected_by_it() {
 }
 
 #[test]
-fn facts_tell_when_the_disk_caught_up() {
+fn durable_fact_is_emitted_after_persisting() {
     let mut node = fresh();
     lead(&mut node);
     let ready = take(&mut node);

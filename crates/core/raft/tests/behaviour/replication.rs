@@ -1,4 +1,4 @@
-//! How entries reach followers, and how logs become equal (paper, section 5.3).
+//! Tests for log replication and conflict resolution (paper, section 5.3).
 
 use bytes::Bytes;
 use raft::Limits;
@@ -11,8 +11,7 @@ use crate::group::{
     lone, matched, message, peer, position, restored, start, term,
 };
 
-/// The leader of three peers in term 1. Its empty entry is committed, and it has nothing more to
-/// send.
+/// Returns the idle leader of a three-peer group in term 1, with its no-op entry committed.
 fn settled_leader() -> RawNode {
     let mut node = lone(1, 3, Restored::default());
     lead(&mut node);
@@ -48,7 +47,7 @@ fn answer(node: &mut RawNode, of: u64, body: MessageBody) -> AppendResult {
 }
 
 #[test]
-fn only_a_leader_takes_proposals_and_others_name_it() {
+fn non_leader_rejects_proposal_with_leader_hint() {
     let mut node = lone(1, 3, Restored::default());
     let nobody = Err(ProposeError::NotLeader { leader: None });
     assert_eq!(node.propose(Bytes::new()), nobody);
@@ -64,7 +63,7 @@ fn only_a_leader_takes_proposals_and_others_name_it() {
 }
 
 #[test]
-fn a_leader_starts_its_term_with_a_no_op() {
+fn leader_starts_term_with_no_op() {
     let mut node = lone(1, 3, restored(&[1]));
     lead(&mut node);
     let last = node.log().entry(index(2)).expect("the no-op").clone();
@@ -73,7 +72,7 @@ fn a_leader_starts_its_term_with_a_no_op() {
 }
 
 #[test]
-fn a_proposal_is_sent_to_every_follower_right_behind_what_it_holds() {
+fn proposal_is_sent_to_every_follower() {
     let mut node = settled_leader();
     let at = node.propose(Bytes::from_static(b"word")).expect("a leader");
     assert_eq!((at, node.commit()), (position(2, 1), index(1)));
@@ -88,7 +87,7 @@ fn a_proposal_is_sent_to_every_follower_right_behind_what_it_holds() {
 }
 
 #[test]
-fn proposals_of_one_turn_travel_in_one_append() {
+fn proposals_in_one_ready_share_one_append() {
     let mut node = settled_leader();
     for _ in 0..3 {
         node.propose(Bytes::new()).expect("a leader");
@@ -101,7 +100,7 @@ fn proposals_of_one_turn_travel_in_one_append() {
 }
 
 #[test]
-fn payloads_are_shared_between_the_log_the_disk_and_the_messages() {
+fn payloads_are_not_copied() {
     let mut node = settled_leader();
     let data = Bytes::from(vec![7; 1_000]);
     node.propose(data.clone()).expect("a leader");
@@ -116,7 +115,7 @@ fn payloads_are_shared_between_the_log_the_disk_and_the_messages() {
 }
 
 #[test]
-fn appends_follow_each_other_without_waiting_for_answers() {
+fn appends_are_pipelined() {
     let mut node = settled_leader();
     for at in 2..=4 {
         node.propose(Bytes::new()).expect("a leader");
@@ -134,7 +133,7 @@ fn appends_follow_each_other_without_waiting_for_answers() {
 }
 
 #[test]
-fn no_more_appends_than_the_window_holds_are_on_their_way() {
+fn in_flight_appends_are_limited_by_window() {
     let mut node = settled_leader();
     let mut sent = 0;
     let window = Limits::default().in_flight_appends;
@@ -157,7 +156,7 @@ fn no_more_appends_than_the_window_holds_are_on_their_way() {
 }
 
 #[test]
-fn a_long_log_is_sent_in_appends_of_bounded_size() {
+fn long_log_is_split_into_bounded_appends() {
     let mut node = lone(1, 3, restored(&[1; 1_000]));
     lead(&mut node);
     drain(&mut node);
@@ -183,7 +182,7 @@ fn a_long_log_is_sent_in_appends_of_bounded_size() {
 }
 
 #[test]
-fn large_payloads_travel_in_few_and_a_huge_one_alone() {
+fn large_entries_are_sent_in_separate_appends() {
     let mut node = settled_leader();
     for size in [600_000, 600_000, 3_000_000, 10] {
         node.propose(Bytes::from(vec![0; size])).expect("a leader");
@@ -200,7 +199,7 @@ fn large_payloads_travel_in_few_and_a_huge_one_alone() {
 }
 
 #[test]
-fn a_leader_keeps_a_match_index_for_each_follower() {
+fn leader_tracks_match_index_per_follower() {
     let mut node = settled_leader();
     for at in 2..=6 {
         node.propose(Bytes::new()).expect("a leader");
@@ -217,7 +216,7 @@ fn a_leader_keeps_a_match_index_for_each_follower() {
 }
 
 #[test]
-fn a_follower_accepts_what_fits_and_refuses_what_does_not() {
+fn follower_accepts_append_only_if_prev_matches() {
     for (prev, fits) in [
         (position(0, 0), true),
         (position(1, 1), true),
@@ -238,8 +237,8 @@ fn a_follower_accepts_what_fits_and_refuses_what_does_not() {
 }
 
 #[test]
-fn a_follower_takes_over_the_leaders_entries_and_writes_only_what_is_new() {
-    // Columns: index and term of `prev`, terms of the sent entries, terms of the log afterwards,
+fn follower_persists_only_new_entries() {
+    // Columns: index and term of `prev`, terms of the sent entries, terms of the resulting log,
     // number of entries written.
     type Row<'a> = (u64, u64, &'a [u64], &'a [u64], usize);
     let rows: [Row<'_>; 4] = [
@@ -262,7 +261,7 @@ fn a_follower_takes_over_the_leaders_entries_and_writes_only_what_is_new() {
 }
 
 #[test]
-fn a_short_and_late_append_takes_nothing_away() {
+fn delayed_short_append_does_not_truncate_log() {
     let mut node = follower(&[1, 1, 1], 0);
     let result = answer(&mut node, 1, append(position(0, 0), entries(&[1]), 0));
     assert_eq!(result, AppendResult::Matched { index: index(1) });
@@ -270,16 +269,16 @@ fn a_short_and_late_append_takes_nothing_away() {
 }
 
 #[test]
-fn an_acceptance_names_the_end_of_the_message_not_of_the_log() {
+fn append_ack_reports_last_index_of_message() {
     let mut node = follower(&[1, 1, 1, 1], 0);
     let result = answer(&mut node, 2, append(position(1, 1), vec![entry(2, 1)], 0));
     assert_eq!(result, AppendResult::Matched { index: index(2) });
 }
 
 #[test]
-fn a_follower_commits_as_far_as_the_message_vouches_for_its_log() {
+fn follower_commit_is_capped_at_end_of_append() {
     // Columns: index and term of `prev`, terms of the sent entries, leader's commit index,
-    // follower's commit index afterwards.
+    // follower's resulting commit index.
     let rows: [(u64, u64, Vec<u64>, u64, u64); 7] = [
         (1, 1, vec![], 3, 1),
         (1, 1, vec![2], 3, 2),
@@ -305,14 +304,14 @@ fn a_follower_commits_as_far_as_the_message_vouches_for_its_log() {
 }
 
 #[test]
-fn a_commit_index_never_falls() {
+fn commit_index_never_decreases() {
     let mut node = follower(&[1, 1], 2);
     answer(&mut node, 1, append(position(0, 0), vec![], 0));
     assert_eq!(node.commit(), index(2));
 }
 
 #[test]
-fn a_refusal_hints_at_the_last_entry_on_which_the_logs_may_agree() {
+fn rejection_hints_at_last_possible_match() {
     for (prev, hint) in [
         (position(9, 7), position(6, 3)),
         (position(9, 3), position(6, 3)),
@@ -328,8 +327,8 @@ fn a_refusal_hints_at_the_last_entry_on_which_the_logs_may_agree() {
     }
 }
 
-/// Replicates the log `ours` to a follower with the log `theirs`. Returns how many appends it
-/// refused.
+/// Replicates the log `ours` to a follower whose log is `theirs`. Returns the number of rejected
+/// appends.
 fn refusals_until_equal(ours: &[u64], theirs: &[u64]) -> usize {
     let mut group = Group::from_logs(&[ours, theirs, ours]);
     group.member(1).node.campaign();
@@ -349,7 +348,7 @@ fn refusals_until_equal(ours: &[u64], theirs: &[u64]) -> usize {
 }
 
 #[test]
-fn whole_terms_are_skipped_when_logs_differ() {
+fn conflict_resolution_skips_whole_terms() {
     let long_tail = [vec![1; 5], vec![2; 100]].concat();
     let other_tail = [vec![1; 5], vec![3; 100]].concat();
     assert_eq!(
@@ -370,7 +369,7 @@ fn whole_terms_are_skipped_when_logs_differ() {
 }
 
 #[test]
-fn the_followers_of_figure_7_are_all_brought_to_the_leaders_log() {
+fn figure_7_followers_converge_to_leader_log() {
     let ours: &[u64] = &[1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
     let followers: [&[u64]; 6] = [
         &[1, 1, 1, 4, 4, 5, 5, 6, 6],
@@ -404,7 +403,7 @@ fn the_followers_of_figure_7_are_all_brought_to_the_leaders_log() {
 }
 
 #[test]
-fn a_late_refusal_changes_nothing() {
+fn stale_rejection_is_ignored() {
     let mut node = settled_leader();
     node.propose(Bytes::new()).expect("a leader");
     drain(&mut node);
@@ -424,7 +423,7 @@ fn a_late_refusal_changes_nothing() {
 }
 
 #[test]
-fn after_a_refusal_one_append_at_a_time_looks_for_where_the_logs_agree() {
+fn rejection_switches_follower_to_probe() {
     let mut node = settled_leader();
     for _ in 0..3 {
         node.propose(Bytes::new()).expect("a leader");
@@ -463,7 +462,7 @@ fn after_a_refusal_one_append_at_a_time_looks_for_where_the_logs_agree() {
 }
 
 #[test]
-fn an_acknowledgement_that_is_no_news_is_not_answered() {
+fn duplicate_ack_is_ignored() {
     let mut node = settled_leader();
     node.step(message(2, 1, 1, matched(1)))
         .expect("a repeated message");
@@ -471,7 +470,7 @@ fn an_acknowledgement_that_is_no_news_is_not_answered() {
 }
 
 #[test]
-fn old_appends_do_not_disturb_a_later_term() {
+fn append_from_earlier_term_is_ignored() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.campaign(2);
@@ -487,7 +486,7 @@ fn old_appends_do_not_disturb_a_later_term() {
 }
 
 #[test]
-fn commands_reach_every_state_machine_in_the_order_of_the_log() {
+fn all_peers_apply_commands_in_log_order() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.propose(1, "one");
@@ -500,7 +499,7 @@ fn commands_reach_every_state_machine_in_the_order_of_the_log() {
 }
 
 #[test]
-fn a_heartbeat_alone_brings_a_follower_up_that_was_cut_off() {
+fn heartbeat_triggers_catch_up_after_partition() {
     let mut group = Group::new(5);
     group.campaign(1);
     group.isolate(5);
@@ -512,8 +511,8 @@ fn a_heartbeat_alone_brings_a_follower_up_that_was_cut_off() {
     assert_eq!(group.commits(), [3; 5]);
 }
 
-/// A leader has committed an entry that its followers have, too. But the messages with the new
-/// commit index were lost.
+/// Returns a group in which the leader has committed a fully replicated entry, but the messages
+/// carrying the new commit index were lost.
 fn group_that_missed_a_commit(rules: &'static Rules) -> Group {
     let mut group = Group::with_rules(3, rules);
     group.campaign(1);
@@ -535,14 +534,14 @@ fn group_that_missed_a_commit(rules: &'static Rules) -> Group {
 }
 
 #[test]
-fn a_heartbeat_brings_an_idle_follower_the_commit_that_it_missed() {
+fn heartbeat_delivers_missed_commit_index() {
     let mut group = group_that_missed_a_commit(&CORRECT);
     group.send_heartbeats(1);
     assert_eq!(group.commits(), [2, 2, 2]);
 }
 
 #[test]
-fn where_heartbeats_carry_no_commit_their_answers_get_the_followers_repaired() {
+fn heartbeat_response_triggers_commit_index_resend() {
     // In TinyKV, a heartbeat may also carry no commit index at all.
     static BARE_HEARTBEATS: Rules = Rules {
         heartbeat_commit: |_, _| LogIndex::ZERO,
@@ -554,7 +553,7 @@ fn where_heartbeats_carry_no_commit_their_answers_get_the_followers_repaired() {
 }
 
 #[test]
-fn a_lost_acknowledgement_is_repaired_by_the_next_heartbeat() {
+fn lost_ack_is_recovered_by_next_heartbeat() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.ignore(MessageKind::AppendResponse);
@@ -566,7 +565,7 @@ fn a_lost_acknowledgement_is_repaired_by_the_next_heartbeat() {
 }
 
 #[test]
-fn a_heartbeat_never_commits_what_its_receiver_did_not_acknowledge() {
+fn heartbeat_does_not_commit_unacked_entries() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.isolate(1);
@@ -586,7 +585,7 @@ fn a_heartbeat_never_commits_what_its_receiver_did_not_acknowledge() {
 }
 
 #[test]
-fn an_append_from_before_the_followers_truncated_log_is_acknowledged_up_to_its_commit() {
+fn append_below_truncated_index_acks_commit_index() {
     let region = Restored {
         hard_state: hard_state(5, 0, 7),
         truncated: position(5, 5),
@@ -602,7 +601,7 @@ fn an_append_from_before_the_followers_truncated_log_is_acknowledged_up_to_its_c
 }
 
 #[test]
-fn a_follower_that_lacks_what_the_leader_has_truncated_does_not_keep_it_busy() {
+fn follower_behind_compacted_log_gets_no_appends() {
     let region = Restored {
         hard_state: hard_state(5, 0, 5),
         truncated: position(5, 5),

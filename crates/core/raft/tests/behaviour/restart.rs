@@ -1,4 +1,4 @@
-//! Restarts: which disks a peer accepts, and how it continues.
+//! Tests for validating persisted state and resuming after a restart.
 
 use bytes::Bytes;
 use raft::{Config, ConfigError, Instrumentation, Instrumented, RawNode, Restored, Uninstrumented};
@@ -11,7 +11,7 @@ use crate::group::{
 };
 
 #[test]
-fn a_restarted_peer_is_a_follower_with_its_term_vote_and_log() {
+fn restart_restores_term_vote_and_log() {
     let state = Restored {
         hard_state: hard_state(3, 2, 1),
         ..restored(&[1, 3])
@@ -23,7 +23,7 @@ fn a_restarted_peer_is_a_follower_with_its_term_vote_and_log() {
 }
 
 #[test]
-fn the_first_ready_after_a_restart_holds_what_is_committed_and_not_applied() {
+fn first_ready_returns_unapplied_committed_entries() {
     for (applied, expected) in [(0, entries(&[1, 1])), (1, vec![entry(2, 1)]), (2, vec![])] {
         let state = Restored {
             hard_state: hard_state(1, 0, 2),
@@ -43,7 +43,7 @@ fn the_first_ready_after_a_restart_holds_what_is_committed_and_not_applied() {
 }
 
 #[test]
-fn a_restarted_peer_gives_no_second_vote_in_its_term() {
+fn restarted_peer_does_not_vote_twice() {
     let state = Restored {
         hard_state: hard_state(2, 3, 0),
         ..Restored::default()
@@ -56,7 +56,7 @@ fn a_restarted_peer_gives_no_second_vote_in_its_term() {
 }
 
 #[test]
-fn a_vote_from_before_a_crash_does_not_count() {
+fn restarted_candidate_ignores_earlier_votes() {
     let mut group = Group::new(3);
     group.member(1).node.campaign();
     group.take_readys(1);
@@ -76,7 +76,7 @@ fn a_vote_from_before_a_crash_does_not_count() {
 }
 
 #[test]
-fn a_group_that_crashes_as_a_whole_keeps_what_was_committed() {
+fn committed_entries_survive_full_group_crash() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.propose(1, "one");
@@ -91,7 +91,7 @@ fn a_group_that_crashes_as_a_whole_keeps_what_was_committed() {
 }
 
 #[test]
-fn a_commit_index_that_the_disk_lost_comes_back_from_the_leader() {
+fn lost_commit_index_is_recovered_from_leader() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.propose(1, "word");
@@ -105,7 +105,7 @@ fn a_commit_index_that_the_disk_lost_comes_back_from_the_leader() {
 }
 
 #[test]
-fn a_fresh_region_starts_behind_a_truncated_log_at_5_5() {
+fn new_region_starts_at_index_5_term_5() {
     let region = || Restored {
         hard_state: hard_state(5, 0, 5),
         truncated: position(5, 5),
@@ -123,7 +123,7 @@ fn a_fresh_region_starts_behind_a_truncated_log_at_5_5() {
 }
 
 #[test]
-fn the_same_seed_and_inputs_end_in_the_same_bytes() {
+fn same_seed_and_inputs_give_same_state() {
     let run = || {
         let mut group = Group::new(3);
         group.campaign(1);
@@ -135,7 +135,7 @@ fn the_same_seed_and_inputs_end_in_the_same_bytes() {
     assert_eq!(run(), run());
 }
 
-/// A peer that became leader and committed an entry, with its messages and applied entries.
+/// Elects a peer and proposes an entry. Returns the peer, its messages and its applied entries.
 fn led_by<O: Instrumentation>(instrumentation: O) -> (RawNode<O>, Vec<Message>, Vec<Entry>) {
     let mut node = start_with(config(1, 3), restored(&[1]), instrumentation);
     lead(&mut node);
@@ -146,7 +146,7 @@ fn led_by<O: Instrumentation>(instrumentation: O) -> (RawNode<O>, Vec<Message>, 
 }
 
 #[test]
-fn reporting_facts_does_not_change_the_behaviour() {
+fn tracing_does_not_change_behavior() {
     let (traced, messages, applied) = led_by(Instrumented::TRACED);
     let (silent, silently_sent, silently_applied) = led_by(Instrumented::default());
     let (unwatched, sent, done) = led_by(Uninstrumented);
@@ -158,7 +158,7 @@ fn reporting_facts_does_not_change_the_behaviour() {
 }
 
 #[test]
-fn a_configuration_that_contradicts_itself_is_refused() {
+fn invalid_config_is_rejected() {
     let good = || config(1, 3);
     let refused = |config| RawNode::new(config, Restored::default()).expect_err("a bad start");
     let zero = Config {
@@ -189,7 +189,7 @@ fn a_configuration_that_contradicts_itself_is_refused() {
 }
 
 #[test]
-fn a_disk_that_no_peer_can_have_written_is_refused() {
+fn inconsistent_restored_state_is_rejected() {
     let refused = |restored| RawNode::new(config(1, 3), restored).expect_err("a bad disk");
     let gap = Restored {
         entries: vec![entry(1, 1), entry(3, 1)],
@@ -230,7 +230,7 @@ fn a_disk_that_no_peer_can_have_written_is_refused() {
 }
 
 #[test]
-fn a_restarted_follower_takes_up_the_leader_that_it_hears() {
+fn restarted_follower_learns_leader_from_heartbeat() {
     let mut node = lone(1, 3, restored(&[1]));
     node.step(message(2, 1, 1, heartbeat(1)))
         .expect("a valid message");

@@ -1,4 +1,4 @@
-//! Which candidate gets a vote (paper, sections 5.2 and 5.4.1).
+//! Tests for the voting rules (paper, sections 5.2 and 5.4.1).
 
 use raft::{CORRECT, Instrumented, Restored, Rules};
 use types::raft::{LogPosition, Role};
@@ -32,7 +32,7 @@ fn is_granted(node: &mut RawNode, candidate: u64, of: u64, last: LogPosition) ->
 }
 
 #[test]
-fn a_vote_goes_to_the_first_candidate_and_again_to_the_same_one() {
+fn peer_votes_for_one_candidate_per_term() {
     for (voted, candidate, expected) in [
         (0, 2, true),
         (0, 3, true),
@@ -48,7 +48,7 @@ fn a_vote_goes_to_the_first_candidate_and_again_to_the_same_one() {
 }
 
 #[test]
-fn a_vote_goes_only_to_a_log_that_is_not_behind() {
+fn vote_requires_up_to_date_log() {
     let rows: [(&[u64], LogPosition, bool); 9] = [
         (&[1], position(1, 1), true),
         (&[1], position(2, 1), true),
@@ -69,7 +69,7 @@ fn a_vote_goes_only_to_a_log_that_is_not_behind() {
 }
 
 #[test]
-fn an_empty_log_is_behind_every_other() {
+fn candidate_with_empty_or_stale_log_is_rejected() {
     let mut node = voter(2, 0, &[2, 2]);
     for last in [position(0, 0), position(1, 2), position(9, 1)] {
         assert!(!is_granted(&mut node, 2, 3, last), "{last}");
@@ -78,7 +78,7 @@ fn an_empty_log_is_behind_every_other() {
 }
 
 #[test]
-fn a_candidate_and_a_leader_refuse_their_own_term() {
+fn candidate_and_leader_reject_same_term_votes() {
     let mut candidate = voter(0, 0, &[]);
     candidate.campaign();
     drain(&mut candidate);
@@ -92,7 +92,7 @@ fn a_candidate_and_a_leader_refuse_their_own_term() {
 }
 
 #[test]
-fn a_term_that_has_a_leader_gives_no_first_vote_any_more() {
+fn vote_is_rejected_if_term_has_leader() {
     let mut node = voter(1, 0, &[]);
     node.step(message(2, 1, 1, heartbeat(0)))
         .expect("a valid message");
@@ -101,7 +101,7 @@ fn a_term_that_has_a_leader_gives_no_first_vote_any_more() {
 }
 
 #[test]
-fn a_given_vote_starts_the_election_timer_again_and_a_refused_one_does_not() {
+fn only_granted_vote_resets_election_timer() {
     for (last, expected) in [(position(9, 1), 0), (position(0, 0), 7)] {
         let mut node = voter(1, 0, &[1]);
         node.advance_ticks(7);
@@ -115,7 +115,7 @@ fn a_given_vote_starts_the_election_timer_again_and_a_refused_one_does_not() {
 }
 
 #[test]
-fn a_vote_counts_once_however_often_it_comes() {
+fn duplicate_votes_count_once() {
     let mut node = lone(1, 5, Restored::default());
     node.campaign();
     drain(&mut node);
@@ -129,7 +129,7 @@ fn a_vote_counts_once_however_often_it_comes() {
 }
 
 #[test]
-fn of_two_answers_of_one_voter_the_first_counts() {
+fn only_first_response_from_voter_counts() {
     let mut node = lone(1, 3, Restored::default());
     node.campaign();
     drain(&mut node);
@@ -143,7 +143,7 @@ fn of_two_answers_of_one_voter_the_first_counts() {
 }
 
 #[test]
-fn a_replaced_rule_decides_from_its_first_moment_on() {
+fn replaced_rule_applies_from_startup() {
     static NO_WAIT: Rules = Rules {
         own_vote_counts: |_, _| true,
         ..CORRECT
@@ -158,7 +158,7 @@ fn a_replaced_rule_decides_from_its_first_moment_on() {
 }
 
 #[test]
-fn a_vote_of_an_earlier_campaign_does_not_count() {
+fn vote_from_earlier_campaign_does_not_count() {
     let mut node = lone(1, 3, Restored::default());
     node.campaign();
     drain(&mut node);

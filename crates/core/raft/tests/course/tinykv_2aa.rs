@@ -9,7 +9,7 @@ use crate::harness::{
     position, request_vote, restored_with, start, step, term, vote,
 };
 
-/// How many samples of timeouts the course takes.
+/// The number of timeout samples, as in the course.
 const ROUNDS: u64 = 1_000;
 
 fn follower_of(of: u64) -> RawNode {
@@ -39,29 +39,29 @@ fn follows_an_append_of_term_2(mut node: RawNode) {
 }
 
 #[test]
-fn follower_update_term_from_message_takes_the_later_term_over() {
+fn follower_update_term_from_message_adopts_term() {
     follows_an_append_of_term_2(follower_of(1));
 }
 
 #[test]
-fn candidate_update_term_from_message_takes_the_later_term_over_and_follows() {
+fn candidate_update_term_from_message_steps_down() {
     follows_an_append_of_term_2(candidate_of(1));
 }
 
 #[test]
-fn leader_update_term_from_message_takes_the_later_term_over_and_follows() {
+fn leader_update_term_from_message_steps_down() {
     follows_an_append_of_term_2(leader_of(1));
 }
 
 #[test]
-fn start_as_follower_holds_for_a_new_peer() {
+fn start_as_follower_in_term_zero() {
     let node = lone(1, 3, Restored::default());
     assert_eq!((node.role(), node.leader()), (Role::Follower, None));
     assert_eq!(node.hard_state(), hard_state(0, 0, 0));
 }
 
 #[test]
-fn leader_bcast_beat_sends_exactly_one_heartbeat_to_each_follower() {
+fn leader_bcast_beat_once_per_follower() {
     let mut node = leader_of(1);
     node.propose("command".into()).expect("a leader");
     drain(&mut node);
@@ -93,7 +93,7 @@ fn starts_an_election_in_term_2(mut node: RawNode) {
 }
 
 #[test]
-fn follower_start_election_asks_every_other_peer_once_in_the_next_term() {
+fn follower_start_election_requests_votes() {
     let mut node = follower_of(1);
     step(&mut node, 2, 1, heartbeat(0));
     drain(&mut node);
@@ -101,15 +101,16 @@ fn follower_start_election_asks_every_other_peer_once_in_the_next_term() {
 }
 
 #[test]
-fn candidate_start_new_election_asks_every_other_peer_once_in_the_next_term() {
+fn candidate_start_new_election_requests_votes() {
     starts_an_election_in_term_2(candidate_of(1));
 }
 
-/// The role after the answers of peers 2, 3 and so on. `None` means that the peer does not answer.
+/// Returns the candidate's role after responses from peers 2, 3 and so on. `None` means no
+/// response.
 fn role_after(count: u64, answers: &[Option<bool>]) -> Role {
     let mut node = lone(1, count, Restored::default());
     node.campaign();
-    // The peer's own vote counts after it is written.
+    // The peer's own vote counts only once it is persisted.
     drain(&mut node);
     for (voter, answer) in (2..).zip(answers) {
         if let Some(granted) = *answer {
@@ -121,7 +122,7 @@ fn role_after(count: u64, answers: &[Option<bool>]) -> Role {
 }
 
 #[test]
-fn leader_election_in_one_round_rpc_is_won_by_a_majority_of_votes() {
+fn leader_election_in_one_round_rpc_wins_with_majority() {
     let (yes, none) = (Some(true), None);
     assert_eq!(role_after(1, &[]), Role::Leader);
     for answers in [&[yes, yes], &[yes, none], &[none, yes]] {
@@ -137,7 +138,7 @@ fn leader_election_in_one_round_rpc_is_won_by_a_majority_of_votes() {
 }
 
 #[test]
-fn leader_election_in_one_round_rpc_stays_open_while_neither_side_has_a_majority() {
+fn leader_election_in_one_round_rpc_without_majority() {
     let (yes, no, none) = (Some(true), Some(false), None);
     assert_eq!(role_after(3, &[none, none]), Role::Candidate);
     for answers in [&[none; 4], &[yes, none, none, none], &[no, no, none, none]] {
@@ -146,7 +147,7 @@ fn leader_election_in_one_round_rpc_stays_open_while_neither_side_has_a_majority
 }
 
 #[test]
-fn follower_vote_goes_to_one_candidate_of_a_term() {
+fn follower_vote_once_per_term() {
     for (voted, candidate, granted) in [
         (0, 1, true),
         (0, 2, true),
@@ -167,7 +168,7 @@ fn follower_vote_goes_to_one_candidate_of_a_term() {
 }
 
 #[test]
-fn candidate_fallback_follows_the_leader_of_its_own_or_a_later_term() {
+fn candidate_fallback_on_append() {
     for of in [1, 2] {
         let mut node = candidate_of(1);
         step(&mut node, 2, of, append(position(0, 0), vec![], 0));
@@ -175,7 +176,7 @@ fn candidate_fallback_follows_the_leader_of_its_own_or_a_later_term() {
     }
 }
 
-/// After how many ticks the peer sends vote requests.
+/// Returns the number of ticks until the peer sends vote requests.
 fn ticks_to_campaign(node: &mut RawNode) -> u32 {
     drain(node);
     let mut ticks = 0;
@@ -189,7 +190,7 @@ fn ticks_to_campaign(node: &mut RawNode) -> u32 {
     }
 }
 
-/// A heartbeat of a later term makes the peer a follower and draws a new timeout.
+/// Makes the peer a follower with a higher-term heartbeat, which randomizes its timeout.
 fn make_follower(node: &mut RawNode) {
     let next = node.term().get() + 1;
     step(node, 2, next, heartbeat(0));
@@ -215,16 +216,17 @@ fn takes_every_timeout(make: impl Fn(&mut RawNode)) {
 }
 
 #[test]
-fn follower_election_timeout_randomized_takes_every_value_between_t_and_2t() {
+fn follower_election_timeout_randomized_covers_range() {
     takes_every_timeout(make_follower);
 }
 
 #[test]
-fn candidate_election_timeout_randomized_takes_every_value_between_t_and_2t() {
+fn candidate_election_timeout_randomized_covers_range() {
     takes_every_timeout(make_candidate);
 }
 
-/// In how many rounds at least two of five peers time out in the same tick, before any other.
+/// Counts the rounds in which at least two of five peers are the first to time out, in the same
+/// tick.
 fn conflicts(make: impl Fn(&mut RawNode)) -> u64 {
     let mut nodes: Vec<RawNode> = (1..=5)
         .map(|id| start(config(id, 5), Restored::default()))
@@ -255,19 +257,19 @@ fn reset_follower(node: &mut RawNode) {
 }
 
 #[test]
-fn followers_election_timeout_nonconflict_is_met_in_most_rounds() {
+fn followers_election_timeout_nonconflict_in_most_rounds() {
     let conflicts = conflicts(reset_follower);
     assert!(conflicts * 10 <= ROUNDS * 3, "{conflicts} of {ROUNDS}");
 }
 
 #[test]
-fn candidates_election_timeout_nonconflict_is_met_in_most_rounds() {
+fn candidates_election_timeout_nonconflict_in_most_rounds() {
     let conflicts = conflicts(make_candidate);
     assert!(conflicts * 10 <= ROUNDS * 3, "{conflicts} of {ROUNDS}");
 }
 
 #[test]
-fn leader_election_is_won_when_and_only_when_a_majority_answers() {
+fn leader_election_requires_majority() {
     for (count, black_holes, role) in [
         (3, 0, Role::Leader),
         (3, 1, Role::Leader),
@@ -286,7 +288,7 @@ fn leader_election_is_won_when_and_only_when_a_majority_answers() {
 }
 
 #[test]
-fn leader_cycle_lets_every_peer_lead_in_turn() {
+fn leader_cycle_elects_each_peer() {
     let mut network = Network::new(3);
     for leader in 1..=3 {
         network.campaign(leader);
@@ -299,7 +301,7 @@ fn leader_cycle_lets_every_peer_lead_in_turn() {
 }
 
 #[test]
-fn vote_from_any_state_is_given_to_a_better_log_of_a_later_term() {
+fn vote_from_any_state_in_higher_term() {
     for mut node in [follower_of(1), candidate_of(1), leader_of(1)] {
         step(&mut node, 2, 2, request_vote(position(42, 2)));
         assert_eq!((node.role(), node.term()), (Role::Follower, term(2)));
@@ -309,14 +311,14 @@ fn vote_from_any_state_is_given_to_a_better_log_of_a_later_term() {
 }
 
 #[test]
-fn single_node_candidate_becomes_leader_by_its_own_vote() {
+fn single_node_candidate_becomes_leader() {
     let mut network = Network::new(1);
     network.campaign(1);
     assert_eq!(network.node(1).role(), Role::Leader);
 }
 
-/// Leader 1 of term 3, and peer 3, which was cut off and became candidate of an older term. The
-/// partition has ended.
+/// Returns a healed network in which peer 1 leads term 3, and peer 3 became a candidate in an older
+/// term while partitioned.
 fn with_a_candidate_of_an_older_term() -> Network {
     let mut network = Network::new(3);
     network.campaign(1);
@@ -341,26 +343,26 @@ fn is_follower_of_1(network: &Network) {
 }
 
 #[test]
-fn candidate_reset_term_msg_heartbeat_takes_it_into_the_leaders_term() {
+fn candidate_reset_term_msg_heartbeat_adopts_term() {
     let mut network = with_a_candidate_of_an_older_term();
     network.inject(1, 3, 3, heartbeat(0));
     is_follower_of_1(&network);
 }
 
 #[test]
-fn candidate_reset_term_msg_append_takes_it_into_the_leaders_term() {
+fn candidate_reset_term_msg_append_adopts_term() {
     let mut network = with_a_candidate_of_an_older_term();
     network.inject(1, 3, 3, append(position(0, 0), vec![], 0));
     is_follower_of_1(&network);
 }
 
 #[test]
-fn disruptive_follower_makes_the_old_leader_step_down_by_answering_its_heartbeat() {
+fn disruptive_follower_deposes_leader() {
     let starts = (1..=3).map(|id| (config(id, 3), restored_with(hard_state(1, 0, 0), &[])));
     let mut network = Network::of(starts.collect());
     network.campaign(1);
-    // The vote requests are lost. So the leader learns of the later term only from the answer to
-    // its heartbeat.
+    // The vote requests are dropped, so the leader sees the higher term only in the response to its
+    // heartbeat.
     network.ignore(MessageKind::RequestVote);
     network.time_out(3);
     network.settle();
@@ -378,7 +380,7 @@ fn disruptive_follower_makes_the_old_leader_step_down_by_answering_its_heartbeat
 }
 
 #[test]
-fn recv_msg_beat_makes_heartbeats_of_a_leader_alone() {
+fn recv_msg_beat_only_on_leader() {
     for (mut node, sent) in [
         (leader_of(2), 2),
         // A follower or candidate sends nothing after one tick.
@@ -395,7 +397,7 @@ fn recv_msg_beat_makes_heartbeats_of_a_leader_alone() {
 }
 
 #[test]
-fn campaign_while_leader_changes_nothing() {
+fn campaign_while_leader_is_ignored() {
     let mut network = Network::new(1);
     network.campaign(1);
     let before = network.node(1).hard_state();
@@ -405,7 +407,7 @@ fn campaign_while_leader_changes_nothing() {
 }
 
 #[test]
-fn split_vote_is_settled_by_the_next_campaign() {
+fn split_vote_resolves_in_next_campaign() {
     let starts = (1..=3).map(|id| (config(id, 3), restored_with(hard_state(1, 0, 0), &[])));
     let mut network = Network::of(starts.collect());
     network.campaign(1);

@@ -14,7 +14,7 @@ fn follower(of: u64, commit: u64, terms: &[u64]) -> RawNode {
     lone(1, 3, restored_with(hard_state(of, 0, commit), terms))
 }
 
-/// The leader of a new group. Its empty entry is committed, and the followers know it.
+/// Returns the leader of a new group, with its no-op entry committed on all followers.
 fn settled_leader(count: u64) -> RawNode {
     let mut node = lone(1, count, Restored::default());
     let others: Vec<u64> = (2..=count).collect();
@@ -28,7 +28,7 @@ fn data(entry: &Entry) -> (u64, u64, EntryKind) {
 }
 
 #[test]
-fn leader_start_replication_sends_the_entry_right_behind_what_followers_hold() {
+fn leader_start_replication_sends_appends() {
     let mut node = settled_leader(3);
     let li = node.log().last_index().get();
     node.propose("some data".into()).expect("a leader");
@@ -45,7 +45,7 @@ fn leader_start_replication_sends_the_entry_right_behind_what_followers_hold() {
 }
 
 #[test]
-fn leader_commit_entry_applies_it_and_tells_every_follower_at_once() {
+fn leader_commit_entry_applies_and_broadcasts() {
     let mut node = settled_leader(3);
     let li = node.log().last_index().get();
     node.propose("some data".into()).expect("a leader");
@@ -63,7 +63,7 @@ fn leader_commit_entry_applies_it_and_tells_every_follower_at_once() {
 }
 
 #[test]
-fn leader_acknowledge_commit_happens_when_and_only_when_a_majority_acknowledges() {
+fn leader_acknowledge_commit_requires_majority() {
     for (count, acknowledging, is_committed) in [
         (1, &[][..], true),
         (3, &[], false),
@@ -90,7 +90,7 @@ fn leader_acknowledge_commit_happens_when_and_only_when_a_majority_acknowledges(
 }
 
 #[test]
-fn leader_commit_preceding_entries_with_the_first_of_its_own_term() {
+fn leader_commit_preceding_entries_with_own_entry() {
     for terms in [&[][..], &[2], &[1, 2], &[1]] {
         let mut node = follower(2, 0, terms);
         elect(&mut node, &[2]);
@@ -108,7 +108,7 @@ fn leader_commit_preceding_entries_with_the_first_of_its_own_term() {
 }
 
 #[test]
-fn follower_commit_entry_applies_as_far_as_the_leader_says() {
+fn follower_commit_entry_up_to_leader_commit() {
     let (first, second) = (entry(1, 1), entry(2, 1));
     let (first_b, second_b) = (
         crate::harness::command(1, 1, "other"),
@@ -131,7 +131,7 @@ fn follower_commit_entry_applies_as_far_as_the_leader_says() {
 }
 
 #[test]
-fn follower_check_msg_append_accepts_what_it_holds_and_rejects_what_it_does_not() {
+fn follower_check_msg_append_requires_matching_prev() {
     let check = |prev: LogPosition| {
         let mut node = follower(2, 1, &[1, 2]);
         drain(&mut node);
@@ -142,7 +142,7 @@ fn follower_check_msg_append_accepts_what_it_holds_and_rejects_what_it_does_not(
         let answer = matched(accepted.index.get());
         assert_eq!(check(accepted), [message(1, 2, 2, answer)]);
     }
-    // The hint is the last own entry whose term is not later than that of the refused one.
+    // The hint is the last local entry whose term does not exceed that of the rejected `prev`.
     let conflict = rejected(2, position(1, 1));
     assert_eq!(check(position(2, 1)), [message(1, 2, 2, conflict)]);
     let missing = rejected(3, position(2, 2));
@@ -150,9 +150,9 @@ fn follower_check_msg_append_accepts_what_it_holds_and_rejects_what_it_does_not(
 }
 
 #[test]
-fn follower_append_entries_cuts_only_what_conflicts_and_writes_only_what_is_new() {
-    // The course sends entries of terms 3 and 4 in a message of term 2. No leader can do this, and
-    // the peer would refuse it (`StepError::BrokenEntries`). So here the message has term 4.
+fn follower_append_entries_replaces_only_conflicts() {
+    // The course sends entries from terms 3 and 4 in a message of term 2. No leader can do that,
+    // and the peer would reject it (`StepError::BrokenEntries`), so this message has term 4.
     let row = |at: u64, of: u64| crate::harness::command(at, of, &format!("new {of}.{at}"));
     for (prev, sent, terms, unstable) in [
         (position(2, 2), vec![row(3, 3)], &[1, 2, 3][..], 1),
@@ -169,7 +169,7 @@ fn follower_append_entries_cuts_only_what_conflicts_and_writes_only_what_is_new(
 }
 
 #[test]
-fn vote_request_names_the_end_of_the_log_and_goes_to_every_other_peer() {
+fn vote_request_carries_last_log_position() {
     for (terms, of) in [(&[1][..], 2), (&[1, 2], 3)] {
         let mut node = lone(1, 3, Restored::default());
         let entries = crate::harness::entries(terms);
@@ -192,7 +192,7 @@ fn vote_request_names_the_end_of_the_log_and_goes_to_every_other_peer() {
 }
 
 #[test]
-fn voter_refuses_a_log_that_is_behind_its_own_and_no_other() {
+fn voter_rejects_outdated_log() {
     for (own, of, at, granted) in [
         // With the same last term, the longer log wins.
         (&[1][..], 1, 1, true),
@@ -231,7 +231,7 @@ fn leader_only_commits_log_from_current_term_by_counting() {
 }
 
 #[test]
-fn progress_leader_matches_itself_as_far_as_its_own_disk_goes() {
+fn progress_leader_matches_persisted_index() {
     let mut node = lone(1, 2, Restored::default());
     elect(&mut node, &[2]);
     for i in 0..5 {
@@ -246,7 +246,7 @@ fn progress_leader_matches_itself_as_far_as_its_own_disk_goes() {
 }
 
 #[test]
-fn handle_msg_append_rejects_what_does_not_fit_and_changes_nothing() {
+fn handle_msg_append_rejects_mismatch() {
     for (prev, hint) in [
         (position(2, 3), position(2, 2)),
         (position(3, 3), position(2, 2)),
@@ -261,7 +261,7 @@ fn handle_msg_append_rejects_what_does_not_fit_and_changes_nothing() {
 }
 
 #[test]
-fn handle_msg_append_cuts_at_a_conflict_alone_and_commits_up_to_the_last_new_entry() {
+fn handle_msg_append_resolves_conflicts_and_commits() {
     for (prev, sent, commit, terms, committed) in [
         // An append without entries, like a heartbeat, deletes nothing.
         (position(1, 1), vec![], 1, &[1, 2][..], 1),
@@ -290,7 +290,7 @@ fn handle_msg_append_cuts_at_a_conflict_alone_and_commits_up_to_the_last_new_ent
     }
 }
 
-/// The answer to a vote request of the current term. The request comes from peer 2.
+/// Delivers a vote request from peer 2 for the current term, and returns the response.
 fn answer_to_vote(node: &mut RawNode, last: LogPosition) -> Vec<Message> {
     let of = node.term().get();
     step(node, 2, of, request_vote(last));
@@ -298,7 +298,7 @@ fn answer_to_vote(node: &mut RawNode, last: LogPosition) -> Vec<Message> {
 }
 
 #[test]
-fn recv_msg_request_vote_is_granted_to_a_log_that_is_not_behind() {
+fn recv_msg_request_vote_requires_up_to_date_log() {
     for at in 0..=3 {
         for of in 0..=3 {
             let mut node = lone(1, 3, restored_with(hard_state(3, 0, 0), &[2, 2]));
@@ -313,7 +313,7 @@ fn recv_msg_request_vote_is_granted_to_a_log_that_is_not_behind() {
 }
 
 #[test]
-fn recv_msg_request_vote_is_granted_again_to_the_same_and_not_to_another() {
+fn recv_msg_request_vote_grants_only_same_candidate() {
     for (voted, granted) in [(2, true), (3, false)] {
         let mut node = lone(1, 3, restored_with(hard_state(3, voted, 0), &[2, 2]));
         let answer = answer_to_vote(&mut node, position(3, 2));
@@ -322,7 +322,7 @@ fn recv_msg_request_vote_is_granted_again_to_the_same_and_not_to_another() {
 }
 
 #[test]
-fn recv_msg_request_vote_is_refused_by_the_candidate_and_the_leader_of_the_term() {
+fn recv_msg_request_vote_rejected_by_candidate_and_leader() {
     let start = || lone(1, 3, restored_with(hard_state(2, 0, 0), &[2, 2]));
     let mut candidate = start();
     candidate.campaign();
@@ -337,7 +337,7 @@ fn recv_msg_request_vote_is_refused_by_the_candidate_and_the_leader_of_the_term(
 }
 
 #[test]
-fn all_server_stepdown_happens_on_a_request_of_a_later_term() {
+fn all_server_stepdown_on_higher_term() {
     let follower = || lone(1, 3, restored_with(hard_state(1, 0, 0), &[]));
     let mut candidate = lone(1, 3, Restored::default());
     candidate.campaign();
@@ -359,12 +359,12 @@ fn all_server_stepdown_happens_on_a_request_of_a_later_term() {
 }
 
 #[test]
-fn leader_increase_next_is_behind_the_acknowledged_entry() {
+fn leader_increase_next_after_ack() {
     let mut node = lone(1, 2, restored(&[1, 1, 1]));
     elect(&mut node, &[2]);
     node.propose("some data".into()).expect("a leader");
     drain(&mut node);
-    // The log has the three old entries, the leader's empty one, and the proposal.
+    // The log has the three old entries, the leader's no-op and the proposal.
     let kinds: Vec<_> = log_of(&node).iter().map(data).collect();
     assert_eq!(
         kinds[3..],

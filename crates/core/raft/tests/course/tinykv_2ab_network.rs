@@ -8,7 +8,7 @@ use crate::harness::{
 };
 
 #[test]
-fn leader_sync_follower_log_ends_with_the_leaders_log_whatever_was_there_before() {
+fn leader_sync_follower_log_converges() {
     let leaders = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
     for followers in [
         &[1, 1, 1, 4, 4, 5, 5, 6, 6][..],
@@ -22,8 +22,8 @@ fn leader_sync_follower_log_ends_with_the_leaders_log_whatever_was_there_before(
             (config(1, 3), restored_with(hard_state(8, 0, 10), &leaders)),
             (config(2, 3), restored_with(hard_state(7, 0, 0), followers)),
         ];
-        // There is no peer 3, so the test makes up its vote. Peer 2 may refuse its vote, because
-        // its log can be newer.
+        // There is no peer 3, so the test injects its vote. Peer 2 may reject the candidate,
+        // because its own log can be newer.
         let mut network = Network::of(starts);
         network.campaign(1);
         network.inject(3, 1, 9, vote(true));
@@ -39,7 +39,7 @@ fn leader_sync_follower_log_ends_with_the_leaders_log_whatever_was_there_before(
 }
 
 #[test]
-fn leader_election_overwrite_newer_logs_that_were_never_committed() {
+fn leader_election_overwrite_newer_logs_if_uncommitted() {
     let voted_for_3 = || restored_with(hard_state(2, 3, 0), &[]);
     let mut network = Network::of(vec![
         (config(1, 5), restored_with(hard_state(1, 0, 0), &[1])),
@@ -60,7 +60,7 @@ fn leader_election_overwrite_newer_logs_that_were_never_committed() {
 }
 
 #[test]
-fn log_replication_brings_every_proposal_to_every_peer_in_order() {
+fn log_replication_reaches_every_peer() {
     let mut network = Network::new(3);
     network.campaign(1);
     network.propose(1, "some data");
@@ -71,7 +71,7 @@ fn log_replication_brings_every_proposal_to_every_peer_in_order() {
 }
 
 #[test]
-fn log_replication_goes_on_under_the_next_leader() {
+fn log_replication_continues_under_next_leader() {
     let mut network = Network::new(3);
     network.campaign(1);
     network.propose(1, "first");
@@ -93,7 +93,7 @@ fn single_node_commit_needs_no_other_peer() {
 }
 
 #[test]
-fn commit_without_new_term_entry_waits_for_the_no_op_of_the_next_leader() {
+fn commit_without_new_term_entry_uses_no_op() {
     let mut network = Network::new(5);
     network.campaign(1);
     for other in 3..=5 {
@@ -109,7 +109,7 @@ fn commit_without_new_term_entry_waits_for_the_no_op_of_the_next_leader() {
 }
 
 #[test]
-fn commit_with_heartbeat_reaches_a_peer_that_missed_the_proposals() {
+fn commit_with_heartbeat_catches_up_follower() {
     let mut network = Network::new(5);
     network.campaign(1);
     network.isolate(5);
@@ -122,12 +122,12 @@ fn commit_with_heartbeat_reaches_a_peer_that_missed_the_proposals() {
 }
 
 #[test]
-fn dueling_candidates_end_as_followers_when_the_one_with_the_shorter_log_tries_again() {
+fn dueling_candidates_both_step_down() {
     let mut network = Network::new(3);
     network.cut(1, 3);
     network.campaign_together(&[1, 3]);
     assert_eq!(network.node(1).role(), Role::Leader);
-    // One refusal of two possible votes does not decide the election.
+    // One rejection out of three voters does not decide the election.
     assert_eq!(network.node(3).role(), Role::Candidate);
     network.heal();
     network.campaign(3);
@@ -140,7 +140,7 @@ fn dueling_candidates_end_as_followers_when_the_one_with_the_shorter_log_tries_a
 }
 
 #[test]
-fn candidate_concede_to_a_leader_of_its_own_term_and_takes_its_log() {
+fn candidate_concede_to_same_term_leader() {
     let mut network = Network::new(3);
     network.isolate(1);
     network.campaign(1);
@@ -162,7 +162,7 @@ fn candidate_concede_to_a_leader_of_its_own_term_and_takes_its_log() {
 }
 
 #[test]
-fn old_messages_of_an_earlier_term_are_ignored() {
+fn old_messages_are_ignored() {
     let mut network = Network::new(3);
     for leader in [1, 2, 1] {
         network.campaign(leader);
@@ -178,7 +178,7 @@ fn old_messages_of_an_earlier_term_are_ignored() {
 }
 
 #[test]
-fn proposal_commits_when_and_only_when_a_majority_is_there() {
+fn proposal_requires_majority() {
     for (count, black_holes, commits) in [
         (3, 0, true),
         (3, 1, true),
@@ -193,7 +193,7 @@ fn proposal_commits_when_and_only_when_a_majority_is_there() {
         network.campaign(1);
         let proposed = network.node_mut(1).propose("some data".into());
         network.settle();
-        // Without a majority there is no leader, so the proposal is refused.
+        // Without a majority there is no leader, so the proposal is rejected.
         assert_eq!(proposed.is_ok(), commits, "{count} with {black_holes}");
         assert_eq!(network.node(1).term(), term(1));
         let expected = if commits { 2 } else { 0 };
@@ -209,7 +209,7 @@ fn proposal_commits_when_and_only_when_a_majority_is_there() {
 }
 
 #[test]
-fn heartbeat_update_commit_never_commits_what_the_receiver_holds_of_another_leader() {
+fn heartbeat_update_commit_skips_conflicting_entries() {
     for (failures, successes) in [(1, 1), (5, 3), (5, 10)] {
         let mut network = Network::new(3);
         network.campaign(1);

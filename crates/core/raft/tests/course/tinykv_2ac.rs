@@ -7,7 +7,7 @@ use crate::harness::{
 };
 
 #[test]
-fn raw_node_start_gives_a_single_peers_proposal_out_to_be_written_and_then_to_be_applied() {
+fn raw_node_start_persists_then_applies() {
     let mut node = lone(1, 1, Restored::default());
     node.campaign();
     drain(&mut node);
@@ -17,8 +17,8 @@ fn raw_node_start_gives_a_single_peers_proposal_out_to_be_written_and_then_to_be
     let proposed = command(2, 1, "foo");
     let first = node.ready().expect("an entry to write");
     assert_eq!(first.entries, std::slice::from_ref(&proposed));
-    // In the course, one Ready has the entry in both lists. Here a peer applies an entry only when
-    // it is on its own disk.
+    // In the course, one Ready has the entry in both lists. Here an entry is applied only after it
+    // is persisted locally.
     assert_eq!(first.committed, []);
     assert!(!node.has_ready());
     node.persisted(first.number);
@@ -31,7 +31,7 @@ fn raw_node_start_gives_a_single_peers_proposal_out_to_be_written_and_then_to_be
 }
 
 #[test]
-fn raw_node_restart_first_gives_out_what_is_committed_and_not_applied_and_nothing_else() {
+fn raw_node_restart_returns_unapplied_entries() {
     let mut node = lone(1, 1, restored_with(hard_state(1, 0, 1), &[1, 1]));
     let ready = node.ready().expect("an entry to apply");
     assert_eq!(ready, only_to_apply(entries(&[1])));

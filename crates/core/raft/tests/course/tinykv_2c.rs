@@ -1,4 +1,4 @@
-//! Project 2C: snapshots, without the store's part.
+//! Project 2C: snapshots, excluding the raftstore part.
 
 use raft::progress::{Progress, ProgressState};
 use raft::{RawNode, Restored};
@@ -32,7 +32,7 @@ fn restore_snapshot_replaces_log_and_membership() {
 }
 
 #[test]
-fn restore_ignore_snapshot_that_is_behind_the_commit_index() {
+fn restore_ignore_snapshot_below_commit_index() {
     let mut node = lone(1, 2, restored_with(hard_state(1, 0, 3), &[1, 1, 1]));
     drain(&mut node);
     step(&mut node, 2, 1, snapshot_body(position(1, 1), &[1, 2]));
@@ -43,8 +43,8 @@ fn restore_ignore_snapshot_that_is_behind_the_commit_index() {
     assert_eq!(ready.messages, [message(1, 2, 1, matched(3))]);
 }
 
-/// Leader 1 of two peers. Its log starts after a snapshot at index 11, and it knows that peer 2 has
-/// no entries.
+/// Returns leader 1 of a two-peer group. Its log starts after a snapshot at index 11, and peer 2
+/// has reported an empty log.
 fn leader_behind_a_snapshot() -> RawNode {
     let mut node = lone(1, 2, restored_snapshot(position(11, 11), &[1, 2]));
     elect(&mut node, &[2]);
@@ -56,7 +56,7 @@ fn leader_behind_a_snapshot() -> RawNode {
 }
 
 #[test]
-fn provide_snap_sends_exactly_one_snapshot_in_the_place_of_appends() {
+fn provide_snap_sends_one_snapshot() {
     let mut node = leader_behind_a_snapshot();
     node.propose("some data".into()).expect("a leader");
     let taken = take(&mut node);
@@ -76,7 +76,7 @@ fn provide_snap_sends_exactly_one_snapshot_in_the_place_of_appends() {
 }
 
 #[test]
-fn restore_from_snap_msg_makes_the_sender_the_known_leader() {
+fn restore_from_snap_msg_sets_leader() {
     let mut node = lone(2, 2, Restored::default());
     step(&mut node, 1, 2, snapshot_body(position(11, 1), &[1, 2]));
     assert_eq!(node.leader(), Some(peer(1)));
@@ -84,9 +84,9 @@ fn restore_from_snap_msg_makes_the_sender_the_known_leader() {
 }
 
 #[test]
-fn restore_from_snap_with_overlaping_peers_msg_takes_over_exactly_its_members() {
-    // The course restores the snapshot into peer 1, which is not in {2, 3, 4}. Here peer 1 refuses
-    // it (`StepError::NotInSnapshot`), so this test uses peer 3.
+fn restore_from_snap_with_overlaping_peers_msg_sets_voters() {
+    // The course restores the snapshot on peer 1, which is not in {2, 3, 4}. Here peer 1 would
+    // reject it (`StepError::NotInSnapshot`), so this test uses peer 3.
     let mut node = lone(3, 3, Restored::default());
     step(&mut node, 2, 2, snapshot_body(position(11, 1), &[2, 3, 4]));
     assert_eq!(*node.conf_state(), ConfState::of_voters(peers(&[2, 3, 4])));
@@ -97,7 +97,7 @@ fn restore_from_snap_with_overlaping_peers_msg_takes_over_exactly_its_members() 
 }
 
 #[test]
-fn slow_node_restore_catches_up_by_a_snapshot_and_goes_on_with_appends() {
+fn slow_node_restore_catches_up_by_snapshot() {
     let mut network = Network::new(3);
     network.campaign(1);
     network.isolate(3);
@@ -106,7 +106,7 @@ fn slow_node_restore_catches_up_by_a_snapshot_and_goes_on_with_appends() {
     }
     network.compact(1);
     network.heal();
-    // The answer to the first heartbeat makes the leader probe peer 3.
+    // The first heartbeat response makes the leader probe peer 3.
     network.send_heartbeats(1);
     network.propose(1, "trigger a snapshot");
     network.propose(1, "trigger a commit");
@@ -117,7 +117,7 @@ fn slow_node_restore_catches_up_by_a_snapshot_and_goes_on_with_appends() {
 }
 
 #[test]
-fn raw_node_restart_from_snapshot_first_gives_out_what_is_committed_behind_it() {
+fn raw_node_restart_from_snapshot_returns_later_entries() {
     let mut restored = restored_snapshot(position(2, 1), &[1, 2]);
     restored.entries = vec![entry(3, 1)];
     restored.hard_state = hard_state(1, 0, 3);
@@ -130,7 +130,7 @@ fn raw_node_restart_from_snapshot_first_gives_out_what_is_committed_behind_it() 
 }
 
 #[test]
-fn provide_snap_goes_on_with_appends_once_the_snapshot_is_acknowledged() {
+fn provide_snap_resumes_appends_after_ack() {
     let mut node = lone(1, 3, restored_snapshot(position(11, 11), &[1, 2, 3]));
     settle_in(&mut node, &[3]);
     step(&mut node, 2, 12, rejected(11, position(0, 0)));

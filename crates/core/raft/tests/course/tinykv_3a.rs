@@ -20,11 +20,11 @@ fn change_entry(at: u64, of: u64, change: &ConfChange) -> Entry {
 }
 
 #[test]
-fn raw_node_propose_and_conf_change_appends_both_before_anything_is_applied() {
+fn raw_node_propose_and_conf_change_appends_both() {
     let mut node = lone(1, 1, Restored::default());
     node.campaign();
-    // The peer's own vote counts after it is written. The test does not report the empty entry as
-    // applied.
+    // The peer's own vote counts only once it is persisted. The test does not report the no-op
+    // entry as applied.
     let ready = node.ready().expect("a vote to write");
     node.persisted(ready.number);
     assert_eq!(node.leader(), Some(peer(1)));
@@ -46,7 +46,7 @@ fn raw_node_propose_and_conf_change_appends_both_before_anything_is_applied() {
 }
 
 #[test]
-fn raw_node_propose_add_duplicate_node_appends_every_change_once_the_last_is_applied() {
+fn raw_node_propose_add_duplicate_node_appends_each_change() {
     let mut node = lone(1, 1, Restored::default());
     elect(&mut node, &[]);
     drain(&mut node);
@@ -68,14 +68,14 @@ fn raw_node_propose_add_duplicate_node_appends_every_change_once_the_last_is_app
 }
 
 #[test]
-fn add_node_makes_it_a_voter() {
+fn add_node_adds_voter() {
     let mut node = lone(1, 1, Restored::default());
     node.apply_conf_change(&add(2)).expect("it can follow");
     assert_eq!(node.voters(), peers(&[1, 2]));
 }
 
 #[test]
-fn remove_node_leaves_the_others_and_may_remove_the_last() {
+fn remove_node_including_last_voter() {
     let mut node = lone(1, 2, Restored::default());
     node.apply_conf_change(&remove(2)).expect("it can follow");
     assert_eq!(node.voters(), peers(&[1]));
@@ -86,7 +86,7 @@ fn remove_node_leaves_the_others_and_may_remove_the_last() {
 }
 
 #[test]
-fn commit_after_remove_node_counts_the_smaller_membership_at_once() {
+fn commit_after_remove_node_uses_smaller_quorum() {
     let mut node = lone(1, 2, Restored::default());
     elect(&mut node, &[2]);
     drain(&mut node);
@@ -124,7 +124,7 @@ fn led_by_1(count: u64) -> Network {
 }
 
 #[test]
-fn leader_transfer_to_up_to_date_node_succeeds_there_and_back() {
+fn leader_transfer_to_up_to_date_node_and_back() {
     let mut network = led_by_1(3);
     network.transfer(1, 2);
     leads(&network, 2);
@@ -138,7 +138,7 @@ fn leader_transfer_to_up_to_date_node_succeeds_there_and_back() {
 }
 
 #[test]
-fn leader_transfer_to_up_to_date_node_from_follower_is_sent_on_to_the_leader() {
+fn leader_transfer_to_up_to_date_node_from_follower_forwards() {
     let mut network = led_by_1(3);
     network.transfer(2, 2);
     leads(&network, 2);
@@ -148,7 +148,7 @@ fn leader_transfer_to_up_to_date_node_from_follower_is_sent_on_to_the_leader() {
 }
 
 #[test]
-fn leader_transfer_to_slow_follower_waits_until_it_has_caught_up() {
+fn leader_transfer_to_slow_follower_waits_for_catch_up() {
     let mut network = led_by_1(3);
     network.isolate(3);
     network.propose(1, "some data");
@@ -161,7 +161,7 @@ fn leader_transfer_to_slow_follower_waits_until_it_has_caught_up() {
 }
 
 #[test]
-fn leader_transfer_after_snapshot_waits_until_it_has_arrived() {
+fn leader_transfer_after_snapshot_succeeds() {
     let mut network = led_by_1(3);
     network.isolate(3);
     network.propose(1, "some data");
@@ -175,7 +175,7 @@ fn leader_transfer_after_snapshot_waits_until_it_has_arrived() {
 }
 
 #[test]
-fn leader_transfer_to_self_changes_nothing() {
+fn leader_transfer_to_self_is_ignored() {
     let mut network = led_by_1(3);
     network.transfer(1, 1);
     leads(&network, 1);
@@ -183,7 +183,7 @@ fn leader_transfer_to_self_changes_nothing() {
 }
 
 #[test]
-fn leader_transfer_to_non_existing_node_changes_nothing() {
+fn leader_transfer_to_non_existing_node_is_rejected() {
     let mut network = led_by_1(3);
     let refused = network.node_mut(1).transfer_leader(peer(4));
     assert_eq!(refused, Err(TransferError::NotAVoter { to: peer(4) }));
@@ -194,7 +194,7 @@ fn leader_transfer_to_non_existing_node_changes_nothing() {
 }
 
 #[test]
-fn leader_transfer_receive_higher_term_vote_ends_the_transfer() {
+fn leader_transfer_receive_higher_term_vote_aborts() {
     let mut network = led_by_1(3);
     network.isolate(3);
     network.transfer(1, 3);
@@ -207,7 +207,7 @@ fn leader_transfer_receive_higher_term_vote_ends_the_transfer() {
 }
 
 #[test]
-fn leader_transfer_remove_node_changes_nothing_for_a_removed_target() {
+fn leader_transfer_remove_node_rejects_removed_target() {
     let mut network = led_by_1(3);
     network.change(1, &remove(3));
     let refused = network.node_mut(1).transfer_leader(peer(3));
@@ -217,7 +217,7 @@ fn leader_transfer_remove_node_changes_nothing_for_a_removed_target() {
 }
 
 #[test]
-fn leader_transfer_remove_node_ends_a_transfer_to_it() {
+fn leader_transfer_remove_node_aborts_transfer() {
     let mut network = led_by_1(3);
     network.isolate(3);
     network.transfer(1, 3);
@@ -232,7 +232,7 @@ fn leader_transfer_remove_node_ends_a_transfer_to_it() {
 }
 
 #[test]
-fn leader_transfer_back_to_the_leader_itself_calls_it_off() {
+fn leader_transfer_back_cancels_transfer() {
     let mut network = led_by_1(3);
     network.isolate(3);
     network.transfer(1, 3);
@@ -244,7 +244,7 @@ fn leader_transfer_back_to_the_leader_itself_calls_it_off() {
 }
 
 #[test]
-fn leader_transfer_second_transfer_to_another_node_takes_the_place_of_the_first() {
+fn leader_transfer_second_transfer_to_another_node_wins() {
     let mut network = led_by_1(3);
     network.isolate(3);
     network.transfer(1, 3);
@@ -262,7 +262,7 @@ fn non_member() -> RawNode {
 }
 
 #[test]
-fn transfer_non_member_never_leads_whatever_it_is_told() {
+fn transfer_non_member_never_becomes_leader() {
     let mut node = non_member();
     step(&mut node, 2, 1, MessageBody::TimeoutNow);
     step(&mut node, 2, 1, vote(true));
@@ -272,7 +272,7 @@ fn transfer_non_member_never_leads_whatever_it_is_told() {
 }
 
 #[test]
-fn transfer_non_member_still_answers_the_leader_of_a_group_that_it_is_to_join() {
+fn transfer_non_member_still_accepts_appends() {
     let mut node = non_member();
     let body = crate::harness::append(position(0, 0), vec![entry(1, 1)], 0);
     step(&mut node, 2, 1, body);
@@ -280,7 +280,7 @@ fn transfer_non_member_still_answers_the_leader_of_a_group_that_it_is_to_join() 
     acknowledge_nothing(&mut node);
 }
 
-/// A peer that does not lead ignores acknowledgements.
+/// Checks that a non-leader ignores acknowledgments.
 fn acknowledge_nothing(node: &mut RawNode) {
     acknowledge(node, &[2, 3]);
     assert_eq!(node.commit(), index(0));

@@ -1,5 +1,5 @@
-//! Check-quorum: a leader without a quorum steps down, and followers that hear from their leader
-//! refuse to vote (thesis, sections 4.2.3 and 6.2).
+//! Check quorum: a leader without a quorum steps down, and followers with an active leader withhold
+//! their votes (thesis, sections 4.2.3 and 6.2).
 
 use raft::{Config, RawNode, ReadError, Restored};
 use types::raft::{ConfState, MessageBody, MessageKind, Preset, ReadId, Role};
@@ -41,7 +41,7 @@ fn follower() -> RawNode {
 }
 
 #[test]
-fn a_leader_without_answers_steps_down_within_two_election_timeouts() {
+fn isolated_leader_steps_down_within_two_timeouts() {
     let mut node = leader();
     for _ in 0..T {
         assert_eq!(node.role(), Role::Leader);
@@ -59,7 +59,7 @@ fn a_leader_without_answers_steps_down_within_two_election_timeouts() {
 }
 
 #[test]
-fn a_leader_that_hears_a_majority_goes_on_leading() {
+fn leader_with_active_majority_stays_leader() {
     let mut node = leader();
     for _ in 0..5 * T {
         step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
@@ -70,7 +70,7 @@ fn a_leader_that_hears_a_majority_goes_on_leading() {
 }
 
 #[test]
-fn any_message_of_a_follower_shows_that_it_is_alive() {
+fn any_response_marks_follower_active() {
     let words = [
         heartbeat_response(0, 0, 0),
         crate::harness::matched(1),
@@ -86,7 +86,7 @@ fn any_message_of_a_follower_shows_that_it_is_alive() {
 }
 
 #[test]
-fn a_learners_answer_does_not_count_for_check_quorum() {
+fn learner_does_not_count_for_check_quorum() {
     let conf_state = ConfState {
         voters: peers(&[1, 2, 3]),
         learners: peers(&[4]),
@@ -107,7 +107,7 @@ fn a_learners_answer_does_not_count_for_check_quorum() {
 }
 
 #[test]
-fn both_halves_of_a_joint_membership_must_be_heard() {
+fn joint_config_needs_both_majorities_active() {
     let conf_state = ConfState {
         voters: peers(&[1, 2, 3]),
         outgoing: peers(&[1, 4, 5]),
@@ -136,7 +136,7 @@ fn both_halves_of_a_joint_membership_must_be_heard() {
 }
 
 #[test]
-fn an_old_leader_that_was_cut_off_steps_down_before_it_comes_back() {
+fn partitioned_leader_steps_down_and_rejects_proposals() {
     let mut network = network(3);
     network.campaign(1);
     network.isolate(1);
@@ -149,7 +149,7 @@ fn an_old_leader_that_was_cut_off_steps_down_before_it_comes_back() {
 }
 
 #[test]
-fn a_vote_request_is_ignored_while_the_leader_is_alive() {
+fn vote_request_is_ignored_while_leader_is_active() {
     let mut node = follower();
     assert!(node.timer().timeout() > T, "it campaigns later than that");
     for waited in 0..T {
@@ -163,7 +163,7 @@ fn a_vote_request_is_ignored_while_the_leader_is_alive() {
 }
 
 #[test]
-fn a_vote_request_of_the_own_term_is_refused_while_the_leader_is_alive() {
+fn same_term_vote_is_rejected_while_leader_is_active() {
     for body in [
         request_vote(position(9, 1)),
         MessageBody::PreVote {
@@ -188,7 +188,7 @@ fn a_vote_request_of_the_own_term_is_refused_while_the_leader_is_alive() {
 }
 
 #[test]
-fn every_message_of_the_leader_renews_its_lease() {
+fn heartbeats_extend_vote_withholding() {
     let mut node = follower();
     for _ in 0..3 {
         node.advance_ticks(T - 1);
@@ -201,7 +201,7 @@ fn every_message_of_the_leader_renews_its_lease() {
 }
 
 #[test]
-fn a_leader_does_not_hear_vote_requests_either() {
+fn leader_ignores_vote_requests() {
     let mut node = leader();
     step(&mut node, 3, 7, request_vote(position(9, 6)));
     assert_eq!(drain(&mut node), []);
@@ -209,7 +209,7 @@ fn a_leader_does_not_hear_vote_requests_either() {
 }
 
 #[test]
-fn a_vote_request_of_a_transferee_is_not_ignored() {
+fn transfer_vote_request_is_not_ignored() {
     let mut node = follower();
     let body = MessageBody::RequestVote {
         last: position(0, 0),
@@ -221,14 +221,14 @@ fn a_vote_request_of_a_transferee_is_not_ignored() {
 }
 
 #[test]
-fn a_peer_without_a_leader_votes_at_once() {
+fn peer_without_leader_votes_immediately() {
     let mut node = node(2, Restored::default());
     step(&mut node, 3, 1, request_vote(position(0, 0)));
     assert_eq!(drain(&mut node), [message(2, 3, 1, vote(true))]);
 }
 
 #[test]
-fn without_check_quorum_a_vote_request_of_a_later_term_is_heard_at_once() {
+fn vote_is_not_withheld_without_check_quorum() {
     let mut node = start(config(2, 3), Restored::default());
     step(&mut node, 1, 1, heartbeat(0));
     drain(&mut node);
@@ -237,7 +237,7 @@ fn without_check_quorum_a_vote_request_of_a_later_term_is_heard_at_once() {
 }
 
 #[test]
-fn a_candidate_takes_over_once_the_others_have_missed_the_leader_for_long_enough() {
+fn candidate_wins_after_leader_times_out() {
     let mut network = network(3);
     network.campaign(1);
     network.campaign(3);
@@ -256,7 +256,7 @@ fn a_candidate_takes_over_once_the_others_have_missed_the_leader_for_long_enough
 }
 
 #[test]
-fn a_candidate_stuck_in_a_higher_term_is_freed_by_its_answer_to_the_leader() {
+fn stuck_higher_term_candidate_can_rejoin() {
     let mut network = network(3);
     network.campaign(1);
     network.isolate(3);
@@ -278,7 +278,7 @@ fn a_candidate_stuck_in_a_higher_term_is_freed_by_its_answer_to_the_leader() {
 }
 
 #[test]
-fn a_single_voter_is_its_own_quorum() {
+fn single_voter_passes_quorum_check() {
     let mut network = network(1);
     network.campaign(1);
     for _ in 0..5 {
@@ -288,7 +288,7 @@ fn a_single_voter_is_its_own_quorum() {
 }
 
 #[test]
-fn a_new_leader_has_a_whole_timeout_to_be_heard() {
+fn new_leader_survives_first_quorum_check() {
     let mut node = node(1, Restored::default());
     elect(&mut node, &[2]);
     node.advance_ticks(T);
@@ -296,7 +296,7 @@ fn a_new_leader_has_a_whole_timeout_to_be_heard() {
 }
 
 #[test]
-fn the_deadline_of_a_leader_covers_its_look_at_the_quorum() {
+fn leader_deadline_includes_quorum_check() {
     let mut node = start(
         Config {
             heartbeat_ticks: 9,
@@ -312,7 +312,7 @@ fn the_deadline_of_a_leader_covers_its_look_at_the_quorum() {
         node.advance_ticks(ticks);
         drain(&mut node);
     }
-    // Heartbeats are due after 9 and 18 ticks, and checks of the quorum after 10 and 20.
+    // Heartbeats are due after 9 and 18 ticks, and quorum checks after 10 and 20.
     assert_eq!(waits, [9, 1, 8, 2]);
 }
 
@@ -320,7 +320,7 @@ mod forget_leader {
     use super::*;
 
     #[test]
-    fn a_peer_that_forgets_its_leader_votes_for_another_at_once() {
+    fn allows_voting_immediately() {
         let mut node = follower();
         node.forget_leader();
         assert_eq!((node.role(), node.leader()), (Role::Follower, None));
@@ -329,7 +329,7 @@ mod forget_leader {
     }
 
     #[test]
-    fn the_same_term_and_vote_go_on() {
+    fn preserves_term_and_vote() {
         let mut node = node(2, restored_with(hard_state(1, 1, 0), &[]));
         step(&mut node, 1, 1, heartbeat(0));
         drain(&mut node);
@@ -340,7 +340,7 @@ mod forget_leader {
     }
 
     #[test]
-    fn it_is_followed_again_once_it_is_heard() {
+    fn heartbeat_restores_leader() {
         let mut node = follower();
         node.forget_leader();
         step(&mut node, 1, 1, heartbeat(0));
@@ -348,7 +348,7 @@ mod forget_leader {
     }
 
     #[test]
-    fn only_followers_forget() {
+    fn has_no_effect_on_leader() {
         let mut node = leader();
         node.forget_leader();
         assert_eq!((node.role(), node.leader()), (Role::Leader, Some(peer(1))));
@@ -356,14 +356,14 @@ mod forget_leader {
     }
 
     #[test]
-    fn a_read_finds_no_leader_then() {
+    fn read_index_fails_with_no_leader() {
         let mut node = follower();
         node.forget_leader();
         assert_eq!(node.read_index(ReadId(1)), Err(ReadError::NoLeader));
     }
 
     #[test]
-    fn a_quorum_that_forgets_can_elect_another_without_waiting() {
+    fn allows_election_without_waiting_for_timeout() {
         let starts = (1..=3).map(|id| (config_as(Preset::Etcd, id, 3), Restored::default()));
         let mut network = Network::of(starts.collect());
         network.campaign(1);

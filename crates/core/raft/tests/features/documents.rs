@@ -1,4 +1,4 @@
-//! The tables in `docs/` name tests. This checks that they exist.
+//! Checks that the tests named in the tables in `docs/` exist.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -34,8 +34,8 @@ fn module_of(root: &Path, file: &Path) -> Vec<String> {
         .collect()
 }
 
-/// The tests in a source file, with their module paths. It relies on rustfmt: a module ends with a
-/// brace that is indented like its first line.
+/// Returns the tests in a source file, with their module paths. Relies on rustfmt formatting: a
+/// module's closing brace has the same indentation as its first line.
 fn tests_of(module: &[String], source: &str) -> Vec<String> {
     let mut inner: Vec<(usize, String)> = Vec::new();
     let mut is_test = false;
@@ -63,8 +63,8 @@ fn tests_of(module: &[String], source: &str) -> Vec<String> {
     tests
 }
 
-/// All tests of this crate. Those in `src` start with `raft::`, the others with the name of their
-/// test target.
+/// Returns all tests in this crate. Paths start with `raft::` for tests in `src`, and with the name
+/// of the test target otherwise.
 fn all_tests() -> BTreeSet<String> {
     let mut tests = BTreeSet::new();
     for (root, prefix) in [("src", &["raft".to_owned()][..]), ("tests", &[])] {
@@ -174,7 +174,7 @@ fn course_rows() -> Vec<Row> {
 }
 
 #[test]
-fn every_raft_test_of_the_course_has_tests_of_its_name() {
+fn every_course_test_has_a_matching_port() {
     let rows = course_rows();
     check(&rows);
     for (project, count) in [("2AA", 24), ("2AB", 26), ("2AC", 2), ("2C", 7), ("3A", 16)] {
@@ -196,7 +196,7 @@ fn every_raft_test_of_the_course_has_tests_of_its_name() {
 }
 
 #[test]
-fn every_course_test_of_ours_is_in_the_table() {
+fn every_ported_course_test_is_documented() {
     let rows = course_rows();
     let named: BTreeSet<&String> = rows.iter().flat_map(|row| &row.tests).collect();
     let all = all_tests();
@@ -209,7 +209,7 @@ fn every_course_test_of_ours_is_in_the_table() {
 }
 
 #[test]
-fn the_tests_that_a_source_holds_are_found_with_their_modules() {
+fn tests_of_returns_module_paths() {
     let source = "#[test]\nfn one() {\n}\n\nfn none() {\n}\n\nmod inner {\n    #[test]\n    \
                   #[should_panic]\n    fn two() {\n    }\n}\n\n#[test]\nfn three() {\n}\n";
     let module = ["features".to_owned()];

@@ -1,4 +1,4 @@
-//! Limits for unanswered appends and for uncommitted entries.
+//! Tests for the limits on in-flight appends and uncommitted entries.
 
 use bytes::Bytes;
 use raft::progress::{Progress, ProgressState};
@@ -66,7 +66,7 @@ fn propose_one_by_one(node: &mut RawNode, count: u64, bytes: usize) -> Vec<Vec<u
 }
 
 #[test]
-fn appends_follow_each_other_without_answers_until_the_window_is_full() {
+fn appends_are_pipelined_until_window_is_full() {
     let mut node = limited(Limits {
         in_flight_bytes: usize::MAX,
         ..SMALL
@@ -78,7 +78,7 @@ fn appends_follow_each_other_without_answers_until_the_window_is_full() {
 }
 
 #[test]
-fn an_answer_makes_room_for_as_much_as_it_acknowledges() {
+fn ack_frees_window_slots() {
     let mut node = limited(Limits {
         in_flight_bytes: usize::MAX,
         ..SMALL
@@ -92,7 +92,7 @@ fn an_answer_makes_room_for_as_much_as_it_acknowledges() {
 }
 
 #[test]
-fn a_window_is_full_by_bytes_too_and_the_last_append_may_pass_it() {
+fn in_flight_bytes_is_a_soft_limit() {
     let mut node = limited(Limits {
         uncommitted_bytes: usize::MAX,
         ..SMALL
@@ -109,7 +109,7 @@ fn a_window_is_full_by_bytes_too_and_the_last_append_may_pass_it() {
 }
 
 #[test]
-fn an_append_holds_no_more_entries_and_bytes_than_it_may() {
+fn append_respects_entry_and_byte_limits() {
     let mut node = limited(Limits {
         in_flight_bytes: usize::MAX,
         ..SMALL
@@ -122,7 +122,7 @@ fn an_append_holds_no_more_entries_and_bytes_than_it_may() {
 }
 
 #[test]
-fn an_entry_that_is_larger_than_an_append_travels_alone() {
+fn oversized_entry_is_sent_alone() {
     let mut node = limited(Limits {
         in_flight_bytes: usize::MAX,
         ..SMALL
@@ -146,14 +146,14 @@ fn heartbeat_response_allows_one_empty_append() {
 }
 
 #[test]
-fn what_may_still_be_on_its_way_is_repeated_more_and_more_rarely() {
+fn retransmissions_back_off_exponentially() {
     let mut probing = start(config(1, 2), Restored::default());
     elect(&mut probing, &[2]);
     drain(&mut probing);
     let mut full = limited(SMALL);
     propose_one_by_one(&mut full, 4, 3);
     for (mut node, last) in [(probing, 0), (full, 1)] {
-        // Over a slow link, heartbeats and their answers overtake appends.
+        // On a slow link, heartbeats and their responses overtake appends.
         let mut repeated_at = Vec::new();
         for nth in 1..40 {
             step(&mut node, 2, 1, heartbeat_response(last, last, 0));
@@ -166,7 +166,7 @@ fn what_may_still_be_on_its_way_is_repeated_more_and_more_rarely() {
 }
 
 #[test]
-fn the_next_repetition_waits_for_as_long_as_an_answer_took_before() {
+fn retransmission_interval_follows_measured_delay() {
     let mut node = limited(SMALL);
     let responses_until_repeated = |node: &mut RawNode, last| {
         propose_one_by_one(node, 1, 1);
@@ -180,7 +180,7 @@ fn the_next_repetition_waits_for_as_long_as_an_answer_took_before() {
     };
     assert_eq!(responses_until_repeated(&mut node, 1), Some(1));
     step(&mut node, 2, 1, matched(2));
-    // This one was repeated, so the answer says nothing about the link.
+    // That append was retransmitted, so its response is not a valid delay sample.
     assert_eq!(responses_until_repeated(&mut node, 2), Some(2));
     step(&mut node, 2, 1, matched(3));
     propose_one_by_one(&mut node, 1, 1);
@@ -189,7 +189,7 @@ fn the_next_repetition_waits_for_as_long_as_an_answer_took_before() {
 }
 
 #[test]
-fn the_refusal_of_that_append_shows_that_the_window_was_lost() {
+fn rejected_empty_append_restarts_probing() {
     let mut node = limited(SMALL);
     propose_one_by_one(&mut node, 3, 3);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
@@ -201,14 +201,14 @@ fn the_refusal_of_that_append_shows_that_the_window_was_lost() {
 }
 
 #[test]
-fn a_heartbeat_response_lets_nothing_pass_that_is_not_needed() {
+fn no_retransmission_when_follower_is_up_to_date() {
     let mut node = limited(SMALL);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
     assert_eq!(drain(&mut node), []);
 }
 
 #[test]
-fn a_heartbeat_response_repeats_nothing_that_left_behind_the_heartbeat() {
+fn appends_sent_after_heartbeat_are_not_retransmitted() {
     let mut node = limited(SMALL);
     node.advance_ticks(1);
     assert_eq!(drain(&mut node), [message(1, 2, 1, heartbeat(1))]);
@@ -223,7 +223,7 @@ fn a_heartbeat_response_repeats_nothing_that_left_behind_the_heartbeat() {
 }
 
 #[test]
-fn a_probed_follower_gets_one_append_until_it_answers() {
+fn probed_follower_gets_one_append_at_a_time() {
     let config = Config {
         limits: SMALL,
         ..config(1, 2)
@@ -240,7 +240,7 @@ fn a_probed_follower_gets_one_append_until_it_answers() {
 }
 
 #[test]
-fn a_probe_is_repeated_without_long_entries() {
+fn retransmitted_probe_omits_large_entries() {
     let mut node = start(config(1, 2), Restored::default());
     elect(&mut node, &[2]);
     drain(&mut node);
@@ -252,7 +252,7 @@ fn a_probe_is_repeated_without_long_entries() {
 }
 
 #[test]
-fn a_full_window_of_one_follower_holds_no_other_up() {
+fn full_window_does_not_block_other_followers() {
     let mut network = Network::with(3, |config| Config {
         limits: Limits {
             uncommitted_bytes: usize::MAX,
@@ -285,7 +285,7 @@ mod uncommitted {
     }
 
     #[test]
-    fn no_more_is_taken_in_than_may_wait_for_its_commit() {
+    fn proposal_over_limit_is_rejected() {
         let mut node = filled();
         let refused = propose(&mut node, 1);
         assert_eq!(
@@ -299,13 +299,13 @@ mod uncommitted {
     }
 
     #[test]
-    fn an_empty_proposal_weighs_nothing() {
+    fn empty_proposal_is_accepted_at_limit() {
         let mut node = filled();
         propose(&mut node, 0).expect("a leader");
     }
 
     #[test]
-    fn a_commit_makes_room() {
+    fn commit_frees_capacity() {
         let mut node = filled();
         drain(&mut node);
         step(&mut node, 2, 1, matched(3));
@@ -315,7 +315,7 @@ mod uncommitted {
     }
 
     #[test]
-    fn a_proposal_of_any_size_is_taken_while_none_waits() {
+    fn any_size_is_accepted_when_nothing_is_uncommitted() {
         let mut node = limited(SMALL);
         propose(&mut node, 1_000).expect("none waits");
         assert!(propose(&mut node, 1).is_err());
@@ -325,7 +325,7 @@ mod uncommitted {
     }
 
     #[test]
-    fn the_changes_of_a_membership_are_taken_all_the_same() {
+    fn conf_change_is_accepted_at_limit() {
         let mut node = filled();
         node.propose_conf_change(&crate::harness::add(3))
             .expect("it is needed most when nothing commits");
@@ -333,7 +333,7 @@ mod uncommitted {
 }
 
 #[test]
-fn payloads_are_shared_from_the_proposal_to_every_peers_committed_entry() {
+fn payloads_are_shared_across_all_peers() {
     let mut network = Network::new(3);
     network.campaign(1);
     let data = Bytes::from(vec![7; 100_000]);

@@ -44,7 +44,8 @@ fn restored_in(conf_state: ConfState) -> Restored {
     }
 }
 
-/// Leader 1 of {1, 2, 3}. Peers 4 and 5 have started, but are not members yet.
+/// Returns a network in which peer 1 leads {1, 2, 3}, and peers 4 and 5 are running but not yet
+/// members.
 fn five_with_three_members() -> Network {
     let mut network = Network::new(3);
     network.add_blank(4);
@@ -61,7 +62,7 @@ mod one_step {
     use super::*;
 
     #[test]
-    fn a_change_takes_effect_when_it_is_applied_not_when_it_is_appended() {
+    fn change_takes_effect_when_applied() {
         let mut node = lone(1, 3, Restored::default());
         settle_in(&mut node, &[2, 3]);
         propose(&mut node, &add(4)).expect("a leader");
@@ -75,7 +76,7 @@ mod one_step {
     }
 
     #[test]
-    fn a_change_commits_by_the_membership_that_it_leaves() {
+    fn change_commits_under_old_membership() {
         let mut node = lone(1, 1, Restored::default());
         settle_in(&mut node, &[]);
         propose(&mut node, &add(2)).expect("a leader");
@@ -89,7 +90,7 @@ mod one_step {
     }
 
     #[test]
-    fn a_blank_peer_joins_and_is_brought_up() {
+    fn empty_peer_joins_and_catches_up() {
         let mut network = five_with_three_members();
         network.propose(1, "before it joined");
         network.change(1, &add(4));
@@ -101,7 +102,7 @@ mod one_step {
     }
 
     #[test]
-    fn at_most_one_change_is_on_its_way() {
+    fn only_one_change_can_be_pending() {
         let mut node = lone(1, 3, Restored::default());
         settle_in(&mut node, &[2, 3]);
         propose(&mut node, &add(4)).expect("a leader");
@@ -120,12 +121,12 @@ mod one_step {
     }
 
     #[test]
-    fn a_new_leader_waits_for_what_its_log_may_hold() {
+    fn new_leader_assumes_a_pending_change() {
         let mut node = lone(1, 3, crate::harness::restored(&[1, 1]));
         elect(&mut node, &[2]);
         drain(&mut node);
-        // The leader does not search its log, so entries 1 and 2 could be membership changes. Entry
-        // 3 is its own empty one.
+        // The leader does not scan its log, so entries 1 and 2 could be membership changes. Entry 3
+        // is its own no-op.
         let pending = Err(ProposeError::ChangePending { index: index(2) });
         assert_eq!(propose(&mut node, &add(4)), pending);
         acknowledge(&mut node, &[2]);
@@ -134,7 +135,7 @@ mod one_step {
     }
 
     #[test]
-    fn a_change_that_the_host_calls_off_has_no_effect_and_the_next_may_follow() {
+    fn change_skipped_by_host_does_not_block_next() {
         let mut node = lone(1, 1, Restored::default());
         settle_in(&mut node, &[]);
         propose(&mut node, &add(2)).expect("a leader");
@@ -148,7 +149,7 @@ mod one_step {
     }
 
     #[test]
-    fn a_change_of_peer_zero_has_no_effect() {
+    fn change_for_peer_zero_is_ignored() {
         let mut node = lone(1, 3, Restored::default());
         for step in [add(0), add_learner(0), remove(0)] {
             let after = node.apply_conf_change(&step).expect("it can follow");
@@ -157,7 +158,7 @@ mod one_step {
     }
 
     #[test]
-    fn a_removed_followers_missing_acknowledgement_holds_nothing_up() {
+    fn removed_follower_does_not_block_commit() {
         let mut network = Network::new(2);
         network.campaign(1);
         // The removal itself still needs peer 2, but later entries do not.
@@ -168,14 +169,14 @@ mod one_step {
     }
 
     #[test]
-    fn only_a_leader_takes_a_change() {
+    fn non_leader_rejects_change() {
         let mut node = lone(1, 3, Restored::default());
         let refused = propose(&mut node, &add(4));
         assert_eq!(refused, Err(ProposeError::NotLeader { leader: None }));
     }
 
     #[test]
-    fn a_leader_that_hands_over_takes_no_change() {
+    fn change_is_rejected_during_transfer() {
         let mut network = Network::new(3);
         network.campaign(1);
         network.isolate(2);
@@ -185,7 +186,7 @@ mod one_step {
     }
 
     #[test]
-    fn a_follower_that_joins_again_is_probed_from_the_start() {
+    fn re_added_follower_catches_up() {
         let mut network = Network::new(3);
         network.campaign(1);
         network.propose(1, "some data");
@@ -200,7 +201,7 @@ mod phases {
     use super::*;
 
     #[test]
-    fn an_explicit_joint_phase_lasts_until_it_is_left() {
+    fn explicit_joint_config_persists_until_left() {
         let mut network = five_with_three_members();
         network.change(1, &swap(Transition::JointExplicit));
         for id in 1..=5 {
@@ -218,7 +219,7 @@ mod phases {
     }
 
     #[test]
-    fn an_implicit_joint_phase_is_left_by_the_leader_itself() {
+    fn implicit_joint_config_is_left_automatically() {
         for transition in [Transition::JointImplicit, Transition::Auto] {
             let mut network = five_with_three_members();
             network.change(1, &swap(transition));
@@ -226,14 +227,14 @@ mod phases {
             for id in [1, 4, 5] {
                 assert_eq!(*network.node(id).conf_state(), left, "peer {id}");
             }
-            // Three entries: the leader's empty one, the change, and the one that leaves the joint
+            // Three entries: the leader's no-op, the change, and the entry that leaves the joint
             // configuration.
             assert_eq!(network.node(1).commit(), index(3));
         }
     }
 
     #[test]
-    fn a_joint_phase_is_not_left_while_leadership_is_on_its_way() {
+    fn auto_leave_is_deferred_during_transfer() {
         let mut network = five_with_three_members();
         network.member(1).applies_later = true;
         network.change(1, &swap(Transition::JointImplicit));
@@ -251,7 +252,7 @@ mod phases {
     }
 
     #[test]
-    fn a_single_step_goes_through_a_joint_phase_only_when_asked_to() {
+    fn single_change_is_joint_only_on_request() {
         for (transition, is_joint) in [
             (Transition::Auto, false),
             (Transition::JointImplicit, true),
@@ -267,7 +268,7 @@ mod phases {
     }
 
     #[test]
-    fn a_commit_needs_both_halves() {
+    fn commit_needs_both_majorities() {
         for (acknowledging, is_committed) in [
             (&[2, 3][..], false),
             (&[4, 5], false),
@@ -285,7 +286,7 @@ mod phases {
     }
 
     #[test]
-    fn an_election_needs_both_halves() {
+    fn election_needs_both_majorities() {
         for (granting, role) in [
             (&[2, 3][..], Role::Candidate),
             (&[4, 5], Role::Candidate),
@@ -303,7 +304,7 @@ mod phases {
     }
 
     #[test]
-    fn an_election_is_lost_when_one_half_refuses() {
+    fn election_is_lost_if_one_voter_set_rejects() {
         let mut node = lone(1, 1, restored_in(joint(&[1, 4, 5], &[1, 2, 3])));
         node.campaign();
         drain(&mut node);
@@ -314,7 +315,7 @@ mod phases {
     }
 
     #[test]
-    fn a_leader_that_counts_in_one_half_only_counts_only_there() {
+    fn outgoing_leader_counts_only_in_outgoing_set() {
         let mut node = lone(1, 1, restored_in(joint(&[4, 5, 6], &[1, 2, 3])));
         settle_in(&mut node, &[2, 3, 4, 5, 6]);
         node.propose("some data".into()).expect("a leader");
@@ -326,7 +327,7 @@ mod phases {
     }
 
     #[test]
-    fn a_demoted_voter_counts_in_the_old_half_and_learns_afterwards() {
+    fn demoted_voter_becomes_learner_after_leaving_joint() {
         let mut node = lone(1, 3, Restored::default());
         let demote = change(Transition::JointExplicit, &[AddLearner(peer(3))]);
         let after = node.apply_conf_change(&demote).expect("it can follow");
@@ -347,7 +348,7 @@ mod phases {
     }
 
     #[test]
-    fn a_promotion_and_a_demotion_swap_two_peers_at_once() {
+    fn promotion_and_demotion_can_be_combined() {
         let mut network = Network::new(3);
         network.add_blank(4);
         network.campaign(1);
@@ -365,11 +366,11 @@ mod phases {
     }
 
     #[test]
-    fn the_next_leader_leaves_a_joint_phase_that_leaves_by_itself() {
+    fn next_leader_completes_auto_leave() {
         let mut network = five_with_three_members();
         network.isolate(5);
-        // The followers learn that the change is committed. Then the leader fails, before they get
-        // the entry that leaves the joint configuration.
+        // The followers see the change committed, but the leader fails before sending the entry
+        // that leaves the joint configuration.
         let node = network.node_mut(1);
         propose(node, &swap(Transition::JointImplicit)).expect("a leader");
         network.member(1).applies_later = true;
@@ -391,7 +392,7 @@ mod phases {
     }
 
     #[test]
-    fn no_change_but_the_leaving_one_follows_in_a_joint_phase() {
+    fn only_leave_joint_is_allowed_while_joint() {
         let mut node = lone(1, 1, restored_in(joint(&[1, 4, 5], &[1, 2, 3])));
         settle_in(&mut node, &[2, 3, 4, 5]);
         let refused = propose(&mut node, &add(6));
@@ -403,7 +404,7 @@ mod phases {
     }
 
     #[test]
-    fn there_is_nothing_to_leave_outside_of_a_joint_phase() {
+    fn leave_joint_is_rejected_when_not_joint() {
         let mut node = lone(1, 3, Restored::default());
         settle_in(&mut node, &[2, 3]);
         let refused = propose(&mut node, &ConfChange::leave_joint());
@@ -415,7 +416,7 @@ mod phases {
     }
 
     #[test]
-    fn a_change_that_leaves_no_voter_is_refused() {
+    fn change_that_removes_all_voters_is_rejected() {
         let mut node = lone(1, 2, Restored::default());
         settle_in(&mut node, &[2]);
         let nobody = change(Transition::Auto, &[Remove(peer(1)), Remove(peer(2))]);
@@ -427,7 +428,7 @@ mod phases {
     }
 
     #[test]
-    fn a_peer_that_restarts_in_a_joint_phase_is_still_in_it() {
+    fn joint_config_survives_restart() {
         let mut network = five_with_three_members();
         network.change(1, &swap(Transition::JointExplicit));
         for id in 1..=5 {
@@ -442,7 +443,7 @@ mod phases {
     }
 
     #[test]
-    fn a_peer_of_the_old_half_alone_is_dropped_when_the_phase_ends() {
+    fn outgoing_only_peers_are_dropped_on_leave() {
         let mut network = five_with_three_members();
         network.change(1, &swap(Transition::JointExplicit));
         assert_eq!(network.node(1).progress().len(), 4);
@@ -466,7 +467,7 @@ mod campaigning {
     }
 
     #[test]
-    fn a_peer_does_not_campaign_before_it_has_applied_a_committed_change() {
+    fn campaign_waits_for_committed_change_to_apply() {
         let mut network = with_an_unapplied_change();
         for _ in 0..5 {
             network.campaign(2);
@@ -480,15 +481,14 @@ mod campaigning {
     }
 
     #[test]
-    fn a_leadership_transfer_waits_for_it_too() {
+    fn transfer_waits_for_committed_change_to_apply() {
         let mut network = with_an_unapplied_change();
         network.inject(1, 2, 1, MessageBody::TimeoutNow);
         assert_eq!(network.node(2).role(), Role::Follower);
         assert_eq!(network.node(1).role(), Role::Leader);
     }
 
-    /// A candidate whose log has a membership change at index 1. It does not know yet that the
-    /// change is committed.
+    /// Returns a candidate with a membership change at index 1 that it has not yet seen committed.
     fn asking_with_a_change_in_its_log(pre_vote: bool) -> RawNode {
         let change = types::raft::Entry {
             kind: EntryKind::ConfChange,
@@ -512,7 +512,7 @@ mod campaigning {
     }
 
     #[test]
-    fn a_pre_candidate_that_learns_of_a_committed_change_applies_it_first() {
+    fn pre_candidate_steps_down_on_committed_change() {
         let mut node = asking_with_a_change_in_its_log(true);
         assert_eq!(node.role(), Role::PreCandidate);
         let no = MessageBody::PreVoteResponse {
@@ -528,7 +528,7 @@ mod campaigning {
     }
 
     #[test]
-    fn a_granted_vote_counts_even_if_it_reports_a_commit() {
+    fn granted_vote_counts_despite_newer_commit() {
         let commit = position(1, 1);
         let granted = true;
         let mut node = asking_with_a_change_in_its_log(true);
@@ -542,7 +542,7 @@ mod campaigning {
     }
 
     #[test]
-    fn a_candidate_that_learns_of_a_committed_change_does_not_win_by_the_old_membership() {
+    fn candidate_cannot_win_with_outdated_membership() {
         let mut node = asking_with_a_change_in_its_log(false);
         let refusal = MessageBody::RequestVoteResponse {
             granted: false,
@@ -560,7 +560,7 @@ mod campaigning {
     }
 
     #[test]
-    fn a_change_that_is_not_committed_does_not_prevent_an_election() {
+    fn uncommitted_change_does_not_block_election() {
         let mut network = Network::new(3);
         network.campaign(1);
         network.isolate(3);
@@ -577,7 +577,7 @@ mod why {
     use super::*;
 
     #[test]
-    fn it_lists_the_voters_with_and_without_an_entry() {
+    fn entry_quorum_lists_voters_by_match_index() {
         let mut node = lone(1, 3, Restored::default());
         settle_in(&mut node, &[2, 3]);
         node.propose("some data".into()).expect("a leader");
@@ -594,7 +594,7 @@ mod why {
     }
 
     #[test]
-    fn it_names_both_halves_of_a_joint_membership() {
+    fn entry_quorum_reports_both_voter_sets() {
         let mut node = lone(1, 1, restored_in(joint(&[1, 4, 5], &[1, 2, 3])));
         settle_in(&mut node, &[2, 3, 4, 5]);
         node.propose("some data".into()).expect("a leader");

@@ -1,4 +1,4 @@
-//! Learners: members without a vote (thesis, section 4.2.1).
+//! Tests for learners, which are non-voting members (thesis, section 4.2.1).
 
 use raft::{RawNode, Restored, TransferError};
 use types::raft::{ConfState, MessageBody, Role};
@@ -19,14 +19,14 @@ fn with_learners(voters: &[u64], learners: &[u64]) -> Restored {
     }
 }
 
-/// Leader 1 of the voters 1 and 2 and the learners 3 and 4.
+/// Returns leader 1 of a group with voters 1 and 2 and learners 3 and 4.
 fn leader() -> RawNode {
     let mut node = lone(1, 1, with_learners(&[1, 2], &[3, 4]));
     settle_in(&mut node, &[2]);
     node
 }
 
-/// The voters 1 and 2, and peer 3, which was added as a learner.
+/// Returns a network with voters 1 and 2, and peer 3 added as a learner.
 fn network() -> Network {
     let mut network = Network::new(2);
     network.add_blank(3);
@@ -36,7 +36,7 @@ fn network() -> Network {
 }
 
 #[test]
-fn a_learner_gets_the_log_and_applies_it() {
+fn learner_receives_and_applies_log() {
     let mut network = network();
     network.propose(1, "some data");
     assert_eq!(network.applied(3), ["some data"]);
@@ -45,7 +45,7 @@ fn a_learner_gets_the_log_and_applies_it() {
 }
 
 #[test]
-fn a_learners_acknowledgement_does_not_count_for_a_commit() {
+fn learner_ack_does_not_count_toward_commit() {
     let mut node = leader();
     node.propose("some data".into()).expect("a leader");
     drain(&mut node);
@@ -56,7 +56,7 @@ fn a_learners_acknowledgement_does_not_count_for_a_commit() {
 }
 
 #[test]
-fn a_single_voter_commits_whatever_its_learners_do() {
+fn single_voter_commits_without_learners() {
     let mut node = lone(1, 1, with_learners(&[1], &[2, 3, 4]));
     settle_in(&mut node, &[]);
     node.propose("some data".into()).expect("a leader");
@@ -65,7 +65,7 @@ fn a_single_voter_commits_whatever_its_learners_do() {
 }
 
 #[test]
-fn a_learner_without_a_leader_never_campaigns() {
+fn learner_never_campaigns() {
     let mut node = lone(3, 1, with_learners(&[1, 2], &[3]));
     for _ in 0..10 {
         node.advance_ticks(20);
@@ -77,7 +77,7 @@ fn a_learner_without_a_leader_never_campaigns() {
 }
 
 #[test]
-fn a_candidate_asks_no_learner_and_counts_none() {
+fn candidate_ignores_learners() {
     let mut node = lone(1, 1, with_learners(&[1, 2, 3], &[4, 5]));
     node.campaign();
     let asked: Vec<_> = drain(&mut node).into_iter().map(|m| m.to).collect();
@@ -90,17 +90,16 @@ fn a_candidate_asks_no_learner_and_counts_none() {
     assert_eq!(node.role(), Role::Leader);
 }
 
-/// The leader may already have promoted it. Then its vote may be needed before it knows of the
-/// change.
+/// The learner may already have been promoted, so its vote may be needed before it sees the change.
 #[test]
-fn a_learner_that_is_asked_votes() {
+fn learner_grants_requested_vote() {
     let mut node = lone(3, 1, with_learners(&[1, 2], &[3]));
     step(&mut node, 2, 2, request_vote(position(0, 0)));
     assert_eq!(drain(&mut node), [message(3, 2, 2, vote(true))]);
 }
 
 #[test]
-fn a_promoted_learner_counts_and_campaigns() {
+fn promoted_learner_counts_and_campaigns() {
     let mut network = network();
     network.change(1, &add(3));
     for id in 1..=3 {
@@ -116,7 +115,7 @@ fn a_promoted_learner_counts_and_campaigns() {
 }
 
 #[test]
-fn a_promotion_counts_what_the_learner_acknowledged_before() {
+fn promotion_counts_earlier_acks() {
     let mut node = leader();
     node.propose("some data".into()).expect("a leader");
     drain(&mut node);
@@ -127,7 +126,7 @@ fn a_promotion_counts_what_the_learner_acknowledged_before() {
 }
 
 #[test]
-fn a_demoted_voter_goes_on_as_a_learner() {
+fn demoted_voter_keeps_replicating_as_learner() {
     let mut network = Network::new(3);
     network.campaign(1);
     network.change(1, &add_learner(3));
@@ -143,7 +142,7 @@ fn a_demoted_voter_goes_on_as_a_learner() {
 }
 
 #[test]
-fn a_learner_leaves_like_a_voter() {
+fn removed_learner_receives_no_messages() {
     let mut network = network();
     network.change(1, &remove(3));
     let before = network.sent.len();
@@ -157,7 +156,7 @@ fn a_learner_leaves_like_a_voter() {
 }
 
 #[test]
-fn leadership_is_not_handed_to_a_learner() {
+fn transfer_to_learner_is_rejected() {
     let mut node = leader();
     let refused = node.transfer_leader(peer(3));
     assert_eq!(refused, Err(TransferError::NotAVoter { to: peer(3) }));
@@ -165,7 +164,7 @@ fn leadership_is_not_handed_to_a_learner() {
 }
 
 #[test]
-fn a_learner_is_brought_up_by_a_snapshot_and_stays_a_learner() {
+fn learner_catches_up_by_snapshot() {
     let mut network = Network::new(2);
     network.campaign(1);
     for _ in 0..10 {
@@ -184,7 +183,7 @@ fn a_learner_is_brought_up_by_a_snapshot_and_stays_a_learner() {
 }
 
 #[test]
-fn a_restarted_learner_is_still_one() {
+fn learner_stays_learner_after_restart() {
     let mut network = network();
     network.crash(3);
     assert_eq!(network.node(3).conf_state().learners, peers(&[3]));
@@ -192,7 +191,7 @@ fn a_restarted_learner_is_still_one() {
 }
 
 #[test]
-fn a_learner_answers_as_far_as_it_holds() {
+fn learner_acknowledges_appends() {
     let mut node = lone(3, 1, with_learners(&[1, 2], &[3]));
     let body = crate::harness::append(position(0, 0), crate::harness::entries(&[1, 1]), 2);
     step(&mut node, 1, 1, body);
@@ -202,7 +201,7 @@ fn a_learner_answers_as_far_as_it_holds() {
 }
 
 #[test]
-fn a_voter_that_became_a_learner_campaigns_no_more() {
+fn demoted_voter_does_not_campaign() {
     let mut node = lone(1, 3, Restored::default());
     node.apply_conf_change(&add_learner(1))
         .expect("it can follow");
@@ -211,7 +210,8 @@ fn a_voter_that_became_a_learner_campaigns_no_more() {
 }
 
 impl Network {
-    /// Lets twice the longest election timeout pass. A learner must not start an election.
+    /// Advances time by twice the maximum election timeout, and checks that the learner does not
+    /// start an election.
     fn time_out_as_learner(&mut self, id: u64) {
         let term = self.node(id).term();
         self.pass(id, 20);
@@ -222,7 +222,7 @@ impl Network {
 }
 
 #[test]
-fn a_learner_is_listed_as_a_follower_without_a_vote() {
+fn learner_progress_is_marked_non_voting() {
     let mut node = lone(1, 1, with_learners(&[1, 2], &[3]));
     elect(&mut node, &[2]);
     let voters: Vec<_> = node

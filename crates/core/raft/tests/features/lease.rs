@@ -1,4 +1,5 @@
-//! Lease reads: while a lease lasts, a read needs no round of heartbeats (thesis, section 6.4.1).
+//! Tests for lease reads, which skip the heartbeat round while the lease is valid (thesis, section
+//! 6.4.1).
 
 use raft::{Config, ConfigError, Lease, RawNode, Restored};
 use types::raft::{MessageBody, ReadId, Role};
@@ -8,7 +9,7 @@ use crate::harness::{
     message, peer, position, read, request_vote, settle_in, snapshot_body, start, step, take, vote,
 };
 
-/// Peers refuse votes for one second. The lease is 5 % shorter, because clocks may drift.
+/// Peers withhold their votes for one second. The lease is 5% shorter to allow for clock drift.
 const LEASE: Lease = Lease {
     duration_us: 950_000,
     refusal_us: 1_000_000,
@@ -21,14 +22,14 @@ fn with_lease(config: Config) -> Config {
     }
 }
 
-/// A peer that started so long ago that it may vote again.
+/// Returns a peer whose startup vote-withholding period has passed.
 fn node(id: u64) -> RawNode {
     let mut node = start(with_lease(config(id, 3)), Restored::default());
     node.set_clock(LEASE.refusal_us);
     node
 }
 
-/// The leader of term 1. It sent its first round of heartbeats at `sent_us`, and got no answer.
+/// Returns the leader of term 1, with an unacknowledged first heartbeat round sent at `sent_us`.
 fn leader_with_a_round_at(sent_us: u64) -> RawNode {
     let mut node = node(1);
     settle_in(&mut node, &[2, 3]);
@@ -51,15 +52,14 @@ fn reads_at(node: &mut RawNode, now_us: u64, id: u64) -> bool {
     !reads.is_empty()
 }
 
-/// Whether the peer answers a vote request of a later term. If it protects a lease, it ignores the
-/// request.
+/// Whether the peer responds to a higher-term vote request. It does not while protecting a lease.
 fn hears_a_candidate(node: &mut RawNode, of: u64) -> bool {
     step(node, 3, of, request_vote(position(9, of - 1)));
     !drain(node).is_empty()
 }
 
 #[test]
-fn a_lease_counts_from_when_the_round_was_sent_not_from_its_answer() {
+fn lease_starts_when_round_is_sent() {
     let mut node = leader_with_a_round_at(5_000_000);
     node.set_clock(5_400_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
@@ -67,7 +67,7 @@ fn a_lease_counts_from_when_the_round_was_sent_not_from_its_answer() {
 }
 
 #[test]
-fn a_read_within_the_lease_needs_no_message() {
+fn read_within_lease_sends_no_messages() {
     let mut node = leader_with_a_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     node.set_clock(5_949_999);
@@ -78,7 +78,7 @@ fn a_read_within_the_lease_needs_no_message() {
 }
 
 #[test]
-fn a_read_at_the_end_of_the_lease_waits_for_a_round() {
+fn read_after_lease_expiry_waits_for_round() {
     let mut node = leader_with_a_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(reads_at(&mut node, 5_949_999, 1));
@@ -89,7 +89,7 @@ fn a_read_at_the_end_of_the_lease_waits_for_a_round() {
 }
 
 #[test]
-fn a_quorum_that_answered_different_rounds_gives_the_lease_of_the_older() {
+fn lease_uses_latest_round_acked_by_quorum() {
     let mut node = start(with_lease(config(1, 5)), Restored::default());
     node.set_clock(LEASE.refusal_us);
     settle_in(&mut node, &[2, 3]);
@@ -107,7 +107,7 @@ fn a_quorum_that_answered_different_rounds_gives_the_lease_of_the_older() {
 }
 
 #[test]
-fn an_answer_that_comes_late_takes_no_lease_back() {
+fn late_response_does_not_shorten_lease() {
     let mut node = leader_with_a_round_at(5_000_000);
     node.set_clock(5_100_000);
     node.advance_ticks(1);
@@ -118,7 +118,7 @@ fn an_answer_that_comes_late_takes_no_lease_back() {
 }
 
 #[test]
-fn a_read_waits_for_the_first_commit_of_the_term_even_within_a_lease() {
+fn lease_read_waits_for_first_commit_in_term() {
     let mut node = node(1);
     elect(&mut node, &[2]);
     node.advance_ticks(1);
@@ -132,7 +132,7 @@ fn a_read_waits_for_the_first_commit_of_the_term_even_within_a_lease() {
 }
 
 #[test]
-fn a_peer_that_hears_its_leader_refuses_votes_for_the_full_time() {
+fn follower_withholds_vote_for_full_period() {
     for word in [
         heartbeat_of(0, 1),
         append(position(0, 0), vec![], 0),
@@ -150,7 +150,7 @@ fn a_peer_that_hears_its_leader_refuses_votes_for_the_full_time() {
 }
 
 #[test]
-fn a_pre_vote_is_refused_as_long_as_a_vote() {
+fn pre_vote_is_withheld_for_same_period() {
     let mut node = node(2);
     node.set_clock(5_000_000);
     step(&mut node, 1, 1, heartbeat_of(0, 1));
@@ -168,7 +168,7 @@ fn a_pre_vote_is_refused_as_long_as_a_vote() {
 }
 
 #[test]
-fn a_heartbeat_of_an_older_term_extends_no_lease() {
+fn stale_heartbeat_does_not_extend_withholding() {
     let mut node = node(2);
     step(&mut node, 1, 4, heartbeat_of(0, 1));
     drain(&mut node);
@@ -180,7 +180,7 @@ fn a_heartbeat_of_an_older_term_extends_no_lease() {
 }
 
 #[test]
-fn a_started_peer_refuses_votes_because_it_may_have_promised_to() {
+fn peer_withholds_vote_after_startup() {
     let mut node = start(
         Config {
             clock_us: 3_000_000,
@@ -195,7 +195,7 @@ fn a_started_peer_refuses_votes_because_it_may_have_promised_to() {
 }
 
 #[test]
-fn a_peer_does_not_campaign_while_it_refuses_votes() {
+fn peer_does_not_campaign_while_withholding_vote() {
     let mut node = node(2);
     node.set_clock(5_000_000);
     step(&mut node, 1, 1, heartbeat_of(0, 1));
@@ -215,7 +215,7 @@ fn a_peer_does_not_campaign_while_it_refuses_votes() {
 }
 
 #[test]
-fn forgetting_the_leader_breaks_no_promise() {
+fn forget_leader_does_not_violate_lease() {
     let mut node = node(2);
     node.set_clock(5_000_000);
     step(&mut node, 1, 1, heartbeat_of(0, 1));
@@ -225,7 +225,7 @@ fn forgetting_the_leader_breaks_no_promise() {
 }
 
 #[test]
-fn a_clock_never_runs_backwards() {
+fn clock_never_moves_backward() {
     let mut node = leader_with_a_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(!reads_at(&mut node, 6_000_000, 1));
@@ -233,7 +233,7 @@ fn a_clock_never_runs_backwards() {
 }
 
 #[test]
-fn a_transfer_gives_the_lease_up_for_the_rest_of_the_term() {
+fn transfer_disables_lease_for_rest_of_term() {
     let mut node = leader_with_a_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(reads_at(&mut node, 5_100_000, 1));
@@ -242,7 +242,7 @@ fn a_transfer_gives_the_lease_up_for_the_rest_of_the_term() {
     assert!(drain(&mut node).contains(&message(1, 2, 1, body)));
     assert_eq!(node.lease_until_us(), None);
     assert!(!reads_at(&mut node, 5_200_000, 2));
-    // The transfer is cancelled, but peer 2 may already have received `TimeoutNow`.
+    // The transfer is canceled, but peer 2 may already have received `TimeoutNow`.
     node.transfer_leader(peer(1)).expect("a voter");
     node.advance_ticks(1);
     drain(&mut node);
@@ -253,7 +253,7 @@ fn a_transfer_gives_the_lease_up_for_the_rest_of_the_term() {
 }
 
 #[test]
-fn a_transfer_that_waits_for_its_target_keeps_the_lease() {
+fn lease_is_kept_while_transferee_catches_up() {
     let mut node = leader_with_a_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     node.propose("3 does not have this".into())
@@ -264,7 +264,7 @@ fn a_transfer_that_waits_for_its_target_keeps_the_lease() {
 }
 
 #[test]
-fn a_transferee_and_its_voters_do_not_wait_for_the_lease() {
+fn transfer_election_bypasses_lease() {
     let mut target = node(2);
     target.set_clock(5_000_000);
     step(&mut target, 1, 1, heartbeat_of(0, 1));
@@ -281,7 +281,7 @@ fn a_transferee_and_its_voters_do_not_wait_for_the_lease() {
 }
 
 #[test]
-fn a_membership_change_ends_the_lease_until_a_new_round_is_answered() {
+fn membership_change_suspends_lease_until_next_round() {
     let mut node = leader_with_a_round_at(5_000_000);
     node.set_clock(5_100_000);
     node.advance_ticks(1);
@@ -302,7 +302,7 @@ fn a_membership_change_ends_the_lease_until_a_new_round_is_answered() {
 }
 
 #[test]
-fn a_leader_that_steps_down_holds_no_lease_and_the_next_term_starts_without() {
+fn lease_does_not_carry_over_to_next_term() {
     let mut node = leader_with_a_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(node.lease_until_us().is_some());
@@ -321,7 +321,7 @@ fn a_leader_that_steps_down_holds_no_lease_and_the_next_term_starts_without() {
 }
 
 #[test]
-fn a_single_voter_leases_itself() {
+fn single_voter_gets_lease_without_responses() {
     let mut node = start(with_lease(config(1, 1)), Restored::default());
     node.set_clock(LEASE.refusal_us);
     settle_in(&mut node, &[]);
@@ -333,12 +333,12 @@ fn a_single_voter_leases_itself() {
 }
 
 #[test]
-fn the_oldest_unanswered_rounds_are_forgotten() {
+fn oldest_unacked_rounds_are_dropped() {
     let mut node = leader_with_a_round_at(5_000_000);
     for round in 2..200 {
         node.set_clock(5_000_000 + round);
         node.advance_ticks(1);
-        // Without answers from a quorum, the leader would step down.
+        // Keep a quorum active so that the leader does not step down.
         step(&mut node, 3, 1, matched(1));
         drain(&mut node);
     }
@@ -349,7 +349,7 @@ fn the_oldest_unanswered_rounds_are_forgotten() {
 }
 
 #[test]
-fn a_leader_with_a_lease_steps_down_without_a_quorum_in_every_dialect() {
+fn lease_enables_quorum_check_in_every_preset() {
     for preset in types::raft::Preset::ALL {
         let mut config = with_lease(crate::harness::config_as(preset, 1, 5));
         config.pre_vote = false;
@@ -357,8 +357,8 @@ fn a_leader_with_a_lease_steps_down_without_a_quorum_in_every_dialect() {
         node.set_clock(LEASE.refusal_us);
         settle_in(&mut node, &[2, 3, 4, 5]);
         for _ in 0..3 * 10 {
-            // Peer 2 alone is no quorum of five. Without this check, the leader's heartbeats would
-            // keep peer 2 from voting for ever.
+            // The leader and peer 2 are not a quorum of five. Without the quorum check, the
+            // leader's heartbeats would keep peer 2 from voting forever.
             step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
             node.advance_ticks(1);
             drain(&mut node);
@@ -368,7 +368,7 @@ fn a_leader_with_a_lease_steps_down_without_a_quorum_in_every_dialect() {
 }
 
 #[test]
-fn a_lease_longer_than_the_refusal_is_refused() {
+fn lease_longer_than_refusal_period_is_rejected() {
     let lease = Lease {
         duration_us: 1_000_001,
         refusal_us: 1_000_000,
@@ -383,10 +383,10 @@ fn a_lease_longer_than_the_refusal_is_refused() {
     assert_eq!(refused.err(), Some(ConfigError::LeaseTooLong { lease }));
 }
 
-/// While the old leader has a lease, no other leader can be elected, no matter which peers try and
-/// how often.
+/// No other leader can be elected while the old leader holds a lease, however often the other peers
+/// campaign.
 #[test]
-fn no_second_leader_is_elected_while_a_lease_holds() {
+fn no_leader_is_elected_during_lease() {
     let mut network = Network::with(3, with_lease);
     let set_all = |network: &mut Network, now_us| {
         for member in network.members.values_mut() {
@@ -413,7 +413,7 @@ fn no_second_leader_is_elected_while_a_lease_holds() {
 }
 
 #[test]
-fn where_heartbeats_are_appends_a_lease_has_rounds_too() {
+fn lease_works_with_heartbeat_as_append() {
     let mut network = Network::with(3, |config| Config {
         heartbeat_as_append: true,
         ..with_lease(config)
@@ -429,7 +429,7 @@ fn where_heartbeats_are_appends_a_lease_has_rounds_too() {
 }
 
 #[test]
-fn the_timeouts_that_a_lease_rests_on_cannot_change() {
+fn timeouts_cannot_change_with_leases_enabled() {
     let mut node = node(1);
     assert_eq!(node.set_timing(10, 1), Ok(()));
     assert_eq!(node.set_timing(20, 1), Err(ConfigError::LeaseHeld));

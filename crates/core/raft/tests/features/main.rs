@@ -1,6 +1,6 @@
-//! Features of the core beyond the basic protocol of the paper.
+//! Tests for extensions to the basic Raft protocol.
 //!
-//! docs/features.md lists every feature with its tests.
+//! `docs/features.md` lists every feature with its tests.
 
 #[path = "../harness/mod.rs"]
 mod harness;

@@ -1,4 +1,4 @@
-//! Committed entries are handed out in pages of limited size. The host may apply them later.
+//! Tests for size-limited pages of committed entries, and for applying them asynchronously.
 
 use bytes::Bytes;
 use raft::{Config, Limits, ProposeError, RawNode, Ready, Restored};
@@ -29,7 +29,7 @@ fn entries_of(sizes: &[usize]) -> Vec<Entry> {
     entries.zip(sizes).map(of).collect()
 }
 
-/// A peer with committed entries of these sizes. It has applied none of them.
+/// Returns a peer with committed but unapplied entries of the given sizes.
 fn with_committed(sizes: &[usize], committed_bytes: usize) -> RawNode {
     let count = sizes.len() as u64;
     let restored = Restored {
@@ -53,20 +53,20 @@ fn indexes(ready: &Ready) -> Vec<u64> {
 }
 
 #[test]
-fn committed_entries_come_in_pages_of_bounded_size_each_once_and_in_order() {
+fn committed_entries_are_paged_in_order() {
     let mut node = with_committed(&[4, 4, 4, 1, 1], 9);
     assert_eq!(pages(&mut node), [vec![1, 2], vec![3, 4, 5]]);
     assert!(!node.has_ready());
 }
 
 #[test]
-fn an_entry_that_is_larger_than_a_page_has_one_for_itself() {
+fn oversized_entry_gets_its_own_page() {
     let mut node = with_committed(&[1, 100, 1], 9);
     assert_eq!(pages(&mut node), [[1], [2], [3]]);
 }
 
 #[test]
-fn the_next_page_does_not_wait_until_the_last_is_applied() {
+fn next_page_does_not_wait_for_apply() {
     let mut node = with_committed(&[9, 9, 9], 9);
     assert_eq!(pages(&mut node).len(), 3);
     assert_eq!(node.applied_index(), index(0));
@@ -77,7 +77,7 @@ fn the_next_page_does_not_wait_until_the_last_is_applied() {
 }
 
 #[test]
-fn a_restarted_peer_applies_from_behind_what_it_applied() {
+fn restart_resumes_after_applied_index() {
     let mut restored = restored_with(hard_state(1, 0, 4), &[1, 1, 1, 1]);
     restored.applied = index(2);
     let mut node = lone(1, 1, restored);
@@ -85,7 +85,7 @@ fn a_restarted_peer_applies_from_behind_what_it_applied() {
 }
 
 #[test]
-fn a_slow_follower_gets_every_entry() {
+fn slow_follower_applies_every_entry() {
     let mut network = Network::with(3, |config| Config {
         limits: Limits {
             committed_bytes: 10,
@@ -108,7 +108,7 @@ mod async_apply {
     use super::*;
 
     #[test]
-    fn the_log_goes_on_while_the_state_machine_is_behind() {
+    fn commits_continue_while_apply_lags() {
         let mut network = Network::new(3);
         network.campaign(1);
         for id in 1..=3 {
@@ -125,7 +125,7 @@ mod async_apply {
     }
 
     #[test]
-    fn several_readys_may_be_applied_together() {
+    fn multiple_readys_can_be_applied_together() {
         let mut node = lone(1, 1, Restored::default());
         settle_in(&mut node, &[]);
         for _ in 0..3 {
@@ -140,7 +140,7 @@ mod async_apply {
     }
 
     #[test]
-    fn nothing_is_applied_that_the_own_disk_does_not_hold() {
+    fn unpersisted_entries_are_not_applied() {
         let mut node = lone(2, 3, Restored::default());
         let entries = crate::harness::entries(&[1, 1]);
         step(&mut node, 1, 1, append(position(0, 0), entries.clone(), 2));
@@ -153,7 +153,7 @@ mod async_apply {
     }
 
     #[test]
-    fn entries_are_handed_out_while_later_ones_are_on_their_way_to_the_disk() {
+    fn persisted_entries_apply_while_later_writes_pend() {
         let mut node = lone(2, 3, Restored::default());
         let entries = crate::harness::entries(&[1, 1]);
         let (first, second) = (entries[..1].to_vec(), entries[1..].to_vec());
@@ -167,7 +167,7 @@ mod async_apply {
     }
 
     #[test]
-    fn the_next_change_waits_for_the_state_machine() {
+    fn next_conf_change_waits_for_apply() {
         let mut network = Network::new(3);
         network.campaign(1);
         network.member(1).applies_later = true;
@@ -181,7 +181,7 @@ mod async_apply {
     }
 
     #[test]
-    fn a_log_that_is_not_applied_is_not_compacted() {
+    fn unapplied_entries_cannot_be_compacted() {
         let mut network = Network::new(3);
         network.campaign(1);
         network.member(1).applies_later = true;
@@ -192,7 +192,7 @@ mod async_apply {
     }
 
     #[test]
-    fn a_read_may_be_confirmed_before_its_index_is_applied() {
+    fn read_can_be_confirmed_before_apply() {
         let mut network = Network::new(3);
         network.campaign(1);
         network.member(1).applies_later = true;
@@ -203,7 +203,7 @@ mod async_apply {
     }
 
     #[test]
-    fn a_peer_whose_state_machine_is_behind_may_lead() {
+    fn peer_with_lagging_apply_can_lead() {
         let mut network = Network::new(3);
         network.campaign(1);
         network.member(2).applies_later = true;
@@ -220,13 +220,13 @@ mod async_apply {
 
     #[test]
     #[should_panic(expected = "cannot be applied")]
-    fn what_was_not_given_out_cannot_be_applied() {
+    fn applied_panics_on_unreturned_index() {
         let mut node = lone(1, 1, Restored::default());
         node.applied(index(1));
     }
 
     #[test]
-    fn a_ready_without_anything_durable_in_it_need_not_be_written() {
+    fn apply_only_ready_needs_no_persist() {
         let mut node = with_committed(&[1], 9);
         let ready = node.ready().expect("an entry to apply");
         assert!(!ready.must_persist());

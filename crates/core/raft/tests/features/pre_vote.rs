@@ -1,5 +1,5 @@
-//! Pre-vote: a peer asks the others if it could win, before it increases its term (thesis, section
-//! 9.6).
+//! Tests for pre-vote, in which a peer checks that it could win before incrementing its term
+//! (thesis, section 9.6).
 
 use raft::{Config, RawNode, Restored};
 use types::raft::{Message, MessageBody, MessageKind, Role};
@@ -31,7 +31,7 @@ fn ask(last: (u64, u64)) -> MessageBody {
     }
 }
 
-/// Delivers a message that must not change the peer's role, term or vote. Returns its answers.
+/// Delivers a message that must not change the peer's role, term or vote. Returns the responses.
 fn unmoved(node: &mut RawNode, from: u64, of: u64, body: MessageBody) -> Vec<Message> {
     let before = (node.role(), node.hard_state(), node.leader());
     step(node, from, of, body);
@@ -40,13 +40,13 @@ fn unmoved(node: &mut RawNode, from: u64, of: u64, body: MessageBody) -> Vec<Mes
 }
 
 #[test]
-fn a_pre_candidate_requests_votes_for_the_next_term_without_entering_it() {
+fn pre_candidate_does_not_increment_term() {
     let mut node = node(1, restored(&[1, 2]));
     node.campaign();
     assert_eq!((node.role(), node.term()), (Role::PreCandidate, term(2)));
     assert_eq!(node.hard_state().vote, None);
     let ready = node.ready().expect("questions");
-    // A pre-vote request promises nothing, so it needs no disk write.
+    // A pre-vote request is not binding, so it needs no disk write.
     assert!(!ready.must_persist());
     assert_eq!(ready.hard_state, None);
     assert_eq!(
@@ -56,9 +56,9 @@ fn a_pre_candidate_requests_votes_for_the_next_term_without_entering_it() {
 }
 
 #[test]
-fn a_granted_pre_vote_is_no_vote_and_carries_the_requested_term() {
+fn granted_pre_vote_is_not_binding() {
     let mut voter = node(1, restored_with(hard_state(4, 3, 0), &[1, 2]));
-    // Two candidates ask about the same term, and both get a positive answer.
+    // Two candidates request a pre-vote for the same term, and both are granted.
     for asker in [2, 3] {
         let answer = unmoved(&mut voter, asker, 7, ask((2, 2)));
         assert_eq!(answer, [message(1, asker, 7, pre_vote(true))]);
@@ -66,14 +66,14 @@ fn a_granted_pre_vote_is_no_vote_and_carries_the_requested_term() {
 }
 
 #[test]
-fn a_pre_vote_is_refused_to_a_shorter_log_without_raising_its_term() {
+fn pre_vote_for_shorter_log_is_rejected() {
     let mut voter = node(1, restored(&[1, 2]));
     let answer = unmoved(&mut voter, 2, 7, ask((1, 2)));
     assert_eq!(answer, [message(1, 2, 6, pre_vote(false))]);
 }
 
 #[test]
-fn a_pre_vote_request_of_an_older_term_is_answered_with_the_newer_one() {
+fn stale_pre_vote_gets_current_term() {
     let mut voter = node(1, restored_with(hard_state(5, 0, 0), &[]));
     let answer = unmoved(&mut voter, 2, 3, ask((9, 2)));
     assert_eq!(answer, [message(1, 2, 5, pre_vote(false))]);
@@ -85,7 +85,7 @@ fn a_pre_vote_request_of_an_older_term_is_answered_with_the_newer_one() {
 }
 
 #[test]
-fn a_pre_vote_for_the_own_term_is_decided_like_a_vote() {
+fn same_term_pre_vote_follows_vote_rules() {
     let mut voter = node(1, restored_with(hard_state(5, 3, 0), &[]));
     let to_another = unmoved(&mut voter, 2, 5, ask((9, 4)));
     assert_eq!(to_another, [message(1, 2, 5, pre_vote(false))]);
@@ -94,7 +94,7 @@ fn a_pre_vote_for_the_own_term_is_decided_like_a_vote() {
 }
 
 #[test]
-fn a_majority_of_pre_votes_starts_the_election() {
+fn pre_vote_majority_starts_election() {
     let mut node = node(1, Restored::default());
     node.campaign();
     drain(&mut node);
@@ -105,12 +105,12 @@ fn a_majority_of_pre_votes_starts_the_election() {
         drain(&mut node),
         [message(1, 2, 1, request.clone()), message(1, 3, 1, request),],
     );
-    // The positive pre-vote is not a vote. Only the candidate's own vote counts so far.
+    // A granted pre-vote is not a vote. Only the candidate's own vote counts so far.
     assert_eq!(node.votes().collect::<Vec<_>>(), [(peer(1), true)]);
 }
 
 #[test]
-fn a_majority_of_refused_pre_votes_makes_a_follower_in_the_same_term() {
+fn pre_vote_loss_reverts_to_follower_in_same_term() {
     let mut node = node(1, restored(&[1]));
     node.campaign();
     drain(&mut node);
@@ -121,7 +121,7 @@ fn a_majority_of_refused_pre_votes_makes_a_follower_in_the_same_term() {
 }
 
 #[test]
-fn a_late_pre_vote_of_an_earlier_round_does_not_count() {
+fn pre_vote_from_earlier_round_does_not_count() {
     let mut node = node(1, restored(&[1]));
     node.campaign();
     drain(&mut node);
@@ -139,7 +139,7 @@ fn a_late_pre_vote_of_an_earlier_round_does_not_count() {
 }
 
 #[test]
-fn a_vote_does_not_count_as_a_pre_vote() {
+fn vote_does_not_count_as_pre_vote() {
     let mut node = node(1, restored(&[1]));
     node.campaign();
     drain(&mut node);
@@ -147,7 +147,7 @@ fn a_vote_does_not_count_as_a_pre_vote() {
 }
 
 #[test]
-fn a_pre_candidate_follows_the_leader_that_it_hears() {
+fn pre_candidate_steps_down_on_leader_message() {
     for body in [heartbeat(0), append(position(0, 0), vec![], 0)] {
         let mut node = node(1, restored(&[1]));
         node.campaign();
@@ -162,7 +162,7 @@ fn a_pre_candidate_follows_the_leader_that_it_hears() {
 }
 
 #[test]
-fn a_pre_candidate_votes_for_another() {
+fn pre_candidate_can_vote_for_another_peer() {
     let mut node = node(1, restored(&[1]));
     node.campaign();
     drain(&mut node);
@@ -172,7 +172,7 @@ fn a_pre_candidate_votes_for_another() {
 }
 
 #[test]
-fn a_single_voter_needs_no_pre_votes() {
+fn single_voter_needs_no_pre_votes() {
     let mut network = Network::with(1, with_pre_vote);
     network.campaign(1);
     assert_eq!(network.node(1).role(), Role::Leader);
@@ -180,7 +180,7 @@ fn a_single_voter_needs_no_pre_votes() {
 }
 
 #[test]
-fn an_isolated_peer_does_not_raise_its_term() {
+fn isolated_peer_does_not_increment_term() {
     let mut network = network();
     network.campaign(1);
     network.isolate(3);
@@ -192,7 +192,7 @@ fn an_isolated_peer_does_not_raise_its_term() {
 }
 
 #[test]
-fn a_peer_that_comes_back_with_a_shorter_log_does_not_depose_the_leader() {
+fn rejoining_peer_with_shorter_log_does_not_disrupt() {
     let mut network = network();
     network.campaign(1);
     network.isolate(3);
@@ -208,10 +208,10 @@ fn a_peer_that_comes_back_with_a_shorter_log_does_not_depose_the_leader() {
     assert_eq!(network.commits(), [2; 3]);
 }
 
-/// Check-quorum protects the leader even from a candidate with an equally long log. The etcd preset
-/// enables both.
+/// Check quorum protects the leader even from a candidate with an equally long log. The etcd preset
+/// enables both features.
 #[test]
-fn a_returning_peer_does_not_depose_the_leader() {
+fn rejoining_peer_does_not_disrupt_with_check_quorum() {
     let mut network = Network::with(3, |config| Config {
         check_quorum: true,
         ..with_pre_vote(config)
@@ -232,7 +232,7 @@ fn a_returning_peer_does_not_depose_the_leader() {
 }
 
 #[test]
-fn two_simultaneous_candidates_split_the_vote_and_the_next_one_wins() {
+fn split_vote_after_pre_vote_resolves_next_term() {
     let mut network = network();
     network.campaign(1);
     network.isolate(1);
@@ -247,8 +247,8 @@ fn two_simultaneous_candidates_split_the_vote_and_the_next_one_wins() {
     assert_eq!(network.node(2).leader(), Some(peer(3)));
 }
 
-/// Peer 3 has raised its term to 4 alone, with a shorter log. The others are in term 1. From now
-/// on, all of them use pre-vote.
+/// Returns a network with pre-vote enabled, in which peer 3 has a shorter log and is in term 4,
+/// while the others are in term 1.
 fn with_a_high_term_on_a_short_log() -> Network {
     let starts = vec![
         (with_pre_vote(config(1, 3)), restored(&[1, 1])),
@@ -262,7 +262,7 @@ fn with_a_high_term_on_a_short_log() -> Network {
 }
 
 #[test]
-fn a_candidate_with_the_better_log_and_the_lower_term_wins_its_second_election() {
+fn lower_term_peer_with_better_log_wins_on_retry() {
     let mut network = with_a_high_term_on_a_short_log();
     network.isolate(1);
     // Peer 2 needs the vote of peer 3. But its pre-vote request is for term 2, and peer 3 is
@@ -281,7 +281,7 @@ fn a_candidate_with_the_better_log_and_the_lower_term_wins_its_second_election()
 }
 
 #[test]
-fn a_pre_candidate_of_a_higher_term_is_freed_by_the_leader_that_it_answers() {
+fn stuck_higher_term_pre_candidate_can_rejoin() {
     let mut network = with_a_high_term_on_a_short_log();
     network.isolate(3);
     network.campaign(1);
@@ -302,7 +302,7 @@ fn a_pre_candidate_of_a_higher_term_is_freed_by_the_leader_that_it_answers() {
 }
 
 #[test]
-fn peers_with_and_without_pre_vote_elect_a_leader_together() {
+fn mixed_pre_vote_group_elects_leader() {
     let mut network = Network::of(vec![
         (with_pre_vote(config(1, 3)), Restored::default()),
         (with_pre_vote(config(2, 3)), Restored::default()),
@@ -317,7 +317,7 @@ fn peers_with_and_without_pre_vote_elect_a_leader_together() {
 }
 
 #[test]
-fn a_transferee_needs_no_pre_votes() {
+fn transferee_skips_pre_vote() {
     let mut node = node(2, Restored::default());
     step(
         &mut node,
@@ -336,7 +336,7 @@ fn a_transferee_needs_no_pre_votes() {
 }
 
 #[test]
-fn a_leader_answers_a_pre_vote_request_and_stays_leader() {
+fn leader_responds_to_pre_vote_without_stepping_down() {
     let mut leader = node(1, Restored::default());
     leader.campaign();
     drain(&mut leader);
@@ -352,7 +352,7 @@ fn a_leader_answers_a_pre_vote_request_and_stays_leader() {
 }
 
 #[test]
-fn a_candidate_that_waits_too_long_asks_again_in_its_term() {
+fn candidate_timeout_restarts_pre_vote() {
     let mut node = node(1, Restored::default());
     node.campaign();
     drain(&mut node);
@@ -368,7 +368,7 @@ fn a_candidate_that_waits_too_long_asks_again_in_its_term() {
 }
 
 #[test]
-fn a_leader_without_pre_vote_is_elected_as_ever() {
+fn election_works_with_pre_vote_disabled() {
     let mut node = start(config(1, 3), Restored::default());
     elect(&mut node, &[2]);
     assert_eq!(node.term(), term(1));

@@ -1,4 +1,4 @@
-//! The three presets of the core.
+//! Tests for the TinyKV, MIT 6.824 and etcd presets.
 
 use bytes::Bytes;
 use raft::{Config, ConfigError, Limits, RawNode, Restored};
@@ -24,7 +24,7 @@ fn to_2(messages: Vec<Message>) -> Vec<MessageBody> {
 }
 
 #[test]
-fn the_presets_differ_in_what_their_sources_do_differently() {
+fn presets_set_expected_options() {
     let of = |preset| {
         let config = config_as(preset, 1, 3);
         assert!(config.lease.is_none(), "{preset:?}");
@@ -42,7 +42,7 @@ fn the_presets_differ_in_what_their_sources_do_differently() {
 }
 
 #[test]
-fn every_preset_elects_commits_and_survives_a_change_of_leaders() {
+fn every_preset_survives_leader_change() {
     for preset in Preset::ALL {
         let mut network = network(preset);
         network.campaign(1);
@@ -65,14 +65,14 @@ mod tinykv {
     use super::*;
 
     #[test]
-    fn a_new_leader_appends_an_empty_entry() {
+    fn new_leader_appends_no_op() {
         let mut node = lone(Preset::TinyKv, restored(&[1]));
         elect(&mut node, &[2]);
         assert_eq!(node.log().entry(index(2)), Some(&no_op(2, 2)));
     }
 
     #[test]
-    fn a_heartbeat_says_nothing_of_the_log() {
+    fn heartbeat_does_not_check_log() {
         let mut node = lone(Preset::TinyKv, Restored::default());
         settle_in(&mut node, &[2]);
         node.advance_ticks(1);
@@ -80,7 +80,7 @@ mod tinykv {
     }
 
     #[test]
-    fn a_heartbeat_to_a_peer_that_acknowledged_nothing_carries_commit_zero() {
+    fn heartbeat_to_unmatched_peer_has_zero_commit() {
         let mut node = lone(Preset::TinyKv, Restored::default());
         settle_in(&mut node, &[3]);
         assert_eq!(node.commit(), index(1));
@@ -89,7 +89,7 @@ mod tinykv {
     }
 
     #[test]
-    fn an_isolated_leader_goes_on_leading() {
+    fn isolated_leader_stays_leader() {
         let mut network = network(Preset::TinyKv);
         network.campaign(1);
         network.isolate(1);
@@ -104,7 +104,7 @@ mod mit6824 {
     use super::*;
 
     #[test]
-    fn a_new_leader_appends_nothing_so_that_the_first_command_has_index_1() {
+    fn first_command_has_index_1() {
         let mut network = network(Preset::Mit6824);
         network.campaign(1);
         assert_eq!(network.node(1).role(), Role::Leader);
@@ -117,7 +117,7 @@ mod mit6824 {
     }
 
     #[test]
-    fn a_new_leader_is_heard_at_once() {
+    fn new_leader_sends_append_immediately() {
         let mut node = lone(Preset::Mit6824, restored(&[1, 1]));
         elect(&mut node, &[2]);
         let sent = to_2(drain(&mut node));
@@ -125,7 +125,7 @@ mod mit6824 {
     }
 
     #[test]
-    fn a_heartbeat_is_an_empty_append_that_checks_the_log() {
+    fn heartbeat_is_empty_append() {
         let mut node = lone(Preset::Mit6824, restored(&[1, 1]));
         elect(&mut node, &[2]);
         drain(&mut node);
@@ -137,7 +137,7 @@ mod mit6824 {
     }
 
     #[test]
-    fn a_heartbeat_finds_a_follower_whose_log_differs_and_repairs_it() {
+    fn heartbeat_detects_and_repairs_log_mismatch() {
         let mut node = lone(Preset::Mit6824, restored(&[1, 1]));
         elect(&mut node, &[3]);
         drain(&mut node);
@@ -149,7 +149,7 @@ mod mit6824 {
     }
 
     #[test]
-    fn heartbeats_alone_bring_up_a_follower_that_was_cut_off() {
+    fn heartbeats_catch_up_partitioned_follower() {
         let mut network = network(Preset::Mit6824);
         network.campaign(1);
         network.isolate(3);
@@ -165,7 +165,7 @@ mod mit6824 {
 
     /// The limits are those of `TestCount2B` and `TestRPCBytes2B`.
     #[test]
-    fn few_calls_elect_a_leader_and_commit_a_dozen_commands_and_none_is_sent_twice() {
+    fn rpc_count_stays_within_course_limits() {
         let mut network = network(Preset::Mit6824);
         let calls = |network: &Network| {
             let sent = network.sent.iter();
@@ -190,7 +190,7 @@ mod mit6824 {
     }
 
     #[test]
-    fn heartbeats_bring_up_a_follower_that_lost_a_full_window_of_appends() {
+    fn heartbeats_recover_lost_append_window() {
         let starts = (1..=3).map(|id| {
             let limits = Limits {
                 in_flight_appends: 2,
@@ -212,7 +212,7 @@ mod mit6824 {
     }
 
     #[test]
-    fn what_an_earlier_leader_left_commits_with_the_next_command() {
+    fn old_term_entries_commit_with_next_command() {
         let mut network = network(Preset::Mit6824);
         network.campaign(1);
         network.ignore(MessageKind::AppendResponse);
@@ -226,7 +226,7 @@ mod mit6824 {
     }
 
     #[test]
-    fn a_heartbeat_to_a_follower_without_its_snapshot_asks_the_host_again() {
+    fn heartbeat_repeats_pending_snapshot_request() {
         let mut network = network(Preset::Mit6824);
         network.campaign(1);
         network.isolate(3);
@@ -246,7 +246,7 @@ mod mit6824 {
     }
 
     #[test]
-    fn compacting_on_while_a_snapshot_is_on_its_way_asks_for_no_second_one() {
+    fn compaction_during_snapshot_requests_no_other() {
         let mut node = lone(Preset::Mit6824, restored(&[1, 1]));
         elect(&mut node, &[2, 3]);
         node.propose("some data".into()).expect("a leader");
@@ -271,7 +271,7 @@ mod etcd {
     use super::*;
 
     #[test]
-    fn a_peer_needs_pre_votes_before_it_increases_its_term() {
+    fn term_increases_only_after_pre_vote() {
         let mut node = lone(Preset::Etcd, Restored::default());
         node.campaign();
         assert_eq!(node.role(), Role::PreCandidate);
@@ -281,7 +281,7 @@ mod etcd {
     }
 
     #[test]
-    fn an_isolated_leader_steps_down() {
+    fn isolated_leader_steps_down() {
         let mut network = network(Preset::Etcd);
         network.campaign(1);
         network.isolate(1);
@@ -292,7 +292,7 @@ mod etcd {
     }
 
     #[test]
-    fn a_new_leader_appends_an_empty_entry() {
+    fn new_leader_commits_no_op() {
         let mut network = network(Preset::Etcd);
         network.campaign(1);
         assert_eq!(network.commits(), [1; 3]);
@@ -301,7 +301,7 @@ mod etcd {
 }
 
 #[test]
-fn limits_that_let_nothing_through_are_refused() {
+fn zero_append_limits_are_rejected() {
     for limits in [
         Limits {
             in_flight_appends: 0,
@@ -324,7 +324,7 @@ fn limits_that_let_nothing_through_are_refused() {
 }
 
 #[test]
-fn limits_of_zero_bytes_still_let_one_entry_at_a_time_through() {
+fn zero_byte_limits_allow_one_entry_at_a_time() {
     let mut network = Network::with(3, |config| Config {
         limits: Limits {
             in_flight_bytes: 0,

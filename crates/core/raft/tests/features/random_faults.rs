@@ -2,8 +2,8 @@
 //! and state machines, crashes, partitions, membership changes, leadership transfers and snapshots.
 //!
 //! The test checks that each term has at most one leader, that all peers apply the same entries,
-//! and that no peer refuses a message of another one. A read must see everything that was committed
-//! before it started. When the faults end, the group must agree again and accept commands.
+//! and that no peer rejects another's message as invalid. A read must see everything committed
+//! before it started. Once the faults end, the group must converge and accept commands.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -21,7 +21,7 @@ const PEERS: u64 = 5;
 const STEPS: u32 = 3_000;
 const TICK_US: u64 = 100_000;
 
-/// The fastest clock runs faster than the slowest by 1/25.
+/// The fastest clock runs 1/25 faster than the slowest.
 const DRIFT: u64 = 25;
 
 struct RandomFaults<O: Instrumentation> {
@@ -30,7 +30,7 @@ struct RandomFaults<O: Instrumentation> {
     /// For each read, the highest commit index of any peer when the read started.
     asked: BTreeMap<u64, u64>,
     answered: usize,
-    /// How many reads of each peer are already checked.
+    /// The number of reads already checked, per peer.
     seen: BTreeMap<u64, usize>,
     now_us: u64,
 }
@@ -51,7 +51,7 @@ impl<O: Instrumentation> RandomFaults<O> {
             };
             let config = Config {
                 limits,
-                // With the other setting, the host would have to destroy a removed leader.
+                // Otherwise the host would have to destroy a removed leader.
                 step_down_on_removal: true,
                 seed: seed.wrapping_mul(31) + id,
                 ..config_as(preset, id, 3)
@@ -84,7 +84,7 @@ impl<O: Instrumentation> RandomFaults<O> {
         after.unwrap_or(any)
     }
 
-    /// One random event.
+    /// Performs one random event.
     fn step(&mut self) {
         let (id, leader) = (self.any_peer(), self.leader());
         match self.below(1_000) {
@@ -111,7 +111,7 @@ impl<O: Instrumentation> RandomFaults<O> {
         self.check_reads();
     }
 
-    /// A process that did not run for up to 24 ticks.
+    /// Simulates a process that was suspended for up to 24 ticks.
     fn lag(&mut self, id: u64) {
         let ticks = u32::try_from(self.below(25)).expect("a few");
         self.tick(id, ticks);
@@ -156,7 +156,7 @@ impl<O: Instrumentation> RandomFaults<O> {
     }
 
     fn propose(&mut self, id: u64) {
-        // Peers that do not lead refuse it.
+        // Non-leaders reject the proposal.
         let _ = self.network.node_mut(id).propose("some data".into());
         self.network.take_readys(id);
     }
@@ -205,8 +205,8 @@ impl<O: Instrumentation> RandomFaults<O> {
         self.network.take_readys(id);
     }
 
-    /// Whether the change leaves at least one voter. A single step could remove the last one, and
-    /// the group would be gone.
+    /// Whether the change leaves at least one voter. A single step could remove the last one, which
+    /// would delete the group.
     fn leaves_a_voter(&self, id: u64, change: &ConfChange) -> bool {
         let voters = self.network.node(id).conf_state().voters.len();
         voters > change.changes.len()
@@ -250,7 +250,7 @@ impl<O: Instrumentation> RandomFaults<O> {
         }
     }
 
-    /// A partition with two random sides.
+    /// Partitions the peers into two random groups.
     fn split(&mut self) {
         let sides = self.below(1 << PEERS);
         let side = |id: u64| sides >> (id - 1) & 1;
@@ -261,7 +261,7 @@ impl<O: Instrumentation> RandomFaults<O> {
         }
     }
 
-    /// The host reports that all of its snapshots were lost, even if they were not.
+    /// Reports all of the peer's in-flight snapshots as lost, whether or not they were.
     fn report(&mut self, id: u64) {
         let node = self.network.node_mut(id);
         let sent: Vec<PeerId> = node
@@ -277,7 +277,8 @@ impl<O: Instrumentation> RandomFaults<O> {
         self.network.take_readys(id);
     }
 
-    /// Ends all faults. Then the group must agree on one leader's log, and accept a command.
+    /// Ends all faults and checks that the group converges on one leader's log and accepts a
+    /// command.
     fn end_faults(&mut self) {
         self.network.heal();
         for id in 1..=PEERS {
@@ -344,7 +345,7 @@ fn describe<O: Instrumentation>(member: &crate::harness::Member<O>) -> String {
     )
 }
 
-/// Totals of several runs: committed entries, answered reads, sent snapshots, terms.
+/// Totals across several runs, used to check that the runs were not trivial.
 #[derive(Debug, Default)]
 struct Totals {
     commits: u64,
@@ -390,17 +391,17 @@ fn check_totals(seen: &Totals) {
 }
 
 #[test]
-fn the_tinykv_preset_is_safe_and_agrees_afterwards() {
+fn tinykv_preset_is_safe_and_converges() {
     check_totals(&run_seeds(0..SEEDS, Preset::TinyKv, |config| config));
 }
 
 #[test]
-fn the_etcd_preset_is_safe_and_agrees_afterwards() {
+fn etcd_preset_is_safe_and_converges() {
     check_totals(&run_seeds(0..SEEDS, Preset::Etcd, |config| config));
 }
 
 #[test]
-fn the_mit6824_preset_is_safe_and_agrees_afterwards() {
+fn mit6824_preset_is_safe_and_converges() {
     check_totals(&run_seeds(0..SEEDS, Preset::Mit6824, |config| config));
 }
 
@@ -417,14 +418,15 @@ fn lease_reads_are_never_stale() {
     check_totals(&run_seeds(SEEDS..2 * SEEDS, Preset::Etcd, with_lease));
 }
 
-/// The same runs must fail if a rule is wrong. Otherwise they would prove nothing.
+/// Checks that the same runs fail when a bug is injected, so that passing is meaningful.
 mod detects {
     use raft::rules::{PersistCheck, Release};
     use raft::{CORRECT, Instrumented, Rules};
 
     use super::*;
 
-    /// `first` is a seed that shows the wrong rule. If it no longer does, others are tried.
+    /// Runs seeds starting at `first`, which is known to expose the bug. Later seeds are a
+    /// fallback.
     fn run_seeds_with(
         first: u64,
         rules: &'static Rules,
@@ -440,7 +442,7 @@ mod detects {
 
     #[test]
     #[should_panic(expected = "is below")]
-    fn a_read_that_is_confirmed_by_an_old_round() {
+    fn read_confirmed_by_old_round() {
         static RULES: Rules = Rules {
             read_waits_for: |round| round,
             ..CORRECT
@@ -450,7 +452,7 @@ mod detects {
 
     #[test]
     #[should_panic(expected = "is below")]
-    fn a_lease_that_never_ends() {
+    fn lease_without_expiry() {
         static RULES: Rules = Rules {
             holds_lease: |check| check.until_us.is_some(),
             ..CORRECT
@@ -466,7 +468,7 @@ mod detects {
 
     #[test]
     #[should_panic]
-    fn promises_that_do_not_wait_for_the_disk() {
+    fn messages_sent_before_persisting() {
         static RULES: Rules = Rules {
             release: |_: &PersistCheck| Release::AtOnce,
             ..CORRECT
@@ -476,7 +478,7 @@ mod detects {
 
     #[test]
     #[should_panic]
-    fn a_learner_that_counts() {
+    fn learner_counted_in_quorum() {
         static RULES: Rules = Rules {
             is_counted: |_| true,
             ..CORRECT
@@ -486,7 +488,7 @@ mod detects {
 
     #[test]
     #[should_panic]
-    fn one_half_that_decides_for_both() {
+    fn joint_quorum_ignoring_outgoing_voters() {
         static RULES: Rules = Rules {
             jointly_reached: |incoming, _| incoming,
             ..CORRECT
@@ -496,7 +498,7 @@ mod detects {
 
     #[test]
     #[should_panic(expected = "no agreement")]
-    fn a_transfer_that_never_ends() {
+    fn transfer_without_timeout() {
         static RULES: Rules = Rules {
             ends_transfer: |_| false,
             ..CORRECT

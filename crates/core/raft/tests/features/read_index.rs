@@ -1,5 +1,5 @@
-//! ReadIndex: a read is served after a quorum has confirmed that the leader still leads (thesis,
-//! section 6.4).
+//! Tests for ReadIndex, which serves a read after a quorum confirms leadership (thesis, section
+//! 6.4).
 
 use raft::{Config, Limits, RawNode, ReadError, Restored};
 use types::raft::{ConfState, MessageBody, MessageKind, Preset, ReadId, Role};
@@ -28,7 +28,7 @@ fn network() -> Network {
 }
 
 #[test]
-fn a_read_waits_for_one_round_of_heartbeats() {
+fn read_waits_for_heartbeat_round() {
     let mut node = leader();
     ask(&mut node, 7);
     let taken = take(&mut node);
@@ -42,13 +42,13 @@ fn a_read_waits_for_one_round_of_heartbeats() {
     );
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert_eq!(take(&mut node).reads, [read(7, 1)]);
-    // The second answer to the same round confirms nothing new.
+    // A second response to the same round confirms nothing new.
     step(&mut node, 3, 1, heartbeat_response(1, 1, 1));
     assert_eq!(take(&mut node).reads, []);
 }
 
 #[test]
-fn heartbeats_carry_no_round_while_no_read_waits() {
+fn heartbeats_have_no_round_without_pending_reads() {
     let mut node = leader();
     ask(&mut node, 7);
     drain(&mut node);
@@ -65,7 +65,7 @@ fn heartbeats_carry_no_round_while_no_read_waits() {
 }
 
 #[test]
-fn a_read_waits_until_an_entry_of_the_leaders_term_is_committed() {
+fn read_waits_for_first_commit_in_term() {
     let mut node = lone(
         1,
         3,
@@ -87,7 +87,7 @@ fn a_read_waits_until_an_entry_of_the_leaders_term_is_committed() {
 }
 
 #[test]
-fn one_round_confirms_every_read_that_came_before_it_left() {
+fn one_round_confirms_all_earlier_reads() {
     let mut node = leader();
     for id in 1..=5 {
         ask(&mut node, id);
@@ -100,7 +100,7 @@ fn one_round_confirms_every_read_that_came_before_it_left() {
 }
 
 #[test]
-fn a_read_is_not_confirmed_by_the_answer_to_a_round_that_left_before_it() {
+fn earlier_round_does_not_confirm_read() {
     let mut node = leader();
     ask(&mut node, 1);
     drain(&mut node);
@@ -114,7 +114,7 @@ fn a_read_is_not_confirmed_by_the_answer_to_a_round_that_left_before_it() {
 }
 
 #[test]
-fn an_answer_to_a_later_round_confirms_all_before_it() {
+fn later_round_confirms_earlier_reads() {
     let mut node = leader();
     for id in 1..=3 {
         ask(&mut node, id);
@@ -125,7 +125,7 @@ fn an_answer_to_a_later_round_confirms_all_before_it() {
 }
 
 #[test]
-fn the_index_is_the_commit_index_at_the_moment_of_asking() {
+fn read_index_is_commit_index_at_request_time() {
     let mut node = leader();
     ask(&mut node, 1);
     drain(&mut node);
@@ -139,7 +139,7 @@ fn the_index_is_the_commit_index_at_the_moment_of_asking() {
 }
 
 #[test]
-fn a_single_voter_confirms_its_reads_by_itself() {
+fn single_voter_confirms_own_reads() {
     let mut network = Network::new(1);
     network.campaign(1);
     network.read(1, 7);
@@ -147,7 +147,7 @@ fn a_single_voter_confirms_its_reads_by_itself() {
 }
 
 #[test]
-fn a_follower_sends_its_read_on_and_is_answered() {
+fn follower_forwards_read_to_leader() {
     let mut network = network();
     network.read(2, 7);
     assert_eq!(network.member(2).reads, [read(7, 2)]);
@@ -155,7 +155,7 @@ fn a_follower_sends_its_read_on_and_is_answered() {
 }
 
 #[test]
-fn a_follower_asks_only_a_leader_that_it_knows() {
+fn follower_read_requires_known_leader() {
     let mut node = lone(2, 3, Restored::default());
     assert_eq!(node.read_index(ReadId(1)), Err(ReadError::NoLeader));
     step(&mut node, 1, 1, heartbeat(0));
@@ -166,7 +166,7 @@ fn a_follower_asks_only_a_leader_that_it_knows() {
 }
 
 #[test]
-fn a_former_leader_does_not_answer_reads_of_others() {
+fn non_leader_ignores_forwarded_read() {
     let mut node = lone(2, 3, Restored::default());
     step(&mut node, 1, 1, heartbeat(0));
     drain(&mut node);
@@ -176,7 +176,7 @@ fn a_former_leader_does_not_answer_reads_of_others() {
 }
 
 #[test]
-fn a_deposed_leader_never_answers() {
+fn deposed_leader_never_confirms_read() {
     let mut network = network();
     network.isolate(1);
     network.read(1, 7);
@@ -191,7 +191,7 @@ fn a_deposed_leader_never_answers() {
 }
 
 #[test]
-fn a_leader_of_a_later_term_does_not_answer_what_it_was_asked_in_an_earlier_one() {
+fn re_elected_leader_drops_reads_from_earlier_term() {
     let mut node = leader();
     ask(&mut node, 7);
     drain(&mut node);
@@ -200,8 +200,8 @@ fn a_leader_of_a_later_term_does_not_answer_what_it_was_asked_in_an_earlier_one(
     drain(&mut node);
     acknowledge(&mut node, &[2, 3]);
     drain(&mut node);
-    // First an answer to a round of the earlier term. Then one of this term, with the same round
-    // number.
+    // First a response to a round from the earlier term, then one from this term with the same
+    // round number.
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     step(&mut node, 3, 3, heartbeat_response(1, 1, 1));
     assert_eq!(take(&mut node).reads, []);
@@ -209,7 +209,7 @@ fn a_leader_of_a_later_term_does_not_answer_what_it_was_asked_in_an_earlier_one(
 }
 
 #[test]
-fn a_lost_round_is_made_up_for_by_the_next_heartbeats() {
+fn lost_round_is_recovered_by_next_heartbeat() {
     let mut network = network();
     network.ignore(MessageKind::Heartbeat);
     network.read(1, 7);
@@ -220,7 +220,7 @@ fn a_lost_round_is_made_up_for_by_the_next_heartbeats() {
 }
 
 #[test]
-fn a_lost_answer_is_made_up_for_by_asking_again() {
+fn retry_recovers_lost_read_response() {
     let mut network = network();
     network.ignore(MessageKind::ReadIndexResponse);
     network.read(2, 7);
@@ -232,7 +232,7 @@ fn a_lost_answer_is_made_up_for_by_asking_again() {
 }
 
 #[test]
-fn a_read_that_arrives_twice_is_answered_twice_with_indexes_that_both_will_do() {
+fn duplicate_read_gets_two_valid_responses() {
     let mut network = network();
     let body = MessageBody::ReadIndex { id: ReadId(7) };
     network.inject(2, 1, 1, body.clone());
@@ -242,7 +242,7 @@ fn a_read_that_arrives_twice_is_answered_twice_with_indexes_that_both_will_do() 
 }
 
 #[test]
-fn no_more_reads_wait_than_the_limit_allows() {
+fn pending_reads_are_limited() {
     let mut node = start(
         Config {
             limits: Limits {
@@ -258,7 +258,7 @@ fn no_more_reads_wait_than_the_limit_allows() {
     ask(&mut node, 2);
     let refused = node.read_index(ReadId(3));
     assert_eq!(refused, Err(ReadError::TooMany { limit: 2 }));
-    // A follower's read is dropped at this limit. The follower asks again.
+    // A forwarded read is dropped at the limit. The follower must retry.
     let body = MessageBody::ReadIndex { id: ReadId(4) };
     step(&mut node, 2, 1, body);
     drain(&mut node);
@@ -281,7 +281,7 @@ fn leader_of(conf_state: ConfState, voters: &[u64]) -> RawNode {
 }
 
 #[test]
-fn the_answer_of_a_learner_confirms_nothing() {
+fn learner_response_does_not_confirm_read() {
     let conf_state = ConfState {
         voters: peers(&[1, 2, 3]),
         learners: peers(&[4, 5]),
@@ -298,7 +298,7 @@ fn the_answer_of_a_learner_confirms_nothing() {
 }
 
 #[test]
-fn both_halves_of_a_joint_membership_confirm_a_read() {
+fn joint_config_read_needs_both_majorities() {
     let conf_state = ConfState {
         voters: peers(&[1, 2, 3]),
         outgoing: peers(&[1, 4, 5]),
@@ -315,7 +315,7 @@ fn both_halves_of_a_joint_membership_confirm_a_read() {
 }
 
 #[test]
-fn a_read_is_confirmed_by_the_smaller_quorum_that_a_change_left() {
+fn shrinking_quorum_confirms_pending_read() {
     let mut network = Network::new(3);
     network.campaign(1);
     network.isolate(2);
@@ -331,7 +331,7 @@ fn a_read_is_confirmed_by_the_smaller_quorum_that_a_change_left() {
 }
 
 #[test]
-fn where_heartbeats_are_appends_a_read_sends_a_round_of_its_own() {
+fn read_sends_round_with_heartbeat_as_append() {
     let starts = (1..=3).map(|id| (config_as(Preset::Mit6824, id, 3), Restored::default()));
     let mut network = Network::of(starts.collect());
     network.campaign(1);
@@ -350,7 +350,7 @@ fn where_heartbeats_are_appends_a_read_sends_a_round_of_its_own() {
 }
 
 #[test]
-fn where_heartbeats_are_appends_a_lost_round_is_made_up_for_by_the_next() {
+fn lost_round_is_resent_with_heartbeat_as_append() {
     let starts = (1..=3).map(|id| (config_as(Preset::Mit6824, id, 3), Restored::default()));
     let mut network = Network::of(starts.collect());
     network.campaign(1);
@@ -363,7 +363,7 @@ fn where_heartbeats_are_appends_a_lost_round_is_made_up_for_by_the_next() {
 }
 
 #[test]
-fn a_vote_does_not_confirm_a_read() {
+fn vote_does_not_confirm_read() {
     let mut node = leader();
     ask(&mut node, 7);
     drain(&mut node);
@@ -373,12 +373,12 @@ fn a_vote_does_not_confirm_a_read() {
 }
 
 #[test]
-fn the_answer_to_a_heartbeat_of_an_earlier_term_confirms_no_round_of_a_later_one() {
+fn stale_heartbeat_response_has_round_zero() {
     let mut follower = lone(2, 3, Restored::default());
     step(&mut follower, 1, 3, heartbeat(0));
     drain(&mut follower);
-    // Peer 1 may be elected again and start its rounds from 1. So the answer to this old heartbeat
-    // must not name round 5.
+    // If peer 1 is re-elected, its rounds restart at 1, so the response to this stale heartbeat
+    // must not carry round 5.
     step(&mut follower, 1, 1, heartbeat_of(0, 5));
     assert_eq!(
         drain(&mut follower),

@@ -13,8 +13,8 @@ use crate::harness::{
 
 const ALL: &[u64] = &[1, 2, 3];
 
-/// Leader 1 of term 2. Its log starts after index 10 and has only its empty entry at 11, which peer
-/// 3 has, too. Peer 2 has no entries and needs a snapshot.
+/// Returns leader 1 of term 2. Its log is compacted up to index 10 and holds only its no-op at 11,
+/// which peer 3 also has. Peer 2 has no entries and needs a snapshot.
 fn leader() -> RawNode {
     let mut node = lone(1, 3, restored_snapshot(position(10, 1), ALL));
     settle_in(&mut node, &[3]);
@@ -32,8 +32,8 @@ fn leader_that_sent() -> RawNode {
     node
 }
 
-/// Leader 1 of three peers. `follower` has missed so many entries, and the leader has compacted
-/// them.
+/// Returns a three-peer network in which `follower` missed `entries` entries that leader 1 has
+/// since compacted.
 fn with_outdated_follower(follower: u64, entries: usize) -> Network {
     let mut network = Network::new(3);
     network.campaign(1);
@@ -66,7 +66,7 @@ mod leading {
     use super::*;
 
     #[test]
-    fn the_host_is_asked_once_for_a_snapshot_of_compacted_entries() {
+    fn snapshot_is_requested_from_host_once() {
         let mut node = leader();
         assert_eq!(take(&mut node).snapshots_wanted, peers(&[2]));
         assert_eq!(state(&node), ProgressState::Snapshot { last: None });
@@ -77,7 +77,7 @@ mod leading {
     }
 
     #[test]
-    fn a_host_that_is_not_ready_is_asked_again_when_the_follower_is_heard() {
+    fn snapshot_request_repeats_on_heartbeat_response() {
         let mut node = leader();
         drain(&mut node);
         node.advance_ticks(1);
@@ -87,7 +87,7 @@ mod leading {
     }
 
     #[test]
-    fn heartbeats_go_on_while_a_snapshot_is_on_its_way_and_appends_do_not() {
+    fn only_heartbeats_are_sent_during_snapshot() {
         let mut node = leader_that_sent();
         node.propose("some data".into()).expect("a leader");
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
@@ -101,7 +101,7 @@ mod leading {
     }
 
     #[test]
-    fn an_acknowledged_snapshot_is_followed_by_what_lies_behind_it() {
+    fn appends_resume_after_snapshot_ack() {
         let mut node = leader_that_sent();
         step(&mut node, 2, 2, matched(10));
         let body = append(position(10, 1), vec![no_op(11, 2)], 11);
@@ -110,7 +110,7 @@ mod leading {
     }
 
     #[test]
-    fn an_acknowledged_snapshot_that_is_older_than_the_one_sent_last_will_do() {
+    fn ack_of_older_snapshot_resumes_appends() {
         let mut node = leader_that_sent();
         node.report_snapshot(peer(2), false);
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
@@ -125,7 +125,7 @@ mod leading {
     }
 
     #[test]
-    fn an_acknowledgement_below_the_snapshot_does_not_end_it() {
+    fn ack_below_snapshot_keeps_snapshot_state() {
         let mut node = leader_that_sent();
         step(&mut node, 2, 2, matched(4));
         let last = Some(index(10));
@@ -133,7 +133,7 @@ mod leading {
     }
 
     #[test]
-    fn a_reported_failure_leads_to_another_snapshot_once_the_follower_is_heard() {
+    fn failed_snapshot_is_retried_after_heartbeat() {
         let mut node = leader_that_sent();
         node.report_snapshot(peer(2), false);
         let taken = take(&mut node);
@@ -146,7 +146,7 @@ mod leading {
     }
 
     #[test]
-    fn a_reported_arrival_is_followed_by_a_probe_behind_it_once_the_follower_is_heard() {
+    fn delivered_snapshot_is_followed_by_probe() {
         let mut node = leader_that_sent();
         node.report_snapshot(peer(2), true);
         assert_eq!(drain(&mut node), []);
@@ -157,7 +157,7 @@ mod leading {
     }
 
     #[test]
-    fn the_host_is_asked_again_after_it_could_make_no_snapshot() {
+    fn snapshot_is_requested_again_after_host_failure() {
         let mut node = leader();
         drain(&mut node);
         node.report_snapshot(peer(2), false);
@@ -166,7 +166,7 @@ mod leading {
     }
 
     #[test]
-    fn a_report_about_a_follower_without_a_snapshot_has_no_effect() {
+    fn report_without_pending_snapshot_is_ignored() {
         let mut node = leader();
         drain(&mut node);
         let before: Vec<_> = node.progress().cloned().collect();
@@ -178,7 +178,7 @@ mod leading {
     }
 
     #[test]
-    fn only_a_wanted_snapshot_is_sent() {
+    fn unrequested_snapshot_is_rejected() {
         let mut node = leader();
         drain(&mut node);
         let at_10 = || snapshot(position(10, 1), ALL);
@@ -193,7 +193,7 @@ mod leading {
     }
 
     #[test]
-    fn a_snapshot_that_the_log_cannot_go_on_behind_is_refused() {
+    fn snapshot_older_than_log_is_rejected() {
         let mut node = leader();
         drain(&mut node);
         let last = position(9, 1);
@@ -203,7 +203,7 @@ mod leading {
     }
 
     #[test]
-    fn a_snapshot_of_another_log_or_of_what_is_not_applied_is_refused() {
+    fn mismatched_or_unapplied_snapshot_is_rejected() {
         let mut node = leader();
         drain(&mut node);
         node.propose("not committed".into()).expect("a leader");
@@ -217,7 +217,7 @@ mod leading {
     }
 
     #[test]
-    fn a_leader_that_steps_down_sends_no_snapshot() {
+    fn deposed_leader_sends_no_snapshot() {
         let mut node = leader();
         drain(&mut node);
         step(&mut node, 3, 3, crate::harness::heartbeat(0));
@@ -226,7 +226,7 @@ mod leading {
     }
 
     #[test]
-    fn a_log_is_compacted_as_far_as_it_is_applied_and_no_further() {
+    fn compaction_is_limited_to_applied_index() {
         let mut node = lone(1, 3, Restored::default());
         elect(&mut node, &[2]);
         for _ in 0..3 {
@@ -248,7 +248,7 @@ mod leading {
     }
 
     #[test]
-    fn compacting_again_to_an_earlier_index_changes_nothing() {
+    fn compacting_to_earlier_index_is_a_no_op() {
         let mut node = leader();
         drain(&mut node);
         node.compact(index(11)).expect("it is applied");
@@ -257,7 +257,7 @@ mod leading {
     }
 
     #[test]
-    fn entries_that_a_follower_still_needs_may_go_and_it_gets_a_snapshot() {
+    fn lagging_follower_gets_snapshot_after_compaction() {
         let mut network = with_outdated_follower(2, 10);
         network.send_heartbeats(1);
         network.propose(1, "behind it");
@@ -268,7 +268,7 @@ mod leading {
     }
 
     #[test]
-    fn a_log_that_is_compacted_while_a_snapshot_is_on_its_way_needs_another() {
+    fn compaction_past_sent_snapshot_requires_another() {
         let mut node = leader_that_sent();
         node.compact(index(11)).expect("it is applied");
         step(&mut node, 2, 2, matched(10));
@@ -284,7 +284,7 @@ mod leading {
     }
 }
 
-/// Snapshots for followers that do not need one.
+/// Tests for forced snapshots.
 mod by_hand {
     use super::*;
 
@@ -298,7 +298,7 @@ mod by_hand {
     }
 
     #[test]
-    fn a_follower_that_lacks_nothing_gets_a_snapshot_and_loses_its_log_by_it() {
+    fn forced_snapshot_replaces_up_to_date_log() {
         let mut network = level(3);
         network.node_mut(1).want_snapshot(peer(2));
         network.send_heartbeats(1);
@@ -311,7 +311,7 @@ mod by_hand {
     }
 
     #[test]
-    fn what_is_on_its_way_to_the_follower_does_not_call_it_off() {
+    fn in_flight_append_does_not_cancel_forced_snapshot() {
         let mut node = lone(1, 3, Restored::default());
         settle_in(&mut node, &[2, 3]);
         node.propose("on its way".into()).expect("a leader");
@@ -326,7 +326,7 @@ mod by_hand {
     }
 
     #[test]
-    fn a_group_that_can_commit_nothing_without_the_follower_goes_on_with_entries() {
+    fn forced_snapshot_times_out_without_quorum() {
         let mut network = level(2);
         network.node_mut(1).want_snapshot(peer(2));
         network.propose(1, "more data");
@@ -339,7 +339,7 @@ mod by_hand {
     }
 
     #[test]
-    fn answers_to_the_rounds_of_many_reads_do_not_end_a_forced_snapshot() {
+    fn read_rounds_do_not_expire_forced_snapshot() {
         let mut node = lone(1, 3, Restored::default());
         settle_in(&mut node, &[2, 3]);
         node.want_snapshot(peer(2));
@@ -354,7 +354,7 @@ mod following {
     use super::*;
 
     #[test]
-    fn a_snapshot_takes_the_place_of_log_and_membership() {
+    fn snapshot_replaces_log_and_membership() {
         let mut node = follower(&[1, 1, 1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), &[1, 2, 4]));
         assert_eq!(node.log().truncated(), position(10, 1));
@@ -364,7 +364,7 @@ mod following {
     }
 
     #[test]
-    fn its_acceptance_waits_for_the_disk() {
+    fn snapshot_ack_waits_for_persistence() {
         let mut node = follower(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
         let ready = ready(&mut node);
@@ -380,7 +380,7 @@ mod following {
     }
 
     #[test]
-    fn nothing_behind_it_is_promised_or_applied_before_it_is_durable() {
+    fn later_entries_wait_for_snapshot_persistence() {
         let mut node = follower(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
         let first = ready(&mut node);
@@ -402,7 +402,7 @@ mod following {
     }
 
     #[test]
-    fn one_write_may_hold_a_snapshot_and_entries_behind_it() {
+    fn one_ready_can_hold_snapshot_and_entries() {
         let mut node = follower(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
         let body = append(position(10, 1), vec![entry(11, 2)], 11);
@@ -418,7 +418,7 @@ mod following {
     }
 
     #[test]
-    fn a_snapshot_that_is_not_ahead_of_the_commit_index_is_stale() {
+    fn snapshot_at_or_below_commit_is_ignored() {
         for last in [position(1, 1), position(3, 1)] {
             let mut node = follower(&[1, 1, 1], 3);
             step(&mut node, 1, 2, snapshot_body(last, &[1, 2]));
@@ -431,7 +431,7 @@ mod following {
     }
 
     #[test]
-    fn a_snapshot_that_the_log_already_holds_only_commits() {
+    fn snapshot_matching_log_only_advances_commit() {
         let mut node = follower(&[1, 1, 1, 1], 1);
         step(&mut node, 1, 2, snapshot_body(position(3, 1), ALL));
         let ready = ready(&mut node);
@@ -442,7 +442,7 @@ mod following {
     }
 
     #[test]
-    fn a_fast_forward_too_is_acknowledged_only_once_the_log_is_durable() {
+    fn fast_forward_ack_waits_for_persistence() {
         let mut node = follower(&[], 0);
         let entries = crate::harness::entries(&[1, 1, 1]);
         step(&mut node, 1, 2, append(position(0, 0), entries, 0));
@@ -460,7 +460,7 @@ mod following {
     }
 
     #[test]
-    fn entries_that_conflict_are_dropped_with_the_rest() {
+    fn snapshot_discards_conflicting_entries() {
         let mut node = follower(&[1, 1, 1, 2, 2], 2);
         step(&mut node, 1, 3, snapshot_body(position(4, 3), ALL));
         assert_eq!(log_terms(&node), []);
@@ -468,7 +468,7 @@ mod following {
     }
 
     #[test]
-    fn a_snapshot_of_an_older_term_is_answered_with_the_newer_one() {
+    fn stale_term_snapshot_gets_current_term() {
         let mut node = lone(2, 3, restored_with(hard_state(5, 0, 0), &[]));
         step(&mut node, 1, 4, snapshot_body(position(10, 4), ALL));
         assert_eq!(node.log().last_index(), index(0));
@@ -477,7 +477,7 @@ mod following {
     }
 
     #[test]
-    fn a_snapshot_of_a_group_without_this_peer_is_refused_and_changes_nothing() {
+    fn snapshot_without_local_peer_is_rejected() {
         let mut node = follower(&[1], 1);
         let before = node.hard_state();
         let last = position(10, 7);
@@ -489,7 +489,7 @@ mod following {
     }
 
     #[test]
-    fn a_snapshot_with_an_impossible_membership_is_refused() {
+    fn snapshot_with_invalid_membership_is_rejected() {
         let mut node = follower(&[1], 1);
         let mut body = snapshot(position(10, 1), &[1, 2, 3]);
         body.conf_state.learners = peers(&[2]);
@@ -502,7 +502,7 @@ mod following {
     }
 
     #[test]
-    fn a_joint_membership_comes_with_a_snapshot_as_it_is() {
+    fn snapshot_restores_joint_config() {
         let joint = ConfState {
             voters: peers(&[1, 2]),
             outgoing: peers(&[1, 3]),
@@ -522,7 +522,7 @@ mod following {
     }
 
     #[test]
-    fn a_change_from_before_a_snapshot_does_not_touch_the_membership_that_came_with_it() {
+    fn change_older_than_snapshot_is_ignored() {
         let mut node = follower(&[1], 1);
         let change = crate::harness::remove(3);
         let entry = types::raft::Entry {
@@ -543,7 +543,7 @@ mod following {
     }
 
     #[test]
-    fn a_peer_does_not_campaign_before_it_has_applied_a_received_snapshot() {
+    fn campaign_waits_for_snapshot_to_apply() {
         let mut node = follower(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
         let ready = ready(&mut node);
@@ -558,7 +558,7 @@ mod following {
     }
 
     #[test]
-    fn a_newer_snapshot_takes_the_place_of_one_that_is_not_written_yet() {
+    fn newer_snapshot_supersedes_unwritten_one() {
         let mut node = follower(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
         let first = ready(&mut node);
@@ -578,14 +578,14 @@ mod following {
     }
 
     #[test]
-    fn a_snapshot_that_comes_twice_is_written_once() {
+    fn duplicate_snapshot_is_written_once() {
         let mut node = follower(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
         let first = ready(&mut node);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
         let second = ready(&mut node);
         assert_eq!(second.snapshot, None);
-        // The acknowledgement still waits for the first write.
+        // The acknowledgment still waits for the first write.
         assert_eq!(second.messages, []);
         assert_eq!(second.messages_after_persist.len(), 1);
         node.persisted(first.number);
@@ -593,7 +593,7 @@ mod following {
     }
 
     #[test]
-    fn an_append_that_was_overtaken_by_a_snapshot_is_acknowledged_up_to_the_commit_index() {
+    fn append_older_than_snapshot_acks_commit_index() {
         let mut node = follower(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
         drain(&mut node);
@@ -604,14 +604,14 @@ mod following {
     }
 
     #[test]
-    fn an_append_across_the_end_of_a_snapshot_leaves_what_lies_behind_it() {
+    fn append_spanning_snapshot_acks_only_snapshot() {
         let mut node = follower(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(3, 1), ALL));
         drain(&mut node);
         let sent = vec![entry(3, 1), entry(4, 2)];
         step(&mut node, 1, 2, append(position(2, 1), sent, 4));
-        // The entries up to the snapshot's end were compacted here. So the follower acknowledges
-        // only those, and the leader sends entry 4 again.
+        // Entries up to the snapshot's last index are compacted, so the follower acknowledges only
+        // those, and the leader resends entry 4.
         assert_eq!(drain(&mut node), [message(2, 1, 2, matched(3))]);
         step(
             &mut node,
@@ -624,7 +624,7 @@ mod following {
     }
 
     #[test]
-    fn entries_are_written_anew_behind_a_snapshot_that_cut_them() {
+    fn entries_are_rewritten_after_snapshot() {
         let mut node = follower(&[1], 1);
         let conflicting = vec![entry(2, 2), entry(3, 2)];
         step(&mut node, 1, 2, append(position(1, 1), conflicting, 0));
@@ -658,7 +658,7 @@ mod restarting {
     }
 
     #[test]
-    fn a_peer_starts_from_its_snapshot_and_goes_on_behind_it() {
+    fn peer_restarts_from_snapshot() {
         let mut network = restored_by_snapshot();
         network.crash(3);
         let node = network.node(3);
@@ -672,14 +672,14 @@ mod restarting {
     }
 
     #[test]
-    fn its_first_ready_holds_no_snapshot() {
+    fn restart_does_not_return_snapshot_in_ready() {
         let mut node = start(config(1, 3), restored_snapshot(position(6, 1), ALL));
         assert!(!node.has_ready());
         assert_eq!(node.ready(), None);
     }
 
     #[test]
-    fn a_snapshot_that_was_not_written_was_not_promised_and_comes_again() {
+    fn snapshot_lost_in_crash_is_resent() {
         let mut network = with_outdated_follower(3, 5);
         network.member(3).is_slow = true;
         network.send_heartbeats(1);
@@ -694,7 +694,7 @@ mod restarting {
     }
 
     #[test]
-    fn a_leader_restarts_with_its_compacted_log() {
+    fn leader_restarts_with_compacted_log() {
         let mut network = restored_by_snapshot();
         network.crash(1);
         assert_eq!(network.node(1).log().truncated(), position(6, 1));
@@ -704,9 +704,9 @@ mod restarting {
     }
 }
 
-/// The order of steps that a host must follow between a snapshot and the entries after it.
+/// Shows the order in which a host must apply a snapshot and the entries that follow it.
 #[test]
-fn a_state_machine_that_is_behind_its_snapshot_applies_nothing_before_it() {
+fn snapshot_is_applied_before_later_entries() {
     let mut node = follower(&[1, 1], 2);
     step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
     let body = append(position(10, 1), vec![entry(11, 2)], 11);

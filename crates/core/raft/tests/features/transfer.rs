@@ -31,7 +31,7 @@ fn asks(target: u64) -> types::raft::Message {
 }
 
 #[test]
-fn a_target_that_has_the_whole_log_is_asked_to_campaign_at_once() {
+fn up_to_date_target_gets_timeout_now_immediately() {
     let mut node = leader();
     to(&mut node, 2);
     assert!(drain(&mut node).contains(&asks(2)));
@@ -40,7 +40,7 @@ fn a_target_that_has_the_whole_log_is_asked_to_campaign_at_once() {
 }
 
 #[test]
-fn a_target_that_lacks_entries_is_brought_up_first() {
+fn lagging_target_catches_up_first() {
     let mut node = leader();
     node.propose("some data".into()).expect("a leader");
     drain(&mut node);
@@ -48,14 +48,14 @@ fn a_target_that_lacks_entries_is_brought_up_first() {
     assert!(!drain(&mut node).contains(&asks(2)));
     step(&mut node, 2, 1, matched(2));
     assert!(drain(&mut node).contains(&asks(2)));
-    // `TimeoutNow` is sent only once, even if further acknowledgements arrive.
+    // `TimeoutNow` is sent only once, even if more acknowledgments arrive.
     step(&mut node, 2, 1, matched(2));
     step(&mut node, 3, 1, matched(2));
     assert!(!drain(&mut node).contains(&asks(2)));
 }
 
 #[test]
-fn the_target_hears_of_every_commit_before_it_is_asked_to_campaign() {
+fn commit_index_is_sent_before_timeout_now() {
     let mut node = leader();
     node.propose("some data".into()).expect("a leader");
     drain(&mut node);
@@ -69,7 +69,7 @@ fn the_target_hears_of_every_commit_before_it_is_asked_to_campaign() {
 }
 
 #[test]
-fn a_target_that_has_a_membership_to_apply_takes_over_as_soon_as_it_did() {
+fn target_campaigns_after_applying_conf_change() {
     let mut network = network();
     network.member(2).applies_later = true;
     network.change(1, &remove(3));
@@ -82,7 +82,7 @@ fn a_target_that_has_a_membership_to_apply_takes_over_as_soon_as_it_did() {
 }
 
 #[test]
-fn a_target_that_hears_of_a_later_term_meanwhile_takes_over_no_more() {
+fn higher_term_cancels_deferred_campaign() {
     let mut network = network();
     network.member(2).applies_later = true;
     network.change(1, &remove(3));
@@ -94,7 +94,7 @@ fn a_target_that_hears_of_a_later_term_meanwhile_takes_over_no_more() {
 }
 
 #[test]
-fn nothing_is_proposed_while_leadership_is_on_its_way() {
+fn proposals_are_rejected_during_transfer() {
     let mut node = leader();
     to(&mut node, 2);
     let refused = node.propose("some data".into());
@@ -103,7 +103,7 @@ fn nothing_is_proposed_while_leadership_is_on_its_way() {
 }
 
 #[test]
-fn a_transfer_is_called_off_after_one_election_timeout() {
+fn transfer_aborts_after_election_timeout() {
     let mut network = network();
     network.isolate(2);
     network.transfer(1, 2);
@@ -118,7 +118,7 @@ fn a_transfer_is_called_off_after_one_election_timeout() {
 }
 
 #[test]
-fn a_transfer_that_is_called_off_leaves_the_check_of_the_quorum_as_it_was() {
+fn aborted_transfer_does_not_affect_check_quorum() {
     let mut network = Network::with(3, |config| Config {
         check_quorum: true,
         ..config
@@ -134,7 +134,7 @@ fn a_transfer_that_is_called_off_leaves_the_check_of_the_quorum_as_it_was() {
 }
 
 #[test]
-fn asking_again_for_the_same_target_does_not_give_it_more_time() {
+fn repeated_request_does_not_extend_deadline() {
     let mut node = leader();
     to(&mut node, 2);
     node.advance_ticks(T - 1);
@@ -144,7 +144,7 @@ fn asking_again_for_the_same_target_does_not_give_it_more_time() {
 }
 
 #[test]
-fn another_target_takes_the_place_of_the_first_and_has_its_own_time() {
+fn new_target_replaces_transfer_and_resets_deadline() {
     let mut node = leader();
     to(&mut node, 2);
     node.advance_ticks(T - 1);
@@ -158,7 +158,7 @@ fn another_target_takes_the_place_of_the_first_and_has_its_own_time() {
 }
 
 #[test]
-fn naming_the_leader_itself_calls_a_transfer_off() {
+fn transfer_to_self_cancels_transfer() {
     let mut node = leader();
     to(&mut node, 2);
     to(&mut node, 1);
@@ -167,7 +167,7 @@ fn naming_the_leader_itself_calls_a_transfer_off() {
 }
 
 #[test]
-fn a_target_that_is_removed_ends_the_transfer() {
+fn removing_target_aborts_transfer() {
     let mut node = leader();
     node.propose("2 does not have this".into())
         .expect("a leader");
@@ -178,7 +178,7 @@ fn a_target_that_is_removed_ends_the_transfer() {
 }
 
 #[test]
-fn the_end_of_a_transfer_is_reported_with_its_reason() {
+fn transfer_end_is_reported_with_reason() {
     use types::raft::RaftFact::TransferEnded;
     type Act = fn(&mut RawNode<Instrumented>);
     let ends: [(Act, TransferEnd); 4] = [
@@ -207,7 +207,7 @@ fn the_end_of_a_transfer_is_reported_with_its_reason() {
 }
 
 #[test]
-fn a_follower_forwards_a_transfer_to_its_leader() {
+fn follower_forwards_transfer_to_leader() {
     let mut node = lone(3, 3, Restored::default());
     let nobody = node.transfer_leader(peer(2));
     assert_eq!(nobody, Err(TransferError::NoLeader));
@@ -224,7 +224,7 @@ fn a_follower_forwards_a_transfer_to_its_leader() {
 }
 
 #[test]
-fn a_slow_follower_takes_over_after_a_snapshot() {
+fn slow_follower_takes_over_after_snapshot() {
     let mut network = network();
     network.isolate(3);
     for _ in 0..20 {
@@ -240,7 +240,7 @@ fn a_slow_follower_takes_over_after_a_snapshot() {
 }
 
 #[test]
-fn a_lost_timeout_now_is_not_repeated_and_the_leader_continues_after_the_timeout() {
+fn lost_timeout_now_is_not_resent() {
     let mut network = network();
     network.ignore(MessageKind::TimeoutNow);
     network.transfer(1, 2);
@@ -255,7 +255,7 @@ fn a_lost_timeout_now_is_not_repeated_and_the_leader_continues_after_the_timeout
 }
 
 #[test]
-fn a_timeout_now_of_an_earlier_term_is_ignored() {
+fn stale_timeout_now_is_ignored() {
     let mut node = lone(2, 3, Restored::default());
     step(&mut node, 1, 5, heartbeat(0));
     drain(&mut node);
@@ -265,7 +265,7 @@ fn a_timeout_now_of_an_earlier_term_is_ignored() {
 }
 
 #[test]
-fn the_target_is_elected_although_the_old_leader_has_a_lease() {
+fn transfer_bypasses_leader_lease() {
     let starts = (1..=5).map(|id| (config_as(Preset::Etcd, id, 5), Restored::default()));
     let mut network = Network::of(starts.collect());
     network.campaign(1);
@@ -280,7 +280,7 @@ fn the_target_is_elected_although_the_old_leader_has_a_lease() {
 }
 
 #[test]
-fn the_target_marks_its_vote_requests_as_a_transfer() {
+fn target_sets_transfer_flag_in_vote_requests() {
     let mut node = lone(2, 3, Restored::default());
     step(&mut node, 1, 1, append(position(0, 0), vec![], 0));
     drain(&mut node);
@@ -294,7 +294,7 @@ fn the_target_marks_its_vote_requests_as_a_transfer() {
         drain(&mut node),
         [message(2, 1, 2, body.clone()), message(2, 3, 2, body)]
     );
-    // A later election of its own is no transfer any more.
+    // A later election is no longer marked as a transfer.
     node.campaign();
     for message in drain(&mut node) {
         assert_eq!(message.body, crate::harness::request_vote(position(0, 0)));
@@ -302,7 +302,7 @@ fn the_target_marks_its_vote_requests_as_a_transfer() {
 }
 
 #[test]
-fn a_transfer_waits_for_entries_that_were_proposed_before_it() {
+fn transfer_waits_for_earlier_proposals() {
     let mut network = network();
     network.isolate(2);
     network.propose(1, "first");
@@ -315,7 +315,7 @@ fn a_transfer_waits_for_entries_that_were_proposed_before_it() {
 }
 
 #[test]
-fn what_was_on_its_way_when_the_transfer_began_still_commits() {
+fn in_flight_proposals_commit_during_transfer() {
     let mut node = leader();
     node.propose("some data".into()).expect("a leader");
     to(&mut node, 2);
@@ -325,7 +325,7 @@ fn what_was_on_its_way_when_the_transfer_began_still_commits() {
 }
 
 #[test]
-fn a_leader_is_never_its_own_target_and_a_stranger_never_one() {
+fn self_or_non_member_target_starts_no_transfer() {
     let mut node = leader();
     to(&mut node, 1);
     assert_eq!(node.transferee(), None);
@@ -335,7 +335,7 @@ fn a_leader_is_never_its_own_target_and_a_stranger_never_one() {
 }
 
 #[test]
-fn a_new_leader_knows_nothing_of_an_earlier_transfer() {
+fn re_elected_leader_has_no_pending_transfer() {
     let mut node = leader();
     to(&mut node, 2);
     step(&mut node, 3, 2, heartbeat(0));

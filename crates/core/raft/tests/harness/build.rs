@@ -1,4 +1,4 @@
-//! Short functions that build configurations, entries and messages for tests.
+//! Builders for test configurations, entries and messages.
 
 use bytes::Bytes;
 use raft::{Config, Instrumentation, RawNode, ReadState, Ready, Restored};
@@ -65,12 +65,12 @@ pub(crate) fn no_op(at: u64, of: u64) -> Entry {
     }
 }
 
-/// Entries with these terms, from index 1 on.
+/// Entries with the given terms, starting at index 1.
 pub(crate) fn entries(terms: &[u64]) -> Vec<Entry> {
     (1..).zip(terms).map(|(at, &of)| entry(at, of)).collect()
 }
 
-/// A disk with entries of these terms. The last one is also the current term.
+/// Persisted state with entries of the given terms. The last one is also the current term.
 pub(crate) fn restored(terms: &[u64]) -> Restored {
     let last = terms.last().copied().unwrap_or(0);
     restored_with(hard_state(last, 0, 0), terms)
@@ -84,7 +84,7 @@ pub(crate) fn restored_with(hard_state: HardState, terms: &[u64]) -> Restored {
     }
 }
 
-/// A disk with an applied snapshot and no entries.
+/// Persisted state with an applied snapshot and no entries.
 pub(crate) fn restored_snapshot(last: LogPosition, voters: &[u64]) -> Restored {
     Restored {
         hard_state: HardState {
@@ -112,7 +112,7 @@ pub(crate) fn config_as(preset: Preset, id: u64, count: u64) -> Config {
     }
 }
 
-/// Peer `id` without the other peers. The test sends it messages and reads its answers.
+/// Starts peer `id` on its own, so that the test can send it messages and inspect the responses.
 pub(crate) fn lone(id: u64, count: u64, restored: Restored) -> RawNode {
     start(config(id, count), restored)
 }
@@ -247,7 +247,7 @@ pub(crate) struct Taken {
     pub(crate) facts: Vec<RaftFact>,
 }
 
-/// Takes all Readys of a single peer. They are written and applied at once.
+/// Processes all Readys of one peer, persisting and applying them immediately.
 pub(crate) fn take<O: Instrumentation>(node: &mut RawNode<O>) -> Taken {
     let mut taken = Taken::default();
     while let Some(ready) = node.ready() {
@@ -267,7 +267,7 @@ pub(crate) fn take<O: Instrumentation>(node: &mut RawNode<O>) -> Taken {
     taken
 }
 
-/// As [`take`], but returns only the messages.
+/// Like [`take`], but returns only the messages.
 pub(crate) fn drain<O: Instrumentation>(node: &mut RawNode<O>) -> Vec<Message> {
     take(node).messages
 }
@@ -284,8 +284,8 @@ pub(crate) fn step<O: Instrumentation>(
         .expect("a valid message");
 }
 
-/// Makes a single peer leader of its next term, with the votes of `voters`. Its first messages as
-/// leader are still in its next Ready.
+/// Elects a standalone peer as leader of its next term, with the votes of `voters`. Its first
+/// messages as leader are left in its next Ready.
 pub(crate) fn elect<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
     node.campaign();
     drain(node);
@@ -296,7 +296,7 @@ pub(crate) fn elect<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
     assert_eq!(node.role(), Role::Leader);
 }
 
-/// As [`elect`]. Then `voters` acknowledge the leader's log, so that it is committed.
+/// Like [`elect`], but `voters` also acknowledge the leader's log, which commits it.
 pub(crate) fn settle_in<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
     elect(node, voters);
     drain(node);
@@ -327,7 +327,7 @@ pub(crate) fn log_of<O: Instrumentation>(node: &RawNode<O>) -> Vec<Entry> {
         .collect()
 }
 
-/// The Ready with number 1 that only has entries to apply.
+/// Builds the first Ready of a peer that has only committed entries to return.
 pub(crate) fn only_to_apply(committed: Vec<Entry>) -> Ready {
     let mut ready = Ready::default();
     ready.number = 1;

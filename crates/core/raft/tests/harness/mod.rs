@@ -1,7 +1,7 @@
-//! A group of peers in one loop. Messages are delivered in order until none is left.
+//! An in-memory network of peers that delivers messages in order until none are left.
 //!
-//! Entries are written and applied at once. A test can make a disk slow, or delay applying. Peers
-//! are `Uninstrumented`, unless a test asks for `Instrumented` ones.
+//! Entries are persisted and applied immediately, unless a test slows down a disk or delays
+//! applying. Peers are `Uninstrumented` by default.
 
 #![allow(dead_code, reason = "each test target needs its own part of it")]
 
@@ -20,14 +20,14 @@ mod build;
 
 pub(crate) use build::*;
 
-/// After so many messages, a test fails: the group would never become idle.
+/// The message limit after which a test fails because the group is not becoming idle.
 const MESSAGES_MAX: usize = 50_000;
 
-/// Applies entries, including membership changes, and tells the peer.
+/// Applies entries, including membership changes, and reports them as applied.
 pub(crate) fn apply<O: Instrumentation>(node: &mut RawNode<O>, entries: &[Entry]) {
     for entry in entries {
         if let Some(change) = conf_change_of(entry) {
-            // If the change does not fit, it has no effect on any peer.
+            // An invalid change has no effect on any peer.
             let _ = node.apply_conf_change(&change);
         }
         node.applied(entry.index);
@@ -49,7 +49,7 @@ pub(crate) struct Member<O: Instrumentation = Uninstrumented> {
     pub(crate) is_slow: bool,
     pub(crate) to_apply: Vec<Entry>,
     pub(crate) applies_later: bool,
-    /// Whether the host makes a snapshot as soon as the peer asks for one.
+    /// Whether the host generates a snapshot as soon as the peer requests one.
     pub(crate) makes_snapshots: bool,
 }
 
@@ -168,8 +168,8 @@ impl<O: Instrumentation> Network<O> {
         }
     }
 
-    /// Adds a peer with an empty disk that is not a member yet. Its configuration has the group's
-    /// first voters, because it will apply all changes since then.
+    /// Adds a non-member peer with an empty disk. It is configured with the group's initial voters,
+    /// because it will replay all membership changes.
     pub(crate) fn add_blank(&mut self, id: u64) {
         let any = self.members.values().next().expect("a member");
         let config = Config {
@@ -197,7 +197,7 @@ impl<O: Instrumentation> Network<O> {
 
     // Faults.
 
-    /// Removes a peer from the network. It never answers again.
+    /// Permanently removes a peer from the network.
     pub(crate) fn silence(&mut self, id: u64) {
         self.members.remove(&id);
     }
@@ -206,7 +206,7 @@ impl<O: Instrumentation> Network<O> {
         self.cuts.extend([(a, b), (b, a)]);
     }
 
-    /// Loses messages from `from` to `to`, but not those in the other direction.
+    /// Drops messages from `from` to `to`, but not in the other direction.
     pub(crate) fn cut_one_way(&mut self, from: u64, to: u64) {
         self.cuts.insert((from, to));
     }
@@ -243,7 +243,7 @@ impl<O: Instrumentation> Network<O> {
         self.members.insert(id, next);
     }
 
-    // Work of the hosts, and delivery of messages.
+    // Ready processing and message delivery.
 
     /// Handles all Readys of one peer: sends its messages, writes and applies.
     pub(crate) fn take_readys(&mut self, id: u64) {
@@ -290,13 +290,14 @@ impl<O: Instrumentation> Network<O> {
         }
     }
 
-    /// Finishes the oldest write of a slow disk, and sends the messages that waited for it.
+    /// Completes the oldest pending write of a slow disk, and sends the messages that waited for
+    /// it.
     pub(crate) fn finish_write(&mut self, id: u64) {
         self.write_one(id);
         self.take_readys(id);
     }
 
-    /// Applies the waiting entries of a peer with `applies_later`.
+    /// Applies the queued entries of a peer with `applies_later` set.
     pub(crate) fn apply(&mut self, id: u64) {
         self.member(id).apply_all();
     }
@@ -309,7 +310,7 @@ impl<O: Instrumentation> Network<O> {
         }
     }
 
-    /// Delivers messages in order until none is left.
+    /// Delivers messages in order until none are left.
     pub(crate) fn settle(&mut self) {
         self.take_all_readys();
         for _ in 0..MESSAGES_MAX {
@@ -325,14 +326,14 @@ impl<O: Instrumentation> Network<O> {
         );
     }
 
-    /// Delivers one message, unless the test wants it lost.
+    /// Delivers one message, unless its link is cut or its kind is ignored.
     pub(crate) fn deliver(&mut self, message: Message) {
         let (from, to) = (message.from.get(), message.to.get());
         let is_lost =
             self.cuts.contains(&(from, to)) || self.ignored.contains(&message.body.kind());
         if let (false, Some(member)) = (is_lost, self.members.get_mut(&to)) {
             match member.node.step(message) {
-                // A response from a removed peer is refused, which is correct.
+                // Responses from a removed peer are expected to be rejected.
                 Ok(()) | Err(raft::StepError::UnknownPeer { .. }) => {}
                 Err(error) => panic!("{error}"),
             }
@@ -340,20 +341,20 @@ impl<O: Instrumentation> Network<O> {
         }
     }
 
-    /// Delivers a message that the test made up, and all messages that follow.
+    /// Injects a message, then runs the network until it is idle.
     pub(crate) fn inject(&mut self, from: u64, to: u64, of: u64, body: MessageBody) {
         self.send(vec![message(from, to, of, body)]);
         self.settle();
     }
 
-    // Calls of the hosts. Each function also delivers all messages that follow.
+    // Host API calls. Each also runs the network until it is idle.
 
     pub(crate) fn campaign(&mut self, id: u64) {
         self.node_mut(id).campaign();
         self.settle();
     }
 
-    /// Several peers start an election before any message is delivered.
+    /// Starts elections on several peers before any message is delivered.
     pub(crate) fn campaign_together(&mut self, ids: &[u64]) {
         for &id in ids {
             self.node_mut(id).campaign();
@@ -389,7 +390,7 @@ impl<O: Instrumentation> Network<O> {
         self.settle();
     }
 
-    /// Lets a leader send its heartbeats.
+    /// Advances a leader by one heartbeat interval.
     pub(crate) fn send_heartbeats(&mut self, id: u64) {
         let ticks = self.member(id).config.heartbeat_ticks;
         self.pass(id, ticks);
@@ -400,7 +401,7 @@ impl<O: Instrumentation> Network<O> {
         self.settle();
     }
 
-    /// Lets time pass for one peer until it starts an election. Its messages are not delivered yet.
+    /// Advances one peer's time until it starts an election, without delivering its messages.
     pub(crate) fn time_out(&mut self, id: u64) {
         let node = self.node_mut(id);
         let ticks = node.ticks_to_deadline();
@@ -416,7 +417,7 @@ impl<O: Instrumentation> Network<O> {
         member.disk.compact(applied);
     }
 
-    // Functions that tests use to look at the peers.
+    // Accessors for assertions.
 
     pub(crate) fn roles(&self) -> Vec<Role> {
         self.members.values().map(|m| m.node.role()).collect()
@@ -435,7 +436,7 @@ impl<O: Instrumentation> Network<O> {
         log_terms(self.node(id))
     }
 
-    /// The commands that a peer applied, without empty entries and membership changes.
+    /// The commands that a peer applied, excluding no-ops and membership changes.
     pub(crate) fn applied(&self, id: u64) -> Vec<Bytes> {
         let applied = self.members[&id].applied.iter();
         applied

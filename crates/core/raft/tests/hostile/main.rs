@@ -1,6 +1,6 @@
-//! Random input: a million byte strings for the decoder, and 20,000 sequences of 200 random
-//! messages for peers of every preset. `fuzz/` runs the same sequences with a coverage-guided
-//! fuzzer.
+//! Randomized robustness tests: random byte strings for the decoder, and up to 20,000 sequences of
+//! 200 random messages for peers of every preset. `fuzz/` runs the same sequences with a
+//! coverage-guided fuzzer.
 
 mod sequence;
 
@@ -27,7 +27,7 @@ impl Numbers for Seeded {
     }
 }
 
-/// Runs two thousand sequences for each number, half of them at the same time.
+/// Runs 2,000 sequences for each value in `thousands`, split across two threads.
 fn arbitrary_messages_never_panic_and_stay_within_limits(thousands: std::ops::Range<u64>) {
     let halves: Vec<Counts> = std::thread::scope(|scope| {
         let half = |from: u64| {
@@ -58,17 +58,17 @@ fn arbitrary_messages_never_panic_and_stay_within_limits(thousands: std::ops::Ra
 }
 
 #[test]
-fn four_thousand_sequences_of_arbitrary_messages_are_harmless() {
+fn random_message_sequences_preserve_invariants() {
     arbitrary_messages_never_panic_and_stay_within_limits(0..2);
 }
 
 #[test]
 #[ignore = "further seeds"]
-fn sixteen_thousand_more_sequences_of_arbitrary_messages_are_harmless() {
+fn random_message_sequences_with_more_seeds() {
     arbitrary_messages_never_panic_and_stay_within_limits(2..10);
 }
 
-/// Valid encoded messages. The test damages them.
+/// Valid encoded messages for the test to corrupt.
 fn sound() -> Vec<Vec<u8>> {
     let last = LogPosition {
         index: types::raft::LogIndex::new(300),
@@ -107,7 +107,7 @@ fn sound() -> Vec<Vec<u8>> {
     .into()
 }
 
-/// Random bytes, or a valid message with a few bytes changed, cut off or inserted.
+/// Returns random bytes, or a valid message with bytes changed, truncated or inserted.
 fn any_bytes(numbers: &mut Seeded, sound: &[Vec<u8>]) -> Vec<u8> {
     let place = |numbers: &mut Seeded, len: usize| {
         usize::try_from(numbers.below(len.max(1) as u64)).expect("small")
@@ -130,13 +130,13 @@ fn any_bytes(numbers: &mut Seeded, sound: &[Vec<u8>]) -> Vec<u8> {
 }
 
 #[test]
-fn two_hundred_thousand_byte_strings_are_decoded_to_a_value_or_to_an_error() {
+fn decoding_random_bytes_never_panics() {
     let (mut numbers, sound) = (Seeded::new(42), sound());
     let (mut values, mut errors) = (0_u32, 0_u32);
     for _ in 0..200_000 {
         let bytes = any_bytes(&mut numbers, &sound);
         match codec::decode::<Message>(&bytes) {
-            // A decoded value must survive another round of encoding and decoding.
+            // A decoded value must round-trip.
             Ok(message) => {
                 values += 1;
                 let again = codec::decode::<Message>(&codec::encode(&message));

@@ -38,9 +38,9 @@ pub(crate) const LIMITS: Limits = Limits {
 pub(crate) struct Counts {
     /// Messages that the peer accepted.
     pub(crate) taken: u64,
-    /// Messages that the peer refused with an error.
+    /// Messages that the peer rejected with an error.
     pub(crate) refused: u64,
-    /// After how many events the peer was leader.
+    /// The number of events after which the peer was leader.
     pub(crate) led: u64,
 }
 
@@ -48,7 +48,7 @@ pub(crate) struct Counts {
 ///
 /// # Panics
 ///
-/// If a refused message changes the peer, or if a limit is exceeded.
+/// Panics if a rejected message changes the peer's state or a limit is exceeded.
 pub(crate) fn run(numbers: &mut dyn Numbers, messages: usize) -> Counts {
     if numbers.one_in(2) {
         Driven::new(numbers, Instrumented::TRACED).run_messages(numbers, messages)
@@ -117,7 +117,7 @@ impl<O: Instrumentation> Driven<O> {
         self.counts
     }
 
-    /// One random action of the host.
+    /// Performs one random host action.
     fn disturb(&mut self, numbers: &mut dyn Numbers) {
         match numbers.below(16) {
             0 => {
@@ -222,7 +222,8 @@ impl<O: Instrumentation> Driven<O> {
         }
     }
 
-    /// Usually the peer's own term or a close one. Other terms would mostly be refused at once.
+    /// Returns a term that is usually near the peer's own, because most others are rejected
+    /// immediately.
     fn near_term(&self, numbers: &mut dyn Numbers) -> Term {
         let own = self.node.term().get();
         match numbers.below(40) {

@@ -1,4 +1,4 @@
-//! Removed peers, and how the remaining ones learn that the removal is committed.
+//! Tests for peer removal, and for how the remaining peers discover that it is committed.
 
 use super::*;
 
@@ -10,7 +10,7 @@ fn led_by_1(preset: Preset) -> Network {
 }
 
 #[test]
-fn a_removed_leader_steps_down_in_the_dialect_of_etcd() {
+fn removed_leader_steps_down_with_etcd_preset() {
     let mut network = led_by_1(Preset::Etcd);
     network.change(1, &remove(1));
     let removed = network.node(1);
@@ -20,7 +20,7 @@ fn a_removed_leader_steps_down_in_the_dialect_of_etcd() {
 }
 
 #[test]
-fn the_others_learn_of_the_removal_before_the_leader_steps_down() {
+fn followers_apply_removal_before_leader_steps_down() {
     let mut network = led_by_1(Preset::Etcd);
     network.change(1, &remove(1));
     for id in [2, 3] {
@@ -29,7 +29,7 @@ fn the_others_learn_of_the_removal_before_the_leader_steps_down() {
 }
 
 #[test]
-fn a_removed_leader_goes_on_until_it_is_destroyed_in_the_dialect_of_tinykv() {
+fn removed_leader_keeps_role_with_tinykv_preset() {
     let mut network = led_by_1(Preset::TinyKv);
     network.change(1, &remove(1));
     assert_eq!(network.node(1).role(), Role::Leader);
@@ -41,7 +41,7 @@ fn a_removed_leader_goes_on_until_it_is_destroyed_in_the_dialect_of_tinykv() {
 }
 
 #[test]
-fn a_leader_that_leaves_through_a_joint_phase_ends_it_first() {
+fn removed_leader_leaves_joint_before_stepping_down() {
     let mut network = led_by_1(Preset::Etcd);
     let leave = change(Transition::JointImplicit, &[Remove(peer(1))]);
     network.change(1, &leave);
@@ -58,13 +58,13 @@ fn a_leader_that_leaves_through_a_joint_phase_ends_it_first() {
 }
 
 #[test]
-fn a_leader_that_removes_itself_leaves_a_group_that_can_elect_another() {
+fn group_elects_new_leader_after_self_removal() {
     let starts = (1..=2).map(|id| (config_as(Preset::Etcd, id, 2), Restored::default()));
     let mut network = Network::of(starts.collect());
     network.campaign(1);
     let node = network.node_mut(1);
     propose(node, &remove(1)).expect("a leader");
-    // Peer 2 gets the entry. After its acknowledgement, no more messages reach it.
+    // Peer 2 receives the entry. All later messages to it are dropped.
     network.take_readys(1);
     let append = network.in_transit.pop_front().expect("an append");
     network.deliver(append);
@@ -84,7 +84,7 @@ fn a_leader_that_removes_itself_leaves_a_group_that_can_elect_another() {
     assert_eq!(network.node(2).voters(), peers(&[2]));
 }
 
-/// A refused vote. Its sender names the last entry that it knows to be committed.
+/// A vote rejection that carries the sender's last committed position.
 fn refusal(at: u64, of: u64) -> MessageBody {
     MessageBody::RequestVoteResponse {
         granted: false,
@@ -93,7 +93,7 @@ fn refusal(at: u64, of: u64) -> MessageBody {
 }
 
 #[test]
-fn a_refusal_tells_the_candidate_what_is_committed_where_its_log_holds_it() {
+fn rejection_advances_commit_if_log_matches() {
     for (commit, learned) in [
         (position(2, 1), 2),
         (position(3, 2), 0),
@@ -115,7 +115,7 @@ fn a_refusal_tells_the_candidate_what_is_committed_where_its_log_holds_it() {
 }
 
 #[test]
-fn requests_and_answers_of_votes_carry_the_committed_position() {
+fn vote_messages_carry_committed_position() {
     let restored =
         || crate::harness::restored_with(crate::harness::hard_state(2, 0, 2), &[1, 2, 2]);
     let commit = position(2, 2);
@@ -136,7 +136,7 @@ fn requests_and_answers_of_votes_carry_the_committed_position() {
 }
 
 #[test]
-fn a_vote_request_tells_the_voter_what_is_committed_before_it_answers() {
+fn vote_request_advances_voter_commit_index() {
     let mut voter = lone(1, 3, crate::harness::restored(&[1, 1, 1]));
     let body = MessageBody::RequestVote {
         last: position(1, 1),
@@ -149,7 +149,7 @@ fn a_vote_request_tells_the_voter_what_is_committed_before_it_answers() {
 }
 
 #[test]
-fn a_candidate_that_learns_of_its_removal_wins_no_more() {
+fn candidate_cannot_win_after_seeing_own_removal() {
     for preset in Preset::ALL {
         let mut config = config_as(preset, 2, 4);
         config.pre_vote = false;
@@ -176,7 +176,7 @@ fn a_candidate_that_learns_of_its_removal_wins_no_more() {
 }
 
 #[test]
-fn a_leader_that_becomes_a_learner_steps_down_in_the_dialect_of_etcd() {
+fn demoted_leader_steps_down_with_etcd_preset() {
     let mut network = led_by_1(Preset::Etcd);
     network.change(1, &add_learner(1));
     assert_eq!(network.node(1).role(), Role::Follower);
@@ -184,7 +184,7 @@ fn a_leader_that_becomes_a_learner_steps_down_in_the_dialect_of_etcd() {
 }
 
 #[test]
-fn a_removed_leader_does_not_count_itself() {
+fn removed_leader_does_not_count_itself() {
     let mut node = start(config(1, 3), Restored::default());
     settle_in(&mut node, &[2, 3]);
     propose(&mut node, &remove(1)).expect("a leader");
@@ -203,7 +203,7 @@ fn a_removed_leader_does_not_count_itself() {
 }
 
 #[test]
-fn a_removed_peer_does_not_disturb_the_group_with_pre_vote_and_check_quorum() {
+fn removed_peer_does_not_disrupt_with_etcd_preset() {
     let mut network = led_by_1(Preset::Etcd);
     network.isolate(3);
     network.change(1, &remove(3));
@@ -218,7 +218,7 @@ fn a_removed_peer_does_not_disturb_the_group_with_pre_vote_and_check_quorum() {
 }
 
 #[test]
-fn an_answer_of_a_removed_peer_is_refused() {
+fn response_from_removed_peer_is_rejected() {
     let mut node = start(
         Config {
             voters: peers(&[1, 2]),
