@@ -1,7 +1,7 @@
 //! The data types that all crates share, with their encoding.
 //!
 //! Start with [`io`]: a store receives an [`io::Envelope`] and returns an [`io::Output`]. Types
-//! enforce their own invariants. For example, constructing or decoding an id above 2^53 - 1 fails.
+//! enforce their own invariants. For example, constructing or decoding an ID above 2^53 - 1 fails.
 //!
 //! A *store* is a server. A *region* is a range of keys with its own Raft group, and a *peer* is
 //! one replica of a region. The *conductor* is the event loop that drives a cluster in virtual

@@ -75,9 +75,9 @@ pub fn leader_commit(check: &CommitCheck) -> CommitVerdict {
     }
 }
 
-/// The commit index in a heartbeat. A heartbeat does not compare the logs, so the index must not
-/// exceed what the follower has acknowledged. In TinyKV, zero also tells a store that it may have
-/// to create the peer.
+/// The commit index to send in a heartbeat. A heartbeat does not check the log, so the index must
+/// not exceed what the follower has acknowledged. In TinyKV, zero also signals that the store may
+/// need to create the peer.
 #[must_use]
 pub fn heartbeat_commit(matched: LogIndex, commit: LogIndex) -> LogIndex {
     matched.min(commit)
