@@ -1,5 +1,5 @@
-//! Commands: the checks when they are proposed and when they are applied, and their effects on the
-//! data.
+//! Validates client commands, both when they are proposed and when they are applied, and executes
+//! them against the region's data.
 
 use bytes::Bytes;
 use types::{
@@ -13,16 +13,16 @@ use crate::{
     sessions::{Seen, Sessions},
 };
 
-/// The column family of commands without one.
+/// The column family for commands that do not specify one.
 const RAW: ColumnFamily = ColumnFamily::Default;
 
-/// Checks that a request is for `region`, has its epoch, and has only keys in its range. Of the
-/// epoch, only `version` must be equal, as in TinyKV. This runs when a request is proposed, and
-/// again when it is applied, because the region may have changed in between.
+/// Checks that a request targets `region`, matches its epoch, and touches only keys in its range.
+/// As in TinyKV, only the epoch's `version` must match. The check runs at proposal time and again
+/// at apply time, because the region may have changed in between.
 ///
 /// # Errors
 ///
-/// The reply to the client.
+/// Returns the error to send to the client if a check fails.
 pub(crate) fn check(region: &Region, request: &Request) -> Result<(), ReplyError> {
     if request.region != region.id {
         return Err(ReplyError::RegionNotFound {
@@ -41,11 +41,11 @@ pub(crate) fn check(region: &Region, request: &Request) -> Result<(), ReplyError
     Ok(())
 }
 
-/// Carries out a committed request. The result is the same on every replica.
+/// Executes a committed request. The result is the same on every replica.
 ///
 /// # Errors
 ///
-/// The error of [`check`]. Then nothing has changed.
+/// Fails if [`check`] fails or an append exceeds the value size limit. `data` is left unchanged.
 pub(crate) fn execute(
     rules: &Rules,
     region: &Region,
@@ -98,12 +98,12 @@ pub(crate) fn execute(
     })
 }
 
-/// Like [`execute`]. But if the client has a session, each of its operations takes effect at most
-/// once.
+/// Like [`execute`], but deduplicates requests that belong to a session, so each operation takes
+/// effect at most once.
 ///
 /// # Errors
 ///
-/// Those of [`execute`], and [`ReplyError::SessionAhead`]. Then nothing has changed.
+/// Returns the errors of [`execute`] or [`ReplyError::SessionAhead`]. The state is left unchanged.
 pub(crate) fn carry_out(
     rules: &Rules,
     region: &Region,
@@ -128,8 +128,8 @@ pub(crate) fn carry_out(
     }
 }
 
-/// Returns `value` followed by `more`. An absent value counts as an empty one. The old length is
-/// only known when the command is applied, so every replica checks the limit there.
+/// Returns `value` followed by `more`, treating `None` as an empty value. The existing length is
+/// known only at apply time, so every replica enforces the size limit then.
 ///
 /// # Errors
 ///
@@ -146,7 +146,7 @@ pub fn appended(value: Option<&Bytes>, more: &Bytes) -> Result<Bytes, ReplyError
     Ok([before, more].concat().into())
 }
 
-/// The end of a scan in this region. The client continues in the next region.
+/// Clamps the end key of a scan to this region. The client continues the scan in the next region.
 fn scan_end<'a>(region: &'a Region, end: &'a Bytes) -> &'a Bytes {
     let ends_later = end.is_empty() || (!region.end.is_empty() && region.end < *end);
     if ends_later { &region.end } else { end }
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_that_does_not_fit_the_region_has_no_effect() {
+    fn mismatched_request_has_no_effect() {
         let mut data = Data::default();
         let mut newer = put("k", "v");
         newer.epoch.version = 2;
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_value_is_a_value() {
+    fn empty_value_is_stored() {
         let mut data = Data::default();
         execute(&CORRECT, &region(), &mut data, &put("k", "")).expect("in range");
         let get = request(Command::get("k"));
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn an_append_adds_to_the_end_and_creates_an_absent_key() {
+    fn append_extends_value_or_creates_key() {
         let mut data = Data::default();
         for piece in ["ab", "", "cd"] {
             let done = execute(&CORRECT, &region(), &mut data, &append("k", piece.into()));
@@ -250,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_grows_up_to_its_limit_and_an_append_beyond_it_has_no_effect() {
+    fn append_beyond_size_limit_is_rejected() {
         let mut data = Data::default();
         let most = usize::try_from(VALUE_BYTES_MAX).expect("a megabyte");
         let filled = execute(
@@ -268,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn compare_and_set_only_replaces_the_expected_value_and_returns_the_old_one() {
+    fn compare_and_set_swaps_only_on_match() {
         let mut data = Data::default();
         let b = |text: &'static str| Bytes::from_static(text.as_bytes());
         let mut swap = |expected: Option<&'static str>, new: &'static str| {
@@ -291,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_key_in_two_column_families_is_two_values() {
+    fn column_families_are_independent() {
         let mut data = Data::default();
         let (cf, key) = (ColumnFamily::Lock, Bytes::from_static(b"k"));
         let mut ask = |command| execute(&CORRECT, &region(), &mut data, &request(command));
@@ -323,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn a_batch_makes_all_changes_in_order_or_none_if_a_key_is_outside() {
+    fn batch_is_ordered_and_atomic() {
         let mut data = Data::default();
         let change = |cf, key: &'static str, value: Option<&'static str>| Change {
             cf,
@@ -355,7 +355,7 @@ mod tests {
     }
 
     #[test]
-    fn a_scan_stays_in_its_region() {
+    fn scan_stops_at_region_end() {
         let mut data = Data::default();
         for key in ["b", "m", "x"] {
             execute(&CORRECT, &region(), &mut data, &put(key, "v")).expect("in range");

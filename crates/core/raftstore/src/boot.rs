@@ -1,4 +1,4 @@
-//! Starting a store from its disk.
+//! Store startup: bootstrapping an empty disk and recovering from an existing one.
 
 use std::sync::Arc;
 
@@ -31,14 +31,14 @@ use crate::{
     store::Store,
 };
 
-/// After a follower has heard from its leader, it refuses to vote for others for a while. The
-/// leader's lease lasts a quarter of this time. Clocks run at half to twice the true speed, so one
+/// A follower rejects votes for a fixed period after a message from its leader, and the leader's
+/// lease is that period divided by this constant. Clocks run at half to twice the true rate, so one
 /// clock can be 4 times as fast as another.
 const LEASE_PARTS: u64 = 4;
 
-/// The limits for appends of one region to one follower. All regions share the links between
-/// stores, and a link with too many messages loses some. At the usual latencies, these limits allow
-/// 4 MB per second.
+/// Flow control limits for appends from one region to one follower. All regions share the links
+/// between stores, and an overloaded link drops messages. At typical latencies, these limits allow
+/// 4 MB/s.
 const LIMITS: Limits = Limits {
     append_bytes: 64 << 10,
     in_flight_bytes: 256 << 10,
@@ -46,14 +46,15 @@ const LIMITS: Limits = Limits {
 };
 
 impl Store {
-    /// Starts a store from its disk. If the disk is empty, the first output has the write of cycle
-    /// 1, with the store's identity and the first region. The store sends nothing before this is
-    /// durable. Clears `output` first.
+    /// Starts a store from its disk image. Clears `output` first.
+    ///
+    /// If the disk is empty, `output` receives the bootstrap write (cycle 1) with the store's
+    /// identity and the first region. The store sends nothing until that write is durable.
     ///
     /// # Errors
     ///
-    /// A [`Stop`] if the disk is corrupt, belongs to another store, has a newer layout, or
-    /// contradicts itself. Then nothing is written.
+    /// Returns a [`Stop`] if the disk is corrupt, inconsistent, owned by another store, or in a
+    /// newer format. Nothing is written in that case.
     ///
     /// # Panics
     ///
@@ -68,15 +69,15 @@ impl Store {
         Self::boot_with(config, RuleRegistry::default(), image, now, event, output)
     }
 
-    /// Like [`Store::boot`], for a store that finds its injected bugs in `rule_registry`.
+    /// Like [`Store::boot`], but looks up injected bugs in `rule_registry`.
     ///
     /// # Errors
     ///
-    /// Like [`Store::boot`].
+    /// See [`Store::boot`].
     ///
     /// # Panics
     ///
-    /// Like [`Store::boot`].
+    /// See [`Store::boot`].
     pub fn boot_with(
         config: &BootConfig,
         rule_registry: RuleRegistry,
@@ -237,7 +238,7 @@ impl Store {
             StoredSnapshot::Receiving(receiving) => peer.receiving = Some(receiving),
             StoredSnapshot::Broken => peer.storage.add_rows(vec![snapshot::removal(id)]),
             StoredSnapshot::Installing(installing) => {
-                // The installation starts from the beginning and writes some pairs again.
+                // Restart the installation from the beginning. Some pairs are written twice.
                 peer.data = Data::default();
                 peer.install_again(*installing, &self.ctx(&mut Output::default()));
             }
@@ -277,8 +278,8 @@ impl Store {
         let regions: Vec<RegionId> = self.peers.keys().copied().collect();
         for region in regions {
             self.with_peer(region, output, |peer, ctx| {
-                // The only peer of a region needs no other votes, so it does not wait for its
-                // election timeout (as in TinyKV).
+                // A single-peer region needs no other votes, so campaign without waiting for the
+                // election timeout, as TinyKV does.
                 if peer.region.peers.len() == 1 {
                     peer.raft.campaign();
                 }
@@ -293,7 +294,7 @@ impl Store {
 enum StoredSnapshot {
     None,
     Receiving(Box<Receiving>),
-    /// The rows do not belong together. They are deleted, and the peer fetches the snapshot again.
+    /// The rows are inconsistent. The peer deletes them and fetches the snapshot again.
     Broken,
     Installing(Box<Installing>),
 }
@@ -334,13 +335,13 @@ fn inconsistent(region: RegionId, reason: String) -> Stop {
     Stop::InconsistentDisk { region, reason }
 }
 
-/// The error if a region on this disk has no member on this store.
+/// The error for an on-disk region that has no peer on this store.
 pub(crate) fn not_here(region: RegionId, store: StoreId) -> Stop {
     inconsistent(region, format!("it has no peer on this store, {store}"))
 }
 
-/// Creates a peer from its rows, or for a new region. Without `conf_state`, all peers of the region
-/// are voters.
+/// Creates a peer, either recovered from disk or for a new region. If `conf_state` is `None`, all
+/// of the region's peers are voters.
 pub(crate) fn make_peer(
     store: &Store,
     name: PeerMeta,

@@ -1,4 +1,4 @@
-//! The content of a whole disk, sorted by region.
+//! The decoded contents of a disk, grouped by region.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use crate::rows::{
     self, ApplyState, Content, LogRun, RaftState, RegionState, Session, SnapshotOrigin, StoreIdent,
 };
 
-/// The rows of one region, without its data.
+/// The rows of one region, excluding its key-value data.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct RegionRows {
     pub(crate) runs: SortedMap<LogIndex, LogRun>,
@@ -25,11 +25,11 @@ pub(crate) struct RegionRows {
     pub(crate) region: Option<RegionState>,
     pub(crate) sessions: SortedMap<ClientId, Session>,
     pub(crate) snapshot: Option<SnapshotOrigin>,
-    /// The chunks of the snapshot, counted from zero.
+    /// Snapshot chunks, keyed by zero-based index.
     pub(crate) chunks: SortedMap<u32, Bytes>,
 }
 
-/// The rows of a disk.
+/// The decoded rows of a disk.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Contents {
     pub(crate) ident: Option<StoreIdent>,
@@ -39,11 +39,11 @@ pub(crate) struct Contents {
 }
 
 impl Contents {
-    /// Reads every row. The store's identity comes first, because it has the version of the layout.
+    /// Decodes every row, starting with the store identity because it holds the format version.
     ///
     /// # Errors
     ///
-    /// The error of the first damaged row.
+    /// Fails on the first corrupt row.
     pub(crate) fn read(image: &DiskImage) -> Result<Self, Stop> {
         let mut contents = Self::default();
         let is_ident = |row: &&Row| row.key == RowKey::StoreIdent;
@@ -56,11 +56,11 @@ impl Contents {
         Ok(contents)
     }
 
-    /// Adds a row.
+    /// Decodes a row and adds it to the contents.
     ///
     /// # Errors
     ///
-    /// If the row is damaged.
+    /// Fails if the row is corrupt.
     pub(crate) fn take(&mut self, row: &Row) -> Result<(), Stop> {
         let content = rows::decode(row)?;
         match (&row.key, content) {
@@ -102,7 +102,7 @@ impl Contents {
     }
 }
 
-/// Why the rows of a region contradict each other.
+/// An inconsistency among the rows of a region.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Contradiction {
     #[error("its {0} row is missing")]
@@ -110,13 +110,13 @@ pub(crate) enum Contradiction {
     /// Entries are missing between two log rows, or before the first one.
     #[error("entries {from} to {to} are missing")]
     Gap { from: LogIndex, to: LogIndex },
-    /// The log does not end where the Raft state says.
+    /// The log does not end at the position recorded in the Raft state.
     #[error("the log ends at {found}, raft state says {expected}")]
     End {
         found: LogPosition,
         expected: LogPosition,
     },
-    /// The terms of a log never decrease.
+    /// An entry has a lower term than its predecessor.
     #[error("the term of entry {0} is below that of the entry before it")]
     TermFalls(LogIndex),
     /// The last entry has a higher term than the hard state.
@@ -131,7 +131,7 @@ pub(crate) enum Contradiction {
     AppliedAboveCommit { applied: LogIndex, commit: LogIndex },
     #[error("commit {commit} is above last index {last}")]
     CommitAboveLast { commit: LogIndex, last: LogIndex },
-    /// Only applied entries may be truncated.
+    /// The truncated index is beyond the applied index.
     #[error("truncated {truncated} is above applied {applied}")]
     TruncatedAboveApplied {
         truncated: LogIndex,
@@ -139,13 +139,13 @@ pub(crate) enum Contradiction {
     },
 }
 
-/// Joins the runs (the entries of each log row) into the log after `truncated`. If a run overlaps
-/// the next one, a new leader has replaced its end. For example, the runs 6–10 and 8–9 are the log
+/// Concatenates the runs (one per log row) into the log after `truncated`. A run that overlaps the
+/// next one had its tail overwritten by a new leader. For example, runs 6–10 and 8–9 yield the log
 /// 6, 7, 8, 9.
 ///
 /// # Errors
 ///
-/// If entries are missing, terms decrease, or the log does not end at `last`.
+/// Fails if entries are missing, terms decrease, or the log does not end at `last`.
 pub(crate) fn join_runs(
     runs: &SortedMap<LogIndex, LogRun>,
     truncated: LogPosition,
@@ -185,7 +185,7 @@ pub(crate) fn join_runs(
     }
 }
 
-/// Compares the indexes and terms of a region's states. Returns all contradictions.
+/// Cross-checks the indexes and terms in the Raft and apply states. Returns every inconsistency.
 pub(crate) fn check_states(raft: &RaftState, apply: &ApplyState) -> Vec<Contradiction> {
     let mut found = Vec::new();
     let (last, commit, applied) = (raft.last.index, raft.hard_state.commit, apply.applied);

@@ -1,4 +1,4 @@
-//! The applied data of a region in memory, and which changes are not on disk yet.
+//! A region's applied data in memory, with tracking of unflushed changes.
 
 use std::collections::BTreeSet;
 use std::ops::Bound;
@@ -22,17 +22,17 @@ use crate::{
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Data {
     families: SortedMap<ColumnFamily, Pairs>,
-    /// The wrapping sum of all pairs' hashes. So it does not depend on the order of the writes.
+    /// The wrapping sum of the per-pair hashes, which is independent of write order.
     hash: u64,
     /// The keys that changed since the last [`Data::flush`].
     dirty: BTreeSet<(ColumnFamily, Bytes)>,
-    /// An upper bound for the bytes of the keys in `dirty` and their values.
+    /// An upper bound on the size of the dirty keys and their values, in bytes.
     dirty_bytes: u64,
-    /// The bytes of all keys and values.
+    /// The total size of all keys and values, in bytes.
     bytes: u64,
 }
 
-/// The rows for some of a region's pairs.
+/// A batch of rows for a contiguous subset of a region's pairs.
 #[derive(Debug, Default)]
 pub(crate) struct Portion {
     pub(crate) rows: Vec<RowOp>,
@@ -42,14 +42,14 @@ pub(crate) struct Portion {
     pub(crate) is_last: bool,
 }
 
-/// A key that is higher than every key of a client.
+/// Returns a key that sorts after every valid client key.
 fn above_all_keys() -> Bytes {
     let longest = usize::try_from(KEY_BYTES_MAX).unwrap_or(usize::MAX);
     vec![0xff; longest + 1].into()
 }
 
 impl Data {
-    /// Adds a pair that is already on the disk.
+    /// Inserts a pair that is already on disk, without marking it dirty.
     pub(crate) fn load(&mut self, cf: ColumnFamily, key: &Bytes, value: Bytes) {
         self.swap(cf, key, Some(value));
     }
@@ -87,17 +87,17 @@ impl Data {
         self.bytes = self.bytes - before.bytes + after.bytes;
     }
 
-    /// The bytes of all keys and values.
+    /// Returns the total size of all keys and values, in bytes.
     pub(crate) const fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// Removes all pairs from `key` on and returns them.
+    /// Removes and returns all pairs at or after `key`.
     ///
     /// # Panics
     ///
-    /// If there are dirty keys. A split must flush them first, because the disk needs the rows of
-    /// both regions.
+    /// Panics if there are dirty keys. A split must flush first, because the rows of both regions
+    /// must be on disk.
     pub(crate) fn split_off(&mut self, key: &Bytes) -> Self {
         assert!(
             self.dirty.is_empty(),
@@ -116,9 +116,9 @@ impl Data {
         right
     }
 
-    /// The key at which to split, so that the left part has about `bytes` bytes (TinyKV's split
-    /// check). It is never the first key, because then the left part would be empty. Only the keys
-    /// of the largest column family are counted, up to its share of `bytes`.
+    /// Returns a split key that leaves about `bytes` bytes on the left (TinyKV's split check).
+    /// Never returns the first key, which would leave the left side empty. Only the largest column
+    /// family is scanned, with `bytes` scaled to its share of the data.
     pub(crate) fn key_beyond(&self, bytes: u64) -> Option<Bytes> {
         let largest = |pairs: &&Pairs| pairs.sums().bytes;
         let pairs = self.families.values().max_by_key(largest)?;
@@ -126,7 +126,7 @@ impl Data {
         pairs.key_beyond(share).cloned()
     }
 
-    /// A copy of the pairs. It shares memory with the original until one of them changes.
+    /// Returns a copy-on-write clone of the pairs, with no dirty keys.
     pub(crate) fn copy(&self) -> Self {
         Self {
             families: self.families.clone(),
@@ -156,8 +156,8 @@ impl Data {
         })
     }
 
-    /// The rows of the next pairs after `after`. Their keys and values have at most `bytes` bytes.
-    /// But the portion has at least one pair, if there is one.
+    /// Encodes the pairs following `after` as rows, up to `bytes` bytes of keys and values. Always
+    /// includes at least one pair if any remain.
     pub(crate) fn portion(&self, after: Option<&(ColumnFamily, Bytes)>, bytes: u64) -> Portion {
         let mut portion = Portion::default();
         let mut sum = 0;
@@ -176,7 +176,7 @@ impl Data {
         portion
     }
 
-    /// Operations that delete all rows of this data. `start` and `end` are the range of the region.
+    /// Returns the operations that delete all data rows in the region's range, `start` to `end`.
     pub(crate) fn removal(&self, start: &Bytes, end: &Bytes) -> Vec<RowOp> {
         let is_there = |cf: &ColumnFamily| {
             let pairs = self.families.get(cf);
@@ -190,7 +190,7 @@ impl Data {
         self.families.get(&cf)?.get(key)
     }
 
-    /// At most `limit` pairs with `start <= key < end`. An empty `end` means no end.
+    /// Returns up to `limit` pairs with `start <= key < end`. An empty `end` is unbounded.
     pub(crate) fn scan(
         &self,
         cf: ColumnFamily,
@@ -222,17 +222,17 @@ impl Data {
         families.map(|family| family.sums().len).sum()
     }
 
-    /// The hash of all pairs. It is equal on replicas that have applied the same entries.
+    /// The hash of all pairs. Replicas that have applied the same entries have the same hash.
     pub(crate) const fn hash(&self) -> u64 {
         self.hash
     }
 
-    /// The number of dirty keys, and an upper bound for their bytes.
+    /// Returns the number of dirty keys and an upper bound on their size in bytes.
     pub(crate) fn dirty(&self) -> (u64, u64) {
         (self.dirty.len() as u64, self.dirty_bytes)
     }
 
-    /// The changes since the last call, as rows.
+    /// Returns the row operations for all changes since the last flush.
     pub(crate) fn flush(&mut self) -> Vec<RowOp> {
         self.dirty_bytes = 0;
         let dirty = std::mem::take(&mut self.dirty);
@@ -255,7 +255,7 @@ fn pair_hash(cf: ColumnFamily, key: &[u8], value: &[u8]) -> u64 {
     codec::chain(codec::chain(cf as u64, key), value)
 }
 
-/// Operations that delete all rows of these column families in a range.
+/// Returns the operations that delete a key range from each of `families`.
 pub(crate) fn clear(
     families: impl IntoIterator<Item = ColumnFamily>,
     start: &Bytes,
@@ -290,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn the_hash_only_depends_on_the_pairs_and_not_on_earlier_writes() {
+    fn hash_is_independent_of_write_history() {
         let mut one = Data::default();
         one.put(CF, &b("a"), b("1"));
         one.put(CF, &b("b"), b("2"));
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn a_flush_has_each_changed_key_once_and_the_next_flush_is_empty() {
+    fn flush_emits_each_dirty_key_once() {
         let mut data = Data::default();
         data.put(CF, &b("a"), b("1"));
         data.put(CF, &b("a"), b("2"));
@@ -321,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn portions_have_every_pair_once_and_keep_the_limit() {
+    fn portions_cover_all_pairs_within_limit() {
         let mut data = Data::default();
         for key in ["a", "b", "c", "d"] {
             data.put(CF, &b(key), b("123"));
@@ -350,7 +350,7 @@ mod tests {
     }
 
     #[test]
-    fn the_split_key_follows_from_the_largest_column_family() {
+    fn split_key_uses_largest_column_family() {
         let mut data = Data::default();
         for key in ["a", "b", "c", "d"] {
             data.put(CF, &b(key), b("1"));
@@ -364,7 +364,7 @@ mod tests {
     }
 
     #[test]
-    fn a_scan_excludes_its_end_and_a_reversed_range_is_empty() {
+    fn scan_respects_bounds_and_limit() {
         let mut data = Data::default();
         for key in ["a", "b", "c"] {
             data.put(CF, &b(key), b("v"));

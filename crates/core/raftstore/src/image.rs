@@ -1,4 +1,4 @@
-//! A disk in memory. Simulated stores use it, and tests compare real disks with it.
+//! An in-memory disk, used by simulated stores and as a reference in tests of real disks.
 
 use rpds::RedBlackTreeMapSync;
 use serde::{Deserialize, Serialize};
@@ -11,7 +11,7 @@ use types::{
 
 use crate::rows;
 
-/// A disk in memory. Writes are atomic. Copies share the rows that did not change.
+/// An in-memory disk with atomic writes. Clones share unchanged rows.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct MemoryDisk {
     rows: RedBlackTreeMapSync<RowKey, RowValue>,
@@ -19,17 +19,17 @@ pub struct MemoryDisk {
 }
 
 impl MemoryDisk {
-    /// An empty disk.
+    /// Creates an empty disk.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// A disk with the rows of `image`.
+    /// Creates a disk from the rows of `image`.
     ///
     /// # Errors
     ///
-    /// [`Stop::CorruptRow`] if the image has no valid row with its last cycle.
+    /// Returns [`Stop::CorruptRow`] if the image's last-cycle row is missing or corrupt.
     pub fn from_image(image: &DiskImage) -> Result<Self, Stop> {
         let cycle = rows::last_cycle(image)?;
         let rows = image.rows.iter().cloned();
@@ -37,20 +37,20 @@ impl MemoryDisk {
         Ok(Self { rows, cycle })
     }
 
-    /// Carries out a write.
+    /// Applies a write atomically.
     ///
     /// # Panics
     ///
-    /// Like [`MemoryDisk::take`].
+    /// See [`MemoryDisk::take`].
     pub fn apply(&mut self, write: &DiskWrite) {
         self.take(write.clone());
     }
 
-    /// Like [`MemoryDisk::apply`], but without a copy of the write.
+    /// Like [`MemoryDisk::apply`], but consumes the write instead of cloning it.
     ///
     /// # Panics
     ///
-    /// If `write` does not follow the last write, or does not end with the row of its own cycle.
+    /// Panics if `write` is not the next cycle or does not end with its last-cycle row.
     pub fn take(&mut self, write: DiskWrite) {
         assert_eq!(
             write.cycle,
@@ -90,7 +90,8 @@ impl MemoryDisk {
         }
     }
 
-    /// Flips one bit of a row, which [`with_flipped_bit`] chooses. Returns whether there is a row.
+    /// Flips one bit in the row selected by [`with_flipped_bit`]. Returns `false` if the disk is
+    /// empty.
     pub fn corrupt_row(&mut self, nth: u64) -> bool {
         let row = with_flipped_bit(&self.image(), nth);
         let Some(row) = row else { return false };
@@ -98,7 +99,7 @@ impl MemoryDisk {
         true
     }
 
-    /// The number of the last write that was carried out.
+    /// The sequence number of the last applied write.
     #[must_use]
     pub const fn cycle(&self) -> Cycle {
         self.cycle
@@ -129,15 +130,15 @@ impl MemoryDisk {
     }
 }
 
-/// The hash of a disk: over the keys and values of all rows, in key order. Checksums are left out,
-/// because they follow from the rest.
+/// Hashes the keys and values of all rows in key order. Checksums are excluded because they are
+/// derived from the keys and values.
 #[must_use]
 pub fn hash(image: &DiskImage) -> u64 {
     hash_rows(image.rows.iter().map(|row| (&row.key, &row.value)))
 }
 
-/// Flips one bit in the value of a row, and returns this row. `nth` selects the row and the bit,
-/// both modulo their number. Returns `None` if there are no rows.
+/// Returns a copy of one row with a bit flipped in its value, or `None` if the image is empty.
+/// `nth` selects the row, byte and bit, wrapping around in each case.
 #[must_use]
 pub fn with_flipped_bit(image: &DiskImage, nth: u64) -> Option<Row> {
     let count = image.rows.len();

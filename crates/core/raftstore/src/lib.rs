@@ -47,14 +47,14 @@
 //!     let inputs = vec![Delivered { event, input }];
 //!     store.handle(&Envelope { now, inputs }, &mut output);
 //! }
-//! // Alone in its region, it leads as soon as its vote for itself is durable.
+//! // The only peer in the region becomes leader as soon as its own vote is durable.
 //! assert_eq!(store.view().peers[0].role, Role::Leader);
 //! assert_eq!(disk.cycle(), store.view().durable);
 //! # Ok::<(), types::io::Stop>(())
 //! ```
 //!
-//! This crate has no clock, no network and no I/O. The time is in each envelope. A disk write is a
-//! value, which the host carries out.
+//! This crate has no clock and performs no I/O. Each envelope carries the current time, and disk
+//! writes are returned as values for the host to perform.
 
 #![deny(clippy::float_arithmetic)]
 

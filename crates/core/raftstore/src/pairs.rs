@@ -1,15 +1,15 @@
-//! An ordered map of key-value pairs that keeps three sums: their number, bytes and hashes.
+//! An ordered key-value map that maintains its pair count, byte size and hash incrementally.
 //!
-//! The pairs are in blocks, and each block has its own sums. So a map can be split, measured and
-//! added up without a look at every pair. Copies share their blocks until one of them changes. The
-//! cost of most calls does not grow with the region.
+//! Pairs are stored in blocks with per-block totals, so the map can be split and measured without
+//! visiting every pair. Blocks are copy-on-write and shared between clones. The cost of most
+//! operations does not grow with the size of the region.
 
 use std::{collections::BTreeMap, ops::Bound, sync::Arc};
 
 use bytes::Bytes;
 use serde::{Serialize, Serializer, ser::SerializeMap};
 
-/// A block with more pairs is split into two.
+/// The maximum number of pairs in a block. A block that exceeds it is split in two.
 const BLOCK_MAX: usize = 128;
 
 #[derive(Debug, Clone)]
@@ -29,14 +29,14 @@ impl Pair {
     }
 }
 
-/// Sums over some pairs.
+/// Totals for a set of pairs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Sums {
     /// The number of pairs.
     pub(crate) len: u64,
-    /// The bytes of their keys and values.
+    /// The total size of the keys and values, in bytes.
     pub(crate) bytes: u64,
-    /// The wrapping sum of their hashes.
+    /// The wrapping sum of the per-pair hashes.
     pub(crate) hash: u64,
 }
 
@@ -54,7 +54,7 @@ impl Sums {
     }
 }
 
-/// Some neighbouring pairs, in key order.
+/// A sorted run of adjacent pairs.
 #[derive(Debug, Clone, Default)]
 struct Block {
     pairs: Vec<Pair>,
@@ -74,7 +74,7 @@ impl Block {
         self.pairs.binary_search_by(|pair| pair.key.cmp(key))
     }
 
-    /// Removes all pairs from index `at` on and returns them.
+    /// Removes and returns all pairs at or after index `at`.
     fn split_off(&mut self, at: usize) -> Self {
         let right = Self::of(self.pairs.split_off(at));
         self.sums.take(right.sums);
@@ -82,11 +82,11 @@ impl Block {
     }
 }
 
-/// An ordered map. See the module's documentation.
+/// An ordered map made of copy-on-write blocks. See the module documentation.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Pairs {
-    /// The blocks by their lower bounds. All keys of a block are at or above its bound, and below
-    /// the bound of the next block.
+    /// Blocks keyed by their inclusive lower bound. Every key in a block is below the next block's
+    /// bound.
     blocks: BTreeMap<Bytes, Arc<Block>>,
     sums: Sums,
 }
@@ -150,7 +150,7 @@ impl Pairs {
         }
     }
 
-    /// Removes all pairs from `key` on and returns them.
+    /// Removes and returns all pairs at or after `key`.
     pub(crate) fn split_off(&mut self, key: &Bytes) -> Self {
         let mut blocks = self.blocks.split_off(key);
         if let Some((begin, mut last)) = self.blocks.pop_last() {
@@ -176,7 +176,7 @@ impl Pairs {
         self.range(Bound::Unbounded, Bound::Unbounded)
     }
 
-    /// The pairs between two keys, in key order. If `to` is below `from`, there are none.
+    /// Iterates over the pairs between two bounds in key order. Empty if `to` is below `from`.
     pub(crate) fn range<'a>(
         &'a self,
         from: Bound<&'a Bytes>,
@@ -206,8 +206,8 @@ impl Pairs {
         pairs.map(|pair| (&pair.key, &pair.value))
     }
 
-    /// The first key at which the pairs up to and including it have more than `bytes` bytes. It is
-    /// never the first key of the map.
+    /// Returns the first key at which the cumulative size exceeds `bytes`. Never returns the map's
+    /// first key.
     pub(crate) fn key_beyond(&self, bytes: u64) -> Option<&Bytes> {
         let (mut sum, mut nth) = (0, 0_u64);
         for block in self.blocks.values() {
@@ -228,7 +228,7 @@ impl Pairs {
     }
 }
 
-/// Serialised as a plain map. So state hashes do not depend on the blocks.
+/// Serializes as a plain map, so state hashes do not depend on block boundaries.
 impl Serialize for Pairs {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let len = usize::try_from(self.sums.len).ok();
@@ -246,7 +246,7 @@ mod tests {
 
     use super::*;
 
-    /// A key and a number that look random, but follow from `nth`.
+    /// Derives a pseudorandom key and number from `nth`.
     fn drawn(nth: u64) -> (Bytes, u64) {
         let draw = codec::hash(&nth.to_be_bytes());
         (key(draw % 2_000), draw >> 32)
@@ -279,7 +279,7 @@ mod tests {
         assert!(blocks.clone().all(|block| block.pairs.len() <= BLOCK_MAX));
     }
 
-    /// A map after many changes, and a standard map after the same changes.
+    /// Applies the same random changes to a `Pairs` and to a reference `BTreeMap`.
     fn changed() -> (Pairs, Model) {
         let (mut pairs, mut model) = (Pairs::default(), Model::new());
         for nth in 0..6_000 {
@@ -297,7 +297,7 @@ mod tests {
     }
 
     #[test]
-    fn it_equals_a_standard_map_and_its_sums_are_correct() {
+    fn contents_and_sums_match_btree_map() {
         let (mut pairs, model) = changed();
         assert!(pairs.blocks.len() > 5 && model.len() > 1_000);
         assert_same(&pairs, &model);
@@ -311,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn a_split_at_any_key_makes_two_maps_with_correct_sums() {
+    fn split_off_preserves_sums() {
         let (pairs, model) = changed();
         let ends = [Bytes::new(), key(9_999)];
         for at in (0..2_000).step_by(37).map(key).chain(ends) {
@@ -331,7 +331,7 @@ mod tests {
     }
 
     #[test]
-    fn a_range_keeps_its_bounds() {
+    fn range_respects_bounds() {
         use Bound::{Excluded, Included, Unbounded};
         let (pairs, model) = changed();
         for nth in 0..300 {
@@ -353,7 +353,7 @@ mod tests {
     }
 
     #[test]
-    fn key_beyond_finds_the_same_key_as_a_sum_over_each_pair() {
+    fn key_beyond_matches_linear_scan() {
         let (pairs, model) = changed();
         let all = pairs.sums().bytes;
         for bytes in (0..all + 500).step_by(97) {
@@ -368,7 +368,7 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_does_not_change_with_the_original() {
+    fn clone_is_unaffected_by_later_writes() {
         let (mut pairs, model) = changed();
         let copy = pairs.clone();
         for n in 0..2_000 {

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use serde::Serialize;
 use types::{id::RegionId, sorted::SortedMap, store::Region};
 
-/// The ranges of the initialised regions, by their start keys. They never overlap.
+/// The non-overlapping ranges of the initialized regions, keyed by start key.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Ranges {
     by_start: SortedMap<Bytes, (Bytes, RegionId)>,
@@ -17,7 +17,7 @@ impl Ranges {
     ///
     /// # Panics
     ///
-    /// If it overlaps another range. Callers must check this with [`Ranges::overlapping`].
+    /// Panics if it overlaps another range. Callers must check with [`Ranges::overlapping`] first.
     pub(crate) fn insert(&mut self, region: &Region) {
         let overlapping: Vec<RegionId> = self.overlapping(&region.start, &region.end).collect();
         assert!(
@@ -33,7 +33,7 @@ impl Ranges {
     ///
     /// # Panics
     ///
-    /// If the map does not have exactly this range (TinyKV: "meta corruption detected").
+    /// Panics if the map does not contain exactly this range (TinyKV: "meta corruption detected").
     pub(crate) fn remove(&mut self, region: &Region) {
         let removed = self.by_start.remove(&region.start);
         assert_eq!(
@@ -51,7 +51,7 @@ impl Ranges {
         (end.is_empty() || key < end.as_ref()).then_some(*id)
     }
 
-    /// The regions that share keys with `[start, end)`, in the order of keys.
+    /// Returns the regions that overlap `[start, end)`, in key order.
     pub(crate) fn overlapping(&self, start: &Bytes, end: &Bytes) -> impl Iterator<Item = RegionId> {
         let first = self.find(start);
         let upper = if end.is_empty() {
@@ -96,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_is_found_in_its_range_and_a_gap_has_no_region() {
+    fn find_returns_containing_region_or_none() {
         let mut ranges = Ranges::default();
         ranges.insert(&region(1, "", "c"));
         ranges.insert(&region(2, "m", ""));
@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn ranges_that_only_touch_do_not_overlap() {
+    fn adjacent_ranges_do_not_overlap() {
         let mut ranges = Ranges::default();
         ranges.insert(&region(1, "b", "d"));
         ranges.insert(&region(2, "d", "f"));

@@ -1,70 +1,68 @@
-//! The reasons why a store refuses an input.
+//! Reasons for a store to reject an input.
 
 use raft::StepError;
 use serde::{Deserialize, Serialize};
 
-/// Why an input was refused. A refused input changes nothing.
+/// The reason an input was rejected. A rejected input has no effect.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, thiserror::Error,
 )]
 pub enum Refused {
     #[error("a message for another store")]
     WrongStore,
-    /// A message for a region without a peer on this store.
+    /// The message is for a region that has no peer on this store.
     #[error("a message of a region that is not here")]
     UnknownRegion,
-    /// The region has another peer on this store than the one that the message is for.
+    /// The message is addressed to a different peer than the region's peer on this store.
     #[error("a message for another peer of the region")]
     WrongPeer,
     /// The sender is not a member of the region.
     #[error("a message of someone outside of the region")]
     UnknownSender,
-    /// An append has an entry without a valid command.
+    /// An append contains an entry without a valid command.
     #[error("an append whose entries hold no commands")]
     MalformedEntry,
-    /// A message with terms, indexes or entries that no correct peer sends.
+    /// The message contains terms, indexes or entries that a correct peer would never send.
     #[error("a message that no correct peer sends")]
     ImpossibleMessage,
-    /// The host reports a write as durable, but this write is not open.
+    /// The host reported completion of a write that is not in flight.
     #[error("a completion of a write that is not open")]
     UnknownCycle,
-    /// An injected bug that the store's registry does not know. The store keeps its present rules.
+    /// The injected bug is not in the store's registry. The store keeps its current rules.
     #[error("rules of a name that is not known")]
     UnknownRules,
-    /// An admin command for a region without a peer on this store, or one that a store cannot carry
-    /// out.
+    /// The admin command is unsupported or targets a region with no peer on this store.
     #[error("an operator's command that this store cannot carry out")]
     AdminCommand,
-    /// A message with an old membership, for a removed peer.
+    /// The message has a stale membership and is addressed to a removed peer.
     #[error("a message for a peer that was removed")]
     Tombstone,
-    /// A message would create a peer, or a snapshot would give it a range, but another region on
-    /// this store has some of the same keys.
+    /// The range of a new peer or snapshot overlaps another region on this store.
     #[error("a region that overlaps another one here")]
     Overlap,
-    /// A snapshot that is damaged, or of another region.
+    /// The snapshot is corrupt or belongs to a different region.
     #[error("a snapshot that is damaged or of another region")]
     BadSnapshot,
-    /// A snapshot for a region that waits for a barrier. The leader sends it again.
+    /// The snapshot is for a region that is blocked on a barrier. The leader will resend it.
     #[error("a snapshot for a region that waits for the disk")]
     Blocked,
-    /// A membership change that would leave too few voters to elect a leader or to commit.
+    /// The membership change would leave too few voters to elect a leader or commit.
     #[error("a change after which too few voters would run; start one of their stores first")]
     UnsafeChange,
-    /// A message from the scheduler for an older epoch of the region.
+    /// The scheduler's message has a stale region epoch.
     #[error("a scheduler's message for an old epoch of the region")]
     StaleOrder,
-    /// A damaged chunk of a snapshot. The peer fetches it again.
+    /// A snapshot chunk is corrupt. The peer will fetch it again.
     #[error("a chunk of a snapshot that is damaged")]
     BadChunk,
-    /// A message that only the scheduler understands.
+    /// The message is meant for the scheduler.
     #[error("a message for the scheduler")]
     NotAScheduler,
 }
 
 impl Refused {
-    /// The reason for an error of Raft. `None` if the error proves that a disk has lost something.
-    /// Then the store must stop.
+    /// Maps a Raft step error to a rejection reason. Returns `None` if the error indicates data
+    /// loss on a disk, in which case the store must stop.
     pub(crate) const fn of_step(error: &StepError) -> Option<Self> {
         match error {
             StepError::NotForMe { .. } => Some(Self::WrongPeer),

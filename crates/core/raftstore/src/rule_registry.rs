@@ -1,11 +1,11 @@
-//! Finds injected bugs by name.
+//! Lookup of injected bugs by name.
 
 use std::fmt;
 
 use crate::rules::Rules;
 
-/// Finds the rules of an injected bug by its name. `R` is the table of rules of a store or of the
-/// scheduler. The default registry knows no names, so all stores keep the correct rules.
+/// Maps the name of an injected bug to its rules. `R` is the rule table of a store or of the
+/// scheduler. The default registry is empty, so every store keeps the correct rules.
 pub struct RuleRegistry<R: 'static = Rules>(fn(&str) -> Option<&'static R>);
 
 impl<R> RuleRegistry<R> {
@@ -14,13 +14,13 @@ impl<R> RuleRegistry<R> {
         Self(find)
     }
 
-    /// Whether there are rules with this name.
+    /// Returns `true` if rules are registered under `name`.
     #[must_use]
     pub fn knows(&self, name: &str) -> bool {
         self.find(name).is_some()
     }
 
-    /// The rules with this name, if there are any.
+    /// Returns the rules registered under `name`, if any.
     #[must_use]
     pub fn find(&self, name: &str) -> Option<&'static R> {
         (self.0)(name)

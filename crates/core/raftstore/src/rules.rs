@@ -1,11 +1,10 @@
-//! The decisions of a store, each a small pure function.
+//! The store's decision points, each implemented as a small pure function.
 //!
-//! A store calls them through a [`Rules`] table, so an injected bug can replace one of them. A rule
-//! gets small values and returns a result. It has no state. Names such as "X11" and "S3-8" are
-//! mistakes that students made, and that the rule avoids. `docs/pitfalls.md` explains them.
+//! A store calls these functions through a [`Rules`] table so that an injected bug can replace any
+//! one of them. Labels such as "X11" and "S3-8" identify the student mistakes that a rule avoids;
+//! see `docs/pitfalls.md`.
 //!
-//! Some correct rules always return the same value. They exist because a bug can return another
-//! one.
+//! Some correct rules return a constant. They exist only so that an injected bug can override them.
 
 use types::{
     id::{PeerId, RegionId, StoreId},
@@ -21,10 +20,10 @@ pub use commands::*;
 pub use disk::*;
 pub use region::*;
 
-/// The rules of a store and of its peers' Raft cores. [`CORRECT`] has the correct ones.
+/// The rule table for a store and its peers' Raft cores. [`CORRECT`] is the bug-free table.
 #[derive(Debug, Clone, Copy)]
 pub struct Rules {
-    /// The rules of the raft core.
+    /// The rules of the Raft core.
     pub raft: &'static raft::Rules,
     /// See [`recheck`].
     pub recheck: fn(Result<(), ReplyError>) -> Result<(), ReplyError>,

@@ -1,7 +1,7 @@
-//! Sessions: each operation of a client takes effect at most once (MIT 6.824, lab 3).
+//! Client sessions, which make each operation take effect at most once (MIT 6.824, lab 3).
 //!
-//! The last operation of each client is part of the state machine. It is written together with the
-//! data, it is in every snapshot, and both parts of a split keep all sessions.
+//! Each client's last operation is part of the state machine: it is flushed with the data, included
+//! in every snapshot, and copied to both halves of a split.
 
 use serde::Serialize;
 use types::{
@@ -25,14 +25,14 @@ pub(crate) struct Sessions {
     dirty: SortedSet<ClientId>,
 }
 
-/// An operation, compared with the last one of its client.
+/// The result of comparing an operation with its client's last one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Seen {
-    /// It was never carried out.
+    /// The operation has not been executed.
     New,
-    /// It is the last one that was carried out, and had this result.
+    /// The operation duplicates the last executed one, which had this result.
     Repeated(CommandResult),
-    /// A later operation with this number was already carried out.
+    /// A later operation, with this sequence number, has already been executed.
     Older(u64),
 }
 
@@ -42,7 +42,7 @@ impl Sessions {
         self.last.insert(client, session);
     }
 
-    /// Checks whether an operation was carried out before.
+    /// Checks whether an operation has already been executed.
     pub(crate) fn look_up(&self, rules: &Rules, client: ClientId, seq: u64) -> Seen {
         let session = self.last.get(&client);
         let last = session.map(|session| session.seq);
@@ -54,7 +54,7 @@ impl Sessions {
         }
     }
 
-    /// Remembers the result of an operation.
+    /// Records the result of an operation.
     pub(crate) fn record(&mut self, client: ClientId, seq: u64, result: CommandResult) {
         self.last.insert(client, Session { seq, result });
         self.dirty.insert(client);
@@ -71,7 +71,7 @@ impl Sessions {
         dirty.into_iter().map(row).collect()
     }
 
-    /// The rows of all sessions. Afterwards there is nothing to flush.
+    /// Returns the rows of all sessions and clears the dirty set.
     pub(crate) fn rows(&mut self, region: RegionId) -> Vec<RowOp> {
         self.dirty = self.last.keys().copied().collect();
         self.flush(region)

@@ -1,8 +1,8 @@
-//! The content of a region's snapshot: the region, its keys and values, and its sessions, all at
-//! one index. It travels in chunks.
+//! The snapshot payload: a region's metadata, key-value pairs and sessions at one log index. The
+//! payload is transferred in chunks.
 //!
-//! * [`pack`] makes the payload of a region, chunk by chunk.
-//! * [`unpack`] reads it as its chunks come.
+//! * [`pack`] encodes the payload incrementally.
+//! * [`unpack`] decodes it as the chunks arrive.
 
 mod pack;
 mod unpack;
@@ -21,23 +21,23 @@ pub(crate) use self::{
     unpack::{Unpacked, Unpacker},
 };
 
-/// A payload up to this length travels with its message. Heartbeats wait for that message, and a
-/// leader repeats it if it hears nothing, so a longer payload is fetched in chunks.
+/// The maximum size of a payload sent inline with its Raft message. Heartbeats queue behind that
+/// message, and the leader resends it if unanswered, so larger payloads are fetched in chunks.
 const INLINE_BYTES: usize = 1 << 10;
 
-/// What a Raft [`Snapshot`] contains here: a description of the payload, so that a receiver can
-/// fetch it in chunks and check it.
+/// The header stored in a Raft [`Snapshot`]. It describes the payload so that the receiver can
+/// fetch it in chunks and verify it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Head {
     /// The region at the snapshot's index.
     pub(crate) region: Region,
-    /// The length of the payload.
+    /// The payload size, in bytes.
     bytes: u64,
-    /// The length of each chunk. The last one may be shorter.
+    /// The chunk size, in bytes. The last chunk may be shorter.
     chunk_bytes: u32,
     /// CRC-32 (IEEE) over the payload.
     crc: u32,
-    /// The payload itself, if it is short and has only one chunk. Then it travels with the message.
+    /// The payload itself, if it is a single chunk small enough to send inline.
     inline: Option<Bytes>,
 }
 
@@ -59,7 +59,7 @@ impl Head {
         codec::encode(self).into()
     }
 
-    /// `None` if the head contradicts itself.
+    /// Decodes a header. Returns `None` if it is malformed or inconsistent.
     pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
         let head: Self = codec::decode(bytes).ok()?;
         let inline = head.inline.as_ref();
@@ -70,7 +70,7 @@ impl Head {
         is_sound.then_some(head)
     }
 
-    /// The head in a message of Raft.
+    /// Decodes the header in a Raft snapshot message.
     pub(crate) fn of_message(message: &Message) -> Option<Self> {
         match &message.body {
             MessageBody::Snapshot { snapshot } => Self::decode(&snapshot.data),
@@ -90,20 +90,19 @@ impl Head {
         u32::try_from(self.count()).unwrap_or(u32::MAX)
     }
 
-    /// Takes out the payload, if the message contained it.
+    /// Takes the inline payload, if there is one.
     pub(crate) fn take_inline(&mut self) -> Option<Bytes> {
         self.inline.take()
     }
 
-    /// Whether `bytes` have the length of the `nth` chunk.
+    /// Whether `bytes` has the expected length for the `nth` chunk.
     pub(crate) fn is_chunk(&self, nth: u32, bytes: &[u8]) -> bool {
         let begin = u64::from(nth) * u64::from(self.chunk_bytes);
         let end = self.bytes.min(begin + u64::from(self.chunk_bytes));
         begin < end && end - begin == bytes.len() as u64
     }
 
-    /// Whether this can be the state of `to`'s region. Its members must agree with those in
-    /// `snapshot`.
+    /// Whether the region includes `to` and its peers are all in `snapshot`'s configuration.
     pub(crate) fn fits(&self, snapshot: &Snapshot, to: PeerId) -> bool {
         let conf_state = &snapshot.conf_state;
         let mut members = self.region.peers.iter();
@@ -131,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn a_chunk_is_told_by_its_place_and_its_length() {
+    fn is_chunk_checks_index_and_length() {
         for (bytes, chunk_bytes, lengths) in [
             (1, 1, vec![1]),
             (10, 4, vec![4, 4, 2]),
@@ -150,14 +149,14 @@ mod tests {
     }
 
     #[test]
-    fn a_payload_travels_with_its_message_where_one_chunk_holds_it() {
+    fn small_single_chunk_payload_is_inlined() {
         assert!(head(8, 8).inline.is_some());
         assert!(head(9, 8).inline.is_none());
         assert!(head(INLINE_BYTES + 1, 1 << 20).inline.is_none());
     }
 
     #[test]
-    fn a_head_that_contradicts_itself_is_not_read() {
+    fn inconsistent_header_is_rejected() {
         let sound = head(9, 8);
         let read = |head: &Head| Head::decode(&head.encode());
         assert_eq!(read(&sound), Some(sound.clone()));

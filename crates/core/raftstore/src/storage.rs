@@ -1,7 +1,8 @@
-//! The rows of one peer: TinyKV's `PeerStorage`, with several entries in each log row.
+//! A peer's persistent state: TinyKV's `PeerStorage`, with multiple entries per log row.
 //!
-//! Readys are collected here until the store writes. A write has at most one log row for each
-//! region, and always its Raft state. So term, vote, commit index and log are written together.
+//! Readys are batched here until the store's next write. A write has at most one log row per
+//! region, always accompanied by the Raft state, so the term, vote, commit index and log are
+//! persisted atomically.
 
 use serde::Serialize;
 use types::{
@@ -21,22 +22,22 @@ use crate::{
     sessions,
 };
 
-/// The log of a new region starts after this position, as if 5 entries of term 5 had been compacted
-/// (TinyKV's `RaftInitLogIndex` and `RaftInitLogTerm`). So a peer that joins later needs a
-/// snapshot.
+/// A new region's log starts after this position, as if 5 entries of term 5 had been compacted
+/// (TinyKV's `RaftInitLogIndex` and `RaftInitLogTerm`). This forces any peer that joins later to
+/// start from a snapshot.
 pub(crate) const INITIAL: LogPosition = LogPosition {
     index: LogIndex::new(5),
     term: Term::new(5),
 };
 
-/// Everything that waits for the next write.
+/// The changes batched for the next write.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Collected {
     /// The number of the last collected Ready. Zero if there is none.
     number: u64,
-    /// Whether term or vote changed. If only the commit index changed, no write is necessary.
+    /// Whether the term or vote changed. A change to the commit index alone needs no write.
     vote: bool,
-    /// New entries. They replace the log from the first one's index on.
+    /// New entries, which overwrite the log starting at the first entry's index.
     entries: Vec<Entry>,
     /// Messages that may be sent after the write is durable.
     messages: Vec<Message>,
@@ -45,27 +46,27 @@ pub(crate) struct Collected {
     /// The rows of a barrier, and the applied index that they contain. The region continues only
     /// after they are durable.
     barrier: Option<(LogIndex, Vec<RowOp>)>,
-    /// Rows that no message waits for. They come before all others in the write.
+    /// Rows that no message depends on. They are placed first in the write.
     rows: Vec<RowOp>,
 }
 
-/// The peer's part of the open write: the disk write that has started but is not durable yet.
+/// The peer's share of the in-flight write, which has been issued but is not yet durable.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct InFlight {
-    /// Whether this is the first write of the peer. Until it is durable, the peer sends nothing.
+    /// Whether this is the peer's first write. The peer sends nothing until it is durable.
     pub(crate) creates: bool,
-    /// The number of its last Ready. Zero if it only writes applied data.
+    /// The number of the last Ready in the write, or zero if it contains none.
     pub(crate) number: u64,
     /// Messages that may be sent after the write is durable.
     pub(crate) messages: Vec<Message>,
-    /// The applied index that it writes.
+    /// The applied index that the write persists, if any.
     pub(crate) flushes: Option<LogIndex>,
-    /// The event that caused its first Ready.
+    /// The event that caused the first Ready in the write.
     pub(crate) cause: EventId,
     pub(crate) is_barrier: bool,
 }
 
-/// The rows of one peer on the disk.
+/// Tracks a peer's on-disk state and builds its writes.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct PeerStorage {
     #[serde(skip)]
@@ -77,9 +78,9 @@ pub(crate) struct PeerStorage {
     last: LogPosition,
     /// The applied index of the last flush, and the last compaction, which may not be on disk yet.
     apply: ApplyState,
-    /// The commit index in the last row of the Raft state.
+    /// The commit index in the most recently written Raft state.
     written_commit: LogIndex,
-    /// The first indexes of all log rows, including those in the open write.
+    /// The first index of every log row, including rows in the in-flight write.
     runs: SortedSet<LogIndex>,
     /// Whether there may be log rows up to `apply.truncated` that must be deleted.
     is_compacted: bool,
@@ -97,8 +98,8 @@ impl PeerStorage {
         }
     }
 
-    /// The storage of a new region, which starts at [`INITIAL`]. A message may have created its
-    /// peer before the split did. Then `vote_state` has the term and vote of that peer.
+    /// Creates the storage for a new region, starting at [`INITIAL`]. If a message created the peer
+    /// before the split did, `vote_state` holds that peer's term and vote.
     pub(crate) fn new_region(region: RegionId, vote_state: HardState) -> Self {
         let is_newer = vote_state.term > INITIAL.term;
         let hard_state = HardState {
@@ -124,7 +125,7 @@ impl PeerStorage {
         }
     }
 
-    /// The storage of a peer that a message has created. It only has a term and a vote.
+    /// Creates the storage for a peer created by a message, which has only a term and a vote.
     pub(crate) fn uninitialised(region: RegionId, vote_state: HardState) -> Self {
         let hard_state = HardState {
             commit: LogIndex::ZERO,
@@ -147,7 +148,7 @@ impl PeerStorage {
         }
     }
 
-    /// The first rows of a new region.
+    /// Returns the operations that write a new region's initial rows.
     pub(crate) fn bootstrap_ops(&self, state: RegionState) -> Vec<RowOp> {
         vec![
             self.raft_state_op(),
@@ -156,7 +157,7 @@ impl PeerStorage {
         ]
     }
 
-    /// Operations that delete all rows of the peer except its data, and write its tombstone.
+    /// Returns the operations that delete the peer's non-data rows and write its tombstone.
     pub(crate) fn removal(&self, tombstone: RegionState) -> Vec<RowOp> {
         let region = self.region;
         let own = [
@@ -191,7 +192,7 @@ impl PeerStorage {
         }
     }
 
-    /// A snapshot replaces the log, also the collected entries.
+    /// Resets the log to a snapshot, discarding any batched entries.
     pub(crate) fn reset(&mut self, last: LogPosition, prefix_hash: u64) {
         self.collected.entries.clear();
         self.runs.clear();
@@ -204,8 +205,8 @@ impl PeerStorage {
         self.is_compacted = false;
     }
 
-    /// The first operations for a new snapshot: they delete the old log and sessions. The caller
-    /// adds the new rows.
+    /// Returns the operations that start a snapshot installation by deleting the old log and
+    /// sessions. The caller adds the new rows.
     pub(crate) fn reset_ops(&self) -> Vec<RowOp> {
         vec![
             self.log_removal(),
@@ -214,8 +215,8 @@ impl PeerStorage {
         ]
     }
 
-    /// Compacts the log up to `truncated`. The next flush deletes the rows, and writes `truncated`
-    /// at the same time.
+    /// Compacts the log up to `truncated`. The next flush atomically deletes the rows and persists
+    /// `truncated`.
     pub(crate) fn compact(&mut self, truncated: LogPosition, truncated_hash: u64) {
         self.apply.truncated = truncated;
         self.apply.truncated_hash = truncated_hash;
@@ -236,8 +237,8 @@ impl PeerStorage {
         self.collected.barrier = Some((applied, ops));
     }
 
-    /// The operations of a flush: they write the data with the applied index, and delete compacted
-    /// log rows.
+    /// Returns the operations that flush the data with the applied index and delete compacted log
+    /// rows.
     pub(crate) fn flush_ops(
         &mut self,
         by: Flush,
@@ -321,13 +322,13 @@ impl PeerStorage {
         self.apply
     }
 
-    /// Takes a hard state in which only the commit index may be new. This needs no write.
+    /// Records a hard state in which only the commit index changed, which needs no write.
     pub(crate) fn set_commit(&mut self, hard_state: HardState) {
         self.hard_state = hard_state;
     }
 
-    /// Collects a Ready for the next write. `entries` replace the log from the first of them on.
-    /// `messages` may be sent after the write is durable.
+    /// Adds a Ready to the next write. `entries` overwrite the log starting at their first index.
+    /// `messages` are held until the write is durable.
     pub(crate) fn collect(
         &mut self,
         number: u64,
@@ -366,8 +367,8 @@ impl PeerStorage {
         collected.entries.extend(entries);
     }
 
-    /// Holds back messages until the next write is durable. Returns false if no Ready is collected,
-    /// so that they need not wait.
+    /// Holds back messages until the next write is durable. Returns `false`, leaving `messages`
+    /// untouched, if no Ready is batched.
     pub(crate) fn hold_messages(&mut self, number: u64, messages: &mut Vec<Message>) -> bool {
         let collected = &mut self.collected;
         if collected.number == 0 {
@@ -378,34 +379,34 @@ impl PeerStorage {
         true
     }
 
-    /// Whether messages or a barrier wait for the next write.
+    /// Whether a Ready or a barrier is waiting for the next write.
     pub(crate) const fn is_urgent(&self) -> bool {
         self.collected.number > 0 || self.has_barrier()
     }
 
-    /// Whether a barrier waits for the next write.
+    /// Whether a barrier is staged for the next write.
     pub(crate) const fn has_barrier(&self) -> bool {
         self.collected.barrier.is_some()
     }
 
-    /// Adds rows to the end of a barrier that waits for the next write.
+    /// Appends rows to the staged barrier, if there is one.
     pub(crate) fn extend_barrier(&mut self, more: Vec<RowOp>) {
         if let Some((_, ops)) = &mut self.collected.barrier {
             ops.extend(more);
         }
     }
 
-    /// Adds rows that no message waits for.
+    /// Queues rows that no message depends on.
     pub(crate) fn add_rows(&mut self, rows: Vec<RowOp>) {
         self.collected.rows.extend(rows);
     }
 
-    /// Whether rows from `add_rows` wait for the next write.
+    /// Whether rows from `add_rows` are queued for the next write.
     pub(crate) fn has_rows(&self) -> bool {
         !self.collected.rows.is_empty()
     }
 
-    /// Removes the rows of a barrier that waits for the next write.
+    /// Removes and returns the rows of the staged barrier.
     pub(crate) fn take_barrier(&mut self) -> Vec<RowOp> {
         let barrier = self.collected.barrier.take();
         barrier.map(|(_, ops)| ops).unwrap_or_default()
@@ -416,17 +417,17 @@ impl PeerStorage {
         self.is_compacted
     }
 
-    /// The row operations for everything that is collected, or `None` if there is nothing to write.
-    /// `flush` adds the applied index and its data. They share one write with the Raft state, so
-    /// the applied index on disk never exceeds the commit index.
+    /// Returns the row operations for all batched changes, or `None` if there is nothing to write.
+    /// `flush` adds the applied index and its data. They share a write with the Raft state, so the
+    /// applied index on disk never exceeds the commit index.
     pub(crate) fn write(
         &mut self,
         flush: Option<(LogIndex, Vec<RowOp>)>,
         event: EventId,
     ) -> Option<(Vec<RowOp>, InFlight)> {
         let mut collected = std::mem::take(&mut self.collected);
-        // Several Readys become one write. If the term has changed between them, the promises of
-        // the earlier term never reach the disk, so they must not be sent.
+        // Several Readys are merged into one write. If the term changed between them, the earlier
+        // term's state is never persisted, so the messages that depend on it must not be sent.
         let term = self.hard_state.term;
         collected.messages.retain(|message| message.term >= term);
         let has_no_ready = collected.number == 0;

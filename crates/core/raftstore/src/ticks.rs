@@ -3,10 +3,10 @@
 use serde::Serialize;
 use types::time::StoreTime;
 
-/// Counts ticks. The count never decreases, even if the length of a tick changes.
+/// A monotonic tick counter that supports changing the tick length.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(crate) struct TickCounter {
-    /// The ticks before `since`.
+    /// The number of ticks that elapsed before `since`.
     counted: u64,
     since: StoreTime,
     /// The length of a tick from `since` on, in microseconds. Never zero.
@@ -14,7 +14,7 @@ pub(crate) struct TickCounter {
 }
 
 impl TickCounter {
-    /// Counts from the time 0.
+    /// Creates a counter that starts at time 0.
     pub(crate) const fn new(length_us: u64) -> Self {
         Self {
             counted: 0,
@@ -23,13 +23,14 @@ impl TickCounter {
         }
     }
 
-    /// The number of ticks until `now`.
+    /// The number of ticks elapsed at `now`.
     pub(crate) const fn at(&self, now: StoreTime) -> u64 {
         let passed = now.get().saturating_sub(self.since.get());
         self.counted + passed / self.length_us
     }
 
-    /// The time of a tick. For a tick before the last change, this assumes the present length.
+    /// The time of a tick. Ticks before the last length change are extrapolated with the current
+    /// length.
     pub(crate) const fn instant(&self, tick: u64) -> StoreTime {
         let since = self.since.get();
         StoreTime::new(if tick < self.counted {
@@ -39,7 +40,7 @@ impl TickCounter {
         })
     }
 
-    /// Changes the length of a tick from `now` on. The present tick starts again.
+    /// Changes the tick length starting at `now`, which restarts the current tick.
     pub(crate) const fn set_length(&mut self, length_us: u64, now: StoreTime) {
         if length_us != self.length_us {
             *self = Self {
@@ -56,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_count_continues_after_a_change_of_the_length() {
+    fn count_is_continuous_across_length_change() {
         let time = StoreTime::new;
         let mut ticks = TickCounter::new(10);
         assert_eq!((ticks.at(time(99)), ticks.instant(9)), (9, time(90)));

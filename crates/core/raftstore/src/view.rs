@@ -1,4 +1,4 @@
-//! The state of a store, as the page shows it.
+//! A read-only view of a store's state for the UI.
 
 use raft::{Instrumented, RawNode};
 use types::{
@@ -12,17 +12,17 @@ use crate::{
     store::Store,
 };
 
-/// The most entries, and the most pairs, in a view.
+/// The maximum number of log entries, and of key-value pairs, in a peer's view.
 const SHOWN: u64 = 1_024;
 
 impl Store {
-    /// All regions with a peer on this store, and the peer's Raft core. If the peer waits for its
-    /// first snapshot, the region has no peers.
+    /// Iterates over the local regions and their Raft cores. A region's peer list is empty until
+    /// its local peer receives its first snapshot.
     pub fn groups(&self) -> impl Iterator<Item = (&Region, &RawNode<Instrumented>)> {
         self.peers.values().map(|peer| (&peer.region, &peer.raft))
     }
 
-    /// The state of the store, for the page and tests. This call changes nothing.
+    /// Returns a view of the store's state for the UI and for tests.
     #[must_use]
     pub fn view(&self) -> StoreView {
         let heartbeat_ticks = self.options.heartbeat_ticks;

@@ -50,7 +50,7 @@ fn compare(one: &Replica, other: &Replica, findings: &mut Vec<Finding>) {
     compare_data(one, other, findings);
 }
 
-/// The pairs of entries with the same index, in order.
+/// Zips the entries at the indexes that both logs contain, in index order.
 fn shared<'a>(
     one: &'a Replica,
     other: &'a Replica,
@@ -103,8 +103,8 @@ fn compare_logs(one: &Replica, other: &Replica, findings: &mut Vec<Finding>) {
     }
 }
 
-/// Compares the data at the higher of the two applied indexes. So the other replica first applies
-/// more entries of its own log, if it knows that they are committed.
+/// Compares the data at the higher of the two applied indexes. The lagging replica first replays
+/// its own log up to that index, provided that those entries are known to be committed.
 fn compare_data(one: &Replica, other: &Replica, findings: &mut Vec<Finding>) {
     let (behind, ahead) = if one.apply.applied <= other.apply.applied {
         (one, other)
@@ -116,7 +116,7 @@ fn compare_data(one: &Replica, other: &Replica, findings: &mut Vec<Finding>) {
         return;
     }
     let (data, to) = replay(behind, applied);
-    // After a split, the region has another range.
+    // Replay stopped at a split, so the replicas cover different ranges.
     if to < applied {
         return;
     }
@@ -135,7 +135,7 @@ fn compare_data(one: &Replica, other: &Replica, findings: &mut Vec<Finding>) {
     });
 }
 
-/// The data after the log is applied up to `to`, or up to the last entry before a split.
+/// Applies the log up to `to`, stopping before any split. Returns the data and the index reached.
 fn replay(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
     let (mut data, mut sessions) = (replica.data.clone(), replica.sessions.clone());
     let mut reached = replica.apply.applied;
@@ -146,7 +146,7 @@ fn replay(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
         match read_proposal(entry) {
             Some(Proposal::Request(request)) => {
                 let region = &replica.state.region;
-                // A refused command has no effect here either.
+                // A rejected command has no effect, as on a running store.
                 let _ = apply::carry_out(&CORRECT, region, &mut data, &mut sessions, &request);
             }
             Some(Proposal::Split(_)) => break,
@@ -171,8 +171,8 @@ fn first_difference(one: &Data, other: &Data) -> Option<String> {
     }
 }
 
-/// A replica's data after its whole log is applied, and all writes in the log. The data alone is
-/// not enough: uncommitted entries at the end of the log may have overwritten a committed write.
+/// A replica's data with its whole log applied, plus every write in that log. The data alone is not
+/// enough, because uncommitted entries at the tail may have overwritten a committed write.
 struct Held<'a> {
     replica: &'a Replica,
     data: Data,
@@ -195,7 +195,7 @@ impl<'a> Held<'a> {
     }
 }
 
-/// The writes of a command, if they do not depend on the old values.
+/// Returns the writes of a command whose new values do not depend on the existing ones.
 fn writes(command: Command) -> Vec<Acknowledged> {
     let write = |cf, key, value| Acknowledged { cf, key, value };
     match command {

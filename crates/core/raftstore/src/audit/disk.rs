@@ -1,4 +1,4 @@
-//! Checks one disk.
+//! Consistency checks for a single disk.
 
 use std::collections::BTreeMap;
 
@@ -29,8 +29,7 @@ pub(super) struct Replica {
     pub(super) sessions: Sessions,
 }
 
-/// Checks a disk. Returns its readable replicas, so that they can be compared with those of other
-/// disks.
+/// Checks a disk and returns its readable replicas for comparison with other disks.
 pub(super) fn check(
     store: StoreId,
     image: &DiskImage,
@@ -81,7 +80,7 @@ const fn has_range(state: PeerState) -> bool {
     matches!(state, PeerState::Normal | PeerState::Applying)
 }
 
-/// Reads all readable rows. A disk with a newer layout is not read.
+/// Decodes every valid row. Returns empty contents if the disk has a newer format version.
 fn read(store: StoreId, image: &DiskImage, findings: &mut Vec<Finding>) -> Contents {
     let mut contents = Contents::default();
     for pair in image.rows.windows(2) {
@@ -122,7 +121,7 @@ fn read(store: StoreId, image: &DiskImage, findings: &mut Vec<Finding>) -> Conte
     contents
 }
 
-/// The kinds of rows that a removed peer has left on the disk by mistake.
+/// Lists the kinds of rows that should have been deleted with a removed peer but are still on disk.
 fn rows_of_removed_peer(rows: &RegionRows) -> impl Iterator<Item = &'static str> {
     let state = rows.region.as_ref().map(|state| state.state);
     let is_gone = matches!(state, Some(PeerState::Tombstone { .. }));
@@ -142,7 +141,7 @@ fn rows_of_removed_peer(rows: &RegionRows) -> impl Iterator<Item = &'static str>
     left.map(|(what, _)| what)
 }
 
-/// The data of each region. Keys outside all regions are findings.
+/// Groups the data by region. Keys outside every region are reported as findings.
 fn data_by_region(
     store: StoreId,
     contents: &Contents,
@@ -204,7 +203,7 @@ fn check_region(
     }
     let mut data = data;
     if state.state == PeerState::Applying {
-        // Some of its data may already be in the data rows, but only the snapshot has all of it.
+        // The data rows may be partially installed; only the snapshot has the complete data.
         match Installing::of_rows(rows) {
             Some(installing) => (data, sessions) = installing.into_parts(),
             None => found.push("its snapshot is applying, and cannot be read".to_owned()),

@@ -8,20 +8,20 @@ use types::{
     raft::{LogIndex, Term},
 };
 
-/// An error on a disk, or a difference between two disks.
+/// An inconsistency within one disk or between disks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Finding {
-    /// A row is damaged, or the disk's owner or layout is not what it should be.
+    /// A row is corrupt, or the disk has an unexpected owner or format version.
     #[error("{store}: {damage}")]
     BadRow {
         store: StoreId,
-        /// The error with which the store would refuse to start.
+        /// The error that the store would fail with at startup.
         damage: Stop,
     },
     /// Two rows have the same key, or rows are not in key order.
     #[error("{store}: the rows of {} are out of order or repeated", table.name())]
     Order { store: StoreId, table: Table },
-    /// A row that every disk has is missing.
+    /// A required row is missing.
     #[error("{store}: the {row} row is missing")]
     Missing { store: StoreId, row: String },
     /// The rows of a region contradict each other.
@@ -31,11 +31,11 @@ pub enum Finding {
         region: RegionId,
         reason: String,
     },
-    /// A data row is outside all regions of its store.
+    /// A data key is outside every region on its store.
     #[error("{store}: data key {key} is in no region of this store")]
     StrayKey {
         store: StoreId,
-        /// See [`lossless`](crate::rows::lossless).
+        /// The key, escaped with [`lossless`](crate::rows::lossless).
         key: String,
     },
     /// Two disks have different entries with the same index and term (paper, figure 3: log
@@ -73,27 +73,26 @@ pub enum Finding {
         region: RegionId,
         one: StoreId,
         other: StoreId,
-        /// If one disk had applied less, more entries of its own log were applied for the
-        /// comparison.
+        /// The index of the comparison. A lagging replica's log is first replayed up to this index.
         applied: LogIndex,
-        /// The first key that differs. See [`lossless`](crate::rows::lossless).
+        /// The first key that differs, escaped with [`lossless`](crate::rows::lossless).
         key: String,
     },
-    /// Two disks have the same epoch of a region, but another range or other members.
+    /// Two disks have the same region epoch but different ranges or members.
     #[error("{region}: {one} and {other} know different shapes of the same epoch")]
     ShapesDiffer {
         region: RegionId,
         one: StoreId,
         other: StoreId,
     },
-    /// A client got the reply to a write, but the write is not on a majority of disks.
+    /// A write was acknowledged to a client but is not on a majority of disks.
     #[error("the acknowledged write of {key} is on {holders} of {peers} disks of its region")]
     AcknowledgedLost {
-        /// See [`lossless`](crate::rows::lossless).
+        /// The key, escaped with [`lossless`](crate::rows::lossless).
         key: String,
-        /// The number of disks with the write.
+        /// The number of disks that contain the write.
         holders: u64,
-        /// The number of the region's peers.
+        /// The number of peers in the region.
         peers: u64,
     },
 }

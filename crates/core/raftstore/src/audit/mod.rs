@@ -1,7 +1,7 @@
-//! Checks exported disks: first each of them, then all together.
+//! Checks exported disks for consistency, individually and against each other.
 //!
-//! The disks may be from different moments of a run. Each check holds for any two states that a
-//! correct cluster can have on disk.
+//! The disks may have been exported at different times during a run. Every check holds for any two
+//! on-disk states of a correct cluster.
 
 mod agreement;
 mod disk;
@@ -18,28 +18,28 @@ use types::{
 
 pub use finding::Finding;
 
-/// A write that was acknowledged to a client. If a key has several writes, list only the last one.
-/// Leave the key out if another client may have written it later.
+/// A write that was acknowledged to a client. List only the last write to each key, and omit keys
+/// that another client may have overwritten since.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Acknowledged {
     #[serde(default)]
     pub cf: ColumnFamily,
     pub key: Bytes,
-    /// Absent if the key was deleted.
+    /// The value written, or `None` if the key was deleted.
     pub value: Option<Bytes>,
 }
 
 /// The result of an audit.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Report {
-    /// The errors.
+    /// The inconsistencies found. Empty if the audit passed.
     pub findings: Vec<Finding>,
-    /// One for each disk, in the given order.
+    /// One summary per disk, in input order.
     pub stores: Vec<StoreSummary>,
 }
 
 impl Report {
-    /// Whether there are no errors.
+    /// Returns `true` if the audit found no inconsistencies.
     #[must_use]
     pub fn is_clean(&self) -> bool {
         self.findings.is_empty()
@@ -50,9 +50,9 @@ impl Report {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreSummary {
     pub store: StoreId,
-    /// The number of all rows.
+    /// The total number of rows.
     pub rows: u64,
-    /// The number of the last disk write.
+    /// The sequence number of the last disk write.
     pub cycle: Cycle,
     /// The number of keys.
     pub pairs: u64,
@@ -63,34 +63,33 @@ pub struct StoreSummary {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionSummary {
     pub region: RegionId,
-    /// Absent if the region has no member on this store.
+    /// The peer on this store, or `None` if the store is not a member of the region.
     pub peer: Option<PeerId>,
     pub hard_state: HardState,
     /// The last log entry.
     pub last: LogPosition,
-    /// The applied index.
     pub applied: LogIndex,
-    /// The number of log rows. Each has one or more entries.
+    /// The number of log rows. Each row holds one or more entries.
     pub runs: u64,
-    /// The number of log entries, without those that a later leader overwrote.
+    /// The number of log entries, excluding those overwritten by a later leader.
     pub entries: u64,
 }
 
-/// Checks disks:
+/// Audits a set of disks, checking that:
 ///
-/// * The checksums of all rows are correct.
-/// * Each log has no gap, and ends where the Raft state says.
+/// * Every row has a valid checksum.
+/// * Each log is contiguous and ends at the position recorded in the Raft state.
 /// * Truncated ≤ applied ≤ commit ≤ last index.
 /// * Logs, committed entries and data of different stores agree.
 ///
-/// An empty disk is correct, because a store may not have written yet.
+/// An empty disk passes, because its store may not have written anything yet.
 #[must_use]
 pub fn check(disks: &[(StoreId, DiskImage)]) -> Report {
     check_acknowledged(disks, &[])
 }
 
-/// Like [`check`]. Also checks that every acknowledged write is on a majority of its region's
-/// peers, in their data or in their log.
+/// Like [`check`], but also verifies that every acknowledged write is in the data or log of a
+/// majority of its region's peers.
 #[must_use]
 pub fn check_acknowledged(disks: &[(StoreId, DiskImage)], acknowledged: &[Acknowledged]) -> Report {
     let mut report = Report::default();

@@ -14,7 +14,7 @@ use types::{
 use super::{Peer, PeerContext};
 
 impl Peer {
-    /// Starts a user's command. Returns [`AdminState::Pending`] if it takes effect only later.
+    /// Starts an admin command. Returns [`AdminState::Pending`] if it completes asynchronously.
     pub(crate) fn administer(
         &mut self,
         command: &AdminCommand,
@@ -79,7 +79,7 @@ impl Peer {
         }
     }
 
-    /// Checks that this peer leads and is not in a joint configuration.
+    /// Checks that this peer is the leader and is not in a joint configuration.
     fn check_stable_leader(&self) -> Result<(), AdminError> {
         self.check_leader()?;
         if self.raft.conf_state().is_joint() {
@@ -100,7 +100,7 @@ impl Peer {
     }
 
     fn transfer_leader(&mut self, to: PeerId) -> Result<(), AdminError> {
-        // Naming the leader itself cancels a running transfer, so Raft gets that request, too.
+        // A transfer to the current leader cancels any pending transfer, so pass it to Raft too.
         self.raft.transfer_leader(to).map_err(|error| match error {
             TransferError::NotAVoter { .. } => AdminError::NotVoter,
             TransferError::NoLeader => AdminError::NoLeader,
@@ -123,7 +123,7 @@ impl Peer {
         Ok(())
     }
 
-    /// Requests the ids for a split at `key`.
+    /// Asks the scheduler to allocate IDs for a split at `key`.
     pub(super) fn ask_split(
         &self,
         key: Bytes,
@@ -174,7 +174,7 @@ impl Peer {
         self.start_change(added, steps, true, ctx)
     }
 
-    /// Proposes a membership change. If it adds peers, requests their ids first.
+    /// Proposes a membership change. If it adds peers, asks the scheduler for their IDs first.
     fn start_change(
         &mut self,
         added: Vec<StoreId>,
@@ -198,7 +198,7 @@ impl Peer {
         Ok(())
     }
 
-    /// Proposes a change whose new peers have received consecutive ids, starting at `first`.
+    /// Proposes a change whose new peers were allocated consecutive IDs starting at `first`.
     pub(crate) fn propose_with_ids(
         &mut self,
         change: &VoterChange,
@@ -217,7 +217,7 @@ impl Peer {
         self.propose_change(&steps, change.jointly, ctx)
     }
 
-    /// Proposes a command of the store itself.
+    /// Proposes an internal command, such as a split or a log compaction.
     pub(super) fn propose_own(&mut self, proposal: &Proposal) -> Result<(), AdminError> {
         let result = self.raft.propose(codec::encode(proposal).into());
         result.map(drop).map_err(|error| self.admin_error(&error))

@@ -34,7 +34,7 @@ impl Peer {
         Ok(())
     }
 
-    /// Applies the entries that waited for a barrier.
+    /// Applies the entries that were queued behind a barrier.
     pub(super) fn apply_waiting(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
         let before = self.applied;
         while !self.is_blocked
@@ -48,8 +48,8 @@ impl Peer {
         Ok(())
     }
 
-    /// Tells Raft the applied index, and reports it as a fact. The code that applies a barrier must
-    /// call this itself.
+    /// Advances Raft's applied index and reports it as a fact. Code that applies a barrier must
+    /// call this explicitly.
     pub(super) fn report_applied(&mut self, ctx: &mut PeerContext<'_>) {
         self.raft.applied(self.applied);
         self.report_data_hash(self.applied, ctx);
@@ -83,7 +83,7 @@ impl Peer {
         entry: &Entry,
         ctx: &mut PeerContext<'_>,
     ) -> Result<Option<Result<CommandResult, ReplyError>>, Stop> {
-        // The entry now counts as applied, whatever it does.
+        // The entry counts as applied regardless of its outcome.
         self.applied = entry.index;
         match entry.kind {
             EntryKind::NoOp => return Ok(None),
@@ -117,8 +117,8 @@ impl Peer {
         }
     }
 
-    /// Answers the client whose command is at this index. If another entry took its place, the
-    /// client learns that its command is stale.
+    /// Replies to the client whose command was proposed at this index. If a different entry was
+    /// committed there, the reply is a stale command error.
     fn answer(
         &mut self,
         at: LogPosition,
@@ -141,8 +141,8 @@ impl Peer {
         self.refuse_overwritten(at, ctx);
     }
 
-    /// Refuses commands that can no longer be committed. Terms never decrease along a log: after a
-    /// committed entry of term 5, no entry of term 4 can follow.
+    /// Rejects pending commands that can no longer commit. Terms never decrease along a log, so no
+    /// entry of term 4 can follow a committed entry of term 5.
     pub(super) fn refuse_overwritten(&mut self, at: LogPosition, ctx: &mut PeerContext<'_>) {
         let term = at.term;
         if term <= self.answered_term {
@@ -159,8 +159,8 @@ impl Peer {
         });
     }
 
-    /// Compacts the log up to `to`, as the group has committed. This changes nothing if that part
-    /// is gone already. A leader proposes only an index that it has applied.
+    /// Applies a committed compaction up to `to`. Does nothing if that prefix is already compacted.
+    /// A leader only proposes an index that it has applied.
     fn apply_compaction(&mut self, to: LogPosition) {
         let log = self.raft.log();
         let check = CompactionCheck {
@@ -173,13 +173,13 @@ impl Peer {
             return;
         }
         self.compact_index = self.compact_index.max(to.index);
-        // Raft compacts only entries that it knows are applied.
+        // Raft only compacts entries that have been reported as applied.
         self.raft.applied(self.applied.prev());
         self.compact_agreed();
     }
 
     /// Compacts the log up to `compact_index`. Entries that a follower needs after a snapshot may
-    /// stay until that follower catches up or stops answering.
+    /// be retained until it catches up or stops responding.
     pub(super) fn compact_agreed(&mut self) {
         let index = self.droppable(self.compact_index, KEPT_BYTES);
         let log = self.raft.log();

@@ -12,9 +12,9 @@ use super::{Effect, Peer, PeerContext};
 use crate::rows::PeerState;
 
 impl Peer {
-    /// Applies a committed membership change. It has no effect if it was made for another
-    /// membership, or if it would put a second peer on a store. All replicas decide this in the
-    /// same way.
+    /// Applies a committed membership change. The change is ignored if it was proposed for a
+    /// different configuration or would place a second peer on a store. The decision is the same on
+    /// every replica.
     pub(super) fn apply_change(
         &mut self,
         entry: &Entry,
@@ -42,8 +42,8 @@ impl Peer {
         }
         self.heard_at.retain(|peer, _| conf_state.contains(*peer));
         if !(self.rules.raises_conf_ver)(conf_state != old) {
-            // Report the facts now. After a later barrier, it would be unclear which entry they are
-            // about.
+            // Report the facts now. After a later barrier, it would be ambiguous which entry they
+            // refer to.
             self.report_applied(ctx);
             self.report_raft_facts(ctx);
             return Ok(());
@@ -58,8 +58,8 @@ impl Peer {
             return Ok(());
         }
         self.drop_first_entry();
-        // The next Ready comes after the barrier, and later entries may be applied before it. So
-        // the facts must come now.
+        // Report the facts now: the next Ready follows the barrier, and later entries may be
+        // applied before it.
         self.report_raft_facts(ctx);
         let mut ops = self.flush_all();
         let state = self.region_state(PeerState::Normal);
@@ -72,9 +72,8 @@ impl Peer {
         Ok(())
     }
 
-    /// Compacts the first entry, if the log still has it. A new peer knows neither the region's
-    /// range nor its members, so it must start with a snapshot. With a complete log, the leader
-    /// would send it the entries instead.
+    /// Compacts the first entry if it is still in the log. A new peer needs a snapshot to learn the
+    /// region's range and members, but a leader with a complete log would send it entries instead.
     fn drop_first_entry(&mut self) {
         let log = self.raft.log();
         let first = LogIndex::ZERO.next();
@@ -85,14 +84,14 @@ impl Peer {
         }
     }
 
-    /// Reports Raft's facts before the next Ready would do it.
+    /// Reports Raft's pending facts without waiting for the next Ready.
     pub(super) fn report_raft_facts(&mut self, ctx: &mut PeerContext<'_>) {
         for fact in self.raft.take_facts() {
             ctx.fact(self.region.id, FactBody::Raft(fact));
         }
     }
 
-    /// The peers that the change adds. `None` if the change must have no effect.
+    /// Returns the peers that the change adds, or `None` if the change must be ignored.
     fn valid_additions(&self, change: &ConfChange) -> Option<Vec<types::store::PeerMeta>> {
         if change.is_leave_joint() {
             return Some(Vec::new());

@@ -1,10 +1,10 @@
-//! Regions hibernate while they are idle (TiKV: hibernate regions), so that a store can have
-//! many of them.
+//! Hibernation of idle regions, which lets a store host many regions (TiKV's Hibernate Region).
 //!
-//! The leader of an idle region asks its followers to hibernate. Each one that is idle, too,
-//! agrees. It then runs no election timer as long as its store hears from the leader's store. When
-//! all have agreed, the leader may stop its heartbeats. Any other message wakes a peer. Hibernation
-//! only stops timers and never changes what is safe.
+//! The leader of an idle region asks its followers to hibernate. A follower that is also idle
+//! agrees and suspends its election timer for as long as its store receives messages from the
+//! leader's store. Once all followers agree, the leader may stop sending heartbeats. Any message
+//! other than a keepalive wakes a peer. Hibernation only stops timers, so it does not affect
+//! safety.
 
 use raft::progress::Progress;
 use serde::Serialize;
@@ -17,17 +17,19 @@ use types::{
 
 use super::{Effect, Peer, PeerContext};
 
-/// The leader proposes hibernation after its region was idle this many shortest election timeouts.
+/// How long a region must be idle before its leader asks to hibernate, in minimum election
+/// timeouts.
 const IDLE_TIMEOUTS: u64 = 2;
-/// Hibernation multiplies the interval of a leader's heartbeats to the scheduler by this factor.
+/// The factor by which hibernation lengthens the interval between region heartbeats to the
+/// scheduler.
 const REPORT_INTERVAL_FACTOR: u64 = 64;
 
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub(crate) enum HibernateState {
-    /// Its timers run.
+    /// Timers run normally.
     #[default]
     Awake,
-    /// The timers of this leader run. It has asked its followers to hibernate.
+    /// The leader has asked its followers to hibernate. Its timers are still running.
     Asking {
         /// The tick at which the leader last asked.
         at: u64,
@@ -36,11 +38,11 @@ pub(crate) enum HibernateState {
     },
     /// A hibernating leader. It sends no heartbeats.
     Leading,
-    /// A hibernating follower, and the store of its leader.
+    /// A hibernating follower. Holds the ID of its leader's store.
     Following(StoreId),
 }
 
-/// A region is idle as long as its term and its last entry stay the same.
+/// The start of an idle period, which lasts while the term and the last entry are unchanged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize)]
 pub(super) struct IdleSince {
     term: Term,
@@ -50,7 +52,7 @@ pub(super) struct IdleSince {
 }
 
 impl Peer {
-    /// Whether its timers are stopped.
+    /// Whether the peer's timers are suspended.
     pub(crate) const fn is_hibernating(&self) -> bool {
         matches!(
             self.hibernate_state,
@@ -58,7 +60,8 @@ impl Peer {
         )
     }
 
-    /// The store of a hibernating follower's leader. If that store is silent, the follower wakes.
+    /// Returns the leader's store if this is a hibernating follower. The follower wakes if that
+    /// store stops sending messages.
     pub(crate) const fn hibernates_with(&self) -> Option<StoreId> {
         match self.hibernate_state {
             HibernateState::Following(store) => Some(store),
@@ -66,13 +69,13 @@ impl Peer {
         }
     }
 
-    /// Starts the timers again, from where they stopped.
+    /// Resumes the timers where they left off.
     pub(crate) fn wake(&mut self, ticks: u64) {
         if self.hibernate_state != HibernateState::Awake {
             self.hibernate_state = HibernateState::Awake;
             self.idle.since = ticks;
             self.duties.wake_up(ticks);
-            // The members were silent because they hibernated, too.
+            // The other members were also hibernating, so do not treat them as unresponsive.
             self.heard_at.values_mut().for_each(|heard| *heard = ticks);
         }
     }
@@ -93,7 +96,8 @@ impl Peer {
         }
     }
 
-    /// Wakes a follower whose leader's store is silent, and asks the leader for heartbeats.
+    /// Wakes a follower whose leader's store is unresponsive, and asks the leader to resume
+    /// heartbeats.
     pub(crate) fn wake_leader(&mut self, ctx: &mut PeerContext<'_>) {
         self.wake(ctx.ticks);
         if let Some(leader) = self.raft.leader().and_then(|id| self.address(id)) {
@@ -112,13 +116,13 @@ impl Peer {
         self.duties.report_at(ctx.ticks + interval);
     }
 
-    /// The tick at which a hibernating peer has something to do.
+    /// The tick of a hibernating leader's next region heartbeat, or `None` for any other peer.
     pub(crate) fn hibernates_until(&self) -> Option<u64> {
         (self.hibernate_state == HibernateState::Leading).then(|| self.duties.next_report())
     }
 
-    /// A leader checks whether its region can hibernate. If so, it asks the followers, together
-    /// with its heartbeats.
+    /// On a leader, checks whether the region can hibernate and, if so, asks the followers along
+    /// with the next heartbeat.
     pub(super) fn check_hibernate(&mut self, ctx: &mut PeerContext<'_>) {
         if !ctx.is_crowded {
             self.end_hibernation(ctx);
@@ -147,7 +151,7 @@ impl Peer {
         }
     }
 
-    /// The store has few peers now, so its leaders wake up and wake their followers.
+    /// Wakes a leader and its followers once the store drops below the hibernation threshold.
     fn end_hibernation(&mut self, ctx: &mut PeerContext<'_>) {
         let hibernating_peers: Vec<PeerId> = match &self.hibernate_state {
             HibernateState::Awake | HibernateState::Following(_) => return,
@@ -210,7 +214,8 @@ impl Peer {
         }
     }
 
-    /// A follower hibernates and agrees, if its own log shows the same idle state.
+    /// Hibernates this follower and sends its agreement if it is idle at the leader's term and last
+    /// entry.
     fn hibernate_if_idle(
         &mut self,
         leader: PeerMeta,
@@ -229,8 +234,8 @@ impl Peer {
         self.send_hibernate_message(leader, HibernateMessage::Agree { term, last }, ctx);
     }
 
-    /// Whether the peer has no work left: the whole log is committed, applied and on the disk, and
-    /// no client or snapshot waits.
+    /// Whether the peer has no outstanding work: the whole log is committed, applied and persisted,
+    /// and no request or snapshot is pending.
     fn is_settled(&self) -> bool {
         let log = self.raft.log();
         let last = log.last_index();
@@ -266,7 +271,7 @@ impl Peer {
     }
 }
 
-/// Whether a message only shows that its sender is alive. Such a message wakes no peer.
+/// Whether a message is only a liveness signal, which does not wake a hibernating peer.
 pub(crate) fn is_keepalive(message: &Message) -> bool {
     match &message.body {
         MessageBody::Heartbeat { .. } | MessageBody::HeartbeatResponse { .. } => true,

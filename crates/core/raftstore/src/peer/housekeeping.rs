@@ -1,5 +1,4 @@
-//! Periodic work of a peer: compaction, size checks, heartbeats to the scheduler, and the question
-//! whether it was removed.
+//! Periodic peer tasks: log compaction, split checks, region heartbeats and stale peer checks.
 
 use serde::Serialize;
 use types::{
@@ -13,14 +12,15 @@ use types::{
 
 use super::{Effect, Peer, PeerContext};
 
-/// In the dialect of MIT 6.824, the log may grow to this many times its size limit while a follower
+/// In the MIT 6.824 dialect, the log may grow to this multiple of its size limit while a follower
 /// needs the entries after a snapshot.
 const LIMIT_FACTOR: u64 = 4;
-/// In the other dialects, compaction may keep this many bytes of entries for such a follower.
+/// In the other dialects, the bytes of entries that compaction may retain for such a follower.
 pub(super) const KEPT_BYTES: u64 = 64 << 10;
-/// After this many minimum election timeouts without a leader, a peer asks whether it was removed.
-/// A peer that still waits for its first snapshot is destroyed instead. The leader's heartbeat
-/// interval is shorter than one election timeout, so this allows for the slowest leader's clock.
+/// The number of minimum election timeouts without a leader after which a peer checks whether it
+/// was removed. A peer still waiting for its first snapshot is destroyed instead. The heartbeat
+/// interval is shorter than one election timeout, so this tolerates a leader with the slowest
+/// clock.
 const ISOLATED_AFTER: u64 = ClockRate::DRIFT_MAX;
 
 /// When each task is due next, in ticks of the store's clock.
@@ -31,21 +31,20 @@ pub(crate) struct Duties {
     report: u64,
     /// Whether the peer was leader at the last check.
     led: bool,
-    /// The tick at which the peer last heard from its group or asked whether it was removed; at
-    /// first zero. A voter counts only the leader's messages, because removed peers can still
-    /// campaign.
+    /// The tick of the last message from the group or the last stale peer check; initially zero. A
+    /// voter counts only messages from the leader, because removed peers can still campaign.
     heard: u64,
     /// Whether the peer asked the scheduler if it was removed, and has had no contact since.
     asked: bool,
 }
 
 impl Duties {
-    /// The next region heartbeat is due at once.
+    /// Makes the next region heartbeat due immediately.
     pub(super) const fn report_now(&mut self) {
         self.report = 0;
     }
 
-    /// The peer hibernated until now.
+    /// Resets the schedule when the peer wakes from hibernation.
     pub(super) const fn wake_up(&mut self, ticks: u64) {
         self.report_now();
         self.note_leader_contact(ticks);
@@ -96,7 +95,7 @@ impl Peer {
         }
     }
 
-    /// Notes a message of the group that Raft has accepted.
+    /// Records that Raft accepted a message from `from`.
     pub(crate) fn heard(&mut self, from: PeerMeta, ctx: &PeerContext<'_>) {
         self.sending.heard(from.id, ctx.ticks);
         self.heard_at.insert(from.id, ctx.ticks);
@@ -106,19 +105,19 @@ impl Peer {
         }
     }
 
-    /// Whether this peer may have been removed without knowing it. True for a leader, and for a
-    /// peer that asked the scheduler about its removal and has had no contact with its group since.
+    /// Whether this peer may have been removed without being notified. True for a leader, and for a
+    /// peer that has had no contact with its group since it asked the scheduler about its removal.
     pub(crate) fn is_in_doubt(&self) -> bool {
         self.raft.role() == Role::Leader || self.duties.asked
     }
 
-    /// A peer that has no leader for long asks whether it was removed, like TiKV's check for stale
-    /// peers. It always asks the scheduler, because all members that it knows may have left the
-    /// region. A voter also learns of its removal from the replies to its vote requests. A learner
-    /// never campaigns, so it sends a PreVote to get such a reply.
+    /// Checks whether this peer was removed after a long period without a leader, like TiKV's stale
+    /// peer check. It always asks the scheduler, because every member it knows of may have left the
+    /// region. A voter also detects its removal from the responses to its vote requests. A learner
+    /// never campaigns, so it sends a PreVote to elicit such a response.
     ///
-    /// A peer that waits for its first snapshot is destroyed. Its tombstone keeps its term and
-    /// vote, and the next message of its group creates it again.
+    /// A peer still waiting for its first snapshot is destroyed. Its tombstone preserves its term
+    /// and vote, and the next message from its group recreates it.
     fn ask_if_isolated(&mut self, ctx: &mut PeerContext<'_>) {
         let patience = ISOLATED_AFTER * u64::from(ctx.options.election_ticks);
         if self.duties.heard == 0 {
@@ -163,11 +162,12 @@ impl Peer {
         }
     }
 
-    /// How far the log may be compacted if it is applied up to `to`.
+    /// Returns the highest index, at most `to`, up to which the log may be compacted.
     ///
-    /// A follower that fetches a large snapshot over a slow link still needs the entries after it.
-    /// Without them it needs the next snapshot at once, and never catches up. But another snapshot
-    /// is cheaper if these entries exceed both `bytes` and the size of the region's data.
+    /// A follower fetching a large snapshot over a slow link needs the entries that follow it.
+    /// Without them, it would immediately need another snapshot and never catch up. However, a new
+    /// snapshot is cheaper once those entries exceed both `bytes` and the size of the region's
+    /// data.
     pub(super) fn droppable(&self, to: LogIndex, bytes: u64) -> LogIndex {
         let needed = self.log_needed_after().filter(|needed| *needed < to);
         let is_short = |needed: &LogIndex| {
@@ -183,7 +183,7 @@ impl Peer {
     fn compact_own(&mut self, ctx: &PeerContext<'_>) {
         let limit = ctx.options.max_raft_state_bytes;
         let log = self.raft.log();
-        // Without a limit, the length need not be measured.
+        // Skip measuring the log if there is no limit.
         let is_limited = (self.rules.is_too_long)(u64::MAX, limit);
         if !ctx.options.dialect.own_compaction
             || !is_limited
@@ -204,12 +204,12 @@ impl Peer {
         }
     }
 
-    /// TinyKV: a leader proposes to compact what it has applied, even if followers are behind.
+    /// TinyKV: the leader proposes compacting the applied entries, even if followers are behind.
     fn ask_to_compact(&mut self, ctx: &PeerContext<'_>) {
         let limit = ctx.options.log_gc_entries;
         let first = self.raft.log().first_index();
         if !ctx.options.dialect.own_compaction && limit > 0 && self.applied.since(first) >= limit {
-            // A failed proposal is repeated at the next tick.
+            // A failed proposal is retried on the next tick.
             self.propose_compaction(1).ok();
         }
     }
@@ -232,7 +232,7 @@ impl Peer {
             && self.data.bytes() > limit
             && let Some(key) = self.data.key_beyond(ctx.options.region_split_bytes)
         {
-            // A failed request is repeated at the next check.
+            // A failed request is retried on the next check.
             self.ask_split(key, ctx).ok();
         }
     }
@@ -254,7 +254,7 @@ impl Peer {
     }
 }
 
-/// Whether a read of this mode needs a lease.
+/// Whether this read mode requires a leader lease.
 pub(crate) const fn needs_lease(mode: ReadMode) -> bool {
     matches!(mode, ReadMode::Lease)
 }

@@ -1,11 +1,11 @@
-//! One peer: its `RawNode`, its rows, its data, and the clients that wait for it.
+//! A peer: its `RawNode`, storage, data and pending client requests.
 //!
-//! * [`ready`]: takes Readys out of Raft, and holds back what must wait for the disk.
+//! * [`ready`]: processes Readys and holds back messages until their writes are durable.
 //! * [`propose`], [`read`]: accept commands; [`apply`]: applies them when they are committed.
 //! * [`change`], [`split`], [`snapshot`]: change the region itself. These are barriers: their rows
 //!   must be on disk before the region continues.
-//! * [`housekeeping`]: periodic work of a peer.
-//! * [`mod@hibernate`]: idle regions.
+//! * [`housekeeping`]: periodic tasks.
+//! * [`mod@hibernate`]: hibernation of idle regions.
 
 mod admin;
 mod apply;
@@ -59,7 +59,7 @@ pub(crate) use self::{housekeeping::needs_lease, ready::can_create};
 /// The parts of the store that a peer uses while it handles an input.
 pub(crate) struct PeerContext<'a> {
     pub(crate) output: &'a mut Output,
-    /// Facts name this event as their cause.
+    /// The event recorded as the cause of any reported fact.
     pub(crate) cause: EventId,
     /// If the peer waited for a write, the event that reported the write as durable.
     pub(crate) waited_for: Option<EventId>,
@@ -69,7 +69,7 @@ pub(crate) struct PeerContext<'a> {
     pub(crate) ticks: u64,
     pub(crate) clock: TickCounter,
     pub(crate) options: StoreOptions,
-    /// Whether the store has so many peers that idle ones hibernate.
+    /// Whether the store's peer count exceeds the hibernation threshold.
     pub(crate) is_crowded: bool,
     /// Changes that the store handles after the peer returns.
     pub(crate) effects: Vec<Effect>,
@@ -91,12 +91,12 @@ impl PeerContext<'_> {
     }
 }
 
-/// A change of a peer that the store must know about.
+/// A peer state change that the store must handle.
 #[derive(Debug)]
 pub(crate) enum Effect {
     /// The region's range, epoch or members changed.
     RegionUpdated {
-        /// An uninitialised peer has a region without peers, which covers no keys.
+        /// For an uninitialized peer, this region has no peers and covers no keys.
         before: Region,
         after: Region,
     },
@@ -104,34 +104,34 @@ pub(crate) enum Effect {
     Split(Box<Child>),
     /// The region is idle and its followers hibernate, so the leader could stop its heartbeats.
     MayHibernate,
-    /// The peer was removed. This is the region without it.
+    /// The peer was removed. `region` is the region after the removal.
     Removed { region: Region },
     /// The peer has received all chunks of a snapshot.
     Arrived,
-    /// The peer refused a request of the scheduler or of a person.
+    /// The peer rejected a request from the scheduler or the user.
     Refused(Refused),
 }
 
-/// The new region of a split.
+/// The region created by a split.
 #[derive(Debug)]
 pub(crate) struct Child {
     pub(crate) region: Region,
     pub(crate) conf_state: ConfState,
     pub(crate) data: Data,
     pub(crate) sessions: Sessions,
-    /// Whether the new peer on this store campaigns at once. As in TinyKV, it does if this store
-    /// leads the old region.
+    /// Whether the new peer on this store campaigns immediately. As in TinyKV, it does so if this
+    /// store leads the parent region.
     pub(crate) campaigns: bool,
 }
 
-/// The last fact about the election timer: the tick of its last reset, and its length in ticks.
-/// Absent if the timer is stopped.
+/// The last reported election timer: the tick of its last reset and its timeout in ticks. `None` if
+/// the timer is stopped.
 type ReportedTimer = Option<(u64, u32)>;
 
 /// The replica of a region on this store.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct Peer {
-    /// The region after all applied entries. It has no peers while this peer is uninitialised.
+    /// The region as of the applied index. Its peer list is empty while this peer is uninitialized.
     pub(crate) region: Region,
     pub(crate) name: PeerMeta,
     #[serde(skip)]
@@ -141,24 +141,24 @@ pub(crate) struct Peer {
     pub(crate) data: Data,
     pub(crate) sessions: Sessions,
     pub(crate) applied: LogIndex,
-    /// The applied index on the disk. After a crash, the later entries are applied again.
+    /// The applied index on disk. Later entries are reapplied after a crash.
     pub(crate) flushed: LogIndex,
-    /// The log may be compacted up to here. While a snapshot is sent, this may have to wait.
+    /// The index up to which the log may be compacted. Sending a snapshot can defer the compaction.
     compact_index: LogIndex,
-    /// Committed entries that wait for a barrier.
+    /// Committed entries queued behind a barrier.
     waiting: VecDeque<Entry>,
-    /// Requests in the log that have no reply yet. They stay here if this peer loses the
-    /// leadership, because a new leader may still commit them.
+    /// Proposed requests awaiting a reply. They are kept when this peer steps down, because a new
+    /// leader may still commit them.
     pending: BTreeMap<LogPosition, RequestId>,
-    /// The last long command of each client with a session: its number and its place in the log.
+    /// The sequence number and log position of each session's last large command.
     long_commands: SortedMap<ClientId, (u64, LogPosition)>,
-    /// The term of the last applied entry. Requests of earlier terms have all got a reply.
+    /// The term of the last applied entry. All requests from earlier terms have been answered.
     answered_term: Term,
     reads: Reads,
     in_flight: Option<InFlight>,
-    /// Whether the peer waits until a barrier is durable.
+    /// Whether the peer is waiting for a barrier to become durable.
     is_blocked: bool,
-    /// Peers that are not members of the region as it is known here, but have sent messages.
+    /// Peers that have sent messages but are not in the local view of the region's membership.
     other_peers: SortedMap<PeerId, PeerMeta>,
     /// The tick of each member's last message.
     heard_at: SortedMap<PeerId, u64>,
@@ -169,9 +169,9 @@ pub(crate) struct Peer {
     hibernate_state: HibernateState,
     idle: IdleSince,
     timer: Option<ReportedTimer>,
-    /// The last tick that Raft knows of.
+    /// The tick to which Raft has been advanced.
     pub(crate) ticked: u64,
-    /// A used Ready, whose allocations are used again.
+    /// A drained Ready, kept to reuse its allocations.
     #[serde(skip)]
     spare: Option<Box<Ready>>,
 }
@@ -185,7 +185,7 @@ pub(crate) struct InitialState {
 }
 
 impl Peer {
-    /// Creates a peer. It applies the entries after `applied`.
+    /// Creates a peer that resumes applying entries after `applied`.
     pub(crate) fn new(
         name: PeerMeta,
         rules: &'static Rules,
@@ -233,7 +233,7 @@ impl Peer {
         self.storage.set_rules(rules);
     }
 
-    /// Holds back all messages until the first write of the disk is durable.
+    /// Holds back all messages until the store's bootstrap write is durable.
     pub(crate) fn wait_for_bootstrap(&mut self, event: EventId) {
         self.in_flight = Some(InFlight {
             creates: true,
@@ -245,13 +245,13 @@ impl Peer {
         });
     }
 
-    /// Whether the peer has a range of keys. A peer that a message has created has none before its
-    /// first snapshot.
+    /// Whether the peer has a key range. A peer created by a message has none until its first
+    /// snapshot.
     pub(crate) fn is_initialised(&self) -> bool {
         !self.region.peers.is_empty()
     }
 
-    /// The state of its snapshots, for the page.
+    /// The peer's snapshot status, for display in the UI.
     pub(crate) fn snapshot_state(&self) -> SnapshotState {
         let installing = self.installing.as_ref().map(|own| own.state());
         let receiving = || self.receiving.as_ref().map(|own| own.state());
@@ -259,37 +259,38 @@ impl Peer {
         own.unwrap_or_else(|| self.sending.state())
     }
 
-    /// Whether the peer waits for a barrier. Until then it applies nothing and sends nothing.
+    /// Whether the peer is waiting for a barrier. A blocked peer neither applies entries nor sends
+    /// messages.
     pub(crate) const fn is_blocked(&self) -> bool {
         self.is_blocked
     }
 
-    /// Its term and vote, which it must never forget.
+    /// The term and vote, which must be preserved even if the peer is destroyed.
     pub(crate) fn vote_state(&self) -> HardState {
         self.raft.hard_state()
     }
 
-    /// The last entry that it knows to be committed.
+    /// The position of the last entry known to be committed.
     pub(crate) fn committed(&self) -> LogPosition {
         let index = self.raft.commit();
         let term = self.raft.log().term(index).unwrap_or_default();
         LogPosition { index, term }
     }
 
-    /// Remembers the store of a sender, so that this peer can reply.
+    /// Caches the sender's store so that this peer can reply.
     pub(crate) fn remember_peer(&mut self, peer: PeerMeta) {
         if self.region.peer(peer.id).is_none() {
             self.other_peers.insert(peer.id, peer);
         }
     }
 
-    /// Looks up the store of `peer`, among the members and the remembered senders.
+    /// Looks up the store of `peer` among the members and the cached senders.
     fn address(&self, peer: PeerId) -> Option<PeerMeta> {
         let known = || self.other_peers.get(&peer).copied();
         self.region.peer(peer).or_else(known)
     }
 
-    /// A message from this peer, with the present epoch.
+    /// Builds a message from this peer, tagged with the current epoch.
     fn message_to(&self, to: PeerMeta, body: PeerMessage) -> StoreMessage {
         StoreMessage {
             region: self.region.id,
@@ -301,7 +302,7 @@ impl Peer {
         }
     }
 
-    /// The content of the region's row.
+    /// Builds the value of the region state row.
     pub(crate) fn region_state(&self, state: PeerState) -> RegionState {
         RegionState {
             state,
@@ -317,14 +318,14 @@ impl Peer {
         self.is_blocked = true;
     }
 
-    /// The rows with all applied data that is not on the disk yet.
+    /// Returns the row operations that flush all applied data.
     fn flush_all(&mut self) -> Vec<types::disk::RowOp> {
         let mut ops = self.data.flush();
         ops.extend(self.sessions.flush(self.region.id));
         self.storage.flush_ops(Flush::Barrier, self.applied, ops)
     }
 
-    /// Replies to the requests up to `to`, because this peer cannot learn their results any more.
+    /// Fails the pending requests up to `to`, whose results this peer can no longer determine.
     pub(crate) fn give_up_requests(&mut self, to: LogIndex, ctx: &mut PeerContext<'_>) {
         let region = self.region.id;
         while let Some(first) = self.pending.first_entry() {
@@ -338,7 +339,7 @@ impl Peer {
         }
     }
 
-    /// Replies to all waiting requests before the peer is destroyed.
+    /// Fails all pending requests before the peer is destroyed.
     pub(crate) fn leave(&mut self, ctx: &mut PeerContext<'_>) {
         let region = self.region.id;
         self.give_up_requests(self.raft.log().last_index(), ctx);
@@ -348,7 +349,7 @@ impl Peer {
     }
 }
 
-/// The command of a normal entry. `None` if the entry is of another kind, or unreadable.
+/// Decodes the command in a normal entry. Returns `None` for other kinds or malformed data.
 pub(crate) fn read_proposal(entry: &Entry) -> Option<Proposal> {
     match entry.kind {
         EntryKind::Normal => codec::decode(&entry.data).ok(),

@@ -16,7 +16,7 @@ use types::{
 use super::{Effect, Peer, PeerContext};
 use crate::{apply, refused::Refused};
 
-/// A command above this size is *long*: a retry in a session does not append a second copy.
+/// Commands larger than this count as *long*: a retry within a session is not appended again.
 const LONG_BYTES: usize = 4 << 10;
 
 impl Peer {
@@ -24,7 +24,8 @@ impl Peer {
     ///
     /// # Errors
     ///
-    /// The reply to the client. The first checks have the order of TinyKV: leader, epoch, key.
+    /// Returns the error to send to the client. The initial checks run in TinyKV's order: leader,
+    /// epoch, key.
     pub(crate) fn propose(
         &mut self,
         request: &Request,
@@ -42,15 +43,15 @@ impl Peer {
             let reason = BusyReason::DirtyData;
             return Err(ReplyError::ServerIsBusy { reason });
         }
-        // A leader can only confirm a read after it has committed an entry of its own term. In the
-        // dialect of 6.824, a new leader appends no empty entry. Then the read itself is appended.
+        // A leader can confirm a read only after committing an entry in its own term. In the 6.824
+        // dialect, a new leader appends no no-op, so the read itself goes through the log.
         let has_own_entry = self.raft.log().last().term == self.raft.term();
         let bypasses_log = ctx.options.read_mode != ReadMode::Log && has_own_entry;
         if !request.command.is_write() && bypasses_log {
             return self.read(request);
         }
         if let Some(at) = self.find_long_command(request) {
-            // Only the last attempt gets a reply. This is enough for the client.
+            // Only the latest attempt gets a reply, which is all that the client needs.
             self.pending.insert(at, request.id);
             return Ok(());
         }
@@ -69,10 +70,9 @@ impl Peer {
         Ok(())
     }
 
-    /// The place of a long command in the log, if its client repeats it before it is applied. A
-    /// second copy would take as long to replicate as the first one. For example, if replication
-    /// takes 2 s and the client repeats the command each second, the copies would queue up without
-    /// end.
+    /// Returns the log position of a long command that its client retried before it was applied. A
+    /// duplicate would take as long to replicate as the original. For example, if replication takes
+    /// 2 s and the client retries every second, duplicates would accumulate without bound.
     fn find_long_command(&self, request: &Request) -> Option<LogPosition> {
         let (seq, at) = *self.long_commands.get(&request.id.client)?;
         let is_same = request.session == Some(seq) && self.pending.contains_key(&at);
@@ -82,16 +82,16 @@ impl Peer {
 
     /// Appends an empty entry, so that the leader can commit the entries of earlier terms.
     ///
-    /// A client has named a newer epoch than the leader's. So other stores have applied a split
-    /// that is still uncommitted in this leader's log. In the dialect of 6.824, a new leader
-    /// appends no empty entry by itself. Only a new request could commit the split, but all new
-    /// requests are refused because of their epoch.
+    /// Called when a request carries a newer epoch than the leader's, which means that other stores
+    /// have applied a split that this leader has not yet committed. In the 6.824 dialect, a new
+    /// leader appends no no-op, so only a new request could commit the split, yet every new request
+    /// is rejected because of its epoch.
     fn append_no_op(&mut self) {
-        // This fails during a leadership transfer. Then the next leader appends the entry.
+        // This fails during a leadership transfer, in which case the next leader appends the entry.
         self.raft.propose_no_op().ok();
     }
 
-    /// The reply to a request that Raft did not accept.
+    /// Converts a Raft proposal error into a client error.
     fn refusal(&self, error: ProposeError) -> ReplyError {
         match error {
             ProposeError::NotLeader { leader } => self.not_leader(leader),
@@ -122,7 +122,7 @@ impl Peer {
         }
     }
 
-    /// Proposes a membership change. Several steps need joint consensus.
+    /// Proposes a membership change. Multiple steps require joint consensus.
     pub(super) fn propose_change(
         &mut self,
         steps: &[OperatorStep],
@@ -157,8 +157,8 @@ impl Peer {
     /// `check_conf_change`). Otherwise the change could commit, for example with the vote of the
     /// peer that it removes, and leave a region that cannot elect a leader.
     ///
-    /// New peers count neither as voters nor as healthy. The leader cannot have heard from them
-    /// yet, and a region must be able to replace a dead peer.
+    /// New peers count as neither voters nor healthy: they cannot have contacted the leader yet,
+    /// and a region must be able to replace a failed peer.
     fn keeps_quorum(&self, change: &ConfChange, ctx: &PeerContext<'_>) -> bool {
         let members = self.raft.conf_state();
         let mut voters = members.voters.clone();
@@ -175,8 +175,8 @@ impl Peer {
         voters.is_empty() || healthy.count() >= raft::quorum::majority(voters.len())
     }
 
-    /// Whether the leader has heard from a peer within the shortest election timeout, and can send
-    /// it entries instead of a snapshot.
+    /// Whether a peer has contacted the leader within the minimum election timeout and can catch up
+    /// from the log without a snapshot.
     fn is_healthy(&self, peer: PeerId, ctx: &PeerContext<'_>) -> bool {
         let mut followers = self.raft.progress();
         let heard_at = self.heard_at.get(&peer).copied().unwrap_or_default();
@@ -187,7 +187,7 @@ impl Peer {
                 })
     }
 
-    /// Whether the membership already has the result of `step`.
+    /// Whether the current membership already reflects `step`.
     fn is_in_effect(&self, step: &OperatorStep) -> bool {
         let members = self.raft.conf_state();
         match *step {

@@ -11,14 +11,14 @@ use types::{
 use super::{Peer, PeerContext};
 use crate::apply;
 
-/// Reads without a reply.
+/// Reads awaiting a reply.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Reads {
-    /// The id of the newest read.
+    /// The most recently assigned read ID.
     last: u64,
     /// Reads that Raft has not confirmed yet.
     asked: SortedMap<ReadId, Request>,
-    /// Confirmed reads. They wait until their index is applied.
+    /// Confirmed reads waiting for their read index to be applied.
     indexed: SortedMap<(LogIndex, ReadId), Request>,
 }
 
@@ -27,7 +27,7 @@ impl Reads {
         self.asked.is_empty() && self.indexed.is_empty()
     }
 
-    /// Removes all reads, and returns their requests.
+    /// Removes all reads and returns their request IDs.
     pub(super) fn give_up(&mut self) -> Vec<RequestId> {
         let asked = std::mem::take(&mut self.asked).into_values();
         let indexed = std::mem::take(&mut self.indexed).into_values();
@@ -50,7 +50,7 @@ impl Peer {
         Ok(())
     }
 
-    /// Raft has confirmed these reads.
+    /// Moves the reads that Raft has confirmed to the queue ordered by read index.
     pub(super) fn reads_confirmed(&mut self, states: impl Iterator<Item = ReadState>) {
         for state in states {
             if let Some(request) = self.reads.asked.remove(&state.id) {
@@ -59,8 +59,8 @@ impl Peer {
         }
     }
 
-    /// Carries out the reads whose index is applied. If the peer has lost the leadership, it
-    /// refuses the other reads, and the clients look for the new leader.
+    /// Serves the reads whose index has been applied. If the peer is no longer the leader, rejects
+    /// the rest so that clients retry at the new leader.
     pub(super) fn serve_reads(&mut self, ctx: &mut PeerContext<'_>) {
         if self.reads.is_empty() {
             return;

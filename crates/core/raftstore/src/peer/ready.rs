@@ -1,4 +1,4 @@
-//! Takes Readys out of Raft, and holds back what must wait for the disk.
+//! Processes Readys and holds back messages until their writes are durable.
 
 use raft::Ready;
 use types::{
@@ -14,7 +14,7 @@ use types::{
 use super::{Peer, PeerContext};
 
 impl Peer {
-    /// Tells Raft the time. A hibernating peer gets no ticks.
+    /// Advances Raft's clock and ticks. A hibernating peer is not ticked.
     pub(crate) fn catch_up(&mut self, ticks: u64, now_us: u64) {
         self.raft.set_clock(now_us);
         let passed = ticks.saturating_sub(self.ticked);
@@ -25,11 +25,11 @@ impl Peer {
         }
     }
 
-    /// Handles all Readys of Raft, unless the peer waits for a barrier.
+    /// Processes all pending Readys, unless the peer is blocked on a barrier.
     ///
     /// # Errors
     ///
-    /// If a committed entry cannot be applied.
+    /// Fails if a committed entry cannot be applied.
     pub(crate) fn drain(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
         let mut ready = self.spare.take().unwrap_or_default();
         while !self.is_blocked && self.raft.ready_into(&mut ready) {
@@ -42,21 +42,21 @@ impl Peer {
             self.fetch(ctx);
             self.check_hibernate(ctx);
         }
-        // The work above can create more Readys: for example, a compaction is a proposal.
+        // The work above can produce more Readys, for example by proposing a compaction.
         while !self.is_blocked && self.raft.ready_into(&mut ready) {
             self.take(&mut ready, ctx)?;
         }
         self.spare = Some(ready);
         if self.is_blocked {
-            // Raft continues during a barrier, but its next Ready comes later. Its facts must come
-            // now, while they are true.
+            // Raft keeps running during a barrier, but its next Ready is deferred. Report its facts
+            // now, before they become stale.
             self.report_raft_facts(ctx);
         }
         self.report_timer(ctx);
         Ok(())
     }
 
-    /// Handles one Ready. Afterwards it is empty, and its allocations can be used again.
+    /// Processes one Ready, leaving it empty so that its allocations can be reused.
     fn take(&mut self, ready: &mut Ready, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
         for fact in ready.facts.drain(..) {
             ctx.fact(self.region.id, FactBody::Raft(fact));
@@ -170,8 +170,8 @@ impl Peer {
         ctx.fact(self.region.id, body);
     }
 
-    /// The peer's rows for the next write. With `flush`, they include the data that is applied but
-    /// not on the disk yet.
+    /// Returns the peer's row operations for the next write. If `flush` is set, they include the
+    /// applied data that is not yet on disk.
     pub(crate) fn write(&mut self, flush: bool, event: EventId) -> Vec<RowOp> {
         let is_behind = self.applied > self.storage.apply_state().applied;
         let flush = flush && !self.is_blocked && (is_behind || self.storage.is_compacted());
@@ -194,11 +194,11 @@ impl Peer {
         ops
     }
 
-    /// The open write is durable. Sends the messages that waited for it.
+    /// Handles completion of the in-flight write and sends the messages held back for it.
     ///
     /// # Errors
     ///
-    /// Those of [`Peer::drain`].
+    /// See [`Peer::drain`].
     pub(crate) fn durable(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
         let Some(mut in_flight) = self.in_flight.take() else {
             return Ok(());
@@ -220,34 +220,35 @@ impl Peer {
         self.drain(ctx)
     }
 
-    /// Whether the peer has something to write.
+    /// Whether the peer has unwritten changes.
     pub(crate) fn is_unwritten(&self) -> bool {
         let is_behind = self.applied > self.storage.apply_state().applied;
         let has_rows = self.storage.is_urgent() || self.storage.has_rows();
         has_rows || is_behind || self.storage.is_compacted()
     }
 
-    /// Whether the open write has rows of this peer.
+    /// Whether the in-flight write includes rows from this peer.
     pub(crate) fn has_open_write(&self) -> bool {
         self.in_flight.is_some()
     }
 
-    /// The number of ticks until the peer has something to do.
+    /// The number of ticks until the peer's next timer fires.
     pub(crate) fn ticks_to_deadline(&self, election_ticks: u32) -> u64 {
         let raft = u64::from(self.raft.ticks_to_deadline());
         let fetch = self.ticks_to_fetch(u64::from(election_ticks));
         raft.min(fetch.unwrap_or(raft))
     }
 
-    /// When the peer continues to make a snapshot. Absent during a barrier.
+    /// When the next snapshot generation step is due. `None` if there is none or the peer is
+    /// blocked.
     pub(crate) fn making_due(&self) -> Option<StoreTime> {
         self.sending.making_due().filter(|_| !self.is_blocked)
     }
 }
 
-/// Whether a message may create its receiver (TinyKV: `IsInitialMsg`). A vote request may, and so
-/// may a heartbeat to a follower without a known match. Only the sender knows whether an append
-/// serves as such a heartbeat. It marks these appends by adding the region's range.
+/// Whether a message may create its target peer (TinyKV's `IsInitialMsg`): a vote request, or a
+/// heartbeat to a follower with no known match index. Only the sender knows whether an append
+/// serves as such a heartbeat, so it marks those appends by attaching the region's range.
 pub(crate) const fn can_create(body: &MessageBody) -> bool {
     match body {
         MessageBody::PreVote { .. }

@@ -16,8 +16,8 @@ use crate::{
 };
 
 impl Peer {
-    /// Whether a split is valid: it has the region's present epoch, a key inside the region, and an
-    /// id for each new peer. A split at the start key would leave an empty region.
+    /// Whether a split is valid: it must have the region's current epoch, a key inside the region,
+    /// and an ID for each new peer. Splitting at the start key would leave an empty region.
     pub(super) fn can_split(&self, split: &Split) -> bool {
         let region = &self.region;
         let has_ids = split.new_peers.len() == region.peers.len();
@@ -39,15 +39,15 @@ impl Peer {
             && !self.raft.conf_state().is_joint()
     }
 
-    /// Applies a committed split. This region keeps the keys below the split key. The new region
-    /// gets the others. It has the same sessions, and its peers are on the same stores.
+    /// Applies a committed split. This region keeps the keys below the split key, and the new
+    /// region gets the rest. The new region inherits the sessions and has peers on the same stores.
     pub(super) fn apply_split(&mut self, split: &Split, ctx: &mut PeerContext<'_>) {
         if !self.can_split(split) {
             return;
         }
         let before = self.region.clone();
-        // The hash before the split. It is the sum of the hashes of both regions, so a checker can
-        // compare them.
+        // Report the pre-split hash. It equals the sum of the two regions' hashes, which the
+        // invariant checker can verify.
         self.report_data_hash(self.applied.prev(), ctx);
         let mut ops = self.flush_all();
         let new_region = self.new_region(split);

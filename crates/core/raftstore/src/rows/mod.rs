@@ -1,7 +1,8 @@
-//! Rows of the disk: keys, values with a checksum, and a text for the developer tools.
+//! The on-disk row format: keys, checksummed values, and readable fields for developer tools.
 //!
-//! A value is the postcard encoding of one of the types here. Values of clients are stored
-//! unchanged. The checksum also covers the key, so a row under a wrong key is corrupt.
+//! A value is the postcard encoding of one of this module's types, except that client values are
+//! stored verbatim. The checksum also covers the key, so a value stored under the wrong key is
+//! detected as corrupt.
 
 mod text;
 mod values;
@@ -20,35 +21,35 @@ pub use values::{
     ApplyState, LogRun, PeerState, RaftState, RegionState, Session, SnapshotOrigin, StoreIdent,
 };
 
-/// The content of a row.
+/// The decoded value of a row.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Content {
-    /// Of [`RowKey::StoreIdent`].
+    /// The value of [`RowKey::StoreIdent`].
     StoreIdent(StoreIdent),
-    /// Of [`RowKey::LastCycle`].
+    /// The value of [`RowKey::LastCycle`].
     LastCycle(Cycle),
-    /// Of [`RowKey::RaftLog`].
+    /// The value of [`RowKey::RaftLog`].
     RaftLog(LogRun),
-    /// Of [`RowKey::RaftState`].
+    /// The value of [`RowKey::RaftState`].
     RaftState(RaftState),
-    /// Of [`RowKey::ApplyState`].
+    /// The value of [`RowKey::ApplyState`].
     ApplyState(ApplyState),
-    /// Of [`RowKey::RegionState`].
+    /// The value of [`RowKey::RegionState`].
     RegionState(Box<RegionState>),
-    /// Of [`RowKey::Session`].
+    /// The value of [`RowKey::Session`].
     Session(Session),
-    /// Of [`RowKey::Data`]: the client's value.
+    /// The client's value for a [`RowKey::Data`] key.
     Data(Bytes),
-    /// Of [`RowKey::Scheduler`]: encoded by the scheduler.
+    /// The value of [`RowKey::Scheduler`], encoded by the scheduler.
     Scheduler(Bytes),
-    /// Of [`RowKey::Snapshot`], part 0.
+    /// The snapshot metadata, stored in part 0 of [`RowKey::Snapshot`].
     SnapshotOrigin(Box<SnapshotOrigin>),
-    /// Of [`RowKey::Snapshot`], part 1 and later: a received chunk.
+    /// A received chunk, stored in part 1 or later of [`RowKey::Snapshot`].
     SnapshotChunk(Bytes),
 }
 
-/// The key of a row as TinyKV writes it. Numbers are big-endian. A log row has the key of its first
-/// entry. Rows that TinyKV does not have use free keys:
+/// Encodes a row key in TinyKV's format, with big-endian numbers. A log row uses the key of its
+/// first entry. Rows with no TinyKV equivalent use otherwise unused keys:
 ///
 /// * the last cycle: `01 04`
 /// * a session: `01 03 region 02 client`
@@ -115,7 +116,8 @@ pub fn checksum(key: &RowKey, bytes: &[u8]) -> u32 {
 ///
 /// # Panics
 ///
-/// If key and content are of different kinds, or the first entry of a log row does not fit its key.
+/// Panics if `key` and `content` are of different kinds, or if a log row's first entry does not
+/// match its key.
 #[must_use]
 pub fn encode(key: RowKey, content: &Content) -> Row {
     assert!(
@@ -142,7 +144,7 @@ pub fn encode(key: RowKey, content: &Content) -> Row {
     Row { key, value }
 }
 
-/// Encodes a short value into exactly as much memory as it needs.
+/// Encodes a small value into an exactly sized allocation.
 fn short<T: Serialize>(value: &T) -> Bytes {
     codec::with_bytes(value, Bytes::copy_from_slice)
 }
@@ -164,20 +166,20 @@ fn belongs(key: &RowKey, content: &Content) -> bool {
     }
 }
 
-/// The fields of a row for the developer tools, with the names of TinyKV. Empty if the row is
-/// damaged.
+/// Returns a row's fields for developer tools, using TinyKV's field names. Empty if the row is
+/// corrupt.
 #[must_use]
 pub fn fields(row: &Row) -> Vec<Field> {
     let content = decode(row);
     content.map_or_else(|_| Vec::new(), |content| text::fields(&row.key, &content))
 }
 
-/// Decodes a row, after a check of its checksum.
+/// Verifies a row's checksum and decodes its value.
 ///
 /// # Errors
 ///
-/// [`Stop::CorruptRow`] if the checksum or the content is wrong, and [`Stop::NewerDisk`] if the
-/// store's identity has a later layout.
+/// Returns [`Stop::CorruptRow`] if the checksum or content is invalid, or [`Stop::NewerDisk`] if
+/// the store identity has a newer format version.
 pub fn decode(row: &Row) -> Result<Content, Stop> {
     let bytes = &row.value.bytes;
     let found = checksum(&row.key, bytes);
@@ -217,8 +219,7 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
     Ok(content)
 }
 
-/// Checks the version of the layout. In all versions, it is the first number of the store's
-/// identity.
+/// Checks the disk format version, which is the first field of the store identity in every version.
 fn check_version(row: &Row) -> Result<(), Stop> {
     let (found, _) = postcard::take_from_bytes::<u32>(&row.value.bytes)
         .map_err(|error| corrupt(row, &format!("no version: {error}")))?;
@@ -245,7 +246,7 @@ fn corrupt(row: &Row, reason: &str) -> Stop {
 ///
 /// # Errors
 ///
-/// [`Stop::CorruptRow`] if the row is damaged, or missing although there are other rows.
+/// Returns [`Stop::CorruptRow`] if the row is corrupt or is missing from a non-empty disk.
 pub fn last_cycle(image: &DiskImage) -> Result<Cycle, Stop> {
     if image.rows.is_empty() {
         return Ok(Cycle::ZERO);

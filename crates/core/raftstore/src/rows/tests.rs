@@ -1,4 +1,4 @@
-//! Rows can be encoded and decoded, and damaged rows are refused.
+//! Tests for row encoding, decoding and corruption detection.
 
 use types::{
     disk::{FieldValue, Table},
@@ -145,7 +145,7 @@ fn samples() -> Vec<(RowKey, Content)> {
 }
 
 #[test]
-fn every_row_is_decoded_as_it_was_encoded() {
+fn rows_round_trip() {
     for (key, content) in samples() {
         let row = encode(key, &content);
         assert_eq!(decode(&row), Ok(content));
@@ -154,7 +154,7 @@ fn every_row_is_decoded_as_it_was_encoded() {
 }
 
 #[test]
-fn a_run_can_be_decoded_without_its_commands() {
+fn briefs_match_full_entries() {
     for (_, content) in samples() {
         let Content::RaftLog(run) = content else {
             continue;
@@ -166,7 +166,7 @@ fn a_run_can_be_decoded_without_its_commands() {
 }
 
 #[test]
-fn a_row_with_any_byte_changed_is_corrupt() {
+fn any_changed_byte_is_detected() {
     for (key, content) in samples() {
         let row = encode(key, &content);
         for at in 0..row.value.bytes.len() {
@@ -184,7 +184,7 @@ fn a_row_with_any_byte_changed_is_corrupt() {
 }
 
 #[test]
-fn a_row_under_another_key_is_corrupt() {
+fn value_under_wrong_key_is_corrupt() {
     let rows: Vec<Row> = samples()
         .iter()
         .map(|(k, c)| encode(k.clone(), c))
@@ -201,7 +201,7 @@ fn a_row_under_another_key_is_corrupt() {
 }
 
 #[test]
-fn a_correct_checksum_does_not_make_invalid_content_valid() {
+fn invalid_run_with_valid_checksum_is_corrupt() {
     let key = RowKey::RaftLog {
         region: R1,
         first: LogIndex::new(6),
@@ -234,7 +234,7 @@ fn a_correct_checksum_does_not_make_invalid_content_valid() {
 }
 
 #[test]
-fn the_keys_are_those_of_tinykv() {
+fn keys_match_tinykv_format() {
     let hex = |key: &RowKey| -> String {
         tinykv_key(key)
             .iter()
@@ -281,14 +281,14 @@ fn rows_have_readable_fields() {
 }
 
 #[test]
-fn different_bytes_have_different_lossless_texts() {
+fn lossless_escapes_unambiguously() {
     assert_eq!(lossless("键 a".as_bytes()), "键 a");
     assert_eq!(lossless(b"\\x00"), "\\\\x00");
     assert_eq!(lossless(b"\0\n\xff"), "\\x00\\x0a\\xff");
 }
 
 #[test]
-fn a_newer_layout_is_not_reported_as_damage() {
+fn newer_format_is_not_reported_as_corrupt() {
     let mut bytes = codec::encode(&(DISK_VERSION + 1));
     bytes.extend_from_slice(b"whatever comes then");
     let value = RowValue {
@@ -307,7 +307,7 @@ fn a_newer_layout_is_not_reported_as_damage() {
 }
 
 #[test]
-fn the_last_cycle_of_an_empty_disk_is_zero() {
+fn last_cycle_is_zero_only_for_empty_disk() {
     assert_eq!(last_cycle(&DiskImage::default()), Ok(Cycle::ZERO));
     let rows = samples().into_iter().map(|(k, c)| encode(k, &c)).collect();
     assert_eq!(last_cycle(&DiskImage { rows }), Ok(Cycle::new(4)));

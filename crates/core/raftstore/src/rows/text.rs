@@ -1,4 +1,4 @@
-//! A short text for each row, for the developer tools of the browser.
+//! Human-readable row summaries for the browser's developer tools.
 
 use std::fmt::Write as _;
 
@@ -12,15 +12,16 @@ use types::{
 use super::{Content, LogRun, PeerState, SnapshotOrigin};
 use crate::snapshot::Head;
 
-/// The most commands of a log row that are shown.
+/// The maximum number of commands shown per log row.
 const COMMANDS_SHOWN: usize = 16;
-/// The most changes of a batch that are shown.
+/// The maximum number of changes shown per batch.
 const CHANGES_SHOWN: usize = 4;
-/// The most characters of a key or value in a command.
+/// The maximum number of characters shown for a key or value in a command.
 const SHORT: usize = 24;
 
-/// A text for any bytes. Different bytes have different texts. UTF-8 stays as it is, except `\\`
-/// for a backslash. Control characters and invalid UTF-8 become `\xNN`.
+/// Escapes arbitrary bytes as a string, such that distinct inputs yield distinct outputs. Valid
+/// UTF-8 is preserved, except that a backslash becomes `\\`. Control characters and invalid UTF-8
+/// become `\xNN`.
 #[must_use]
 pub fn lossless(bytes: &[u8]) -> String {
     let mut out = String::with_capacity(bytes.len());
@@ -29,7 +30,7 @@ pub fn lossless(bytes: &[u8]) -> String {
 }
 
 fn push_lossless(out: &mut String, bytes: &[u8]) {
-    // A fast path, because nearly all keys and values are plain text.
+    // Fast path: nearly all keys and values are printable ASCII.
     let is_plain = |byte: &u8| matches!(byte, b' '..=b'~') && *byte != b'\\';
     if bytes.iter().all(is_plain)
         && let Ok(text) = std::str::from_utf8(bytes)
@@ -58,7 +59,7 @@ fn hex(out: &mut String, bytes: &[u8]) {
     }
 }
 
-/// A short text for a row's key.
+/// Formats a row key for display.
 pub(crate) fn key(key: &RowKey) -> String {
     match key {
         RowKey::StoreIdent => "store ident".to_owned(),
@@ -206,7 +207,7 @@ fn push(out: &mut String, what: &dyn std::fmt::Display) {
     write!(out, "{what}").expect("a string takes any text");
 }
 
-/// Adds `separator`, unless `out` is empty.
+/// Appends `separator` unless `out` is empty.
 fn separate(out: &mut String, separator: &str) {
     if !out.is_empty() {
         out.push_str(separator);
@@ -288,7 +289,7 @@ const fn family(cf: ColumnFamily) -> &'static str {
     }
 }
 
-/// Adds up to [`SHORT`] characters. An ellipsis replaces the rest.
+/// Appends up to [`SHORT`] characters, truncating with an ellipsis.
 fn short(out: &mut String, bytes: &[u8]) {
     let from = out.len();
     push_lossless(out, &bytes[..bytes.len().min(4 * SHORT)]);

@@ -1,4 +1,4 @@
-//! The contents of rows.
+//! The value types stored in rows.
 
 use serde::{Deserialize, Serialize};
 use types::{
@@ -10,10 +10,10 @@ use types::{
     store::{CommandResult, PeerMeta, Region},
 };
 
-/// The identity of a disk. `version` stays the first field in every layout.
+/// The identity of a disk. `version` must remain the first field in every format version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreIdent {
-    /// The layout of all rows of the disk.
+    /// The format version of all rows on the disk.
     pub version: u32,
     pub store: StoreId,
 }
@@ -33,8 +33,8 @@ pub struct ApplyState {
     pub applied: LogIndex,
     /// The last compacted entry.
     pub truncated: LogPosition,
-    /// A hash over all entries up to `truncated`. Each entry is hashed together with the hash
-    /// before.
+    /// A chained hash of all entries up to `truncated`: each entry is hashed with the previous
+    /// hash.
     pub truncated_hash: u64,
 }
 
@@ -42,17 +42,16 @@ pub struct ApplyState {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PeerState {
     Normal,
-    /// The peer was created by a message and waits for its first snapshot. TinyKV does not store
-    /// such a peer. After a restart it could vote twice in one term.
+    /// The peer was created by a message and is waiting for its first snapshot. TinyKV does not
+    /// persist such a peer, which could therefore vote twice in one term after a restart.
     Uninitialised,
-    /// The peer was removed. Only a message with a newer epoch creates a peer of this region again.
+    /// The peer was removed. Only a message with a newer epoch can recreate a peer for this region.
     Tombstone {
-        /// Its term and vote. If a peer with the same id is created again, it must not vote twice
-        /// in one term.
+        /// The peer's term and vote, so that a recreated peer with the same ID cannot vote twice in
+        /// one term.
         vote_state: HardState,
-        /// The last entry that it knew to be committed. Other peers may need this: the change that
-        /// removed this peer may be uncommitted in their logs, and then they still ask for its
-        /// vote.
+        /// The last entry that the peer knew to be committed. Other peers may need it: if they have
+        /// not yet committed the change that removed this peer, they still request its vote.
         committed: LogPosition,
     },
     /// A snapshot is being installed: its pairs are copied from the snapshot's rows to the data
@@ -64,7 +63,7 @@ pub enum PeerState {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionState {
     pub state: PeerState,
-    /// The region at the applied index. For an uninitialised peer, only its id is known.
+    /// The region as of the applied index. For an uninitialized peer, only the ID is known.
     pub region: Region,
     /// The peer on this store.
     pub peer: PeerId,
@@ -72,39 +71,39 @@ pub struct RegionState {
     pub conf_state: ConfState,
 }
 
-/// The description of a snapshot that is being received or installed.
+/// The metadata of a snapshot that is being received or installed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SnapshotOrigin {
-    /// The peer that has the snapshot.
+    /// The peer that serves the snapshot.
     pub from: PeerMeta,
-    /// Raft's message with the snapshot's head.
+    /// The Raft message that carried the snapshot header.
     pub message: Message,
 }
 
 /// The last operation of a client in a region, and its result.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Session {
-    /// The sequence number that the client gave the operation.
+    /// The sequence number that the client assigned to the operation.
     pub seq: u64,
     pub result: CommandResult,
 }
 
-/// A run of log entries with consecutive indexes, in one row. It never changes. If the next run
-/// begins before the end of this one, a new leader has replaced the entries from there on.
+/// An immutable run of consecutive log entries, stored in one row. If the next run starts before
+/// this one ends, a new leader has overwritten the overlapping entries.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogRun {
-    /// At least one.
+    /// Never empty.
     pub entries: Vec<Entry>,
 }
 
-/// A [`LogRun`] that is decoded without a copy of its commands. It has the same fields.
+/// A zero-copy view of a [`LogRun`]. The fields must match.
 #[derive(Deserialize)]
 struct BorrowedRun<'a> {
     #[serde(borrow)]
     entries: Vec<BorrowedEntry<'a>>,
 }
 
-/// Has the same fields as [`Entry`].
+/// A zero-copy view of an [`Entry`]. The fields must match.
 #[derive(Deserialize)]
 struct BorrowedEntry<'a> {
     term: Term,
@@ -127,11 +126,11 @@ impl LogRun {
         self.entries.last().map(|entry| entry.index)
     }
 
-    /// Decodes index, term and kind of a run's entries, without a copy of their commands.
+    /// Decodes the index, term and kind of each entry in a run without copying the commands.
     ///
     /// # Errors
     ///
-    /// [`DecodeError`] if the bytes are not a run.
+    /// Returns [`DecodeError`] if `bytes` is not an encoded run.
     pub fn briefs(bytes: &[u8]) -> Result<Vec<EntryBrief>, DecodeError> {
         let run: BorrowedRun = codec::decode_borrowed(bytes)?;
         let brief = |entry: &BorrowedEntry| EntryBrief {
@@ -142,12 +141,11 @@ impl LogRun {
         Ok(run.entries.iter().map(brief).collect())
     }
 
-    /// Checks that there are entries, that their indexes are consecutive, and that their terms
-    /// never decrease.
+    /// Checks that the run is non-empty, with consecutive indexes and non-decreasing terms.
     ///
     /// # Errors
     ///
-    /// A text for users.
+    /// Returns a user-facing description of the problem.
     pub(crate) fn check(&self) -> Result<(), String> {
         if self.entries.is_empty() {
             return Err("a run without entries".to_owned());

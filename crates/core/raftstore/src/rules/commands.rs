@@ -6,13 +6,13 @@ use types::{
     store::{PeerMeta, ReplyError},
 };
 
-/// The result of the check of region, epoch and key when a committed command is applied. The region
-/// may have changed since the command was proposed, so this second check decides. Without it, a key
-/// is written to the wrong region after a split (X11, S4-10).
+/// Enforces the result of the apply-time check of region, epoch and key. The region may have
+/// changed since the proposal, so this second check is authoritative. Without it, a key could be
+/// written to the wrong region after a split (X11, S4-10).
 ///
 /// # Errors
 ///
-/// The error of the check.
+/// Returns the error in `found` unchanged.
 pub fn recheck(found: Result<(), ReplyError>) -> Result<(), ReplyError> {
     found
 }
@@ -20,25 +20,25 @@ pub fn recheck(found: Result<(), ReplyError>) -> Result<(), ReplyError> {
 /// The input of [`judge_session`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SessionCheck {
-    /// The number of the client's last operation that was carried out.
+    /// The sequence number of the client's last executed operation, if any.
     pub last: Option<u64>,
-    /// The number of the present operation.
+    /// The sequence number of the current operation.
     pub seq: u64,
 }
 
 /// The result of [`judge_session`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SessionVerdict {
-    /// The operation was never carried out.
+    /// The operation has not been executed.
     New,
-    /// It is the last one that was carried out.
+    /// The operation is a duplicate of the last executed one.
     Repeated,
-    /// A later operation was already carried out.
+    /// A later operation has already been executed.
     Older,
 }
 
-/// Compares an operation with the last one of its client (MIT 6.824, lab 3). Every replica does
-/// this when it applies the operation. A check before the proposal is not enough, because another
+/// Compares an operation with its client's last one to detect duplicates (MIT 6.824, lab 3). Every
+/// replica does this at apply time. Checking before the proposal is not enough, because another
 /// leader may have the same operation in its log (X24).
 #[must_use]
 pub fn judge_session(check: &SessionCheck) -> SessionVerdict {
@@ -49,8 +49,8 @@ pub fn judge_session(check: &SessionCheck) -> SessionVerdict {
     }
 }
 
-/// Whether a session remembers the result of an operation. It must remember reads, too. Otherwise a
-/// repeated operation is carried out again (S2-7).
+/// Whether a session records an operation's result. Reads must be recorded too, or a retried
+/// operation would be executed again (S2-7).
 #[must_use]
 pub fn remembers_result(_is_write: bool) -> bool {
     true
@@ -59,21 +59,21 @@ pub fn remembers_result(_is_write: bool) -> bool {
 /// Why the state of a region is copied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Carrier {
-    /// A snapshot, to another store.
+    /// A snapshot copies the state to another store.
     Snapshot,
-    /// A split, to another region.
+    /// A split copies the state to another region.
     Split,
 }
 
-/// Whether the sessions are copied together with the data. After a snapshot without them, a
-/// repeated operation would count as new (S1-3).
+/// Whether sessions are copied along with the data. After a snapshot without sessions, a retried
+/// operation would be treated as new (S1-3).
 #[must_use]
 pub fn carries_sessions(_by: Carrier) -> bool {
     true
 }
 
-/// The position of the next entry to apply, among `count` that were committed together. `nth` of
-/// them are already applied. Applying from two goroutines can break this order (X28).
+/// Returns the offset of the next entry to apply in a batch of `count` committed entries, `nth` of
+/// which are already applied. Applying from two goroutines can break this order (X28).
 #[must_use]
 pub fn next_to_apply(nth: usize, _count: usize) -> usize {
     nth
@@ -82,7 +82,7 @@ pub fn next_to_apply(nth: usize, _count: usize) -> usize {
 /// The input of [`decide_answer`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AnswerCheck {
-    /// The place of the request in the log.
+    /// The log position at which the request was proposed.
     pub place: LogPosition,
     /// The entry that was just applied.
     pub at: LogPosition,
@@ -93,7 +93,7 @@ pub struct AnswerCheck {
 pub enum AnswerVerdict {
     /// The applied entry is the request. The client gets its result.
     Result,
-    /// The request is lost, because it can never be committed any more.
+    /// The request can no longer be committed.
     Stale,
     /// The request may still be committed.
     Waits,
@@ -101,16 +101,16 @@ pub enum AnswerVerdict {
     Forgotten,
 }
 
-/// Decides what a waiting client is told when an entry is applied. For example, its request is
-/// entry 7 of term 3:
+/// Decides how to reply to a pending request when an entry is applied. For example, if the request
+/// was proposed as entry 7 of term 3:
 ///
-/// * Entry 7 of term 3 is applied: this is the request. Index *and* term must be equal. Otherwise
-///   the client could get the result of another one (S1-4, S2-8).
+/// * Entry 7 of term 3 is applied: this is the request. Both index *and* term must match, or the
+///   client could receive another request's result (S1-4, S2-8).
 /// * Entry 7 of term 4 is applied: another leader has overwritten the request.
 /// * Entry 6 of term 4 is applied: terms never decrease, so the request is lost, too (S4-5).
 /// * Entry 6 of term 3 is applied: the client waits.
 ///
-/// In the end, each client gets exactly one reply (S2-1).
+/// Every request eventually gets exactly one reply (S2-1).
 #[must_use]
 pub fn decide_answer(check: &AnswerCheck) -> AnswerVerdict {
     let AnswerCheck { place, at } = *check;
@@ -123,21 +123,21 @@ pub fn decide_answer(check: &AnswerCheck) -> AnswerVerdict {
     }
 }
 
-/// The reply to a request whose result this peer cannot learn any more, because the peer was
-/// removed or a snapshot replaced its log. Without a reply, the client would wait for ever (X18).
+/// The reply to a request whose result this peer can no longer determine, because the peer was
+/// removed or a snapshot replaced its log. Without a reply, the client would wait forever (X18).
 #[must_use]
 pub fn final_reply(region: RegionId) -> Option<ReplyError> {
     Some(ReplyError::Undetermined { region })
 }
 
-/// The leader that a follower names to a client. Without it, the client tries one store after the
-/// other (S4-6).
+/// The leader hint that a follower returns to a client. Without it, the client has to try each
+/// store in turn (S4-6).
 #[must_use]
 pub fn leader_hint(known: Option<PeerMeta>) -> Option<PeerMeta> {
     known
 }
 
-/// Whether a message of Raft is sent. Without some kinds of messages, there is never a leader
+/// Whether to send a Raft message. Dropping certain kinds prevents any leader from being elected
 /// (S2-6).
 #[must_use]
 pub fn is_sent(_kind: MessageKind) -> bool {

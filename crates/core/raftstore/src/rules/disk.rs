@@ -1,9 +1,8 @@
-//! What a peer writes to its rows and reads back after a restart. Each decision is a function that
-//! an injected bug can replace.
+//! Rules for what a peer persists and how it recovers after a restart.
 
 use types::raft::{LogIndex, LogPosition, Term};
 
-/// The kinds of rows that belong to one peer, without its data.
+/// The kinds of rows owned by a peer, excluding its key-value data.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OwnRow {
     RaftLog,
@@ -14,15 +13,15 @@ pub enum OwnRow {
     Snapshot,
 }
 
-/// Whether rows are deleted together with their peer. Otherwise a later peer of the region would
-/// start with the old applied index (S3-5).
+/// Whether these rows are deleted along with their peer. If they were not, a later peer of the
+/// region would start with the stale applied index (S3-5).
 #[must_use]
 pub fn is_deleted_with_peer(_row: OwnRow) -> bool {
     true
 }
 
-/// Whether the pairs of a snapshot replace the region's data. `pairs` is their number. Otherwise
-/// the applied index would advance while the data stays old (S0-2).
+/// Whether a snapshot with the given number of pairs replaces the region's data. If it did not, the
+/// applied index would advance while the data stayed stale (S0-2).
 #[must_use]
 pub fn installs_pairs(_pairs: u64) -> bool {
     true
@@ -33,15 +32,15 @@ pub fn installs_pairs(_pairs: u64) -> bool {
 pub struct CompactionCheck {
     /// The last entry that the committed compaction removes.
     pub to: LogPosition,
-    /// The last entry that is already removed.
+    /// The index of the last entry that is already compacted.
     pub truncated: LogIndex,
     pub applied: LogIndex,
     /// The term at `to.index` in the peer's own log, if it has this entry.
     pub own_term: Option<Term>,
 }
 
-/// Whether a committed compaction is carried out. It must remove something, and only applied
-/// entries. If it is never carried out, the log grows without limit (S0-5).
+/// Whether to execute a committed compaction. It must remove at least one entry, and only applied
+/// ones. If compaction never runs, the log grows without bound (S0-5).
 #[must_use]
 pub fn may_compact(check: &CompactionCheck) -> bool {
     let CompactionCheck { to, applied, .. } = *check;
@@ -55,45 +54,45 @@ pub fn is_too_long(bytes: u64, limit: u64) -> bool {
     limit > 0 && bytes >= limit
 }
 
-/// Why applied data is written to the disk.
+/// The reason for flushing applied data to disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Flush {
-    /// From time to time, together with other rows.
+    /// A periodic flush, batched with other rows.
     Data,
     /// A change of the region's range or members must be durable before the region continues.
     Barrier,
 }
 
-/// Whether the applied index is written together with the applied data. After a crash between two
-/// separate writes, entries would be lost or applied twice (X10, S3-8).
+/// Whether the applied index is written atomically with the applied data. With two separate writes,
+/// a crash in between would skip entries or apply them twice (X10, S3-8).
 #[must_use]
 pub fn writes_applied_index(_by: Flush) -> bool {
     true
 }
 
-/// When the entries from `first` to `last` are written, old log rows from this index on are
-/// deleted. Otherwise overwritten entries would come back after a restart (S4-4).
+/// Returns the index from which old log rows are deleted when entries `first` to `last` are
+/// written. Otherwise, overwritten entries would reappear after a restart (S4-4).
 #[must_use]
 pub fn deletes_log_from(first: LogIndex, _last: LogIndex) -> LogIndex {
     first
 }
 
-/// The last entry in the Raft state, after entries up to `new` were appended. Index and term must
-/// change together. With an old term, votes and log matching would be wrong (X19).
+/// Returns the last log position to record in the Raft state after appending up to `new`. Index and
+/// term must be updated together; a stale term would break voting and log matching (X19).
 #[must_use]
 pub fn end_of_log(_old: LogPosition, new: LogPosition) -> LogPosition {
     new
 }
 
-/// The last entry that a peer keeps at a restart. It must keep the entries after a snapshot, too,
-/// because it has acknowledged them (S1-1).
+/// Returns the last index that a peer keeps on restart. It must keep the entries after a snapshot
+/// too, because it has acknowledged them (S1-1).
 #[must_use]
 pub fn log_end_at_start(_truncated: LogIndex, last: LogIndex) -> LogIndex {
     last
 }
 
-/// The applied index after a restart. The peer applies the entries after it. If it were one lower,
-/// an entry would take effect twice (S4-7).
+/// Returns the applied index to resume from after a restart. If it were one lower, an entry would
+/// be applied twice (S4-7).
 #[must_use]
 pub fn resumes_after(_truncated: LogIndex, applied: LogIndex) -> LogIndex {
     applied

@@ -1,4 +1,4 @@
-//! Rules about the members and the range of a region.
+//! Rules for a region's membership and key range.
 
 use types::{
     id::{PeerId, StoreId},
@@ -6,38 +6,39 @@ use types::{
     store::{PeerMeta, RegionEpoch},
 };
 
-/// Whether a committed membership change was made for the present members. Otherwise a change that
-/// was proposed twice, or is applied again after a crash, takes effect twice (S3-8, S3-12).
+/// Whether a committed membership change was proposed for the current configuration. Without this
+/// check, a change that is proposed twice or reapplied after a crash would take effect twice (S3-8,
+/// S3-12).
 #[must_use]
 pub fn is_current(made_for: RegionEpoch, own: RegionEpoch) -> bool {
     made_for.conf_ver == own.conf_ver
 }
 
-/// Whether to propose a membership change: only if it is not in effect yet. The scheduler repeats a
-/// step until a heartbeat shows the result, and this may take long. Without this check, each
-/// repetition would add an entry to the log (S3-12).
+/// Whether to propose a membership change, which is only needed if it is not yet in effect. The
+/// scheduler resends a step until a heartbeat shows the result, which can take a long time. Without
+/// this check, every retry would add a log entry (S3-12).
 #[must_use]
 pub fn needs_proposal(is_in_effect: bool) -> bool {
     !is_in_effect
 }
 
-/// Whether a membership change raises `conf_ver`. It does only if the members have changed, because
-/// the scheduler expects one step for each change (S3-8, S3-12).
+/// Whether a membership change increments `conf_ver`. It does so only if the membership changed,
+/// because the scheduler expects exactly one increment per change (S3-8, S3-12).
 #[must_use]
 pub fn raises_conf_ver(is_changed: bool) -> bool {
     is_changed
 }
 
-/// Whether a peer applies a committed membership change. It must, leader or not. If only the leader
-/// did, a removed follower would stay for ever (S3-3).
+/// Whether a peer applies a committed membership change. Every peer must: if only the leader did, a
+/// removed follower would never be destroyed (S3-3).
 #[must_use]
 pub fn takes_effect(_leads: bool) -> bool {
     true
 }
 
-/// Whether a leader transfers the leadership instead of removing itself. It must in a region of two
-/// peers. Otherwise it may leave before the other peer learns that the removal is committed. Then
-/// the other peer would need its vote for ever (S3-10).
+/// Whether a leader transfers leadership instead of removing itself. This is required in a two-peer
+/// region: if the leader left before the other peer saw the removal commit, that peer would wait
+/// forever for the removed leader's vote (S3-10).
 #[must_use]
 pub fn transfers_before_removal(peers: usize, removes_itself: bool) -> bool {
     removes_itself && peers == 2
@@ -48,22 +49,22 @@ pub fn transfers_before_removal(peers: usize, removes_itself: bool) -> bool {
 pub struct SplitCheck<'a> {
     /// The start key of the region.
     pub start: &'a [u8],
-    /// Its end key. Empty if it has no end.
+    /// The end key of the region. Empty if unbounded.
     pub end: &'a [u8],
-    /// The split key.
+    /// The proposed split key.
     pub key: &'a [u8],
 }
 
-/// Whether a region can be split at a key. The key must be after the start key. Otherwise one of
-/// the regions would be empty (X20).
+/// Whether a region can be split at a key. The key must be strictly inside the range, or one of the
+/// resulting regions would be empty (X20).
 #[must_use]
 pub fn can_split_at(check: &SplitCheck<'_>) -> bool {
     let is_before_end = check.end.is_empty() || check.key < check.end;
     check.key > check.start && is_before_end
 }
 
-/// The peers of a split's new region. The ids are assigned in the order of the old region's peers.
-/// This order is the same on every store. The order of a hash map would not be (X15).
+/// Returns the peers of the region created by a split. IDs are assigned in the order of the parent
+/// region's peers, which, unlike hash map order, is the same on every store (X15).
 #[must_use]
 pub fn peers_of_new_region(_own: StoreId, peers: &[PeerMeta], ids: &[PeerId]) -> Vec<PeerMeta> {
     let pairs = ids.iter().zip(peers);
@@ -74,36 +75,37 @@ pub fn peers_of_new_region(_own: StoreId, peers: &[PeerMeta], ids: &[PeerId]) ->
     peers.collect()
 }
 
-/// Whether the store's map of ranges is updated when a region's range changes, or when it gets its
-/// first one. The map must always agree with the regions (S3-6).
+/// Whether the store's range map is updated when a region's range changes or is first set. The map
+/// must always be consistent with the regions (S3-6).
 #[must_use]
 pub fn updates_range_map(_is_first: bool) -> bool {
     true
 }
 
-/// The last committed position, which a store reports if a candidate asks a removed peer to vote.
+/// Returns the committed position that a store reports when a candidate requests a removed peer's
+/// vote.
 ///
-/// For example, S1 and S2 are the members, and S1 removes S2. The change is committed, and S2 is
-/// gone. But S1 crashes before its disk has the commit index. So after its restart, S1 still needs
-/// the vote of S2. It can never get it. But from this commit, S1 learns that the change is in
-/// force.
+/// For example, S1 and S2 are the members, and S1 removes S2. The change commits and S2 is
+/// destroyed, but S1 crashes before persisting the commit index. After restarting, S1 still needs
+/// S2's vote, which it can never get. The reported position lets S1 commit the change instead.
 #[must_use]
 pub fn tombstone_commit(committed: LogPosition) -> Option<LogPosition> {
     (committed.index > LogIndex::ZERO).then_some(committed)
 }
 
-/// The rows that are deleted with a peer.
+/// Which data rows are deleted along with a peer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Cleared {
     Nothing,
     /// The rows that the peer has written.
     OwnPairs,
-    /// All rows in its range.
+    /// All rows in the peer's range.
     WholeRange,
 }
 
-/// The data that is deleted with a peer. An uninitialised peer has no data, but its empty range
-/// looks like the range of all keys. To delete that would delete the data of other regions (X14).
+/// Selects the data to delete along with a peer. An uninitialized peer has no data, but its empty
+/// start and end keys look like the entire key space. Clearing that range would delete other
+/// regions' data (X14).
 #[must_use]
 pub fn data_to_clear(is_initialised: bool) -> Cleared {
     if is_initialised {

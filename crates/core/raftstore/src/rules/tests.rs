@@ -14,7 +14,7 @@ const fn at(index: u64, term: u64) -> LogPosition {
 }
 
 #[test]
-fn a_client_only_gets_the_result_of_its_own_entry_and_waits_while_it_may_come() {
+fn reply_requires_matching_index_and_term() {
     let answer = |place| {
         decide_answer(&AnswerCheck {
             place,
@@ -29,7 +29,7 @@ fn a_client_only_gets_the_result_of_its_own_entry_and_waits_while_it_may_come() 
 }
 
 #[test]
-fn an_operation_is_new_repeated_or_older_than_the_last_of_its_client() {
+fn session_check_classifies_sequence_numbers() {
     let judge = |last, seq| judge_session(&SessionCheck { last, seq });
     assert_eq!(judge(None, 1), SessionVerdict::New);
     assert_eq!(judge(Some(1), 2), SessionVerdict::New);
@@ -38,7 +38,7 @@ fn an_operation_is_new_repeated_or_older_than_the_last_of_its_client() {
 }
 
 #[test]
-fn a_split_key_is_inside_the_region() {
+fn split_key_must_be_inside_region() {
     let can = |key: &[u8], end: &[u8]| {
         can_split_at(&SplitCheck {
             start: b"c",
@@ -51,7 +51,7 @@ fn a_split_key_is_inside_the_region() {
 }
 
 #[test]
-fn every_store_computes_the_same_peers_for_a_split() {
+fn split_peers_are_same_on_every_store() {
     let peer = |id, store| PeerMeta {
         id: PeerId::new(id),
         store: StoreId::new(store),
@@ -64,7 +64,7 @@ fn every_store_computes_the_same_peers_for_a_split() {
 }
 
 #[test]
-fn only_applied_entries_of_the_own_log_are_compacted() {
+fn compaction_requires_applied_matching_entry() {
     let may = |to: LogPosition, own_term| {
         may_compact(&CompactionCheck {
             to,
@@ -79,18 +79,18 @@ fn only_applied_entries_of_the_own_log_are_compacted() {
 }
 
 #[test]
-fn a_tombstone_reports_its_commit_if_it_has_one() {
+fn tombstone_reports_nonzero_commit() {
     assert_eq!(tombstone_commit(LogPosition::default()), None);
     assert_eq!(tombstone_commit(at(7, 2)), Some(at(7, 2)));
 }
 
 #[test]
-fn a_limit_of_zero_is_no_limit() {
+fn zero_log_size_limit_is_unlimited() {
     assert!(is_too_long(10, 10) && !is_too_long(9, 10) && !is_too_long(u64::MAX, 0));
 }
 
 #[test]
-fn a_membership_change_stays_valid_after_a_split() {
+fn conf_change_stays_valid_after_split() {
     let epoch = |conf_ver, version| RegionEpoch { conf_ver, version };
     assert!(is_current(epoch(3, 1), epoch(3, 2)));
     assert!(!is_current(epoch(3, 1), epoch(4, 1)));

@@ -21,7 +21,7 @@ pub(crate) struct Chunk {
 pub(crate) struct Chunks {
     chunk_bytes: u32,
     full: Vec<Chunk>,
-    /// The chunk that is not full yet.
+    /// The chunk that is currently being filled.
     open: Vec<u8>,
     bytes: u64,
     /// The checksum over all full chunks.
@@ -39,8 +39,8 @@ impl Chunks {
         }
     }
 
-    /// Adds bytes. `more` is about how many follow, so that the last chunk does not allocate too
-    /// much.
+    /// Appends bytes. `more` estimates how many will follow, to avoid overallocating the last
+    /// chunk.
     fn push(&mut self, mut bytes: &[u8], more: u64) {
         self.bytes += bytes.len() as u64;
         let chunk_bytes = usize::try_from(self.chunk_bytes).unwrap_or(usize::MAX);
@@ -88,12 +88,12 @@ impl Chunks {
         self.crc.clone().finalize()
     }
 
-    /// The `nth` chunk, counted from 0.
+    /// Returns the `nth` chunk (zero-based).
     pub(crate) fn get(&self, nth: u32) -> Option<&Chunk> {
         self.full.get(usize::try_from(nth).ok()?)
     }
 
-    /// The whole payload, if it is one chunk.
+    /// Returns the whole payload if it consists of a single chunk.
     pub(crate) fn only(&self) -> Option<&Bytes> {
         match self.full.as_slice() {
             [only] => Some(&only.bytes),
@@ -111,21 +111,21 @@ impl Chunks {
     }
 }
 
-/// Encodes the state of a region step by step. The payload is the postcard encoding of the region,
-/// the list of its pairs, and the list of its sessions.
+/// Incrementally encodes a region's state. The payload is the postcard encoding of the region, its
+/// list of pairs and its list of sessions.
 #[derive(Debug, Clone)]
 pub(crate) struct Packer {
     made: Chunks,
     data: Data,
     /// The last encoded pair.
     packed_to: Option<(ColumnFamily, Bytes)>,
-    /// About how many bytes are not encoded yet.
+    /// The approximate number of bytes left to encode.
     left: u64,
     sessions: Vec<u8>,
 }
 
 impl Packer {
-    /// Starts with the present state of a region. Later changes do not matter.
+    /// Captures the region's current state. Later changes do not affect the payload.
     pub(crate) fn of(region: &Region, data: &Data, sessions: &Sessions, chunk_bytes: u32) -> Self {
         let sessions: Vec<(ClientId, &Session)> = sessions.all().collect();
         let sessions = codec::encode(&sessions);

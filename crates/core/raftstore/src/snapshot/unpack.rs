@@ -16,14 +16,14 @@ pub(crate) type Unpacked = (Region, Data, Sessions);
 /// A pair in a payload.
 type RawPair<'a> = (ColumnFamily, &'a [u8], &'a [u8]);
 
-/// Decodes the received part of a payload. It decodes each pair as soon as it is complete. But the
-/// checksum shows only at the end whether the pairs are correct.
+/// A streaming payload decoder. Each pair is decoded as soon as it is complete, but the checksum
+/// can be verified only at the end.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Unpacker {
     crc: crc32fast::Hasher,
     /// Received bytes that are not decoded yet.
     unread: Vec<u8>,
-    /// The region, and the number of missing pairs.
+    /// The region and the number of pairs left to decode.
     begin: Option<(Region, u64)>,
     data: Data,
     /// Whether a pair is outside the region's range.
@@ -31,7 +31,7 @@ pub(crate) struct Unpacker {
 }
 
 impl Unpacker {
-    /// Takes the next bytes of the payload.
+    /// Consumes the next bytes of the payload.
     pub(crate) fn take(&mut self, bytes: &[u8]) {
         self.crc.update(bytes);
         self.unread.extend_from_slice(bytes);
@@ -41,8 +41,8 @@ impl Unpacker {
         self.unread.drain(..read);
     }
 
-    /// Decodes all complete pairs, and returns the remaining bytes. Invalid bytes remain, too, so a
-    /// damaged payload never becomes whole.
+    /// Decodes all complete pairs and returns the remaining bytes. Invalid bytes are never
+    /// consumed, so a corrupt payload never completes.
     fn read<'a>(&mut self, mut bytes: &'a [u8]) -> &'a [u8] {
         if self.begin.is_none() {
             let Ok((begin, rest)) = postcard::take_from_bytes(bytes) else {
@@ -89,7 +89,7 @@ impl Unpacker {
             && self.sessions().is_some()
     }
 
-    /// The decoded state. `None` if it is incomplete.
+    /// Returns the decoded state, or `None` if the payload is incomplete.
     pub(crate) fn finish(self) -> Option<Unpacked> {
         let mut sessions = Sessions::default();
         for (client, session) in self.sessions()? {
@@ -132,7 +132,7 @@ mod tests {
         (data, sessions)
     }
 
-    /// The payload of a region, and the number of steps in which it was made.
+    /// Encodes a region's payload and returns it with the number of steps taken.
     fn packed(region: &Region, chunk_bytes: u32) -> (Chunks, u32) {
         let (mut data, sessions) = state();
         let mut packer = Packer::of(region, &data, &sessions, chunk_bytes);
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn a_payload_that_was_made_in_steps_can_be_decoded() {
+    fn incrementally_encoded_payload_round_trips() {
         let (data, sessions) = state();
         for (chunk_bytes, steps) in [(1, 600), (100, 200), (4_096, 12), (1 << 20, 1)] {
             let (payload, made_in) = packed(&region(""), chunk_bytes);
@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn a_payload_is_the_postcard_encoding_of_region_pairs_and_sessions() {
+    fn payload_matches_postcard_encoding() {
         let (data, sessions) = state();
         let pairs: Vec<_> = data.all().collect();
         let sessions: Vec<_> = sessions.all().collect();
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn a_payload_with_a_flipped_bit_or_a_key_outside_the_region_is_refused() {
+    fn corrupt_or_out_of_range_payload_is_rejected() {
         let (payload, _) = packed(&region(""), 1 << 20);
         let head = Head::of(region(""), &payload);
         let sound = payload.only().expect("one chunk").to_vec();
@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn a_payload_with_surplus_bytes_is_refused() {
+    fn trailing_bytes_are_rejected() {
         let (payload, _) = packed(&region(""), 1 << 20);
         let mut longer = payload.only().expect("one chunk").to_vec();
         longer.push(0);

@@ -1,4 +1,4 @@
-//! Compares the log rows with a log in a plain vector.
+//! Checks the log rows against a `Vec` model of the log.
 
 use bytes::Bytes;
 use proptest::prelude::*;
@@ -37,8 +37,7 @@ fn region() -> types::store::Region {
     }
 }
 
-/// A storage with its disk. `model` is the expected log, and `durable` the expected log on the
-/// disk.
+/// A storage and its disk. `model` is the expected log, and `durable` the expected on-disk log.
 struct Bench {
     storage: PeerStorage,
     disk: MemoryDisk,
@@ -73,7 +72,7 @@ impl Bench {
         self.disk.apply(&DiskWrite { cycle, ops });
     }
 
-    /// Replaces the log from `first` on by `count` entries of `term`.
+    /// Overwrites the log starting at `first` with `count` entries of `term`.
     fn append(&mut self, first: u64, count: u64, term: u64) {
         self.number += 1;
         let entries: Vec<Entry> = (first..first + count).map(|i| entry(i, term)).collect();
@@ -96,7 +95,7 @@ impl Bench {
         }
     }
 
-    /// The log after a restart.
+    /// Reads the log back from disk, as a restart would.
     fn reload(&self) -> Vec<Entry> {
         let contents = Contents::read(&self.disk.image()).expect("sound rows");
         let (_, entries) = PeerStorage::load(R1, &contents.regions[&R1]).expect("a sound log");
@@ -105,7 +104,7 @@ impl Bench {
 }
 
 #[test]
-fn overwritten_entries_do_not_come_back_after_a_restart() {
+fn overwritten_entries_stay_gone_after_restart() {
     let mut bench = Bench::new();
     bench.append(6, 5, 6);
     bench.write();
@@ -139,7 +138,7 @@ fn overwritten_entries_do_not_come_back_after_a_restart() {
 }
 
 #[test]
-fn readys_that_are_collected_during_a_write_become_one_run() {
+fn batched_readys_become_one_run() {
     let mut bench = Bench::new();
     bench.append(6, 3, 6);
     bench.append(7, 4, 7);
@@ -178,7 +177,7 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn the_log_rows_equal_a_plain_vector(steps in steps()) {
+    fn log_rows_match_vec_model(steps in steps()) {
         let mut bench = Bench::new();
         let mut term = 6;
         for step in steps {
@@ -186,7 +185,7 @@ proptest! {
                 Step::Append { back, count, bump } => {
                     let last = 5 + bench.model.len() as u64;
                     let first = (last + 1).saturating_sub(back).max(6);
-                    // Only a later term replaces entries.
+                    // Only a later term can overwrite entries.
                     term += bump.max(u64::from(first <= last));
                     bench.append(first, count, term);
                 }

@@ -1,8 +1,8 @@
 //! Decides which regions of a store hibernate, and what wakes them.
 //!
-//! If a store has more peers than a setting allows, its idle regions hibernate. The other stores
-//! must still learn that this one is alive. So a region hibernates only if regions with lower ids
-//! still send heartbeats from here to the same stores.
+//! Idle regions hibernate once a store's peer count exceeds the configured threshold. Other stores
+//! still need evidence that this one is alive, so a region hibernates only if regions with lower
+//! IDs keep sending heartbeats to the same stores.
 
 use serde::Serialize;
 use types::{
@@ -19,26 +19,25 @@ use crate::peer::Peer;
 /// The hibernating regions of a store, and those that still send heartbeats.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(super) struct HibernatingRegions {
-    /// The hibernating followers, by the store of their leader, and the reverse.
+    /// Hibernating followers grouped by their leader's store. `store_of` is the reverse index.
     by_store: SortedMap<StoreId, SortedSet<RegionId>>,
     store_of: SortedMap<RegionId, StoreId>,
     /// The tick of the last message from each of these stores.
     heard_at: SortedMap<StoreId, u64>,
-    /// Followers that woke up because their leader's store was silent, by that store. Their
-    /// `WakeUp` messages may be lost, so they send them again when that store is next heard.
+    /// Followers that woke because their leader's store was unresponsive, grouped by that store.
+    /// Their `WakeUp` messages may have been lost, so they are resent on that store's next message.
     silent: SortedMap<StoreId, Vec<RegionId>>,
-    /// The leaders here that send heartbeats. The epoch shows when their members have changed.
+    /// Local leaders that are sending heartbeats. The epoch is used to detect membership changes.
     sending_heartbeats: SortedMap<RegionId, RegionEpoch>,
     /// The hibernating leaders.
     leading: SortedSet<RegionId>,
-    /// Whether a region has stopped its heartbeats, or sends them to other stores. Then hibernating
-    /// leaders may have to wake up.
+    /// Whether a region stopped sending heartbeats or changed their recipients, in which case
+    /// hibernating leaders may need to wake.
     heartbeats_changed: bool,
 }
 
 impl HibernatingRegions {
-    /// The tick at which the first of the leaders' stores will have been silent for `timeout`
-    /// ticks.
+    /// The earliest tick at which a leader's store will have sent nothing for `timeout` ticks.
     pub(super) fn silent_at(&self, timeout: u64) -> Option<u64> {
         let stores = self.by_store.keys();
         let heard = stores.map(|store| self.heard_at.get(store).copied().unwrap_or(0));
@@ -66,7 +65,7 @@ impl HibernatingRegions {
         }
     }
 
-    /// Remembers whether a peer hibernates, and whether it sends heartbeats.
+    /// Records whether a peer is hibernating and whether it is sending heartbeats.
     pub(super) fn update(&mut self, region: RegionId, peer: &Peer, is_crowded: bool) {
         self.set_follower(region, peer.hibernates_with());
         let leads = peer.raft.role() == Role::Leader;
@@ -80,7 +79,7 @@ impl HibernatingRegions {
         self.set_sending_heartbeats(region, epoch);
     }
 
-    /// The peer of a region was destroyed.
+    /// Stops tracking a destroyed peer.
     pub(super) fn forget(&mut self, region: RegionId) {
         self.set_follower(region, None);
         self.set_sending_heartbeats(region, None);
@@ -97,17 +96,17 @@ impl HibernatingRegions {
 }
 
 impl Store {
-    /// Whether there are so many peers that idle ones hibernate.
+    /// Whether the peer count exceeds the hibernation threshold.
     pub(super) fn is_crowded(&self) -> bool {
         let above = self.options.hibernate_above;
         above > 0 && self.peers.len() as u64 > u64::from(above)
     }
 
-    /// A message from `store` arrived. If followers woke up because this store was silent, they ask
-    /// their leaders for heartbeats once more.
+    /// Records a message from `store`. Followers that woke because that store was unresponsive ask
+    /// their leaders for heartbeats again.
     ///
-    /// This does not depend on the number of peers here. Followers hibernate if their leader's
-    /// store has many peers, even if this one has few.
+    /// This is independent of the local peer count: followers hibernate when their leader's store
+    /// exceeds the threshold, even if this one does not.
     pub(super) fn heard_from(&mut self, store: StoreId, output: &mut Output) -> Result<(), Stop> {
         if self.hibernating.by_store.contains_key(&store) {
             self.hibernating.heard_at.insert(store, self.ticks());
@@ -135,7 +134,7 @@ impl Store {
         message: &HibernateMessage,
         output: &mut Output,
     ) -> Result<(), Stop> {
-        // If the follower hibernates now, the silence of its leader's store is measured from here.
+        // If the follower hibernates now, the timeout for its leader's store starts here.
         self.hibernating.heard_at.insert(from.store, self.ticks());
         self.without_waking(region, output, |peer, ctx| {
             peer.remember_peer(from);
@@ -176,8 +175,8 @@ impl Store {
         })
     }
 
-    /// Wakes followers whose leader's store is silent, and leaders whose followers would not hear
-    /// from this store any more.
+    /// Wakes followers whose leader's store is unresponsive, and leaders whose followers would
+    /// otherwise receive no heartbeats from this store.
     pub(super) fn wake_up(&mut self, output: &mut Output) -> Result<(), Stop> {
         let (ticks, timeout) = (self.ticks(), u64::from(self.options.election_ticks));
         let silent_at = self.hibernating.silent_at(timeout);

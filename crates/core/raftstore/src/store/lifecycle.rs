@@ -1,5 +1,4 @@
-//! Creates and destroys peers, and changes their ranges. The map of ranges always changes together
-//! with the regions.
+//! Creates and destroys peers, and keeps the range map in sync with the regions.
 
 use types::{
     id::RegionId,
@@ -20,7 +19,7 @@ use crate::{
 };
 
 impl Store {
-    /// Creates a peer that waits for its first snapshot. Until then it has no range.
+    /// Creates a peer that has no range until it receives its first snapshot.
     pub(super) fn create_uninitialised_peer(
         &mut self,
         region: RegionId,
@@ -40,14 +39,14 @@ impl Store {
         let ops = vec![peer.storage.region_state_op(row)];
         peer.stage(ops, &self.ctx(output));
         self.tombstones.remove(&region);
-        // A candidate repeats its vote request, so this old one is not needed.
+        // Candidates resend their vote requests, so the buffered one can be dropped.
         self.pending_votes.remove(&region);
         self.peers.insert(region, peer);
         self.report_new_peer(region, output);
         self.touched(region);
     }
 
-    /// Updates the map of ranges after a region has changed, or has got its first range.
+    /// Updates the range map after a region changes or is initialized.
     pub(super) fn update_range(&mut self, before: &Region, after: &Region) {
         let is_first = before.peers.is_empty();
         if !(self.rules.updates_range_map)(is_first) {
@@ -59,8 +58,8 @@ impl Store {
         self.ranges.insert(after);
     }
 
-    /// Creates the peer of a split's new region. Its rows are in the same write as those of
-    /// `parent`.
+    /// Creates the peer for the region produced by a split. Its rows go in the same write as
+    /// `parent`'s.
     pub(super) fn create_split_peer(
         &mut self,
         parent: RegionId,
@@ -73,9 +72,8 @@ impl Store {
             .peer_on(self.id)
             .ok_or_else(|| boot::not_here(id, self.id))?;
         let Some(vote_state) = self.replace_early_peer(&child, name) else {
-            // The new region has already removed its peer on this store. So the data above the
-            // split key belongs to no region here. It is deleted after the rows that the split has
-            // flushed.
+            // The new region has already removed its peer on this store, so no local region owns
+            // the data above the split key. Delete it after the rows that the split flushed.
             let removal = child.data.removal(&child.region.start, &child.region.end);
             if let Some(parent) = self.peers.get_mut(&parent) {
                 parent.storage.extend_barrier(removal);
@@ -124,9 +122,9 @@ impl Store {
         Ok(peer)
     }
 
-    /// A message may have created a peer of the new region before this store applies the split.
-    /// Removes it and returns its term and vote, which the new peer must keep. Returns `None` if
-    /// the peer that the split names is outdated.
+    /// Removes any peer of the new region that a message created before this store applied the
+    /// split. Returns the term and vote that the new peer must inherit, or `None` if the peer
+    /// specified by the split is stale.
     fn replace_early_peer(&mut self, child: &Child, name: PeerMeta) -> Option<HardState> {
         let id = child.region.id;
         if let Some(tombstone) = self.tombstones.get(&id)
@@ -181,7 +179,7 @@ impl Store {
             peer: peer.name.id,
             conf_state: peer.raft.conf_state().clone(),
         };
-        // A split may still wait for its write. Its rows also belong to the new region.
+        // A split may still be staged. Keep its rows, because the new region depends on them too.
         let mut ops = peer.storage.take_barrier();
         if let Some(region) = peer.claims() {
             self.ranges.remove(region);
@@ -214,7 +212,7 @@ impl Store {
     }
 }
 
-/// The region of an uninitialised peer. Only its id is known.
+/// A placeholder region for an uninitialized peer. Only the ID is known.
 fn unknown_region(id: RegionId) -> Region {
     Region {
         id,

@@ -1,10 +1,10 @@
 //! `Store::handle`, the entry point of a store.
 //!
-//! * [`route`]: delivers messages to peers, creates peers, and refuses messages.
+//! * [`route`]: validates incoming messages and routes them to peers, creating peers as needed.
 //! * [`lifecycle`]: creates and destroys peers, and changes their ranges.
 //! * [`transfer`]: receives snapshots.
-//! * [`operate`]: requests of users and of the scheduler.
-//! * [`mod@write`]: the open disk write.
+//! * [`operate`]: handles admin commands and scheduler messages.
+//! * [`mod@write`]: batches disk writes.
 
 mod hibernate;
 mod lifecycle;
@@ -46,7 +46,7 @@ use crate::{
 use hibernate::HibernatingRegions;
 pub use write::{FLUSH_BYTES, FLUSH_KEYS};
 
-/// One store. See the crate's documentation.
+/// A multi-raft store that hosts the peers of one server. See the crate documentation.
 #[derive(Debug, Clone, Serialize)]
 pub struct Store {
     pub(crate) id: StoreId,
@@ -61,36 +61,36 @@ pub struct Store {
     pub(crate) rule_registry: RuleRegistry,
     pub(crate) now: StoreTime,
     pub(crate) ticks: TickCounter,
-    /// The present tick.
+    /// The current tick.
     tick: u64,
     pub(crate) peers: BTreeMap<RegionId, Peer>,
-    /// The ranges of all initialised peers. They always agree with the regions.
+    /// The ranges of all initialized peers, kept consistent with their regions.
     pub(crate) ranges: Ranges,
-    /// The rows that remain of removed peers.
+    /// The tombstones of removed peers.
     pub(crate) tombstones: SortedMap<RegionId, RegionState>,
     /// Vote requests for peers that a split will create on this store.
     pub(crate) pending_votes: SortedMap<RegionId, StoreMessage>,
-    /// The tick at which each peer has something to do, ordered by tick and by region.
+    /// Each peer's next deadline, ordered by tick and then by region.
     deadlines: BTreeSet<(u64, RegionId)>,
     deadline_of: SortedMap<RegionId, u64>,
-    /// The peers that are making a snapshot. They continue after short pauses, and not with the
-    /// ticks.
+    /// The peers that are generating a snapshot. Their steps are scheduled independently of ticks.
     #[serde(skip)]
     making_snapshots: SortedSet<RegionId>,
-    /// The peers that have something to write.
+    /// The peers with unwritten changes.
     unwritten: SortedSet<RegionId>,
-    /// The peers with rows in the open write.
+    /// The peers with rows in the in-flight write.
     writing: Vec<RegionId>,
-    /// Row operations that belong to no peer any more, for example those that delete a removed one.
+    /// Row operations that no live peer owns, such as those that delete a destroyed peer.
     pub(crate) orphan_ops: Vec<RowOp>,
-    /// When applied data is written alone, if no other write carries it first.
+    /// The deadline for flushing applied data if no other write includes it first.
     flush_at: Option<StoreTime>,
     hibernating: HibernatingRegions,
     /// The tick of the next heartbeat to the scheduler.
     reports_at: u64,
     /// The last write that was started.
     pub(crate) written: Cycle,
-    /// The last durable write. Only one write is open at a time, so this is `written` or one less.
+    /// The last durable write. Only one write is in flight at a time, so this is `written` or the
+    /// one before it.
     pub(crate) durable: Cycle,
     pub(crate) last_event: EventId,
     pub(crate) refused: SortedMap<Refused, u64>,
@@ -98,7 +98,7 @@ pub struct Store {
 }
 
 impl Store {
-    /// A store without peers.
+    /// Creates a store with no peers.
     pub(crate) fn empty(
         config: &types::io::BootConfig,
         rule_registry: RuleRegistry,
@@ -138,8 +138,9 @@ impl Store {
         }
     }
 
-    /// The only entry point. Clears `output` and fills it. The host may send everything in it at
-    /// once. After an output with `stop`, the store ignores all inputs.
+    /// Processes the inputs in `envelope`, replacing the contents of `output`. The host may send
+    /// everything in `output` immediately. After an output with `stop` set, the store ignores all
+    /// further input.
     pub fn handle(&mut self, envelope: &Envelope, output: &mut Output) {
         output.clear();
         if self.stopped {
@@ -149,8 +150,8 @@ impl Store {
         self.finish(result, output);
     }
 
-    /// Completes an output with the next write and the next timer, or with the reason why the store
-    /// stops.
+    /// Adds the next write and wake-up time to `output`, or the stop reason if `result` is an
+    /// error.
     pub(crate) fn finish(&mut self, result: Result<(), Stop>, output: &mut Output) {
         match result {
             Ok(()) => {
@@ -174,20 +175,20 @@ impl Store {
         codec::hash_of(self)
     }
 
-    /// Arranges the memory so that a clone of this store is small. The state does not change.
+    /// Reorganizes memory so that clones of this store are cheap. The logical state is unchanged.
     pub fn shrink_copies(&mut self) {
         for peer in self.peers.values_mut() {
             peer.raft.shrink_copies();
         }
     }
 
-    /// Counts of refused inputs.
+    /// The number of rejected inputs, by reason.
     #[must_use]
     pub const fn refused(&self) -> &SortedMap<Refused, u64> {
         &self.refused
     }
 
-    /// Whether the map of ranges agrees with the regions. For tests.
+    /// Whether the range map is consistent with the regions. Intended for tests.
     #[must_use]
     pub fn is_range_map_whole(&self) -> bool {
         let claimed = self.peers.values().filter_map(|peer| peer.claims());
@@ -234,8 +235,8 @@ impl Store {
         self.drain_all(&mut proposed, output)
     }
 
-    /// Changes options while the store runs. The dialect and the read mode never change. With lease
-    /// reads, the timing does not change either, because a lease relies on it.
+    /// Updates the options at runtime. The dialect and read mode never change. With lease reads,
+    /// the timing options are fixed too, because leases depend on them.
     fn set_options(&mut self, options: &StoreOptions) {
         let before = self.options;
         self.options = StoreOptions {
@@ -252,7 +253,7 @@ impl Store {
         self.set_timing();
     }
 
-    /// Gives the timeouts of the options to all peers. They hold from the present tick on.
+    /// Applies the configured timeouts to all peers, starting at the current tick.
     fn set_timing(&mut self) {
         let (ticks, now) = (self.ticks(), self.now);
         let (election, heartbeat) = (self.options.election_ticks, self.options.heartbeat_ticks);
@@ -269,8 +270,7 @@ impl Store {
         self.ticks.set_length(self.options.tick_us, now);
     }
 
-    /// Uses the rules with this name from now on, or the correct ones. An unknown name changes
-    /// nothing.
+    /// Switches to the named rules, or to the correct ones for `None`. An unknown name is rejected.
     pub(crate) fn choose_rules(&mut self, name: Option<&str>) {
         let find = |name| self.rule_registry.find(name);
         match name.map_or(Some(&CORRECT), find) {
@@ -306,8 +306,8 @@ impl Store {
         }
     }
 
-    /// Advances the time. Only peers that have something to do now get the new ticks. The others
-    /// get them with their next input. The time never goes backwards.
+    /// Advances the clock, which never goes backward. Only peers whose deadline has passed are
+    /// ticked now; the rest catch up on their next input.
     fn advance(&mut self, now: StoreTime, output: &mut Output) -> Result<(), Stop> {
         self.now = self.now.max(now);
         self.tick = self.ticks.at(self.now);
@@ -327,7 +327,7 @@ impl Store {
         Ok(())
     }
 
-    /// The peers that are making a snapshot, and when they continue.
+    /// The peers that are generating a snapshot, with the time of their next step.
     fn snapshots_due(&self) -> impl Iterator<Item = (StoreTime, RegionId)> {
         let making = self.making_snapshots.iter();
         making.filter_map(|region| Some((self.peers.get(region)?.making_due()?, *region)))
@@ -343,8 +343,8 @@ impl Store {
         output.to_scheduler.push(ToScheduler::Store(heartbeat));
     }
 
-    /// Handles the Readys of these regions' peers. The event of each region is the cause of its
-    /// facts. Afterwards `due` is empty.
+    /// Drains `due`, processing each region's Readys. The event paired with a region is recorded as
+    /// the cause of its facts.
     fn drain_all(
         &mut self,
         due: &mut SortedMap<RegionId, EventId>,
@@ -363,7 +363,7 @@ impl Store {
         Ok(())
     }
 
-    /// Tells a peer the time, wakes it and runs `step` on it. Then handles the peer's effects.
+    /// Advances a peer's clock, wakes it, runs `step`, and then handles the resulting effects.
     pub(crate) fn with_peer(
         &mut self,
         region: RegionId,
@@ -399,8 +399,8 @@ impl Store {
             .try_for_each(|effect| self.carry_out(region, effect, output))
     }
 
-    /// Updates the store's lists after a peer may have changed: when it has something to do, and
-    /// whether it has something to write.
+    /// Refreshes the store's bookkeeping for a peer that may have changed, including its next
+    /// deadline and whether it has unwritten changes.
     pub(crate) fn touched(&mut self, region: RegionId) {
         let is_crowded = self.is_crowded();
         let Some(peer) = self.peers.get(&region) else {
@@ -461,7 +461,7 @@ impl Store {
         self.tick
     }
 
-    /// The tick of the next heartbeat to the scheduler, if there is one.
+    /// The tick of the next store heartbeat, or `None` if store heartbeats are disabled.
     fn reports_at(&self) -> Option<u64> {
         (self.options.store_heartbeat_ticks > 0).then_some(self.reports_at)
     }
@@ -500,7 +500,8 @@ impl Store {
         }
     }
 
-    /// Looks the peer up by key, because the client's idea of the region may be stale or missing.
+    /// Answers a leader probe. Looks up the peer by key, because the client's cached region may be
+    /// stale or missing.
     fn answer_probe(&self, request: &Request, output: &mut Output) {
         let holder = self.ranges.find(request.command.key());
         let peer = holder.and_then(|region| self.peers.get(&region));
@@ -510,8 +511,8 @@ impl Store {
         output.replies.push(Reply { id, result });
     }
 
-    /// Adds the region that now has the key to an `EpochNotMatch` error. After a split, this may be
-    /// another one.
+    /// Adds the region that now contains the key to an `EpochNotMatch` error. After a split, it may
+    /// differ from the requested region.
     fn with_neighbour(&self, error: ReplyError, request: &Request) -> ReplyError {
         let ReplyError::EpochNotMatch { mut current } = error else {
             return error;

@@ -1,4 +1,4 @@
-//! Requests of users and of the scheduler.
+//! Handles admin commands and scheduler messages.
 
 use types::{
     admin::{AdminError, AdminReply, AdminState},
@@ -16,7 +16,7 @@ use crate::{
 };
 
 impl Store {
-    /// Starts a user's admin command, and responds whether it was accepted.
+    /// Starts an admin command and replies with whether it was accepted.
     pub(super) fn handle_admin(
         &mut self,
         request: &AdminRequest,
@@ -99,13 +99,13 @@ impl Store {
             return Ok(());
         }
         self.with_peer(region, output, |peer, ctx| {
-            // The scheduler repeats a failed step until its operator times out.
+            // The scheduler retries a failed step until its operator times out.
             step(peer, ctx).ok();
             peer.drain(ctx)
         })
     }
 
-    /// Continues a user's membership change after the ids of its new peers have arrived.
+    /// Resumes a user's membership change once the IDs of its new peers have been allocated.
     fn resume_change(
         &mut self,
         change: &VoterChange,
@@ -126,16 +126,17 @@ impl Store {
         Ok(())
     }
 
-    /// The scheduler knows a later membership without a peer of this store. TiKV removes such a
-    /// peer at once. Here, the peer first asks the later members whether it was removed.
+    /// Handles the scheduler's report of a newer membership that excludes a local peer. TiKV
+    /// destroys such a peer immediately; here, the peer first confirms its removal with the new
+    /// members.
     ///
-    /// The reason: a leader can report the change to the scheduler and crash before any other
-    /// member learns that the change is committed. Then the others still need the vote of the
-    /// removed peer to elect a new leader.
+    /// Confirmation is needed because a leader can report the change to the scheduler and then
+    /// crash before any other member sees it commit. The others then still need the removed peer's
+    /// vote to elect a new leader.
     ///
-    /// The message is refused if the peer has heard from a leader since it asked the scheduler, or
-    /// if it waits for its first snapshot. Then it may have joined after the membership that the
-    /// scheduler knows.
+    /// The report is rejected if a leader has contacted the peer since it asked the scheduler, or
+    /// if the peer is waiting for its first snapshot. In both cases, it may have joined after the
+    /// membership that the scheduler reported.
     fn ask_later_members(
         &mut self,
         without: &Region,

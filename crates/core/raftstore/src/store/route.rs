@@ -1,7 +1,7 @@
-//! Delivers messages to peers, creates peers, and refuses messages.
+//! Validates incoming messages and routes them to peers, creating peers as needed.
 //!
-//! The checks and their order are those of TinyKV (`onRaftMsg` for existing peers, `onRaftMessage`
-//! of the store for others).
+//! The checks and their order follow TinyKV: `onRaftMsg` for existing peers, and the store's
+//! `onRaftMessage` otherwise.
 
 use types::{
     codec,
@@ -19,7 +19,7 @@ use crate::{
     rows::{PeerState, RegionState},
 };
 
-/// The most vote requests that are kept for peers that a split will create.
+/// The maximum number of vote requests buffered for peers that a split has yet to create.
 const PENDING_VOTES_MAX: usize = 1_024;
 
 /// Whether `version` or `conf_ver` is lower in `epoch` than in `other` (TinyKV: `IsEpochStale`).
@@ -44,8 +44,8 @@ impl Store {
         }
     }
 
-    /// Whether a message may be delivered to its peer. The message may create the peer, or destroy
-    /// an outdated one.
+    /// Decides whether to deliver a message to its peer. May create the peer or destroy a stale
+    /// one.
     fn admit(&mut self, message: &StoreMessage, output: &mut Output) -> Result<bool, Refused> {
         if message.to.store != self.id {
             return Err(Refused::WrongStore);
@@ -68,7 +68,7 @@ impl Store {
         Ok(true)
     }
 
-    /// Checks a message for a region that has a peer on this store. Destroys an outdated peer.
+    /// Validates a message for a region that has a local peer, destroying that peer if it is stale.
     fn check_present(
         &mut self,
         message: &StoreMessage,
@@ -80,7 +80,7 @@ impl Store {
             if message.to == own && is_stale(epoch, message.epoch) {
                 let mut region = peer.region.clone();
                 region.epoch = message.epoch;
-                // The message does not name the new members.
+                // The message does not list the new members.
                 region.peers.clear();
                 self.destroy_peer(message.region, region, committed, output);
             }
@@ -101,8 +101,8 @@ impl Store {
             return Err(Refused::WrongPeer);
         }
         if message.to.id > own.id {
-            // Ids of peers increase. So the region has a newer peer on this store, and the old one
-            // was removed.
+            // Peer IDs only increase, so the local peer was removed and replaced by a newer one on
+            // this store.
             let mut region = peer.region.clone();
             region.epoch.conf_ver = region.epoch.conf_ver.max(message.epoch.conf_ver).max(1) - 1;
             region.peers.clear();
@@ -126,7 +126,7 @@ impl Store {
         {
             let (gone, members) = (tombstone.region.epoch, &tombstone.region);
             if is_stale(message.epoch, gone) {
-                // Without the members, this store cannot know whether the sender was removed.
+                // Without the member list, there is no way to check whether the sender was removed.
                 let is_known = !members.peers.is_empty();
                 if is_known && members.peer_on(message.from.store).is_none() {
                     send_tombstone(message, gone, committed, output);
@@ -135,9 +135,9 @@ impl Store {
                 }
                 return Err(Refused::Tombstone);
             }
-            // Ids of peers increase, so a lower id belongs to a peer that was removed even earlier.
+            // Peer IDs only increase, so a lower ID belongs to a peer that was removed earlier.
             let is_older = message.to.id < tombstone.peer;
-            // A joint change can replace the removed peer by a new one on the same store.
+            // A joint change can replace the removed peer with a new one on the same store.
             let is_newer_peer =
                 message.to.id > tombstone.peer && members.peer(message.to.id).is_some();
             if is_older || message.epoch.conf_ver == gone.conf_ver && !is_newer_peer {
@@ -156,8 +156,8 @@ impl Store {
         Ok(true)
     }
 
-    /// Keeps a vote request for a peer that a split will create here. Without this, the first
-    /// election of the new region would often need a second attempt.
+    /// Buffers a vote request for a peer that a split has yet to create on this store. Without
+    /// this, the new region's first election would often need a second round.
     fn keep_pending_vote(&mut self, message: &StoreMessage, inner: &Message) {
         let is_vote = matches!(inner.body, MessageBody::RequestVote { .. });
         let is_known = self.pending_votes.contains_key(&message.region);
@@ -216,7 +216,8 @@ impl Store {
         Ok(())
     }
 
-    /// The term and vote of the region's last peer on this store. A new peer must keep them.
+    /// The term and vote of the region's previous peer on this store, which a new peer must
+    /// inherit.
     pub(super) fn vote_state(&self, region: RegionId) -> types::raft::HardState {
         match self.tombstones.get(&region) {
             Some(RegionState {
@@ -228,8 +229,8 @@ impl Store {
     }
 }
 
-/// Answers a vote request to a removed peer. Like every refusal of a vote, the answer has the last
-/// entry that the removed peer knew to be committed.
+/// Rejects a vote request addressed to a removed peer. Like any vote rejection, the response
+/// carries the last entry that the peer knew to be committed.
 fn send_commit_to_candidate(
     message: &StoreMessage,
     epoch: RegionEpoch,
@@ -241,7 +242,7 @@ fn send_commit_to_candidate(
     };
     let granted = false;
     let (term, body) = match inner.body {
-        // A pre-vote request has the candidate's term plus one.
+        // A pre-vote request carries the candidate's term plus one.
         MessageBody::PreVote { .. } => (
             inner.term.prev(),
             MessageBody::PreVoteResponse { granted, commit },
@@ -261,9 +262,9 @@ fn send_commit_to_candidate(
     output.messages.push(answer(message, epoch, refusal));
 }
 
-/// Tells a removed peer of its removal, if it asks for a vote or acts as leader. TinyKV only
-/// answers vote requests. So in TinyKV, a leader that was partitioned and removed keeps accepting
-/// commands that can never be committed.
+/// Notifies a removed peer of its removal if it requests a vote or acts as leader. TinyKV responds
+/// only to vote requests, so a leader that was removed while partitioned keeps accepting commands
+/// that can never commit.
 fn send_tombstone(
     message: &StoreMessage,
     epoch: RegionEpoch,
@@ -286,7 +287,7 @@ fn send_tombstone(
     }
 }
 
-/// An answer to the sender of a message, from the peer that the message was for.
+/// Builds a response to `message`, swapping the sender and recipient.
 const fn answer(message: &StoreMessage, epoch: RegionEpoch, body: PeerMessage) -> StoreMessage {
     StoreMessage {
         region: message.region,
@@ -317,7 +318,7 @@ fn check_entries(message: &Message) -> Result<(), Refused> {
     }
 }
 
-/// The reason to stop if a message proves that this disk has lost something.
+/// Converts a Raft error that indicates data loss on this disk into a stop reason.
 fn stop_of_step(region: RegionId, error: &raft::StepError) -> Stop {
     match error {
         raft::StepError::CommittedOverwritten { index, theirs, .. } => Stop::CommittedOverwritten {

@@ -11,8 +11,8 @@ use super::Store;
 use crate::{refused::Refused, snapshot::Head};
 
 impl Store {
-    /// Handles a leader's offer of a snapshot. Raft learns of it once the payload is here, or at
-    /// once if the payload is not needed.
+    /// Handles a snapshot offer from a leader. The message is passed to Raft once the payload has
+    /// arrived, or immediately if the payload is not needed.
     pub(super) fn offer(
         &mut self,
         region: RegionId,
@@ -38,7 +38,7 @@ impl Store {
         })
     }
 
-    /// Passes a message of a transfer to the peer.
+    /// Passes a snapshot transfer message to the peer.
     pub(super) fn step_transfer(
         &mut self,
         region: RegionId,
@@ -67,8 +67,8 @@ impl Store {
         Ok(())
     }
 
-    /// All chunks of a peer's snapshot have arrived. Checks that they are intact and that no other
-    /// region here overlaps the snapshot. Then Raft decides whether to install it.
+    /// Handles a fully received snapshot. Verifies that it is intact and overlaps no other local
+    /// region, then passes it to Raft, which decides whether to install it.
     pub(super) fn arrived(&mut self, region: RegionId, output: &mut Output) -> Result<(), Stop> {
         let Some(peer) = self.peers.get(&region) else {
             return Ok(());
@@ -90,7 +90,7 @@ impl Store {
                 Ok(())
             }
         };
-        // Raft has taken the snapshot, or never will.
+        // Raft has either accepted the snapshot or never will.
         if let Some(peer) = self.peers.get_mut(&region) {
             peer.drop_transfer();
             self.touched(region);

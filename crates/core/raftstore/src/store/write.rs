@@ -1,4 +1,4 @@
-//! The store's open (started, not yet durable) disk write: its content, and what follows it.
+//! Batches peer changes into disk writes, one in flight at a time, and handles their completion.
 
 use types::{
     disk::{DiskWrite, RowKey},
@@ -10,27 +10,27 @@ use types::{
 use super::Store;
 use crate::{peer::Peer, refused::Refused, rows::Content, storage};
 
-/// *Dirty* data is applied, but not on the disk yet. From this many dirty keys on, it is written
-/// even while Raft waits for the disk. Above twice as many, client writes get `ServerIsBusy`.
+/// The number of dirty keys (applied but not yet on disk) that forces a flush even when Raft is
+/// waiting for the write. Above twice this number, client writes fail with `ServerIsBusy`.
 pub const FLUSH_KEYS: u64 = 4_096;
-/// The same limit in bytes.
+/// The equivalent of `FLUSH_KEYS` for the size of the dirty data, in bytes.
 pub const FLUSH_BYTES: u64 = 4 << 20;
 
-/// Up to this many dirty keys and bytes join any disk write, because they hardly slow it down.
+/// Dirty data within these limits is added to any disk write, because it adds little latency.
 const SMALL_KEYS: u64 = 64;
 const SMALL_BYTES: u64 = 16 << 10;
-/// How long such a small amount waits for another write, in microseconds. Each write is expensive,
-/// and in a busy store the next one comes soon.
+/// How long a small amount of dirty data waits to share another write, in microseconds. Writes are
+/// expensive, and a busy store will issue one soon.
 const FLUSH_AFTER_US: u64 = 50_000;
 
 impl Store {
-    /// Whether there is so much dirty data that the store refuses writes.
+    /// Whether there is too much dirty data to accept client writes.
     pub(super) fn is_full(&self) -> bool {
         let (keys, bytes) = self.dirty();
         keys > 2 * FLUSH_KEYS || bytes > 2 * FLUSH_BYTES
     }
 
-    /// The number of dirty keys, and their bytes.
+    /// Returns the number of dirty keys and their size in bytes.
     fn dirty(&self) -> (u64, u64) {
         let peers = self.unwritten.iter().filter_map(|id| self.peers.get(id));
         peers.fold((0, 0), |(keys, bytes), peer| {
@@ -55,20 +55,21 @@ impl Store {
         Ok(())
     }
 
-    /// When dirty data is written alone. Absent while a write is open.
+    /// The deadline for a standalone flush. `None` if none is scheduled or a write is in flight.
     pub(super) fn flushes_at(&self) -> Option<StoreTime> {
         self.flush_at.filter(|_| self.written == self.durable)
     }
 
-    /// Returns `None` to postpone the write. Otherwise, whether the write includes the dirty data:
+    /// Returns whether the next write includes the dirty data, or `None` to postpone the write:
     ///
     /// | Dirty data | Messages wait for the write | No messages wait |
     /// | --- | --- | --- |
-    /// | little ([`SMALL_KEYS`]) | yes | yes, after [`FLUSH_AFTER_US`] |
-    /// | more | no | yes |
-    /// | much ([`FLUSH_KEYS`]) | yes | yes |
+    /// | small ([`SMALL_KEYS`]) | yes | yes, after [`FLUSH_AFTER_US`] |
+    /// | medium | no | yes |
+    /// | large ([`FLUSH_KEYS`]) | yes | yes |
     ///
-    /// If other rows must be written, a small amount of dirty data joins them without the delay.
+    /// If other rows must be written anyway, a small amount of dirty data is included without
+    /// delay.
     fn plan_write(&mut self) -> Option<bool> {
         let (mut is_urgent, mut has_rows) = (false, !self.orphan_ops.is_empty());
         for peer in self.unwritten.iter().filter_map(|id| self.peers.get(id)) {
@@ -88,7 +89,7 @@ impl Store {
         Some(true)
     }
 
-    /// The next write. Absent while a write is open, or if there is nothing to write.
+    /// Builds the next write. Returns `None` if a write is in flight or nothing needs writing yet.
     pub(super) fn next_write(&mut self) -> Option<DiskWrite> {
         if self.written != self.durable {
             return None;
@@ -126,7 +127,7 @@ impl Store {
         Some(DiskWrite { cycle, ops })
     }
 
-    /// Makes all peers wait for the first write of an empty disk.
+    /// Makes all peers wait for the bootstrap write of an empty disk.
     pub(crate) fn wait_for_first_write(&mut self, cycle: Cycle) {
         self.written = cycle;
         self.writing = self.peers.keys().copied().collect();

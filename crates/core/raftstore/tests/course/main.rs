@@ -1,8 +1,8 @@
-//! For each unit test in TinyKV's raftstore there is one here with the same name.
+//! Ports of TinyKV's raftstore unit tests, under the same names.
 //!
-//! TinyKV's tests call functions of its own code. These use the interface of our store: a disk to
-//! start from, messages, requests, and what the store writes. `docs/course-tests.md` has a row for
-//! each test and says what is different because of this.
+//! TinyKV's tests call its internal functions. These ports use our store's interface instead: an
+//! initial disk, messages, requests and the resulting writes. `docs/course-tests.md` lists each
+//! test and how it differs.
 
 #[path = "../store/harness.rs"]
 mod harness;

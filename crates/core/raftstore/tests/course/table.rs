@@ -1,17 +1,17 @@
-//! The table of `docs/course-tests.md`, as code.
+//! The source of the test table in `docs/course-tests.md`.
 
 use crate::tinykv;
 
-/// A test of the course and ours.
+/// A course test and its port.
 struct Row {
-    /// The course's name, without `Test`.
+    /// The course's test name, without the `Test` prefix.
     course: &'static str,
     ours: &'static str,
-    /// What is different because of our interface.
+    /// How the port differs from the original.
     different: &'static str,
 }
 
-/// The rows. A row without its test does not compile.
+/// Defines the table rows. A row that names a missing test fails to compile.
 macro_rules! rows {
     ($($course:literal = $ours:ident: $different:literal,)*) => {
         /// Every test, in the order of the course's files.
@@ -59,7 +59,7 @@ rows! {
         "the snapshot is sent to a store that was cut off, with and without data",
 }
 
-/// `PeerStorageTerm` as `peer_storage_term`.
+/// Converts `PeerStorageTerm` to `peer_storage_term`.
 fn snake_case(name: &str) -> String {
     let mut snake = String::new();
     for letter in name.chars() {
@@ -72,7 +72,7 @@ fn snake_case(name: &str) -> String {
 }
 
 #[test]
-fn every_test_around_the_store_has_ours_of_its_name() {
+fn ports_keep_course_test_names() {
     assert_eq!(ROWS.len(), 15);
     for row in ROWS {
         assert_eq!(row.ours, snake_case(row.course));

@@ -1,4 +1,4 @@
-//! The tests, in the order of the course.
+//! The ported tests, in course order.
 
 use std::{cell::RefCell, collections::BTreeSet, rc::Rc};
 
@@ -31,7 +31,7 @@ use crate::harness::{
     Loop, R1, R2, apply_state, b, config, edit, get, peer, put, raft, raft_state, region, request,
 };
 
-/// Index and term, as the course writes entries.
+/// An entry's index and term, in the course's notation.
 type At = (u64, u64);
 
 const fn position((index, term): At) -> LogPosition {
@@ -69,8 +69,7 @@ impl Loop {
         self.start(n);
     }
 
-    /// Starts a store with this log. Its first entry is compacted, and the others are not
-    /// committed.
+    /// Starts a store with this log. The first entry is compacted, and the rest are uncommitted.
     fn start_with_log(&mut self, n: u64, log: &[At]) {
         let (truncated, last) = (position(log[0]), position(log[log.len() - 1]));
         self.start_from(n, |image| {
@@ -126,7 +125,7 @@ impl Loop {
     }
 }
 
-/// A follower with a log. The test plays its leader.
+/// A follower with a preset log. The test acts as its leader.
 struct Follower {
     all: Loop,
     said: Rc<RefCell<Vec<StoreMessage>>>,
@@ -141,7 +140,7 @@ impl Follower {
         Self { all, said }
     }
 
-    /// The answer to an append.
+    /// Sends an append and returns the response.
     fn append(&mut self, prev: At, log: &[At]) -> AppendResult {
         self.said.borrow_mut().clear();
         let body = MessageBody::Append {
@@ -158,7 +157,7 @@ impl Follower {
         }
     }
 
-    /// The entries on its disk after the compacted ones.
+    /// Restarts the follower and returns its uncompacted entries.
     fn log(&mut self) -> Vec<At> {
         self.all.restart(1);
         let log = self.all.node(1).view().log.into_iter();
@@ -178,7 +177,7 @@ pub(crate) fn peer_storage_term() {
             let answer = follower.append((own, term), &[]);
             assert_eq!(answer == matched(own), own == term, "{own}: {answer:?}");
         }
-        // Entries before the compacted one are committed, so they are accepted without a look.
+        // Entries before the compacted one are committed, so they match without a term check.
         assert_eq!(follower.append((2, term), &[]), matched(3));
     }
     let mut follower = Follower::with_log(&[(3, 3), (4, 4), (5, 5)]);
@@ -231,7 +230,7 @@ pub(crate) fn peer_storage_append() {
     ];
     for (mut prev, mut log, wanted) in rows {
         let mut follower = Follower::with_log(&[(3, 3), (4, 4), (5, 5)]);
-        // A leader never sends entries again that were acknowledged, so these may be compacted.
+        // A leader never resends acknowledged entries, so these may be compacted.
         while let Some(last) = log.last() {
             let AppendResult::Matched { index } = follower.append(prev, log) else {
                 panic!("{log:?} is refused behind {prev:?}");
@@ -289,7 +288,7 @@ pub(crate) fn bootstrap_store() {
     let fresh = DiskImage::default();
     let first = first_write(1, &fresh).expect("a fresh disk");
     let first = first.expect("it says whose disk it is");
-    // If the first write was lost, the disk is still empty and the next start writes the same.
+    // If the first write is lost, the disk stays empty and the next start issues the same write.
     assert_eq!(first_write(1, &fresh), Ok(Some(first.clone())));
     let mut disk = MemoryDisk::new();
     disk.apply(&first);
@@ -363,7 +362,7 @@ pub(crate) fn is_initial_msg() {
     for (body, makes_a_peer) in rows {
         // The fourth store has no peer of any region.
         let mut all = Loop::with(4, 3, config(1, 1, 1).options);
-        // A message that may create a peer names the range of the region. Other appends do not.
+        // A message that may create a peer carries the region's range. Ordinary appends do not.
         let replicates = matches!(body, MessageBody::Append { .. });
         let message = StoreMessage {
             to: on(7, 4),
@@ -387,7 +386,7 @@ const fn epoch(conf_ver: u64, version: u64) -> RegionEpoch {
 
 #[test]
 pub(crate) fn epoch_stale() {
-    // Epochs of a region. The message from outside names the epoch 10/10.
+    // The local region epochs to test. The non-member's message carries epoch 10/10.
     let rows = [
         (epoch(10, 11), true),
         (epoch(11, 10), true),
@@ -572,10 +571,10 @@ pub(crate) fn split_check() {
     assert_eq!(asked, Some(b("k2 1")));
 }
 
-/// The store that was cut off.
+/// The partitioned store.
 const AWAY: u64 = 3;
 
-/// A store comes back and needs a snapshot with this many keys.
+/// Builds a cluster in which a reconnected store needs a snapshot of `keys` keys.
 fn behind(keys: u64) -> Loop {
     let options = StoreOptions {
         log_gc_entries: 10,
@@ -596,7 +595,7 @@ fn behind(keys: u64) -> Loop {
     all
 }
 
-/// The number, bytes and checksum of a chunk.
+/// Returns the index, bytes and checksum of a chunk message.
 fn chunk(message: &StoreMessage) -> Option<(u32, &Bytes, u32)> {
     match &message.body {
         PeerMessage::Transfer {
@@ -607,7 +606,7 @@ fn chunk(message: &StoreMessage) -> Option<(u32, &Bytes, u32)> {
     }
 }
 
-/// Loses all chunks except the first two.
+/// A message filter that drops all chunks except the first two.
 fn is_early(message: &StoreMessage) -> bool {
     chunk(message).is_none_or(|(nth, ..)| nth < 2)
 }
@@ -617,7 +616,7 @@ pub(crate) fn snap_gen_meta() {
     let mut all = behind(30);
     let said = all.record_messages(is_early);
     all.run_ms(1_000);
-    // The first row names the number of chunks and the last entry of the snapshot.
+    // The first row records the snapshot's chunk count and last entry.
     let SnapshotState::Receiving { last, got: 2, of } = all.node(AWAY).view().snapshot else {
         panic!("{:?}", all.node(AWAY).view().snapshot);
     };

@@ -1,4 +1,4 @@
-//! The audit finds every damage of a disk.
+//! Tests that the audit detects each kind of disk corruption.
 
 use raftstore::{
     audit::{self, Acknowledged, Finding},
@@ -64,7 +64,7 @@ fn says(finding: &Finding, words: &str) -> bool {
 }
 
 #[test]
-fn a_damaged_row_of_each_table_is_found() {
+fn detects_corrupt_row_in_each_table() {
     let rows = healthy()[0].1.rows.len();
     for at in 0..rows {
         found(
@@ -75,7 +75,7 @@ fn a_damaged_row_of_each_table_is_found() {
 }
 
 #[test]
-fn missing_rows_are_found() {
+fn detects_missing_rows() {
     let is_missing = |finding: &Finding| matches!(finding, Finding::Missing { .. });
     found(
         |disks| remove(&mut disks[1].1, &RowKey::LastCycle),
@@ -98,7 +98,7 @@ fn missing_rows_are_found() {
 }
 
 #[test]
-fn a_foreign_and_a_newer_disk_are_found() {
+fn detects_foreign_and_newer_disks() {
     found(
         |disks| {
             let (one, other) = (disks[0].1.clone(), disks[1].1.clone());
@@ -129,7 +129,7 @@ fn a_foreign_and_a_newer_disk_are_found() {
 }
 
 #[test]
-fn a_hole_in_the_log_is_found() {
+fn detects_log_gap() {
     found(
         |disks| {
             let key = log_keys(&disks[0].1).swap_remove(1);
@@ -140,7 +140,7 @@ fn a_hole_in_the_log_is_found() {
 }
 
 #[test]
-fn a_log_with_another_end_than_the_raft_state_is_found() {
+fn detects_log_end_mismatch() {
     found(
         |disks| {
             raft_state(&mut disks[0].1, |state| {
@@ -156,7 +156,7 @@ fn a_log_with_another_end_than_the_raft_state_is_found() {
 }
 
 #[test]
-fn indexes_out_of_order_are_found() {
+fn detects_out_of_order_indexes() {
     let far = LogIndex::new(99);
     found(
         |disks| apply_state(&mut disks[0].1, |state| state.applied = far),
@@ -189,7 +189,7 @@ fn indexes_out_of_order_are_found() {
 }
 
 #[test]
-fn an_entry_without_a_command_is_found() {
+fn detects_entry_without_command() {
     found(
         |disks| entry(&mut disks[0].1, 1, |entry| entry.data = b("nonsense")),
         |finding| says(finding, "holds no command"),
@@ -197,7 +197,7 @@ fn an_entry_without_a_command_is_found() {
 }
 
 #[test]
-fn different_entries_of_one_index_and_term_are_found() {
+fn detects_different_entries_at_same_position() {
     found(
         |disks| {
             let other = codec::encode(&request(77, put("k0", "other")));
@@ -208,7 +208,7 @@ fn different_entries_of_one_index_and_term_are_found() {
 }
 
 #[test]
-fn logs_that_agree_late_and_differ_early_are_found() {
+fn detects_diverging_log_prefix() {
     let plant = |disks: &mut Disks| {
         entry(&mut disks[0].1, 0, |entry| {
             assert_eq!(entry.kind, EntryKind::NoOp);
@@ -224,7 +224,7 @@ fn logs_that_agree_late_and_differ_early_are_found() {
 }
 
 #[test]
-fn data_that_differ_at_one_applied_index_are_found() {
+fn detects_different_data_at_same_index() {
     let differ = |finding: &Finding| matches!(finding, Finding::DataDiffer { .. });
     found(|disks| remove(&mut disks[0].1, &data_key("k3")), differ);
     found(
@@ -238,7 +238,7 @@ fn data_that_differ_at_one_applied_index_are_found() {
 }
 
 #[test]
-fn data_are_compared_with_those_of_a_disk_that_is_ahead() {
+fn replays_lagging_disk_before_comparing_data() {
     let mut disks = healthy();
     // Disk 1 has the data from before its last flush, and the newest log.
     let applied = audit::check(&disks).stores[0].regions[0].applied;
@@ -258,7 +258,7 @@ fn data_are_compared_with_those_of_a_disk_that_is_ahead() {
 }
 
 #[test]
-fn a_key_outside_all_regions_is_found() {
+fn detects_key_outside_all_regions() {
     found(
         |disks| {
             let key = RowKey::RegionState { region: R1 };
@@ -272,7 +272,7 @@ fn a_key_outside_all_regions_is_found() {
 }
 
 #[test]
-fn different_regions_with_the_same_epoch_are_found() {
+fn detects_different_regions_at_same_epoch() {
     found(
         |disks| {
             let key = RowKey::RegionState { region: R1 };
@@ -286,7 +286,7 @@ fn different_regions_with_the_same_epoch_are_found() {
 }
 
 #[test]
-fn rows_out_of_order_are_found() {
+fn detects_out_of_order_rows() {
     found(
         |disks| disks[2].1.rows.swap(3, 4),
         |finding| matches!(finding, Finding::Order { .. }),
@@ -294,7 +294,7 @@ fn rows_out_of_order_are_found() {
 }
 
 #[test]
-fn an_acknowledged_write_must_be_on_a_majority() {
+fn acknowledged_write_must_be_on_majority() {
     let acknowledged: Vec<Acknowledged> = (0..6)
         .map(|n| Acknowledged {
             cf: ColumnFamily::Default,
@@ -327,7 +327,7 @@ fn an_acknowledged_write_must_be_on_a_majority() {
 }
 
 #[test]
-fn the_summary_counts_rows_and_entries() {
+fn summary_counts_rows_and_entries() {
     let disks = healthy();
     let report = audit::check(&disks);
     assert!(report.is_clean());

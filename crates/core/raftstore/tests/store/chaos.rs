@@ -1,4 +1,4 @@
-//! Random faults: nothing acknowledged is lost, and every disk stays sound.
+//! Randomized fault tests: no acknowledged write is lost, and every disk stays consistent.
 
 use proptest::prelude::*;
 use raftstore::audit::{self, Acknowledged};
@@ -39,13 +39,13 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
     prop::collection::vec(step, 10..80)
 }
 
-/// Sends a command to the leader, or to store `n` if there is none. Does not wait for the answer.
+/// Submits a command without waiting. Uses the leader if there is one and `n != 1`, else store `n`.
 fn submit(all: &mut Loop, n: u64, is_put: bool, sent: &mut Vec<types::store::RequestId>) {
     let to = all.leader().filter(|_| n != 1).unwrap_or(n);
     if all.node(to).store.is_none() {
         return;
     }
-    // The request's number makes key and value unique.
+    // The request number makes the key and value unique.
     let name = format!("{}", sent.len());
     let command = if is_put { put(&name, &name) } else { get("0") };
     sent.push(all.submit(to, command));
@@ -82,7 +82,7 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn no_acknowledged_write_is_lost_and_every_disk_stays_correct(steps in steps()) {
+    fn random_faults_preserve_acknowledged_writes(steps in steps()) {
         let mut all = Loop::new(3);
         let mut sent = Vec::new();
         for one in &steps {

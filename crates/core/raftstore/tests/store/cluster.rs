@@ -1,4 +1,4 @@
-//! Three stores in a loop.
+//! Basic tests of a three-store cluster.
 
 use raftstore::{audit, image::MemoryDisk};
 use types::{
@@ -19,7 +19,7 @@ fn some_work(all: &mut Loop) -> u64 {
 }
 
 #[test]
-fn the_first_leader_is_elected_in_term_six_and_carries_out_commands() {
+fn first_leader_has_term_six_and_serves_commands() {
     let mut all = Loop::new(3);
     let leader = all.elect();
     assert_eq!(all.node(leader).view().hard_state.term, Term::new(6));
@@ -61,7 +61,7 @@ fn the_first_leader_is_elected_in_term_six_and_carries_out_commands() {
 }
 
 #[test]
-fn a_crashed_store_comes_back_from_its_disk_and_catches_up() {
+fn crashed_store_recovers_and_catches_up() {
     for write_lands in [false, true] {
         let mut all = Loop::new(3);
         let leader = some_work(&mut all);
@@ -83,7 +83,7 @@ fn a_crashed_store_comes_back_from_its_disk_and_catches_up() {
 }
 
 #[test]
-fn all_stores_can_stop_at_once_and_lose_nothing() {
+fn full_cluster_restart_loses_no_data() {
     let mut all = Loop::new(3);
     some_work(&mut all);
     for n in 1..=3 {
@@ -101,7 +101,7 @@ fn all_stores_can_stop_at_once_and_lose_nothing() {
 }
 
 #[test]
-fn a_store_starts_from_any_prefix_of_its_writes() {
+fn store_boots_from_any_write_prefix() {
     let mut all = Loop::new(3);
     some_work(&mut all);
     all.run_ms(500);
@@ -130,7 +130,7 @@ fn a_store_starts_from_any_prefix_of_its_writes() {
 }
 
 #[test]
-fn a_disk_can_be_restored_from_its_image() {
+fn disk_round_trips_through_image() {
     let mut all = Loop::new(3);
     some_work(&mut all);
     let disk = &all.node(1).disk;
@@ -142,7 +142,7 @@ fn a_disk_can_be_restored_from_its_image() {
 }
 
 #[test]
-fn replicas_report_the_same_data_hash_at_the_same_index() {
+fn replicas_have_same_data_hash_at_same_index() {
     let mut all = Loop::new(3);
     some_work(&mut all);
     all.run_ms(500);
@@ -159,7 +159,7 @@ fn replicas_report_the_same_data_hash_at_the_same_index() {
 }
 
 #[test]
-fn the_same_inputs_give_the_same_outputs_byte_for_byte() {
+fn same_inputs_produce_identical_outputs() {
     let run = || {
         let mut all = Loop::new(3);
         some_work(&mut all);
@@ -175,7 +175,7 @@ fn the_same_inputs_give_the_same_outputs_byte_for_byte() {
 }
 
 #[test]
-fn a_view_does_not_change_the_store() {
+fn view_does_not_change_state() {
     let mut all = Loop::new(3);
     some_work(&mut all);
     let store = all.node(1).store.as_ref().expect("up");
@@ -186,7 +186,7 @@ fn a_view_does_not_change_the_store() {
 }
 
 #[test]
-fn the_only_peer_of_a_region_leads_after_its_first_write() {
+fn single_peer_leads_after_first_write() {
     let mut all = Loop::new(1);
     all.settle();
     assert_eq!(all.leader(), Some(1));

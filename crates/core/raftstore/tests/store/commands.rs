@@ -1,4 +1,4 @@
-//! Answers to clients, and refusals.
+//! Tests for client replies and rejected inputs.
 
 use raftstore::{FLUSH_BYTES, FLUSH_KEYS, Refused, Store};
 use types::{
@@ -17,7 +17,7 @@ fn others(leader: u64) -> [u64; 2] {
 }
 
 #[test]
-fn a_follower_names_the_leader() {
+fn follower_returns_leader_hint() {
     let mut all = Loop::new(3);
     let leader = all.elect();
     all.run_ms(200);
@@ -31,7 +31,7 @@ fn a_follower_names_the_leader() {
 }
 
 #[test]
-fn a_request_that_does_not_fit_the_region_is_answered_at_once() {
+fn mismatched_request_is_rejected_immediately() {
     let mut all = Loop::new(3);
     let leader = all.elect();
     let last = all.node(leader).view().last;
@@ -59,7 +59,7 @@ fn a_request_that_does_not_fit_the_region_is_answered_at_once() {
 }
 
 #[test]
-fn an_overwritten_command_is_stale_and_answered_once() {
+fn overwritten_command_gets_one_stale_reply() {
     let mut all = Loop::new(3);
     let old = all.elect();
     all.run_ms(200);
@@ -84,13 +84,13 @@ fn an_overwritten_command_is_stale_and_answered_once() {
 }
 
 #[test]
-fn a_command_that_the_next_leader_commits_is_answered_by_the_old_one() {
+fn old_leader_replies_when_successor_commits() {
     let mut all = Loop::new(3);
     let old = all.elect();
     all.run_ms(200);
     let [one, other] = others(old);
     all.cut.insert(StoreId::new(other));
-    // The entry reaches one follower, and its acceptance never comes back.
+    // The entry reaches one follower, whose acknowledgment never arrives.
     all.node(one).disk_stalls = true;
     let id = all.submit(old, put("a", "1"));
     all.settle();
@@ -108,7 +108,7 @@ fn a_command_that_the_next_leader_commits_is_answered_by_the_old_one() {
 }
 
 #[test]
-fn every_request_of_a_long_run_with_leader_changes_is_answered_exactly_once() {
+fn requests_get_one_reply_across_leader_changes() {
     let mut all = Loop::new(3);
     let mut ids = Vec::new();
     for round in 0..12 {
@@ -130,7 +130,7 @@ fn every_request_of_a_long_run_with_leader_changes_is_answered_exactly_once() {
     }
 }
 
-/// A store alone in its region, leading, with nothing open.
+/// Returns an idle single-store cluster whose peer is the leader.
 fn alone() -> Loop {
     let mut all = Loop::new(1);
     all.settle();
@@ -142,7 +142,7 @@ fn flood(all: &mut Loop, count: u64, value: &str) -> Vec<Input> {
     let requests = puts.zip(1_000..).map(|(put, seq)| request(seq, put));
     all.deliver_all(1, requests.map(Input::Request).collect());
     let written = all.node(1).store.as_ref().expect("up").view().written;
-    // The entries are applied, and the next request comes before the flush starts.
+    // The entries are applied, and the next request arrives before the flush starts.
     all.node(1).store_disk();
     let next = Input::Request(request(801, put("one more", "v")));
     let read = Input::Request(request(802, get("k0")));
@@ -150,7 +150,7 @@ fn flood(all: &mut Loop, count: u64, value: &str) -> Vec<Input> {
 }
 
 #[test]
-fn writes_are_refused_while_too_much_waits_for_the_disk() {
+fn writes_are_rejected_above_dirty_limit() {
     let megabyte = "x".repeat(1 << 20);
     let floods = [
         (2 * FLUSH_KEYS + 1, "v"),
@@ -176,7 +176,7 @@ fn writes_are_refused_while_too_much_waits_for_the_disk() {
 }
 
 #[test]
-fn a_write_is_taken_while_less_waits_for_the_disk() {
+fn writes_are_accepted_at_dirty_limit() {
     let mut all = alone();
     let inputs = flood(&mut all, 2 * FLUSH_KEYS, "v");
     all.deliver_all(1, inputs);
@@ -185,7 +185,7 @@ fn a_write_is_taken_while_less_waits_for_the_disk() {
     assert_eq!(found[0].result, Ok(CommandResult::Put));
 }
 
-/// A follower of three stores after its first write. The test sends it messages.
+/// Returns a bootstrapped follower in a three-store cluster, for the test to send messages to.
 fn follower() -> (Loop, Store) {
     let mut all = Loop::new(3);
     all.settle();
@@ -240,7 +240,7 @@ fn assert_refused(mut store: Store, input: &Input, refused: Refused) {
 }
 
 #[test]
-fn refused_inputs_are_counted_and_change_nothing() {
+fn rejected_inputs_are_counted_and_ignored() {
     let (_, store) = follower();
     let good = Loop::message(2, 1, 6, append((5, 5), vec![], 5));
     let change = |change: fn(&mut StoreMessage)| {
@@ -311,7 +311,7 @@ fn refused_inputs_are_counted_and_change_nothing() {
 }
 
 #[test]
-fn a_store_stops_if_a_leader_overwrites_a_committed_entry() {
+fn store_stops_if_committed_entry_is_overwritten() {
     let mut all = Loop::new(3);
     let leader = all.elect();
     all.ask(leader, put("a", "1"));

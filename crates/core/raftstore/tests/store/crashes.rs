@@ -1,5 +1,6 @@
-//! Four crashes that show why a store writes certain rows together. Each test also runs with a bug
-//! that writes them apart, and expects the damage. (`mutants` crashes stores at every write.)
+//! Four crashes that show why certain rows must be written atomically. Each test also runs with a
+//! bug that writes them separately, and expects corruption. (`mutants` crashes stores at every
+//! write.)
 
 use raftstore::{CORRECT, RuleRegistry, Rules, rules::Flush};
 use types::{
@@ -12,7 +13,7 @@ use types::{
 
 use crate::harness::{Loop, R1, R2, b, config, put, request};
 
-/// A store with the only peer of its region. The other store is down.
+/// Returns a cluster whose region has a single peer. The other store is unreachable.
 fn alone(rules: Option<&'static str>) -> Loop {
     let mut all = Loop::with(2, 1, config(1, 1, 1).options);
     all.cut.insert(StoreId::new(2));
@@ -23,8 +24,8 @@ fn alone(rules: Option<&'static str>) -> Loop {
     all
 }
 
-/// A bug: a barrier does not write the applied index, and entries are applied again after a restart
-/// without another check.
+/// An injected bug: barriers omit the applied index, so entries are reapplied after a restart, with
+/// no apply-time check.
 static REPLAYS_COMMANDS: Rules = Rules {
     writes_applied_index: |by| by != Flush::Barrier,
     recheck: |_| Ok(()),
@@ -52,7 +53,7 @@ fn puts(write: &DiskWrite, wanted: fn(&RowKey) -> bool) -> bool {
     write.ops.iter().any(puts)
 }
 
-/// Runs until the store has an open write with such a row.
+/// Runs until the store has an in-flight write with a row that matches `wanted`.
 fn reach(all: &mut Loop, wanted: fn(&RowKey) -> bool) {
     all.node(1).disk_stalls = true;
     for _ in 0..1_000 {
@@ -70,8 +71,8 @@ fn reach(all: &mut Loop, wanted: fn(&RowKey) -> bool) {
     panic!("no such write");
 }
 
-/// Writes a value to the upper half and splits the region at once. Both are applied before the
-/// value is flushed, so only its log entry is on the disk.
+/// Writes a value to the upper half and immediately splits the region. Both are applied before the
+/// value is flushed, so only its log entry is on disk.
 fn put_and_split(all: &mut Loop, value: &str) {
     let command = AdminCommand::Split {
         key: b("m"),
@@ -86,7 +87,7 @@ fn put_and_split(all: &mut Loop, value: &str) {
     all.deliver_all(1, vec![Input::Request(put), Input::Admin(split)]);
 }
 
-/// The value in the new region after a crash right after its first write.
+/// Reads the value from the new region after a crash right after that region's first write.
 fn child_after_a_crash(loses: fn(&RowOp) -> bool) -> Option<String> {
     let mut all = alone(None);
     put_and_split(&mut all, "v");
@@ -98,14 +99,14 @@ fn child_after_a_crash(loses: fn(&RowOp) -> bool) -> Option<String> {
 }
 
 #[test]
-fn the_first_write_of_a_split_region_has_its_data() {
+fn split_region_is_persisted_with_its_data() {
     assert_eq!(child_after_a_crash(|_| false).as_deref(), Some("v"));
-    // The bug moves the data later.
+    // Simulate a bug that writes the data separately.
     let is_data = |op: &RowOp| matches!(op, RowOp::Put(row) if row.key.table() == Table::Data);
     assert_eq!(child_after_a_crash(is_data), None);
 }
 
-/// A value that was written after the split, read after two restarts.
+/// Overwrites a value after the split and reads it back after two restarts.
 fn child_beside_its_parent(rules: Option<&'static str>) -> Option<String> {
     let mut all = alone(rules);
     put_and_split(&mut all, "old");
@@ -120,13 +121,13 @@ fn child_beside_its_parent(rules: Option<&'static str>) -> Option<String> {
 }
 
 #[test]
-fn entries_that_a_parent_applies_again_never_overwrite_data_of_the_new_region() {
+fn parent_replay_never_overwrites_child_data() {
     assert_eq!(child_beside_its_parent(None).as_deref(), Some("new"));
     let flawed = child_beside_its_parent(Some("replays commands"));
     assert_eq!(flawed.as_deref(), Some("old"));
 }
 
-/// How often `conf_ver` has risen after one added peer and a restart of the leader.
+/// Returns how much `conf_ver` increased after adding one peer and restarting the leader.
 fn changes_after_a_crash(rules: Option<&'static str>) -> u64 {
     let mut all = alone(rules);
     let peer = PeerMeta {
@@ -140,12 +141,12 @@ fn changes_after_a_crash(rules: Option<&'static str>) -> u64 {
 }
 
 #[test]
-fn a_membership_change_takes_effect_once_even_if_entries_are_applied_again() {
+fn conf_change_applies_once_across_restart() {
     assert_eq!(changes_after_a_crash(None), 1);
     assert_eq!(changes_after_a_crash(Some("replays changes")), 2);
 }
 
-/// Whether a store starts again after a crash at the write of its applied index.
+/// Crashes a store right after it writes its applied index, then tries to restart it.
 fn starts_after_a_flush(loses: fn(&RowOp) -> bool) -> Result<(), Stop> {
     let mut all = alone(None);
     all.run_ms(500);
@@ -157,9 +158,9 @@ fn starts_after_a_flush(loses: fn(&RowOp) -> bool) -> Result<(), Stop> {
 }
 
 #[test]
-fn the_applied_index_on_disk_is_never_above_the_last_index() {
+fn durable_applied_index_never_exceeds_last_index() {
     assert_eq!(starts_after_a_flush(|_| false), Ok(()));
-    // The bug writes the log later, in a write of its own.
+    // Simulate a bug that writes the log separately.
     let is_log = |op: &RowOp| match op {
         RowOp::Put(row) => matches!(row.key.table(), Table::RaftLog | Table::RaftState),
         _ => false,

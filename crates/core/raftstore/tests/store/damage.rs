@@ -1,4 +1,4 @@
-//! Disks that a store must not start from.
+//! Tests that a store refuses to boot from an invalid disk.
 
 use raftstore::{Store, rows::Content};
 use types::{
@@ -32,7 +32,7 @@ fn image() -> DiskImage {
 }
 
 #[test]
-fn every_damaged_row_is_found_at_the_start() {
+fn boot_rejects_any_corrupt_row() {
     let image = image();
     assert!(boot(&image).is_ok());
     for at in 0..image.rows.len() {
@@ -44,7 +44,7 @@ fn every_damaged_row_is_found_at_the_start() {
 }
 
 #[test]
-fn no_row_but_a_data_row_can_be_missing() {
+fn boot_rejects_missing_non_data_row() {
     let image = image();
     for at in 0..image.rows.len() {
         let mut bad = image.clone();
@@ -55,7 +55,7 @@ fn no_row_but_a_data_row_can_be_missing() {
 }
 
 #[test]
-fn the_disk_of_another_store_is_refused() {
+fn boot_rejects_foreign_disk() {
     let mut images = healthy();
     let foreign = Stop::ForeignDisk {
         found: StoreId::new(2),
@@ -65,7 +65,7 @@ fn the_disk_of_another_store_is_refused() {
 }
 
 #[test]
-fn a_disk_of_a_newer_layout_is_refused() {
+fn boot_rejects_newer_format() {
     let mut image = image();
     edit(&mut image, &RowKey::StoreIdent, |content| {
         let Content::StoreIdent(ident) = content else {
@@ -82,7 +82,7 @@ fn a_disk_of_a_newer_layout_is_refused() {
 }
 
 #[test]
-fn a_log_that_does_not_end_where_the_raft_state_says_is_refused() {
+fn boot_rejects_log_end_mismatch() {
     let mut image = image();
     let key = RowKey::RaftState { region: R1 };
     edit(&mut image, &key, |content| {
@@ -98,7 +98,7 @@ fn a_log_that_does_not_end_where_the_raft_state_says_is_refused() {
 }
 
 #[test]
-fn more_applied_than_committed_is_refused() {
+fn boot_rejects_applied_above_commit() {
     let mut image = image();
     let key = RowKey::RaftState { region: R1 };
     edit(&mut image, &key, |content| {

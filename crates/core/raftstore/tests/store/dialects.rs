@@ -1,4 +1,4 @@
-//! What the dialect of 6.824 changes: a new leader appends nothing by itself.
+//! Tests for the 6.824 dialect, in which a new leader does not append a no-op entry.
 
 use types::{
     id::{RegionId, StoreId},
@@ -19,7 +19,7 @@ fn options() -> StoreOptions {
 }
 
 #[test]
-fn a_new_leader_without_an_empty_entry_still_serves_its_first_read() {
+fn leader_without_no_op_serves_first_read() {
     for read_mode in [ReadMode::ReadIndex, ReadMode::Lease] {
         let options = StoreOptions {
             read_mode,
@@ -34,10 +34,10 @@ fn a_new_leader_without_an_empty_entry_still_serves_its_first_read() {
     }
 }
 
-/// The new leader's log ends with a split that the others have already applied. In this dialect it
-/// appends no empty entry to commit it, and all clients already use the new epoch.
+/// The new leader's log ends with a split that the others have already applied. In this dialect, it
+/// appends no no-op to commit the split, and all clients already use the new epoch.
 #[test]
-fn a_new_leader_without_an_empty_entry_commits_a_split_that_a_client_knows() {
+fn newer_epoch_request_makes_leader_commit_split() {
     let mut all = Loop::with(3, 3, options());
     all.write(R1, "a", "1");
     all.run_ms(300);
@@ -89,11 +89,11 @@ fn a_new_leader_without_an_empty_entry_commits_a_split_that_a_client_knows() {
     all.assert_sound();
 }
 
-/// A store misses a split and gets a snapshot of the old region from after it. So the split does
-/// not create the new region's peer there, and neither does a vote request, because that region
-/// already has a leader.
+/// A store misses a split and receives a post-split snapshot of the parent region. Neither the
+/// split nor a vote request can create the new region's peer there, because that region already has
+/// a leader.
 #[test]
-fn appends_that_are_heartbeats_create_a_region_on_a_store_that_missed_the_split() {
+fn heartbeat_append_creates_peer_after_missed_split() {
     let options = StoreOptions {
         max_raft_state_bytes: 300,
         ..options()

@@ -1,4 +1,4 @@
-//! What waits for the disk, what does not, and what is written together.
+//! Tests for which outputs wait for the disk and which rows are written together.
 
 use types::{
     disk::{DiskWrite, RowKey, RowOp},
@@ -105,7 +105,7 @@ fn matched(output: &Output) -> Vec<u64> {
 }
 
 #[test]
-fn a_new_store_first_writes_its_identity() {
+fn new_store_writes_identity_first() {
     let mut all = Loop::new(3);
     all.settle();
     let write = &all.node(2).writes[0];
@@ -123,7 +123,7 @@ fn a_new_store_first_writes_its_identity() {
 }
 
 #[test]
-fn a_store_sends_nothing_before_its_first_write_is_durable() {
+fn nothing_is_sent_before_bootstrap_is_durable() {
     let mut all = Loop::new(3);
     let mut store = all.node(1).store.clone().expect("up");
     let beat = MessageBody::Heartbeat {
@@ -150,7 +150,7 @@ fn a_store_sends_nothing_before_its_first_write_is_durable() {
 }
 
 #[test]
-fn vote_requests_are_sent_after_the_own_vote_is_durable() {
+fn vote_requests_wait_for_durable_self_vote() {
     let mut single = Single::new();
     single.all.now += 20 * TICK_US;
     let output = single.give(Input::Wake);
@@ -167,7 +167,7 @@ fn vote_requests_are_sent_after_the_own_vote_is_durable() {
 }
 
 #[test]
-fn a_vote_is_sent_after_it_is_durable() {
+fn vote_response_waits_for_durable_vote() {
     let mut single = Single::new();
     let last = LogPosition {
         index: LogIndex::new(5),
@@ -194,7 +194,7 @@ fn a_vote_is_sent_after_it_is_durable() {
 }
 
 #[test]
-fn only_one_write_is_open_and_later_entries_become_one_run() {
+fn entries_are_batched_behind_in_flight_write() {
     let mut single = Single::new();
     let output = single.message(2, 6, append((5, 5), &[(6, 6)], 5));
     let first = output.write.clone().expect("a write");
@@ -227,10 +227,10 @@ fn only_one_write_is_open_and_later_entries_become_one_run() {
 }
 
 #[test]
-fn promises_of_a_replaced_term_are_never_sent() {
+fn responses_from_superseded_term_are_dropped() {
     let mut single = Single::new();
     single.message(2, 6, append((5, 5), &[(6, 6)], 5));
-    // While a write is open, an entry is accepted in term 7 and replaced in term 8.
+    // During an in-flight write, an entry is accepted in term 7 and overwritten in term 8.
     single.message(3, 7, append((6, 6), &[(7, 7), (8, 7)], 5));
     single.message(2, 8, append((6, 6), &[(7, 8)], 5));
     assert_eq!(matched(single.durable()), [6]);
@@ -249,7 +249,7 @@ fn promises_of_a_replaced_term_are_never_sent() {
 }
 
 #[test]
-fn an_empty_append_is_answered_at_once_when_nothing_is_open() {
+fn empty_append_waits_only_for_in_flight_write() {
     let mut single = Single::new();
     single.message(2, 6, append((5, 5), &[(6, 6)], 5));
     let output = single.message(2, 6, append((6, 6), &[], 5));
@@ -261,7 +261,7 @@ fn an_empty_append_is_answered_at_once_when_nothing_is_open() {
 }
 
 #[test]
-fn a_little_applied_data_is_added_to_the_next_write_or_written_soon() {
+fn small_flush_joins_next_write_or_follows_delay() {
     let mut all = Loop::new(1);
     all.settle();
     let requests = |from: u64| {
@@ -302,7 +302,7 @@ fn a_little_applied_data_is_added_to_the_next_write_or_written_soon() {
 }
 
 #[test]
-fn more_applied_data_waits_while_messages_wait_for_the_disk() {
+fn medium_flush_yields_to_urgent_write() {
     let mut all = Loop::new(1);
     all.settle();
     let puts = (0..100).map(|n| request(1_000 + n, put(&format!("k{n}"), "v")));
@@ -320,7 +320,7 @@ fn more_applied_data_waits_while_messages_wait_for_the_disk() {
 }
 
 #[test]
-fn very_much_applied_data_is_written_even_while_messages_wait() {
+fn large_flush_joins_urgent_write() {
     let mut all = Loop::new(1);
     all.settle();
     let puts = (0..raftstore::FLUSH_KEYS).map(|n| request(1_000 + n, put(&format!("k{n}"), "v")));
@@ -335,7 +335,7 @@ fn very_much_applied_data_is_written_even_while_messages_wait() {
 }
 
 #[test]
-fn an_idle_cluster_writes_nothing() {
+fn idle_cluster_writes_nothing() {
     let mut all = Loop::new(3);
     let leader = all.elect();
     all.ask(leader, put("a", "1"));
@@ -346,7 +346,7 @@ fn an_idle_cluster_writes_nothing() {
 }
 
 #[test]
-fn a_read_is_answered_after_its_entry_is_durable_and_applied() {
+fn log_read_waits_for_durable_entry() {
     let mut all = Loop::new(1);
     all.settle();
     let id = all.submit(1, get("a"));
@@ -359,7 +359,7 @@ fn a_read_is_answered_after_its_entry_is_durable_and_applied() {
 }
 
 #[test]
-fn facts_name_their_cause_and_the_write_that_they_waited_for() {
+fn facts_record_cause_and_awaited_write() {
     let mut all = Loop::new(1);
     all.settle();
     all.facts.clear();
@@ -379,7 +379,7 @@ fn facts_name_their_cause_and_the_write_that_they_waited_for() {
 }
 
 #[test]
-fn a_store_sets_its_timer_to_its_deadline_and_tolerates_other_times() {
+fn timer_tolerates_early_and_late_wakeups() {
     let mut all = Loop::new(3);
     all.settle();
     let deadline = all.node(1).wake_at();
@@ -405,7 +405,7 @@ fn a_store_sets_its_timer_to_its_deadline_and_tolerates_other_times() {
 }
 
 #[test]
-fn a_new_leader_stops_its_election_timer() {
+fn new_leader_stops_election_timer() {
     let mut all = Loop::new(3);
     let leader = all.elect();
     let reported = all

@@ -1,5 +1,5 @@
-//! Runs stores in one loop, with disks in memory and one queue of messages. Every output is
-//! checked: no promise may leave before it is on disk.
+//! Runs stores in one loop with in-memory disks and a shared message queue. Every output is checked
+//! to ensure that no message is sent before the state that it depends on is durable.
 
 #![allow(dead_code, reason = "each test target needs its own part of it")]
 
@@ -83,7 +83,7 @@ pub(crate) fn put(key: &str, value: &str) -> Command {
     Command::put(b(key), b(value))
 }
 
-/// A pair as a view shows it.
+/// Builds a key-value pair in the format used by views.
 pub(crate) fn pair(key: &str, value: &str) -> (ColumnFamily, Bytes, Bytes) {
     (ColumnFamily::Default, b(key), b(value))
 }
@@ -113,9 +113,9 @@ pub(crate) struct Node {
     /// Every write that reached the disk.
     pub(crate) writes: Vec<DiskWrite>,
     open: Option<Arc<DiskWrite>>,
-    /// Whether the disk completes no write.
+    /// Whether the disk is stalled and completes no writes.
     pub(crate) disk_stalls: bool,
-    /// Rows that a broken disk leaves out of every write. A correct disk leaves out none.
+    /// Selects rows that a faulty disk drops from every write. By default, none are dropped.
     pub(crate) loses: fn(&RowOp) -> bool,
     wake_at: StoreTime,
     incarnation: u64,
@@ -127,7 +127,7 @@ impl Node {
         view.peers.into_iter().next().expect("it holds the region")
     }
 
-    /// Lets the open write reach the disk without telling the store.
+    /// Persists the in-flight write without notifying the store.
     pub(crate) fn store_disk(&mut self) {
         if let Some(write) = self.open.take() {
             let mut write = Arc::unwrap_or_clone(write);
@@ -180,11 +180,11 @@ pub(crate) struct Loop {
     queue: VecDeque<(StoreId, Input)>,
     pub(crate) now: u64,
     event: EventId,
-    /// Stores that are cut off.
+    /// Stores that are partitioned from all others.
     pub(crate) cut: BTreeSet<StoreId>,
     pub(crate) replies: Vec<(StoreId, Reply)>,
     pub(crate) facts: Vec<(StoreId, Fact)>,
-    /// Every output, as bytes.
+    /// Every output, encoded as bytes.
     pub(crate) trace: Vec<Vec<u8>>,
     next_request: u64,
     /// The number of stores with a peer of the first region.
@@ -192,54 +192,54 @@ pub(crate) struct Loop {
     /// All messages to the scheduler, newest last.
     pub(crate) to_scheduler: Vec<(StoreId, ToScheduler)>,
     pub(crate) options: StoreOptions,
-    /// The injected bug of stores that start from now on.
+    /// The injected bug for stores that are started from now on.
     pub(crate) rules: Option<(RuleRegistry, &'static str)>,
-    /// Receives everything that stores do.
+    /// Receives every store event.
     observer: Option<Observer>,
     /// The number of completed writes.
     pub(crate) writes_done: u64,
-    /// Those of them after which a store sent something.
+    /// The sequence numbers of the writes after which a store sent something.
     pub(crate) writes_with_messages: BTreeSet<u64>,
-    /// When a store crashes.
+    /// The planned crash, if any.
     pub(crate) crash: Option<CrashPlan>,
-    /// Changes or loses messages in flight.
+    /// Modifies or drops messages in flight.
     pub(crate) intercept: Option<Intercept>,
 }
 
-/// May change a message in flight. `false` loses it.
+/// A hook that may modify a message in flight. Returning `false` drops the message.
 pub(crate) type Intercept = Box<dyn FnMut(&mut StoreMessage) -> bool>;
 
-/// Is called for each event of a store.
+/// A callback invoked for each store event.
 pub(crate) type Observer = Box<dyn FnMut(StoreTime, EventId, StoreId, StoreEvent<'_>)>;
 
-/// An event of a store.
+/// An event reported to an observer.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum StoreEvent<'a> {
     /// A client's request arrived.
     Request(&'a Request),
-    /// The store answered an envelope.
+    /// The store produced an output.
     Output(&'a Output),
-    /// A write is on its disk.
+    /// A write was persisted.
     Written(&'a DiskWrite),
-    /// Its process has ended.
+    /// The store's process exited.
     Down,
 }
 
-/// A store crashes at the `nth` write of a run, counted over all stores, and restarts at once.
+/// Crashes a store at the run's `nth` write, counted across all stores, and restarts it.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct CrashPlan {
     pub(crate) nth: u64,
     pub(crate) point: CrashPoint,
 }
 
-/// The moment of a crash.
+/// When a crash happens relative to a write.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum CrashPoint {
     /// The write is lost.
     BeforeWrite,
-    /// The write is on the disk, but the messages that waited for it are never sent.
+    /// The write is persisted, but the messages that waited for it are never sent.
     AfterWrite,
-    /// The write is on the disk, and the messages that waited for it are sent.
+    /// The write is persisted, and the messages that waited for it are sent.
     AfterMessages,
 }
 
@@ -256,7 +256,7 @@ impl Loop {
         Self::with_observer(stores, replicas, options, None)
     }
 
-    /// Like [`Loop::with`], and reports every event to `observer`.
+    /// Like [`Loop::with`], but also reports every event to `observer`.
     pub(crate) fn with_observer(
         stores: u64,
         replicas: u64,
@@ -313,7 +313,7 @@ impl Loop {
         self.try_start(n).expect("a sound disk boots");
     }
 
-    /// Starts a store from its disk, or returns why it refused the disk.
+    /// Starts a store from its disk, returning the error if it fails to boot.
     pub(crate) fn try_start(&mut self, n: u64) -> Result<(), Stop> {
         let (event, now) = (self.next_event(), StoreTime::new(self.now));
         let (replicas, options) = (self.replicas, self.options);
@@ -340,7 +340,7 @@ impl Loop {
         }
     }
 
-    /// Writes the open write of a store to its disk, without telling the store.
+    /// Persists a store's in-flight write without notifying the store.
     fn write_to_disk(&mut self, n: u64) {
         self.node(n).store_disk();
         if self.observer.is_some()
@@ -350,7 +350,7 @@ impl Loop {
         }
     }
 
-    /// Ends a store's process. Its memory is lost, and `write_lands` decides about its open write.
+    /// Crashes a store. Its in-flight write is persisted only if `write_lands` is set.
     pub(crate) fn crash(&mut self, n: u64, write_lands: bool) {
         let was_up = self.node(n).store.take().is_some();
         if write_lands && self.node(n).open_write().is_some() {
@@ -366,7 +366,7 @@ impl Loop {
             .retain(|(to, input)| *to != id || !matches!(input, Input::Durable(_)));
     }
 
-    /// Gives a store one input now.
+    /// Delivers one input to a store immediately.
     pub(crate) fn deliver(&mut self, n: u64, input: Input) {
         self.deliver_all(n, vec![input]);
     }
@@ -425,7 +425,7 @@ impl Loop {
             .extend(output.facts.into_iter().map(|fact| (id, fact)));
     }
 
-    /// Checks that the disk holds every promise in the output, and every applied entry.
+    /// Checks that every vote, acknowledgment and applied entry is backed by durable state.
     fn check_output(&mut self, n: u64, output: &Output) {
         let node = self.node(n);
         for message in &output.messages {
@@ -437,7 +437,7 @@ impl Loop {
                 MessageBody::PreVoteResponse { granted: false, .. }
                     | MessageBody::RequestVoteResponse { granted: false, .. }
             );
-            // A removed peer has no rows any more, and refuses every vote.
+            // A removed peer has no rows left and rejects every vote.
             if refuses && node.peer(message.region).is_none() {
                 continue;
             }
@@ -457,7 +457,7 @@ impl Loop {
                 MessageBody::AppendResponse {
                     result: AppendResult::Matched { index },
                 } => durable.term >= term && disk.last.index >= *index,
-                // Heartbeats, appends and refusals promise nothing.
+                // Heartbeats, appends and rejections do not depend on durable state.
                 _ => true,
             };
             assert!(is_kept, "{message:?} with {disk:?} on the disk");
@@ -470,7 +470,7 @@ impl Loop {
         }
     }
 
-    /// Completes the open write of a store, or crashes the store if that is planned for this write.
+    /// Completes a store's in-flight write, or crashes the store if a crash is planned for it.
     pub(crate) fn complete(&mut self, n: u64) {
         if self.node(n).open_write().is_some() {
             self.writes_done += 1;
@@ -493,13 +493,13 @@ impl Loop {
         self.deliver(n, Input::Durable(cycle));
     }
 
-    /// The number of messages in flight, and of all replies.
+    /// The number of messages in flight plus the number of replies so far.
     fn messages_sent(&self) -> usize {
         let is_message = |(_, input): &&(StoreId, Input)| matches!(input, Input::Message(_));
         self.queue.iter().filter(is_message).count() + self.replies.len()
     }
 
-    /// Crashes a store at its open write, and restarts it.
+    /// Crashes a store at its in-flight write and restarts it.
     fn crash_at(&mut self, n: u64, plan: CrashPlan) {
         match plan.point {
             CrashPoint::BeforeWrite => self.crash(n, false),
@@ -512,12 +512,12 @@ impl Loop {
         self.start(n);
     }
 
-    /// Delivers everything in the queue, also what follows from it.
+    /// Delivers queued inputs, including any that they trigger, until none are deliverable.
     pub(crate) fn settle(&mut self) {
         self.settle_until(|_| false);
     }
 
-    /// Like [`Loop::settle`], but stops as soon as `is_enough` says so.
+    /// Like [`Loop::settle`], but stops as soon as `is_enough` returns `true`.
     pub(crate) fn settle_until(&mut self, mut is_enough: impl FnMut(&mut Self) -> bool) {
         let mut stalled = VecDeque::new();
         while !is_enough(self)
@@ -534,7 +534,7 @@ impl Loop {
         self.queue.append(&mut stalled);
     }
 
-    /// Lets virtual time pass. Stores wake up when they asked for it.
+    /// Advances virtual time, waking each store at its requested time.
     pub(crate) fn run_ms(&mut self, ms: u64) {
         let end = self.now + ms * 1_000;
         loop {
@@ -571,7 +571,7 @@ impl Loop {
         panic!("no leader within ten seconds");
     }
 
-    /// Sends a store a command, and returns the id of the request.
+    /// Submits a command to a store and returns the request ID.
     pub(crate) fn submit(&mut self, n: u64, command: Command) -> RequestId {
         let request = request(self.next_request, command);
         self.next_request += 1;
@@ -585,7 +585,7 @@ impl Loop {
         replies.filter(|reply| reply.id == id).collect()
     }
 
-    /// Sends a store a command, settles, and returns the only answer.
+    /// Submits a command to a store, drains the queue, and returns the single reply.
     pub(crate) fn ask(&mut self, n: u64, command: Command) -> Reply {
         let id = self.submit(n, command);
         self.settle();
@@ -633,7 +633,7 @@ impl Loop {
     }
 }
 
-/// Functions for clusters with several regions.
+/// Helpers for clusters with several regions.
 impl Loop {
     /// The store whose peer leads `region` in the highest term.
     pub(crate) fn leader_of(&self, region: RegionId) -> Option<u64> {
@@ -682,7 +682,7 @@ impl Loop {
         self.node(n).peer(region).expect("it is there").region
     }
 
-    /// Sends a command to the leader of a region, with the present epoch.
+    /// Sends a command to a region's leader, using the current epoch.
     pub(crate) fn ask_in(
         &mut self,
         region: RegionId,
@@ -730,7 +730,7 @@ impl Loop {
         }
     }
 
-    /// The pairs that a store's peer of a region holds in memory.
+    /// The keys that a store's peer of `region` holds in memory.
     pub(crate) fn keys(&self, n: u64, region: RegionId) -> Vec<String> {
         let node = &self.nodes[n as usize - 1];
         let pairs = node.peer(region).map(|view| view.data).unwrap_or_default();
@@ -749,12 +749,12 @@ impl Loop {
     }
 }
 
-/// The Raft message in a message between stores.
+/// Unwraps the Raft message in a store message.
 pub(crate) fn raft(message: &StoreMessage) -> &types::raft::Message {
     message.body.raft().expect("a message of raft")
 }
 
-/// The same, mutable.
+/// Like `raft`, but returns a mutable reference.
 pub(crate) fn raft_mut(message: &mut StoreMessage) -> &mut types::raft::Message {
     match &mut message.body {
         PeerMessage::Raft(inner) => inner,
@@ -762,7 +762,7 @@ pub(crate) fn raft_mut(message: &mut StoreMessage) -> &mut types::raft::Message 
     }
 }
 
-/// Rewrites the row `key` with a sound checksum.
+/// Edits the row at `key` and recomputes its checksum.
 pub(crate) fn edit(image: &mut DiskImage, key: &RowKey, change: impl FnOnce(&mut Content)) {
     let row = image.rows.iter_mut().find(|row| row.key == *key);
     let row = row.expect("the row is there");
@@ -771,7 +771,7 @@ pub(crate) fn edit(image: &mut DiskImage, key: &RowKey, change: impl FnOnce(&mut
     *row = rows::encode(key.clone(), &content);
 }
 
-/// Rewrites the raft state of the first region.
+/// Edits the Raft state of the first region.
 pub(crate) fn raft_state(image: &mut DiskImage, change: impl FnOnce(&mut RaftState)) {
     edit(
         image,
@@ -783,7 +783,7 @@ pub(crate) fn raft_state(image: &mut DiskImage, change: impl FnOnce(&mut RaftSta
     );
 }
 
-/// Rewrites the apply state of the first region.
+/// Edits the apply state of the first region.
 pub(crate) fn apply_state(image: &mut DiskImage, change: impl FnOnce(&mut ApplyState)) {
     edit(
         image,

@@ -1,4 +1,4 @@
-//! Regions hibernate while nobody uses them, and wake up when they are needed.
+//! Tests that idle regions hibernate and wake on demand.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use types::{
 
 use crate::harness::{Loop, R1, b, config};
 
-/// Regions hibernate on every store with more than one peer.
+/// Options that enable hibernation on any store with more than one peer.
 fn options() -> StoreOptions {
     StoreOptions {
         hibernate_above: 1,
@@ -20,13 +20,12 @@ fn options() -> StoreOptions {
     }
 }
 
-/// A cluster with this many regions of three peers. Each region has one key, and all leaders are on
-/// one store.
+/// Builds a cluster of `regions` three-peer regions, each with one key and all led by one store.
 fn hibernating(regions: u64) -> (Loop, u64) {
     hibernating_on(3, regions)
 }
 
-/// The same in a cluster of `stores` stores, of which only the first three have peers.
+/// Like `hibernating`, but with `stores` stores, of which only the first three have peers.
 fn hibernating_on(stores: u64, regions: u64) -> (Loop, u64) {
     let mut all = Loop::with(stores, 3, options());
     all.write(R1, "a", "1");
@@ -88,7 +87,7 @@ fn hibernating_peers(all: &Loop) -> Vec<(u64, RegionId)> {
 }
 
 #[test]
-fn idle_regions_hibernate_except_one_that_sends_heartbeats_for_its_store() {
+fn idle_regions_hibernate_except_keepalive_region() {
     let (mut all, leader) = hibernating(6);
     let asleep = hibernating_peers(&all);
     for n in 2..=6 {
@@ -105,7 +104,7 @@ fn idle_regions_hibernate_except_one_that_sends_heartbeats_for_its_store() {
 }
 
 #[test]
-fn a_command_wakes_only_its_own_region() {
+fn command_wakes_only_its_region() {
     let (mut all, leader) = hibernating(4);
     let region = RegionId::new(3);
     all.write(region, &key(2), "2");
@@ -119,7 +118,7 @@ fn a_command_wakes_only_its_own_region() {
 }
 
 #[test]
-fn the_crash_of_a_leaders_store_wakes_its_hibernating_followers() {
+fn leader_store_crash_wakes_followers() {
     let (mut all, leader) = hibernating(5);
     all.crash(leader, false);
     all.run_ms(10_000);
@@ -135,7 +134,7 @@ fn the_crash_of_a_leaders_store_wakes_its_hibernating_followers() {
 }
 
 #[test]
-fn if_the_region_with_heartbeats_loses_its_leader_another_region_sends_them() {
+fn another_region_takes_over_keepalive() {
     let (mut all, leader) = hibernating(5);
     let other = leader % 3 + 1;
     all.lead_from(other, R1);
@@ -148,11 +147,11 @@ fn if_the_region_with_heartbeats_loses_its_leader_another_region_sends_them() {
 }
 
 #[test]
-fn a_follower_after_a_short_partition_does_not_depose_a_hibernating_leader() {
+fn short_partition_keeps_hibernating_leader() {
     let (mut all, leader) = hibernating(4);
     let other = leader % 3 + 1;
     let terms = all.terms();
-    // After this silence the region wakes up, but no election timeout has passed since then.
+    // This is long enough to wake the region, but too short for an election to start afterward.
     all.cut.insert(StoreId::new(other));
     all.run_ms(700);
     all.cut.clear();
@@ -162,7 +161,7 @@ fn a_follower_after_a_short_partition_does_not_depose_a_hibernating_leader() {
 }
 
 #[test]
-fn after_a_restart_the_regions_of_a_store_hibernate_again() {
+fn regions_hibernate_again_after_restart() {
     let (mut all, leader) = hibernating(4);
     let other = leader % 3 + 1;
     all.crash(other, false);
@@ -180,13 +179,13 @@ fn after_a_restart_the_regions_of_a_store_hibernate_again() {
 }
 
 #[test]
-fn regions_do_not_hibernate_on_stores_with_few_peers() {
+fn no_hibernation_below_peer_threshold() {
     let (all, _) = hibernating(1);
     assert_eq!(hibernating_peers(&all), []);
 }
 
 #[test]
-fn a_follower_on_a_store_with_few_peers_hibernates_with_its_leader() {
+fn follower_below_threshold_hibernates_with_leader() {
     let (mut all, leader) = hibernating_on(4, 4);
     let region = RegionId::new(3);
     let leaver = if leader == 3 { 2 } else { 3 };
@@ -211,7 +210,7 @@ fn a_follower_on_a_store_with_few_peers_hibernates_with_its_leader() {
 }
 
 #[test]
-fn all_regions_wake_up_when_the_setting_is_turned_off() {
+fn disabling_hibernation_wakes_all_regions() {
     let (mut all, _) = hibernating(4);
     assert!(!hibernating_peers(&all).is_empty());
     for store in 1..=3 {

@@ -1,4 +1,4 @@
-//! Many regions on a store: membership, compaction, snapshots, splits, removal.
+//! Multi-region tests: membership changes, compaction, snapshots, splits and peer removal.
 
 use types::{
     id::{PeerId, RegionId, StoreId},
@@ -20,7 +20,7 @@ fn options() -> StoreOptions {
     config(1, 1, 1).options
 }
 
-/// Two ids for one peer: of itself and of its store.
+/// Builds the metadata for peer `id` on `store`.
 fn on(id: u64, store: u64) -> PeerMeta {
     PeerMeta {
         id: PeerId::new(id),
@@ -33,7 +33,7 @@ fn few(replicas: u64) -> Loop {
 }
 
 #[test]
-fn a_new_peer_gets_the_data_by_snapshot_and_counts_for_the_quorum() {
+fn new_peer_gets_snapshot_and_joins_quorum() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     all.step(R1, OperatorStep::AddPeer { peer: on(7, 4) });
@@ -61,7 +61,7 @@ fn a_new_peer_gets_the_data_by_snapshot_and_counts_for_the_quorum() {
 }
 
 #[test]
-fn a_repeated_step_of_the_scheduler_adds_no_entry() {
+fn repeated_scheduler_step_adds_no_entry() {
     let mut all = few(3);
     all.cut.insert(StoreId::new(4));
     let leader = all.elect_in(R1);
@@ -78,7 +78,7 @@ fn a_repeated_step_of_the_scheduler_adds_no_entry() {
 }
 
 #[test]
-fn a_peer_that_is_removed_leaves_a_tombstone_and_none_of_its_data() {
+fn removed_peer_leaves_only_tombstone() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     let leader = all.elect_in(R1);
@@ -94,7 +94,7 @@ fn a_peer_that_is_removed_leaves_a_tombstone_and_none_of_its_data() {
     all.restart(gone);
     all.run_ms(2_000);
     assert!(all.node(gone).peer(R1).is_none());
-    // The same peer may come back, because TinyKV's test does this.
+    // The same peer ID can be added again, as TinyKV's tests do.
     all.step(R1, OperatorStep::AddPeer { peer: peer(gone) });
     all.run_ms(1_000);
     assert_eq!(all.keys(gone, R1), ["a"]);
@@ -103,7 +103,7 @@ fn a_peer_that_is_removed_leaves_a_tombstone_and_none_of_its_data() {
 }
 
 #[test]
-fn a_leader_that_was_removed_during_a_partition_learns_it_from_the_answer_to_its_heartbeat() {
+fn partitioned_leader_detects_removal_on_heartbeat() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     let old = all.elect_in(R1);
@@ -120,7 +120,7 @@ fn a_leader_that_was_removed_during_a_partition_learns_it_from_the_answer_to_its
 }
 
 #[test]
-fn a_peer_that_was_removed_during_a_partition_learns_it_when_it_campaigns() {
+fn partitioned_voter_detects_removal_on_campaign() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     let leader = all.elect_in(R1);
@@ -139,7 +139,7 @@ fn a_peer_that_was_removed_during_a_partition_learns_it_when_it_campaigns() {
 }
 
 #[test]
-fn a_learner_that_was_removed_during_a_partition_asks_and_learns_it() {
+fn partitioned_learner_detects_removal() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     all.step(R1, OperatorStep::AddLearner { peer: on(7, 4) });
@@ -158,7 +158,7 @@ fn a_learner_that_was_removed_during_a_partition_asks_and_learns_it() {
 }
 
 #[test]
-fn a_peer_that_never_gets_its_first_snapshot_leaves_and_can_be_created_again() {
+fn uninitialized_peer_expires_and_can_be_recreated() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     let leader = all.elect_in(R1);
@@ -177,7 +177,7 @@ fn a_peer_that_never_gets_its_first_snapshot_leaves_and_can_be_created_again() {
 }
 
 #[test]
-fn a_leader_of_two_hands_over_before_it_is_removed() {
+fn two_peer_leader_transfers_before_removal() {
     let mut all = Loop::new(2);
     all.write(R1, "a", "1");
     let leader = all.elect_in(R1);
@@ -199,7 +199,7 @@ fn a_leader_of_two_hands_over_before_it_is_removed() {
 }
 
 #[test]
-fn a_region_continues_after_its_leader_has_removed_itself() {
+fn region_survives_leader_self_removal() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     let leader = all.elect_in(R1);
@@ -212,7 +212,7 @@ fn a_region_continues_after_its_leader_has_removed_itself() {
 }
 
 #[test]
-fn no_change_leaves_a_region_without_a_live_quorum() {
+fn change_that_breaks_quorum_is_rejected() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     let leader = all.elect_in(R1);
@@ -237,7 +237,7 @@ fn no_change_leaves_a_region_without_a_live_quorum() {
 }
 
 #[test]
-fn several_peers_change_at_once_through_a_joint_phase() {
+fn joint_change_replaces_multiple_peers() {
     let mut all = Loop::with(5, 3, options());
     all.write(R1, "a", "1");
     let leader = all.elect_in(R1);
@@ -269,7 +269,7 @@ fn several_peers_change_at_once_through_a_joint_phase() {
 }
 
 #[test]
-fn a_learner_has_the_data_and_no_vote_until_it_is_promoted() {
+fn learner_replicates_and_can_be_promoted() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     all.step(R1, OperatorStep::AddLearner { peer: on(7, 4) });
@@ -288,7 +288,7 @@ fn a_learner_has_the_data_and_no_vote_until_it_is_promoted() {
 }
 
 #[test]
-fn a_log_that_grows_is_compacted_and_a_store_that_was_away_gets_a_snapshot() {
+fn lagging_store_gets_snapshot_after_compaction() {
     let options = StoreOptions {
         log_gc_entries: 10,
         ..options()
@@ -320,7 +320,7 @@ fn a_log_that_grows_is_compacted_and_a_store_that_was_away_gets_a_snapshot() {
 }
 
 #[test]
-fn a_split_makes_two_regions_that_work_independently() {
+fn split_creates_independent_regions() {
     let mut all = few(3);
     for key in ["a", "b", "m", "x"] {
         all.write(R1, key, key);
@@ -352,7 +352,7 @@ fn a_split_makes_two_regions_that_work_independently() {
 }
 
 #[test]
-fn a_heartbeat_reports_a_split_after_it_is_applied() {
+fn heartbeat_reports_applied_split() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     all.run_ms(5_000);
@@ -394,7 +394,7 @@ fn in_all_families(keys: &[&str], value: &str) -> Command {
 }
 
 #[test]
-fn a_split_and_a_snapshot_carry_every_column_family() {
+fn split_and_snapshot_keep_all_column_families() {
     let mut all = few(3);
     let batch = in_all_families(&["a", "x"], "1");
     assert_eq!(all.ask_in(R1, batch), Ok(CommandResult::Batch));
@@ -414,7 +414,7 @@ fn a_split_and_a_snapshot_carry_every_column_family() {
 }
 
 #[test]
-fn a_batch_over_two_regions_is_refused_and_leaves_no_entry() {
+fn cross_region_batch_is_rejected_before_proposal() {
     let mut all = few(3);
     all.split("m", &[11, 12, 13]);
     all.run_ms(500);
@@ -427,7 +427,7 @@ fn a_batch_over_two_regions_is_refused_and_leaves_no_entry() {
 }
 
 #[test]
-fn an_epoch_mismatch_names_the_region_that_holds_the_key_now() {
+fn epoch_not_match_includes_region_of_key() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     all.split("m", &[11, 12, 13]);
@@ -445,7 +445,7 @@ fn an_epoch_mismatch_names_the_region_that_holds_the_key_now() {
 }
 
 #[test]
-fn a_store_that_missed_a_split_catches_up_through_it() {
+fn store_catches_up_after_missed_split() {
     let options = StoreOptions {
         log_gc_entries: 5,
         ..options()
@@ -470,10 +470,10 @@ fn a_store_that_missed_a_split_catches_up_through_it() {
     all.assert_sound();
 }
 
-/// A candidate of the new region asks a store that has not applied the split yet. The store keeps
-/// the request until the split. Otherwise the candidate would need another term.
+/// A candidate in the new region requests a vote from a store that has not applied the split yet.
+/// The store buffers the request until the split, so the candidate does not need another term.
 #[test]
-fn a_vote_request_that_arrives_before_the_split_is_answered_after_it() {
+fn early_vote_request_is_answered_after_split() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     let leader = all.elect_in(R1);
@@ -502,7 +502,7 @@ fn a_vote_request_that_arrives_before_the_split_is_answered_after_it() {
 }
 
 #[test]
-fn a_region_that_grows_asks_for_a_split_at_the_configured_size() {
+fn region_requests_split_at_size_limit() {
     let options = StoreOptions {
         region_max_bytes: 800,
         region_split_bytes: 500,
@@ -531,7 +531,7 @@ fn a_region_that_grows_asks_for_a_split_at_the_configured_size() {
     all.deliver(leader, Input::FromScheduler(word.clone()));
     all.run_ms(500);
     assert_eq!(all.shape(leader, R1).end, key);
-    // The same ids again belong to an old epoch.
+    // Redelivering the same IDs has no effect, because their epoch is now stale.
     all.deliver(leader, Input::FromScheduler(word));
     all.run_ms(500);
     assert_eq!(all.shape(leader, R1).epoch.version, 2);
@@ -539,7 +539,7 @@ fn a_region_that_grows_asks_for_a_split_at_the_configured_size() {
 }
 
 #[test]
-fn a_retry_after_split_snapshot_restart_and_leader_change_is_carried_out_once() {
+fn session_dedup_survives_split_snapshot_and_restart() {
     let options = StoreOptions {
         log_gc_entries: 5,
         ..options()
@@ -582,7 +582,7 @@ fn a_retry_after_split_snapshot_restart_and_leader_change_is_carried_out_once() 
 }
 
 #[test]
-fn reads_by_index_and_by_lease_leave_no_entry_and_see_what_was_acknowledged() {
+fn read_index_and_lease_reads_bypass_log() {
     for read_mode in [ReadMode::ReadIndex, ReadMode::Lease] {
         let options = StoreOptions {
             read_mode,
@@ -595,7 +595,7 @@ fn reads_by_index_and_by_lease_leave_no_entry_and_see_what_was_acknowledged() {
         let last = all.node(leader).view().last.index;
         assert_eq!(all.read(R1, "a").as_deref(), Some("1"));
         assert_eq!(all.node(leader).view().last.index, last, "{read_mode:?}");
-        // A leader that is cut off cannot confirm itself.
+        // A partitioned leader cannot confirm its leadership.
         all.cut.insert(StoreId::new(leader));
         all.run_ms(2_000);
         let id = all.submit(leader, get("a"));
@@ -606,7 +606,7 @@ fn reads_by_index_and_by_lease_leave_no_entry_and_see_what_was_acknowledged() {
 }
 
 #[test]
-fn facts_of_raft_are_reported_at_once_during_a_barrier() {
+fn raft_facts_are_not_delayed_by_barrier() {
     let options = StoreOptions {
         read_mode: ReadMode::Lease,
         ..options()
@@ -645,7 +645,7 @@ fn facts_of_raft_are_reported_at_once_during_a_barrier() {
 }
 
 #[test]
-fn a_server_with_a_limit_for_its_raft_state_compacts_its_own_log() {
+fn raft_state_limit_triggers_local_compaction() {
     let options = StoreOptions {
         max_raft_state_bytes: 1_000,
         dialect: types::raft::Preset::Mit6824.dialect(),
@@ -670,10 +670,10 @@ fn a_server_with_a_limit_for_its_raft_state_compacts_its_own_log() {
     all.assert_sound();
 }
 
-/// A store gets a newer peer of R2 first, and then R1 from before the split. When it applies the
-/// split, the peer of R2 that the split names is outdated.
+/// A store first gets a newer peer of R2, and then R1 from before the split. By the time it applies
+/// the split, the R2 peer that the split specifies is stale.
 #[test]
-fn a_split_on_a_store_with_a_later_peer_of_the_new_region_deletes_the_data() {
+fn split_with_stale_child_peer_deletes_child_data() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     all.elect_in(R1);
@@ -716,7 +716,7 @@ fn a_split_on_a_store_with_a_later_peer_of_the_new_region_deletes_the_data() {
 }
 
 #[test]
-fn a_deposed_leader_answers_all_lost_requests_at_once() {
+fn deposed_leader_fails_all_overwritten_requests() {
     let mut all = few(3);
     all.write(R1, "a", "1");
     let deposed = all.elect_in(R1);

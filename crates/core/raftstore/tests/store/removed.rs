@@ -1,4 +1,4 @@
-//! Peers that were cut off during their removal learn of it from the scheduler.
+//! Tests that peers removed during a partition detect their removal via the scheduler.
 
 use types::{
     id::{PeerId, RegionId, StoreId},
@@ -12,7 +12,7 @@ use raftstore::{Refused, rows::PeerState};
 
 use crate::harness::{Loop, R1, b, config, peer, raft};
 
-/// After this time, every peer without a leader has asked whether it was removed.
+/// Long enough for every leaderless peer to run its stale peer check.
 const PATIENCE_MS: u64 = 15_000;
 
 fn options() -> StoreOptions {
@@ -32,7 +32,7 @@ fn removed(region: &Region, id: u64) -> Input {
 }
 
 impl Loop {
-    /// The last question of a store whether its peer was removed.
+    /// The last `ValidatePeer` request that store `n` sent.
     fn doubt_of(&self, n: u64) -> Option<ToScheduler> {
         let of_store = |(from, word): &&(StoreId, ToScheduler)| {
             *from == StoreId::new(n) && matches!(word, ToScheduler::ValidatePeer { .. })
@@ -45,7 +45,7 @@ impl Loop {
     fn replace(&mut self, old: u64, new: PeerMeta) {
         self.step(R1, OperatorStep::AddPeer { peer: new });
         self.run_ms(1_000);
-        // A leader hands over before it is removed, so the request is repeated.
+        // A leader transfers leadership before it is removed, so retry the request.
         for _ in 0..20 {
             let leader = self.elect_in(R1);
             if self.shape(leader, R1).peer(PeerId::new(old)).is_none() {
@@ -74,8 +74,8 @@ impl Loop {
     }
 }
 
-/// A follower is cut off. Meanwhile the two others are replaced, and then the follower is removed.
-/// Returns the follower and the region without it.
+/// Partitions a follower, replaces the other two peers, and then removes the follower. Returns the
+/// cluster, the follower's store and the resulting region.
 fn left_alone() -> (Loop, u64, Region) {
     let mut all = Loop::with(5, 3, options());
     all.write(R1, "a", "1");
@@ -96,7 +96,7 @@ fn left_alone() -> (Loop, u64, Region) {
 }
 
 #[test]
-fn a_voter_that_knows_only_removed_peers_asks_the_scheduler_and_leaves() {
+fn orphaned_voter_is_destroyed_via_scheduler() {
     let (mut all, gone, without) = left_alone();
     let view = all.node(gone).peer(R1).expect("it does not know yet");
     let (region, epoch) = (R1, view.region.epoch);
@@ -124,7 +124,7 @@ fn a_voter_that_knows_only_removed_peers_asks_the_scheduler_and_leaves() {
 }
 
 #[test]
-fn a_peer_only_accepts_a_later_membership_without_itself() {
+fn removal_notice_needs_newer_config_without_peer() {
     let (mut all, gone, without) = left_alone();
     let own = all.node(gone).peer(R1).expect("it is there").region;
     let mut of_its_own_time = without.clone();
@@ -151,7 +151,7 @@ fn a_peer_only_accepts_a_later_membership_without_itself() {
 }
 
 #[test]
-fn a_removed_peer_votes_until_a_member_knows_that_its_removal_is_committed() {
+fn removed_peer_votes_until_member_sees_commit() {
     let mut all = Loop::with(4, 4, options());
     all.write(R1, "a", "1");
     let leader = all.elect_in(R1);
@@ -163,7 +163,7 @@ fn a_removed_peer_votes_until_a_member_knows_that_its_removal_is_committed() {
         command: AdminCommand::Step(OperatorStep::RemovePeer { peer: peer(gone) }),
     };
     let change = all.node(leader).view().last.index.next();
-    // Only the scheduler learns that the change is committed.
+    // Only the scheduler is notified that the change committed.
     all.intercept = Some(Box::new(move |message| match raft(message).body {
         MessageBody::Append { commit, .. } | MessageBody::Heartbeat { commit, .. } => {
             commit < change
@@ -188,8 +188,8 @@ fn a_removed_peer_votes_until_a_member_knows_that_its_removal_is_committed() {
 }
 
 #[test]
-fn a_peer_with_a_leader_asks_nothing_and_is_never_removed_by_the_scheduler() {
-    // The peer that comes back deposes no leader.
+fn peer_with_leader_ignores_removal_notice() {
+    // Use the etcd dialect so that the reconnecting peer does not depose the leader.
     let options = StoreOptions {
         dialect: Preset::Etcd.dialect(),
         ..options()
@@ -209,7 +209,7 @@ fn a_peer_with_a_leader_asks_nothing_and_is_never_removed_by_the_scheduler() {
         all.deliver(n, removed(&without, id));
         assert!(all.node(n).peer(R1).is_some());
     }
-    // The peer found its leader again before the answer came. It is not removed either.
+    // A peer that reconnects to its leader before the scheduler responds is not removed either.
     let late = if leader == 2 { 3 } else { 2 };
     all.cut.insert(StoreId::new(late));
     all.run_ms(PATIENCE_MS);
@@ -223,7 +223,7 @@ fn a_peer_with_a_leader_asks_nothing_and_is_never_removed_by_the_scheduler() {
 }
 
 #[test]
-fn a_learner_without_answers_asks_the_scheduler_and_leaves() {
+fn isolated_learner_is_destroyed_via_scheduler() {
     let mut all = Loop::with(4, 3, options());
     all.write(R1, "a", "1");
     all.step(R1, OperatorStep::AddLearner { peer: on(7, 4) });
@@ -241,7 +241,7 @@ fn a_learner_without_answers_asks_the_scheduler_and_leaves() {
 }
 
 #[test]
-fn a_leader_that_was_removed_during_a_partition_leaves() {
+fn removed_leader_is_destroyed_via_scheduler() {
     let mut all = Loop::with(4, 3, options());
     all.write(R1, "a", "1");
     let gone = all.elect_in(R1);
@@ -260,7 +260,7 @@ fn a_leader_that_was_removed_during_a_partition_leaves() {
 }
 
 #[test]
-fn a_peer_that_waits_for_its_first_snapshot_ignores_a_membership_from_before_it_joined() {
+fn uninitialized_peer_ignores_older_membership() {
     let mut all = Loop::with(4, 3, options());
     all.write(R1, "a", "1");
     let leader = all.elect_in(R1);
@@ -305,7 +305,7 @@ fn asks_for_a_vote() -> MessageBody {
 }
 
 #[test]
-fn a_store_that_does_not_know_the_members_never_tells_a_peer_that_it_was_removed() {
+fn store_with_unknown_members_sends_no_tombstone() {
     let mut all = Loop::with(6, 4, options());
     all.write(R1, "a", "1");
     let leader = all.elect_in(R1);
@@ -326,7 +326,7 @@ fn a_store_that_does_not_know_the_members_never_tells_a_peer_that_it_was_removed
         commit: LogIndex::ZERO,
         round: 0,
     };
-    // A peer without its first snapshot is told that it was removed.
+    // An uninitialized peer receives a tombstone message.
     let mut word = said(peer(leader), empty, later(1), term, heartbeat);
     word.range = Some((b(""), b("")));
     all.deliver(6, Input::Message(word.clone()));
@@ -334,7 +334,7 @@ fn a_store_that_does_not_know_the_members_never_tells_a_peer_that_it_was_removed
     let committed = LogPosition::default();
     (word.epoch, word.range, word.body) = (later(2), None, PeerMessage::Tombstone { committed });
     all.deliver(6, Input::Message(word));
-    // A peer knows an old membership, and its store gets a message for a newer peer.
+    // A peer has a stale membership, and its store receives a message for a newer peer.
     let newer = on(10, old.store.get());
     let word = said(peer(leader), newer, later(3), term, MessageBody::TimeoutNow);
     all.deliver(old.store.get(), Input::Message(word));
@@ -352,8 +352,8 @@ fn a_store_that_does_not_know_the_members_never_tells_a_peer_that_it_was_removed
 }
 
 #[test]
-fn the_last_peer_learns_from_the_removed_one_that_the_removal_is_committed() {
-    // One peer asks for votes, the other for pre-votes.
+fn last_peer_gets_commit_index_from_removed_peer() {
+    // The TinyKV dialect requests votes, and the etcd dialect requests pre-votes.
     for preset in [Preset::TinyKv, Preset::Etcd] {
         let dialect = preset.dialect();
         learns_of_its_last_change(StoreOptions {
@@ -376,7 +376,7 @@ fn learns_of_its_last_change(options: StoreOptions) {
     };
     all.deliver(leader, Input::Admin(request));
     all.settle_until(|all| all.shape(leader, R1).peers.len() == 1);
-    // It crashes before its disk holds this, and the other peer learns of it.
+    // The leader crashes before persisting the change, but after the other peer has applied it.
     all.node(leader).disk_stalls = true;
     all.settle();
     assert!(all.node(gone).peer(R1).is_none());

@@ -1,4 +1,4 @@
-//! What changes while a store runs, and what stays.
+//! Tests for changing options while a store is running.
 
 use types::{
     io::{Input, StoreOptions},
@@ -19,7 +19,7 @@ fn set(all: &mut Loop, options: StoreOptions) {
     }
 }
 
-/// The election timeouts of a peer without a leader.
+/// Samples the randomized election timeouts of a leaderless peer.
 fn timeouts(all: &mut Loop, n: u64) -> Vec<u32> {
     let draw = |_| {
         all.run_ms(20_000);
@@ -29,7 +29,7 @@ fn timeouts(all: &mut Loop, n: u64) -> Vec<u32> {
 }
 
 #[test]
-fn a_running_store_accepts_new_timeouts_and_another_tick() {
+fn timeouts_and_tick_length_change_at_runtime() {
     let mut all = Loop::with(3, 3, options());
     all.write(R1, "a", "1");
     let before = all.node(1).view();
@@ -46,7 +46,7 @@ fn a_running_store_accepts_new_timeouts_and_another_tick() {
     assert!((40..80).contains(&view.election.1), "{view:?}");
     all.write(R1, "a", "2");
     assert_eq!(all.read(R1, "a").as_deref(), Some("2"));
-    // A follower that is alone campaigns again every 280 to 553 ms.
+    // The last running peer campaigns every 280 to 553 ms.
     let leader = all.elect_in(R1);
     let last = if leader == 1 { 2 } else { 1 };
     for n in (1..=3).filter(|n| *n != last) {
@@ -64,7 +64,7 @@ fn a_running_store_accepts_new_timeouts_and_another_tick() {
 }
 
 #[test]
-fn with_lease_reads_the_timing_never_changes() {
+fn lease_reads_prevent_timing_changes() {
     let leased = StoreOptions {
         read_mode: ReadMode::Lease,
         ..options()
@@ -90,7 +90,7 @@ fn with_lease_reads_the_timing_never_changes() {
 }
 
 #[test]
-fn a_region_with_fixed_members_refuses_membership_changes() {
+fn fixed_membership_rejects_conf_changes() {
     let mit = StoreOptions {
         dialect: Preset::Mit6824.dialect(),
         ..options()

@@ -1,4 +1,4 @@
-//! Snapshots in chunks: lost, damaged and outdated chunks, crashes and partitions.
+//! Tests for chunked snapshots under chunk loss, corruption, crashes and partitions.
 
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
@@ -21,7 +21,7 @@ use crate::harness::{CrashPlan, CrashPoint, Loop, R1, R2, config, put, raft};
 
 mod making;
 
-/// The store that is cut off and needs a snapshot. One of the two others leads.
+/// The partitioned store that needs a snapshot. One of the other two is the leader.
 const AWAY: u64 = 3;
 
 fn options() -> StoreOptions {
@@ -32,7 +32,7 @@ fn options() -> StoreOptions {
     }
 }
 
-/// How often each chunk was sent, and the sum of all their bytes.
+/// How often each chunk was sent, and the total bytes sent.
 #[derive(Debug, Default)]
 struct Sent {
     chunks: BTreeMap<u32, u64>,
@@ -51,7 +51,7 @@ fn chunk(message: &StoreMessage) -> Option<(u32, &Bytes)> {
     }
 }
 
-/// Three stores. One was cut off while `keys` keys were written and the log was compacted.
+/// Partitions one of three replicas while `keys` keys are written and the log is compacted.
 fn behind(keys: u64) -> Loop {
     let mut all = Loop::with(4, 3, options());
     leave_behind(&mut all, keys);
@@ -76,8 +76,8 @@ fn leave_behind(all: &mut Loop, keys: u64) {
 }
 
 impl Loop {
-    /// Counts all chunks from now on, and loses those that `keep` rejects. `keep` gets the number
-    /// of chunks sent before.
+    /// Counts all chunks from now on and drops those that `keep` rejects. `keep` receives the
+    /// number of chunks sent so far.
     fn count_chunks(
         &mut self,
         mut keep: impl FnMut(u64, &mut StoreMessage) -> bool + 'static,
@@ -113,8 +113,8 @@ impl Loop {
         counts.get(&refused).copied().unwrap_or_default()
     }
 
-    /// Reconnects the store and waits until it has this many chunks. Returns the last entry of the
-    /// snapshot and the number of its chunks.
+    /// Reconnects the store and waits until it has received `chunks` chunks. Returns the snapshot's
+    /// last entry and total chunk count.
     fn receive(&mut self, chunks: u32) -> (LogPosition, u32) {
         self.cut.clear();
         for _ in 0..100 {
@@ -154,7 +154,7 @@ impl Loop {
 }
 
 #[test]
-fn a_snapshot_is_fetched_chunk_by_chunk_and_each_is_a_row_until_all_have_moved() {
+fn chunks_are_persisted_until_installed() {
     let mut all = behind(40);
     let seen = all.count_chunks(|before, _| before < 3);
     let (last, of) = all.receive(3);
@@ -175,7 +175,7 @@ fn a_snapshot_is_fetched_chunk_by_chunk_and_each_is_a_row_until_all_have_moved()
 }
 
 #[test]
-fn the_rows_move_in_portions_and_the_disk_says_applying_until_the_last() {
+fn state_stays_applying_until_last_batch() {
     let mut all = behind(40);
     let mut states = Vec::new();
     all.node(AWAY).disk_stalls = true;
@@ -204,7 +204,7 @@ fn the_rows_move_in_portions_and_the_disk_says_applying_until_the_last() {
 }
 
 #[test]
-fn a_payload_of_less_than_a_kilobyte_travels_with_the_message() {
+fn small_payload_is_sent_inline() {
     let mut all = behind(20);
     let whole = StoreOptions {
         snapshot_chunk_bytes: 1 << 20,
@@ -219,7 +219,7 @@ fn a_payload_of_less_than_a_kilobyte_travels_with_the_message() {
 }
 
 #[test]
-fn with_one_chunk_of_ten_lost_no_more_than_a_quarter_is_sent_again() {
+fn ten_percent_chunk_loss_resends_at_most_a_quarter() {
     let mut all = behind(300);
     let seen = all.count_chunks(|before, _| before % 10 != 7);
     all.come_back();
@@ -233,11 +233,11 @@ fn with_one_chunk_of_ten_lost_no_more_than_a_quarter_is_sent_again() {
 }
 
 #[test]
-fn a_chunk_is_sent_once_while_it_may_be_on_its_way() {
+fn in_flight_chunk_is_not_resent() {
     let mut all = behind(40);
     let sent = Rc::new(RefCell::new(0));
     let inner = Rc::clone(&sent);
-    // The link is so slow that neither the chunk nor what follows it arrives.
+    // Simulate a link so slow that neither the chunk nor anything after it arrives.
     all.intercept = Some(Box::new(move |message| match &message.body {
         PeerMessage::Transfer { message, .. } => match message {
             TransferMessage::Chunk { nth: 5, .. } => {
@@ -262,7 +262,7 @@ fn a_chunk_is_sent_once_while_it_may_be_on_its_way() {
 }
 
 #[test]
-fn a_snapshot_of_which_nothing_arrived_is_replaced_by_a_newer_one() {
+fn unstarted_transfer_switches_to_newer_snapshot() {
     let mut all = behind(40);
     all.count_chunks(|before, _| before == 1);
     let (first, _) = all.receive(0);
@@ -275,7 +275,7 @@ fn a_snapshot_of_which_nothing_arrived_is_replaced_by_a_newer_one() {
 }
 
 #[test]
-fn a_receiver_that_starts_again_goes_on_where_it_was() {
+fn receiver_resumes_after_restart() {
     let mut all = behind(40);
     let seen = all.count_chunks(|before, _| before < 5);
     all.receive(5);
@@ -293,7 +293,7 @@ fn a_receiver_that_starts_again_goes_on_where_it_was() {
 }
 
 #[test]
-fn a_turned_bit_of_a_chunk_is_refused_and_the_chunk_asked_for_again() {
+fn corrupt_chunk_is_rejected_and_refetched() {
     let mut all = behind(40);
     all.count_chunks(|before, message| {
         if let PeerMessage::Transfer {
@@ -318,7 +318,7 @@ fn turned(bytes: &Bytes) -> Bytes {
 }
 
 #[test]
-fn a_chunk_that_was_damaged_before_its_checksum_was_made_spoils_the_whole() {
+fn payload_checksum_catches_chunk_with_valid_crc() {
     let mut all = behind(40);
     all.count_chunks(|before, message| {
         if let PeerMessage::Transfer {
@@ -338,7 +338,7 @@ fn a_chunk_that_was_damaged_before_its_checksum_was_made_spoils_the_whole() {
 }
 
 #[test]
-fn the_log_is_kept_behind_a_snapshot_on_its_way_and_dropped_once_nobody_fetches_it() {
+fn log_is_retained_only_during_active_transfer() {
     let mut all = behind(40);
     all.count_chunks(|before, _| before < 3);
     let (last, _) = all.receive(3);
@@ -360,7 +360,7 @@ fn the_log_is_kept_behind_a_snapshot_on_its_way_and_dropped_once_nobody_fetches_
 }
 
 #[test]
-fn a_former_leader_finishes_a_compaction_once_nobody_fetches_its_snapshot() {
+fn former_leader_compacts_after_transfer_expires() {
     let mut all = behind(40);
     all.count_chunks(|before, _| before < 3);
     let (last, _) = all.receive(3);
@@ -386,7 +386,7 @@ fn a_former_leader_finishes_a_compaction_once_nobody_fetches_its_snapshot() {
 }
 
 #[test]
-fn the_log_does_not_wait_for_a_store_that_never_asks_for_a_chunk() {
+fn compaction_ignores_receiver_that_never_fetches() {
     let mut all = behind(40);
     all.intercept = Some(Box::new(|message| {
         !matches!(message.body, PeerMessage::Transfer { .. })
@@ -403,7 +403,7 @@ fn the_log_does_not_wait_for_a_store_that_never_asks_for_a_chunk() {
 }
 
 #[test]
-fn a_sender_that_no_longer_has_it_says_so_and_the_receiver_forgets_what_came() {
+fn receiver_discards_chunks_when_snapshot_is_gone() {
     let mut all = behind(40);
     all.count_chunks(|before, _| before < 3);
     all.receive(3);
@@ -429,7 +429,7 @@ fn a_sender_that_no_longer_has_it_says_so_and_the_receiver_forgets_what_came() {
 }
 
 #[test]
-fn an_answer_of_another_snapshot_changes_nothing() {
+fn unrelated_transfer_messages_are_ignored() {
     let mut all = behind(40);
     all.count_chunks(|before, _| before < 3);
     let (last, _) = all.receive(3);
@@ -467,7 +467,7 @@ fn an_answer_of_another_snapshot_changes_nothing() {
 }
 
 #[test]
-fn a_leader_that_dies_on_the_way_is_followed_by_one_that_sends_its_own() {
+fn new_leader_sends_snapshot_after_sender_crash() {
     let mut all = behind(40);
     all.count_chunks(|before, _| before < 3);
     all.receive(3);
@@ -488,7 +488,7 @@ fn a_leader_that_dies_on_the_way_is_followed_by_one_that_sends_its_own() {
 }
 
 #[test]
-fn a_leader_of_a_later_term_that_has_the_same_snapshot_goes_on_with_it() {
+fn reelected_leader_resumes_same_snapshot() {
     let mut all = behind(40);
     let seen = all.count_chunks(|before, _| before < 5);
     all.receive(5);
@@ -524,7 +524,7 @@ fn a_leader_of_a_later_term_that_has_the_same_snapshot_goes_on_with_it() {
 }
 
 #[test]
-fn a_snapshot_whose_term_is_over_when_it_is_complete_is_dropped() {
+fn completed_snapshot_from_stale_term_is_dropped() {
     let mut all = behind(40);
     all.count_chunks(|before, _| before < 5);
     all.receive(5);
@@ -539,7 +539,7 @@ fn a_snapshot_whose_term_is_over_when_it_is_complete_is_dropped() {
             round: 0,
         },
     );
-    // The sender gets no answer before all chunks have arrived.
+    // The sender gets no Raft response until all chunks have arrived.
     all.intercept = Some(Box::new(|message| {
         !matches!(message.body, PeerMessage::Raft(_))
     }));
@@ -553,11 +553,11 @@ fn a_snapshot_whose_term_is_over_when_it_is_complete_is_dropped() {
 }
 
 #[test]
-fn a_snapshot_of_a_later_shape_takes_the_place_of_the_one_being_received() {
+fn post_split_snapshot_replaces_partial_one() {
     let mut all = behind(40);
     all.count_chunks(|before, _| before < 5);
     let (first, _) = all.receive(5);
-    // All messages about the snapshot are lost, so the leader gives it up.
+    // All transfer messages are dropped, so the leader abandons the snapshot.
     all.intercept = Some(Box::new(|message| {
         !matches!(message.body, PeerMessage::Transfer { .. })
     }));
@@ -581,7 +581,7 @@ fn a_snapshot_of_a_later_shape_takes_the_place_of_the_one_being_received() {
 }
 
 #[test]
-fn two_stores_fetch_one_snapshot_at_the_same_time() {
+fn two_stores_fetch_same_snapshot_concurrently() {
     let mut all = behind(40);
     let joins = PeerMeta {
         id: PeerId::new(7),
@@ -606,7 +606,7 @@ fn two_stores_fetch_one_snapshot_at_the_same_time() {
 }
 
 #[test]
-fn a_child_that_came_first_keeps_its_range_from_the_parents_old_snapshot() {
+fn stale_parent_snapshot_keeps_child_range_intact() {
     let mut all = behind(40);
     all.split("k020", &[11, 12, 13]);
     // The old snapshot, from before the split, is no longer available. The new region's snapshot
@@ -630,7 +630,7 @@ fn a_child_that_came_first_keeps_its_range_from_the_parents_old_snapshot() {
 }
 
 #[test]
-fn of_two_snapshots_that_overlap_the_newer_one_stays_and_the_older_one_comes_anew() {
+fn overlapping_stale_snapshot_is_rejected_and_resent() {
     let mut all = behind(40);
     all.come_back();
     let joins = PeerMeta {
@@ -664,7 +664,7 @@ fn of_two_snapshots_that_overlap_the_newer_one_stays_and_the_older_one_comes_ane
 }
 
 #[test]
-fn a_snapshot_that_is_sent_by_hand_takes_the_place_of_a_log_that_lacks_nothing() {
+fn manual_snapshot_replaces_up_to_date_log() {
     let mut all = behind(12);
     all.come_back();
     let leader = all.elect_in(R1);
@@ -684,7 +684,7 @@ fn a_snapshot_that_is_sent_by_hand_takes_the_place_of_a_log_that_lacks_nothing()
     all.assert_done();
 }
 
-/// Runs until the store has its snapshot. A crash happens at the `nth` write after it came back.
+/// Runs until the snapshot is installed, crashing at the `nth` write after reconnection.
 fn cut_off(nth: u64, point: CrashPoint) -> (Loop, bool) {
     let mut all = behind(12);
     let nth = all.writes_done + nth;
@@ -696,7 +696,7 @@ fn cut_off(nth: u64, point: CrashPoint) -> (Loop, bool) {
 }
 
 #[test]
-fn a_crash_at_any_write_while_receiving_or_applying_goes_on_from_there() {
+fn transfer_survives_crash_at_any_write() {
     let mut states = Vec::new();
     for nth in 1.. {
         let mut is_over = false;
@@ -729,7 +729,7 @@ fn a_crash_at_any_write_while_receiving_or_applying_goes_on_from_there() {
 }
 
 #[test]
-fn a_store_that_dies_while_applying_moves_everything_again_at_its_start() {
+fn install_restarts_after_crash() {
     let mut all = behind(40);
     all.node(AWAY).disk_stalls = true;
     all.cut.clear();
@@ -749,7 +749,7 @@ fn a_store_that_dies_while_applying_moves_everything_again_at_its_start() {
         matches!(state, SnapshotState::Applying { of: 40, .. }),
         "{state:?}"
     );
-    // All chunks are on the disk, so the store needs no other one.
+    // All chunks are on disk, so the installation needs no other store.
     all.cut.insert(StoreId::new(AWAY));
     all.run_ms(500);
     assert_eq!(all.keys(AWAY, R1).len(), 40);
@@ -758,7 +758,7 @@ fn a_store_that_dies_while_applying_moves_everything_again_at_its_start() {
 }
 
 #[test]
-fn a_snapshot_row_that_was_damaged_on_the_disk_stops_the_store() {
+fn audit_detects_corrupt_snapshot_row() {
     let mut all = behind(40);
     all.count_chunks(|before, _| before < 3);
     all.receive(3);
@@ -775,7 +775,7 @@ fn a_snapshot_row_that_was_damaged_on_the_disk_stops_the_store() {
 }
 
 #[test]
-fn the_head_of_a_snapshot_is_all_that_raft_sends_of_a_large_one() {
+fn raft_message_carries_only_snapshot_header() {
     let mut all = behind(300);
     let sizes = Rc::new(RefCell::new(Vec::new()));
     let inner = Rc::clone(&sizes);

@@ -1,8 +1,8 @@
-//! Replaces a region with a snapshot.
+//! Installs a snapshot, replacing the region's state.
 //!
-//! The first transaction marks the region as *applying* and deletes the log and the old data. The
-//! next ones move the rows, and the last one marks the region as *normal*. The region does nothing
-//! else meanwhile.
+//! The first transaction marks the region as *applying* and deletes the log and the old data.
+//! Subsequent transactions write the data rows, and the last one marks the region as *normal*. The
+//! region is blocked throughout.
 
 use bytes::Bytes;
 use serde::Serialize;
@@ -26,7 +26,7 @@ use crate::{
     sessions::Sessions,
 };
 
-/// A complete and checked snapshot, while its pairs are written to the data rows.
+/// A complete, verified snapshot whose pairs are being written to the data rows.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct Installing {
     last: LogPosition,
@@ -43,7 +43,7 @@ pub(crate) struct Installing {
 }
 
 impl Installing {
-    /// Decodes a complete snapshot. `None` if it is damaged.
+    /// Decodes a complete snapshot. Returns `None` if it is corrupt.
     pub(crate) fn new(receiving: Receiving, conf_state: ConfState) -> Option<Self> {
         let last = receiving.last();
         let (region, data, sessions) = receiving.into_payload()?;
@@ -59,8 +59,8 @@ impl Installing {
         })
     }
 
-    /// The snapshot of a region in the state `Applying`, after a restart. `None` if its rows do not
-    /// fit together.
+    /// Recovers the snapshot of a region in the `Applying` state after a restart. Returns `None` if
+    /// its rows are inconsistent.
     pub(crate) fn of_rows(rows: &RegionRows) -> Option<Self> {
         let state = rows.region.as_ref()?;
         let receiving = Receiving::of_rows(rows.snapshot.clone()?, &rows.chunks)?;
@@ -73,7 +73,7 @@ impl Installing {
         (self.data, self.sessions)
     }
 
-    /// Its progress, for the page.
+    /// The installation progress, for display in the UI.
     pub(crate) fn state(&self) -> SnapshotState {
         SnapshotState::Applying {
             last: self.last,
@@ -93,8 +93,8 @@ impl Installing {
 }
 
 impl Peer {
-    /// Raft has accepted the received snapshot. The region gets its new range at once. Everything
-    /// else changes after all pairs are written.
+    /// Starts installing a snapshot that Raft has accepted. The region claims its new range
+    /// immediately; the rest of its state changes once all pairs are written.
     pub(in crate::peer) fn install(
         &mut self,
         snapshot: &Snapshot,
@@ -128,13 +128,13 @@ impl Peer {
         Ok(())
     }
 
-    /// Starts the installation again after a restart.
+    /// Restarts an installation that was interrupted by a crash.
     pub(crate) fn install_again(&mut self, installing: Installing, ctx: &PeerContext<'_>) {
         self.installing = Some(Box::new(installing));
         self.move_portion(ctx);
     }
 
-    /// Writes the next pairs of a snapshot. Returns false if there are none left.
+    /// Stages the next batch of snapshot pairs. Returns `false` if none remain.
     pub(in crate::peer) fn move_portion(&mut self, ctx: &PeerContext<'_>) -> bool {
         let Some(mut installing) = self.installing.take() else {
             return false;
@@ -166,7 +166,7 @@ impl Peer {
         self.is_blocked = true;
     }
 
-    /// All rows of the snapshot are written. It becomes the state of the region.
+    /// Makes the snapshot the region's current state once all of its rows are written.
     pub(in crate::peer) fn finish_install(&mut self, ctx: &mut PeerContext<'_>) {
         let Some(installing) = self.installing.take() else {
             return;
@@ -179,16 +179,17 @@ impl Peer {
         self.report_region_change(RegionChange::Snapshot, ctx);
     }
 
-    /// The region whose range belongs to this peer. During an installation it is the snapshot's.
+    /// The region whose range this peer owns. During an installation, this is the snapshot's
+    /// region.
     pub(crate) fn claims(&self) -> Option<&Region> {
         let installing = self.installing.as_ref();
         let region = installing.map_or(&self.region, |installing| &installing.region);
         (!region.peers.is_empty()).then_some(region)
     }
 
-    /// Operations that delete all data of this peer, also that of an unfinished installation. An
-    /// uninitialised peer has no range, so it must delete nothing: all data belongs to other
-    /// regions.
+    /// Returns the operations that delete this peer's data, including a partially installed
+    /// snapshot. An uninitialized peer has no range and must delete nothing, because all data
+    /// belongs to other regions.
     pub(crate) fn removal(&self) -> Vec<RowOp> {
         let Region { start, end, .. } = &self.region;
         let mut ops = match (self.rules.data_to_clear)(self.is_initialised()) {

@@ -1,13 +1,13 @@
 //! Snapshots: if a follower needs entries that the leader has already compacted, it gets the state
 //! of the region instead.
 //!
-//! * [`send`]: a leader makes a snapshot and keeps it. Raft's message only has its head, which
-//!   describes it.
-//! * [`receive`]: the follower fetches one chunk after the other, and stores them in rows.
+//! * [`send`]: the leader generates and caches a snapshot. The Raft message carries only a header
+//!   that describes it.
+//! * [`receive`]: the follower fetches the chunks sequentially and persists them.
 //! * [`install`]: the complete snapshot replaces the follower's log, data, sessions and region.
 //!
-//! The follower's states are *idle*, *receiving* and *applying*. After a crash it continues from
-//! the rows.
+//! A follower is *idle*, *receiving* or *applying*. After a crash, it resumes from the persisted
+//! chunks.
 
 mod install;
 mod receive;

@@ -1,4 +1,4 @@
-//! A follower fetches a snapshot, one chunk after the other.
+//! The receiving side of a snapshot transfer: a follower fetches the chunks sequentially.
 
 use bytes::Bytes;
 use serde::Serialize;
@@ -19,20 +19,20 @@ use crate::{
     storage::put,
 };
 
-/// The request for the next chunk.
+/// The state of the request for the next chunk.
 #[derive(Debug, Clone, Default, Serialize)]
 struct Asking {
-    /// The tick of the last request. `None` if the next one is due.
+    /// The tick of the last request, or `None` if a request is due immediately.
     since: Option<u64>,
-    /// Whether the request was repeated.
+    /// Whether the request has been retried.
     is_repeated: bool,
     /// How many copies of the chunk were lost.
     lost: u32,
 }
 
 impl Asking {
-    /// The tick at which the request is repeated: first after half a minimum election timeout, then
-    /// once per timeout. This tells the sender that the receiver still waits.
+    /// The tick of the next retry: half a minimum election timeout at first, then once per timeout.
+    /// Retries also signal to the sender that the receiver is still waiting.
     fn due(&self, election_ticks: u64) -> u64 {
         let wait = election_ticks / if self.is_repeated { 1 } else { 2 };
         self.since.map_or(0, |since| since + wait.max(1))
@@ -45,19 +45,19 @@ pub(crate) struct Receiving {
     origin: SnapshotOrigin,
     last: LogPosition,
     head: Head,
-    /// The number of chunks that have arrived, without a gap.
+    /// The number of consecutive chunks received.
     got: u32,
-    /// The content of these chunks. It is also in rows on disk.
+    /// The payload received so far. The chunks are also persisted.
     #[serde(skip)]
     payload: Unpacker,
     asking: Asking,
-    /// Whether the store was told that all chunks are here. It checks them only once.
+    /// Whether the store has been notified of completion, so that it verifies the payload only
+    /// once.
     is_told: bool,
 }
 
 impl Receiving {
-    /// A snapshot of which only the head has arrived. Also returns the payload, if the head
-    /// contains it.
+    /// Starts receiving from a snapshot header. Also returns the inline payload, if there is one.
     fn new(from: PeerMeta, mut message: Message, mut head: Head) -> Option<(Self, Option<Bytes>)> {
         let inline = head.take_inline();
         let MessageBody::Snapshot { snapshot } = &mut message.body else {
@@ -76,7 +76,8 @@ impl Receiving {
         Some((receiving, inline))
     }
 
-    /// Restores a partly received snapshot from its rows. `None` if they do not belong together.
+    /// Restores a partially received snapshot from its rows. Returns `None` if they are
+    /// inconsistent.
     pub(crate) fn of_rows(origin: SnapshotOrigin, chunks: &SortedMap<u32, Bytes>) -> Option<Self> {
         let head = Head::of_message(&origin.message)?;
         let (mut receiving, _) = Self::new(origin.from, origin.message, head)?;
@@ -102,7 +103,7 @@ impl Receiving {
         &self.head
     }
 
-    /// The message that brought the head.
+    /// The message that carried the header, and its sender.
     pub(crate) const fn origin(&self) -> &SnapshotOrigin {
         &self.origin
     }
@@ -111,18 +112,18 @@ impl Receiving {
         self.got == self.head.chunks()
     }
 
-    /// Whether all chunks are here and undamaged.
+    /// Whether all chunks have arrived and the payload is valid.
     pub(crate) fn is_whole(&self) -> bool {
         self.is_complete() && self.payload.is_whole(&self.head)
     }
 
-    /// The payload. `None` if it is incomplete or damaged.
+    /// Returns the payload, or `None` if it is incomplete or corrupt.
     pub(super) fn into_payload(self) -> Option<Unpacked> {
         let is_whole = self.is_whole();
         self.payload.finish().filter(|_| is_whole)
     }
 
-    /// Whether a message brings the same payload in the same chunks, no matter who sends it.
+    /// Whether an offer describes the same payload and chunking, regardless of its sender.
     fn is_same(&self, last: LogPosition, head: &Head) -> bool {
         let mut bare = head.clone();
         bare.take_inline();
@@ -136,7 +137,7 @@ impl Receiving {
         (message.term, last.index) > own
     }
 
-    /// The progress of the transfer, for the page.
+    /// The transfer progress, for display in the UI.
     pub(crate) fn state(&self) -> SnapshotState {
         SnapshotState::Receiving {
             last: self.last,
@@ -152,15 +153,15 @@ impl Receiving {
 }
 
 impl Peer {
-    /// Starts to fetch a snapshot that this peer needs.
+    /// Starts fetching an offered snapshot.
     pub(crate) fn begin_transfer(&mut self, from: PeerMeta, message: Message, head: Head) {
         let Some((mut new, inline)) = Receiving::new(from, message, head) else {
             return;
         };
         if let Some(old) = &mut self.receiving {
             if old.is_same(new.last, &new.head) {
-                // The same snapshot is offered again, maybe in a later term. The received chunks
-                // stay valid.
+                // The same snapshot was offered again, possibly in a later term. The received
+                // chunks remain valid.
                 if new.origin.message.term >= old.origin.message.term {
                     old.origin = new.origin;
                 }
@@ -194,14 +195,14 @@ impl Peer {
         origin.collect()
     }
 
-    /// Discards the received chunks, also on disk.
+    /// Discards the received chunks, both in memory and on disk.
     pub(crate) fn drop_transfer(&mut self) {
         if self.receiving.take().is_some() {
             self.storage.add_rows(vec![removal(self.region.id)]);
         }
     }
 
-    /// Handles an answer of the sender. Refuses a damaged chunk, which is then requested again.
+    /// Handles a response from the sender. A corrupt chunk is rejected and requested again.
     pub(crate) fn take_answer(
         &mut self,
         last: LogPosition,
@@ -214,7 +215,7 @@ impl Peer {
         match message {
             TransferMessage::Want { .. } => {}
             TransferMessage::Sent { nth, lost } => {
-                // `Sent` travels after the copy of the chunk that it names. If the chunk is still
+                // `Sent` arrives after the chunk copy that it refers to. If the chunk is still
                 // missing, that copy was lost.
                 if (*nth, *lost) == (receiving.got, receiving.asking.lost) {
                     receiving.asking = Asking {
@@ -240,8 +241,7 @@ impl Peer {
         Ok(())
     }
 
-    /// Requests the next chunk once the last one is being written. Repeats the request if no answer
-    /// comes in time.
+    /// Requests the next chunk once the previous one is being written, and retries on timeout.
     pub(in crate::peer) fn fetch(&mut self, ctx: &mut PeerContext<'_>) {
         let Some(receiving) = &mut self.receiving else {
             return;
@@ -283,7 +283,7 @@ impl Peer {
         ctx.output.messages.push(message);
     }
 
-    /// The number of ticks until the request for a missing chunk is repeated.
+    /// The number of ticks until the request for a missing chunk is retried.
     pub(in crate::peer) fn ticks_to_fetch(&self, election_ticks: u64) -> Option<u64> {
         let receiving = self.receiving.as_ref()?;
         let is_waiting = !self.is_blocked && !receiving.is_complete();
@@ -299,7 +299,7 @@ fn chunk_row(region: RegionId, nth: u32, bytes: Bytes) -> RowOp {
     )
 }
 
-/// Deletes a region's snapshot from the disk.
+/// Returns the operation that deletes a region's snapshot rows.
 pub(crate) fn removal(region: RegionId) -> RowOp {
     let key = |region| RowKey::Snapshot { region, part: 0 };
     RowOp::DeleteRange {

@@ -1,4 +1,4 @@
-//! A leader makes a snapshot, keeps it, and sends its chunks.
+//! The sending side of a snapshot transfer: the leader generates, caches and serves the chunks.
 
 use raft::progress::{Progress, ProgressState};
 use serde::Serialize;
@@ -18,25 +18,24 @@ use crate::{
     snapshot::{Chunk, Chunks, Head, Packer},
 };
 
-/// About this many bytes of a snapshot are encoded in one step at most, because all other work of
-/// the store waits meanwhile.
+/// The approximate maximum number of bytes encoded per step. Encoding blocks the whole store.
 const MADE_AT_ONCE: u64 = 128 << 10;
-/// The limit for one step, in chunks.
+/// The maximum size of one step, in chunks.
 const CHUNKS_AT_ONCE: u64 = 4;
-/// The pause between two steps, in microseconds. The store does other work meanwhile.
+/// The pause between steps, in microseconds, which lets the store do other work.
 const PAUSE_US: u64 = 1_000;
-/// Minimum election timeouts until an unanswered offer counts as lost and is repeated. The receiver
-/// responds at once, so this does not depend on its clock.
+/// How long to wait before resending an unanswered offer, in minimum election timeouts. The
+/// receiver responds immediately, so its clock rate does not matter.
 const OFFER_LOST_AFTER: u64 = 2;
-/// Minimum election timeouts without a request until a running transfer counts as lost. The
-/// receiver sends one request per timeout on its own clock, which may be the slowest.
+/// How long a running transfer may go without a request before it fails, in minimum election
+/// timeouts. The receiver sends one request per timeout on its own clock, which may be the slowest.
 const TRANSFER_LOST_AFTER: u64 = 2 * ClockRate::DRIFT_MAX;
-/// How long a leader keeps a snapshot, or the entries after it, for a silent follower, in minimum
-/// election timeouts. A follower that returns within this time continues where it stopped. A
-/// running transfer keeps its snapshot until it counts as lost.
+/// How long a leader retains a snapshot, or the entries after it, for an unresponsive follower, in
+/// minimum election timeouts. A follower that returns in time resumes where it left off. A running
+/// transfer retains its snapshot until the transfer times out.
 const KEPT_FOR: u64 = 4;
 
-/// A snapshot that can be fetched.
+/// A cached snapshot that followers can fetch.
 #[derive(Debug, Clone, Serialize)]
 struct Kept {
     /// The snapshot for Raft's message. Its data is the encoded `head`, which describes the
@@ -44,36 +43,36 @@ struct Kept {
     snapshot: Snapshot,
     head: Head,
     epoch: RegionEpoch,
-    /// Not in the state hash, because the head has its checksum.
+    /// Excluded from the state hash, because the header contains its checksum.
     #[serde(skip)]
     payload: Chunks,
-    /// The tick at which it was made or a chunk of it was last asked for.
+    /// The tick at which the snapshot was generated or a chunk was last requested.
     used: u64,
-    /// The newest chunk that each receiver was sent.
+    /// The latest chunk sent to each receiver.
     sent: SortedMap<PeerId, SentCopy>,
 }
 
-/// A copy of a chunk that a receiver was sent.
+/// One transmission of a chunk to a receiver.
 #[derive(Debug, Clone, Copy, Serialize)]
 struct SentCopy {
-    /// The number of the chunk, and how many copies of it were lost before.
+    /// The chunk index and the number of earlier copies that were lost.
     copy: (u32, u32),
-    /// How often it was asked for again.
+    /// The number of duplicate requests for this copy.
     repeated: u32,
 }
 
 impl Kept {
-    /// Whether the snapshot was recently made or had a chunk requested. An offer alone does not
-    /// count: compaction must not wait for followers that refuse the snapshot.
+    /// Whether the snapshot was generated or fetched from recently. An offer alone does not count,
+    /// because compaction must not wait for followers that reject the snapshot.
     fn is_in_use(&self, ctx: &PeerContext<'_>) -> bool {
         !is_silent(self.used, KEPT_FOR, ctx)
     }
 
-    /// Answers a request for a chunk. `None` if the receiver needs no answer.
+    /// Returns the response to a chunk request, or `None` if no response is needed.
     ///
-    /// A chunk is sent again only if the receiver reports it lost. On a slow link, the receiver may
-    /// repeat its request many times while the chunk travels, and more copies would fill the link.
-    /// For the same reason, only repetitions 1, 2, 4, 8… get the short answer `Sent`.
+    /// A chunk is resent only if the receiver reports it lost. On a slow link, the receiver may
+    /// retry many times while the chunk is in flight, and extra copies would saturate the link. For
+    /// the same reason, only retries 1, 2, 4, 8 and so on get the short `Sent` response.
     fn answer(&mut self, to: PeerId, copy: (u32, u32)) -> Option<TransferMessage> {
         let (nth, lost) = copy;
         if let Some(sent) = self.sent.get_mut(&to).filter(|sent| sent.copy == copy) {
@@ -87,22 +86,22 @@ impl Kept {
     }
 }
 
-/// A snapshot that is being made.
+/// A snapshot that is being generated.
 #[derive(Debug, Clone, Serialize)]
 struct Making {
     last: LogPosition,
     prefix_hash: u64,
     conf_state: ConfState,
     region: Region,
-    /// When the next part is made.
+    /// When the next generation step is due.
     due: StoreTime,
-    /// Not in the state hash, because `last` determines it.
+    /// Excluded from the state hash, because `last` determines it.
     #[serde(skip)]
     packer: Packer,
 }
 
 impl Making {
-    /// Makes the next part if it is due. Returns the payload once it is complete.
+    /// Runs the next generation step if it is due. Returns the payload once it is complete.
     fn step(&mut self, ctx: &PeerContext<'_>) -> Option<Chunks> {
         if ctx.now < self.due {
             return None;
@@ -113,7 +112,7 @@ impl Making {
     }
 }
 
-/// A follower that was offered a snapshot.
+/// A transfer to a follower that was offered a snapshot.
 #[derive(Debug, Clone, Copy, Serialize)]
 struct Transfer {
     last: LogIndex,
@@ -123,13 +122,13 @@ struct Transfer {
     is_running: bool,
 }
 
-/// The sender's side of snapshots.
+/// The sender's snapshot state.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(in crate::peer) struct Sending {
     /// Followers that need a snapshot.
     wanted: Vec<PeerId>,
     making: Option<Box<Making>>,
-    /// Snapshots that can be fetched, by their last index.
+    /// Cached snapshots, keyed by last index.
     kept: SortedMap<LogIndex, Kept>,
     /// Followers that were offered a snapshot and have not installed it yet.
     open: SortedMap<PeerId, Transfer>,
@@ -139,12 +138,12 @@ pub(in crate::peer) struct Sending {
 }
 
 impl Sending {
-    /// When the next part of a snapshot is made.
+    /// When the next snapshot generation step is due.
     pub(in crate::peer) fn making_due(&self) -> Option<StoreTime> {
         self.making.as_ref().map(|making| making.due)
     }
 
-    /// Whether no follower needs a snapshot, and none is kept.
+    /// Whether no follower needs a snapshot and none is cached.
     pub(in crate::peer) fn is_idle(&self) -> bool {
         self.wanted.is_empty()
             && self.kept.is_empty()
@@ -152,14 +151,14 @@ impl Sending {
             && self.catching_up.is_empty()
     }
 
-    /// Notes a message of a follower.
+    /// Records a message from a follower.
     pub(in crate::peer) fn heard(&mut self, from: PeerId, ticks: u64) {
         if let Some(heard) = self.catching_up.get_mut(&from) {
             *heard = ticks;
         }
     }
 
-    /// The sender's state, for the page.
+    /// The sender's status, for display in the UI.
     pub(crate) fn state(&self) -> SnapshotState {
         if !self.wanted.is_empty() {
             return SnapshotState::Generating;
@@ -177,7 +176,7 @@ impl Sending {
 }
 
 impl Peer {
-    /// Notes which followers need a snapshot.
+    /// Records the followers that need a snapshot.
     pub(in crate::peer) fn want_snapshots(&mut self, followers: impl Iterator<Item = PeerId>) {
         for to in followers {
             if !self.sending.wanted.contains(&to) {
@@ -186,8 +185,8 @@ impl Peer {
         }
     }
 
-    /// Sends the snapshots that Raft wants: one that is kept and still valid, or a new one. A new
-    /// one is made in parts, from the state at its beginning.
+    /// Sends the snapshots that Raft requested, reusing a cached one if it is still valid.
+    /// Otherwise generates one incrementally, from the state at the time generation started.
     pub(in crate::peer) fn provide_snapshots(&mut self, ctx: &PeerContext<'_>) {
         let raft = &self.raft;
         let waits = |to: PeerId| {
@@ -224,15 +223,15 @@ impl Peer {
         }
     }
 
-    /// A snapshot must have at least this last index to help every waiting follower.
+    /// The minimum last index that a snapshot needs in order to serve every waiting follower.
     fn snapshot_needed(&self) -> LogIndex {
         let waits = |follower: &&Progress| self.sending.wanted.contains(&follower.id());
         let waiting = self.raft.progress().filter(waits);
         waiting.map(Progress::next).max().unwrap_or_default()
     }
 
-    /// The last index of the newest snapshot, if it is still valid. A change of the region makes it
-    /// invalid: after a split, its range may overlap another region on the receiver's store.
+    /// Returns the last index of the newest cached snapshot if it is still valid. Any region change
+    /// invalidates it: after a split, its range may overlap another region on the receiver's store.
     fn find_snapshot(&self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
         let (last, kept) = self.sending.kept.last_key_value()?;
         let is_current = kept.is_in_use(ctx)
@@ -242,7 +241,7 @@ impl Peer {
         is_current.then_some(*last)
     }
 
-    /// Continues to make a snapshot. Returns its last index once it is complete.
+    /// Advances snapshot generation. Returns the snapshot's last index once it is complete.
     fn make_snapshot(&mut self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
         let epoch = self.region.epoch;
         let begun = self.sending.making.take();
@@ -295,8 +294,8 @@ impl Peer {
         }))
     }
 
-    /// Answers a request for a chunk, even if this peer is no longer leader: applied entries stay
-    /// valid.
+    /// Serves a chunk request even if this peer is no longer the leader, because applied state
+    /// remains valid.
     pub(crate) fn serve_chunk(
         &mut self,
         to: PeerMeta,
@@ -342,8 +341,7 @@ impl Peer {
         }
     }
 
-    /// Closes transfers that have arrived or are lost, and drops snapshots that are no longer
-    /// needed.
+    /// Closes completed and timed-out transfers, and drops snapshots that are no longer needed.
     pub(in crate::peer) fn watch_snapshots(&mut self, ctx: &PeerContext<'_>) {
         if self.raft.role() == Role::Leader {
             self.close_transfers(ctx);
@@ -400,7 +398,7 @@ impl Peer {
         }
     }
 
-    /// Forgets followers that have every entry or need another snapshot, and those that are silent.
+    /// Stops tracking followers that have caught up, need another snapshot, or are unresponsive.
     fn watch_catching_up(&mut self, ctx: &PeerContext<'_>) {
         let log = self.raft.log();
         let sent_from_log = log.truncated().index..log.last_index();
@@ -412,8 +410,8 @@ impl Peer {
         });
     }
 
-    /// The log must be kept after this index, if there is one. A follower needs these entries after
-    /// the snapshot that it fetches or has just installed.
+    /// Returns the index after which the log must be retained, if any. A follower needs those
+    /// entries after the snapshot that it is fetching or has just installed.
     pub(in crate::peer) fn log_needed_after(&self) -> Option<LogIndex> {
         let Sending {
             kept,

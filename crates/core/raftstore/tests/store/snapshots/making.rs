@@ -1,4 +1,4 @@
-//! Snapshots are made in small steps, and the region continues meanwhile.
+//! Tests that snapshots are generated incrementally while the region keeps serving requests.
 
 use types::{
     id::StoreId,
@@ -10,10 +10,10 @@ use types::{
 use super::{AWAY, behind, chunk, options};
 use crate::harness::{Loop, R1, put};
 
-/// So many large values that a snapshot takes several steps.
+/// Enough large values for snapshot generation to take several steps.
 const LARGE: u64 = 20;
 
-/// Three stores and their leader. One store was cut off while large values were written.
+/// Partitions one store while large values are written. Returns the cluster and its leader.
 fn far_behind() -> (Loop, u64) {
     let mut all = behind(40);
     let leader = all.elect_in(R1);
@@ -32,7 +32,7 @@ fn far_behind() -> (Loop, u64) {
 }
 
 #[test]
-fn a_snapshot_is_made_in_steps_from_the_state_at_its_start() {
+fn snapshot_is_generated_incrementally() {
     let (mut all, leader) = far_behind();
     all.intercept = Some(Box::new(|message| chunk(message).is_none()));
     all.cut.clear();
@@ -60,7 +60,7 @@ fn a_snapshot_is_made_in_steps_from_the_state_at_its_start() {
 }
 
 #[test]
-fn an_unfinished_snapshot_is_dropped_if_the_follower_no_longer_needs_it() {
+fn generation_is_canceled_when_follower_catches_up() {
     let (mut all, leader) = far_behind();
     all.cut.clear();
     for _ in 0..2_000 {
