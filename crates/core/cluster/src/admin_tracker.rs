@@ -1,4 +1,4 @@
-//! Follows each administrative request until it has completed or failed.
+//! Tracks each administrative request until it completes or fails.
 //!
 //! Stores and the scheduler respond when they accept or reject a request. A store may lose its
 //! leadership, or its peer, before an accepted request takes effect, so completion is detected from
@@ -16,12 +16,12 @@ use types::{
     view::{Fact, FactBody},
 };
 
-/// How many finished requests are kept for frames.
+/// The number of finished requests retained for display.
 const FINISHED_KEPT: usize = 16;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct AdminTracker {
-    /// In the order of submission.
+    /// In submission order.
     requests: Vec<Tracked>,
     last_id: AdminId,
 }
@@ -37,7 +37,7 @@ struct Tracked {
 }
 
 impl AdminTracker {
-    /// A tracker after a reload, which interrupted the `pending` requests.
+    /// Restores the tracker after a reload, marking the `pending` requests as interrupted.
     pub(crate) fn resume(pending: Vec<Action>, now: VirtualTime) -> Self {
         let mut tracker = Self::default();
         for action in pending {
@@ -118,7 +118,8 @@ impl AdminTracker {
         }
     }
 
-    /// A process ended. It lost its undelivered inputs and, if it is the scheduler, its operators.
+    /// Handles a process exit, which loses its unprocessed inputs and, for the scheduler, its
+    /// operators.
     pub(crate) fn on_process_end(&mut self, process: StoreId, now: VirtualTime) {
         for request in self.open().filter(|request| request.delivery.is_some()) {
             let error = match request.operation.action {
@@ -166,7 +167,7 @@ impl Tracked {
         };
     }
 
-    /// The outcome that a fact of `store` proves, if any.
+    /// Returns the outcome established by a fact from `store`, if any.
     fn outcome(&self, store: StoreId, fact: &Fact) -> Option<AdminState> {
         let before = self.accepted_in.as_ref()?;
         if fact.region != before.id {
@@ -235,8 +236,8 @@ fn is_change_done(
     }
 }
 
-/// The outcome of a transfer, compaction or snapshot that a fact of `store` proves. `was_asked` is
-/// whether that store received the command.
+/// Returns the outcome of a leader transfer, compaction or snapshot that a fact from `store`
+/// establishes. `was_asked` indicates whether that store received the command.
 fn raft_outcome(
     command: &AdminCommand,
     region: &Region,

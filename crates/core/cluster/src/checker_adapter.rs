@@ -26,11 +26,11 @@ pub fn new_checker(first: &Region) -> Checker {
     checker
 }
 
-/// Checks events that the host has collected, in order.
+/// Feeds the events collected by the host to the checker, in order.
 ///
 /// # Errors
 ///
-/// The first [`Violation`].
+/// Returns the first [`Violation`].
 pub fn check_events(checker: &mut Checker, events: &[Observed]) -> Result<(), Box<Violation>> {
     for observed in events {
         let observation = match &observed.host_event {
@@ -51,11 +51,11 @@ pub fn check_events(checker: &mut Checker, events: &[Observed]) -> Result<(), Bo
     Ok(())
 }
 
-/// The changes of a store's write, one for each region.
+/// Summarizes a store's disk write as one change per region.
 ///
 /// # Panics
 ///
-/// If a row cannot be decoded. This is impossible, because the same build has encoded it.
+/// Panics if a row cannot be decoded, which cannot happen for rows encoded by the same build.
 pub fn changes(write: &DiskWrite) -> impl Iterator<Item = DiskChange> + use<> {
     let mut changes = Changes::default();
     for op in &write.ops {
@@ -91,8 +91,8 @@ fn of(region: RegionId, changes: &mut Changes) -> &mut DiskChange {
     })
 }
 
-/// Handles a deleted range of rows. If it reaches the end of a region's log, the entries from
-/// `from` on are deleted. Otherwise it is a compaction, which the checker sees in `truncated`.
+/// Handles a range deletion. A range that reaches the end of a region's log deletes the entries
+/// starting at `from`. Any other range is a compaction, which the checker sees in `truncated`.
 fn deleted(from: &RowKey, to: &RowKey, changes: &mut Changes) {
     let (RowKey::RaftLog { region, first }, RowKey::RaftLog { region: end, .. }) = (from, to)
     else {
@@ -149,7 +149,7 @@ fn cut(region: RegionId, from: LogIndex, changes: &mut Changes) -> &mut LogChang
 fn put(row: &Row, changes: &mut Changes) {
     match &row.key {
         RowKey::RaftLog { region, .. } => {
-            // The checker needs index, term and kind of the entries, but not their data.
+            // The checker needs only each entry's index, term and kind.
             let entries = LogRun::briefs(&row.value.bytes).expect("a row of our own");
             if let Some(first) = entries.first() {
                 let log = cut(*region, first.index, changes);
@@ -188,7 +188,7 @@ fn put(row: &Row, changes: &mut Changes) {
     }
 }
 
-/// Decodes a row without a check of its checksum, because the row was just made.
+/// Decodes a freshly encoded row, skipping checksum verification.
 fn read<T: DeserializeOwned>(row: &Row) -> T {
     codec::decode(&row.value.bytes).expect("a row of our own")
 }
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn a_new_run_of_entries_replaces_the_log_from_its_first_entry_on() {
+    fn new_run_overwrites_log_tail() {
         let conflicting = RowOp::DeleteRange {
             from: key(REGION, 7),
             to: key(REGION.next(), 0),
@@ -242,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_snapshot_the_log_is_empty() {
+    fn snapshot_clears_log() {
         let truncated = LogPosition {
             index: LogIndex::new(20),
             term: Term::new(2),
@@ -266,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn a_write_that_puts_and_then_deletes_a_row_does_not_change_it() {
+    fn put_then_delete_cancels_out() {
         let cf = types::store::ColumnFamily::Default;
         let data = |key: &'static str| RowKey::Data {
             cf,
@@ -296,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn a_compaction_does_not_delete_the_end_of_the_log() {
+    fn compaction_keeps_log_tail() {
         let compaction = RowOp::DeleteRange {
             from: key(REGION, 0),
             to: key(REGION, 6),

@@ -1,19 +1,21 @@
-//! A client of the cluster: it finds the leader and sends its operations.
+//! A cluster client, which locates leaders and sends operations to them.
 //!
-//! * Each attempt to send an operation has a new [`RequestId`]. Only one attempt is open at a time.
-//! * A [`ReplyError`] means that the attempt had no effect, except `Undetermined` and
-//!   `SessionAhead`. The client then tries the leader that the error names, or after a pause the
-//!   next store. Errors of the command itself are final.
-//! * Without an answer until the deadline, the result is unknown. The client does not repeat the
-//!   operation, because it could take effect twice. A late answer still settles it.
-//! * The client asks all stores for the leader ([`search`]) before it trusts a store that was
-//!   silent for long, and whenever its cached route keeps failing.
-//! * With sessions (`Settings::sessions`) operations are numbered, and only one is open at a time.
-//!   The client repeats it until it is answered, like the clerk of MIT 6.824, and it takes effect
-//!   once. After the deadline the next operation begins. Stores refuse the old one once they have
-//!   applied a later one.
-//! * If the time is up and no attempt can take effect any more, the operation ends as *never sent*.
-//! * A scan reads one region after the other, each at its own time, as in TiKV's raw scans.
+//! * Each attempt at an operation gets a new [`RequestId`]. Only one attempt is in flight at a
+//!   time.
+//! * Any [`ReplyError`] other than `Undetermined` or `SessionAhead` means that the attempt had no
+//!   effect. The client retries at the hinted leader, or backs off and tries the next store. Errors
+//!   caused by the command itself are final.
+//! * If no reply arrives by the deadline, the result is unknown. The client does not retry, because
+//!   the operation could take effect twice. A late reply still resolves it.
+//! * The client probes all stores for the leader ([`search`]) before using a store that has not
+//!   responded recently, and whenever its cached route keeps failing.
+//! * With sessions (`Settings::sessions`), operations are numbered and run one at a time. Like the
+//!   MIT 6.824 clerk, the client retries until it gets a reply, and the operation takes effect
+//!   once. After the deadline, the next operation may start. Stores reject the old operation once
+//!   they have applied a later one.
+//! * If the deadline passes and no attempt can still take effect, the operation ends as *never
+//!   sent*.
+//! * A scan reads regions sequentially, each at a different time, like a TiKV raw scan.
 
 mod refusal;
 mod routes;
@@ -48,14 +50,13 @@ use crate::{
     workload::{History, HistoryEvent, OperationGenerator},
 };
 
-/// The pause before each further attempt grows by this much, in milliseconds.
+/// The linear backoff increment between attempts, in milliseconds.
 const PAUSE_STEP_MS: u64 = 20;
-/// The longest pause before another attempt, in milliseconds.
+/// The maximum backoff between attempts, in milliseconds.
 const PAUSE_MAX_MS: u64 = 200;
-/// After this many refusals, the client stops following hints and searches for the leader.
+/// The number of rejections after which the client stops following hints and probes for the leader.
 const REFUSALS_PER_SEARCH: u32 = 6;
-/// How long a scan tries to read one more region, in milliseconds (TinyKV: the timeout of a
-/// request).
+/// How long a scan retries each additional region, in milliseconds (TinyKV's request timeout).
 const SCAN_REGION_TIMEOUT_MS: u64 = 5_000;
 
 /// The parts of the conductor that a client uses.
@@ -68,15 +69,15 @@ pub(crate) struct ClientContext<'a> {
     pub(crate) queue: &'a mut Queue,
     pub(crate) rng: &'a mut Rng,
     pub(crate) history: &'a mut History,
-    /// Set when an open operation ends: the store that got its last attempt, if there was one.
+    /// Set when an open operation ends, to the store that received its last attempt, if any.
     pub(crate) ended: Option<Option<StoreId>>,
     /// The latency of an operation that was just acknowledged. Set only for the user's workload.
     pub(crate) latency_us: Option<u64>,
 }
 
 impl ClientContext<'_> {
-    /// A number that no earlier segment has used. The client counts `nth` from 1 in each segment,
-    /// because its last count may not be saved when the tab crashes.
+    /// Returns a number that is unique across segments. `nth` restarts at 1 in each segment,
+    /// because the previous counter may not have been saved if the tab crashed.
     fn unique_number(&self, nth: u64) -> u64 {
         (u64::from(self.segment) << 32) | nth
     }
@@ -86,20 +87,20 @@ impl ClientContext<'_> {
 pub(crate) struct Client {
     id: ClientId,
     routes: Routes,
-    /// When each store answered last. A store is missing if it refused the connection or did not
-    /// answer before the deadline, until it answers again.
+    /// When each store last replied. A store is removed when it refuses a connection or times out,
+    /// and added back on its next reply.
     answered_at: SortedMap<StoreId, VirtualTime>,
     requests: u64,
     last_operation: u64,
-    /// The saved number of the last operation of earlier segments. The real one may be higher.
+    /// The last saved operation number from earlier segments. The actual number may have been
+    /// higher.
     earlier_operations: u64,
     operations: SortedMap<OperationId, Operation>,
-    /// Attempts without an answer, also those of operations that the client has given up.
+    /// Unanswered attempts, including those of abandoned operations.
     pub(crate) unanswered: SortedMap<RequestId, OperationId>,
-    /// Chooses the operations. Absent if a user or a test does it.
+    /// Generates operations automatically. `None` if a user or a test submits them.
     generator: Option<OperationGenerator>,
-    /// Whether its operations are added to the history for a checker. This does not influence the
-    /// run.
+    /// Whether operations are added to the history for checking. This does not affect the run.
     #[serde(skip)]
     is_recorded: bool,
 }
@@ -107,7 +108,7 @@ pub(crate) struct Client {
 #[derive(Debug, Clone, Serialize)]
 struct Operation {
     frame: OperationFrame,
-    /// The region of the last attempt, and the epoch that the client knew.
+    /// The target region of the last attempt, and its cached epoch.
     region: RegionId,
     epoch: RegionEpoch,
     /// The end key of that region.
@@ -115,14 +116,14 @@ struct Operation {
     scan: Option<Scan>,
     search: LeaderSearch,
     in_flight: Option<RequestId>,
-    /// Whether a store replied that it does not know if an attempt takes effect.
+    /// Whether a store reported the outcome of an attempt as undetermined.
     is_undetermined: bool,
-    /// Whether its deadline has passed while it stays open.
+    /// Whether the operation is still open past its deadline.
     is_overdue: bool,
     deadline: Option<Key>,
     retry: Option<Key>,
     refusals: u32,
-    /// The refusals that do not count toward the next leader search.
+    /// The number of rejections that do not count toward the next leader search.
     refusals_at_search: u32,
 }
 
@@ -146,15 +147,14 @@ impl Operation {
     }
 }
 
-/// A scan that continues after its first region.
+/// The state of a scan that spans multiple regions.
 #[derive(Debug, Clone, Serialize)]
 struct Scan {
-    /// The pairs of the earlier regions.
+    /// The pairs read from earlier regions.
     found: Vec<(Bytes, Bytes)>,
-    /// The part that is not read yet.
+    /// The command for the remaining range.
     rest: Command,
-    /// Until this time, the client retries the current region after a timeout. A repeated read does
-    /// no harm.
+    /// The time until which timeouts on the current region are retried. Reads are safe to repeat.
     until: VirtualTime,
 }
 
@@ -163,19 +163,18 @@ impl Operation {
         self.frame.state == OperationState::Open
     }
 
-    /// The pause before the next attempt, in milliseconds.
+    /// The backoff before the next attempt, in milliseconds.
     fn pause_ms(&self) -> u64 {
         (PAUSE_STEP_MS * u64::from(self.refusals)).min(PAUSE_MAX_MS)
     }
 
-    /// The command of the next attempt. For a scan, it is the part that is not read yet.
+    /// The command for the next attempt. For a scan, it covers only the remaining range.
     fn command(&self) -> &Command {
         let scan = self.scan.as_ref();
         scan.map_or(&self.frame.command, |scan| &scan.rest)
     }
 
-    /// Returns the whole result. Returns `None` if this is one part of a scan and the next region
-    /// must be read, too.
+    /// Returns the complete result, or `None` if a scan must continue in the next region.
     fn add_result(&mut self, result: CommandResult, now: VirtualTime) -> Option<CommandResult> {
         let CommandResult::Scan { pairs } = result else {
             return Some(result);
@@ -197,7 +196,7 @@ impl Operation {
 }
 
 impl Client {
-    /// Creates a client that knows only `region`.
+    /// Creates a client whose route cache contains only `region`.
     pub(crate) fn new(id: ClientId, region: Region, generator: Option<OperationGenerator>) -> Self {
         Self::with_routes(id, Routes::of(region), generator)
     }
@@ -222,7 +221,7 @@ impl Client {
         Self::with_routes(id, self.routes.clone(), Some(generator))
     }
 
-    /// If this client belongs to the user's workload, it starts no more operations.
+    /// Stops generating operations if this client belongs to the user's workload.
     pub(crate) fn stop_workload(&mut self) {
         if let Some(generator) = self.generator.as_mut().filter(|it| it.is_user_workload()) {
             generator.stop();
@@ -235,13 +234,13 @@ impl Client {
         generator.is_some_and(OperationGenerator::is_user_workload) && self.first_open().is_none()
     }
 
-    /// Adds its operations to the history from now on. Clients of a workload always do so.
+    /// Starts recording this client's operations in the history. Workload clients always record.
     pub(crate) fn record(&mut self) {
         self.is_recorded = true;
     }
 
-    /// Takes over the operations of an earlier segment. All messages of that segment are lost. So
-    /// open operations never get an answer, and their result is unknown.
+    /// Restores the operations of an earlier segment. That segment's messages are lost, so any open
+    /// operation is marked as having an unknown result.
     pub(crate) fn restore(
         &mut self,
         operations: Vec<OperationFrame>,
@@ -267,20 +266,20 @@ impl Client {
         self.operations.values().map(|operation| &operation.frame)
     }
 
-    /// Lets the client send an operation to any store, not only to the store in `via`.
+    /// Allows an operation to be sent to any store instead of only the one in `via`.
     pub(crate) fn allow_any_store(&mut self, operation: OperationId) {
         if let Some(operation) = self.operations.get_mut(&operation) {
             operation.frame.via = None;
         }
     }
 
-    /// The state of an operation. Absent if the client has forgotten it.
+    /// Returns the state of an operation, or `None` if it is no longer tracked.
     pub(crate) fn operation_state(&self, operation: OperationId) -> Option<&OperationState> {
         Some(&self.operations.get(&operation)?.frame.state)
     }
 
-    /// Starts an operation and sends it. In a session, it waits until the earlier operation ends.
-    /// An earlier operation whose deadline has passed ends now.
+    /// Starts an operation. In a session, it is queued until the previous operation ends; a
+    /// previous operation that is past its deadline is ended immediately.
     pub(crate) fn submit(
         &mut self,
         command: Command,
@@ -346,8 +345,8 @@ impl Client {
             region: known.region.id,
             epoch: known.region.epoch,
             command: operation.command().clone(),
-            // Stores refuse numbers that are not higher than the last one. The saved number may be
-            // too low. So each segment counts from 1 again and has its own range.
+            // Stores require increasing sequence numbers, but the saved number may be too low. Each
+            // segment therefore counts from 1 within its own range.
             session: has_session(ctx)
                 .then(|| ctx.unique_number(id.get() - self.earlier_operations)),
         };
@@ -363,8 +362,8 @@ impl Client {
         }
         operation.in_flight = Some(request.id);
         if matches!(request.command, Command::Scan { .. }) {
-            // An earlier attempt may have read a region with another end key. Its answer would not
-            // fit the part that is read now.
+            // An earlier attempt may have targeted a region with a different end key, so its reply
+            // would not match the range being read now.
             self.unanswered.retain(|_, operation| *operation != id);
         }
         self.unanswered.insert(request.id, id);
@@ -374,7 +373,7 @@ impl Client {
         ctx.queue.push(due, Event::Request { store, request });
     }
 
-    /// Takes a reply from a store.
+    /// Handles a reply from a store.
     pub(crate) fn reply(&mut self, from: StoreId, reply: Reply, ctx: &mut ClientContext<'_>) {
         self.answered_at.insert(from, ctx.now);
         let Some(id) = self.take_attempt(reply.id) else {
@@ -406,8 +405,8 @@ impl Client {
         }
     }
 
-    /// Reads the next region of a scan, with a new deadline. Does nothing if the client has given
-    /// the scan up.
+    /// Reads the next region of a scan with a fresh deadline. Does nothing if the scan was
+    /// abandoned.
     fn continue_scan(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
@@ -423,7 +422,7 @@ impl Client {
         self.send_with_deadline(id, ctx);
     }
 
-    /// A request reached `store`, but its process does not run.
+    /// Handles a request that reached `store` while its process was down.
     pub(crate) fn connection_refused(
         &mut self,
         store: StoreId,
@@ -462,8 +461,8 @@ impl Client {
                 self.routes.on_epoch_not_match(region, from, current);
             }
             ReplyError::ServerIsBusy { .. } => {}
-            // Only the leader that proposed the command returns these errors, so it probably still
-            // leads.
+            // Only the leader that proposed the command returns these errors, so it is probably
+            // still the leader.
             ReplyError::ValueTooLong { .. } | ReplyError::SessionAhead { .. } => {
                 self.routes.set_leader(region, from);
             }
@@ -481,7 +480,7 @@ impl Client {
         }
     }
 
-    /// Schedules the next attempt in `ms` milliseconds. This replaces an earlier schedule.
+    /// Schedules the next attempt in `ms` milliseconds, replacing any scheduled retry.
     fn send_after(&mut self, id: OperationId, ms: u64, ctx: &mut ClientContext<'_>) {
         let (client, operation) = (self.id, id);
         let event = Event::Retry { client, operation };
@@ -493,7 +492,7 @@ impl Client {
         }
     }
 
-    /// The pause before another attempt is over.
+    /// Retries an operation when its backoff expires.
     pub(crate) fn retry(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
@@ -507,8 +506,7 @@ impl Client {
         }
     }
 
-    /// The deadline of an operation has passed. A scan or a session may continue. Otherwise the
-    /// operation ends.
+    /// Handles an operation's deadline. Scans and session operations may continue; others end.
     pub(crate) fn deadline(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
@@ -526,7 +524,7 @@ impl Client {
         let may_take_effect = is_undetermined || self.unanswered.values().any(|open| *open == id);
         let mut later = self.operations.range((Excluded(id), Unbounded));
         let next_waits = has_session(ctx) && later.any(|(_, operation)| operation.is_open());
-        // While the client searches the leader, no store has refused the operation.
+        // During a leader search, no store has rejected the operation yet.
         let is_undecided = may_take_effect || is_searching;
         if (is_scanning || has_session(ctx) && is_undecided) && !next_waits {
             if let Some(operation) = self.operations.get_mut(&id) {
@@ -541,21 +539,20 @@ impl Client {
         } else if may_take_effect {
             self.settle(id, OperationState::Unknown { since: ctx.now }, ctx);
         } else {
-            // The cached route led nowhere, so the next operation begins with a search.
+            // The cached route failed, so make the next operation start with a leader search.
             self.answered_at.clear();
             self.settle(id, OperationState::NeverSent { at: ctx.now }, ctx);
         }
     }
 
-    /// Sends an operation with a new deadline. This may be the first attempt, the next part of a
-    /// scan, or a repetition in a session. In a session, only the first copy to arrive takes
-    /// effect.
+    /// Sends an operation with a fresh deadline: a first attempt, the next part of a scan, or a
+    /// session retry. In a session, only the first copy to arrive takes effect.
     fn send_with_deadline(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         self.reset_deadline(id, ctx);
         self.send(id, ctx);
     }
 
-    /// Replaces the deadline by one that is a whole timeout from now.
+    /// Resets the deadline to one full timeout from now.
     fn reset_deadline(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let due = after_ms(ctx.now, ctx.settings.client_timeout_ms);
         let (client, operation) = (self.id, id);
@@ -567,8 +564,8 @@ impl Client {
         }
     }
 
-    /// The client knows no region for the key. It asks the scheduler and tries again after a pause.
-    /// If there is no scheduler, or half of the timeout has passed, it asks the stores, too.
+    /// Handles a key with no cached route by querying the scheduler and retrying after a delay.
+    /// Also probes the stores if there is no scheduler or half of the timeout has elapsed.
     fn wait_for_route(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get(&id) else {
             return;
@@ -600,13 +597,14 @@ impl Client {
         ctx.queue.push(due, Event::FindRoute { request });
     }
 
-    /// Takes the scheduler's answer. Sends the operations that wait for it at once.
+    /// Handles the scheduler's route reply and immediately sends the operations that were waiting
+    /// for it.
     pub(crate) fn routed(&mut self, reply: RouteReply, ctx: &mut ClientContext<'_>) {
         let Some(route) = reply.route else {
             return;
         };
         let (region, start) = (route.region.id, route.region.start.clone());
-        // If the region is outdated, its leader is, too.
+        // If the region is stale, so is its leader.
         let is_news = self.routes.learn(route.region);
         let leader = route.leader.map(|leader| leader.store);
         let leader = leader.filter(|_| is_news);
@@ -636,8 +634,8 @@ impl Client {
         }
     }
 
-    /// Sets the result of an operation. An unknown result may change later. A session then sends
-    /// its next operation.
+    /// Sets an operation's result; an unknown result may still be resolved later. A session then
+    /// sends its next operation.
     fn settle(&mut self, id: OperationId, state: OperationState, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
@@ -676,7 +674,7 @@ impl Client {
         self.forget_old();
     }
 
-    /// Draws the time of the next operation, if the client belongs to a workload.
+    /// Schedules the next operation after a random delay, if the client belongs to a workload.
     pub(crate) fn schedule_next_operation(&mut self, ctx: &mut ClientContext<'_>) {
         if let Some(generator) = &mut self.generator {
             let due = after_ms(ctx.now, generator.draw_pause());
@@ -684,7 +682,7 @@ impl Client {
         }
     }
 
-    /// Starts the next operation of a workload's client.
+    /// Starts a workload client's next operation.
     pub(crate) fn start_next_operation(&mut self, event: EventId, ctx: &mut ClientContext<'_>) {
         let generator = self.generator.as_mut();
         let Some(generator) = generator.filter(|generator| !generator.is_done(ctx.now)) else {
@@ -708,7 +706,7 @@ impl Client {
         self.submit(command, None, ctx);
     }
 
-    /// Drops settled operations, but keeps the newest [`OPERATIONS_SHOWN`] and all open ones.
+    /// Drops old finished operations, keeping the newest [`OPERATIONS_SHOWN`] and all open ones.
     fn forget_old(&mut self) {
         if self.operations.len() <= OPERATIONS_SHOWN {
             return;
@@ -726,8 +724,8 @@ impl Client {
     }
 }
 
-/// The part of a scan that is left after a region that ends at `region_end` and returned `found`
-/// pairs. Absent if the scan is complete.
+/// Returns the remainder of a scan after a region that ends at `region_end` returned `found` pairs,
+/// or `None` if the scan is complete.
 fn rest_of_scan(scan: &Command, region_end: &Bytes, found: u32) -> Option<Command> {
     let Command::Scan { cf, end, limit, .. } = scan else {
         return None;

@@ -1,8 +1,8 @@
-//! The event loop in virtual time.
+//! The virtual-time event loop.
 //!
-//! The conductor decides what happens next, but never does it itself. Its host carries out what
-//! [`Conductor::next`] returns, and reports answers, disk writes and processes. The same calls in
-//! the same order give the same run, on every host.
+//! The conductor decides what happens next but performs no I/O. Its host executes the steps
+//! returned by [`Conductor::next`] and reports store outputs, completed disk writes and process
+//! exits. The same sequence of calls produces the same run on every host.
 
 mod actions;
 mod admin;
@@ -56,20 +56,20 @@ use manual_clients::ClientLoss;
 pub(crate) use planned_crash::PlannedCrash;
 pub use planned_crash::has_voted;
 
-/// The client of the page. The clients of a workload have the next ids.
+/// The client controlled from the UI. Workload clients use the subsequent IDs.
 pub const PAGE_CLIENT: ClientId = ClientId::new(1);
 
-/// A new cluster.
+/// The configuration of a new cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClusterConfig {
-    /// Must be valid.
+    /// The cluster settings, which must be valid.
     pub settings: Settings,
-    /// Clients that run by themselves, besides the page's.
+    /// Automatic clients that run alongside the UI client.
     pub workload: Option<WorkloadPlan>,
 }
 
-/// The conductor of one cluster. [`Conductor::state_hash`] covers its serialised form. So all
-/// fields that influence the run are serialised, and the others are skipped.
+/// Drives one cluster. [`Conductor::state_hash`] covers its serialized form, so every field that
+/// affects the run is serialized and all others are skipped.
 #[derive(Debug, Clone, Serialize)]
 pub struct Conductor {
     settings: Settings,
@@ -82,17 +82,17 @@ pub struct Conductor {
     queue: Queue,
     network: Network,
     slots: SortedMap<StoreId, Slot>,
-    /// The id of the next new store.
+    /// The ID for the next store to be added.
     next_store: StoreId,
     /// Unused if the cluster has a scheduler.
     ids: IdAllocator,
     clients: SortedMap<ClientId, Client>,
-    /// Lost requests and replies. Present only if a test drives the clients.
+    /// Simulated loss of client requests and replies. Set only when a test drives the clients.
     #[serde(skip_serializing_if = "Option::is_none")]
     client_loss: Option<ClientLoss>,
     round: Option<OpenRound>,
-    /// Writes that are really durable, although their modelled time has not come yet. The run must
-    /// not depend on how fast the host is, so this is not part of the state.
+    /// Writes that the host has completed ahead of their simulated completion time. Excluded from
+    /// the state, because the run must not depend on the host's speed.
     #[serde(skip)]
     really_durable: SortedSet<(StoreId, Cycle)>,
     #[serde(skip)]
@@ -115,19 +115,19 @@ pub struct Conductor {
     spare: BufferPool,
 }
 
-/// A round that waits for answers, by store.
+/// A round that is waiting for store outputs.
 #[derive(Debug, Clone, Default, Serialize)]
 struct OpenRound {
     owed: SortedMap<StoreId, OwedAnswer>,
 }
 
-/// The answer of a store in an open round.
+/// The output expected from one store in an open round.
 #[derive(Debug, Clone, Serialize)]
 struct OwedAnswer {
     incarnation: Incarnation,
-    /// The ids of the answer's messages are derived from this event.
+    /// The event from which the output's message IDs are derived.
     event: EventId,
-    /// Absent until the store answers.
+    /// `None` until the store responds.
     output: Option<Box<Output>>,
 }
 
@@ -136,19 +136,19 @@ impl Conductor {
     ///
     /// # Panics
     ///
-    /// If the settings or the workload are invalid.
+    /// Panics if the settings or the workload are invalid.
     #[must_use]
     pub fn create(config: ClusterConfig) -> Self {
         Self::resume(SavedCluster::fresh(config.settings, config.workload))
     }
 
-    /// Continues a saved cluster in its next segment, with the same clock, partition, crashed
-    /// stores, settings and operations. Save it again before you run it, because the numbers of the
-    /// segment and of the stores' incarnations have changed.
+    /// Resumes a saved cluster in its next segment, with the same clock, partition, crashed stores,
+    /// settings and operations. Save the cluster again before running it, because the segment
+    /// number and store incarnations have changed.
     ///
     /// # Panics
     ///
-    /// If `saved` is invalid. A decoded one is always valid.
+    /// Panics if `saved` is invalid. A successfully decoded value is always valid.
     #[must_use]
     pub fn resume(saved: SavedCluster) -> Self {
         if let Err(error) = saved.check() {
@@ -218,7 +218,7 @@ impl Conductor {
         }
     }
 
-    /// Starts a new process of `store`. It is ready at `due`.
+    /// Starts a new process for `store`, scheduled to boot at `due`.
     fn start_at(&mut self, store: StoreId, due: VirtualTime) {
         let boot = self.queue.push(due, Event::Boot { store });
         let slot = self.slots.get_mut(&store).expect("a store has a slot");
@@ -247,26 +247,28 @@ impl Conductor {
             let (seed, segment) = (self.settings.seed, self.event.segment);
             let generator = OperationGenerator::new(plan, keys.clone(), seed, segment, id);
             let mut client = Client::new(id, self.region.clone(), Some(generator));
-            // The ids of operations must be unique, but those of these clients are not saved. So
-            // each segment has its own range.
+            // Operation IDs must be unique, but workload clients' IDs are not saved, so each
+            // segment gets its own range.
             client.restore(Vec::new(), u64::from(segment - 1) << 32, self.now);
             self.clients.insert(id, client);
             self.with_client(id, Client::schedule_next_operation);
         }
     }
 
-    /// The first effects: which stores to load. The clock does not start before they are loaded.
+    /// Returns the initial effects, which load the stores. The clock does not start until they are
+    /// loaded.
     pub fn begin(&mut self) -> Vec<HostEffect> {
         self.take_effects()
     }
 
-    /// The effects that the host must carry out at once. Call this after every other call.
+    /// Takes the effects that the host must execute immediately. Call this after every other
+    /// method.
     pub fn take_effects(&mut self) -> Vec<HostEffect> {
         std::mem::take(&mut self.effects)
     }
 
-    /// The state that [`Conductor::resume`] needs. It is small. Save it after every action, and a
-    /// few times a second, so that little virtual time is lost.
+    /// Returns the state that [`Conductor::resume`] needs. It is small, so save it after every
+    /// action and a few times per second to minimize lost virtual time.
     #[must_use]
     pub fn saved(&self) -> SavedCluster {
         let store = |slot: &Slot| SavedStore {
@@ -303,12 +305,12 @@ impl Conductor {
         }
     }
 
-    /// An empty answer with the allocations of an earlier one.
+    /// Returns an empty output buffer, reusing a pooled allocation if possible.
     pub fn take_spare(&mut self) -> Box<Output> {
         self.spare.output()
     }
 
-    /// Returns a closed round, so that its allocations are used again.
+    /// Returns a closed round's buffers to the pool.
     pub fn reuse(&mut self, round: Round) {
         self.spare.keep_round(round);
     }
@@ -318,7 +320,7 @@ impl Conductor {
         self.now
     }
 
-    /// The last event.
+    /// The ID of the last processed event.
     #[must_use]
     pub const fn event(&self) -> EventId {
         self.event
@@ -333,13 +335,13 @@ impl Conductor {
         }
     }
 
-    /// The hash of the run: over all events and all answers, except their facts.
+    /// A hash of all events and store outputs so far, excluding facts.
     #[must_use]
     pub const fn run_hash(&self) -> u64 {
         self.run_hash
     }
 
-    /// The hash of everything that influences the run, except the stores themselves.
+    /// A hash of all state that affects the run, excluding the stores themselves.
     #[must_use]
     pub fn state_hash(&self) -> u64 {
         codec::hash_of(self)
@@ -356,7 +358,7 @@ impl Conductor {
         &self.region
     }
 
-    /// The running stores, except late ones. A replay reaches the same state in each of them.
+    /// The running stores, excluding late ones. A replay reaches the same state in each of them.
     #[must_use]
     pub fn running(&self) -> Vec<(StoreId, Incarnation)> {
         let running = |slot: &&Slot| slot.life == SlotLife::Up && slot.late.is_none();
@@ -364,9 +366,9 @@ impl Conductor {
         slots.map(|slot| (slot.id, slot.incarnation)).collect()
     }
 
-    /// Adds the operations of the page's client to the history from now on. Otherwise the history
-    /// cannot be judged, because it lacks these writes. Call [`Conductor::take_history`] often, or
-    /// it grows to its limit.
+    /// Starts recording the UI client's operations in the history, which cannot be checked without
+    /// that client's writes. Call [`Conductor::take_history`] regularly to keep the history below
+    /// its size limit.
     pub fn record_page_client(&mut self) {
         let Some(page) = self.clients.get_mut(&PAGE_CLIENT) else {
             return;
@@ -392,25 +394,25 @@ impl Conductor {
         }
     }
 
-    /// Counts of messages in this segment.
+    /// Network statistics for this segment.
     #[must_use]
     pub const fn network_counts(&self) -> NetworkCounts {
         self.network.counts
     }
 
-    /// The history of the workload's clients since the last call. See also
+    /// Takes the workload clients' history since the last call. See also
     /// [`Conductor::record_page_client`].
     pub fn take_history(&mut self) -> History {
         std::mem::take(&mut self.history)
     }
 
-    /// Watches for an event from now on. This does not influence the run. The driver calls
+    /// Sets the event to watch for. This does not affect the run. The driver should call
     /// [`Conductor::take_reached`] after each round.
     pub fn run_until(&mut self, until: Option<Until>) {
         self.projection.run_until(until);
     }
 
-    /// Whether the event of [`Conductor::run_until`] has happened since the last call.
+    /// Whether the event set by [`Conductor::run_until`] has occurred since the last call.
     pub fn take_reached(&mut self) -> bool {
         self.projection.take_reached()
     }
@@ -421,8 +423,8 @@ impl Conductor {
         self.counter.fault_counts
     }
 
-    /// The recorded bytes since the last call. They are empty while a round is open. All chunks of
-    /// all segments, in order, are the recording.
+    /// Takes the bytes recorded since the last call, or nothing while a round is open.
+    /// Concatenating the chunks of all segments yields the recording.
     pub fn take_chunk(&mut self) -> Vec<u8> {
         let checkpoint = Checkpoint {
             seq: self.event.seq,
@@ -435,14 +437,14 @@ impl Conductor {
         }
     }
 
-    /// Checks the invariants in this segment. Call it before anything else. It does not influence
-    /// the run.
+    /// Enables invariant checking for this segment. Call this before any other method. It does not
+    /// affect the run.
     pub fn watch(&mut self) {
         let is_fresh = self.event.segment == 1;
         self.invariant_monitor = Some(InvariantMonitor::new(is_fresh.then_some(&self.region)));
     }
 
-    /// The first violation of an invariant since [`Conductor::watch`]. Nothing is checked after it.
+    /// The first invariant violation since [`Conductor::watch`]. Checking stops after a violation.
     #[must_use]
     pub fn violation(&self) -> Option<&Violation> {
         self.invariant_monitor
@@ -450,7 +452,7 @@ impl Conductor {
             .and_then(InvariantMonitor::violation)
     }
 
-    /// Counts of what was checked since [`Conductor::watch`].
+    /// Statistics on the checks performed since [`Conductor::watch`].
     #[must_use]
     pub fn watched(&self) -> Counts {
         self.invariant_monitor
@@ -466,18 +468,19 @@ impl Conductor {
         }
     }
 
-    /// Ends the recording. Otherwise it uses more and more memory until [`Conductor::take_chunk`].
+    /// Stops recording. While recording, memory use grows until [`Conductor::take_chunk`] is
+    /// called.
     pub fn stop_recording(&mut self) {
         self.recorder = None;
     }
 
-    /// For a replay: the hashes of all answers since the last call.
+    /// Takes the hashes of all store outputs since the last call. Used by replay.
     pub(crate) fn take_answers(&mut self) -> Vec<AnswerHash> {
         let recorder = self.recorder.as_mut();
         recorder.map(Recorder::take_answers).unwrap_or_default()
     }
 
-    /// For a replay: advances the clock to the recorded time `now`.
+    /// Advances the clock to the recorded time `now`. Used by replay.
     pub(crate) fn advance_to(&mut self, now: VirtualTime) {
         self.now = self.now.max(now);
     }
@@ -527,7 +530,8 @@ impl Conductor {
         self.slots.get(&store).is_some_and(|slot| slot.is_full)
     }
 
-    /// All stores. For one whose disk the host has yet to load: whether the whole image is needed.
+    /// Lists every store. The value is `Some` if its disk has yet to be loaded, and indicates
+    /// whether the full image is needed.
     pub(crate) fn pending_loads(&self) -> Vec<(StoreId, Option<bool>)> {
         let pending = |slot: &Slot| {
             let is_pending = matches!(

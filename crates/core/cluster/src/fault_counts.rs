@@ -1,5 +1,5 @@
-//! Counts the faults that made a difference. The cluster never reads these numbers, and no hash
-//! covers them.
+//! Counts the injected faults that had an effect. The counts never affect the run and are excluded
+//! from all hashes.
 
 use types::{
     disk::{DiskWrite, RowKey, RowOp, Table},
@@ -18,39 +18,39 @@ use crate::{
     queue::MessageName,
 };
 
-/// How often faults changed what the network and the disks did.
+/// How often each kind of fault affected the run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct FaultCounts {
-    /// Messages that were lost at a partition.
+    /// Messages dropped by a partition.
     pub cut: u64,
-    /// Messages that were lost because their link was blocked.
+    /// Messages dropped by a blocked link.
     pub blocked: u64,
-    /// Duplicates that arrived.
+    /// Duplicate messages that were delivered.
     pub doubled: u64,
-    /// Messages that arrived after a later one of the same link and lane.
+    /// Messages delivered after a later message on the same link and lane.
     pub overtaken: u64,
     /// Messages that took longer than the initial settings allow.
     pub slow: u64,
     /// Writes of entries, votes or snapshots that took longer than the initial settings allow.
     pub slow_writes: u64,
-    /// Events for a store that was paused.
+    /// Inputs queued for a paused store.
     pub paused: u64,
-    /// Timers that were set by a clock with the wrong speed.
+    /// Timers set on a drifting clock.
     pub drifted: u64,
     /// Messages to or from the scheduler that were lost on a blocked link.
     pub scheduler_unreached: u64,
     /// Messages to a scheduler that was down.
     pub scheduler_missed: u64,
-    /// Operations of sessions that reached a store for the second time.
+    /// Session operations that reached a store more than once.
     pub session_repeats: u64,
 }
 
 #[derive(Debug, Clone)]
 pub(crate) struct Counter {
     usual: Settings,
-    /// The last sent message among those that arrived, for each link and lane.
+    /// The most recently sent message that has been delivered, per link and lane.
     newest: SortedMap<(StoreId, StoreId, (bool, bool)), MadeBy>,
-    /// Messages that the user changed or duplicated. Their delay is no fault of the network.
+    /// Messages that the user changed or duplicated. Their delays do not count as network faults.
     by_hand: SortedSet<MessageName>,
     /// The newest operation of each session that reached a store.
     sessions: SortedMap<ClientId, u64>,
@@ -58,7 +58,7 @@ pub(crate) struct Counter {
 }
 
 impl Counter {
-    /// `usual` are the settings of a run without faults.
+    /// Creates a counter. `usual` holds the fault-free settings used as the baseline.
     pub(crate) fn new(usual: Settings) -> Self {
         Self {
             usual,
@@ -126,7 +126,7 @@ impl Counter {
     }
 }
 
-/// Whether a write holds entries, a vote or a snapshot. Other peers may rely on these.
+/// Whether a write contains entries, a vote or a snapshot, which other peers may rely on.
 #[must_use]
 pub(crate) fn holds_raft_state(write: &DiskWrite) -> bool {
     let of_raft = |op: &RowOp| match op {
@@ -196,13 +196,13 @@ mod tests {
     }
 
     #[test]
-    fn only_writes_with_entries_a_vote_or_a_snapshot_count_as_slow() {
+    fn only_entries_votes_and_snapshots_are_raft_state() {
         let of_region = |make: fn(RegionId) -> RowKey| put(make(REGION));
         let applied = || of_region(|region| RowKey::ApplyState { region });
         let entries = write(vec![put(log_from(REGION))]);
         let vote = write(vec![of_region(|region| RowKey::RaftState { region })]);
         assert!(holds_raft_state(&entries) && holds_raft_state(&vote));
-        // Both can be restored from the log.
+        // Both rows can be rebuilt from the log.
         assert!(!holds_raft_state(&write(vec![
             applied(),
             put(RowKey::LastCycle)

@@ -1,4 +1,4 @@
-//! What a host sees of its stores. Checkers and tests read it.
+//! Store events observed by a host, for use by checkers and tests.
 
 use invariants::{DataChange, DiskChange};
 use types::{
@@ -11,7 +11,7 @@ use types::{
     view::Fact,
 };
 
-/// An event of a store, as the host sees it.
+/// A store event, with the time at which the host observed it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Observed {
     pub store: StoreId,
@@ -25,20 +25,20 @@ pub struct Observed {
 pub enum HostEvent {
     /// The store reported a fact.
     Fact(Fact),
-    /// The store sent a message to another one.
+    /// The store sent a message to another store.
     Sent(StoreMessage),
     /// A client's request arrived.
     Asked(Request),
     /// The store replied to a client.
     Answered(Reply),
-    /// The scheduler told a client which region holds a key.
+    /// The scheduler answered a client's route request.
     Routed(RouteReply),
     /// A write became durable. There is one such event for each region that it changed.
     Written(DiskChange),
-    /// The keys that the same write changed.
+    /// The keys changed by the write that just became durable.
     Data(DataChange),
-    /// The store ended itself. [`HostEvent::Down`] follows.
+    /// The store stopped itself. [`HostEvent::Down`] follows.
     Stopped(Stop),
-    /// The process ended.
+    /// The process exited.
     Down,
 }

@@ -1,4 +1,4 @@
-//! Allocates ids in a cluster that has no scheduler.
+//! Allocates region and peer IDs in a cluster that has no scheduler.
 //!
 //! Every cluster has exactly one allocator: its scheduler, or else this one. Leaders send the same
 //! requests to either.
@@ -9,10 +9,10 @@ use types::{
     scheduler::{FromScheduler, ToScheduler},
 };
 
-/// How many ids a reload skips, because the last allocations may not have been saved.
+/// The number of IDs skipped on reload, because the last allocations may not have been saved.
 const SKIPPED_ON_RESUME: u64 = 1_000;
 
-/// The next unused ids.
+/// The next unused region and peer IDs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IdAllocator {
     region: RegionId,
@@ -20,7 +20,7 @@ pub struct IdAllocator {
 }
 
 impl IdAllocator {
-    /// The allocator of a new cluster, whose first region uses peer ids up to `stores`.
+    /// Creates the allocator for a new cluster, whose first region uses peer IDs up to `stores`.
     pub(crate) const fn new(stores: u64) -> Self {
         Self {
             region: RegionId::new(2),
@@ -28,7 +28,7 @@ impl IdAllocator {
         }
     }
 
-    /// The allocator after a reload.
+    /// Returns the allocator to use after a reload.
     pub(crate) const fn resumed(self) -> Self {
         Self {
             region: self.region.plus(SKIPPED_ON_RESUME),
@@ -40,7 +40,7 @@ impl IdAllocator {
         self.region.get().max(self.peer.get())
     }
 
-    /// The response to a request for ids, or `None` for any other message.
+    /// Responds to an ID request. Returns `None` for any other message.
     pub(crate) fn respond(&mut self, message: ToScheduler) -> Option<FromScheduler> {
         match message {
             ToScheduler::AskPeerIds(change) => {

@@ -1,13 +1,13 @@
 //! Checks the invariants while a conductor runs, on every host.
 //!
-//! The monitor sees everything in the order in which the conductor accepts it. So a run and its
-//! replay get the same verdict at the same event.
+//! The monitor observes events in the order in which the conductor accepts them, so a run and its
+//! replay report the same violation at the same event.
 //!
-//! The monitor cannot read the disks. It learns the content of a write from the answer that starts
-//! the write, and its end from the event that reports it. When a crashed store restarts, the cycle
-//! of its disk shows which open writes survived. The monitor trusts the disk, even if no answer
-//! mentioned the write. It does not see single keys, because this would need a copy of all data. So
-//! it does not check invariant M10 (a disk holds no keys outside its regions).
+//! The monitor cannot read the disks. It takes each write's contents from the output that issues
+//! it, and its completion from the corresponding event. When a crashed store restarts, the disk's
+//! last cycle shows which in-flight writes survived. The disk is trusted even if it contains a
+//! write that appeared in no output. Tracking individual keys would require a copy of all data, so
+//! the monitor does not check invariant M10 (a disk holds no keys outside its regions).
 
 use std::collections::VecDeque;
 
@@ -31,20 +31,20 @@ pub(crate) struct InvariantMonitor {
     violation: Option<Box<Violation>>,
 }
 
-/// What the answers of a store say about its disk.
+/// A store's disk state, as inferred from its outputs.
 #[derive(Debug, Clone, Default)]
 struct Disk {
     /// The newest write that the store started, or that its disk held when it was loaded.
     last: Cycle,
     /// Writes that may not be durable yet, and their changes.
     open: VecDeque<(Cycle, Vec<DiskChange>)>,
-    /// Whether the disk has a write that no answer mentioned.
+    /// Whether the disk contains a write that appeared in no output.
     has_unknown_write: bool,
 }
 
 impl InvariantMonitor {
-    /// Creates a monitor. `fresh` is the first region of a new cluster. Without it, the disks are
-    /// not empty, and the stores report their regions when they start.
+    /// Creates a monitor. `fresh` is the first region of a new cluster, or `None` for a resumed
+    /// cluster, whose stores report their regions at startup.
     pub(crate) fn new(fresh: Option<&Region>) -> Self {
         Self {
             checker: fresh.map(new_checker).unwrap_or_default(),
@@ -56,12 +56,12 @@ impl InvariantMonitor {
         self.violation.as_deref()
     }
 
-    /// Counts of what was checked.
+    /// Statistics on the checks performed.
     pub(crate) fn counts(&self) -> Counts {
         self.checker.counts()
     }
 
-    /// The conductor carries out an answer of a store.
+    /// Observes a store's output as the conductor applies it.
     pub(crate) fn answered(&mut self, moment: Moment, store: StoreId, output: &Output) {
         if self.violation.is_some() {
             return;
@@ -86,7 +86,7 @@ impl InvariantMonitor {
         }
     }
 
-    /// A client's request is about to reach a store.
+    /// Observes a client request just before it reaches a store.
     pub(crate) fn asked(&mut self, moment: Moment, store: StoreId, request: &Request) {
         self.observe(moment, store, Observation::Asked(request));
     }
@@ -97,7 +97,7 @@ impl InvariantMonitor {
         disk.open.push_back((write.cycle, changes(write).collect()));
     }
 
-    /// The writes of a store up to `cycle` are durable. The store does not know it yet.
+    /// Observes that a store's writes up to `cycle` are durable, before the store is notified.
     pub(crate) fn durable(&mut self, moment: Moment, store: StoreId, cycle: Cycle) {
         let disk = self.disks.entry(store).or_default();
         let mut done = Vec::new();
@@ -109,17 +109,17 @@ impl InvariantMonitor {
         }
     }
 
-    /// The process of a store ended.
+    /// Observes the exit of a store's process.
     pub(crate) fn ended(&mut self, moment: Moment, store: StoreId) {
         self.observe(moment, store, Observation::Down);
     }
 
-    /// A store is starting. The newest write on its disk is `cycle`.
+    /// Observes a starting store whose disk contains the writes up to `cycle`.
     pub(crate) fn loaded(&mut self, moment: Moment, store: StoreId, cycle: Cycle) {
         self.durable(moment, store, cycle);
         let disk = self.disks.entry(store).or_default();
         disk.open.clear();
-        // The flag stays set if the store crashes again before its first answer.
+        // The flag stays set if the store crashes again before its first output.
         disk.has_unknown_write |= cycle > disk.last;
         disk.last = cycle;
     }

@@ -1,5 +1,5 @@
-//! The in-memory host: stores answer at once, and a write is durable as soon as its answer is
-//! delivered. A run on it therefore depends only on the actions and their positions.
+//! The in-memory host: stores respond immediately, and a write is durable as soon as its output is
+//! delivered. A run on this host therefore depends only on the actions and their positions.
 //!
 //! Simulated clusters in the page and submission checking both use this host, so an honest
 //! submission always replays to the same hash. [`crate::sim`] injects delays and lost writes
@@ -23,13 +23,13 @@ use crate::{
     round::{HostEffect, Next, Round},
 };
 
-/// What a store's process sends to the conductor.
+/// A message from a store's process to the conductor.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Report {
     Loaded {
         /// The last write on the disk.
         cycle: Cycle,
-        /// The content of the disk, if [`HostEffect::Load`] asked for it.
+        /// The disk contents, if [`HostEffect::Load`] requested them.
         image: Option<DiskImage>,
     },
     /// The disk is unusable, and a retry will not help.
@@ -39,7 +39,7 @@ pub enum Report {
 }
 
 impl Report {
-    /// The result of loading a disk with this content.
+    /// Builds the report for loading a disk that contains `image`.
     #[must_use]
     pub fn of_load(image: &DiskImage, wants_image: bool) -> Self {
         rows::last_cycle(image).map_or_else(Self::LoadFailed, |cycle| Self::Loaded {
@@ -51,7 +51,7 @@ impl Report {
 
 /// The stores and disks of one [`Conductor`].
 ///
-/// It can also keep only the disks of stores that run elsewhere: create each disk with
+/// It can also hold just the disks of stores that run elsewhere: create each disk with
 /// [`open_disk`](Self::open_disk) and pass the store's reports to [`deliver`](Self::deliver).
 #[derive(Debug, Clone)]
 pub struct MemoryHost<N: Node> {
@@ -71,7 +71,7 @@ impl<N: Node> MemoryHost<N> {
         }
     }
 
-    /// Takes over the machines and the late answers at the end of a replay.
+    /// Takes over the machines and late outputs at the end of a replay.
     pub(crate) fn take_over(
         setup: N::Setup,
         conductor: &mut Conductor,
@@ -84,7 +84,7 @@ impl<N: Node> MemoryHost<N> {
             let late = late.remove(&store);
             let machine = host.machine(store);
             if let Some(write) = late.as_ref().and_then(|late| late.write.as_ref()) {
-                // Delivering the late answer queues this write again.
+                // Delivering the late output queues this write again.
                 machine.unqueue_write(write.cycle);
             }
             match load {
@@ -98,13 +98,13 @@ impl<N: Node> MemoryHost<N> {
         host
     }
 
-    /// `None` while the store is down.
+    /// Returns the store's node, or `None` while the store is down.
     #[must_use]
     pub fn node(&self, store: StoreId) -> Option<&N> {
         self.machines.get(&store)?.node()
     }
 
-    /// The store's disk. An empty one is created if it has none.
+    /// Returns the store's disk, creating an empty one if needed.
     pub fn open_disk(&mut self, store: StoreId) -> &MemoryDisk {
         self.machine(store).disk()
     }
@@ -136,7 +136,7 @@ impl<N: Node> MemoryHost<N> {
         }
     }
 
-    /// Calls the stores of a round and queues their answers.
+    /// Delivers a round's requests to the stores and queues their outputs.
     pub fn hand_out(&mut self, conductor: &mut Conductor, round: Round) {
         for delivery in &round.deliveries {
             let (store, mut output) = (delivery.store, conductor.take_spare());
@@ -153,8 +153,9 @@ impl<N: Node> MemoryHost<N> {
         self.reports.pop_front()
     }
 
-    /// Passes a report to the conductor, and persists its write if the store's disk is here.
-    /// Returns the reason if the store has stopped. Carry out the conductor's effects afterwards.
+    /// Passes a report to the conductor, and persists its write if this host holds the store's
+    /// disk. Returns the stop reason if the store has stopped. Execute the conductor's effects
+    /// afterward.
     pub fn deliver(
         &mut self,
         conductor: &mut Conductor,
@@ -207,7 +208,7 @@ impl<N: Node> MemoryHost<N> {
 
 /// A blocking driver, for callers without an event loop.
 impl<N: Node> MemoryHost<N> {
-    /// Opens the round that `next` returns. Returns false if there is none.
+    /// Opens the round that `next` returns. Returns `false` if there is none.
     pub fn open_round(
         &mut self,
         conductor: &mut Conductor,
@@ -217,7 +218,7 @@ impl<N: Node> MemoryHost<N> {
             self.settle(conductor);
             match next(conductor) {
                 Next::Round(round) => {
-                    // An event of this round may have ended a store.
+                    // An event in this round may have stopped a store.
                     self.carry_out_all(conductor);
                     self.hand_out(conductor, round);
                     self.settle(conductor);
@@ -247,7 +248,7 @@ impl<N: Node> MemoryHost<N> {
         }
     }
 
-    /// Carries out the conductor's effects and delivers the resulting reports. An open round stays
+    /// Executes the conductor's effects and delivers the resulting reports. An open round stays
     /// open. Call this after each action.
     pub fn settle(&mut self, conductor: &mut Conductor) {
         self.carry_out_all(conductor);
@@ -263,7 +264,7 @@ impl<N: Node> MemoryHost<N> {
     }
 }
 
-/// Makes the conductor stop waiting for an answer, a write or a load.
+/// Makes the conductor stop waiting for a store output, a write or a disk load.
 pub fn report_late(conductor: &mut Conductor, owed: Owed) {
     match owed {
         Owed::Answer { store } => conductor.store_late(store),

@@ -1,11 +1,11 @@
-//! The network between stores. It has settings for each directed link (latency, loss, duplication,
-//! reordering, bandwidth, clogging), partitions, links that are blocked in one direction, and
-//! single messages that the user holds.
+//! The simulated network between stores. It supports per-link settings (latency, loss, duplication,
+//! reordering, bandwidth and clogging), partitions, one-way blocks, and holding individual
+//! messages.
 //!
-//! A link keeps its messages in order, like a TCP connection. Exceptions are reordered messages and
-//! duplicates. Chunks of snapshots have a lane of their own, and short messages do not wait for
-//! long ones. A message goes to a store, also if the store has restarted meanwhile. Messages of
-//! clients have the latency of the settings. No fault affects them, and only tests can lose them.
+//! Like a TCP connection, a link delivers messages in order, except for injected reordering and
+//! duplicates. Snapshot chunks use a separate lane, and short messages do not queue behind long
+//! ones. Messages are delivered even if the receiver has restarted since they were sent. Client
+//! messages use the configured latency and are unaffected by faults; only tests can drop them.
 
 mod link;
 
@@ -36,40 +36,40 @@ type Way = (StoreId, StoreId);
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Network {
     cut: Vec<Vec<StoreId>>,
-    /// Links that lose everything.
+    /// Links that drop every message.
     blocked: SortedSet<Way>,
     /// Links with their own settings.
     plans: SortedMap<Way, LinkPlan>,
     links: SortedMap<Way, Link>,
-    /// Messages that the user holds.
+    /// Messages held by the user.
     held: SortedMap<MessageName, Flight>,
-    /// Statistics. They never influence the run.
+    /// Statistics, which never affect the run.
     #[serde(skip)]
     pub(crate) counts: NetworkCounts,
 }
 
-/// How often the network did something to messages between stores, in this segment.
+/// Statistics on messages between stores in the current segment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct NetworkCounts {
-    /// Lost by the random loss of a link.
+    /// Messages dropped by random loss.
     pub lost_chance: u64,
-    /// Lost because too many messages waited for the link.
+    /// Messages dropped because the link's queue was full.
     pub lost_full: u64,
-    /// Dropped by the user.
+    /// Messages dropped by the user.
     pub lost_hand: u64,
-    /// Messages with a different outcome because their link has its own settings.
+    /// Messages whose outcome was changed by per-link settings.
     pub own_plan: u64,
-    /// Sent on a link whose latencies have a long tail.
+    /// Messages sent on a link with long-tail latency.
     pub long_tail: u64,
-    /// Delayed by the bandwidth of a link.
+    /// Messages delayed by a bandwidth limit.
     pub queued: u64,
-    /// Held by a clogged link.
+    /// Messages held by a clogged link.
     pub clogged: u64,
-    /// Held, released, dropped, delayed or duplicated by the user.
+    /// Messages held, released, dropped, delayed or duplicated by the user.
     pub by_hand: u64,
 }
 
-/// The random decisions about a message.
+/// The randomly drawn outcome for a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Fate {
     lost: bool,
@@ -82,8 +82,8 @@ struct Fate {
 }
 
 impl Fate {
-    /// Draws the same count of random numbers for every message. So a changed setting does not
-    /// shift the random numbers of later messages.
+    /// Always consumes the same number of random values, so changing a setting does not shift the
+    /// values drawn for later messages.
     fn draw(plan: &LinkPlan, rng: &mut Rng) -> Self {
         let lost = rng.happens(plan.loss_permille);
         let doubled = rng.happens(plan.duplicate_permille);
@@ -97,17 +97,17 @@ impl Fate {
         }
     }
 
-    /// Whether `self` and `other` have the same effect: they are equal, or both lose the message.
+    /// Whether two outcomes are equivalent: they are equal, or both drop the message.
     fn is_like(&self, other: &Self) -> bool {
         self.lost && other.lost || self == other
     }
 }
 
-/// What the network does with one message.
+/// The result of sending a message.
 pub(crate) enum Sent {
-    /// It will arrive, maybe with a duplicate.
+    /// The message is in flight, possibly with a duplicate.
     Flying(Box<Flight>, Option<Box<Flight>>),
-    /// A clogged link holds it.
+    /// The message is held by a clogged link.
     Waiting,
     Lost(Box<MessageFrame>, LossReason),
 }
@@ -146,9 +146,9 @@ impl Network {
         self.plans.iter().map(saved).collect()
     }
 
-    /// Gives a link its own settings, or the cluster's if `plan` is `None`. If the link is now
-    /// clogged, pass its messages in flight to [`Network::keep`]. Otherwise schedule the messages
-    /// that [`Network::freed`] returns.
+    /// Overrides a link's settings, or restores the cluster defaults if `plan` is `None`. If the
+    /// link is now clogged, pass its in-flight messages to [`Network::keep`]. Otherwise, schedule
+    /// the messages that [`Network::freed`] returns.
     pub(crate) fn set_plan(&mut self, way: Way, plan: Option<LinkPlan>) {
         match plan {
             Some(plan) => self.plans.insert(way, plan),
@@ -156,7 +156,7 @@ impl Network {
         };
     }
 
-    /// The settings in force on a link.
+    /// The effective settings of a link.
     fn plan(&self, way: Way, settings: &Settings) -> LinkPlan {
         let own = self.plans.get(&way).copied();
         own.unwrap_or_else(|| LinkPlan::of(settings))
@@ -167,7 +167,7 @@ impl Network {
         plan.is_some_and(|plan| plan.clogged)
     }
 
-    /// Ends the partition, and unblocks and unclogs all links. Call [`Network::freed`] afterwards.
+    /// Ends the partition, and unblocks and unclogs all links. Call [`Network::freed`] afterward.
     pub(crate) fn heal(&mut self) {
         self.cut.clear();
         self.blocked.clear();
@@ -176,8 +176,8 @@ impl Network {
         }
     }
 
-    /// Gives the store `new` the links of `old` and its side of a partition. Call
-    /// [`Network::freed`] afterwards, to release the messages that wait on the old links.
+    /// Transfers the links and partition group of `old` to `new`. Call [`Network::freed`] afterward
+    /// to release the messages held on the old links.
     pub(crate) fn rename(&mut self, old: StoreId, new: StoreId) {
         let renamed = |store| if store == old { new } else { store };
         for store in self.cut.iter_mut().flatten() {
@@ -193,15 +193,15 @@ impl Network {
             .collect();
     }
 
-    /// Adds a machine to the first group of a partition.
+    /// Adds a new store to the first group of the partition, if there is one.
     pub(crate) fn join(&mut self, store: StoreId) {
         if let Some(group) = self.cut.first_mut() {
             group.push(store);
         }
     }
 
-    /// Removes a machine and its links. A partition ends if only one group is left. Call
-    /// [`Network::freed`] afterwards.
+    /// Removes a store and its links, ending the partition if only one group is left. Call
+    /// [`Network::freed`] afterward.
     pub(crate) fn remove_store(&mut self, store: StoreId) {
         for group in &mut self.cut {
             group.retain(|other| *other != store);
@@ -221,7 +221,7 @@ impl Network {
         !self.cut.is_empty() && group(a) != group(b)
     }
 
-    /// Whether messages from `a` to `b` are lost.
+    /// Whether messages from `a` to `b` are dropped by a partition or a blocked link.
     pub(crate) fn is_cut(&self, a: StoreId, b: StoreId) -> bool {
         self.is_partitioned(a, b) || self.blocked.contains(&(a, b))
     }
@@ -304,15 +304,15 @@ impl Network {
         }
     }
 
-    /// Makes a clogged link hold a message.
+    /// Holds a message on its clogged link.
     pub(crate) fn keep(&mut self, flight: Flight, now: VirtualTime) {
         self.counts.clogged += u64::from(flight.frame.held.is_none());
         let way = (flight.frame.from, flight.frame.to);
         self.links.entry(way).or_default().keep(flight, now);
     }
 
-    /// Takes out the messages that wait on links which are no longer clogged, with new times of
-    /// arrival.
+    /// Removes and returns the messages held on links that are no longer clogged, with updated
+    /// arrival times.
     pub(crate) fn freed(&mut self, now: VirtualTime, settings: &Settings) -> Vec<Flight> {
         let waiting = self
             .links
@@ -332,8 +332,8 @@ impl Network {
         freed
     }
 
-    /// The links that are faster than when their queued messages were scheduled. The caller passes
-    /// the messages on them to [`Network::reschedule`].
+    /// The links whose bandwidth has increased since their queued messages were scheduled. The
+    /// caller passes those messages to [`Network::reschedule`].
     pub(crate) fn faster_links(&self, now: VirtualTime, settings: &Settings) -> Vec<Way> {
         let is_quicker = |(way, link): &(&Way, &Link)| {
             !self.is_clogged(way.0, way.1) && link.is_quicker(&self.plan(**way, settings), now)
@@ -342,8 +342,8 @@ impl Network {
         quicker.map(|(way, _)| *way).collect()
     }
 
-    /// Lets the messages of a faster link arrive earlier. `flights` are all messages on it, in
-    /// order.
+    /// Moves up arrival times after a link's bandwidth increases. `flights` must contain all of the
+    /// link's messages, in order.
     pub(crate) fn reschedule(
         &mut self,
         way: Way,
@@ -357,14 +357,14 @@ impl Network {
         }
     }
 
-    /// Finds a message that the user or a clogged link holds.
+    /// Finds a message held by the user or by a clogged link.
     pub(crate) fn find(&self, name: MessageName) -> Option<&Flight> {
         let mut waiting = self.links.values().flat_map(|link| &link.waiting);
         let kept = || waiting.find(|flight| flight.name() == name);
         self.held.get(&name).or_else(kept)
     }
 
-    /// Takes out a message that the user or a clogged link holds.
+    /// Removes and returns a message held by the user or by a clogged link.
     pub(crate) fn take(&mut self, name: MessageName) -> Option<Flight> {
         if let Some(flight) = self.held.remove(&name) {
             return Some(flight);
@@ -384,14 +384,14 @@ impl Network {
         self.held.insert(flight.name(), flight);
     }
 
-    /// The messages that the user or clogged links hold.
+    /// The messages held by the user or by clogged links.
     pub(crate) fn held_messages(&self) -> impl Iterator<Item = &Flight> {
         let waiting = self.links.values().flat_map(|link| &link.waiting);
         self.held.values().chain(waiting)
     }
 }
 
-/// The latency between a client and a store, in milliseconds.
+/// Draws a random latency between a client and a store, in milliseconds.
 pub(crate) fn draw_client_latency(settings: &Settings, rng: &mut Rng) -> u64 {
     let (min, max) = (settings.latency_ms_min, settings.latency_ms_max);
     draw_latency(min, max, settings.latency_shape, rng)

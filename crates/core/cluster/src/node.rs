@@ -1,4 +1,4 @@
-//! The interface of stores to their hosts, and a machine in memory.
+//! The interface between nodes and their hosts, and an in-memory machine.
 
 use std::{
     fmt::Debug,
@@ -22,11 +22,11 @@ use types::{
 
 use crate::{progress_probe, round::StoreRequest};
 
-/// A state machine that boots from a disk and answers envelopes: a store, or a peer of a raw Raft
-/// group. A clone behaves like the original.
+/// A state machine that boots from a disk and handles envelopes, such as a store or a peer of a raw
+/// Raft group. A clone must behave identically to the original.
 pub trait Node: Clone + Serialize {
-    /// Passed to the node at each start, besides its [`BootConfig`]. Recordings do not contain it,
-    /// so a replay needs the same value again.
+    /// Extra configuration passed to the node on every start, in addition to its [`BootConfig`]. It
+    /// is not recorded, so a replay must supply the same value.
     type Setup: Clone + Default + Debug;
 
     /// Boots from `image`, which is empty for a new disk. Fails if the disk cannot be used.
@@ -41,7 +41,7 @@ pub trait Node: Clone + Serialize {
 
     fn handle(&mut self, envelope: &Envelope, output: &mut Output);
 
-    /// The hash of its whole memory.
+    /// A hash of the node's entire in-memory state.
     fn state_hash(&self) -> u64;
 
     /// Lets clones of this node share more memory. The node's state stays the same.
@@ -50,13 +50,13 @@ pub trait Node: Clone + Serialize {
     /// Calls `judge` for each leader on this node, with its followers' progress (invariant R15).
     fn probe_progress(&self, _judge: &mut dyn FnMut(ProgressTold<'_>)) {}
 
-    /// Whether nodes with this setup know the injected bug `name`.
+    /// Whether nodes with this setup support the injected bug `name`.
     fn knows_rules(_setup: &Self::Setup, _name: &str) -> bool {
         false
     }
 }
 
-/// A machine of a cluster: a store, or the scheduler with the id [`StoreId::SCHEDULER`].
+/// A cluster node: either a store or the scheduler, whose ID is [`StoreId::SCHEDULER`].
 #[derive(Debug, Clone, Serialize)]
 pub enum Server {
     Store(Box<Store>),
@@ -81,14 +81,14 @@ impl Server {
     }
 }
 
-/// Finds injected bugs by their names.
+/// The registries of injected bugs for stores and for the scheduler.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct RuleRegistries {
     pub stores: RuleRegistry,
     pub scheduler: RuleRegistry<SchedulerRules>,
 }
 
-/// Injected bugs for stores alone.
+/// Uses the given registry for stores and an empty one for the scheduler.
 impl From<RuleRegistry> for RuleRegistries {
     fn from(stores: RuleRegistry) -> Self {
         Self {
@@ -151,7 +151,7 @@ impl Node for Server {
     }
 }
 
-/// Refuses an action that names an injected bug which nodes with this setup do not know.
+/// Rejects an action that names an injected bug that nodes with this setup do not support.
 pub fn check_rules<N: Node>(setup: &N::Setup, action: &Action) -> Result<(), Misuse> {
     match action {
         Action::Rule {
@@ -166,7 +166,7 @@ pub fn check_rules<N: Node>(setup: &N::Setup, action: &Action) -> Result<(), Mis
 ///
 /// # Panics
 ///
-/// If an envelope arrives before the node has booted.
+/// Panics if an envelope arrives before the node has booted.
 pub fn call_node<N: Node>(
     node: &mut Option<N>,
     request: &StoreRequest,
@@ -221,7 +221,7 @@ impl<N: Node> Machine<N> {
         }
     }
 
-    /// `None` while the node is down.
+    /// Returns the node, or `None` while it is down.
     pub(crate) const fn node(&self) -> Option<&N> {
         self.node.as_ref()
     }
@@ -253,7 +253,7 @@ impl<N: Node> Machine<N> {
         self.writing.first().map(Arc::as_ref)
     }
 
-    /// Flips a bit of a row on the disk. Returns whether there is a row.
+    /// Flips one bit of a row on disk. Returns `false` if the disk is empty.
     pub(crate) fn corrupt_row(&mut self, nth: u64) -> bool {
         self.disk.corrupt_row(nth)
     }
@@ -263,7 +263,7 @@ impl<N: Node> Machine<N> {
         call_node(&mut self.node, request, setup, || self.disk.image(), output);
     }
 
-    /// As [`Machine::run`], and queues the write.
+    /// Like [`Machine::run`], but also queues the write.
     pub(crate) fn call(
         &mut self,
         request: &StoreRequest,
@@ -275,7 +275,7 @@ impl<N: Node> Machine<N> {
         output
     }
 
-    /// As [`Machine::call`], but a panic of the node stops only this node.
+    /// Like [`Machine::call`], but catches a panic and stops only this node.
     pub(crate) fn call_guarded(
         &mut self,
         request: &StoreRequest,
@@ -295,7 +295,7 @@ impl<N: Node> Machine<N> {
         })
     }
 
-    /// Puts the writes up to `cycle` on the disk, and passes each to `done`.
+    /// Persists the writes up to `cycle`, passing each to `done`.
     pub(crate) fn flush(
         &mut self,
         cycle: Cycle,
@@ -317,7 +317,7 @@ impl<N: Node> Machine<N> {
         Ok(())
     }
 
-    /// Puts all pending writes on the disk, and passes each to `done`.
+    /// Persists all pending writes, passing each to `done`.
     pub(crate) fn flush_all(&mut self, mut done: impl FnMut(&DiskWrite)) {
         for write in self.writing.drain(..) {
             done(&write);
@@ -325,8 +325,8 @@ impl<N: Node> Machine<N> {
         }
     }
 
-    /// Ends the process. The first `durable` pending writes still reach the disk. The others are
-    /// lost, and returned.
+    /// Ends the process. The first `durable` pending writes are persisted; the rest are lost and
+    /// returned.
     pub(crate) fn crash(
         &mut self,
         durable: usize,

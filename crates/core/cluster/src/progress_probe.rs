@@ -4,8 +4,8 @@ use invariants::{ProgressLimits, ProgressSeen, ProgressTold};
 use raft::{Instrumented, Limits, RawNode, progress::Progress};
 use types::{id::RegionId, raft::Role};
 
-/// Calls `judge` with a leader's knowledge of its followers. Returns `None` if the peer is not the
-/// leader.
+/// Calls `judge` with the leader's replication progress for each follower. Returns `None` if the
+/// peer is not the leader.
 pub fn judge<T>(
     region: RegionId,
     raft: &RawNode<Instrumented>,

@@ -1,6 +1,6 @@
-//! What the page shows of the stores. It is computed from facts and finished writes.
+//! The UI's view of the stores, derived from facts and completed writes.
 //!
-//! The cluster never reads it, and the state hash does not cover it.
+//! It never affects the run and is excluded from the state hash.
 
 use std::collections::VecDeque;
 
@@ -25,11 +25,11 @@ use types::{
 
 /// A second of virtual time, in microseconds.
 const SECOND_US: u64 = 1_000_000;
-/// The most lost messages that are remembered.
+/// The maximum number of lost messages retained.
 const LOST_SHOWN: usize = 1_024;
-/// How many of a store's newest entries are remembered at least. This is more than the page shows,
-/// because a new leader may overwrite some. The list grows to twice this length before old entries
-/// are removed, because removal moves the whole list.
+/// The minimum number of a store's newest entries to retain. This is more than the UI shows,
+/// because a new leader may overwrite some. The list grows to twice this length before it is
+/// trimmed, to amortize the cost of shifting it.
 const ENTRIES_KEPT: usize = 1_024;
 
 /// The view of the whole cluster.
@@ -46,7 +46,7 @@ pub(crate) struct Projection {
     lost: VecDeque<LostMessage>,
     arrived: VecDeque<MessageFrame>,
     facts: VecDeque<FactFrame>,
-    /// Older facts that were kept when `facts` was full, because they are rare.
+    /// Older rare facts that were retained when `facts` overflowed.
     rare_facts: VecDeque<FactFrame>,
     facts_skipped: u64,
     logged: VecDeque<LoggedOperation>,
@@ -57,12 +57,12 @@ pub(crate) struct Projection {
 
 #[derive(Debug, Clone)]
 struct View {
-    /// With the newest epoch that a store has reported.
+    /// The region at the newest epoch that any store has reported.
     region: Region,
     peers: SortedMap<StoreId, Known>,
-    /// The bytes of its keys and values, from the leader's last heartbeat to the scheduler.
+    /// The region's data size in bytes, from the leader's last heartbeat to the scheduler.
     size: Option<u64>,
-    /// The peers without a vote.
+    /// The non-voting peers.
     learners: Vec<PeerId>,
     /// The voters during joint consensus.
     joint: Option<JointVoters>,
@@ -93,7 +93,7 @@ struct Known {
 }
 
 impl View {
-    /// Updates the region, unless the new one has an older epoch. Returns whether it did.
+    /// Updates the region unless `region` is older or has no peers. Returns whether it was updated.
     fn learn(&mut self, region: &Region) -> bool {
         let (old, new) = (self.region.epoch, region.epoch);
         let is_behind = new.version < old.version || new.conf_ver < old.conf_ver;
@@ -156,12 +156,12 @@ impl Projection {
         }
     }
 
-    /// Shows another region from now on.
+    /// Selects the region to show.
     pub(crate) fn show(&mut self, region: RegionId) {
         self.shown = region;
     }
 
-    /// The chosen region. If it does not exist, the region with the lowest keys.
+    /// The selected region, or the region with the lowest start key if it does not exist.
     fn shown(&self) -> Option<&View> {
         let chosen = self.regions.get(&self.shown);
         chosen.or_else(|| self.regions.values().min_by_key(|view| &view.region.start))
@@ -232,7 +232,7 @@ impl Projection {
         self.facts.push_back(fact);
     }
 
-    /// A store crashed as planned, during the event `cause`.
+    /// Records a planned crash that occurred during the event `cause`.
     pub(crate) fn crashed(
         &mut self,
         store: StoreId,
@@ -250,8 +250,8 @@ impl Projection {
         self.facts.push_back(FactFrame { store, at, fact });
     }
 
-    /// Drops the oldest fact if the list is full. Rare facts are spared, up to half of the list.
-    /// Otherwise, under load, appends and commits would push out the facts of an election.
+    /// Evicts the oldest fact if the list is full. Rare facts are retained, up to half of the list,
+    /// so that appends and commits under load do not push out election facts.
     fn make_room_for_fact(&mut self) {
         while self.facts.len() + self.rare_facts.len() == FACTS_SHOWN {
             let oldest = self.facts.pop_front();
@@ -278,13 +278,13 @@ impl Projection {
         })
     }
 
-    /// An event happened that no fact reports. It may be the one that the run stops at.
+    /// Checks an event that no fact reports against the stop condition.
     pub(crate) fn occurred(&mut self, what: Until) {
         let occurrence = Occurrence::Other(what);
         self.is_reached |= self.until.is_some_and(|until| until.is_met(&occurrence));
     }
 
-    /// Takes the size from a leader's heartbeat to the scheduler.
+    /// Updates the region size from a leader's heartbeat to the scheduler.
     pub(crate) fn on_region_heartbeat(&mut self, heartbeat: &RegionHeartbeat) {
         let Some(view) = self.regions.get_mut(&heartbeat.region.id) else {
             return;
@@ -299,7 +299,7 @@ impl Projection {
         view.or_insert_with(|| View::new(region.clone(), SortedMap::new()))
     }
 
-    /// A leader appended an operation of the page's client to its log.
+    /// Records that a leader appended one of the UI client's operations to its log.
     pub(crate) fn logged(&mut self, logged: LoggedOperation) {
         if self.logged.len() == OPERATIONS_SHOWN {
             self.logged.pop_front();
@@ -307,12 +307,12 @@ impl Projection {
         self.logged.push_back(logged);
     }
 
-    /// The newest operations of the page's client and their places in the log.
+    /// The UI client's newest operations and their log positions.
     pub(crate) fn newest_logged(&self) -> Vec<LoggedOperation> {
         self.logged.iter().copied().collect()
     }
 
-    /// A write of `store` became durable.
+    /// Records that a write on `store` became durable.
     pub(crate) fn durable(&mut self, store: StoreId, at: VirtualTime) {
         let instants = self.durable_at.entry(store).or_default();
         instants.push_back(at);
@@ -364,23 +364,23 @@ impl Projection {
         self.lost.iter().cloned().collect()
     }
 
-    /// Whether the lists of facts or arrived messages are half full. Then the next frame should be
-    /// taken soon, before something is dropped.
+    /// Whether the buffer of facts or of arrived messages is half full, in which case the next
+    /// frame should be taken soon to avoid dropping any.
     pub(crate) fn is_half_full(&self) -> bool {
         self.facts.len() >= FACTS_SHOWN / 2 || self.arrived.len() >= ARRIVED_SHOWN / 2
     }
 
-    /// Whether the run stops at an event.
+    /// Whether a stop event is set.
     pub(crate) const fn looks_for_event(&self) -> bool {
         self.until.is_some()
     }
 
-    /// Sets the event that the run stops at.
+    /// Sets the event at which the run stops.
     pub(crate) fn run_until(&mut self, until: Option<Until>) {
         (self.until, self.is_reached) = (until, false);
     }
 
-    /// Whether the event that the run stops at has happened since the last call.
+    /// Whether the stop event has occurred since the last call.
     pub(crate) fn take_reached(&mut self) -> bool {
         std::mem::take(&mut self.is_reached)
     }
@@ -392,8 +392,8 @@ impl Projection {
         (facts, std::mem::take(&mut self.facts_skipped))
     }
 
-    /// The store with its peer of the shown region. The caller adds life, incarnation and open
-    /// write.
+    /// Builds the frame for a store and its peer of the shown region. The caller fills in the
+    /// process state, incarnation and in-flight write.
     pub(crate) fn store(&mut self, store: StoreId, now: VirtualTime) -> StoreFrame {
         let known = self.shown().and_then(|view| view.peers.get(&store));
         let mut frame = known.map_or_else(|| unknown_store(store), |known| shown(&known.frame));
@@ -414,8 +414,7 @@ impl Projection {
         frame
     }
 
-    /// The disk of `store` was wiped. The store restarts as `replacement`, which may be the same
-    /// id.
+    /// Handles a wiped disk. The store restarts as `replacement`, which may be the same ID.
     pub(crate) fn wiped(&mut self, store: StoreId, replacement: StoreId) {
         let rules = self.rules.get(&store).cloned();
         self.gone(store);
@@ -424,7 +423,7 @@ impl Projection {
         }
     }
 
-    /// The store was removed from the cluster.
+    /// Drops all state for a store that was removed from the cluster.
     pub(crate) fn gone(&mut self, store: StoreId) {
         for view in self.regions.values_mut() {
             view.peers.remove(&store);
@@ -433,8 +432,8 @@ impl Projection {
         self.rules.remove(&store);
     }
 
-    /// The process of `store` ended, and its volatile state is lost. `open_write` may survive or
-    /// not; this shows when the store starts again.
+    /// Clears the volatile state of a store whose process exited. Whether `open_write` survived is
+    /// known only after the store restarts.
     pub(crate) fn ended(&mut self, store: StoreId, open_write: Option<Cycle>) {
         for view in self.regions.values_mut() {
             if let Some(known) = view.peers.get_mut(&store) {
@@ -449,7 +448,7 @@ impl Projection {
     }
 }
 
-/// The frame with only those entries that the page shows.
+/// Copies the frame, keeping only the entries that the UI shows.
 fn shown(frame: &StoreFrame) -> StoreFrame {
     let surplus = frame.entries.len().saturating_sub(ENTRIES_SHOWN);
     StoreFrame {
@@ -686,9 +685,8 @@ fn append(frame: &mut StoreFrame, entries: &[EntryBrief]) {
     }
 }
 
-/// Removes the entries from `from` on, because they conflict with the leader's. If no remembered
-/// entry is left, the term of the last one is unknown. It is at least the term of the truncated
-/// entry.
+/// Truncates the log at `from` after a conflict with the leader. If no retained entry is left, the
+/// last term is unknown, so the truncated entry's term is used as a lower bound.
 fn cut_log(frame: &mut StoreFrame, from: LogIndex) {
     frame.entries.retain(|entry| entry.index < from);
     frame.last = frame.entries.last().map_or(

@@ -15,8 +15,7 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-/// Rounds up to a whole millisecond. All events are at whole milliseconds, so that many share a
-/// round.
+/// Rounds up to a whole millisecond. Aligning events this way lets many of them share a round.
 pub(crate) const fn whole_ms(at: VirtualTime) -> VirtualTime {
     VirtualTime::new(at.get().div_ceil(US_PER_MS) * US_PER_MS)
 }
@@ -30,8 +29,7 @@ pub(crate) const fn after_ms(now: VirtualTime, ms: u64) -> VirtualTime {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Key {
     pub(crate) due: VirtualTime,
-    /// Counts all scheduled events. So events of one instant stay in the order in which they were
-    /// scheduled.
+    /// A sequence number that keeps simultaneous events in scheduling order.
     pub(crate) order: u64,
 }
 
@@ -42,8 +40,8 @@ pub(crate) struct Flight {
     pub(crate) message: StoreMessage,
 }
 
-/// Identifies a message in flight. Both copies of a duplicated message have the same id, so this
-/// also says which copy it is.
+/// Identifies a message in flight. Both copies of a duplicated message share an ID, so the flag
+/// distinguishes them.
 pub(crate) type MessageName = (MadeBy, bool);
 
 impl Flight {
@@ -57,15 +55,15 @@ impl Flight {
 pub(crate) enum Event {
     /// A store starts from its disk.
     Boot { store: StoreId },
-    /// The time in [`Output::wake_at`] has come.
+    /// A store's timer ([`Output::wake_at`]) fires.
     Wake { store: StoreId },
     /// A message reaches its receiver.
     Message(Box<Flight>),
-    /// The pause of a store ends.
+    /// A paused store resumes.
     Resumed { store: StoreId },
-    /// A write is durable.
+    /// A write becomes durable.
     Durable { store: StoreId, cycle: Cycle },
-    /// A late store answers.
+    /// A late store's output arrives.
     LateAnswer { store: StoreId, output: Box<Output> },
     /// A client's request reaches a store.
     Request {
@@ -74,19 +72,19 @@ pub(crate) enum Event {
     },
     /// A store's reply reaches its client.
     Reply { from: StoreId, reply: Box<Reply> },
-    /// A client learns that the store is down.
+    /// A client's connection is refused because the store is down.
     Refused { store: StoreId, request: RequestId },
-    /// A client tries again.
+    /// A client retries an operation.
     Retry {
         client: ClientId,
         operation: OperationId,
     },
-    /// An operation of a client times out.
+    /// A client's operation times out.
     Deadline {
         client: ClientId,
         operation: OperationId,
     },
-    /// A client of the workload starts its next operation.
+    /// A workload client starts its next operation.
     Think { client: ClientId },
     /// An admin command reaches a store.
     Admin {
@@ -94,7 +92,7 @@ pub(crate) enum Event {
         store: StoreId,
         request: Box<AdminRequest>,
     },
-    /// A store learns that a bug was injected or removed.
+    /// A store is notified that a bug was injected or removed.
     Rules { store: StoreId },
     /// A store's message reaches the scheduler.
     ToScheduler {
@@ -106,16 +104,16 @@ pub(crate) enum Event {
         to: StoreId,
         message: Box<FromScheduler>,
     },
-    /// A client's question for the region of a key reaches the scheduler.
+    /// A client's route request reaches the scheduler.
     FindRoute { request: Box<RouteRequest> },
-    /// The scheduler's answer to `FindRoute` reaches the client.
+    /// The scheduler's reply to `FindRoute` reaches the client.
     Route { reply: Box<RouteReply> },
     /// A request reaches the scheduler. `id` is `None` unless the user sent it.
     Operator {
         id: Option<AdminId>,
         request: Box<OperatorRequest>,
     },
-    /// A store or the scheduler learns that its options changed.
+    /// A store or the scheduler is notified that its options changed.
     Options { store: StoreId },
 }
 
@@ -179,7 +177,7 @@ impl Event {
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Queue {
     next_order: u64,
-    /// Sorted. Most events are removed at the front and inserted near the end.
+    /// Sorted by key. Most events are removed from the front and inserted near the back.
     events: VecDeque<(Key, Event)>,
 }
 
@@ -188,13 +186,13 @@ impl Queue {
     ///
     /// # Panics
     ///
-    /// If `due` is not a whole millisecond.
+    /// Panics if `due` is not a whole millisecond.
     pub(crate) fn push(&mut self, due: VirtualTime, event: Event) -> Key {
         assert_eq!(due.get() % US_PER_MS, 0, "due between two milliseconds");
         let order = self.next_order;
         self.next_order += 1;
         let key = Key { due, order };
-        // Few events are later than a new one, so the search starts at the end.
+        // New events usually belong near the back, so search from there.
         let mut after = self.events.iter().rev();
         let after = after.position(|(other, _)| other.due <= due);
         let place = after.map_or(0, |after| self.events.len() - after);
@@ -202,7 +200,7 @@ impl Queue {
         key
     }
 
-    /// Removes an event, if it is still there.
+    /// Removes an event if it is still queued.
     pub(crate) fn remove(&mut self, key: Key) -> Option<Event> {
         let place = self.events.binary_search_by_key(&key, |(key, _)| *key);
         self.events.remove(place.ok()?).map(|(_, event)| event)
@@ -224,7 +222,7 @@ impl Queue {
         events.map(|(_, event)| event)
     }
 
-    /// The last event at the time `due`, or before.
+    /// The key of the last event due at or before `due`.
     pub(crate) fn last_at(&self, due: VirtualTime) -> Option<Key> {
         let events = self.events.iter().map(|(key, _)| *key);
         events.take_while(|key| key.due <= due).last()
@@ -265,7 +263,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn due_times_are_rounded_up_to_whole_milliseconds() {
+    fn due_times_round_up_to_milliseconds() {
         assert_eq!(whole_ms(VirtualTime::new(0)).get(), 0);
         assert_eq!(whole_ms(VirtualTime::new(1)).get(), 1_000);
         assert_eq!(whole_ms(VirtualTime::new(2_000)).get(), 2_000);
@@ -273,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn events_of_one_instant_keep_the_order_of_scheduling() {
+    fn simultaneous_events_keep_scheduling_order() {
         let mut queue = Queue::default();
         let at = VirtualTime::new(5_000);
         let wake = |store| Event::Wake {
@@ -284,7 +282,7 @@ mod tests {
         queue.push(at, wake(1));
         let last = queue.last_at(at).expect("two are due");
         assert_eq!(queue.up_to(last).collect::<Vec<_>>(), [&wake(2), &wake(1)]);
-        // An event that is pushed meanwhile comes after them, even if it is due at once.
+        // An event pushed later sorts after them, even if it is due at the same instant.
         let late = queue.push(at, wake(4));
         let taken = std::iter::from_fn(|| queue.pop_up_to(last));
         let taken: Vec<Event> = taken.map(|(_, event)| event).collect();

@@ -1,18 +1,17 @@
-//! A recording holds the inputs that do not follow from the run itself, and hashes that reveal any
-//! difference of a replay.
+//! A recording holds a run's nondeterministic inputs, plus hashes that detect a diverging replay.
 //!
-//! These inputs are calls of the conductor by its host and by the user. Each is recorded with its
-//! position. Everything else follows from them, so messages and answers are not recorded.
+//! The inputs are the calls that the host and the user make to the conductor, each recorded with
+//! its position. Messages and store outputs are derived from them and are not recorded.
 //!
-//! # Bytes
+//! # Format
 //!
 //! A recording is a sequence of chunks, each `magic | version | segment | number | length | hash |
 //! postcard records`. Integers are little-endian. The chunks of a segment are numbered from 0. The
 //! end of a segment may be missing, because a browser may close at any time.
 //!
-//! The place of the engine's version never changes: it follows the header, the number of records
-//! and the variant of the first one. Every released page reads it there (`www/versions.js`), to
-//! find the engine for a recording that it cannot read.
+//! The engine version is always at the same position: after the header, the record count and the
+//! first record's variant tag. Every released page reads it from there (`www/versions.js`) to find
+//! the engine for a recording that it cannot decode.
 
 use serde::{Deserialize, Serialize};
 use types::{
@@ -32,78 +31,78 @@ use crate::{
 
 mod link;
 
-/// Changes with the behaviour of the engine. A recording replays only with the version that made
+/// Incremented whenever engine behavior changes. A recording replays only on the version that made
 /// it.
 pub const ENGINE_VERSION: u32 = 14 + cfg!(feature = "next-engine") as u32;
-/// The version of the recording's format.
+/// The version of the recording format.
 pub const RECORDING_VERSION: u16 = 6;
-/// The largest payload of a chunk that is accepted.
+/// The maximum size of a chunk's payload, in bytes.
 pub const CHUNK_BYTES_MAX: usize = 256 << 20;
 /// The latest time that a recording may contain: about 35 years.
 pub const INSTANT_MAX: VirtualTime = VirtualTime::new(1 << 50);
-/// The highest number of a disk write that a recording may contain.
+/// The highest disk write sequence number that a recording may contain.
 pub const CYCLE_MAX: Cycle = Cycle::new(1 << 40);
 
 const MAGIC: [u8; 4] = *b"RPrc";
 const HEADER_BYTES: usize = 4 + 2 + 4 + 4 + 4 + 8;
 
-/// An input of the conductor that does not follow from the run itself.
+/// A conductor input that cannot be derived from the run itself.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ExternalInput {
-    /// An action of the user, or of a script.
+    /// An action by the user or a script.
     Act(Action),
-    /// A single event was handled, as in a step of the user.
+    /// The conductor processed a single event, as when the user steps through the run.
     Step,
-    /// Before a store crashed or stopped, its answer to the open round had arrived.
+    /// A store's output for the open round arrived before the store crashed or stopped.
     AnswerCame(StoreId),
-    /// The open round no longer waits for a store.
+    /// The open round stopped waiting for a store.
     StoreLate(StoreId),
-    /// A late store answered.
+    /// A late store's output arrived.
     LateAnswer(StoreId),
-    /// The clock no longer waits for a write.
+    /// The clock stopped waiting for a write.
     DiskLate(StoreId, Cycle),
-    /// A write for which the clock no longer waited is durable.
+    /// A late write became durable.
     DiskDone(StoreId, Cycle),
     /// A store's disk was loaded.
     Loaded {
         store: StoreId,
         /// The last durable write.
         cycle: Cycle,
-        /// The content of the disk, for the first load in the segment.
+        /// The disk contents, present for the store's first load in the segment.
         image: Option<DiskImage>,
     },
-    /// The clock no longer waits for a store that is starting.
+    /// The clock stopped waiting for a store to load its disk.
     LoadLate(StoreId),
     /// A store's disk could not be loaded.
     LoadFailed(StoreId, Stop),
     /// A store stopped itself.
     Died(StoreId, Stop),
-    /// A test used a client other than that of the page.
+    /// A test drove a client other than the UI client.
     Client(ClientInput),
 }
 
-/// A position between two calls of the conductor.
+/// A point in the run between two calls to the conductor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Position {
     /// The last event.
     pub seq: u64,
     /// Whether the round of that event was closed.
     pub closed: bool,
-    /// The time of the conductor's clock.
+    /// The conductor's virtual time.
     pub now: VirtualTime,
 }
 
-/// An input, and when it came.
+/// An external input and the position at which it occurred.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecordedInput {
     pub at: Position,
     pub input: ExternalInput,
 }
 
-/// The hash of one answer of a store.
+/// The hash of one store output.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AnswerHash {
-    /// The event under which the answer was merged.
+    /// The event under which the output was merged.
     pub seq: u64,
     pub store: StoreId,
     /// The [fingerprint](types::fingerprint) of the output.
@@ -119,7 +118,7 @@ pub struct Checkpoint {
     pub run_hash: u64,
 }
 
-/// An element of a chunk.
+/// One record in a chunk.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Record {
     /// The first record of a segment.
@@ -138,38 +137,38 @@ pub(crate) enum Record {
 pub struct Segment {
     pub segment: u32,
     pub engine_version: u32,
-    /// The cluster at the start. Its segment and incarnations are still the previous ones.
+    /// The cluster state at the start, before the segment number and incarnations are incremented.
     pub saved: SavedCluster,
-    /// In the order in which they came.
+    /// The external inputs, in arrival order.
     pub inputs: Vec<RecordedInput>,
     /// How many hashes were dropped from the front of `answers` after a replay compared them.
     pub answers_forgotten: usize,
-    /// In the order of merging.
+    /// The output hashes, in merge order.
     pub answers: Vec<AnswerHash>,
     /// The segment can be replayed up to here.
     pub end: Checkpoint,
 }
 
 impl Segment {
-    /// The number of answer hashes, including forgotten ones. A recording from a URL has none.
+    /// The number of output hashes, including discarded ones. A recording from a URL has none.
     pub(crate) const fn answer_count(&self) -> usize {
         self.answers_forgotten + self.answers.len()
     }
 
-    /// Keeps only the first `count` answer hashes. Forgotten ones count, too.
+    /// Keeps only the first `count` output hashes, counting those already discarded.
     pub(crate) fn truncate_answers(&mut self, count: usize) {
         self.answers_forgotten = self.answers_forgotten.min(count);
         self.answers.truncate(count - self.answers_forgotten);
     }
 }
 
-/// The recorded run of a cluster, over all reloads.
+/// The recorded run of a cluster, across all reloads.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recording {
     pub segments: Vec<Segment>,
 }
 
-/// Why bytes are no valid recording.
+/// An error from decoding a recording.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RecordingError {
     #[error("this is not a recording: byte {at} does not start a chunk")]
@@ -184,7 +183,7 @@ pub enum RecordingError {
         chunk: u32,
         reason: String,
     },
-    /// A chunk is missing, or in the wrong place.
+    /// A chunk is missing or out of order.
     #[error("chunk {chunk} of segment {segment} is not the one that follows")]
     OutOfOrder { segment: u32, chunk: u32 },
     #[error("segment {segment}: {error}")]
@@ -225,7 +224,7 @@ struct Chunk<'a> {
 }
 
 impl<'a> Chunk<'a> {
-    /// The chunk at `at`, and where it ends. `None` if the bytes end before that.
+    /// Parses the chunk at `at` and returns it with its end offset, or `None` if it is truncated.
     fn take(bytes: &'a [u8], at: usize) -> Result<Option<(Self, usize)>, RecordingError> {
         let rest = &bytes[at..];
         let known = rest.len().min(MAGIC.len());
@@ -278,14 +277,13 @@ impl<'a> Chunk<'a> {
 }
 
 impl Recording {
-    /// Reads the chunks of one or more segments. If the end of a segment is missing, it ends at its
-    /// last checkpoint.
+    /// Decodes the chunks of one or more segments. A truncated segment ends at its last checkpoint.
     pub fn decode(bytes: &[u8]) -> Result<Self, RecordingError> {
         Self::read(Vec::new(), None, bytes)
     }
 
-    /// Adds later chunks to this recording. `next` is the number of the first one, if it continues
-    /// the last segment.
+    /// Appends later chunks to this recording. `next` is the number of the first one if it
+    /// continues the last segment.
     pub fn continued(mut self, next: u32, bytes: &[u8]) -> Result<Self, RecordingError> {
         let last = self.segments.pop();
         Self::read(self.segments, last.map(|last| (last.into(), next)), bytes)
@@ -457,7 +455,7 @@ impl Position {
     }
 }
 
-/// The records since the last chunk.
+/// Buffers the records for the next chunk.
 #[derive(Debug, Clone)]
 pub(crate) struct Recorder {
     segment: u32,
@@ -493,7 +491,8 @@ impl Recorder {
         }));
     }
 
-    /// The next chunk, which ends with `checkpoint`. It is empty if nothing new was recorded.
+    /// Encodes the next chunk, ending with `checkpoint`. Returns no bytes if nothing new was
+    /// recorded.
     pub(crate) fn take_chunk(&mut self, checkpoint: Checkpoint) -> Vec<u8> {
         if self.pending.is_empty() && self.written == Some(checkpoint) {
             return Vec::new();
@@ -506,7 +505,7 @@ impl Recorder {
         bytes
     }
 
-    /// The hashes of the answers merged since the last call. Everything else is dropped.
+    /// Takes the hashes of the outputs merged since the last call, discarding all other records.
     pub(crate) fn take_answers(&mut self) -> Vec<AnswerHash> {
         let answers = self.pending.drain(..).filter_map(|record| match record {
             Record::Answer(answer) => Some(answer),

@@ -1,7 +1,7 @@
 //! Replays a recording, with the stores in memory.
 //!
-//! The hash of each answer is compared with the recorded one, so the replay finds the first
-//! difference. [`Playback`] goes to any moment and can continue from there.
+//! Each store output is hashed and compared with the recording, so a replay pinpoints the first
+//! divergence. [`Playback`] can seek to any point and continue from there.
 
 mod continuation;
 mod playback;
@@ -44,7 +44,7 @@ pub struct SegmentEnd {
     pub now: VirtualTime,
     pub run: u64,
     pub conductor: u64,
-    /// The running stores, by id. A late one is left out.
+    /// The running stores in ID order, excluding late ones.
     pub stores: Vec<StoreEnd>,
 }
 
@@ -76,11 +76,11 @@ impl SegmentEnd {
 pub struct StoreEnd {
     pub store: StoreId,
     pub incarnation: Incarnation,
-    /// The hash of its memory.
+    /// The hash of the store's in-memory state.
     pub state: u64,
 }
 
-/// Why a replay differs from its recording.
+/// A mismatch between a replay and its recording.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Divergence {
     #[error("{}", made_by_other("made it", "engine", *found, *known))]
@@ -91,11 +91,11 @@ pub enum Divergence {
     },
     #[error("at event {event} {store} answers {found:016x}, recorded is {recorded:?}")]
     Answer {
-        /// The first event whose answer differs.
+        /// The first event whose output differs.
         event: EventId,
         store: StoreId,
         found: u64,
-        /// `None` if the recording has no more answers.
+        /// The recorded hash, or `None` if the recording has no more outputs.
         recorded: Option<AnswerHash>,
     },
     #[error("after event {event} the recording has {missing} answers more")]
@@ -109,10 +109,10 @@ pub enum Divergence {
         /// Whether a round should be open there.
         open: bool,
     },
-    /// The clock waits for something that is not recorded.
+    /// The clock is waiting for an input that the recording does not contain.
     #[error("at event {event} the clock waits for {owed:?} for ever")]
     Held { event: EventId, owed: Owed },
-    /// An external input is impossible at its position.
+    /// An external input is invalid at its recorded position.
     #[error("at event {event}: {reason}")]
     ExternalInput { event: EventId, reason: String },
     #[error("at event {event} the disk of {store} is not usable: {stop}")]
@@ -121,7 +121,7 @@ pub enum Divergence {
         store: StoreId,
         stop: Stop,
     },
-    /// The hash of the run differs although all answers are equal. So the events differ.
+    /// All outputs match but the run hash does not, which means that the events differ.
     #[error("at event {event} the run hash is {found:016x}, recorded is {recorded:016x}")]
     RunHash {
         event: EventId,
@@ -172,7 +172,7 @@ fn check_engine(segment: &Segment) -> Result<(), Divergence> {
     })
 }
 
-/// The conductor at the beginning of a segment. It records only to compare answers.
+/// Creates the conductor at the start of a segment. It records only in order to compare outputs.
 fn first_conductor(segment: &Segment) -> Conductor {
     let mut conductor = Conductor::resume(segment.saved.clone());
     if segment.answer_count() == 0 {
@@ -182,19 +182,19 @@ fn first_conductor(segment: &Segment) -> Conductor {
     conductor
 }
 
-/// A segment in the middle of its replay.
+/// The state of a segment replay in progress.
 struct Replayer<'a, N: Node> {
     conductor: Conductor,
     setup: &'a N::Setup,
     machines: SortedMap<StoreId, Machine<N>>,
-    /// Answers that the conductor does not have yet: those of the open round, and those of late
-    /// stores.
+    /// Outputs not yet passed to the conductor, for the open round and for late stores
+    /// respectively.
     answers: SortedMap<StoreId, Box<Output>>,
     late: SortedMap<StoreId, Box<Output>>,
-    /// How many answers to skip before comparing with `recorded` ([`Segment::answers_forgotten`]).
+    /// The outputs to skip before comparing with `recorded` ([`Segment::answers_forgotten`]).
     forgotten: usize,
     recorded: std::slice::Iter<'a, AnswerHash>,
-    /// Whether the recording has hashes of answers. A recording from a URL has none.
+    /// Whether the recording has output hashes. A recording from a URL has none.
     has_hashes: bool,
 }
 
@@ -256,7 +256,7 @@ impl<'a, N: Node> Replayer<'a, N> {
         }
     }
 
-    /// Gives the open round its answers.
+    /// Closes the open round by passing its outputs to the conductor.
     fn close(&mut self) -> Result<(), Divergence> {
         for (store, output) in std::mem::take(&mut self.answers) {
             self.conductor.answer(store, output);
@@ -286,7 +286,7 @@ impl<'a, N: Node> Replayer<'a, N> {
         self.machines.entry(store).or_insert_with(Machine::new)
     }
 
-    /// Compares the merged answers with the recording, and carries out the conductor's effects.
+    /// Compares the merged outputs with the recording and executes the conductor's effects.
     fn after_call(&mut self) -> Result<(), Divergence> {
         // Without hashes to compare, leave the records in the recorder: a `Continuation` needs
         // them.
@@ -329,7 +329,8 @@ impl<'a, N: Node> Replayer<'a, N> {
         Ok(())
     }
 
-    /// Finishes the writes that the clock waits for. A recording omits writes that were on time.
+    /// Completes the writes that the clock is waiting for. A recording omits writes that were on
+    /// time.
     fn finish_writes(&mut self, owed: &[Owed]) -> Result<(), Divergence> {
         let event = self.event();
         for &owed in owed {
@@ -409,8 +410,8 @@ impl<'a, N: Node> Replayer<'a, N> {
         }
     }
 
-    /// The disk of a store is recorded at its first start in a segment. Later starts use what the
-    /// previous process left there.
+    /// Replays a disk load. A store's disk image is recorded only on its first start in a segment;
+    /// later starts use the disk that the previous process left.
     fn loaded(
         &mut self,
         store: StoreId,

@@ -1,16 +1,16 @@
-//! Seeded random numbers without floats. They are the same natively and in WebAssembly.
+//! A seeded, integer-only RNG that produces the same values natively and in WebAssembly.
 
 use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use serde::{Deserialize, Serialize};
 use types::codec;
 
-/// A seeded stream of random numbers. A clone continues with the same numbers.
+/// A seeded random number generator. A clone produces the same sequence.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rng(Xoshiro256PlusPlus);
 
 impl Rng {
-    /// The stream for `parts`: usually a name and a seed.
+    /// Creates a generator seeded with a hash of `parts`, typically a name and a seed.
     pub fn new<T: Serialize>(parts: &T) -> Self {
         let seed = codec::hash_of(parts) ^ u64::from(cfg!(feature = "next-engine"));
         Self(Xoshiro256PlusPlus::seed_from_u64(seed))
@@ -20,7 +20,7 @@ impl Rng {
     ///
     /// # Panics
     ///
-    /// If `bound` is zero.
+    /// Panics if `bound` is zero.
     pub fn below(&mut self, bound: u64) -> u64 {
         assert!(bound > 0, "nothing lies below zero");
         upper_half(self.0.next_u64(), bound)
@@ -30,14 +30,14 @@ impl Rng {
     ///
     /// # Panics
     ///
-    /// If `min` is above `max`.
+    /// Panics if `min` is greater than `max`.
     pub fn between(&mut self, min: u64, max: u64) -> u64 {
         assert!(min <= max, "{min} is above {max}");
         min + self.below(max - min + 1)
     }
 
-    /// True with a probability of `permille` thousandths. It always draws a number, so that later
-    /// numbers do not depend on the probability.
+    /// Returns `true` with a probability of `permille` thousandths. Always consumes one value, so
+    /// later values do not depend on the probability.
     pub fn happens(&mut self, permille: u64) -> bool {
         self.below(1_000) < permille
     }
@@ -46,7 +46,7 @@ impl Rng {
     ///
     /// # Panics
     ///
-    /// If `len` is zero.
+    /// Panics if `len` is zero.
     pub fn index(&mut self, len: usize) -> usize {
         usize::try_from(self.below(len as u64)).expect("an index is below the length")
     }
@@ -57,8 +57,8 @@ impl Rng {
     }
 }
 
-/// The upper 64 bits of a product. WebAssembly has no multiplication to 128 bits, so small bounds
-/// use only 64 bits.
+/// Returns the upper 64 bits of the product. WebAssembly has no 128-bit multiplication, so small
+/// bounds take a 64-bit fast path.
 fn upper_half(draw: u64, bound: u64) -> u64 {
     if bound <= u64::from(u32::MAX) {
         let (high, low) = (draw >> 32, draw & u64::from(u32::MAX));
@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_small_bound_gives_what_the_whole_product_gives() {
+    fn upper_half_matches_wide_multiplication() {
         let mut rng = Rng::new(&2_u64);
         let edges = [0, 1, u64::from(u32::MAX), 1 << 32, u64::MAX];
         let draws = std::iter::repeat_with(|| rng.0.next_u64()).take(1_000);
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn both_ends_of_a_range_are_drawn() {
+    fn between_includes_both_bounds() {
         let mut rng = Rng::new(&1_u64);
         let draws: Vec<u64> = (0..200).map(|_| rng.between(3, 6)).collect();
         assert_eq!(draws.iter().min(), Some(&3));

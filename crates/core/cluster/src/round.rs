@@ -1,4 +1,4 @@
-//! The steps that the conductor gives its host, and the envelopes for the stores.
+//! The steps, store requests and effects that the conductor passes to its host.
 
 use serde::{Deserialize, Serialize};
 use types::{
@@ -12,12 +12,12 @@ use types::{
 /// What the host has to do next.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Next {
-    /// A round was opened. Send its deliveries, and give every answer to
-    /// [`Conductor::answer`](crate::Conductor::answer). The last answer closes the round. A round
-    /// without deliveries is already closed.
+    /// A round was opened. Send its deliveries and pass each output to
+    /// [`Conductor::answer`](crate::Conductor::answer). The last output closes the round. A round
+    /// with no deliveries is already closed.
     Round(Round),
-    /// The clock waits for these answers, writes or loads. Report each as done or late, then ask
-    /// again.
+    /// The clock is waiting for these outputs, writes or loads. Report each as done or late, then
+    /// poll again.
     Held(Vec<Owed>),
     /// Nothing is due yet. The clock has advanced to the requested time.
     Idle {
@@ -26,14 +26,14 @@ pub enum Next {
     },
 }
 
-/// All events of one instant.
+/// A batch of events that are due at the same instant.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Round {
     pub at: VirtualTime,
     pub first: EventId,
-    /// Can be the same as `first`.
+    /// The last event in the round, which may equal `first`.
     pub last: EventId,
-    /// At most one delivery for each store, in the order of store ids.
+    /// At most one delivery per store, in store ID order.
     pub deliveries: Vec<Delivery>,
 }
 
@@ -41,12 +41,12 @@ pub struct Round {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Delivery {
     pub store: StoreId,
-    /// The host must drop answers of other incarnations.
+    /// The target process. The host must drop outputs from other incarnations.
     pub incarnation: Incarnation,
     pub request: StoreRequest,
 }
 
-/// A call of a store. It returns one [`Output`](types::io::Output).
+/// A call to a store, which produces one [`Output`](types::io::Output).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StoreRequest {
     /// Start from the disk. If the disk is unusable, the output contains only `stop`.
@@ -59,11 +59,11 @@ pub enum StoreRequest {
     Handle(Envelope),
 }
 
-/// An effect that the host must carry out at once.
+/// An effect that the host must execute immediately.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HostEffect {
-    /// End the store's process, but keep its disk. The host must drop answers and finished writes
-    /// that still arrive from it.
+    /// End the store's process but keep its disk. The host must drop any outputs and write
+    /// completions that still arrive from it.
     Crash { store: StoreId },
     /// Start the store's process and load its disk, then report
     /// [`Conductor::loaded`](crate::Conductor::loaded) or
@@ -71,18 +71,18 @@ pub enum HostEffect {
     Load {
         store: StoreId,
         incarnation: Incarnation,
-        /// Whether the report must contain the whole disk. This is the case for the store's first
-        /// load in a segment, because the recording needs it.
+        /// Whether the report must include the full disk image. The recording needs it for the
+        /// store's first load in a segment.
         image: bool,
     },
-    /// Refuse all writes of a store, as if its disk were full, or accept them again. Once there is
-    /// space, the refused writes are carried out first.
+    /// Start or stop rejecting a store's writes as if its disk were full. Once there is space, the
+    /// rejected writes are performed first.
     Fill { store: StoreId, full: bool },
     /// Flip a bit on the disk of a crashed store. [`raftstore::image::with_flipped_bit`] selects
     /// it.
     Corrupt { store: StoreId, nth: u64 },
-    /// Wipe the disk of a crashed store, or create an empty one. If a load of `replacement`
-    /// follows, the store returns with that id.
+    /// Wipe a crashed store's disk, or create an empty one. If a load of `replacement` follows, the
+    /// store restarts with that ID.
     Wipe {
         store: StoreId,
         replacement: StoreId,

@@ -1,4 +1,4 @@
-//! What is saved of a cluster, so that it continues after a reload.
+//! The cluster state that is persisted across page reloads.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -17,16 +17,15 @@ use types::{
 
 use crate::{id_allocator::IdAllocator, recording::INSTANT_MAX, workload::WorkloadPlan};
 
-/// The state that the next conductor takes over, except for the disks. Messages in flight are not
-/// saved.
+/// The state needed to resume a cluster, excluding its disks. In-flight messages are not saved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedCluster {
     /// The segment that was running.
     pub segment: u32,
     pub settings: Settings,
-    /// The clients that run by themselves.
+    /// The automatic clients, if any.
     pub workload: Option<WorkloadPlan>,
-    /// The virtual time at the end.
+    /// The virtual time at which the state was saved.
     pub now: VirtualTime,
     pub run_hash: u64,
     /// The groups of a partition; empty without one.
@@ -35,21 +34,21 @@ pub struct SavedCluster {
     pub blocked: Vec<(StoreId, StoreId)>,
     /// The links with their own settings, in ascending order.
     pub links: Vec<OwnLink>,
-    /// In order of their ids.
+    /// The stores, in ID order.
     pub stores: Vec<SavedStore>,
-    /// The id of the next store that is added.
+    /// The ID for the next store to be added.
     pub next_store: StoreId,
-    /// The newest operations of the page's client, oldest first.
+    /// The UI client's newest operations, oldest first.
     pub operations: Vec<OperationFrame>,
     /// The number of the last operation.
     pub last_operation: u64,
-    /// The next ids, if the cluster has no scheduler.
+    /// The ID allocator, used if the cluster has no scheduler.
     pub ids: IdAllocator,
     /// Administrative requests without a result, which the next conductor reports as interrupted.
     pub pending_admin: Vec<Action>,
 }
 
-/// What is saved of a store, besides its disk.
+/// The saved state of a store, excluding its disk.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedStore {
     pub id: StoreId,
@@ -62,17 +61,17 @@ pub struct SavedStore {
     pub clock: StoreClock,
 }
 
-/// Whether a store starts again with the next conductor.
+/// A store's saved process state, which determines whether it restarts on resume.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SavedLife {
-    /// It was running or starting, so it starts again.
+    /// The store was running or starting, and restarts on resume.
     Up,
     Crashed,
-    /// It stopped itself.
+    /// The store stopped itself.
     Stopped(Stop),
 }
 
-/// Why saved bytes are no valid cluster.
+/// An error from decoding or validating a saved cluster.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SavedError {
     #[error("this is not a saved cluster")]
@@ -100,20 +99,20 @@ pub(crate) fn made_by_other(did: &str, number: &str, found: u32, known: u32) -> 
 pub const SAVED_VERSION: u32 = 8;
 /// The maximum length of [`SavedCluster::pending_admin`].
 pub(crate) const PENDING_ADMIN_MAX: usize = 16;
-/// Commands and results of operations are saved up to this size.
+/// The maximum total size of saved commands and results, in bytes.
 const OPERATION_BYTES_MAX: usize = 4 << 20;
-/// The most segments of a cluster. The upper bits of a request's id are its segment.
+/// The maximum number of segments. The segment is stored in the upper bits of request IDs.
 const SEGMENT_MAX: u32 = 1 << 20;
-/// No real count of restarts or operations comes near this.
+/// A sanity limit, far above any realistic number of restarts or operations.
 const COUNT_MAX: u64 = 1 << 40;
 
-/// The largest id of a store.
+/// The largest store ID.
 pub(crate) const STORE_ID_MAX: u64 = COUNT_MAX;
 
 const MAGIC: [u8; 4] = *b"RPsv";
 
 impl SavedCluster {
-    /// A cluster that has never run.
+    /// Returns the state of a cluster that has never run.
     #[must_use]
     pub fn fresh(settings: Settings, workload: Option<WorkloadPlan>) -> Self {
         let store = |id| SavedStore {
@@ -152,7 +151,7 @@ impl SavedCluster {
         bytes
     }
 
-    /// Reads the result of [`SavedCluster::encode`].
+    /// Decodes and validates the output of [`SavedCluster::encode`].
     pub fn decode(bytes: &[u8]) -> Result<Self, SavedError> {
         let (head, rest) = bytes.split_at_checked(8).ok_or(SavedError::NotACluster)?;
         if head[..4] != MAGIC {
@@ -171,8 +170,8 @@ impl SavedCluster {
         Ok(saved)
     }
 
-    /// Whether the number of stores is valid, a scheduler exists exactly if it is enabled, and all
-    /// ids are below `next_store`. The number of stores in the settings is only the initial one.
+    /// Whether the store count is valid, a scheduler exists if and only if it is enabled, and all
+    /// IDs are below `next_store`. The settings hold only the initial store count.
     fn are_ids_sound(&self) -> bool {
         let ids: Vec<StoreId> = self.stores.iter().map(|store| store.id).collect();
         let stores = ids.iter().filter(|id| **id != StoreId::SCHEDULER).count();
@@ -256,13 +255,13 @@ impl SavedCluster {
     }
 }
 
-/// Whether each of `ways` is between two of `stores`, in ascending order.
+/// Whether `ways` is sorted and every link connects two of `stores`.
 fn are_ways(ways: &[(StoreId, StoreId)], stores: &[StoreId]) -> bool {
     let is_known = |(from, to): &(StoreId, StoreId)| stores.contains(from) && stores.contains(to);
     ways.iter().all(is_known) && ways.is_sorted_by(|a, b| a < b)
 }
 
-/// Whether `groups` are two or more and hold each of `stores` exactly once.
+/// Whether there are at least two non-empty groups and each of `stores` appears exactly once.
 pub(crate) fn is_partition(groups: &[Vec<StoreId>], stores: &[StoreId]) -> bool {
     let mut members: Vec<StoreId> = groups.iter().flatten().copied().collect();
     sort::ascending(&mut members);
@@ -323,13 +322,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_saved_cluster_comes_back_as_it_was() {
+    fn saved_cluster_round_trips() {
         let saved = SavedCluster::fresh(Settings::default(), None);
         assert_eq!(SavedCluster::decode(&saved.encode()), Ok(saved));
     }
 
     #[test]
-    fn saved_bytes_of_others_are_refused() {
+    fn decode_rejects_foreign_or_truncated_bytes() {
         assert_eq!(SavedCluster::decode(b"{}"), Err(SavedError::NotACluster));
         let text = |found| made_by_other("saved it", "layout", found, 7);
         assert_eq!(
@@ -353,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cluster_whose_parts_do_not_fit_is_refused() {
+    fn decode_rejects_inconsistent_cluster() {
         let link = |from: u64, to: u64| OwnLink {
             from: StoreId::new(from),
             to: StoreId::new(to),

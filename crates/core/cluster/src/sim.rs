@@ -1,8 +1,8 @@
 //! The simulated host: a cluster with processes and disks in memory.
 //!
-//! A seed determines everything. The [`Conductor`] is the same as in the page. The host draws
-//! random numbers where a real host is unpredictable: which writes of a crashed store reached the
-//! disk, and, if wanted, which answers, disks and starts are late.
+//! A seed determines the entire run. The [`Conductor`] is the same one that runs in the browser.
+//! The host randomizes what is unpredictable on a real host: which of a crashed store's writes
+//! reached the disk and, optionally, which outputs, writes and disk loads are late.
 
 mod event_log;
 mod host;
@@ -31,7 +31,7 @@ use crate::{
 };
 use host::SimulatedHost;
 
-/// The settings that [`Simulation::heal`] sets back, because faults change them.
+/// The fault settings that [`Simulation::heal`] restores.
 const HEALED: [&str; 6] = [
     "loss_permille",
     "duplicate_permille",
@@ -45,13 +45,13 @@ const HEALED: [&str; 6] = [
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SimulationConfig {
     pub cluster: ClusterConfig,
-    /// Ordered by time.
+    /// The steps to execute, ordered by time.
     pub script: Vec<(VirtualTime, ScriptStep)>,
     pub host: HostConfig,
 }
 
 impl SimulationConfig {
-    /// A cluster of default settings with `seed`, without faults or clients.
+    /// Returns a configuration with default settings and `seed`, and no faults or clients.
     #[must_use]
     pub fn without_faults(seed: u64) -> Self {
         let settings = Settings {
@@ -74,27 +74,27 @@ impl SimulationConfig {
 pub struct Simulation<N: Node> {
     conductor: Conductor,
     host: SimulatedHost<N>,
-    /// The remaining steps, the next one last.
+    /// The remaining steps, in reverse order.
     script: Vec<(VirtualTime, ScriptStep)>,
     recording: Vec<u8>,
 }
 
 impl<N: Node> Simulation<N> {
-    /// Starts the cluster. The nodes have their default setup.
+    /// Starts a cluster whose nodes use the default setup.
     ///
     /// # Panics
     ///
-    /// If the settings are invalid.
+    /// Panics if the settings are invalid.
     #[must_use]
     pub fn new(config: SimulationConfig) -> Self {
         Self::with_setup(config, N::Setup::default())
     }
 
-    /// Starts the cluster. All nodes get `setup`.
+    /// Starts a cluster whose nodes use `setup`.
     ///
     /// # Panics
     ///
-    /// If the settings are invalid.
+    /// Panics if the settings are invalid.
     #[must_use]
     pub fn with_setup(config: SimulationConfig, setup: impl Into<N::Setup>) -> Self {
         let mut script = config.script;
@@ -114,8 +114,8 @@ impl<N: Node> Simulation<N> {
         while self.advance(until) {}
     }
 
-    /// Runs the next step of the script, or the next round of events, up to the time `until`.
-    /// Returns false if there is none. Then the clock shows `until`.
+    /// Runs the next script step or round of events due at or before `until`. If there is none,
+    /// advances the clock to `until` and returns `false`.
     pub fn advance(&mut self, until: VirtualTime) -> bool {
         let next = self.script.last().map(|(at, _)| *at);
         let next = next.filter(|at| *at <= until);
@@ -134,14 +134,14 @@ impl<N: Node> Simulation<N> {
         }
     }
 
-    /// Ends the rest of the script, late events, random crashes and crash points.
+    /// Discards the rest of the script and disables delays, random crashes and crash points.
     pub fn end_faults(&mut self) {
         self.script.clear();
         self.host.end_faults();
     }
 
-    /// Calls [`Simulation::end_faults`] and undoes all faults that can be undone. `usual` has the
-    /// settings without faults. Crashed stores stay crashed.
+    /// Calls [`Simulation::end_faults`] and reverts every reversible fault. `usual` holds the
+    /// fault-free settings. Crashed stores stay crashed.
     pub fn heal(&mut self, usual: &Settings) {
         self.end_faults();
         let mut actions = vec![Action::Heal];
@@ -172,13 +172,13 @@ impl<N: Node> Simulation<N> {
             actions.push(Action::FillDisk { store, full });
         }
         for action in actions {
-            // Some of them are impossible: for example, only a paused store can be resumed.
+            // Some of these may not apply; for example, only a paused store can be resumed.
             drop(self.act(action));
         }
     }
 
-    /// Runs a step of the script. An impossible action changes nothing: for example, a store that
-    /// has stopped by itself cannot be crashed.
+    /// Runs a script step. Invalid actions, such as crashing a store that has already stopped, are
+    /// ignored.
     fn act_as_planned(&mut self, script_step: ScriptStep) {
         match script_step {
             ScriptStep::Act(action) => drop(self.act(action)),
@@ -196,7 +196,7 @@ impl<N: Node> Simulation<N> {
         self.run_until(self.conductor.now().plus(ms * US_PER_MS));
     }
 
-    /// Runs in steps of 5 ms until `done` returns true, but at most for `ms` milliseconds. Returns
+    /// Runs in 5 ms steps until `done` returns `true` or `ms` milliseconds have elapsed. Returns
     /// the last result of `done`.
     pub fn run_while_not(&mut self, ms: u64, done: impl Fn(&mut Self) -> bool) -> bool {
         let end = self.conductor.now().plus(ms * US_PER_MS);
@@ -214,18 +214,18 @@ impl<N: Node> Simulation<N> {
         self.host.step(&mut self.conductor);
     }
 
-    /// While `stuck` is true, the store does not answer, as if in an endless loop. The conductor
-    /// then treats the store as late.
+    /// While `stuck` is `true`, the store does not respond, as if it were in an infinite loop. The
+    /// conductor treats it as late.
     pub fn set_stuck(&mut self, store: StoreId, stuck: bool) {
         self.host.set_stuck(store, stuck);
     }
 
-    /// Carries out an action.
+    /// Executes an action.
     ///
     /// # Errors
     ///
-    /// [`Misuse`] if the action is impossible, or names rules that the nodes do not know. Then
-    /// nothing has changed.
+    /// Returns [`Misuse`] if the action is invalid or names an unknown injected bug. The state is
+    /// left unchanged.
     pub fn act(&mut self, action: Action) -> Result<Acted, Misuse> {
         check_rules::<N>(self.host.setup(), &action)?;
         let acted = self.conductor.act(action);
@@ -233,14 +233,14 @@ impl<N: Node> Simulation<N> {
         acted
     }
 
-    /// Does the same as a reload of the page: ends all processes, and continues the saved cluster
-    /// in its next segment.
+    /// Simulates a page reload: ends all processes and resumes the saved cluster in its next
+    /// segment.
     pub fn reload(&mut self) {
         self.reload_from(self.conductor.saved());
     }
 
-    /// Like [`Simulation::reload`], but with an earlier saved state. This happens when the tab
-    /// crashes before the last state is saved.
+    /// Like [`Simulation::reload`], but from an earlier saved state, as when the tab crashes before
+    /// the latest state is saved.
     pub fn reload_from(&mut self, saved: SavedCluster) {
         self.recording.extend(self.conductor.take_chunk());
         self.host.crash_all(&self.conductor);
@@ -258,19 +258,19 @@ impl<N: Node> Simulation<N> {
         &self.conductor
     }
 
-    /// For frames and histories, whose methods need a mutable conductor. Use
-    /// [`Simulation::act`] for actions, because the host must carry out their effects.
+    /// Returns the conductor mutably, for taking frames and histories. Use [`Simulation::act`] for
+    /// actions, because the host must execute their effects.
     pub const fn conductor_mut(&mut self) -> &mut Conductor {
         &mut self.conductor
     }
 
-    /// Absent if the store has no running process.
+    /// Returns the store's node, or `None` if its process is not running.
     #[must_use]
     pub fn node(&self, store: StoreId) -> Option<&N> {
         self.host.node(store)
     }
 
-    /// Absent if the store was never started.
+    /// Returns the store's disk, or `None` if the store was never started.
     #[must_use]
     pub fn disk(&self, store: StoreId) -> Option<&MemoryDisk> {
         self.host.disk(store)
@@ -286,15 +286,15 @@ impl<N: Node> Simulation<N> {
         self.host.counts()
     }
 
-    /// The hash of everything that influences the run: stores, disks, the conductor with its queue
-    /// and clients, the host, the script, and all random number generators. If two simulations have
-    /// the same setup and the same hash, they continue in the same way.
+    /// A hash of everything that affects the run: stores, disks, the conductor with its queue and
+    /// clients, the host, the script, and all RNGs. Two simulations with the same setup and hash
+    /// continue identically.
     #[must_use]
     pub fn state_hash(&self) -> u64 {
         codec::hash_of(&(&self.conductor, &self.host, &self.script))
     }
 
-    /// The hashes of this moment. A replay that ends here has the same ones.
+    /// The current hashes, which a replay that ends here must reproduce.
     #[must_use]
     pub fn end(&self) -> SegmentEnd {
         SegmentEnd::new(&self.conductor, |store| self.node(store))

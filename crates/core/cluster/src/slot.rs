@@ -1,4 +1,4 @@
-//! The conductor's state of each store: its process, its timer, its open write, and waiting inputs.
+//! The conductor's per-store state: process, timer, in-flight write and queued inputs.
 
 use serde::Serialize;
 use types::{
@@ -13,7 +13,7 @@ use crate::{
     queue::{Event, Key, Queue},
 };
 
-/// The conductor's state of one store.
+/// The conductor's state for one store.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct Slot {
     pub(crate) id: StoreId,
@@ -21,52 +21,52 @@ pub(crate) struct Slot {
     pub(crate) life: SlotLife,
     pub(crate) timer: Option<Timer>,
     pub(crate) write: Option<OpenWrite>,
-    /// Present from when a round stops waiting for this store until its answer is handled.
+    /// Set from the time a round stops waiting for this store until its output is merged.
     pub(crate) late: Option<Late>,
     /// Whether its disk image was recorded in this segment.
     pub(crate) image_known: bool,
     pub(crate) pause: Option<Pause>,
     /// Whether its disk is full.
     pub(crate) is_full: bool,
-    /// No write becomes durable before this instant. Absent if the disk never stalled, and then not
-    /// part of the state's hash.
+    /// No write becomes durable before this instant. `None` if the disk never stalled, in which
+    /// case the field is excluded from the state hash.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stalled_until: Option<VirtualTime>,
-    /// Absent if no crash is planned, and then not part of the state's hash.
+    /// `None` if no crash is planned, in which case the field is excluded from the state hash.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) planned_crash: Option<PlannedCrash>,
     /// Whether a crash before the vote was planned when the store got its last request.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) crashes_at_vote: bool,
     pub(crate) clock: StoreClock,
-    /// The name of its injected bug; absent for the correct rules.
+    /// The name of the injected bug, or `None` for the correct rules.
     pub(crate) rules: Option<String>,
 }
 
 /// The state of a store's process.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub(crate) enum SlotLife {
-    /// It has not answered its boot request yet.
+    /// The store has not responded to its boot request yet.
     Starting(Load),
     Up,
-    /// It was crashed from outside, for example by the user.
+    /// The process was killed externally, for example by the user.
     Crashed,
-    /// It ended itself.
+    /// The store stopped itself.
     Stopped(Stop),
 }
 
 /// The progress of a starting store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(crate) enum Load {
-    /// The boot event is scheduled. `loaded` says whether the disk is already loaded.
+    /// The boot event is scheduled. `loaded` indicates whether the disk has been loaded.
     Due { boot: Key, loaded: bool },
-    /// Loading the disk takes so long that the clock no longer waits for it.
+    /// The disk load is late, so the clock is no longer waiting for it.
     Late,
-    /// The store has the boot request.
+    /// The boot request has been delivered.
     Booting,
 }
 
-/// The time at which a store wants to wake up.
+/// A store's scheduled wake-up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(crate) struct Timer {
     pub(crate) key: Key,
@@ -76,22 +76,22 @@ pub(crate) struct Timer {
     pub(crate) set_by: EventId,
 }
 
-/// A disk transaction that is not finished yet.
+/// An in-flight disk transaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(crate) struct OpenWrite {
     pub(crate) cycle: Cycle,
-    /// The event that ends it. Absent if the clock no longer waits for the disk, or if it failed.
+    /// The completion event, or `None` if the write is late or has failed.
     pub(crate) due: Option<Key>,
-    /// Whether it failed because the disk is full. It is tried again when there is space.
+    /// Whether the write failed because the disk is full. It is retried when there is space.
     pub(crate) fails: bool,
 }
 
-/// The state of a store that did not answer in time.
+/// The state of a store that did not respond in time.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Late {
     /// The inputs that arrived since the store became late.
     pub(crate) waiting: Vec<Delivered>,
-    /// The event for its answer, as soon as it has answered.
+    /// The event that merges the store's output, once it has arrived.
     pub(crate) answer: Option<Key>,
 }
 
@@ -100,7 +100,7 @@ pub(crate) struct Late {
 pub(crate) struct Pause {
     /// The inputs that arrived during the pause.
     pub(crate) waiting: Vec<Delivered>,
-    /// The event that ends the pause. Present once the user has resumed the store.
+    /// The event that ends the pause. Set once the user has resumed the store.
     pub(crate) ends: Option<Key>,
 }
 
@@ -124,12 +124,12 @@ impl Slot {
         }
     }
 
-    /// Whether it is starting or running.
+    /// Whether the store is starting or running.
     pub(crate) const fn is_alive(&self) -> bool {
         matches!(self.life, SlotLife::Starting(_) | SlotLife::Up)
     }
 
-    /// Opens a disk transaction that ends at `due`. While the disk is full, it fails instead.
+    /// Starts a disk transaction that completes at `due`, or fails it if the disk is full.
     pub(crate) fn open_write(&mut self, cycle: Cycle, due: VirtualTime, queue: &mut Queue) {
         let (store, fails) = (self.id, self.is_full);
         assert!(
@@ -142,7 +142,7 @@ impl Slot {
         self.write = Some(OpenWrite { cycle, due, fails });
     }
 
-    /// Stalls the disk. The open write takes longer, too.
+    /// Stalls the disk until `until`, which also delays the in-flight write.
     pub(crate) fn stall_disk(&mut self, until: VirtualTime, queue: &mut Queue) {
         self.stalled_until = Some(until);
         if let Some(OpenWrite {
@@ -157,7 +157,7 @@ impl Slot {
         }
     }
 
-    /// Ends its process, and removes its events from the queue.
+    /// Ends the store's process and removes its events from the queue.
     pub(crate) fn end(&mut self, life: SlotLife, queue: &mut Queue) {
         let boot = match self.life {
             SlotLife::Starting(Load::Due { boot, .. }) => Some(boot),
@@ -170,7 +170,7 @@ impl Slot {
         for key in [boot, timer, write, answer, pause].into_iter().flatten() {
             queue.remove(key);
         }
-        // A planned crash that has not happened yet also applies after the restart.
+        // A planned crash that has not triggered yet carries over to the next start.
         self.planned_crash = self
             .planned_crash
             .map(|planned| PlannedCrash::new(planned.moment));

@@ -1,4 +1,4 @@
-//! Decides what a client does after a failed attempt.
+//! The client's retry policy for failed attempts.
 
 use types::{
     action::OperationId,
@@ -8,7 +8,7 @@ use types::{
 
 use super::{Client, ClientContext, has_session};
 
-/// For this many refusals of an operation, the client follows a leader hint without a pause.
+/// The number of rejections per operation for which a leader hint is followed without backoff.
 const HINTS_AT_ONCE: u32 = 3;
 
 /// Why an attempt failed.
@@ -19,21 +19,21 @@ pub(super) enum Refusal {
 }
 
 impl Client {
-    /// Decides what follows from a failed attempt. The first row that fits applies:
+    /// Handles a failed attempt. The first matching row applies:
     ///
-    /// | State | Refusal | Then |
+    /// | State | Rejection | Outcome |
     /// | --- | --- | --- |
-    /// | open, with session | undetermined | send again, because it takes effect only once |
+    /// | open, with session | undetermined | resend; the session prevents duplicates |
     /// | open | undetermined | unknown |
     /// | unknown | any, but an attempt may take effect | stays unknown |
     /// | unknown | an error | failed |
     /// | unknown | connection refused | never sent |
-    /// | open, for one store | not leader, stale command; no attempt may take effect | failed |
+    /// | open, fixed store | not leader, stale command; no attempt may take effect | failed |
     /// | open | a final error | failed, or unknown if an earlier attempt may take effect |
-    /// | open | any other | try again |
-    /// | settled | any | nothing |
+    /// | open | any other | retry |
+    /// | finished | any | unchanged |
     ///
-    /// *Undetermined* are `Undetermined` and `SessionAhead`: the command may have taken effect.
+    /// *Undetermined* covers `Undetermined` and `SessionAhead`: the command may have taken effect.
     pub(super) fn refused(
         &mut self,
         id: OperationId,
@@ -44,7 +44,7 @@ impl Client {
             return;
         };
         let at = ctx.now;
-        // Only a session sends an operation again while an earlier attempt has no answer.
+        // Only a session resends an operation while an earlier attempt is unanswered.
         let is_sent = self.unanswered.values().any(|open| *open == id);
         let is_undetermined = matches!(
             refusal,
@@ -67,8 +67,8 @@ impl Client {
             (OperationState::Unknown { .. }, Refusal::ConnectionRefused) => {
                 self.settle(id, OperationState::NeverSent { at }, ctx);
             }
-            // The user chose the store, so the user decides whether to send it again. Later writes
-            // may have changed the key.
+            // The user chose the store, so leave any retry to them. Later writes may have changed
+            // the key.
             (
                 OperationState::Open,
                 Refusal::Error(
@@ -90,8 +90,8 @@ impl Client {
         }
     }
 
-    /// Sends an operation again, at once or after a pause. It is sent at once if the refusal named
-    /// another leader or newer regions.
+    /// Retries an operation: immediately if the rejection named another leader or newer regions,
+    /// and after a backoff otherwise.
     fn try_again(&mut self, id: OperationId, refusal: &Refusal, ctx: &mut ClientContext<'_>) {
         let is_refused = !self.unanswered.values().any(|open| *open == id);
         let operation = self.operations.get_mut(&id);
@@ -103,7 +103,7 @@ impl Client {
             // A newer epoch is progress, so it does not count toward the next search.
             operation.refusals_at_search += u32::from(is_news);
         }
-        // No attempt can take effect any more, so the operation gets a new deadline like a new one.
+        // No earlier attempt can still take effect, so start a fresh deadline.
         if is_refused && std::mem::take(&mut operation.is_overdue) {
             self.reset_deadline(id, ctx);
         }
@@ -114,8 +114,8 @@ impl Client {
                 let is_named = leader.is_some_and(|peer| known == Some(peer.store));
                 is_named && operation.refusals <= HINTS_AT_ONCE
             }
-            // The store has just named the current regions. If the client learned nothing new from
-            // it, the store is outdated, and the client pauses.
+            // The store just reported its current regions. If the route did not change, the store
+            // is stale, so back off.
             Refusal::Error(ReplyError::EpochNotMatch { .. }) => {
                 let known = self.routes.find(operation.command().key());
                 let asked = (operation.region, operation.epoch);
@@ -132,11 +132,11 @@ impl Client {
     }
 }
 
-/// Whether the command itself caused the refusal. Then every store would refuse it.
+/// Whether the command itself caused the rejection, in which case every store would reject it.
 const fn is_final(command: &Command, refusal: &Refusal) -> bool {
     match refusal {
         Refusal::Error(ReplyError::ValueTooLong { .. }) => true,
-        // The client found the region by the first key, so another key of the batch is outside.
+        // The region was looked up by the batch's first key, so another key must be out of range.
         Refusal::Error(ReplyError::KeyNotInRegion { .. }) => {
             matches!(command, Command::Batch { .. })
         }

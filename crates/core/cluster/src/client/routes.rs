@@ -1,4 +1,4 @@
-//! What a client knows about regions and their leaders. It may be outdated.
+//! The client's cache of regions and their leaders. Entries may be stale.
 
 use std::ops::Bound;
 
@@ -10,19 +10,19 @@ use types::{
     store::Region,
 };
 
-/// Regions by their start keys. They never overlap, but there may be gaps between them.
+/// Cached regions, keyed by start key. They never overlap but may have gaps between them.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Routes {
     by_start: SortedMap<Bytes, Route>,
 }
 
-/// A region and the store that the client asks for it.
+/// A region and the store to send its requests to.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct Route {
     pub(crate) region: Region,
-    /// The leader, if a store named one.
+    /// The leader, if known.
     pub(crate) leader: Option<StoreId>,
-    /// The store to ask if no leader is known.
+    /// The store to try if no leader is known.
     next_store: StoreId,
     /// The last store that accepted a request and never responded. It may be a deposed leader.
     pub(crate) timed_out: Option<StoreId>,
@@ -43,8 +43,8 @@ impl Route {
         self.leader.unwrap_or(self.next_store)
     }
 
-    /// Keeps asking the same store as for `before`, an older overlapping region, if that store has
-    /// a peer of this region. Keeps the known leader only if the region id is the same.
+    /// Inherits the target store from `before`, an older overlapping region, if that store has a
+    /// peer of this region. The cached leader is kept only if the region ID is the same.
     fn inherit(&mut self, before: &Self) {
         let stays = |store: &StoreId| self.region.peer_on(*store).is_some();
         let leader = before.leader.filter(stays);
@@ -57,16 +57,16 @@ impl Route {
     }
 }
 
-/// Whether `region` is older than `other`, which it overlaps. A split gives both new regions a
-/// higher `version` than the old one. But each region counts its own `conf_ver`, so this can only
-/// be compared within one region. PD compares in the same way.
+/// Whether `region` is older than the overlapping region `other`. A split gives both halves a
+/// higher `version` than the parent, but `conf_ver` is per region and is comparable only within
+/// one. PD uses the same comparison.
 fn is_behind(region: &Region, other: &Region) -> bool {
     let (epoch, known) = (region.epoch, other.epoch);
     epoch.version < known.version || region.id == other.id && epoch.conf_ver < known.conf_ver
 }
 
 impl Routes {
-    /// Routes with one region.
+    /// Creates a cache that contains only `region`.
     pub(crate) fn of(region: Region) -> Self {
         let mut routes = Self::default();
         routes.learn(region);
@@ -80,9 +80,9 @@ impl Routes {
         known.region.contains(key).then_some(known)
     }
 
-    /// Adds a region that a store or the scheduler reported. It replaces all regions that it
-    /// overlaps. If one of them is newer, nothing changes and this returns false. A known leader
-    /// stays known while it is a member of the region.
+    /// Caches a region reported by a store or the scheduler, evicting all regions that it overlaps.
+    /// Returns `false` and changes nothing if any of them is newer. The cached leader is kept as
+    /// long as it is still a member.
     pub(crate) fn learn(&mut self, region: Region) -> bool {
         if !self.is_current(&region) {
             return false;
@@ -100,9 +100,9 @@ impl Routes {
         true
     }
 
-    /// Learns the regions in an `EpochNotMatch` error. Its sender `from` believes that it leads the
-    /// region `asked`. If it reports an outdated region, it was deposed or lags behind, so the
-    /// client asks the next store.
+    /// Caches the regions in an `EpochNotMatch` error, which `from` sent as the leader of `asked`.
+    /// If the reported region is stale, `from` was deposed or is lagging, so the client moves on to
+    /// the next store.
     pub(crate) fn on_epoch_not_match(
         &mut self,
         asked: RegionId,
@@ -129,7 +129,7 @@ impl Routes {
         !self.by_start.values().any(is_newer)
     }
 
-    /// A request to `store` got no response before its deadline.
+    /// Records that a request to `store` timed out.
     pub(crate) fn on_timeout(&mut self, region: RegionId, store: StoreId) {
         self.try_next_store(region, store);
         if let Some(known) = self.get_mut(region) {
@@ -137,7 +137,7 @@ impl Routes {
         }
     }
 
-    /// `store` executed a request, so it is the leader.
+    /// Records `store` as the leader after it executed a request.
     pub(crate) fn on_success(&mut self, region: RegionId, store: StoreId) {
         if let Some(known) = self.get_mut(region) {
             (known.leader, known.timed_out) = (Some(store), None);
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn a_split_region_is_learned_although_its_conf_ver_is_lower() {
+    fn split_region_is_cached_despite_lower_conf_ver() {
         let mut whole = region(1, "", "", 4);
         whole.epoch.conf_ver = 5;
         let mut routes = Routes::of(whole);
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn both_regions_of_a_split_replace_the_old_one() {
+    fn split_regions_replace_parent() {
         let mut routes = Routes::of(region(1, "", "", 1));
         routes.set_leader(RegionId::new(1), StoreId::new(2));
         routes.learn(region(1, "", "m", 2));
@@ -238,13 +238,13 @@ mod tests {
         routes.learn(region(2, "m", "", 2));
         assert_eq!(found(&routes, "x"), Some(2));
         assert_eq!(routes.leader(RegionId::new(1)), Some(StoreId::new(2)));
-        // A store that reports the old region is outdated.
+        // A stale report of the parent region is ignored.
         routes.learn(region(1, "", "", 1));
         assert_eq!(found(&routes, "x"), Some(2));
     }
 
     #[test]
-    fn an_older_region_never_replaces_a_newer_one_in_any_order() {
+    fn older_region_never_replaces_newer() {
         // Region 1 is split at m, region 2 at t, and region 1 again at c.
         let reported = [
             region(1, "", "", 1),
@@ -259,7 +259,7 @@ mod tests {
         for first in 0..reported.len() {
             for step in 1..reported.len() {
                 let mut routes = Routes::of(reported[first].clone());
-                // There are 7 regions. This is a prime number, so every step width visits all.
+                // There are 7 regions, and 7 is prime, so every stride visits all of them.
                 for nth in 0..reported.len() {
                     routes.learn(reported[(first + nth * step) % reported.len()].clone());
                 }
@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_that_reports_a_split_is_asked_next_and_an_outdated_store_is_not() {
+    fn epoch_not_match_targets_sender_unless_stale() {
         let id = RegionId::new(1);
         let parts = [region(1, "", "m", 2), region(2, "m", "", 2)];
         let mut routes = Routes::of(region(1, "", "", 1));
@@ -288,14 +288,14 @@ mod tests {
         assert_eq!(asked(&routes), [2, 2]);
         routes.on_epoch_not_match(id, StoreId::new(2), &[region(1, "", "", 1)]);
         assert_eq!(asked(&routes), [3, 2]);
-        // An outdated store that is not the known leader does not change the leader.
+        // A stale store other than the cached leader does not evict the leader.
         routes.set_leader(id, StoreId::new(3));
         routes.on_epoch_not_match(id, StoreId::new(1), &[region(1, "", "", 1)]);
         assert_eq!(asked(&routes), [3, 2]);
     }
 
     #[test]
-    fn a_changed_region_is_asked_for_at_the_same_store() {
+    fn updated_region_keeps_target_store() {
         let mut routes = Routes::of(region(1, "", "", 1));
         routes.try_next_store(RegionId::new(1), StoreId::new(1));
         routes.learn(region(1, "", "m", 2));
@@ -304,7 +304,7 @@ mod tests {
     }
 
     #[test]
-    fn a_client_tries_the_stores_of_a_region_in_turn() {
+    fn stores_are_tried_round_robin() {
         let mut routes = Routes::of(region(1, "", "", 1));
         let id = RegionId::new(1);
         let key = Bytes::from_static(b"k");

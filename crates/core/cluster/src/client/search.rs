@@ -1,12 +1,12 @@
 //! Finds the leader before a command is sent.
 //!
-//! A paused store accepts a command and does not answer, and neither does a leader that was cut
-//! off. Without a session the client must not send that command to another store. So if a store has
-//! not answered for an election timeout, the client first asks who leads. In this time the
-//! others can have elected another leader.
+//! A paused store or a partitioned leader accepts a command but never replies, and without a
+//! session the client cannot safely resend it elsewhere. If a store has not replied for an election
+//! timeout, which is long enough to elect another leader, the client therefore probes for the
+//! leader first.
 //!
-//! The client probes every store, by key, because the key may have moved to a region and to stores
-//! that it has never heard of. So a search needs neither a valid cache nor a scheduler.
+//! The client probes every store by key, because the key may have moved to a region and stores that
+//! are not in its cache. A search therefore needs neither a valid cache nor a scheduler.
 
 use serde::Serialize;
 use types::{
@@ -29,9 +29,9 @@ use crate::{
 /// The responses of the stores to one round of probes.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(super) struct LeaderSearch {
-    /// The probes without a response.
+    /// The unanswered probes.
     open: SortedSet<RequestId>,
-    /// The leader that each store named, or `None` if the store knows none.
+    /// The leader that each store reported, or `None` if it has no known leader.
     named: SortedMap<StoreId, Option<StoreId>>,
     /// The stores that claim to lead, and their version of the key's region.
     claims: SortedMap<StoreId, Region>,
@@ -42,7 +42,7 @@ impl LeaderSearch {
         !self.open.is_empty() || !self.named.is_empty()
     }
 
-    /// How many stores name `leader`.
+    /// The number of stores that report `leader` as the leader.
     fn supporters(&self, leader: StoreId) -> usize {
         let named = self.named.values();
         named.filter(|named| **named == Some(leader)).count()
@@ -76,8 +76,8 @@ impl LeaderSearch {
     }
 }
 
-/// Whether `store` answered within the last election timeout. Then the others had no time to elect
-/// another leader.
+/// Whether `store` replied within the last election timeout, which is too recent for another leader
+/// to have been elected.
 pub(super) fn answered_recently(
     answered_at: &SortedMap<StoreId, VirtualTime>,
     store: StoreId,
@@ -99,7 +99,7 @@ pub(super) const fn may_have_moved(error: &ReplyError) -> bool {
 }
 
 impl Client {
-    /// Forgets all regions and stores, like a client that has just started.
+    /// Clears the route cache and all store liveness data, as if the client had just started.
     pub(crate) fn forget_routes(&mut self) {
         (self.routes, self.answered_at) = (Routes::default(), SortedMap::new());
     }
@@ -156,7 +156,7 @@ impl Client {
         self.on_leader_named(from, reply.id, leader, ctx);
     }
 
-    /// The operation that waits for the answer to a question.
+    /// Finds the operation that is waiting for the response to a probe.
     fn operation_of(&self, question: RequestId) -> Option<OperationId> {
         let mut all = self.operations.iter();
         let asks = |operation: &super::Operation| operation.search.open.contains(&question);
@@ -164,8 +164,8 @@ impl Client {
         Some(*id)
     }
 
-    /// Takes the leader that a store named, if it knows one. Sends the operation once the leader is
-    /// certain enough.
+    /// Records the leader reported by a store, if any, and sends the operation once the search is
+    /// decided.
     pub(super) fn on_leader_named(
         &mut self,
         from: StoreId,
@@ -194,8 +194,8 @@ impl Client {
         }
     }
 
-    /// Ends the search of an operation, if there is one, and remembers the leader. Without a
-    /// leader, the region may have moved to other stores, so the client asks the scheduler.
+    /// Ends an operation's leader search, if any, and caches the leader. If none was found, the
+    /// region may have moved to other stores, so the client queries the scheduler.
     pub(super) fn end_search(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
@@ -208,7 +208,7 @@ impl Client {
         let route = self.routes.find(&key);
         if let Some((leader, region)) = search.best(&self.routes, route) {
             self.routes.set_leader(region.id, leader);
-            // The search may have waited for silent stores for more than an election timeout.
+            // The search may have waited longer than an election timeout for unresponsive stores.
             self.answered_at.insert(leader, ctx.now);
         } else if let Some((region, believed)) = route.map(|it| (it.region.id, it.store())) {
             self.routes.try_next_store(region, believed);

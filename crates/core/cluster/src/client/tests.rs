@@ -21,7 +21,7 @@ fn slot(id: u64) -> (StoreId, Slot) {
     (id, Slot::new(id, Incarnation::ZERO, SlotLife::Up))
 }
 
-/// A client without a cluster. The test answers its requests.
+/// A standalone client whose requests are answered by the test.
 struct Bench {
     client: Client,
     now: VirtualTime,
@@ -43,8 +43,8 @@ impl Bench {
             peers: (1..=3).map(peer).collect(),
         };
         let mut client = Client::new(ClientId::new(1), region, None);
-        // Every store has just answered. The election timeout is so long that the client never has
-        // to search the leader.
+        // Mark every store as recently responsive. With the very long election timeout, the client
+        // never needs a leader search.
         let now = VirtualTime::ZERO;
         client.answered_at = (1..=3).map(|id| (StoreId::new(id), now)).collect();
         Self {
@@ -134,7 +134,7 @@ fn not_leader(leader: Option<u64>) -> ReplyError {
 }
 
 #[test]
-fn a_client_follows_the_named_leader_with_a_new_request() {
+fn follows_leader_hint_with_new_request_id() {
     let mut bench = Bench::new();
     let id = bench.put(None);
     let (first, request) = bench.next_request().expect("sent");
@@ -149,7 +149,7 @@ fn a_client_follows_the_named_leader_with_a_new_request() {
 }
 
 #[test]
-fn a_client_without_a_hint_tries_the_next_store_after_a_pause() {
+fn backs_off_and_tries_next_store_without_hint() {
     let mut bench = Bench::new();
     bench.put(None);
     let (first, request) = bench.next_request().expect("sent");
@@ -161,7 +161,7 @@ fn a_client_without_a_hint_tries_the_next_store_after_a_pause() {
 }
 
 #[test]
-fn a_client_that_finds_no_leader_asks_the_scheduler_for_the_region_of_its_key() {
+fn queries_scheduler_when_no_leader_is_known() {
     // The region may have lost its quorum after the key moved to another one.
     let mut bench = Bench::new();
     bench.settings.scheduler = true;
@@ -173,7 +173,7 @@ fn a_client_that_finds_no_leader_asks_the_scheduler_for_the_region_of_its_key() 
 }
 
 #[test]
-fn without_an_answer_the_outcome_is_unknown_and_a_late_answer_settles_it() {
+fn late_reply_resolves_unknown_outcome() {
     let mut bench = Bench::new();
     let id = bench.put(None);
     let (store, request) = bench.next_request().expect("sent");
@@ -188,7 +188,7 @@ fn without_an_answer_the_outcome_is_unknown_and_a_late_answer_settles_it() {
 }
 
 #[test]
-fn a_late_refusal_makes_an_unknown_outcome_a_failure() {
+fn late_rejection_turns_unknown_into_failure() {
     let mut bench = Bench::new();
     let id = bench.put(None);
     let (store, request) = bench.next_request().expect("sent");
@@ -199,7 +199,7 @@ fn a_late_refusal_makes_an_unknown_outcome_a_failure() {
 }
 
 #[test]
-fn a_command_that_was_overwritten_in_the_log_is_sent_again() {
+fn stale_command_is_retried() {
     let mut bench = Bench::new();
     bench.put(None);
     let (store, request) = bench.next_request().expect("sent");
@@ -209,7 +209,7 @@ fn a_command_that_was_overwritten_in_the_log_is_sent_again() {
 }
 
 #[test]
-fn a_command_for_one_store_is_not_sent_again_after_it_was_overwritten() {
+fn stale_command_for_fixed_store_is_not_retried() {
     let mut bench = Bench::new();
     let id = bench.put(Some(1));
     let (store, request) = bench.next_request().expect("sent");
@@ -220,7 +220,7 @@ fn a_command_for_one_store_is_not_sent_again_after_it_was_overwritten() {
 }
 
 #[test]
-fn an_invalid_command_is_not_sent_again() {
+fn invalid_command_is_not_retried() {
     let mut bench = Bench::new();
     let id = bench.put(None);
     let (store, request) = bench.next_request().expect("sent");
@@ -232,7 +232,7 @@ fn an_invalid_command_is_not_sent_again() {
 }
 
 #[test]
-fn a_batch_over_several_regions_fails_but_a_single_key_is_tried_again() {
+fn key_not_in_region_is_final_only_for_batches() {
     let region = RegionId::new(1);
     let mut bench = Bench::new();
     bench.settings.scheduler = false;
@@ -253,7 +253,7 @@ fn a_batch_over_several_regions_fails_but_a_single_key_is_tried_again() {
 }
 
 #[test]
-fn an_invalid_command_ends_unknown_if_an_earlier_attempt_may_have_taken_effect() {
+fn final_error_is_unknown_with_pending_attempt() {
     let mut bench = Bench::new();
     (bench.settings.sessions, bench.settings.scheduler) = (types::settings::Override::On, false);
     let id = bench.batch();
@@ -272,7 +272,7 @@ fn an_invalid_command_ends_unknown_if_an_earlier_attempt_may_have_taken_effect()
 }
 
 #[test]
-fn an_operation_that_every_store_refused_was_never_sent() {
+fn refused_connections_end_as_never_sent() {
     let mut bench = Bench::new();
     let id = bench.put(None);
     let mut tries = 0;
@@ -285,7 +285,7 @@ fn an_operation_that_every_store_refused_was_never_sent() {
 }
 
 #[test]
-fn an_operation_for_one_store_fails_if_that_store_is_not_the_leader() {
+fn fixed_store_operation_fails_on_not_leader() {
     let mut bench = Bench::new();
     let id = bench.put(Some(2));
     let (store, request) = bench.next_request().expect("sent");
@@ -295,7 +295,7 @@ fn an_operation_for_one_store_fails_if_that_store_is_not_the_leader() {
 }
 
 #[test]
-fn the_second_answer_to_a_request_changes_nothing() {
+fn duplicate_reply_is_ignored() {
     let mut bench = Bench::new();
     let id = bench.put(None);
     let (store, request) = bench.next_request().expect("sent");
@@ -305,13 +305,13 @@ fn the_second_answer_to_a_request_changes_nothing() {
     assert_eq!(bench.state(id), state);
 }
 
-/// The leader's answer to the question who leads.
+/// The leader's response to a probe.
 fn leader_answer() -> Result<CommandResult, ReplyError> {
     epoch_not_match(vec![region(1, "", "", 0)])
 }
 
 impl Bench {
-    /// The ids of the questions that the client sends to the three stores.
+    /// Returns the IDs of the probes that the client sends to the three stores.
     fn questions(&mut self) -> [RequestId; 3] {
         let mut asked = SortedMap::new();
         for _ in 0..3 {
@@ -324,12 +324,12 @@ impl Bench {
 }
 
 #[test]
-fn a_new_client_asks_all_stores_for_the_leader_before_it_sends_a_command() {
+fn new_client_probes_before_first_command() {
     let mut bench = Bench::new();
     bench.client.answered_at.clear();
     let id = bench.put(None);
     let [_, second, third] = bench.questions();
-    // Store 1 does not answer. Two of three answers are enough.
+    // Store 1 does not respond, but two of three responses are enough.
     let asked_at = bench.now;
     bench.answer(StoreId::new(3), third, Err(not_leader(Some(2))));
     bench.answer(StoreId::new(2), second, leader_answer());
@@ -338,7 +338,7 @@ fn a_new_client_asks_all_stores_for_the_leader_before_it_sends_a_command() {
     assert!(bench.now.since(asked_at) <= bench.settings.latency_ms_max * 1_000);
     bench.answer(store, request, Ok(CommandResult::Put));
     assert!(matches!(bench.state(id), OperationState::Done { .. }));
-    // The leader has just answered, so the client does not ask again.
+    // The leader has just replied, so the client does not probe again.
     bench.put(None);
     let (store, request) = bench.next_request().expect("sent");
     assert_eq!(store, StoreId::new(2));
@@ -346,7 +346,7 @@ fn a_new_client_asks_all_stores_for_the_leader_before_it_sends_a_command() {
 }
 
 #[test]
-fn if_two_stores_claim_to_lead_the_client_believes_the_one_that_a_majority_names() {
+fn search_prefers_leader_named_by_majority() {
     let mut bench = Bench::new();
     bench.client.answered_at.clear();
     bench.put(None);
@@ -392,7 +392,7 @@ fn circular_leader_hints_trigger_search() {
 }
 
 #[test]
-fn a_command_is_not_sent_to_a_named_leader_that_does_not_answer() {
+fn command_is_not_sent_to_unresponsive_leader() {
     let mut bench = Bench::new();
     bench.client.answered_at.remove(&StoreId::new(1));
     let id = bench.put(None);
@@ -412,7 +412,7 @@ fn a_command_is_not_sent_to_a_named_leader_that_does_not_answer() {
 }
 
 #[test]
-fn old_operations_are_forgotten_unless_they_are_open() {
+fn old_operations_are_dropped_unless_open() {
     let mut bench = Bench::new();
     bench.settings.client_timeout_ms = 600_000;
     let open = bench.put(None);
@@ -428,7 +428,7 @@ fn old_operations_are_forgotten_unless_they_are_open() {
 }
 
 #[test]
-fn an_operation_of_a_session_stays_open_while_an_attempt_may_take_effect() {
+fn session_stays_open_while_attempt_is_pending() {
     for via in [None, Some(1)] {
         let mut bench = Bench::new();
         bench.settings.sessions = types::settings::Override::On;
@@ -445,7 +445,7 @@ fn an_operation_of_a_session_stays_open_while_an_attempt_may_take_effect() {
 }
 
 #[test]
-fn a_session_gives_up_an_overdue_operation_when_the_next_one_waits() {
+fn session_abandons_overdue_operation_for_next() {
     let mut bench = Bench::new();
     bench.settings.sessions = types::settings::Override::On;
     let stuck = bench.put(Some(2));
@@ -490,7 +490,7 @@ fn epoch_not_match(current: Vec<Region>) -> Result<CommandResult, ReplyError> {
 }
 
 #[test]
-fn after_a_split_the_client_asks_the_same_store_at_once_for_the_new_region_of_its_key() {
+fn split_triggers_immediate_retry_at_same_store() {
     // The key is in the left or in the right region.
     for (parts, wanted) in [
         (vec![region(1, "", "m", 1)], 1),
@@ -520,7 +520,7 @@ fn after_a_split_the_client_asks_the_same_store_at_once_for_the_new_region_of_it
 }
 
 #[test]
-fn a_client_leaves_a_store_that_does_not_know_of_a_split() {
+fn client_skips_store_with_pre_split_region() {
     let mut bench = Bench::new();
     let id = bench.put(Some(2));
     let (store, request) = bench.next_request().expect("sent");
@@ -529,7 +529,7 @@ fn a_client_leaves_a_store_that_does_not_know_of_a_split() {
     bench.client.allow_any_store(id);
     let (store, request) = bench.next_request().expect("sent");
     bench.answer(store, request, Ok(CommandResult::Put));
-    // Each store in turn was partitioned before the split. The client leaves it after one answer.
+    // Each store in turn acts as if it missed the split. The client moves on after one reply.
     for outdated in [1, 2, 3].map(StoreId::new) {
         bench.client.routes.set_leader(RegionId::new(2), outdated);
         bench.put(None);
@@ -543,7 +543,7 @@ fn a_client_leaves_a_store_that_does_not_know_of_a_split() {
     }
 }
 
-/// When operations were invoked, in milliseconds.
+/// The invocation times in the history, in milliseconds.
 fn invoked(bench: &Bench) -> Vec<u64> {
     let invoked = |event: &HistoryEvent| match event {
         HistoryEvent::Invoked { at, .. } => Some(at.get() / 1_000),
@@ -553,7 +553,7 @@ fn invoked(bench: &Bench) -> Vec<u64> {
 }
 
 #[test]
-fn an_operation_is_invoked_by_its_first_attempt_and_not_while_it_waits_in_a_session() {
+fn invocation_is_recorded_at_first_attempt() {
     let mut bench = Bench::new();
     (bench.settings.sessions, bench.settings.client_timeout_ms) =
         (types::settings::Override::On, 600_000);
@@ -565,7 +565,7 @@ fn an_operation_is_invoked_by_its_first_attempt_and_not_while_it_waits_in_a_sess
     bench.now = VirtualTime::new(2_000_000);
     bench.answer(store, request, Ok(CommandResult::Put));
     assert_eq!(invoked(&bench), [0, 2_000]);
-    // Another attempt is not another invocation.
+    // A retry does not count as another invocation.
     let (store, request) = bench.next_request().expect("sent");
     bench.answer(store, request, Err(not_leader(None)));
     bench.next_request().expect("sent again");
@@ -573,7 +573,7 @@ fn an_operation_is_invoked_by_its_first_attempt_and_not_while_it_waits_in_a_sess
 }
 
 #[test]
-fn an_operation_that_was_never_sent_is_not_in_the_history() {
+fn never_sent_operation_is_not_recorded() {
     let mut bench = Bench::new();
     bench.client.record();
     bench.client.routes = Routes::default();
@@ -585,7 +585,7 @@ fn an_operation_that_was_never_sent_is_not_in_the_history() {
 }
 
 #[test]
-fn a_scan_asks_a_silent_region_again_and_ignores_the_answer_to_an_earlier_attempt() {
+fn scan_retries_region_and_ignores_stale_reply() {
     let mut bench = Bench::new();
     let mut left = bench
         .client

@@ -1,5 +1,5 @@
-//! The actions of users. An action takes effect at once, also while a round is open, and is
-//! recorded. A refused action changes nothing.
+//! User actions. An action is recorded and takes effect immediately, even while a round is open. A
+//! rejected action has no effect.
 
 use bytes::Bytes;
 use types::{
@@ -22,11 +22,11 @@ use crate::{
 };
 
 impl Conductor {
-    /// Carries out an action. Call [`Conductor::take_effects`] afterwards.
+    /// Executes an action. Call [`Conductor::take_effects`] afterward.
     ///
     /// # Errors
     ///
-    /// [`Misuse`] if the action is impossible now. Then nothing has changed.
+    /// Returns [`Misuse`] if the action is not valid in the current state, which is left unchanged.
     pub fn act(&mut self, action: Action) -> Result<Acted, Misuse> {
         let settings = self.check(&action)?;
         if let Action::Crash { store } | Action::RemoveStore { store } = action {
@@ -85,7 +85,7 @@ impl Conductor {
         Ok(Acted::Done)
     }
 
-    /// Checks that the action is possible now. Returns the settings after it.
+    /// Validates an action against the current state and returns the resulting settings.
     pub(super) fn check(&self, action: &Action) -> Result<Settings, Misuse> {
         match action {
             Action::Crash { store } => {
@@ -152,7 +152,7 @@ impl Conductor {
         Ok(self.settings)
     }
 
-    /// The scheduler's disk cannot be wiped, because only it knows which ids are in use.
+    /// The scheduler's disk cannot be wiped, because it holds the only record of the allocated IDs.
     fn check_wipe(&self, store: StoreId, identity: Identity) -> Result<(), Misuse> {
         if store == StoreId::SCHEDULER {
             return Err(Misuse::NoSuchStore { store });
@@ -206,7 +206,7 @@ impl Conductor {
         self.deliver_freed();
     }
 
-    /// The stores, without the scheduler.
+    /// The IDs of all stores, excluding the scheduler.
     fn servers(&self) -> Vec<StoreId> {
         let stores = self.slots.keys().copied();
         stores.filter(|id| *id != StoreId::SCHEDULER).collect()

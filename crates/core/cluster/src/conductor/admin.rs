@@ -82,7 +82,7 @@ impl Conductor {
         });
     }
 
-    /// The request for a change's peer ids, or the response, was lost.
+    /// Fails a membership change whose peer ID request or response was lost.
     pub(super) fn on_ids_lost(&mut self, change: &VoterChange, error: AdminError) {
         self.on_admin_reply(AdminReply {
             request: change.request,

@@ -1,14 +1,13 @@
-//! Reuses allocations, because there are thousands of rounds in a second.
+//! Pools allocations, because the conductor runs thousands of rounds per second.
 
 use types::io::{Delivered, Output};
 
 use crate::round::{Delivery, Round, StoreRequest};
 
-/// At most this many buffers of each kind are kept. In most clusters fewer stores answer in a
-/// round.
+/// The maximum number of pooled buffers of each kind. Most rounds involve fewer stores than this.
 const KEPT: usize = 8;
 
-/// Empty buffers.
+/// Empty buffers available for reuse.
 #[derive(Debug, Clone, Default)]
 pub(super) struct BufferPool {
     #[expect(clippy::vec_box, reason = "answers come and go in their boxes")]

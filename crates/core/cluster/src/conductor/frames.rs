@@ -1,4 +1,4 @@
-//! Makes frames, which are what the page draws.
+//! Builds the frames that the UI renders.
 
 use types::{
     action::OperationId,
@@ -18,8 +18,8 @@ use crate::{
 };
 
 impl Conductor {
-    /// The state of the cluster now, and the facts since the previous frame. The driver adds the
-    /// pace, because it knows the real time.
+    /// Returns the current cluster state and the facts since the previous frame. The driver fills
+    /// in the pace, which depends on real time.
     pub fn frame(&mut self) -> Frame {
         let (facts, facts_skipped) = self.projection.take_facts();
         let ids = self.slots.keys().copied();
@@ -54,25 +54,26 @@ impl Conductor {
         }
     }
 
-    /// The operation of the page's client that an unanswered request belongs to.
+    /// Finds the UI client's operation that an unanswered request belongs to.
     pub(crate) fn page_operation(&self, request: RequestId) -> Option<OperationId> {
         let page = self.clients.get(&request.client);
         let page = page.filter(|_| request.client == PAGE_CLIENT);
         page?.unanswered.get(&request).copied()
     }
 
-    /// For a replay: the facts since the last call, oldest first.
+    /// Takes the facts since the last call, oldest first. Used by replay.
     pub(crate) fn take_facts(&mut self) -> Vec<FactFrame> {
         self.projection.take_facts().0
     }
 
-    /// Whether the facts since the last frame already fill half of the next one.
+    /// Whether the facts or message arrivals since the last frame already fill half of the next
+    /// one.
     #[must_use]
     pub fn has_much_to_show(&self) -> bool {
         self.projection.is_half_full()
     }
 
-    /// Frames show this region from now on. If it does not exist, they show the first one.
+    /// Selects the region shown in frames. Falls back to the first region if it does not exist.
     pub fn show(&mut self, region: RegionId) {
         self.projection.show(region);
     }
@@ -100,7 +101,7 @@ impl Conductor {
         }
     }
 
-    /// The messages in flight, by id.
+    /// The messages in flight, sorted by ID.
     fn messages(&self) -> Vec<MessageFrame> {
         let in_flight = |event: &Event| match event {
             Event::Message(flight) => Some(flight.frame.clone()),

@@ -1,4 +1,4 @@
-//! Reports of the host: finished disk writes, loaded disks, ended processes, and delays. They are
+//! Reports from the host: completed disk writes, loaded disks, process exits and delays. These are
 //! external inputs, so they are recorded.
 
 use invariants::Moment;
@@ -16,8 +16,8 @@ use crate::{
 };
 
 impl Conductor {
-    /// The open round no longer waits for `store`. Call this if the store has not answered for 100
-    /// ms of real time. Its inputs wait until it answers.
+    /// Stops waiting for `store` in the open round. Call this if the store has not responded within
+    /// 100 ms of real time. Its inputs are queued until it responds.
     pub fn store_late(&mut self, store: StoreId) {
         let round = self.round.as_ref();
         let owed = round.and_then(|round| round.owed.get(&store));
@@ -30,8 +30,8 @@ impl Conductor {
         self.close_if_complete();
     }
 
-    /// The answer of a late store. It becomes an event at the next whole millisecond. Returns false
-    /// if the store was not late.
+    /// Accepts a late store's output and schedules it for the next whole millisecond. Returns
+    /// `false` if the store was not late.
     pub fn late_answer(&mut self, store: StoreId, output: Box<Output>) -> bool {
         let late = self.slots.get(&store).and_then(|slot| slot.late.as_ref());
         if late.is_none_or(|late| late.answer.is_some()) {
@@ -46,8 +46,8 @@ impl Conductor {
         true
     }
 
-    /// A write is really durable. The store learns this at the modelled time, or at the next whole
-    /// millisecond if that has passed.
+    /// Reports that the host has completed a write. The store is notified at the simulated
+    /// completion time, or at the next whole millisecond if that time has passed.
     pub fn disk_done(&mut self, store: StoreId, cycle: Cycle) {
         let Some(slot) = self.slots.get(&store).filter(|slot| slot.is_alive()) else {
             return;
@@ -64,7 +64,7 @@ impl Conductor {
         self.really_durable.insert((store, cycle));
     }
 
-    /// The clock no longer waits for a write. Call this if it has waited for 100 ms of real time.
+    /// Lets the clock advance past a pending write. Call this after waiting 100 ms of real time.
     pub fn disk_late(&mut self, store: StoreId, cycle: Cycle) {
         let slot = self.slots.get(&store);
         let open = slot.and_then(|slot| slot.write);
@@ -84,11 +84,11 @@ impl Conductor {
         }
     }
 
-    /// A starting store has loaded its disk. `last_cycle` is the last durable write.
+    /// Reports that a starting store has loaded its disk. `last_cycle` is the last durable write.
     ///
     /// # Panics
     ///
-    /// If the image is missing although the effect asked for it. The recording needs it.
+    /// Panics if the load effect requested an image and `image` is `None`. The recording needs it.
     pub fn loaded(&mut self, store: StoreId, last_cycle: Cycle, image: Option<DiskImage>) {
         let Some(slot) = self.slots.get(&store) else {
             return;
@@ -120,8 +120,8 @@ impl Conductor {
         slot.life = SlotLife::Starting(Load::Due { boot, loaded: true });
     }
 
-    /// For a replay: whether `store` waits for its disk to load. The first load in a segment also
-    /// needs a disk image; `image` is true if the caller has one.
+    /// Whether `store` is waiting for its disk to load. The first load in a segment also needs a
+    /// disk image; `image` indicates whether the caller has one. Used by replay.
     pub(crate) fn wants_load(&self, store: StoreId, image: bool) -> bool {
         self.slots.get(&store).is_some_and(|slot| {
             matches!(
@@ -131,7 +131,7 @@ impl Conductor {
         })
     }
 
-    /// The clock no longer waits until a starting store has loaded its disk.
+    /// Lets the clock advance while a starting store is still loading its disk.
     pub fn load_late(&mut self, store: StoreId) {
         let life = self.slots.get(&store).map(|slot| &slot.life);
         if let Some(&SlotLife::Starting(Load::Due {
@@ -145,7 +145,7 @@ impl Conductor {
         }
     }
 
-    /// A starting store could not load its disk.
+    /// Reports that a starting store failed to load its disk.
     pub fn load_failed(&mut self, store: StoreId, stop: Stop) {
         let life = self.slots.get(&store).map(|slot| &slot.life);
         if matches!(life, Some(SlotLife::Starting(_))) {
@@ -156,7 +156,7 @@ impl Conductor {
         }
     }
 
-    /// A store's process ended by itself, for example by a panic.
+    /// Reports that a store's process exited on its own, for example because it panicked.
     pub fn died(&mut self, store: StoreId, stop: Stop) {
         if self.slots.get(&store).is_some_and(super::Slot::is_alive) {
             self.note_answer(store);
@@ -167,14 +167,14 @@ impl Conductor {
         }
     }
 
-    /// Records that the store has already answered in the open round. Call it before the store
-    /// ends.
+    /// Records that the store has already responded in the open round. Call this before ending its
+    /// process.
     pub(super) fn note_answer(&mut self, store: StoreId) {
         let round = self.round.as_ref();
         let owed = round.and_then(|round| round.owed.get(&store));
         let Some(owed) = owed else { return };
         let Some(output) = &owed.output else { return };
-        // The monitor must see the answer before the end of the process that gave it.
+        // The monitor must see the output before the exit of the process that produced it.
         if let Some(invariant_monitor) = &mut self.invariant_monitor {
             let (at, event) = (self.now, owed.event);
             invariant_monitor.answered(Moment { at, event }, store, output);
@@ -182,7 +182,7 @@ impl Conductor {
         self.record(ExternalInput::AnswerCame(store));
     }
 
-    /// Stops waiting for a store's answer. An answer that has arrived still counts.
+    /// Stops waiting for a store's output. An output that has already arrived is kept.
     pub(super) fn drop_owed(&mut self, store: StoreId) {
         let round = self.round.as_ref();
         let owed = round.and_then(|round| round.owed.get(&store));

@@ -1,4 +1,5 @@
-//! Adding and removing stores, and their faults: pauses, clock drift, full and wiped disks.
+//! Adds and removes stores, and injects machine faults: pauses, clock drift, and full or wiped
+//! disks.
 
 use types::{
     action::{Action, DISK_STALL_MS, Identity},
@@ -16,7 +17,7 @@ use crate::{
 };
 
 impl Conductor {
-    /// Carries out an action that changes how the process, the clock or the disk of a store works.
+    /// Injects a fault into a store's process, clock or disk.
     pub(super) fn disturb_machine(&mut self, fault: &Action) {
         match *fault {
             Action::Pause { store } => self.slot(store).pause = Some(Pause::default()),
@@ -38,7 +39,7 @@ impl Conductor {
         }
     }
 
-    /// Ends the pause at the next whole millisecond, as an event.
+    /// Schedules the end of a pause for the next whole millisecond.
     pub(super) fn resume_store(&mut self, store: StoreId) {
         let due = whole_ms(self.now);
         let ends = self.queue.push(due, Event::Resumed { store });
@@ -52,7 +53,7 @@ impl Conductor {
         }
     }
 
-    /// Ends a pause and returns the inputs that waited. If the store is late, they keep waiting.
+    /// Ends a pause and returns the queued inputs. If the store is late, they stay queued.
     pub(super) fn end_pause(&mut self, store: StoreId) -> Vec<Delivered> {
         let slot = self.slot(store);
         let mut waiting = slot
@@ -66,7 +67,7 @@ impl Conductor {
         waiting
     }
 
-    /// Changes the speed of a store's clock. This also moves the time at which the store wakes up.
+    /// Changes the rate of a store's clock and reschedules its timer accordingly.
     pub(super) fn drift(&mut self, store: StoreId, rate: ClockRate) {
         let now = self.now;
         let slot = self.slot(store);
@@ -77,7 +78,7 @@ impl Conductor {
         }
     }
 
-    /// Fills a disk or frees space. Once there is space, a failed write is tried again.
+    /// Marks a disk as full or not full. Freeing space retries any failed write.
     pub(super) fn fill_disk(&mut self, store: StoreId, full: bool) {
         self.slot(store).is_full = full;
         self.effects.push(HostEffect::Fill { store, full });
@@ -128,8 +129,8 @@ impl Conductor {
         replacement
     }
 
-    /// Tells the scheduler that a store is removed (PD: `store delete`). Otherwise the scheduler
-    /// would place replicas on it until the store has been silent for long.
+    /// Notifies the scheduler that a store was removed (PD's `store delete`). Otherwise, the
+    /// scheduler would keep placing replicas on it until its heartbeats time out.
     fn report_store_removal(&mut self, store: StoreId) {
         let has_moves = !self.settings.dialect().fixed_membership;
         if self.settings.scheduler && has_moves {
@@ -152,7 +153,7 @@ impl Conductor {
         store
     }
 
-    /// Removes a store with its disk. Its messages in flight still arrive.
+    /// Removes a store and its disk. Messages that it has already sent are still delivered.
     pub(super) fn remove_store(&mut self, store: StoreId) {
         self.drop_owed(store);
         if self.slots[&store].is_alive() {

@@ -1,5 +1,5 @@
-//! Clients for tests that choose each operation themselves and predict its result. They work like
-//! the clients of a workload.
+//! Test-driven clients. They behave like workload clients, but the test chooses each operation and
+//! predicts its result.
 
 use serde::{Deserialize, Serialize};
 use types::{
@@ -13,22 +13,22 @@ use types::{
 use super::Conductor;
 use crate::{client::Client, recording::ExternalInput};
 
-/// A call of a test that drives clients. It is recorded, so that a replay can repeat it.
+/// A call made by a test that drives clients. It is recorded so that it can be replayed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ClientInput {
-    /// [`Conductor::drive_via`].
+    /// A call to [`Conductor::drive_via`].
     Drive {
         client: ClientId,
         command: Command,
-        /// Absent if the client searches the leader.
+        /// The store to send to, or `None` to let the client find the leader.
         via: Option<StoreId>,
     },
-    /// [`Conductor::allow_any_store`].
+    /// A call to [`Conductor::allow_any_store`].
     AllowAnyStore {
         client: ClientId,
         operation: OperationId,
     },
-    /// [`Conductor::set_client_loss`], in thousandths.
+    /// A call to [`Conductor::set_client_loss`], with the loss rate in thousandths.
     Lose(u64),
 }
 
@@ -40,9 +40,8 @@ pub(super) struct ClientLoss {
 }
 
 impl Conductor {
-    /// Loses `permille` thousandths of the clients' requests, and of the replies, from now on. The
-    /// unreliable network of MIT 6.824 does the same. A hash of the request's id decides which
-    /// ones.
+    /// Drops `permille` thousandths of client requests and replies, like the unreliable network in
+    /// MIT 6.824. A hash of the request ID determines which are dropped.
     pub fn set_client_loss(&mut self, permille: u64) {
         self.record(ExternalInput::Client(ClientInput::Lose(permille)));
         let lost = self.lost_client_messages();
@@ -55,7 +54,7 @@ impl Conductor {
         self.client_loss.map_or(0, |loss| loss.lost)
     }
 
-    /// Whether a request, or the reply to it, is lost.
+    /// Decides whether to drop a request or its reply.
     pub(super) fn loses(&mut self, request: RequestId, is_answer: bool) -> bool {
         let seed = self.settings.seed;
         let Some(loss) = &mut self.client_loss else {
@@ -67,11 +66,11 @@ impl Conductor {
         is_lost
     }
 
-    /// Repeats a recorded call.
+    /// Replays a recorded call.
     ///
     /// # Errors
     ///
-    /// [`Misuse`] if the command is invalid. A damaged recording may contain one.
+    /// Returns [`Misuse`] if the command is invalid, which can happen in a corrupt recording.
     pub(crate) fn repeat(&mut self, input: ClientInput) -> Result<(), Misuse> {
         match input {
             ClientInput::Drive {
@@ -94,13 +93,13 @@ impl Conductor {
         Ok(())
     }
 
-    /// Submits a command by the client `client`. The first command creates the client. Its
-    /// operations are added to the history.
+    /// Submits a command as `client`, creating the client on first use. Its operations are recorded
+    /// in the history.
     pub fn drive(&mut self, client: ClientId, command: Command) -> OperationId {
         self.drive_via(client, command, None)
     }
 
-    /// Like [`Conductor::drive`], but the client only asks the store `via`, if it is present.
+    /// Like [`Conductor::drive`], but sends only to the store `via` if one is given.
     pub fn drive_via(
         &mut self,
         client: ClientId,
@@ -122,14 +121,14 @@ impl Conductor {
         operation.expect("the client is there")
     }
 
-    /// Lets the client send an operation to any store, not only to the store in `via`.
+    /// Allows an operation to be sent to any store instead of only the one in `via`.
     pub fn allow_any_store(&mut self, client: ClientId, operation: OperationId) {
         let input = ClientInput::AllowAnyStore { client, operation };
         self.record(ExternalInput::Client(input));
         self.with_client(client, |client, _| client.allow_any_store(operation));
     }
 
-    /// The state of an operation. Absent if the client has forgotten it.
+    /// Returns the state of an operation, or `None` if the client no longer tracks it.
     #[must_use]
     pub fn operation_state(
         &self,

@@ -1,4 +1,4 @@
-//! Carries out a store's answer: sends its messages, starts its disk write, and sets its timer.
+//! Applies a store's output: sends its messages, starts its disk write, and sets its timer.
 
 use invariants::Moment;
 use types::{
@@ -23,8 +23,8 @@ use crate::{
     slot::{SlotLife, Timer},
 };
 
-/// The hash of an answer without its facts. Facts only explain the run. So a later version may
-/// report more of them, and old recordings can still be replayed.
+/// Hashes an output without its facts. Facts are only diagnostic, so later versions can report more
+/// of them without breaking old recordings.
 fn hash_without_facts(output: &mut Output) -> u64 {
     let facts = std::mem::take(&mut output.facts);
     let hash = fingerprint::of(output);
@@ -33,8 +33,8 @@ fn hash_without_facts(output: &mut Output) -> u64 {
 }
 
 impl Conductor {
-    /// Carries out an answer. The ids of its messages are derived from `event`. If the process has
-    /// ended since, the messages are still sent, but no write and no timer starts.
+    /// Applies a store's output, deriving message IDs from `event`. If the process has since
+    /// exited, its messages are still sent, but its write and timer are ignored.
     pub(super) fn merge(
         &mut self,
         store: StoreId,
@@ -47,11 +47,11 @@ impl Conductor {
         if let Some(recorder) = &mut self.recorder {
             recorder.answer(event, store, hash);
         }
-        // The store may have been wiped since it answered.
+        // The store may have been wiped since it produced this output.
         let slot = self.slots.get(&store);
         let clock = slot.map(|slot| slot.clock).unwrap_or_default();
         let lives = slot.is_some_and(|slot| slot.incarnation == incarnation && slot.is_alive());
-        // If the process has ended, the monitor knows that and must see no more of its answers.
+        // Once the monitor has seen a process exit, it must not see further output from it.
         if lives && let Some(invariant_monitor) = &mut self.invariant_monitor {
             let at = self.now;
             invariant_monitor.answered(Moment { at, event }, store, &output);
@@ -94,7 +94,7 @@ impl Conductor {
         self.spare.keep_output(output);
     }
 
-    /// Starts the write and sets the timer of an answer, or ends the process if it has stopped.
+    /// Starts an output's write and sets its timer, or ends the process if the store stopped.
     fn update_slot(&mut self, store: StoreId, event: EventId, output: &mut Output) {
         if let Some(stop) = output.stop.take() {
             self.stopped(store, stop);
@@ -132,8 +132,8 @@ impl Conductor {
         self.push_with_client_latency(Event::Reply { from, reply });
     }
 
-    /// Sends the messages between stores and the scheduler. They take as long as those of clients.
-    /// Without a scheduler, the conductor answers requests for ids and drops the rest.
+    /// Sends messages between stores and the scheduler, with the same latency as client messages.
+    /// Without a scheduler, the conductor serves ID requests and drops the rest.
     fn send_scheduler_messages(&mut self, from: StoreId, output: &mut Output) {
         for message in &output.to_scheduler {
             if let ToScheduler::Region(heartbeat) = message {
@@ -187,7 +187,7 @@ impl Conductor {
         });
     }
 
-    /// The store ended itself, or its process crashed.
+    /// Handles a store that stopped itself or whose process died.
     pub(super) fn stopped(&mut self, store: StoreId, stop: Stop) {
         self.end_life(store, SlotLife::Stopped(stop));
     }
@@ -212,7 +212,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn facts_do_not_change_the_hash_of_the_run() {
+    fn facts_do_not_affect_run_hash() {
         let mut output = Output::default();
         let silent = hash_without_facts(&mut output);
         output.facts.push(Fact {

@@ -1,4 +1,4 @@
-//! Links with their own `LinkPlan`, and single messages that a user holds.
+//! Per-link `LinkPlan` overrides and user actions on individual messages.
 
 use types::{
     action::{DELAY_MS_MAX, MessageAction, Misuse},
@@ -11,7 +11,7 @@ use super::Conductor;
 use crate::queue::{Event, Flight, MessageName, after_ms, whole_ms};
 
 impl Conductor {
-    /// Counts and shows a lost message.
+    /// Records a lost message for statistics and display.
     pub(super) fn lose(&mut self, frame: MessageFrame, reason: LossReason) {
         if reason == LossReason::Cut {
             let by_cut = self.network.is_partitioned(frame.from, frame.to);
@@ -62,7 +62,7 @@ impl Conductor {
         }
     }
 
-    /// Delivers a message when it is due, or keeps it if its link is clogged.
+    /// Schedules a message for delivery, or holds it if its link is clogged.
     fn schedule_message(&mut self, mut flight: Flight) {
         if self.is_clogged(&flight) {
             self.network.keep(flight, self.now);
@@ -78,7 +78,7 @@ impl Conductor {
         self.network.is_clogged(frame.from, frame.to)
     }
 
-    /// A message that has not arrived yet, held or not.
+    /// Finds an undelivered message, whether held or in flight.
     fn find_message(&self, name: MessageName) -> Option<&Flight> {
         let flying = || self.queue.find(name).map(|(_, flight)| flight);
         self.network.find(name).or_else(flying)
@@ -110,7 +110,7 @@ impl Conductor {
         }
     }
 
-    /// Carries out an action that [`Conductor::check_message`] allows.
+    /// Executes an action that [`Conductor::check_message`] has validated.
     pub(super) fn handle_message(&mut self, name: MessageName, action: MessageAction) {
         self.network.counts.by_hand += 1;
         if action == MessageAction::Double {
@@ -156,7 +156,7 @@ impl Conductor {
         }
     }
 
-    /// A duplicate of `flight` that is sent now, with the same latency.
+    /// Creates a duplicate of `flight`, sent now with the same latency.
     fn second_copy(&self, flight: &Flight) -> Flight {
         let mut copy = flight.clone();
         let takes = flight.frame.due.since(flight.frame.sent);

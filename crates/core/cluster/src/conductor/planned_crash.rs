@@ -1,7 +1,7 @@
 //! Crashes a store at a moment that the user has chosen, for example right after an append.
 //!
-//! The conductor sees the moment in the store's answer or in its write. So the crash comes at the
-//! same event on every host and in every replay.
+//! The trigger is detected in the store's output or write, so the crash happens at the same event
+//! on every host and in every replay.
 
 use serde::Serialize;
 use types::{
@@ -24,7 +24,7 @@ pub(crate) struct PlannedCrash {
     pub(crate) moment: CrashMoment,
     /// The last entry of the append that is being watched. Cleared when that entry is committed.
     uncommitted: Option<(RegionId, LogIndex)>,
-    /// Whether the store crashes when its open write becomes durable.
+    /// Whether the store crashes when its in-flight write becomes durable.
     is_writing: bool,
 }
 
@@ -62,7 +62,7 @@ impl PlannedCrash {
     }
 }
 
-/// Whether a store votes in this answer, for another store or for itself.
+/// Whether the store casts a vote in this output, for itself or for another candidate.
 #[must_use]
 pub fn has_voted(output: &Output) -> bool {
     output.facts.iter().any(|Fact { body, .. }| {
@@ -83,15 +83,15 @@ pub fn has_voted(output: &Output) -> bool {
 }
 
 impl Conductor {
-    /// Whether the store crashes if it votes in its pending answer; see [`has_voted`]. The write of
-    /// that answer must then not reach the disk.
+    /// Whether the store will crash if its pending output contains a vote (see [`has_voted`]). In
+    /// that case, the host must not persist the output's write.
     #[must_use]
     pub fn crashes_at_vote(&self, store: StoreId) -> bool {
         let slot = self.slots.get(&store);
         slot.is_some_and(|slot| slot.crashes_at_vote)
     }
 
-    /// Updates the store's planned crash with this answer. Returns whether the store crashes now.
+    /// Updates the store's planned crash from this output. Returns whether the store crashes now.
     pub(super) fn reaches_crash_moment(&mut self, store: StoreId, output: &Output) -> bool {
         let slot = self.slot(store);
         if let Some(planned) = &mut slot.planned_crash {

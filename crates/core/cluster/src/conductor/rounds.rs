@@ -1,5 +1,5 @@
-//! Rounds: takes all events of one instant, sends envelopes to the stores, and merges their
-//! answers.
+//! Runs rounds: dequeues all events due at one instant, delivers envelopes to the stores, and
+//! merges their outputs.
 
 use types::{
     action::CrashMoment,
@@ -32,7 +32,7 @@ enum Parcel {
 type Parcels = SortedMap<StoreId, Parcel>;
 
 impl Conductor {
-    /// The next thing to do, if it is due at `until` or earlier.
+    /// Returns the host's next step, considering only events due at or before `until`.
     pub fn next(&mut self, until: VirtualTime) -> Next {
         if self.round.is_some() {
             return Next::Held(self.owed_answers());
@@ -50,8 +50,8 @@ impl Conductor {
         }
     }
 
-    /// Takes exactly one event. The clock jumps to its time. This is recorded, because a store can
-    /// answer differently to one event than to several at once.
+    /// Processes exactly one event, advancing the clock to its time. The call is recorded, because
+    /// a store may respond differently to one event than to a batch.
     pub fn step_one(&mut self) -> Next {
         if self.round.is_some() {
             return Next::Held(self.owed_answers());
@@ -66,8 +66,8 @@ impl Conductor {
         self.take(key)
     }
 
-    /// Whether the cluster is idle: there are only messages and timers of stores, no client waits,
-    /// no replica is being replaced, and the run does not wait for an event.
+    /// Whether the cluster is idle: only store messages and timers are scheduled, no client is
+    /// waiting, no replica is being replaced, and no stop event is set.
     #[must_use]
     pub fn is_idle(&self) -> bool {
         let is_routine = |event: &Event| {
@@ -89,7 +89,7 @@ impl Conductor {
         self.round.is_some()
     }
 
-    /// The answers that the open round waits for.
+    /// The store outputs that the open round is still waiting for.
     #[must_use]
     pub fn owed_answers(&self) -> Vec<Owed> {
         let round = self.round.iter();
@@ -100,8 +100,8 @@ impl Conductor {
             .collect()
     }
 
-    /// Takes the events up to `last`, which are all due at one instant. If one of them needs a disk
-    /// load or write that the host has not finished, the clock waits.
+    /// Processes the events up to `last`, which are all due at the same instant. The clock is held
+    /// if any of them needs a disk load or write that the host has not finished.
     fn take(&mut self, last: Key) -> Next {
         let held = self.held_by(last);
         self.now = self.now.max(last.due);
@@ -110,8 +110,8 @@ impl Conductor {
         }
         let first = self.event.next();
         let mut parcels = Parcels::default();
-        // An event can remove a later one of this round: for example, a store that stops has no
-        // timer. New events come after `last`.
+        // An event can cancel a later one in this round; for example, stopping a store cancels its
+        // timer. Newly scheduled events sort after `last`.
         while let Some((key, event)) = self.queue.pop_up_to(last) {
             self.event = self.event.next();
             let name = (self.event, key.due, event.name());
@@ -189,7 +189,7 @@ impl Conductor {
             | Event::FromScheduler { .. }
             | Event::FindRoute { .. }
             | Event::Operator { .. } => self.handle_scheduler_event(event, parcels),
-            // A store that is down gets the rules when it starts.
+            // A store that is down receives the rules when it restarts.
             Event::Rules { store } => {
                 if self.is_up(store) {
                     let rules = self.slots[&store].rules.clone();
@@ -206,7 +206,7 @@ impl Conductor {
         }
     }
 
-    /// Tells a store that its write is durable, unless it crashes at this moment.
+    /// Notifies a store that its write is durable, unless a planned crash triggers first.
     fn finish_write(&mut self, store: StoreId, cycle: Cycle, parcels: &mut Parcels) {
         self.really_durable.remove(&(store, cycle));
         self.notify_monitor(|invariant_monitor, moment| {
@@ -222,7 +222,7 @@ impl Conductor {
         }
     }
 
-    /// Replies to clients, and their timers.
+    /// Handles client replies and timers.
     fn handle_client_event(&mut self, event: Event) {
         let id = self.event;
         match event {
@@ -249,12 +249,12 @@ impl Conductor {
                 let client = reply.id.client;
                 self.with_client(client, |client, ctx| client.routed(*reply, ctx));
             }
-            // Printing the event here would make the page 10 KB larger.
+            // Formatting the event here would add 10 KB to the web build.
             _ => unreachable!("the event belongs to no client"),
         }
     }
 
-    /// Messages to and from the scheduler.
+    /// Handles messages to and from the scheduler.
     fn handle_scheduler_event(&mut self, event: Event, parcels: &mut Parcels) {
         let scheduler = StoreId::SCHEDULER;
         match event {
@@ -312,7 +312,7 @@ impl Conductor {
         is_up
     }
 
-    /// A store that is down gets the options when it starts.
+    /// Sends the current options to a running store. A store that is down receives them on restart.
     fn send_options(&mut self, store: StoreId, parcels: &mut Parcels) {
         if !self.is_up(store) {
             return;
@@ -330,8 +330,8 @@ impl Conductor {
         parcels.insert(store, Parcel::Boot(self.event));
     }
 
-    /// Delivers a message, unless the link is cut or the receiver is down. A starting store is down
-    /// until it has answered its boot request.
+    /// Delivers a message unless the link is cut or the receiver is down. A starting store counts
+    /// as down until it has responded to its boot request.
     fn arrive(&mut self, flight: Flight, parcels: &mut Parcels) {
         let frame = flight.frame;
         let up = self.is_up(frame.to);
@@ -346,13 +346,13 @@ impl Conductor {
         }
     }
 
-    /// False also if the store no longer exists.
+    /// Whether the store exists and is running.
     fn is_up(&self, store: StoreId) -> bool {
         let slot = self.slots.get(&store);
         slot.is_some_and(|slot| slot.life == SlotLife::Up)
     }
 
-    /// Puts an input into the store's envelope. While the store is paused or late, the input waits.
+    /// Adds an input to the store's envelope, or queues it while the store is paused or late.
     fn deliver(&mut self, store: StoreId, input: Input, parcels: &mut Parcels) {
         let delivered = Delivered {
             event: self.event,
@@ -375,7 +375,7 @@ impl Conductor {
         }
     }
 
-    /// Takes the answer of a late store, and delivers the inputs that waited for it.
+    /// Merges a late store's output and delivers the inputs queued behind it.
     fn catch_up(&mut self, store: StoreId, output: Box<Output>, parcels: &mut Parcels) {
         let (id, slot) = (self.event, self.slot(store));
         let incarnation = slot.incarnation;
@@ -431,10 +431,11 @@ impl Conductor {
         deliveries
     }
 
-    /// Takes a store's answer in the open round. The last answer closes the round: then all are
-    /// merged, in the order of store ids. The answer of a late store goes to
-    /// [`Conductor::late_answer`]. Returns false if the answer was not expected, for example after
-    /// a crash.
+    /// Accepts a store's output for the open round. The last output closes the round, and all
+    /// outputs are then merged in store ID order. A late store's output is forwarded to
+    /// [`Conductor::late_answer`].
+    ///
+    /// Returns `false` if no output was expected, for example after a crash.
     pub fn answer(&mut self, store: StoreId, output: impl Into<Box<Output>>) -> bool {
         let output = output.into();
         let owed = self
@@ -451,7 +452,7 @@ impl Conductor {
         }
     }
 
-    /// Closes the round if all answers have arrived.
+    /// Closes the round if all outputs have arrived.
     pub(super) fn close_if_complete(&mut self) {
         let is_in = |owed: &OwedAnswer| owed.output.is_some();
         let complete = |round: &OpenRound| round.owed.iter().all(|(_, owed)| is_in(owed));

@@ -6,14 +6,15 @@ use super::{Conductor, PAGE_CLIENT};
 use crate::{client::Client, workload::OperationGenerator};
 
 impl Conductor {
-    /// Replaces the workload. The old clients start nothing more, but wait for their answers.
+    /// Replaces the workload. The old clients start no new operations but still wait for their
+    /// replies.
     pub(super) fn switch_workload(&mut self, workload: Option<Workload>) {
         self.meter.switch(self.now, workload);
         self.clients.values_mut().for_each(Client::stop_workload);
         let Some(workload) = workload else {
             return;
         };
-        // Use new client ids, because timers and answers for the old clients may still arrive.
+        // Use new client IDs, because timers and replies for the old clients may still arrive.
         let last = self.clients.keys().copied().max().unwrap_or(PAGE_CLIENT);
         self.clients.retain(|_, client| !client.is_finished());
         for nth in 1..=u64::from(workload.clients) {

@@ -1,10 +1,10 @@
-//! One directed link: when its messages arrive, and which ones wait.
+//! Models the queuing and arrival times of messages on one directed link.
 //!
-//! Several connections share a link, as between two processes of etcd or TiKV. Entries, chunks of
-//! snapshots and short messages each have a lane. A lane keeps its messages in order:
+//! Several connections share a link, as they do between two etcd or TiKV processes. Entries,
+//! snapshot chunks and short messages each have their own ordered lane:
 //!
-//! * A short message is sent at once, between the packets of a long one. So a heartbeat
-//!   does not wait for a value of a megabyte.
+//! * A short message is sent immediately, interleaved with the packets of a long one, so a
+//!   heartbeat never waits behind a 1 MB value.
 //! * An append waits for the appends before it.
 //! * Chunks get the remaining bandwidth.
 
@@ -26,39 +26,39 @@ use crate::{
 
 /// How long a reordered message is held back, in multiples of the maximum latency.
 const HELD_BACK: (u64, u64) = (2, 5);
-/// How long messages may queue up for a link with limited bandwidth, in milliseconds. Further ones
-/// are lost, as when a buffer overflows.
+/// The maximum queuing delay on a bandwidth-limited link, in milliseconds. Further messages are
+/// dropped, as in a buffer overflow.
 const BACKLOG_MS_MAX: u64 = 10_000;
-/// How many messages a clogged link holds. Further messages are lost.
+/// The maximum number of messages that a clogged link holds. Further messages are dropped.
 pub(super) const WAITING_MAX: usize = 1_024;
 /// The size of a message without entries or a snapshot, in bytes.
 const MESSAGE_BYTES: u64 = 24;
-/// The size of a packet without its messages, in bytes.
+/// The per-packet overhead, in bytes.
 const PACKET_BYTES: u64 = 40;
-/// The size of an entry without its data, in bytes.
+/// The per-entry overhead, in bytes.
 const ENTRY_BYTES: u64 = 32;
 
 /// While entries or chunks are being sent, heartbeats get `1 / HEARTBEAT_SHARE` of the bandwidth.
 const HEARTBEAT_SHARE: u64 = 8;
-/// Despite that share, each region may send this many heartbeats per minimum election timeout.
+/// The heartbeats that each region may send per minimum election timeout, regardless of that share.
 const HEARTBEATS_LEFT: u64 = 2;
 
-/// Every fifth percentile of the latency, in thousandths of its range; linear in between. For
-/// example, 90 % of all messages take at most 30 % of the range.
+/// The latency at every fifth percentile, in thousandths of the latency range, interpolated
+/// linearly. For example, 90% of messages fall within the lowest 30% of the range.
 const LONG_TAIL: [u64; 21] = [
     0, 5, 10, 15, 20, 25, 31, 37, 44, 52, 60, 70, 82, 96, 114, 138, 170, 217, 300, 500, 1_000,
 ];
-/// The precision of random latencies.
+/// The resolution of random latency draws.
 const DRAW: u64 = 1_000_000;
 
 /// The lanes of a link. Messages keep their order only within a lane.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum LaneKind {
-    /// Heartbeats, votes and short answers, while a longer message is being sent.
+    /// Heartbeats, votes and short responses, while a longer message is being sent.
     Short,
     /// Appends, and all messages that use neither of the other lanes.
     Ordinary,
-    /// Answers to requests for chunks of snapshots.
+    /// Responses to snapshot chunk requests.
     Chunks,
 }
 
@@ -74,13 +74,13 @@ impl LaneKind {
     }
 }
 
-/// Whether a message answers a request for a chunk.
+/// Whether a message is a response to a chunk request.
 pub(crate) const fn is_chunk_answer(kind: MessageKind) -> bool {
     matches!(kind, MessageKind::Chunk | MessageKind::ChunkRefused)
 }
 
-/// Whether a message is short and does not depend on the entries that were sent before it. The
-/// payload of a snapshot follows in chunks.
+/// Whether a message is short and independent of the entries sent before it. Snapshot messages
+/// qualify because their payload follows in chunks.
 pub(crate) const fn is_short(kind: MessageKind) -> bool {
     matches!(
         kind,
@@ -98,20 +98,20 @@ pub(crate) const fn is_short(kind: MessageKind) -> bool {
     )
 }
 
-/// One of the lanes of a link.
+/// The timing state of one lane.
 #[derive(Debug, Clone, Default, Serialize)]
 struct Lane {
     /// The arrival time of the lane's last message, not counting reordered ones.
     last_due: VirtualTime,
-    /// When everything so far has been sent, if the bandwidth is limited.
+    /// When the lane finishes sending its queued messages, if the bandwidth is limited.
     free_at: VirtualTime,
 }
 
-/// The newest round of heartbeats on a link, or of their answers: one from each region.
+/// The latest batch of heartbeats or heartbeat responses on a link, with one per region.
 #[derive(Debug, Clone, Default, Serialize)]
 struct HeartbeatRound {
     since: VirtualTime,
-    /// How long the link is busy with them, in microseconds.
+    /// The total transmission time of the batch, in microseconds.
     lasts: u64,
     /// When the next round may begin.
     next: VirtualTime,
@@ -149,7 +149,7 @@ pub(super) struct Link {
     heartbeats: HeartbeatRound,
     /// The bandwidth with which the queued messages were scheduled, in bytes per millisecond.
     limit: u64,
-    /// The messages that it holds while it is clogged.
+    /// The messages held while the link is clogged.
     pub(super) waiting: Vec<Flight>,
 }
 
@@ -162,8 +162,8 @@ impl Link {
         }
     }
 
-    /// The lane of a message that is sent at `now`. A short message uses its own lane only while a
-    /// longer one is being sent. Otherwise it keeps its order with all others.
+    /// Selects the lane for a message sent at `now`. A short message uses the short lane only while
+    /// a longer one is being sent; otherwise, it stays in order with the rest.
     pub(super) fn lane_of(&self, kind: MessageKind, now: VirtualTime) -> LaneKind {
         match LaneKind::of(kind) {
             LaneKind::Short if !self.is_busy(now) => LaneKind::Ordinary,
@@ -209,7 +209,7 @@ impl Link {
         }
         let is_busy = self.is_busy(now);
         let lasts = time_of(self.bytes_beside_others(message, lane, now), plan);
-        // A message that overtakes others delays them by the time that it takes.
+        // A message that overtakes others delays them by its transmission time.
         let passed: &mut [&mut Lane] = match lane {
             LaneKind::Short => &mut [&mut self.ordinary, &mut self.chunks],
             LaneKind::Ordinary => &mut [&mut self.chunks],
@@ -226,7 +226,8 @@ impl Link {
         Some(left)
     }
 
-    /// The size of a message, in bytes. It shares a packet with others that still wait.
+    /// The size of a message in bytes. Packet overhead is omitted if it can share a packet with
+    /// queued messages.
     fn bytes_beside_others(&self, message: &StoreMessage, lane: LaneKind, now: VirtualTime) -> u64 {
         let free_at = match lane {
             LaneKind::Short | LaneKind::Ordinary => self.short.free_at.max(self.ordinary.free_at),
@@ -265,8 +266,8 @@ impl Link {
         self.waiting.push(flight);
     }
 
-    /// Releases all messages that it held, in the order in which they would have arrived. With
-    /// limited bandwidth they come one after the other.
+    /// Releases all held messages in their original arrival order, spaced by their transmission
+    /// times if the bandwidth is limited.
     pub(super) fn release_all(&mut self, plan: &LinkPlan, now: VirtualTime) -> Vec<Flight> {
         let mut freed = std::mem::take(&mut self.waiting);
         sort::by_key(&mut freed, |flight| (flight.frame.due, flight.name()));
@@ -293,8 +294,8 @@ impl Link {
         self.limit > 0 && is_raised && free_at > now
     }
 
-    /// Schedules the queued messages with the present bandwidth. `flights` are all messages on the
-    /// link, in order. None of them arrives later than before.
+    /// Reschedules the queued messages at the current bandwidth. `flights` must contain all of the
+    /// link's messages, in order. No message arrives later than before.
     pub(super) fn reschedule(&mut self, flights: &mut [Flight], plan: &LinkPlan, now: VirtualTime) {
         let mut left = now;
         for flight in flights {
@@ -311,7 +312,7 @@ impl Link {
     }
 }
 
-/// How long a link needs to send `bytes`, in microseconds. Zero without a bandwidth limit.
+/// The transmission time for `bytes`, in microseconds. Zero if the bandwidth is unlimited.
 fn time_of(bytes: u64, plan: &LinkPlan) -> u64 {
     match plan.bytes_per_ms {
         0 => 0,
@@ -319,8 +320,7 @@ fn time_of(bytes: u64, plan: &LinkPlan) -> u64 {
     }
 }
 
-/// The size of a message in its own packet, in bytes. This is an estimate, so that the message need
-/// not be encoded.
+/// Estimates the size of a message in its own packet, in bytes, without encoding it.
 pub(super) fn bytes_of(body: &PeerMessage) -> u64 {
     let content = match body {
         PeerMessage::Raft(message) => match &message.body {
@@ -342,7 +342,7 @@ pub(super) fn bytes_of(body: &PeerMessage) -> u64 {
     PACKET_BYTES + MESSAGE_BYTES + content
 }
 
-/// A random latency in milliseconds. Both shapes draw one random number.
+/// Draws a random latency in milliseconds. Both distributions consume one random value.
 pub(super) fn draw_latency(min: u64, max: u64, shape: LatencyShape, rng: &mut Rng) -> u64 {
     match shape {
         LatencyShape::Uniform => rng.between(min, max),
@@ -355,7 +355,7 @@ pub(super) fn draw_latency(min: u64, max: u64, shape: LatencyShape, rng: &mut Rn
     }
 }
 
-/// Turns a uniform random number into one with a long tail. Both are below [`DRAW`].
+/// Maps a uniform value to a long-tailed one. Both are below [`DRAW`].
 fn long_tail(draw: u64) -> u64 {
     let parts = LONG_TAIL.len() as u64 - 1;
     let (part, rest) = (draw / (DRAW / parts), draw % (DRAW / parts));
@@ -364,7 +364,7 @@ fn long_tail(draw: u64) -> u64 {
     below * (DRAW / 1_000) + (above - below) * rest * parts / 1_000
 }
 
-/// The latency of one copy in milliseconds, and whether it is reordered.
+/// Draws the latency of one copy of a message in milliseconds, and whether it is reordered.
 pub(super) fn draw_delay(plan: &LinkPlan, rng: &mut Rng) -> (u64, bool) {
     let longest = plan.latency_ms_max;
     let latency = draw_latency(plan.latency_ms_min, longest, plan.latency_shape, rng);
@@ -383,7 +383,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_long_tail_is_mostly_short_and_sometimes_very_long() {
+    fn long_tail_matches_percentiles() {
         let mut rng = Rng::new(&5_u64);
         let mut draw = || draw_latency(10, 1_009, LatencyShape::LongTail, &mut rng);
         let mut drawn: Vec<u64> = (0..10_000).map(|_| draw()).collect();
@@ -396,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_tail_stays_in_its_range_at_both_ends_of_a_draw() {
+    fn long_tail_stays_in_range() {
         assert_eq!(long_tail(0), 0);
         assert!(long_tail(DRAW - 1) < DRAW);
         let mut rng = Rng::new(&5_u64);

@@ -57,7 +57,7 @@ fn first_copies(sent: &[Sent]) -> Vec<VirtualTime> {
 }
 
 #[test]
-fn a_link_keeps_the_order_of_its_messages() {
+fn link_preserves_order() {
     let due = first_copies(&send_many(&Settings::default(), 100));
     assert_eq!(due.len(), 100);
     assert!(due.is_sorted());
@@ -65,7 +65,7 @@ fn a_link_keeps_the_order_of_its_messages() {
 }
 
 #[test]
-fn a_message_that_is_held_back_is_overtaken() {
+fn reordered_message_is_overtaken() {
     let settings = Settings {
         reorder_permille: 300,
         ..Settings::default()
@@ -74,7 +74,7 @@ fn a_message_that_is_held_back_is_overtaken() {
 }
 
 #[test]
-fn messages_are_lost_and_doubled_as_often_as_the_settings_ask() {
+fn loss_and_duplication_match_configured_rates() {
     let settings = Settings {
         loss_permille: 250,
         duplicate_permille: 500,
@@ -90,7 +90,7 @@ fn messages_are_lost_and_doubled_as_often_as_the_settings_ask() {
 }
 
 #[test]
-fn a_message_across_a_cut_is_lost_and_one_inside_a_group_is_not() {
+fn partition_drops_only_cross_group_messages() {
     let group = |stores: &[u64]| stores.iter().copied().map(StoreId::new).collect();
     let mut network = Network::new(vec![group(&[1, 2]), group(&[3])], &[], &[]);
     let mut rng = Rng::new(&3_u64);
@@ -114,7 +114,7 @@ fn a_message_across_a_cut_is_lost_and_one_inside_a_group_is_not() {
 }
 
 #[test]
-fn a_blocked_way_loses_in_one_direction_only() {
+fn block_affects_one_direction() {
     let mut network = Network::default();
     network.block(vec![(StoreId::new(1), StoreId::new(2))]);
     assert!(network.is_cut(StoreId::new(1), StoreId::new(2)));
@@ -155,7 +155,7 @@ fn empty_append() -> StoreMessage {
     empty
 }
 
-/// A chunk of a snapshot. The message has `bytes` bytes in all.
+/// Builds a snapshot chunk message with a total size of `bytes`.
 fn chunk(bytes: usize) -> StoreMessage {
     let transfer = types::store::TransferMessage::Chunk {
         nth: 0,
@@ -171,7 +171,7 @@ fn chunk(bytes: usize) -> StoreMessage {
     }
 }
 
-/// A link with a latency of exactly 10 ms, and one change.
+/// Builds link settings with a fixed 10 ms latency, then applies `change`.
 fn exact(change: impl FnOnce(&mut LinkPlan)) -> LinkPlan {
     let mut plan = LinkPlan {
         latency_ms_min: 10,
@@ -224,7 +224,7 @@ impl Bench {
 }
 
 #[test]
-fn a_link_with_a_plan_of_its_own_does_not_follow_the_settings_and_others_do() {
+fn link_plan_overrides_only_its_link() {
     let mut bench = Bench::new(exact(|plan| plan.latency_ms_min = 10));
     assert_eq!(bench.due_ms(message(1, 2), 0), 10);
     let mut lossy = Bench::new(exact(|plan| plan.loss_permille = 1_000));
@@ -238,7 +238,7 @@ fn a_link_with_a_plan_of_its_own_does_not_follow_the_settings_and_others_do() {
 }
 
 #[test]
-fn a_plan_of_its_own_counts_where_it_changed_what_became_of_a_message() {
+fn link_plan_counter_counts_changed_outcomes() {
     let settings = Settings {
         latency_ms_max: Settings::default().latency_ms_max + 50,
         ..Settings::default()
@@ -268,7 +268,7 @@ fn a_plan_of_its_own_counts_where_it_changed_what_became_of_a_message() {
 }
 
 #[test]
-fn a_limit_spaces_messages_by_their_bytes() {
+fn bandwidth_limit_spaces_messages_by_size() {
     // 64 bytes of message, 32 of entry, 104 of data: 200 in all, or 20 ms.
     let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 10));
     let due = [0, 0, 5, 100].map(|at| bench.due_ms(append(1, 2, 104), at));
@@ -288,7 +288,7 @@ fn a_limit_spaces_messages_by_their_bytes() {
 }
 
 #[test]
-fn a_link_that_is_far_behind_loses_what_comes() {
+fn full_backlog_drops_messages() {
     let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 1));
     for _ in 0..2 {
         assert!(matches!(
@@ -306,7 +306,7 @@ fn a_link_that_is_far_behind_loses_what_comes() {
 }
 
 #[test]
-fn a_heartbeat_takes_its_share_of_a_link_while_something_longer_is_sent() {
+fn heartbeat_overtakes_long_message() {
     let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 64));
     // The append takes 1,000 ms. A heartbeat takes one, or less if it shares a packet.
     assert_eq!(bench.due_ms(append(1, 2, 64_000 - 96), 0), 1_010);
@@ -321,7 +321,7 @@ fn a_heartbeat_takes_its_share_of_a_link_while_something_longer_is_sent() {
 }
 
 #[test]
-fn heartbeats_of_many_regions_leave_most_of_a_slow_link_to_others() {
+fn heartbeats_are_throttled_on_busy_link() {
     let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 5));
     assert_eq!(bench.due_ms(chunk(20_000), 0), 4_010);
     let mut arrived = vec![Vec::new(); 12];
@@ -346,7 +346,7 @@ fn heartbeats_of_many_regions_leave_most_of_a_slow_link_to_others() {
 }
 
 #[test]
-fn what_queued_up_leaves_as_fast_as_the_link_is_by_now() {
+fn bandwidth_increase_reschedules_queued_messages() {
     let way = (StoreId::new(1), StoreId::new(2));
     let settings = Settings::default();
     for (limit, expected) in [(0, [60, 60, 60]), (20, [70, 80, 90]), (10, [0; 3])] {
@@ -378,7 +378,7 @@ fn what_queued_up_leaves_as_fast_as_the_link_is_by_now() {
 }
 
 #[test]
-fn a_clogged_link_keeps_what_it_gets_and_lets_it_go_in_order() {
+fn clogged_link_releases_messages_in_order() {
     let mut bench = Bench::new(exact(|plan| plan.clogged = true));
     for at in [0, 1, 100] {
         assert!(matches!(bench.send(message(1, 2), at), Sent::Waiting));
@@ -392,7 +392,7 @@ fn a_clogged_link_keeps_what_it_gets_and_lets_it_go_in_order() {
 }
 
 #[test]
-fn a_slow_link_that_was_clogged_delivers_one_after_the_other() {
+fn unclogged_link_respects_bandwidth_limit() {
     let mut bench = Bench::new(exact(|plan| {
         plan.clogged = true;
         plan.bytes_per_ms = 10;
@@ -406,7 +406,7 @@ fn a_slow_link_that_was_clogged_delivers_one_after_the_other() {
 }
 
 #[test]
-fn a_clogged_link_keeps_so_many_and_loses_the_rest() {
+fn clogged_link_drops_messages_over_limit() {
     let mut bench = Bench::new(exact(|plan| plan.clogged = true));
     for _ in 0..WAITING_MAX {
         assert!(matches!(bench.send(message(1, 2), 0), Sent::Waiting));
@@ -417,7 +417,7 @@ fn a_clogged_link_keeps_so_many_and_loses_the_rest() {
 }
 
 #[test]
-fn a_machine_that_comes_back_as_another_store_keeps_its_links_and_frees_what_waited() {
+fn renamed_store_keeps_links_and_releases_messages() {
     let mut bench = Bench::new(exact(|plan| plan.clogged = true));
     assert!(matches!(bench.send(message(1, 2), 0), Sent::Waiting));
     bench.network.rename(StoreId::new(2), StoreId::new(9));
@@ -426,7 +426,7 @@ fn a_machine_that_comes_back_as_another_store_keeps_its_links_and_frees_what_wai
 }
 
 #[test]
-fn the_shape_of_latencies_changes_no_other_draw() {
+fn latency_shape_does_not_affect_other_draws() {
     let lost = |shape| {
         let mut bench = Bench::new(exact(|plan| {
             plan.latency_ms_max = 500;
@@ -440,7 +440,7 @@ fn the_shape_of_latencies_changes_no_other_draw() {
 }
 
 #[test]
-fn an_append_takes_its_bytes_from_the_chunks_that_it_passes() {
+fn append_delays_chunks_it_overtakes() {
     let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 64));
     // Each chunk takes 100 ms, each empty append one.
     assert_eq!(bench.due_ms(chunk(6_400), 0), 110);
@@ -454,7 +454,7 @@ fn an_append_takes_its_bytes_from_the_chunks_that_it_passes() {
 }
 
 #[test]
-fn chunks_and_words_pass_each_other_and_keep_their_own_order() {
+fn lanes_are_ordered_independently() {
     let plan = exact(|plan| (plan.latency_ms_min, plan.latency_ms_max) = (1, 200));
     let mut bench = Bench::new(plan);
     let (mut ordinary, mut chunks) = (Vec::new(), Vec::new());

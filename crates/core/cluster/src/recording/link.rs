@@ -1,6 +1,5 @@
-//! A recording that is short enough for a link (a URL). It has the settings, the seed and the
-//! external inputs, compressed, but no hashes of answers. The hash of the run at its end shows
-//! whether a replay is correct.
+//! A compact recording format for share links. It contains the compressed settings, seed and
+//! external inputs, but no output hashes. The final run hash verifies the replay.
 
 use std::borrow::Cow;
 
@@ -14,17 +13,17 @@ use super::{
 };
 
 const MAGIC: [u8; 4] = *b"RPln";
-/// The strongest compression.
+/// The maximum compression level.
 const LEVEL: u8 = 10;
 
 impl Recording {
-    /// The bytes of a link. [`Recording::decode_any`] reads them.
+    /// Encodes the recording for a share link. Decode it with [`Recording::decode_any`].
     #[must_use]
     pub fn encode_link(&self) -> Vec<u8> {
         [&MAGIC[..], &compress_to_vec(&self.encode(), LEVEL)].concat()
     }
 
-    /// The chunks of the recording, without the hashes of answers.
+    /// Encodes the recording as chunks, omitting the output hashes.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::new();
@@ -41,7 +40,7 @@ impl Recording {
         bytes
     }
 
-    /// The same run with actions at its very end. They must be possible there.
+    /// Appends actions to the end of the run. They must be valid at that point.
     #[must_use]
     pub fn followed_by(mut self, actions: Vec<Action>) -> Self {
         if let Some(segment) = self.segments.last_mut() {
@@ -57,7 +56,7 @@ impl Recording {
         self
     }
 
-    /// Reads a recording, or the bytes of a link.
+    /// Decodes a recording in either the chunk format or the share link format.
     pub fn decode_any(bytes: &[u8]) -> Result<Self, RecordingError> {
         Self::decode(&Self::unpack(bytes, CHUNK_BYTES_MAX)?)
     }
@@ -73,7 +72,8 @@ impl Recording {
         Ok(Cow::Owned(unpacked))
     }
 
-    /// The version of the engine that made these chunks, even if this build cannot decode them.
+    /// Reads the version of the engine that produced these chunks, even if this build cannot decode
+    /// them.
     #[must_use]
     pub fn engine_of(chunks: &[u8]) -> Option<u32> {
         let records = chunks.get(HEADER_BYTES..);

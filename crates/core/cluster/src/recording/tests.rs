@@ -30,7 +30,7 @@ fn decode(records: &[Record]) -> Result<Recording, RecordingError> {
 }
 
 #[test]
-fn contradictory_records_are_refused() {
+fn decode_rejects_inconsistent_records() {
     let hostile: [Vec<Record>; 9] = [
         vec![],
         vec![checkpoint(0, 0)],
@@ -65,7 +65,7 @@ fn contradictory_records_are_refused() {
 }
 
 #[test]
-fn an_invalid_cluster_is_refused() {
+fn decode_rejects_invalid_cluster() {
     let mut saved = SavedCluster::fresh(Settings::default(), None);
     saved.settings.tick_ms = 0;
     let start = Record::Start {
@@ -79,9 +79,9 @@ fn an_invalid_cluster_is_refused() {
     ));
 }
 
-/// Released pages expect the version at this place, and they cannot be changed any more.
+/// Released pages read the version at this offset and cannot be updated.
 #[test]
-fn the_engine_version_keeps_its_place_in_recordings_and_links() {
+fn engine_version_offset_is_stable() {
     let start = Record::Start {
         engine_version: 300,
         saved: Box::new(SavedCluster::fresh(Settings::default(), None)),
@@ -97,7 +97,7 @@ fn the_engine_version_keeps_its_place_in_recordings_and_links() {
 }
 
 #[test]
-fn chunks_out_of_order_are_refused() {
+fn decode_rejects_out_of_order_chunks() {
     let first = encode_chunk(1, 0, &[start(), checkpoint(0, 0)]);
     let second = encode_chunk(1, 1, &[checkpoint(1, 1)]);
     let third = encode_chunk(1, 2, &[checkpoint(2, 2)]);
@@ -118,7 +118,7 @@ fn chunks_out_of_order_are_refused() {
 }
 
 #[test]
-fn a_huge_length_is_refused_before_memory_is_allocated() {
+fn decode_rejects_huge_length_before_allocating() {
     let mut chunk = encode_chunk(1, 0, &[start(), checkpoint(0, 0)]);
     chunk[14..18].copy_from_slice(&u32::MAX.to_le_bytes());
     assert!(matches!(
@@ -138,7 +138,7 @@ fn a_huge_length_is_refused_before_memory_is_allocated() {
 }
 
 #[test]
-fn an_error_names_the_version_of_an_unknown_layout() {
+fn unknown_format_error_includes_version() {
     let mut chunk = encode_chunk(1, 0, &[start(), checkpoint(0, 0)]);
     chunk[4] = 9;
     let other = RecordingError::OtherLayout {

@@ -1,8 +1,8 @@
-//! Replays a recording to its end. There another host takes over the run and continues it live,
-//! with its leader, timers, logs and messages in flight.
+//! Replays a recording to its end so that another host can continue the run live, with the same
+//! leader, timers, logs and in-flight messages.
 //!
-//! Meanwhile the conductor records the run again. So the recording of the continued run begins
-//! where the original one began, and each of its moments can be replayed.
+//! The conductor re-records the run during the replay, so the continued run's recording starts at
+//! the same point as the original and can be replayed in full.
 
 use types::{action::Action, frame::Frame, time::VirtualTime};
 
@@ -27,22 +27,23 @@ pub struct Continuation<N: Node> {
     here: Keyframe<N>,
 }
 
-/// A run that another host takes over.
+/// A run that is ready to continue on a live host.
 pub struct Continued<N: Node> {
     /// The conductor. No round is open.
     pub conductor: Conductor,
-    /// Its stores and disks. Late answers and pending loads are queued as reports.
+    /// The stores and disks. Late outputs and pending loads are queued as reports.
     pub host: MemoryHost<N>,
     /// The chunks of the segments before this one. The conductor has the rest of the recording.
     pub earlier: Vec<u8>,
 }
 
 impl<N: Node> Continuation<N> {
-    /// Begins at the start of the recording's last segment. `setup` is that of the recorded hosts.
+    /// Starts at the beginning of the recording's last segment. `setup` must match the recorded
+    /// run.
     ///
     /// # Panics
     ///
-    /// If the recording has no segment. A decoded one has at least one.
+    /// Panics if the recording has no segments. A decoded recording always has at least one.
     pub fn new(mut recording: Recording, setup: N::Setup) -> Result<Self, Divergence> {
         let mut segment = recording.segments.pop().expect("it has a segment");
         check_engine(&segment)?;
@@ -98,7 +99,7 @@ impl<N: Node> Continuation<N> {
         next.next().map(|event| event.at.now)
     }
 
-    /// What the page shows of this instant, with everything since the last frame.
+    /// Returns the frame for the current instant, including everything since the previous frame.
     pub fn frame(&mut self) -> Frame {
         self.here.conductor.frame()
     }

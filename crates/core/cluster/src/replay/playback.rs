@@ -1,8 +1,8 @@
-//! Goes to any moment of a recording, forwards and backwards.
+//! Seeks to any point in a recording, forward or backward.
 //!
-//! A run can only be replayed forwards. So [`Playback`] keeps copies of earlier moments
-//! ([`Keyframe`]), and a step back starts from one of them. They are close together near the shown
-//! moment, and further apart elsewhere.
+//! A run can only be replayed forward, so [`Playback`] keeps copies of earlier states
+//! ([`Keyframe`]) and seeks backward by replaying from one of them. Keyframes are dense near the
+//! current position and sparse elsewhere.
 
 mod search;
 
@@ -31,49 +31,48 @@ use crate::{
     saved::SavedCluster,
 };
 
-/// How many keyframes are kept. Under load each takes up to two megabytes. A playback that follows
-/// a live run reaches this limit after two minutes.
+/// The maximum number of keyframes. Each takes up to 2 MB under load. A playback that follows a
+/// live run reaches this limit after two minutes.
 const KEYFRAMES_MAX: usize = 24;
-/// The least virtual time between two keyframes, in microseconds.
+/// The minimum virtual time between keyframes, in microseconds.
 const KEYFRAMES_APART_US: u64 = 500_000;
-/// The virtual time between two keyframes while the goal is far away, in microseconds.
+/// The virtual time between keyframes while the seek target is far away, in microseconds.
 const FAR_APART_US: u64 = 5_000_000;
-/// At this distance from the shown moment, the gaps between keyframes may double. In microseconds.
+/// The distance from the current position at which keyframe gaps may double, in microseconds.
 const NEAR_US: u64 = 10_000_000;
-/// The memory that a keyframe needs besides its disks, as an equivalent number of disk rows.
+/// A keyframe's memory overhead excluding its disks, expressed as a number of disk rows.
 const ROWS_OF_THE_REST: u64 = 500;
 
-/// Where to go.
+/// The target of a seek.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Goal {
-    /// To this instant, after everything that happened by then.
+    /// The given instant, after all events up to that time.
     Time(VirtualTime),
-    /// To the end of the round of an event. If `now` is given, the clock continues to it, and the
-    /// user's actions up to then are included.
+    /// The end of the round that contains `event`.
     Event {
         event: EventId,
-        /// The clock continues to this instant without another event.
+        /// If set, the clock then advances to this instant, replaying user actions but no events.
         now: Option<VirtualTime>,
     },
     /// One round of events back.
     Back,
     /// One round of events forward.
     Forward,
-    /// To the end of the recording.
+    /// The end of the recording.
     End,
-    /// To the previous or next event that matches `until`.
+    /// The previous or next event that matches `until`.
     Search {
         /// The event to look for.
         until: Until,
-        /// True to search forwards, false to search backwards.
+        /// `true` to search forward, `false` to search backward.
         is_later: bool,
     },
 }
 
-/// Why a recording has no such moment.
+/// An error from seeking in a recording.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SeekError {
-    /// The recording ends before, or has no such segment.
+    /// The event is past the end of its segment, or the segment does not exist.
     #[error("the recording has no event {event}")]
     NoSuchEvent { event: EventId },
     /// [`Goal::Search`] found no matching event in that direction.
@@ -84,8 +83,8 @@ pub enum SeekError {
     Diverged(#[from] Divergence),
 }
 
-/// Where a moment is: the segment, the last event, and how many external inputs of the segment came
-/// before it.
+/// A position in a recording: the segment, the last event, and the number of the segment's external
+/// inputs already applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Place {
     segment: usize,
@@ -104,17 +103,17 @@ impl Place {
     }
 }
 
-/// The whole cluster at one moment between two rounds.
+/// A copy of the whole cluster's state between two rounds.
 #[derive(Clone)]
 pub(super) struct Keyframe<N> {
     pub(super) conductor: Conductor,
     pub(super) machines: SortedMap<StoreId, Machine<N>>,
     pub(super) late: SortedMap<StoreId, Box<Output>>,
-    /// How many recorded answers of the segment came before.
+    /// The number of the segment's recorded outputs that precede this keyframe.
     answers: usize,
 }
 
-/// A recording and the moment of it that is shown.
+/// A recording with a seekable current position.
 pub struct Playback<N: Node> {
     recording: Recording,
     setup: N::Setup,
@@ -123,7 +122,8 @@ pub struct Playback<N: Node> {
 }
 
 impl<N: Node> Playback<N> {
-    /// Shows no moment until [`Playback::go`] is called. `setup` is that of the recorded hosts.
+    /// Creates a playback that has no position until [`Playback::go`] is called. `setup` must match
+    /// the recorded run.
     #[must_use]
     pub const fn new(recording: Recording, setup: N::Setup) -> Self {
         Self {
@@ -134,14 +134,14 @@ impl<N: Node> Playback<N> {
         }
     }
 
-    /// Continues the recording with later chunks; see [`Recording::continued`]. The known moments
-    /// stay, so that only the new part has to be replayed.
+    /// Appends later chunks to the recording (see [`Recording::continued`]). Keyframes are kept, so
+    /// only the new part has to be replayed.
     pub fn continued(mut self, next: u32, chunks: &[u8]) -> Result<Self, RecordingError> {
         self.recording = self.recording.continued(next, chunks)?;
         Ok(self)
     }
 
-    /// Goes to a moment. After an error, the last shown moment stays.
+    /// Seeks to `goal`. On error, the current position is unchanged.
     pub fn go(&mut self, goal: Goal) -> Result<(), SeekError> {
         match goal {
             Goal::Time(now) => {
@@ -163,7 +163,7 @@ impl<N: Node> Playback<N> {
         }
     }
 
-    /// Forgets every second keyframe, to need less memory. All moments can still be reached.
+    /// Drops every other keyframe to save memory. Every position remains reachable.
     pub fn forget_half(&mut self) {
         let mut nth = 0_usize;
         self.keyframes.retain(|_, _| {
@@ -172,8 +172,8 @@ impl<N: Node> Playback<N> {
         });
     }
 
-    /// Forgets the hashes of the segment's answers up to the shown moment. They were compared on
-    /// the way here, and they are most of a recording: 1 MB a minute at 50 writes a second.
+    /// Drops the segment's output hashes up to the current position. They have already been
+    /// verified, and they dominate the recording's size: 1 MB per minute at 50 writes per second.
     pub fn forget_compared_hashes(&mut self) {
         if let Some((place, here)) = &self.here {
             let segment = &mut self.recording.segments[place.segment];
@@ -183,7 +183,7 @@ impl<N: Node> Playback<N> {
         }
     }
 
-    /// When the recording begins, and when it ends.
+    /// The start and end times of the recording.
     #[must_use]
     pub fn span(&self) -> (VirtualTime, VirtualTime) {
         let segments = &self.recording.segments;
@@ -246,7 +246,7 @@ impl<N: Node> Playback<N> {
             };
             return self.play(before, Target::Time(INSTANT_MAX));
         }
-        // The replay has to find the end of the previous round.
+        // The end of the previous round can only be found by replaying.
         let (mut place, keyframe) = self.start(here.segment, Target::Event(here.seq, None));
         let segment = &self.recording.segments[here.segment];
         let mut replayer = keyframe.replayer(segment, &self.setup);
@@ -263,7 +263,7 @@ impl<N: Node> Playback<N> {
         self.play(here.segment, Target::Event(before, None))
     }
 
-    /// The latest known moment of a segment that comes before `until`, or its beginning.
+    /// Returns the latest keyframe in `segment` before `until`, or the start of the segment.
     fn start(&self, segment: usize, until: Target) -> (Place, Keyframe<N>) {
         let here = self
             .here
@@ -333,7 +333,7 @@ impl<N: Node> Playback<N> {
         self.here.as_ref().map(|(_, keyframe)| keyframe)
     }
 
-    /// The hashes of the moment. They are equal to those of the recorded run.
+    /// The hashes at the current position, which match those of the recorded run.
     #[must_use]
     pub fn hashes(&self) -> Option<SegmentEnd> {
         let Keyframe {
@@ -346,7 +346,7 @@ impl<N: Node> Playback<N> {
         }))
     }
 
-    /// What the page shows at that moment. `region` is shown if it exists then.
+    /// The frame at the current position, showing `region` if it exists at that point.
     pub fn frame(&mut self, region: Option<RegionId>) -> Option<Frame> {
         let (_, here) = self.here.as_mut()?;
         if let Some(region) = region {
@@ -355,7 +355,7 @@ impl<N: Node> Playback<N> {
         Some(here.conductor.frame())
     }
 
-    /// The causes of something in `region` at that moment, oldest first.
+    /// Returns the chain of causes for `topic` in `region` at the current position, oldest first.
     pub fn why(&self, topic: WhyTopic, region: RegionId) -> Result<Vec<Happening>, SeekError> {
         let Some(shown) = self.shown() else {
             return Ok(Vec::new());
@@ -366,11 +366,11 @@ impl<N: Node> Playback<N> {
         let mut history = Causes::new(region);
         let mut entries = EntryHistory::new(region, topic, &frame);
         let here = self.place();
-        // A reload starts all stores again, so earlier segments have no causes.
+        // A reload restarts every store, so earlier segments contain no causes.
         let segment = &self.recording.segments[here.segment];
         let mut replayer = Keyframe::<N>::first(segment).replayer(segment, &self.setup);
         let mut place = Place::beginning(here.segment);
-        // The last round is included with its answers.
+        // Include the last round and its outputs.
         while place < here || replayer.conductor.is_round_open() {
             let before = place.inputs;
             if !replayer.play_on(segment, &mut place, INSTANT_MAX)? {
@@ -399,13 +399,13 @@ impl<N: Node> Playback<N> {
         })
     }
 
-    /// The whole recording, as a file without the hashes of answers.
+    /// Encodes the whole recording, omitting the output hashes.
     #[must_use]
     pub fn recording(&self) -> Vec<u8> {
         self.recording.encode()
     }
 
-    /// The recording of the segment up to that moment, which is its end.
+    /// Returns a recording of the current segment, truncated at the current position.
     #[must_use]
     pub fn excerpt(&self) -> Option<Recording> {
         let (place, here) = self.here.as_ref()?;
@@ -421,8 +421,8 @@ impl<N: Node> Playback<N> {
         Some(Recording { segments })
     }
 
-    /// Whether the replay is equal to the recorded run. This is only known at the end of a segment,
-    /// and `true` elsewhere.
+    /// Whether the replay matches the recorded run. This can be verified only at the end of a
+    /// segment; elsewhere, it returns `true`.
     #[must_use]
     pub fn matches_recording(&self) -> bool {
         let Some((place, here)) = &self.here else {
@@ -432,7 +432,7 @@ impl<N: Node> Playback<N> {
         place.seq != end.seq || here.conductor.run_hash() == end.run_hash
     }
 
-    /// The cluster at that moment as it is saved, and the disks of its machines.
+    /// The saved cluster state and disk images at the current position.
     #[must_use]
     pub fn saved(&self) -> Option<(SavedCluster, Vec<(StoreId, DiskImage)>)> {
         let here = self.shown()?;
@@ -441,20 +441,20 @@ impl<N: Node> Playback<N> {
         Some((here.conductor.saved(), disks.collect()))
     }
 
-    /// The node of a machine at that moment. `None` if it was down.
+    /// A store's node at the current position, or `None` if it was down.
     #[must_use]
     pub fn node(&self, store: StoreId) -> Option<&N> {
         self.shown()?.machines.get(&store)?.node()
     }
 
-    /// A machine's disk at that moment.
+    /// A store's disk image at the current position.
     #[must_use]
     pub fn disk(&self, store: StoreId) -> Option<DiskImage> {
         Some(self.shown()?.machines.get(&store)?.disk().image())
     }
 }
 
-/// Adds a keyframe. If there are too many, drops the least useful one.
+/// Adds a keyframe, evicting the least useful one if over the limit.
 fn keep<N: Node>(
     keyframes: &mut BTreeMap<Place, Keyframe<N>>,
     place: Place,
@@ -480,11 +480,11 @@ struct Cost {
     rows: u64,
 }
 
-/// The index of the keyframe to drop: the one that leaves the smallest gap, relative to its
-/// distance from `here`. The first and the last keyframe stay.
+/// Picks the keyframe to evict: the one whose removal leaves the smallest gap relative to its
+/// distance from `here`. The first and last keyframes are never evicted.
 ///
-/// Large keyframes are dropped sooner, because keyframes that are far apart share no entries.
-/// This favours the small ones from just after a compaction.
+/// Large keyframes are evicted sooner, because distant keyframes share no entries. This favors the
+/// small ones taken just after a compaction.
 fn least_missed(keyframes: &[Cost], here: u64) -> Option<usize> {
     let least = keyframes.windows(3).enumerate().min_by_key(|(_, three)| {
         let gap = u128::from(three[2].us.saturating_sub(three[0].us));
@@ -511,7 +511,7 @@ impl Target {
         }
     }
 
-    /// The virtual time that is still to be played, in microseconds. For an event it is estimated.
+    /// The virtual time left to replay, in microseconds. This is an estimate for event targets.
     fn way<N: Node>(self, segment: &Segment, replayer: &Replayer<'_, N>) -> u64 {
         let left = segment.end.now.since(replayer.conductor.now());
         match self {
@@ -539,7 +539,7 @@ impl<N: Node> Keyframe<N> {
         Self::at(first_conductor(segment))
     }
 
-    /// A cluster without machines yet.
+    /// Creates a keyframe with no machines.
     pub(super) const fn at(conductor: Conductor) -> Self {
         Self {
             conductor,
@@ -549,7 +549,7 @@ impl<N: Node> Keyframe<N> {
         }
     }
 
-    /// A copy of what the replayer has reached. No round may be open.
+    /// Copies the replayer's current state. No round may be open.
     fn of(replayer: &Replayer<'_, N>, segment: &Segment) -> Self {
         Self {
             conductor: replayer.conductor.clone(),
@@ -587,7 +587,7 @@ impl<N: Node> Replayer<'_, N> {
         segment.answer_count() - self.forgotten - self.recorded.len()
     }
 
-    /// The moment that was reached. No round may be open.
+    /// Converts the current state into a keyframe. No round may be open.
     pub(super) fn into_keyframe(self, segment: &Segment) -> Keyframe<N> {
         Keyframe {
             answers: self.answers_passed(segment),
@@ -597,8 +597,7 @@ impl<N: Node> Replayer<'_, N> {
         }
     }
 
-    /// Replays the next step of the recorded run, unless it came after `until`. Returns whether
-    /// there was one.
+    /// Replays the next recorded step. Returns `false` if there is none at or before `until`.
     pub(super) fn play_on(
         &mut self,
         segment: &Segment,
@@ -609,7 +608,7 @@ impl<N: Node> Replayer<'_, N> {
         let is_open = self.conductor.is_round_open();
         let next = segment.inputs.get(place.inputs);
         if let Some(input) = next.filter(|it| it.at.seq == here && it.at.closed != is_open) {
-            // A single step takes an event that is due later.
+            // A single step can process an event that is due later.
             let due = match input.input {
                 ExternalInput::Step => self.conductor.next_at().unwrap_or_default(),
                 _ => input.at.now,
@@ -666,7 +665,7 @@ impl<N: Node> Replayer<'_, N> {
 mod tests {
     use super::{Cost, FAR_APART_US, KEYFRAMES_MAX, least_missed};
 
-    /// Keeps a moment as [`super::keep`] does.
+    /// Adds a keyframe time with the same eviction policy as [`super::keep`].
     fn keep(times: &mut Vec<u64>, now: u64) {
         if let Err(nth) = times.binary_search(&now) {
             times.insert(nth, now);
@@ -678,14 +677,14 @@ mod tests {
     }
 
     #[test]
-    fn after_ten_minutes_no_moment_is_far_behind_a_known_one() {
+    fn keyframe_gaps_stay_bounded_in_long_run() {
         const SECOND: u64 = 1_000_000;
         let end = 600 * SECOND;
         let mut times = Vec::new();
         for now in (0..=end).step_by(FAR_APART_US as usize) {
             keep(&mut times, now);
         }
-        // Then a user looks at moments near the end.
+        // Simulate a user seeking near the end.
         for nth in 0..200 {
             keep(&mut times, end - nth * 7_919_000 % (10 * SECOND));
         }

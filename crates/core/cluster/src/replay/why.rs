@@ -1,11 +1,10 @@
-//! Answers the *Why?* questions of the page: why a store has its role, its vote or no replica, why
-//! it refused a message, and why there is no leader.
+//! Answers the UI's *Why?* questions: why a store has its role or vote, why it has no replica, why
+//! it rejected a message, and why there is no leader.
 //!
-//! The answer is a chain of facts that stores reported and of actions of the user. For example, why
-//! is S2 the leader? The user crashed S1, S2 started an election, S3 voted for S2, S2 became
-//! leader.
+//! An answer is a causal chain of store facts and user actions. For example, S2 is the leader
+//! because the user crashed S1, S2 started an election, and S3 voted for S2.
 //!
-//! In this module, `links` are positions in [`Causes::happenings`].
+//! In this module, `links` holds indexes into [`Causes::happenings`].
 
 use types::{
     action::Action,
@@ -32,7 +31,7 @@ const fn instant(happening: &Happening) -> VirtualTime {
 
 #[derive(Debug, Clone, Copy)]
 struct RoleChange {
-    /// Its position in the history.
+    /// The index of this change in the history.
     nth: usize,
     store: StoreId,
     role: Role,
@@ -45,7 +44,7 @@ impl RoleChange {
     }
 }
 
-/// The facts and actions that can be reasons, oldest first.
+/// The facts and actions that can appear as causes, oldest first.
 pub(super) struct Causes {
     region: RegionId,
     happenings: Vec<Happening>,
@@ -84,8 +83,8 @@ impl Causes {
         self.happenings.push(Happening::Act { at, event, action });
     }
 
-    /// The chain for the moment of `frame`, oldest first. If the question is about an event, that
-    /// is the last link.
+    /// Builds the causal chain as of `frame`, oldest first. If the question is about an event, that
+    /// event is the last link.
     pub(super) fn answer(mut self, topic: WhyTopic, frame: &Frame) -> Vec<Happening> {
         let of = |store| frame.stores.iter().find(|one| one.id == store);
         let mut links = Vec::new();
@@ -125,7 +124,7 @@ impl Causes {
         self.chain(links)
     }
 
-    /// The newest links, in order of time.
+    /// Returns the newest links in chronological order.
     fn chain(&self, mut links: Vec<usize>) -> Vec<Happening> {
         links.sort_unstable();
         links.dedup();
@@ -154,7 +153,7 @@ impl Causes {
         })
     }
 
-    /// The last action between two positions that `is_it` accepts.
+    /// Finds the last action in `from..to` that satisfies `is_it`.
     fn act_in(&self, from: usize, to: usize, is_it: impl Fn(&Action) -> bool) -> Option<usize> {
         let mut part = self.happenings.iter().enumerate().take(to).skip(from);
         let is_it = |happening: &Happening| match happening {
@@ -165,7 +164,7 @@ impl Causes {
             .map(|(nth, _)| nth)
     }
 
-    /// The action that ended or paused the process of a store, if the process still does not run.
+    /// Finds the action that stopped or paused a store, if the store is still not running.
     fn stop_of(&self, store: StoreId) -> Option<usize> {
         let last = self.role_changes().rfind(|change| change.store == store);
         let from = last.map_or(0, |change| change.nth);
@@ -183,7 +182,7 @@ impl Causes {
         stop.filter(|stop| self.act_in(*stop, end, starts).is_none())
     }
 
-    /// The last planned crash of a store that happened between two positions.
+    /// Finds the store's last planned crash in `from..to`.
     fn planned_crash_in(&self, from: usize, to: usize, store: StoreId) -> Option<usize> {
         (from..to).rfind(|nth| {
             matches!(&self.happenings[*nth], Happening::Fact(fact)
@@ -191,7 +190,7 @@ impl Causes {
         })
     }
 
-    /// The planned crash at position `crash`, and the action that planned it.
+    /// Adds the planned crash at index `crash` and the action that scheduled it.
     fn way_to_crash(&self, crash: usize, store: StoreId, links: &mut Vec<usize>) {
         let plans =
             |action: &Action| matches!(action, Action::CrashAt { store: of, .. } if *of == store);
@@ -199,7 +198,7 @@ impl Causes {
         links.push(crash);
     }
 
-    /// The last action or crash before the position `to` that may have silenced `leader`.
+    /// Finds the last action or crash before index `to` that may have made `leader` unreachable.
     fn silence_of(&self, leader: RoleChange, to: usize) -> Option<usize> {
         let cuts = |action: &Action| may_cut_off(action, leader.store);
         let crash = self.planned_crash_in(leader.nth, to, leader.store);
@@ -221,7 +220,7 @@ impl Causes {
         }
     }
 
-    /// Why a store follows: the leader of the term and its campaign.
+    /// Explains a follower's role by adding the term's leader and its campaign.
     fn leader_of(&self, term: Term, links: &mut Vec<usize>) {
         let leads = |change: &RoleChange| change.role == Role::Leader && change.term == term;
         if let Some(leader) = self.role_changes().rfind(leads) {
@@ -230,7 +229,7 @@ impl Causes {
         }
     }
 
-    /// The votes that made a store the leader, and why it asked for them.
+    /// Adds the votes that elected a leader and the cause of its campaign.
     fn votes_of(&self, leader: RoleChange, links: &mut Vec<usize>) {
         let begin = self.campaign_of(leader, links);
         for nth in (begin..leader.nth).rev() {
@@ -252,12 +251,12 @@ impl Causes {
         }
     }
 
-    /// The newest two refusals that a candidate got.
+    /// Adds the last two vote rejections that a candidate received.
     fn refusals_of(&self, candidate: RoleChange, links: &mut Vec<usize>) {
         self.refusals(candidate.nth, candidate.term, None, links);
     }
 
-    /// The newest two refused votes of a term, by the store `by` or by any store.
+    /// Adds the last two vote rejections in a term, optionally only those from the store `by`.
     fn refusals(&self, from: usize, term: Term, by: Option<StoreId>, links: &mut Vec<usize>) {
         let after = self.happenings.iter().enumerate().skip(from);
         let refusals = after.filter(|(_, happening)| match happening {
@@ -273,8 +272,8 @@ impl Causes {
         links.extend(refusals.map(|(nth, _)| nth).rev().take(2));
     }
 
-    /// Adds the campaign that led to a role, and the action or crash that silenced the previous
-    /// leader. Returns the position of the campaign.
+    /// Adds the campaign that led to a role, and the action or crash that made the previous leader
+    /// unreachable. Returns the index of the campaign.
     fn campaign_of(&self, now: RoleChange, links: &mut Vec<usize>) -> usize {
         let campaigns = |change: &RoleChange| {
             change.store == now.store
@@ -293,7 +292,8 @@ impl Causes {
         campaign.nth
     }
 
-    /// The last leader, the user's action against it, and why no other store won an election.
+    /// Adds the last leader, the user action that disrupted it, and why no later election
+    /// succeeded.
     fn no_leader(&self, links: &mut Vec<usize>) {
         let leads = |change: &RoleChange| change.role == Role::Leader;
         let mut from = 0;
@@ -316,8 +316,8 @@ impl Causes {
         }
     }
 
-    /// The vote of a store in its term. Without a vote: how the store learned of the term, and
-    /// which candidates it refused.
+    /// Explains a store's vote in `term`. If it has not voted, adds how it entered the term and
+    /// which candidates it rejected.
     fn vote_of(&self, store: StoreId, term: Term, region: &Region, links: &mut Vec<usize>) {
         if let Some(vote) = self.vote_in(store, term) {
             return self.explain(vote, region, links);
@@ -328,7 +328,7 @@ impl Causes {
         self.refusals(0, term, Some(store), links);
     }
 
-    /// The fact with which a store voted in a term. A candidate votes for itself.
+    /// Finds the fact that records a store's vote in a term. A candidate votes for itself.
     fn vote_in(&self, store: StoreId, term: Term) -> Option<usize> {
         self.happenings.iter().rposition(|happening| {
             let Happening::Fact(fact) = happening else {
@@ -354,7 +354,7 @@ impl Causes {
         })
     }
 
-    /// The fact at position `nth` and its reasons.
+    /// Adds the fact at index `nth` and its causes.
     fn explain(&self, nth: usize, region: &Region, links: &mut Vec<usize>) {
         links.push(nth);
         let Happening::Fact(fact) = &self.happenings[nth] else {
@@ -399,9 +399,9 @@ impl Causes {
         links.extend(reason.map(|change| change.nth));
     }
 
-    /// Why a store has no replica of the region: the change of the region's members, and the user's
-    /// action that asked for it. If the store is a member, the leader may be unable to reach it, so
-    /// this also looks for a partition.
+    /// Explains why a store has no replica of the region by adding the membership change and the
+    /// user action that requested it. If the store is a member, the leader may be unable to reach
+    /// it, so this also looks for a partition.
     fn absence_of(&self, store: StoreId, is_member: bool, links: &mut Vec<usize>) {
         let end = self.happenings.len();
         let facts = self.happenings.iter().enumerate();
@@ -471,8 +471,8 @@ fn is_report(happening: &Happening, store: StoreId, event: EventId) -> bool {
     is_it && fact.store == store && fact.fact.body.has_reasons()
 }
 
-/// Whether the user asked to add or remove a replica on the store. `has_peer` is whether the store
-/// has one now.
+/// Whether the action adds or removes a replica on the store. `has_peer` indicates whether the
+/// store currently has one.
 fn changes_members(action: &Action, region: RegionId, store: StoreId, has_peer: bool) -> bool {
     match action {
         Action::Operator { request } => match request {
@@ -502,12 +502,12 @@ fn changes_members(action: &Action, region: RegionId, store: StoreId, has_peer: 
     }
 }
 
-/// Whether a link delivers nothing because of its own plan.
+/// Whether a link's own settings prevent it from delivering anything.
 fn is_closed(plan: Option<&LinkPlan>) -> bool {
     plan.is_some_and(LinkPlan::is_closed)
 }
 
-/// Whether the action may have prevented others from hearing the store.
+/// Whether the action may have prevented the store's messages from being delivered.
 fn may_cut_off(action: &Action, store: StoreId) -> bool {
     match action {
         Action::Link { from, plan, .. } => *from == store && is_closed(plan.as_ref()),

@@ -1,5 +1,5 @@
-//! Answers the *Why?* questions about a log entry or an operation of the client: which leader
-//! proposed it, and how it was committed.
+//! Answers the *Why?* questions about a log entry or client operation: which leader proposed it,
+//! and how it was committed.
 
 use types::{
     action::{Action, OperationId},
@@ -19,20 +19,20 @@ use super::why::LINKS_MAX;
 pub(super) struct EntryHistory {
     region: RegionId,
     topic: WhyTopic,
-    /// Absent until a leader has appended the operation to its log.
+    /// The entry's log position, or `None` until a leader has appended the operation.
     entry: Option<LogPosition>,
     /// The leader that appended the entry.
     proposer: Option<StoreId>,
     links: Vec<Happening>,
     /// The stores for which `links` already has a commit of the entry.
     committed: SortedSet<StoreId>,
-    /// The last won election. It explains the empty entry that the new leader appends.
+    /// The most recent election win, which explains the new leader's no-op entry.
     won: Option<Box<FactFrame>>,
     submissions: Vec<Happening>,
 }
 
 impl EntryHistory {
-    /// `frame` shows the moment of the question.
+    /// Creates an empty history for a question asked at `frame`.
     pub(super) fn new(region: RegionId, topic: WhyTopic, frame: &Frame) -> Self {
         let entry = match topic {
             WhyTopic::Entry(asked, index) => {
@@ -61,8 +61,7 @@ impl EntryHistory {
         }
     }
 
-    /// Adds a fact if it is a reason. `operation_of` returns the operation that a request of the
-    /// page's client belongs to.
+    /// Adds a fact if it is relevant. `operation_of` maps a UI client request to its operation.
     pub(super) fn fact(
         &mut self,
         fact: FactFrame,
@@ -130,7 +129,7 @@ impl EntryHistory {
             WhyTopic::Operation(id) => {
                 let is_it = operation_of(request) == Some(id);
                 if is_it {
-                    // The client asks again if there is no answer, so this is the newest attempt.
+                    // The client retries unanswered requests, so track the latest attempt.
                     self.entry = Some(at);
                     self.committed = SortedSet::new();
                 }
@@ -140,7 +139,7 @@ impl EntryHistory {
         }
     }
 
-    /// The chain for the moment of `frame`, oldest first.
+    /// Builds the causal chain as of `frame`, oldest first.
     pub(super) fn answer(mut self, frame: &Frame) -> Vec<Happening> {
         let mut links = Vec::new();
         if let WhyTopic::Operation(id) = self.topic {
@@ -152,7 +151,7 @@ impl EntryHistory {
             links.extend(self.submissions.iter().find(is_it).cloned());
         }
         if !self.entry.is_some_and(|entry| is_committed(frame, entry)) {
-            // The facts are about another entry at the same index.
+            // The commit facts refer to a different entry at the same index.
             self.links.retain(|link| !is_commit(link));
         }
         let room = LINKS_MAX - links.len();
@@ -178,7 +177,7 @@ fn is_commit(link: &Happening) -> bool {
     }
 }
 
-/// Whether a store knows that this entry is committed.
+/// Whether any store has committed this entry.
 fn is_committed(frame: &Frame, entry: LogPosition) -> bool {
     frame.stores.iter().any(|store| {
         let has = store.entries.iter().any(|one| position(one) == entry);

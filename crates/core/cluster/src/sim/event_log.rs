@@ -8,7 +8,7 @@ use crate::{
     host_event::{HostEvent, Observed},
 };
 
-/// The events of a host, or `None` if they are not collected.
+/// The host's events, or `None` if collection is disabled.
 #[derive(Debug, Clone)]
 pub(super) struct EventLog(Option<Vec<Observed>>);
 
@@ -22,7 +22,7 @@ impl EventLog {
         self.0.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
-    /// Adds an event. It is built only if events are collected.
+    /// Adds an event. `make` is called only if collection is enabled.
     pub(super) fn push(
         &mut self,
         moment: Moment,

@@ -1,8 +1,7 @@
 //! The processes and disks of a simulated cluster, in memory.
 //!
-//! A process can end in three ways, see [`CrashCause`]. Then the first few of its open writes reach
-//! the disk, and the others are lost. Their number is random, because a real disk is unpredictable,
-//! too.
+//! A process can crash for three reasons (see [`CrashCause`]). On a crash, a random prefix of its
+//! pending writes is persisted and the rest are lost, as on a real disk.
 
 use raftstore::{image::MemoryDisk, rows};
 use serde::Serialize;
@@ -27,27 +26,27 @@ use crate::{
     sim::{CrashPoint, event_log::EventLog},
 };
 
-/// How unpredictable a simulated host is. By default, all its answers are in time.
+/// Fault injection settings for a simulated host. By default, nothing is late.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct HostConfig {
     pub seed: u64,
-    /// Outputs of stores that arrive after the conductor stopped waiting for them, in thousandths.
+    /// The probability that a store's output is late, in thousandths.
     pub late_answers_permille: u64,
-    /// Writes that take so long that the clock stops waiting, in thousandths of the writes that it
-    /// waits for.
+    /// The probability that a write that the clock waits for is late, in thousandths.
     pub late_disks_permille: u64,
-    /// Disks that load so slowly that the clock no longer waits for them, in thousandths.
+    /// The probability that a disk load is late, in thousandths.
     pub late_loads_permille: u64,
-    /// Deliveries during which the store crashes, in thousandths. It starts again a little later.
+    /// The probability of a crash per delivery, in thousandths. The store restarts shortly
+    /// afterward.
     pub crashes_permille: u64,
     /// Whether all events are kept for [`super::Simulation::take_observed`].
     pub observe: bool,
-    /// Whether a panic of a node stops only its store. Otherwise the panic ends the run.
+    /// Whether a node's panic stops only that store instead of aborting the run.
     pub catch_panics: bool,
 }
 
 impl HostConfig {
-    /// A host without late answers and random crashes.
+    /// Returns a configuration with no delays or random crashes.
     #[must_use]
     pub const fn new(seed: u64) -> Self {
         Self {
@@ -61,7 +60,7 @@ impl HostConfig {
         }
     }
 
-    /// A host with late answers, late disks and random crashes.
+    /// Returns a configuration with late outputs, slow disks and random crashes.
     #[must_use]
     pub const fn unreliable(seed: u64) -> Self {
         Self {
@@ -74,25 +73,24 @@ impl HostConfig {
     }
 }
 
-/// Counts of a whole run.
+/// Statistics for a whole run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct HostCounts {
-    /// Crashes with an open write that still reached the disk.
+    /// Crashes after which an in-flight write was still persisted.
     pub open_writes_kept: u64,
-    /// Crashes that lost an open write.
+    /// Crashes that lost an in-flight write.
     pub open_writes_lost: u64,
     pub late_answers: u64,
     /// Late writes of entries, a vote or a snapshot.
     pub late_disks: u64,
     pub late_loads: u64,
-    /// Crashes at random or at a [`CrashPoint`] while the round waited for the store's answer.
+    /// Random or [`CrashPoint`] crashes while the round was waiting for the store's output.
     pub crashes_unanswered: u64,
-    /// Crashes at random or at a crash point while the round did not wait for the store's answer.
+    /// Random or crash point crashes while the round was not waiting for the store's output.
     pub crashes_answered: u64,
     /// Crashes that lost a write of log entries.
     pub entries_lost: u64,
-    /// Crashes by an action that mattered: they hit a leader, or lost a write of entries, a vote or
-    /// a snapshot.
+    /// Action-triggered crashes that hit a leader or lost a write of entries, a vote or a snapshot.
     pub effective_crashes: u64,
     /// Random crashes that hit a leader, or lost a write of entries, a vote or a snapshot.
     pub effective_crashes_in_round: u64,
@@ -114,14 +112,14 @@ pub struct HostCounts {
     pub rows_corrupted: u64,
     /// Wiped disks that were not empty.
     pub disks_wiped: u64,
-    /// Successful requests of clients.
+    /// Successful client requests.
     pub requests_done: u64,
 }
 
-/// An answer, write, load or restart that the host has delayed.
+/// An output, write, load or restart that the host has delayed.
 #[derive(Debug, Clone, Serialize)]
 struct LateEvent {
-    /// It happens when [`SimulatedHost::steps`] reaches this number.
+    /// The value of [`SimulatedHost::steps`] at which the event fires.
     due_step: u64,
     store: StoreId,
     kind: LateKind,
@@ -136,10 +134,10 @@ enum LateKind {
     Start,
 }
 
-/// The longest delay of a late event, in steps of the host.
+/// The maximum delay of a late event, in host steps.
 const LATE_STEPS_MAX: u64 = 40;
 
-/// Whether the round tells the store that a write is durable.
+/// Whether the round notifies the store that a write is durable.
 fn reports_durable_write(round: &Round, store: StoreId) -> bool {
     let delivery = round
         .deliveries
@@ -154,7 +152,7 @@ fn reports_durable_write(round: &Round, store: StoreId) -> bool {
     }
 }
 
-/// Whether a store is a leader after these facts. Absent if they do not change its role.
+/// Whether the store is a leader after these facts, or `None` if they contain no role change.
 fn leads_after(facts: &[Fact]) -> Option<bool> {
     let role = |fact: &Fact| match &fact.body {
         FactBody::Raft(RaftFact::RoleChanged { role, .. }) => Some(*role == Role::Leader),
@@ -171,7 +169,7 @@ fn has_split(facts: &[Fact]) -> bool {
     facts.iter().any(by_split)
 }
 
-/// The serialized fields are those that influence the run.
+/// The simulated host. Only the fields that affect the run are serialized.
 #[derive(Debug, Clone, Serialize)]
 pub(super) struct SimulatedHost<N: Node> {
     config: HostConfig,
@@ -179,16 +177,17 @@ pub(super) struct SimulatedHost<N: Node> {
     setup: N::Setup,
     rng: Rng,
     machines: SortedMap<StoreId, Machine<N>>,
-    /// Starting stores whose disk is not loaded yet. True if the conductor needs the whole image.
+    /// Starting stores whose disks are not loaded yet, and whether the conductor needs the full
+    /// image.
     loading: SortedMap<StoreId, bool>,
     late: Vec<LateEvent>,
-    /// Stores that do not answer until [`SimulatedHost::set_stuck`] ends this.
+    /// Stores that do not respond until [`SimulatedHost::set_stuck`] clears the flag.
     stuck: SortedSet<StoreId>,
-    /// The next time that the store reaches this point, it crashes there.
+    /// The point at which each store will crash next.
     crash_points: SortedMap<StoreId, CrashPoint>,
     /// Stores with a full disk.
     full: SortedSet<StoreId>,
-    /// Stores whose open write is lost if they crash now. All other open writes may survive.
+    /// Stores whose in-flight write is always lost in a crash. Other stores' writes may survive.
     unwritable: SortedSet<StoreId>,
     /// Stores whose newest durable write contains entries, a vote or a snapshot.
     wrote_raft_state: SortedSet<StoreId>,
@@ -198,7 +197,7 @@ pub(super) struct SimulatedHost<N: Node> {
     event_log: EventLog,
     #[serde(skip)]
     counts: HostCounts,
-    /// Stores that believe that they lead a region.
+    /// Stores whose last reported role is leader.
     #[serde(skip)]
     leading: SortedSet<StoreId>,
     /// The cause of the crash in progress. It only selects the counter in `counts`.
@@ -258,7 +257,7 @@ impl<N: Node> SimulatedHost<N> {
         self.counts
     }
 
-    /// Ends late events, random crashes and crash points.
+    /// Disables delays, random crashes and crash points.
     pub(super) fn end_faults(&mut self) {
         self.crash_points.clear();
         self.config = HostConfig {
@@ -268,14 +267,14 @@ impl<N: Node> SimulatedHost<N> {
         };
     }
 
-    /// Runs the next round up to `until`. Returns false if there is none.
+    /// Runs the next round due at or before `until`. Returns `false` if there is none.
     pub(super) fn advance(&mut self, conductor: &mut Conductor, until: VirtualTime) -> bool {
         self.deliver_late(conductor, false);
         match conductor.next(until) {
             Next::Round(round) => self.round(conductor, round),
             Next::Held(owed) => self.resolve_owed(conductor, &owed),
-            // Late events count steps, not time. Without events there are no steps, so they would
-            // never happen.
+            // Late events are scheduled in steps rather than time. An idle cluster takes no steps,
+            // so deliver them now.
             Next::Idle { .. } if !self.deliver_late(conductor, true) => return false,
             Next::Idle { .. } => {}
         }
@@ -299,7 +298,7 @@ impl<N: Node> SimulatedHost<N> {
         }
     }
 
-    /// Carries out the effects of the conductor.
+    /// Executes the conductor's pending effects.
     pub(super) fn carry_out(&mut self, conductor: &mut Conductor) {
         for effect in conductor.take_effects() {
             match effect {
@@ -337,7 +336,7 @@ impl<N: Node> SimulatedHost<N> {
         }
     }
 
-    /// The new store gets an empty disk. If the old disk was full, the new one is, too.
+    /// Gives the replacement store an empty disk, which is marked full if the old one was.
     fn wipe(&mut self, store: StoreId, replacement: StoreId) {
         let old = self.machines.remove(&store);
         if old.is_some_and(|machine| !machine.disk().rows().is_empty()) {
@@ -350,7 +349,7 @@ impl<N: Node> SimulatedHost<N> {
         self.late.retain(|late| late.store != store);
     }
 
-    /// While `stuck` is true, the host withholds the store's answers.
+    /// While `stuck` is `true`, the host withholds the store's outputs.
     pub(super) fn set_stuck(&mut self, store: StoreId, stuck: bool) {
         if stuck {
             self.stuck.insert(store);
@@ -407,7 +406,7 @@ impl<N: Node> SimulatedHost<N> {
 
     fn round(&mut self, conductor: &mut Conductor, round: Round) {
         let mut late = Vec::new();
-        // An event of this round may have ended a store.
+        // An event in this round may have stopped a store.
         self.carry_out(conductor);
         let random_crash = self.draw_crash(&round);
         for delivery in &round.deliveries {
@@ -431,8 +430,8 @@ impl<N: Node> SimulatedHost<N> {
             }
         }
         for (store, output) in late {
-            // After a crash, the round does not wait for the store any more. But it waits for a
-            // store that failed to start, although that store has no node.
+            // The round no longer waits for a crashed store, but it does wait for one that failed
+            // to boot, even though that store has no node.
             if conductor.owed_answers().contains(&Owed::Answer { store }) {
                 conductor.store_late(store);
                 self.counts.late_answers += 1;
@@ -442,7 +441,7 @@ impl<N: Node> SimulatedHost<N> {
         conductor.reuse(round);
     }
 
-    /// Whether the store has reached its crash point with this answer.
+    /// Whether this output triggers the store's crash point.
     fn reaches_crash_point(&mut self, round: &Round, store: StoreId, output: &Output) -> bool {
         let write = output.write.as_deref();
         let is_there = match self.crash_points.get(&store) {
@@ -469,7 +468,7 @@ impl<N: Node> SimulatedHost<N> {
         is_there
     }
 
-    /// Whether the store reaches its crash point when its open write becomes durable.
+    /// Whether completing the in-flight write triggers the store's crash point.
     fn write_reaches_crash_point(&mut self, store: StoreId) -> bool {
         let open = self.machines.get(&store).and_then(Machine::next_write);
         let counts = &mut self.counts;
@@ -487,7 +486,7 @@ impl<N: Node> SimulatedHost<N> {
         true
     }
 
-    /// Draws the store that crashes during this round, if any. True if it answers before that.
+    /// Randomly picks a store to crash during this round, if any, and whether it responds first.
     fn draw_crash(&mut self, round: &Round) -> Option<(StoreId, bool)> {
         let permille = self.config.crashes_permille;
         let mut chosen = None;
@@ -575,8 +574,7 @@ impl<N: Node> SimulatedHost<N> {
         output
     }
 
-    /// Handles the writes, loads and answers that the clock waits for. Each finishes now, or the
-    /// host reports it as late.
+    /// Completes or delays each write, load and output that the clock is waiting for.
     fn resolve_owed(&mut self, conductor: &mut Conductor, owed: &[Owed]) {
         for owed in owed {
             match *owed {
@@ -648,8 +646,8 @@ impl<N: Node> SimulatedHost<N> {
         });
     }
 
-    /// Runs the late events that are due, or all. Returns whether there was one. A stuck store
-    /// still does not answer.
+    /// Delivers the late events that are due, or all of them if `all` is set. Returns whether there
+    /// were any. A stuck store's output is still withheld.
     fn deliver_late(&mut self, conductor: &mut Conductor, all: bool) -> bool {
         self.steps += 1;
         let step = self.steps;

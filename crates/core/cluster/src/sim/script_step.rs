@@ -1,4 +1,4 @@
-//! The steps of a simulation's script: actions, and crashes at exact places.
+//! Simulation script steps: actions and precisely timed crashes.
 
 use serde::Serialize;
 use types::{action::Action, id::StoreId};
@@ -6,8 +6,8 @@ use types::{action::Action, id::StoreId};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub enum ScriptStep {
     Act(Action),
-    /// Crashes the store the next time that it reaches this point. The store starts again a little
-    /// later. A store has at most one crash point, so this replaces an earlier one.
+    /// Crashes the store the next time it reaches `point`, and restarts it shortly afterward.
+    /// Replaces any crash point already set for the store.
     CrashAt {
         store: StoreId,
         point: CrashPoint,
@@ -20,21 +20,21 @@ impl From<Action> for ScriptStep {
     }
 }
 
-/// A moment in a store's work at which a crash is dangerous, because a step is only half done.
+/// A point at which a crash leaves an operation half done.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub enum CrashPoint {
     /// The store has started to write entries, a vote or a snapshot. The write is lost.
     BeforeWrite,
-    /// The write is durable, but the messages that wait for it are not sent.
+    /// The write is durable, but the messages that depend on it have not been sent.
     AfterWrite,
     /// The write is durable and the messages are sent. Entries that were applied meanwhile are only
     /// in memory.
     AfterMessages,
-    /// The disk says that a snapshot replaces the log, but the snapshot's data is not installed
+    /// The disk records that a snapshot replaces the log, but the snapshot's data is not installed
     /// yet.
     InSnapshotInstall,
-    /// The store has applied a split in memory. The write with both regions may survive or not. No
-    /// message that depends on it is sent.
+    /// The store has applied a split in memory. The write for both regions may or may not survive,
+    /// and no message that depends on it has been sent.
     BetweenSplitSteps,
 }
 
@@ -47,7 +47,7 @@ impl CrashPoint {
         Self::BetweenSplitSteps,
     ];
 
-    /// The name in files and reports.
+    /// The name used in files and reports.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {

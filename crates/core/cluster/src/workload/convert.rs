@@ -1,4 +1,4 @@
-//! Converts the history of the clients for the linearizability checker.
+//! Converts the client history into the linearizability checker's input.
 
 use std::collections::BTreeMap;
 
@@ -14,23 +14,23 @@ use types::{
 
 use super::{History, HistoryEvent};
 
-/// A history in the form that the checker takes.
+/// A history in the checker's input format.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Converted {
-    /// In the order of their first attempts. Times are in microseconds.
+    /// The operations, ordered by first attempt. Times are in microseconds.
     pub operations: Vec<Operation>,
-    /// Operations with an unknown result.
+    /// The number of operations with an unknown result.
     pub unknown: u64,
-    /// Operations that are left out because they certainly had no effect.
+    /// The number of operations omitted because they are known to have had no effect.
     pub without_effect: u64,
-    /// Scans that are left out, because the checker handles each key separately.
+    /// The number of scans, which are omitted because the checker handles each key separately.
     pub scans: u64,
 }
 
 /// Why a history cannot be checked.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum HistoryFault {
-    /// Events are missing. One of them may be the write that a read has seen.
+    /// Events are missing, possibly including a write that a read observed.
     #[error("{events} events did not fit into the history")]
     Incomplete { events: u64 },
     /// An operation was invoked twice.
@@ -45,7 +45,7 @@ pub enum HistoryFault {
         client: ClientId,
         operation: OperationId,
     },
-    /// The answer belongs to another kind of command.
+    /// The result type does not match the command.
     #[error("{operation} of {client} was answered as another kind of command")]
     Mismatch {
         client: ClientId,
@@ -65,16 +65,16 @@ struct KnownOperation<'a> {
 impl History {
     /// Converts this history for the checker.
     ///
-    /// * An operation is invoked by its first attempt. It returns with its answer, even if the
-    ///   client had already given up. Without an answer it stays open until the end.
-    /// * In the checker, a client has at most one open operation. So a client that had three at
-    ///   once becomes three clients there.
+    /// * An operation is invoked at its first attempt and returns when its reply arrives, even if
+    ///   the client has already timed out. Without a reply, it stays open until the end.
+    /// * The checker allows one open operation per client, so a client with three concurrent
+    ///   operations becomes three clients.
     /// * A batch becomes one operation for each key, all at the same time. If the whole history is
     ///   linearizable, the history of each key is, too.
     ///
     /// # Errors
     ///
-    /// [`HistoryFault`] if the history is incomplete or contradicts itself.
+    /// Returns [`HistoryFault`] if the history is incomplete or inconsistent.
     pub fn convert(&self) -> Result<Converted, HistoryFault> {
         if self.skipped > 0 {
             let events = self.skipped;
@@ -162,12 +162,12 @@ impl KnownOperation<'_> {
     }
 }
 
-/// The checker's key for a key of a column family. The first byte is the family.
+/// Encodes a key for the checker, prefixed with one byte for its column family.
 fn register(cf: ColumnFamily, key: &[u8]) -> Vec<u8> {
     [&[cf as u8], key].concat()
 }
 
-/// The reverse of `register`.
+/// Decodes a checker key into its column family and key. The inverse of `register`.
 pub fn key_of(register: &[u8]) -> (ColumnFamily, Bytes) {
     let (cf, key) = register.split_first().expect("a register names its family");
     let cf = ColumnFamily::ALL[usize::from(*cf)];
@@ -177,12 +177,12 @@ pub fn key_of(register: &[u8]) -> (ColumnFamily, Bytes) {
 /// A [`register`] and the checker's action on it.
 pub(super) type KeyAction = (Vec<u8>, Action);
 
-/// The answer belongs to another kind of command.
+/// The result type does not match the command.
 #[derive(Debug)]
 pub(super) struct Mismatch;
 
-/// Converts a command and its answer: one action for each key, none for a scan. The order only
-/// depends on the command, so the list has the same keys with and without an answer.
+/// Converts a command and its result into one action per key, or none for a scan. The order depends
+/// only on the command, so the keys are the same with or without a result.
 pub(super) fn key_actions(
     command: &Command,
     answer: Option<&CommandResult>,
@@ -190,7 +190,7 @@ pub(super) fn key_actions(
     match (command, answer) {
         (Command::Scan { .. }, None | Some(CommandResult::Scan { .. })) => Ok(Vec::new()),
         (Command::Batch { changes }, None | Some(CommandResult::Batch)) => {
-            // If a batch changes a key more than once, the last change counts.
+            // If a batch changes a key more than once, the last change wins.
             let actions: BTreeMap<Vec<u8>, Action> = changes.iter().map(of_change).collect();
             Ok(actions.into_iter().collect())
         }
@@ -210,7 +210,7 @@ fn of_change(change: &Change) -> KeyAction {
     (register(change.cf, &change.key), action)
 }
 
-/// Converts a command for one key.
+/// Converts a single-key command.
 fn action(command: &Command, answer: Option<&CommandResult>) -> Result<Action, Mismatch> {
     let bytes = |value: &Option<Bytes>| value.as_ref().map(|value| value.to_vec());
     Ok(match (command, answer) {
@@ -253,10 +253,10 @@ fn action(command: &Command, answer: Option<&CommandResult>) -> Result<Action, M
     })
 }
 
-/// Assigns operations to clients of the checker. Each of them has at most one open operation.
+/// Assigns operations to checker clients so that each has at most one open operation.
 #[derive(Default)]
 struct CheckerClients {
-    /// For each client of the cluster: its clients in the checker, and when each is free again.
+    /// For each cluster client, its checker clients and the time at which each becomes free.
     of: BTreeMap<ClientId, Vec<(u64, u64)>>,
     count: u64,
 }

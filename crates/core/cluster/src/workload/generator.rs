@@ -1,4 +1,4 @@
-//! Chooses the operations of one simulated client.
+//! Generates random operations for one simulated client.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -15,26 +15,26 @@ use types::{
 use super::{ClientLoop, KeyChoice, WorkloadPlan};
 use crate::rng::Rng;
 
-/// The most open operations per client in the user's workload. With more, the linearizability
-/// checker could not reach a verdict.
+/// The maximum number of open operations per client in the user's workload. Higher concurrency
+/// would keep the linearizability checker from reaching a verdict.
 const OPEN_MAX: u32 = 3;
-/// The highest limit of a scan, in pairs.
+/// The maximum scan limit, in pairs.
 const SCAN_PAIRS_MAX: u64 = 8;
-/// The most changes in a batch.
+/// The maximum number of changes in a batch.
 const BATCH_CHANGES: u64 = 4;
-/// The most keys whose value a client remembers.
+/// The maximum number of keys whose values a client caches.
 const SEEN_KEYS_MAX: usize = 64;
-/// The longest value that a client remembers, in bytes.
+/// The maximum size of a cached value, in bytes.
 const SEEN_BYTES_MAX: usize = 1_024;
 /// The weight of the first key under Zipf's law. The n-th key has this weight divided by n.
 const ZIPF_WEIGHT: u64 = 1_000_000;
 
-/// The probabilities of the keys. All clients of a workload share one table.
+/// The key distribution, shared by all clients of a workload.
 #[derive(Debug, Clone)]
 pub(crate) enum KeyTable {
-    /// This number of equally likely keys.
+    /// A uniform distribution over this number of keys.
     Even(u64),
-    /// For each key, the sum of the weights up to this key.
+    /// The cumulative weight of each key.
     Weights(Arc<[u64]>),
 }
 
@@ -64,7 +64,7 @@ impl KeyTable {
     }
 }
 
-/// Chooses the operations of one client. It has its own random numbers.
+/// Generates one client's operations, using its own RNG.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct OperationGenerator {
     plan: WorkloadPlan,
@@ -72,10 +72,10 @@ pub(crate) struct OperationGenerator {
     /// The last known values of keys in the default column family. The client uses them as the
     /// expected values of compare-and-sets.
     seen: BTreeMap<Bytes, Option<Bytes>>,
-    /// Puts pad their values to this size. Present only in the user's workload.
+    /// The size to which put values are padded. Set only for the user's workload.
     #[serde(skip_serializing_if = "Option::is_none")]
     value_bytes: Option<u32>,
-    /// Not part of the state, because it follows from the plan.
+    /// Excluded from the state hash, because it is derived from the plan.
     #[serde(skip)]
     keys: KeyTable,
 }
@@ -97,7 +97,7 @@ impl OperationGenerator {
         }
     }
 
-    /// The generator of one client in the user's workload. `workload` must be valid.
+    /// Creates the generator for one client of the user's workload. `workload` must be valid.
     pub(crate) fn of_workload(workload: Workload, seed: u64, segment: u32, id: ClientId) -> Self {
         let plan = WorkloadPlan {
             clients: workload.clients,
@@ -123,17 +123,17 @@ impl OperationGenerator {
         self.plan.until = Some(VirtualTime::ZERO);
     }
 
-    /// The pause before the next operation, in milliseconds.
+    /// Draws the delay before the next operation, in milliseconds.
     pub(crate) fn draw_pause(&mut self) -> u64 {
         self.rng.between(1, u64::from(self.plan.think_ms_max))
     }
 
-    /// Whether the client starts no more operations.
+    /// Whether the client has stopped starting operations.
     pub(crate) fn is_done(&self, now: VirtualTime) -> bool {
         self.plan.until.is_some_and(|until| now >= until)
     }
 
-    /// The most open operations of an open-loop client.
+    /// The maximum number of open operations, or `None` for a closed-loop client.
     pub(crate) const fn open_max(&self) -> Option<u32> {
         match self.plan.client_loop {
             ClientLoop::Closed => None,
@@ -141,11 +141,11 @@ impl OperationGenerator {
         }
     }
 
-    /// Draws the next command. Its value contains the client and the event, so it is unique.
+    /// Draws the next command. Written values include the client and event IDs, so they are unique.
     pub(crate) fn draw_command(&mut self, client: ClientId, event: EventId) -> Command {
         let key = self.draw_key();
         let mut left = self.rng.below(1_000);
-        // Subtracts one share after the other from the drawn number, until it is used up.
+        // Pick a command type by subtracting each share from the drawn number in turn.
         let mut is = |permille: u32| {
             let share = u64::from(permille);
             let hit = left < share;
@@ -202,8 +202,8 @@ impl OperationGenerator {
         }
     }
 
-    /// Draws a batch. Half of its changes use the key of the change before. So some batches are
-    /// within one region, and others are not.
+    /// Draws a batch. Each change reuses the previous key half of the time, so some batches stay
+    /// within one region and others do not.
     fn draw_batch(&mut self, mut key: Bytes, name: &str) -> Command {
         let mut changes = Vec::new();
         for nth in 0..self.rng.between(1, BATCH_CHANGES) {
@@ -220,7 +220,7 @@ impl OperationGenerator {
         Command::Batch { changes }
     }
 
-    /// Remembers the value of a key that an answer shows.
+    /// Caches the value of a key as revealed by a command's result.
     pub(crate) fn learn(&mut self, command: &Command, result: &CommandResult) {
         let is_known = command.keys().all(|(cf, _)| cf == ColumnFamily::Default);
         if self.plan.compare_and_set_permille == 0 || !is_known {

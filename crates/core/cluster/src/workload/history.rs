@@ -1,11 +1,11 @@
-//! The history of the clients of a workload.
+//! The operation history of a workload's clients.
 
 use serde::{Deserialize, Serialize};
 use types::{
     action::OperationId, frame::OperationState, id::ClientId, store::Command, time::VirtualTime,
 };
 
-/// The most events in a history. Later ones are dropped and counted.
+/// The maximum number of events in a history. Further events are dropped and counted.
 pub const HISTORY_LENGTH_MAX: usize = 1 << 18;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,13 +27,13 @@ pub enum HistoryEvent {
     },
 }
 
-/// The operations of clients, in order of virtual time.
+/// Client operation events, ordered by virtual time.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct History {
     pub events: Vec<HistoryEvent>,
-    /// Events that were dropped because the history was full.
+    /// The number of events dropped because the history was full.
     pub skipped: u64,
-    /// Operations that open-loop clients did not start, because too many were open.
+    /// The number of operations that open-loop clients skipped because too many were open.
     pub shed: u64,
 }
 
@@ -46,7 +46,7 @@ impl History {
         }
     }
 
-    /// Adds the events of a later time.
+    /// Appends a later history.
     pub fn extend(&mut self, later: Self) {
         self.events.extend(later.events);
         self.skipped += later.skipped;

@@ -1,4 +1,4 @@
-//! Checks the clients' history while it happens.
+//! Checks the client history for linearizability as it is produced.
 
 use std::{
     collections::{BTreeMap, VecDeque},
@@ -17,17 +17,17 @@ use types::{
 
 use super::{HistoryEvent, convert};
 
-/// How many answered operations are remembered, to show them in a verdict.
+/// The number of completed operations retained for display in a verdict.
 const REMEMBERED: usize = 1_024;
 
-/// Checks whether a history is linearizable, event by event. Scans are left out, because the
-/// checker handles each key separately.
+/// An incremental linearizability checker. Scans are ignored, because the checker handles each key
+/// separately.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct HistoryJudge {
     live: LiveHistory,
     /// Operations that may still be answered.
     open: BTreeMap<(ClientId, OperationId), OpenOperation>,
-    /// The last answered operations, in the order of their answers. The numbers are those of
+    /// The most recently completed operations, in completion order, each with its
     /// [`OpenOperation::numbers`].
     answered: VecDeque<(Range<u64>, Placed)>,
     /// The next unused operation number in the checker.
@@ -36,15 +36,15 @@ pub struct HistoryJudge {
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct OpenOperation {
-    /// The operation's numbers in the checker. It has one for each of its keys.
+    /// The operation's numbers in the checker, one per key.
     numbers: Range<u64>,
     placed: Placed,
     is_given_up: bool,
 }
 
 impl HistoryJudge {
-    /// Creates a judge. If the cluster `is_fresh`, all keys are absent. Otherwise their values are
-    /// unknown at first.
+    /// Creates a checker. If `is_fresh` is set, no keys exist initially; otherwise, their initial
+    /// values are unknown.
     #[must_use]
     pub fn new(is_fresh: bool) -> Self {
         Self {
@@ -55,7 +55,7 @@ impl HistoryJudge {
         }
     }
 
-    /// Takes the next event.
+    /// Processes the next history event.
     pub fn take(&mut self, event: &HistoryEvent) {
         match event {
             HistoryEvent::Invoked {
@@ -98,8 +98,8 @@ impl HistoryJudge {
         self.open.insert((client, operation), open);
     }
 
-    /// Drops operations that the client has forgotten, because they are much older than `newest`.
-    /// The client ignores their answers. For the checker, they stay open.
+    /// Drops timed-out operations that are so much older than `newest` that the client no longer
+    /// tracks them and ignores their replies. They stay open in the checker.
     fn forget_old(&mut self, client: ClientId, newest: OperationId) {
         let shown = OPERATIONS_SHOWN as u64;
         let oldest = OperationId::new(newest.get().saturating_sub(shown));

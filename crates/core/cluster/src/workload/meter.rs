@@ -1,4 +1,4 @@
-//! Measures throughput and latency of the user's workload. This never influences the run.
+//! Measures the throughput and latency of the user's workload. Never affects the run.
 
 use std::collections::VecDeque;
 
@@ -12,18 +12,18 @@ pub(crate) struct LoadMeter {
     running: Option<Workload>,
     done: u64,
     samples: VecDeque<LoadSample>,
-    /// The sample that is not complete. Its latency is the sum so far.
+    /// The sample in progress. Its latency field holds the running sum.
     open: LoadSample,
 }
 
 impl LoadMeter {
-    /// A workload starts, or ends.
+    /// Records that a workload started or stopped.
     pub(crate) fn switch(&mut self, now: VirtualTime, workload: Option<Workload>) {
         self.advance(now);
         self.running = workload;
     }
 
-    /// An operation is acknowledged.
+    /// Records an acknowledged operation.
     pub(crate) fn count(&mut self, now: VirtualTime, latency_us: u64) {
         self.advance(now);
         self.done += 1;
@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_without_answers_is_a_sample_only_while_a_workload_runs() {
+    fn empty_samples_are_kept_only_while_running() {
         let at = |samples: u64| VirtualTime::new(samples * SAMPLE_US + 1);
         let mut meter = LoadMeter::default();
         meter.switch(at(10), Some(Workload::default()));

@@ -16,27 +16,27 @@ pub(crate) use meter::LoadMeter;
 use serde::{Deserialize, Serialize};
 use types::time::VirtualTime;
 
-/// The most clients of a workload.
+/// The maximum number of clients in a workload.
 pub const WORKLOAD_CLIENTS_MAX: u32 = 64;
-/// The most keys of a workload.
+/// The maximum number of keys in a workload.
 pub const WORKLOAD_KEYS_MAX: u32 = 100_000;
-/// The longest pause of a workload's client, in milliseconds.
+/// The maximum think time between a client's operations, in milliseconds.
 pub const WORKLOAD_THINK_MS_MAX: u32 = 60_000;
-/// The most operations that one open-loop client may have open.
+/// The maximum number of concurrent operations per open-loop client.
 pub const WORKLOAD_OPEN_MAX: u32 = 64;
 
-/// Simulated clients and their operations. Every written value is unique, so that a checker knows
-/// which write a read has seen.
+/// The configuration of a simulated workload. Every written value is unique, so the checker can
+/// determine which write a read observed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WorkloadPlan {
-    /// 1 to [`WORKLOAD_CLIENTS_MAX`].
+    /// The number of clients, from 1 to [`WORKLOAD_CLIENTS_MAX`].
     pub clients: u32,
     /// The number of keys that all clients share, 1 to [`WORKLOAD_KEYS_MAX`].
     pub keys: u32,
     pub key_choice: KeyChoice,
     pub client_loop: ClientLoop,
-    /// The longest pause before a client's next operation, in milliseconds; 1 to
-    /// [`WORKLOAD_THINK_MS_MAX`]. All pauses from 1 ms on are equally likely.
+    /// The maximum think time in milliseconds, from 1 to [`WORKLOAD_THINK_MS_MAX`]. Each delay is
+    /// drawn uniformly from 1 ms to this value.
     pub think_ms_max: u32,
     /// Puts, in thousandths of all operations.
     pub put_permille: u32,
@@ -50,16 +50,15 @@ pub struct WorkloadPlan {
     pub compare_and_set_permille: u32,
     /// Batches, in thousandths. The remaining operations are gets.
     pub batch_permille: u32,
-    /// How often a key is in the column families `lock` or `write`, in thousandths. Appends and
-    /// compare-and-sets only use the default one.
+    /// The share of keys in the `lock` or `write` column family, in thousandths. Appends and
+    /// compare-and-sets always use the default column family.
     pub family_permille: u32,
-    /// From then on, the clients start no new operations. Tests use this because a cluster can only
-    /// converge when there are no more writes.
+    /// The time after which clients start no new operations. Tests need this because a cluster
+    /// converges only once writes stop.
     pub until: Option<VirtualTime>,
 }
 
-/// Three clients and four keys. Half of the operations are puts, a tenth are deletes, the others
-/// gets.
+/// Three clients and four keys, with 50% puts, 10% deletes and 40% gets.
 impl Default for WorkloadPlan {
     fn default() -> Self {
         Self {
@@ -92,12 +91,12 @@ pub enum KeyChoice {
 /// When a client starts its next operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ClientLoop {
-    /// After the last operation has ended, and a pause. So at most one operation is open.
+    /// After the previous operation ends, plus a think time. At most one operation is open.
     Closed,
-    /// After each pause, even if earlier operations are still open.
+    /// After each think time, even if earlier operations are still open.
     Open {
-        /// The most open operations, 1 to [`WORKLOAD_OPEN_MAX`]. An operation beyond this limit
-        /// does not start, and [`History::shed`] counts it.
+        /// The maximum number of open operations, from 1 to [`WORKLOAD_OPEN_MAX`]. Operations
+        /// beyond this limit are skipped and counted in [`History::shed`].
         open_max: u32,
     },
 }
@@ -115,7 +114,7 @@ impl WorkloadPlan {
         ]
     }
 
-    /// Whether every number is in its range.
+    /// Whether all parameters are within their valid ranges.
     #[must_use]
     pub fn is_valid(&self) -> bool {
         let shares = self.shares().map(u64::from);

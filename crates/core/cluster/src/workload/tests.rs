@@ -18,7 +18,7 @@ fn generator(plan: WorkloadPlan) -> OperationGenerator {
     OperationGenerator::new(plan, KeyTable::of(&plan), 1, 1, ClientId::new(2))
 }
 
-/// A thousand commands of one client.
+/// Draws 1,000 commands for one client.
 fn commands(plan: WorkloadPlan) -> Vec<Command> {
     let mut generator = generator(plan);
     let event = |seq| EventId { segment: 1, seq };
@@ -27,7 +27,7 @@ fn commands(plan: WorkloadPlan) -> Vec<Command> {
 }
 
 #[test]
-fn each_kind_of_command_is_drawn_as_often_as_its_share() {
+fn command_mix_matches_plan() {
     let plan = WorkloadPlan {
         put_permille: 200,
         delete_permille: 100,
@@ -55,7 +55,7 @@ fn each_kind_of_command_is_drawn_as_often_as_its_share() {
 }
 
 #[test]
-fn the_other_column_families_are_drawn_as_often_as_their_share() {
+fn column_family_mix_matches_plan() {
     let plan = WorkloadPlan {
         batch_permille: 300,
         family_permille: 400,
@@ -77,7 +77,7 @@ fn the_other_column_families_are_drawn_as_often_as_their_share() {
 }
 
 #[test]
-fn no_value_is_written_twice() {
+fn written_values_are_unique() {
     let plan = WorkloadPlan {
         put_permille: 250,
         append_permille: 250,
@@ -100,7 +100,7 @@ fn no_value_is_written_twice() {
 }
 
 #[test]
-fn under_zipfs_law_the_first_key_is_drawn_twice_as_often_as_the_second() {
+fn key_frequencies_match_distribution() {
     let counts_of = |key_choice| {
         let plan = WorkloadPlan {
             keys: 50,
@@ -114,7 +114,7 @@ fn under_zipfs_law_the_first_key_is_drawn_twice_as_often_as_the_second() {
         ["k000", "k001", "k049"].map(|key| counts.get(key.as_bytes()).copied().unwrap_or(0))
     };
     let [first, second, last] = counts_of(KeyChoice::Zipf);
-    // The sum of 1/n for 50 keys is 4.499. So the first key has 1000 / 4.499 = 222 draws.
+    // The sum of 1/n for 50 keys is 4.499, so the first key expects 1000 / 4.499 = 222 draws.
     assert!((190..260).contains(&first), "{first} of 1000");
     assert!((90..135).contains(&second), "{second} of 1000");
     assert!(last < 15, "{last} of 1000");
@@ -123,7 +123,7 @@ fn under_zipfs_law_the_first_key_is_drawn_twice_as_often_as_the_second() {
 }
 
 #[test]
-fn the_largest_table_of_keys_can_draw_each_of_them() {
+fn largest_zipf_table_has_no_zero_weights() {
     let plan = WorkloadPlan {
         keys: WORKLOAD_KEYS_MAX,
         key_choice: KeyChoice::Zipf,
@@ -137,7 +137,7 @@ fn the_largest_table_of_keys_can_draw_each_of_them() {
 }
 
 #[test]
-fn a_compare_and_set_expects_the_last_value_that_the_client_has_seen() {
+fn compare_and_set_expects_last_seen_value() {
     let mut generator = generator(WorkloadPlan {
         keys: 1,
         put_permille: 0,
@@ -169,7 +169,7 @@ fn a_compare_and_set_expects_the_last_value_that_the_client_has_seen() {
 }
 
 #[test]
-fn a_plan_out_of_range_is_not_valid() {
+fn out_of_range_plan_is_invalid() {
     type Spoil = fn(&mut WorkloadPlan);
     let spoil: [Spoil; 11] = [
         |plan| plan.clients = 0,
@@ -192,8 +192,8 @@ fn a_plan_out_of_range_is_not_valid() {
     }
 }
 
-/// The events of two clients. Client 1 waits long for each answer. Meanwhile client 2 does many
-/// operations.
+/// Feeds the checker events from two clients. Client 2 runs many operations while client 1 waits
+/// for each reply.
 struct JudgedClients {
     judge: HistoryJudge,
     last: u64,
@@ -237,7 +237,7 @@ impl JudgedClients {
 }
 
 #[test]
-fn a_very_late_answer_is_still_judged() {
+fn very_late_reply_is_still_checked() {
     let key = || Bytes::from_static(b"k");
     let mut clients = JudgedClients {
         judge: HistoryJudge::new(true),
@@ -246,12 +246,12 @@ fn a_very_late_answer_is_still_judged() {
     for round in 0..20 {
         let get = clients.invoke(1, Command::get(key()));
         if round % 2 == 1 {
-            // The client gives up, but the answer still arrives.
+            // The client times out, but the reply still arrives.
             let since = VirtualTime::ZERO;
             clients.returned(get, OperationState::Unknown { since });
         }
         clients.write_other_key();
-        // Another worker goes on with the saved judge.
+        // Simulate another worker resuming from the serialized checker.
         clients.judge = codec::decode(&codec::encode(&clients.judge)).expect("a judge");
         clients.done(get, CommandResult::Get { value: None });
         assert_eq!(clients.judge.check().verdict, HistoryVerdict::Linearizable);

@@ -1,4 +1,4 @@
-//! Finds the moments of a recording at which something happened.
+//! Searches a recording for matching events.
 
 use std::ops::RangeInclusive;
 
@@ -7,7 +7,7 @@ use types::until::{Until, UntilEvent};
 use super::{INSTANT_MAX, Keyframe, Node, Place, Playback, SeekError, Target, check_engine};
 
 impl<N: Node> Playback<N> {
-    /// Goes to the next event that `until` describes, or to the last one before the shown moment.
+    /// Seeks to the next or previous event that matches `until`.
     pub(super) fn search(&mut self, until: Until, is_later: bool) -> Result<(), SeekError> {
         let found = match is_later {
             // A replay does not check invariants.
@@ -19,7 +19,7 @@ impl<N: Node> Playback<N> {
         self.play(segment, Target::Event(seq, None))
     }
 
-    /// The segment and the event at which `until` is met next.
+    /// Returns the segment and sequence number of the next event that matches `until`.
     fn next(&self, until: Until) -> Result<Option<(usize, u64)>, SeekError> {
         let here = self.place();
         let mut first = here.seq + 1;
@@ -34,9 +34,8 @@ impl<N: Node> Playback<N> {
         Ok(None)
     }
 
-    /// Like [`Playback::next`], but backwards. A replay can only run forwards. So this replays the
-    /// time after the last keyframe first, then the time between the last two keyframes, and so on.
-    /// The event is usually close.
+    /// Like [`Playback::next`], but searches backward. A replay only runs forward, so this scans
+    /// one keyframe interval at a time, starting with the latest. The match is usually nearby.
     fn last(&self, until: Until) -> Result<Option<(usize, u64)>, SeekError> {
         let here = self.place();
         for nth in (0..=here.segment).rev() {
@@ -56,7 +55,7 @@ impl<N: Node> Playback<N> {
         Ok(None)
     }
 
-    /// The first or the last of these events at which `until` is met.
+    /// Returns the first or last event in `events` that matches `until`.
     fn scan(
         &self,
         (mut place, keyframe): (Place, Keyframe<N>),

@@ -96,7 +96,7 @@ fn swapped(swapped: bool, found: Option<&'static str>) -> CommandResult {
 }
 
 #[test]
-fn a_wrong_answer_to_any_kind_of_operation_is_found() {
+fn wrong_result_is_detected_for_each_command() {
     let append = Command::Append {
         key: b("k"),
         value: b("2"),
@@ -143,7 +143,7 @@ fn a_wrong_answer_to_any_kind_of_operation_is_found() {
 }
 
 #[test]
-fn a_batch_is_judged_key_by_key_and_family_by_family() {
+fn batch_is_checked_per_key_and_column_family() {
     let change = |cf, value: Option<&'static str>| Change {
         cf,
         key: b("k"),
@@ -172,7 +172,7 @@ fn a_batch_is_judged_key_by_key_and_family_by_family() {
 }
 
 #[test]
-fn scans_and_operations_without_effect_are_left_out_and_counted() {
+fn scans_and_failed_operations_are_omitted() {
     let mut script = Script::default();
     let failed = script.invoke(0, 1, put("1"));
     let term = Term::new(7);
@@ -190,7 +190,7 @@ fn scans_and_operations_without_effect_are_left_out_and_counted() {
 }
 
 #[test]
-fn an_operation_without_an_answer_is_open_until_the_end() {
+fn unanswered_operation_stays_open() {
     let mut script = Script::default();
     let lost = script.invoke(0, 1, put("1"));
     script.give_up(10, lost);
@@ -208,7 +208,7 @@ fn an_operation_without_an_answer_is_open_until_the_end() {
 }
 
 #[test]
-fn a_late_answer_counts_from_the_time_of_its_arrival() {
+fn late_reply_returns_at_arrival_time() {
     let mut script = Script::default();
     let late = script.invoke(0, 1, put("1"));
     script.give_up(10, late);
@@ -223,7 +223,7 @@ fn a_late_answer_counts_from_the_time_of_its_arrival() {
 }
 
 #[test]
-fn a_client_with_several_open_operations_becomes_several_clients() {
+fn concurrent_operations_use_separate_clients() {
     let mut script = Script::default();
     let first = script.invoke(0, 1, put("1"));
     let second = script.invoke(5, 1, get());
@@ -244,7 +244,7 @@ fn a_client_with_several_open_operations_becomes_several_clients() {
 }
 
 #[test]
-fn a_history_with_missing_events_is_refused() {
+fn incomplete_or_inconsistent_history_is_rejected() {
     let mut script = Script::default();
     let name = script.invoke(0, 1, put("1"));
     script.done(1, name, CommandResult::Put);
