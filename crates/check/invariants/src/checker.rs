@@ -1,4 +1,4 @@
-//! The checker for all groups.
+//! The top-level checker, which dispatches observations to the group and region checks.
 
 use types::event::EventId;
 use types::id::{RegionId, StoreId};
@@ -13,31 +13,31 @@ use crate::regions::views::PeerSeen;
 use crate::regions::{Regions, views};
 use crate::violation::{FailedCheck, Violation};
 
-/// The input of [`Checker::converged`].
+/// Arguments to [`Checker::converged`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ConvergenceInput<'a> {
     pub region: RegionId,
-    /// The stores that run and can reach each other, including those with learners.
+    /// Stores that are running and can reach each other, including those that host learners.
     pub stores: &'a [StoreId],
     /// The index of a write that was proposed after the faults ended.
     pub written: LogIndex,
 }
 
-/// Checks any number of groups while they run.
+/// Checks the invariants of any number of running Raft groups.
 ///
-/// An observation costs time in proportion to its entries and to the number of voters, but not to
-/// the length of the log. Only a start costs time for the whole log. The checker forgets entries
-/// that all logs and disks have compacted.
+/// The cost of an observation is proportional to its entry count and the number of voters. Only a
+/// peer start takes time proportional to the log length. Entries are discarded once every peer has
+/// compacted them, both in memory and on disk.
 ///
-/// Only the first [`Violation`] counts. Later ones may be its consequences.
+/// Only the first [`Violation`] is meaningful, since later ones may be caused by it.
 #[derive(Debug, Clone, Default)]
 pub struct Checker {
     groups: SortedMap<RegionId, Group>,
-    /// For each running store, the event in which it started. A peer that starts in a later event
-    /// was created while the store ran.
+    /// The event in which each running store started. A peer that starts in a later event was
+    /// created at runtime.
     booted: SortedMap<StoreId, EventId>,
-    /// The last removed peer. If another peer of the same region starts on the same store in the
-    /// same event, it has replaced the removed one, and its disk write is not done yet.
+    /// The most recently removed peer. If another peer of the same region starts on the same store
+    /// in the same event, it replaces the removed one and its disk write is still pending.
     removed: Option<(RegionId, StoreId, EventId)>,
     regions: Regions,
     /// Whether the checker has observed the run since it began.
@@ -50,25 +50,24 @@ impl Checker {
         Self::default()
     }
 
-    /// Tells the checker that it sees the run from the beginning, when one region had all keys.
-    /// Only then does it check that the regions cover all keys (M1). Otherwise some regions may
-    /// never have been reported.
+    /// Declares that the run is observed from the beginning, when a single region covered all keys.
+    /// This enables the key coverage check (M1), which requires every region to be reported.
     pub fn begin(&mut self) {
         self.regions.begin();
         self.has_full_history = true;
     }
 
-    /// Sets the first members of a group. Call this before anything else about the group. Otherwise
-    /// the first reported membership is accepted.
+    /// Sets the initial membership of a group. Call this before reporting any observation for the
+    /// group. Otherwise the first reported membership is accepted unchecked.
     pub fn bootstrap(&mut self, region: RegionId, membership: &ConfState) {
         self.groups.entry(region).or_default().bootstrap(membership);
     }
 
-    /// Checks one observation and records it.
+    /// Checks and records one observation.
     ///
     /// # Errors
     ///
-    /// The [`Violation`], if the observation breaks an invariant.
+    /// Returns a [`Violation`] if the observation violates an invariant.
     pub fn observe(
         &mut self,
         moment: Moment,
@@ -99,8 +98,8 @@ impl Checker {
             && self.has_full_history
             && !self.groups.contains_key(&region)
         {
-            // A region from a split starts with the members that the split gave it. Without the
-            // full history, other stores may have applied the split and later changes unobserved.
+            // A new region inherits its membership from the split. This needs the full history:
+            // otherwise other stores may have applied the split and later changes unobserved.
             self.bootstrap(region, members);
         }
         let group = self.groups.entry(region).or_default();
@@ -127,8 +126,8 @@ impl Checker {
         Ok(())
     }
 
-    /// Forgets a store, because its disk has changed in a way that was not reported. The store's
-    /// next `Started` must follow at once.
+    /// Discards the recorded state of a store whose disk has unreported changes. The store's next
+    /// `Started` must follow immediately.
     pub fn forget_store(&mut self, store: StoreId) {
         self.regions.forget_store(store);
         self.booted.remove(&store);
@@ -137,13 +136,13 @@ impl Checker {
         }
     }
 
-    /// Checks that every peer belongs to its region (M12), and that the newest regions cover all
-    /// keys (M1). Call it when all faults have ended and the cluster had time to recover, with a
-    /// reachable scheduler.
+    /// Checks that every peer is a member of its region (M12) and that the latest regions cover all
+    /// keys (M1). Call this after all faults have ended and the cluster has had time to recover
+    /// with a reachable scheduler.
     ///
     /// # Errors
     ///
-    /// The [`Violation`] of M12 or M1.
+    /// Returns a [`Violation`] if M12 or M1 does not hold.
     pub fn regions_converged(
         &self,
         moment: Moment,
@@ -168,7 +167,7 @@ impl Checker {
         }
     }
 
-    /// A violation that does not belong to a single group.
+    /// Builds a violation that is not specific to one group.
     fn without_group(
         &self,
         moment: Moment,
@@ -190,12 +189,12 @@ impl Checker {
         judgement.map_err(|failure| self.without_group(moment, (store, RegionId::ZERO), failure))
     }
 
-    /// Checks that a group has recovered (R17) and has left its joint configuration (R13). Call it
-    /// when all faults have ended and the group had time to recover.
+    /// Checks that a group has recovered (R17) and left its joint configuration (R13). Call this
+    /// after all faults have ended and the group has had time to recover.
     ///
     /// # Errors
     ///
-    /// A [`Violation`] that says what is missing.
+    /// Returns a [`Violation`] describing the first unmet condition.
     pub fn converged(
         &self,
         moment: Moment,
@@ -209,7 +208,7 @@ impl Checker {
         judgement.map_err(|failure| violation(input.region, group, moment, store, failure))
     }
 
-    /// The sum over all groups.
+    /// Returns the counters summed over all groups.
     #[must_use]
     pub fn counts(&self) -> Counts {
         let mut counts = Counts::default();
@@ -259,7 +258,7 @@ mod tests {
     use types::view::{Fact, FactBody};
 
     #[test]
-    fn groups_are_judged_apart() {
+    fn groups_are_checked_independently() {
         let mut cluster = TestCluster::settled();
         let leads = |region| Fact {
             cause: EventId::default(),
@@ -287,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn a_violation_carries_the_steps_that_led_there_and_the_moment() {
+    fn violation_includes_trace_and_moment() {
         let mut cluster = TestCluster::settled();
         let planted = RaftFact::ConflictsDeleted { from: index(2) };
         let violation = cluster.raft(2, planted).expect_err("it is committed");
@@ -318,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn a_transfer_is_counted_by_how_it_ends() {
+    fn transfers_are_counted_by_outcome() {
         let mut cluster = TestCluster::settled();
         transfer(&mut cluster, None);
         transfer(&mut cluster, Some(TransferEnd::TimedOut));
@@ -341,7 +340,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_deposed_by_another_than_the_transferee_completes_no_transfer() {
+    fn transfer_is_incomplete_if_other_peer_wins() {
         let mut cluster = TestCluster::settled();
         transfer(&mut cluster, None);
         transfer(&mut cluster, Some(TransferEnd::Deposed));
@@ -350,7 +349,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_honest_run_is_never_objected_to() {
+    fn long_correct_run_has_no_violations() {
         let mut cluster = TestCluster::settled();
         let (mut leader, mut term) = (1, 1);
         for round in 0..2_000_u64 {
@@ -402,7 +401,7 @@ mod tests {
     }
 
     #[test]
-    fn a_peer_that_replaced_another_in_one_event_may_be_lost_before_its_write() {
+    fn replacement_peer_may_be_lost_before_first_write() {
         let mut checker = Checker::new();
         let store = StoreId::new(7);
         let mut observe = |seq, observation: Observation<'_>| {

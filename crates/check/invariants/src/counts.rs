@@ -1,27 +1,27 @@
-//! Counts what happened in a run. A run in which nothing happens proves nothing.
+//! Event counters, used to verify that a run exercised the code under test.
 
 use serde::{Deserialize, Serialize};
 
-/// What a checker has seen. Tests require minimum counts, to show that their runs cover enough.
+/// Counts of the events a checker has observed. Tests assert minimums to ensure enough coverage.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Counts {
     pub observations: u64,
-    /// Starts of a store that had run before.
+    /// Peer starts other than the first.
     pub restarts: u64,
-    /// How often a peer became candidate.
+    /// Transitions to candidate.
     pub elections: u64,
-    /// How often a peer became leader.
+    /// Transitions to leader.
     pub leaders: u64,
-    /// Elections that were won by another store than the previous one.
+    /// Elections won by a store other than the previous leader's.
     pub leader_changes: u64,
-    /// How often a follower deleted entries that conflicted with its leader's.
+    /// Truncations of conflicting entries by followers.
     pub truncations: u64,
-    /// Commits by counting replicas.
+    /// Commit index advances that a leader made by counting replicas.
     pub commits: u64,
     pub compactions: u64,
     /// Snapshots that replaced a follower's log.
     pub snapshots: u64,
-    /// Membership changes. Each is counted once for the group, not for each peer.
+    /// Membership changes, counted once per group rather than per peer.
     pub conf_changes: u64,
     /// Changes to a joint configuration.
     pub joint_phases: u64,
@@ -29,9 +29,9 @@ pub struct Counts {
     pub joint_leader_changes: u64,
     /// Leadership transfers after which the transferee became leader.
     pub transfers_completed: u64,
-    /// Leadership transfers that ended after an election timeout.
+    /// Leadership transfers that timed out.
     pub transfers_aborted: u64,
-    /// Leadership transfers that were cancelled, or whose transferee was removed.
+    /// Leadership transfers that were canceled or whose transferee was removed.
     pub transfers_cancelled: u64,
     /// Reads that were confirmed by a round of heartbeats.
     pub reads_by_round: u64,

@@ -1,4 +1,4 @@
-//! One Raft group: its replicas, its ledger, and which check gets which observation.
+//! The observed state of one Raft group. Dispatches each observation to the relevant checks.
 
 use types::id::{PeerId, StoreId};
 use types::raft::{
@@ -28,7 +28,7 @@ use crate::replica::{Replica, Start};
 use crate::trace::{Trace, TraceStep, brief};
 use crate::violation::CheckResult;
 
-/// A leadership transfer that has started.
+/// A leadership transfer in progress.
 #[derive(Debug, Clone, Copy)]
 struct Transfer {
     from_term: Term,
@@ -47,7 +47,7 @@ pub(crate) struct Group {
     reads: Reads,
     /// The time of the last observation.
     now: VirtualTime,
-    /// The log that each removed peer had on disk at its removal.
+    /// The persisted log of each removed peer at the time of its removal.
     removed: SortedMap<PeerId, LogMirror>,
     transfers: SortedMap<PeerId, Transfer>,
     /// Whether a leader was elected in the current joint configuration.
@@ -123,8 +123,8 @@ impl Group {
         }
     }
 
-    /// Called if the peer was created while its store ran. Until its first disk write is done,
-    /// reports about this disk concern an earlier peer.
+    /// Marks a peer as created at runtime. Until its first disk write completes, disk reports refer
+    /// to its predecessor.
     pub(crate) fn await_creation(&mut self, store: StoreId) {
         if let Some(replica) = self.replicas.get_mut(&store) {
             replica.awaits_creation = true;
@@ -144,8 +144,8 @@ impl Group {
         }
     }
 
-    /// A peer was removed from its store. Entries that it had acknowledged may still be counted:
-    /// the leader may not have applied the removal yet.
+    /// Removes a peer but keeps its persisted log. A leader that has not yet applied the removal
+    /// may still count the entries that the peer acknowledged.
     fn remove_peer(&mut self, store: StoreId) {
         if let Some(replica) = self.replicas.get(&store) {
             self.removed.insert(replica.peer, replica.disk.log.clone());
@@ -193,7 +193,7 @@ impl Group {
         Ok(())
     }
 
-    /// Forgets entries that all logs and disks have compacted.
+    /// Discards entries that every peer has compacted, both in memory and on disk.
     fn forget(&mut self) {
         let dropped = |replica: &Replica| {
             let log = replica.log.truncated().index;
@@ -285,8 +285,7 @@ impl Group {
         let before = self.replicas.get(&store);
         let is_same = |before: &&Replica| before.peer == start.peer && !before.awaits_creation;
         match before.filter(is_same) {
-            // The peer was empty, because a message had created it. Now a split has given it its
-            // data.
+            // A split has initialized an empty peer that was created by a message.
             Some(before) if before.incarnation == start.incarnation && before.is_blank() => {
                 monotonic::replaced(before, start)?;
             }
@@ -601,7 +600,7 @@ impl Group {
             CommitEvidence::Vote { .. } if self.memberships.is_complete() => {
                 quorum_commit::followed(replica, to, &self.ledger)?;
             }
-            // After a reload, a tombstone may be the only witness of an earlier commit.
+            // After a reload, a tombstone may be the only record of an earlier commit.
             CommitEvidence::Vote { .. } | CommitEvidence::Restart => {
                 let newest = self.memberships.newest();
                 quorum_commit::restarted(replica, to, newest, &self.ledger, self.disks())?;

@@ -1,12 +1,12 @@
-//! All entries that any log of the group has ever had, and which of them are committed. Each store
-//! is compared with it.
+//! A record of every entry seen in any log of the group, and of which entries are committed. Each
+//! peer's log is checked against it.
 
 use std::collections::BTreeMap;
 
 use types::raft::{EntryKind, LogIndex, LogPosition, Term};
 use types::sorted::SortedMap;
 
-/// For how many terms the highest committed position is remembered.
+/// Maximum number of terms for which the highest committed position is kept.
 const TERMS_KEPT: usize = 4_096;
 
 /// What is known about the entry with one index and term.
@@ -20,7 +20,7 @@ struct Known {
     prefix_hash: u64,
 }
 
-/// What is known about one index.
+/// The entries and commit status recorded for one log index.
 #[derive(Debug, Clone, Default)]
 struct Slot {
     /// The entries that were seen at this index, one for each term. Usually there is only one.
@@ -33,7 +33,7 @@ struct Slot {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Ledger {
     slots: BTreeMap<LogIndex, Slot>,
-    /// Entries below this index are forgotten.
+    /// Entries below this index have been discarded.
     floor: LogIndex,
     /// The highest index that was committed by any peer.
     commit: LogIndex,
@@ -53,7 +53,7 @@ impl Ledger {
         self.commit
     }
 
-    /// The term of the entry that was committed at `index`. `None` if unknown or forgotten.
+    /// Returns the term of the entry committed at `index`, or `None` if unknown or discarded.
     pub(crate) fn committed(&self, index: LogIndex) -> Option<Term> {
         self.slots.get(&index)?.committed
     }
@@ -76,8 +76,8 @@ impl Ledger {
         index < self.floor
     }
 
-    /// Records an entry. `before` is the term of the previous one. Returns whether this entry is
-    /// new, or an error if it differs from the one that is known.
+    /// Records an entry whose predecessor has term `before`, and returns whether it is new. Fails
+    /// if it differs from the recorded entry.
     pub(crate) fn enter(
         &mut self,
         position: LogPosition,
@@ -97,7 +97,7 @@ impl Ledger {
         }
     }
 
-    /// Records a prefix hash. Returns the known one as an error if they differ. Zero means no hash.
+    /// Records a prefix hash, ignoring zero. On a mismatch, returns the recorded hash as the error.
     pub(crate) fn hash(&mut self, position: LogPosition, prefix_hash: u64) -> Result<(), u64> {
         if prefix_hash == 0 {
             return Ok(());
@@ -112,8 +112,8 @@ impl Ledger {
         }
     }
 
-    /// Records that an entry is committed. Returns an error if another entry was committed at this
-    /// index, with the term of that one.
+    /// Marks an entry as committed. If a different entry was committed at this index, returns that
+    /// entry's term as the error.
     pub(crate) fn commit_entry(&mut self, position: LogPosition) -> Result<(), Term> {
         if self.is_forgotten(position.index) {
             return Ok(());
@@ -141,7 +141,7 @@ impl Ledger {
         }
     }
 
-    /// Forgets all entries below `floor`. No log and no disk has them any more.
+    /// Discards all entries below `floor`, which every peer has compacted.
     pub(crate) fn forget_below(&mut self, floor: LogIndex) {
         while let Some(entry) = self.slots.first_entry() {
             if *entry.key() >= floor {
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_is_new_once_and_stays_what_it_was() {
+    fn reentered_entry_must_match_first() {
         let mut ledger = Ledger::default();
         let one = Term::new(1);
         assert_eq!(ledger.enter(at(3, 2), one, EntryKind::Normal), Ok(true));
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hash_is_compared_with_the_first_one_and_zero_is_none() {
+    fn hash_must_match_first_nonzero_hash() {
         let mut ledger = Ledger::default();
         assert_eq!(ledger.hash(at(3, 2), 0), Ok(()));
         assert_eq!(ledger.hash(at(3, 2), 7), Ok(()));
@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn commits_are_known_by_index_and_by_term() {
+    fn commits_are_tracked_by_index_and_term() {
         let mut ledger = Ledger::default();
         assert_eq!(ledger.commit_entry(at(1, 1)), Ok(()));
         assert_eq!(ledger.commit_entry(at(2, 1)), Ok(()));
@@ -217,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_forgotten_is_not_judged() {
+    fn discarded_entries_are_not_checked() {
         let mut ledger = Ledger::default();
         ledger.hash(at(1, 1), 5).expect("first");
         ledger.hash(at(2, 1), 6).expect("first");

@@ -1,34 +1,33 @@
-//! Checks the invariants of Raft groups and regions. It observes facts, messages and disk writes,
-//! and shares no code with the Raft core.
+//! Checks the invariants of Raft groups and regions. The checker observes facts, messages and disk
+//! writes, and shares no code with the Raft core.
 //!
 //! The entry point is [`Checker::observe`], which the host calls for each event in order. The first
-//! [`Violation`] ends the run. It names the invariant, the location and the time, and includes the
-//! group's most recent events.
+//! [`Violation`] ends the run. It identifies the invariant, the location and the time, and includes
+//! the group's most recent events.
 //!
-//! # What to report, and in which order
+//! # Reporting order
 //!
 //! 1. [`Checker::bootstrap`], once for each group that exists from the start.
-//! 2. For each output of a store: its facts in order, then [`Observation::Sent`] for each message
-//!    that was sent, then, for a leader, [`Observation::Progress`].
-//! 3. [`Observation::Disk`] when a transaction is done, and before the next output of the store. A
-//!    transaction may be done although its process crashed. Then report it before the store's next
-//!    `Started`.
-//! 4. [`Observation::Down`] when a process ends.
-//! 5. [`Checker::forget_store`] right before a store's `Started`, if its disk has changed in a way
-//!    that was not reported.
+//! 2. For each output of a store: its facts in order, then [`Observation::Sent`] for each outgoing
+//!    message, then, for a leader, [`Observation::Progress`].
+//! 3. [`Observation::Disk`] when a transaction completes, before the store's next output. If a
+//!    transaction completes after its process crashed, report it before the store's next `Started`.
+//! 4. [`Observation::Down`] when a process exits.
+//! 5. [`Checker::forget_store`] immediately before a store's `Started`, if its disk has unreported
+//!    changes.
 //!
-//! A message must be reported before anything that it causes on another store. The checker ignores
-//! a store until its first `Started`.
+//! A message must be reported before any of its effects on another store. The checker ignores a
+//! store until its first `Started`.
 //!
 //! # What is checked
 //!
-//! Facts are reports of the Raft core about itself. R6 (committed on quorum) and R12 (persist
-//! before promise) do not trust them: they use only messages and disk writes.
+//! Facts are the Raft core's reports about its own state. R6 (committed on quorum) and R12 (persist
+//! before promise) do not trust them and rely only on messages and disk writes.
 //!
-//! R1 to R15 are checked at each observation, and R17 by [`Checker::converged`]. R16 is about the
-//! clients' history and is checked elsewhere. M1 to M10 and M13 to M15 concern many regions and are
-//! checked at each observation, too. M12 is checked by [`Checker::regions_converged`]. M11 is
-//! reserved for merging regions, which does not exist yet. `docs/design/checking.md` lists all
+//! R1 to R15 are checked on every observation, and R17 by [`Checker::converged`]. R16 covers the
+//! client history and is checked elsewhere. The multi-region invariants M1 to M10 and M13 to M15
+//! are also checked on every observation, and M12 by [`Checker::regions_converged`]. M11 is
+//! reserved for region merge, which is not implemented. `docs/design/checking.md` lists all
 //! invariants.
 
 #![deny(clippy::float_arithmetic)]

@@ -1,4 +1,4 @@
-//! A log as it is observed: positions and kinds, without data.
+//! A mirror of an observed log that stores entry positions and kinds but no payloads.
 
 use std::collections::VecDeque;
 
@@ -37,7 +37,8 @@ impl LogMirror {
         self.truncated.index.plus(self.entries.len() as u64)
     }
 
-    /// The term at `index`. Known from the last compacted entry to the last one.
+    /// Returns the term at `index`, or `None` outside the range from the truncated index to the
+    /// last index.
     pub(crate) fn term(&self, index: LogIndex) -> Option<Term> {
         if index == self.truncated.index {
             return Some(self.truncated.term);
@@ -52,7 +53,7 @@ impl LogMirror {
         index <= self.last_index()
     }
 
-    /// Whether the log has exactly this entry. Compacted entries are assumed to be the same.
+    /// Whether the log contains exactly this entry. Compacted entries are assumed to match.
     pub(crate) fn holds(&self, position: LogPosition) -> bool {
         position.index < self.truncated.index || self.term(position.index) == Some(position.term)
     }
@@ -124,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_holds_its_entries_and_what_it_dropped() {
+    fn log_holds_live_and_compacted_entries() {
         let log = log(at(5, 2), &[2, 3]);
         assert_eq!(log.last(), at(7, 3));
         assert!(log.holds(at(3, 1)) && log.holds(at(5, 2)) && log.holds(at(7, 3)));
@@ -133,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hole_is_refused() {
+    fn push_rejects_gap() {
         let mut log = log(at(0, 0), &[1]);
         let entry = EntryBrief {
             index: LogIndex::new(3),
@@ -145,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn a_dropped_beginning_keeps_the_rest_only_where_the_log_held_its_end() {
+    fn drop_to_keeps_suffix_only_if_position_matches() {
         let mut kept = log(at(0, 0), &[1, 1, 2, 2]);
         kept.drop_to(at(2, 1));
         assert_eq!((kept.truncated(), kept.last()), (at(2, 1), at(4, 2)));
@@ -155,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_drops_the_tail() {
+    fn cut_removes_suffix() {
         let mut log = log(at(2, 1), &[1, 2, 2]);
         log.cut(LogIndex::new(4));
         assert_eq!(log.last(), at(3, 1));

@@ -15,26 +15,26 @@ use crate::replica::Replica;
 #[derive(Debug, Clone, Copy)]
 pub enum Observation<'a> {
     Fact(&'a Fact),
-    /// A disk transaction is done.
+    /// A disk transaction completed.
     Disk(&'a DiskChange),
     Sent(&'a StoreMessage),
     /// A leader's view of its followers, after an event.
     Progress(ProgressTold<'a>),
-    /// The keys that a disk transaction deleted and wrote. Report it after the other changes of the
-    /// transaction. Without any such reports, M10 is not checked.
+    /// The keys that a disk transaction deleted and wrote. Report this after the transaction's
+    /// other changes. M10 is checked only if these are reported.
     Data(&'a DataChange),
-    /// A client's request has reached the store.
+    /// The store received a client request.
     Asked(&'a Request),
-    /// The store's answer to a client. Report it after the facts of the same output.
+    /// The store replied to a client. Report this after the facts of the same output.
     Answered(&'a Reply),
-    /// The scheduler's answer to a client that asked for the region of a key.
+    /// The scheduler replied to a client's region lookup.
     Routed(&'a RouteReply),
-    /// The process ended. Its memory is lost, its disk stays.
+    /// The process exited, losing its memory but not its disk.
     Down,
 }
 
-/// How a transaction changed one group on disk. Fields that are `None` stay as they were. The
-/// changes happen in the order of the fields.
+/// The changes that a transaction made to one group on disk, applied in field order. `None` means
+/// unchanged.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct DiskChange {
     pub region: RegionId,
@@ -44,10 +44,10 @@ pub struct DiskChange {
     /// whole log.
     pub truncated: Option<LogPosition>,
     pub log: Option<LogChange>,
-    /// The applied index of the state machine on disk, after a snapshot or after a flush. Report it
-    /// no later than `truncated`, which must not be higher.
+    /// The persisted applied index after a snapshot or a flush. Report it no later than
+    /// `truncated`, which must not exceed it.
     pub applied: Option<LogIndex>,
-    /// The peer's state on disk. `None` also for groups without regions.
+    /// The peer's persisted state. Always `None` for groups without regions.
     pub peer: Option<PeerOnDisk>,
     /// Whether the whole log was deleted first, because of a snapshot or because the peer was
     /// removed.
@@ -55,8 +55,9 @@ pub struct DiskChange {
 }
 
 impl DiskChange {
-    /// Whether this transaction created the peer `wanted`. An empty peer with the same id may have
-    /// been on disk before. So the written region must list peers, unless `wanted` is empty, too.
+    /// Whether this transaction created the peer `wanted`. An empty peer with the same ID may
+    /// already have been on disk, so the written region must list peers unless `wanted` is also
+    /// empty.
     pub(crate) fn makes(&self, wanted: &Replica) -> bool {
         match &self.peer {
             Some(PeerOnDisk::Here { peer, region }) => {
@@ -72,7 +73,7 @@ impl DiskChange {
 pub enum PeerOnDisk {
     Here {
         peer: PeerId,
-        /// The region. It has no peers while the peer waits for its first snapshot.
+        /// The region metadata. Its peer list is empty until the first snapshot arrives.
         region: Region,
     },
     Gone {
@@ -82,7 +83,7 @@ pub enum PeerOnDisk {
     },
 }
 
-/// How a transaction changed the keys of a store. The changes happen in the order of the fields.
+/// The changes that a transaction made to a store's keys, applied in field order.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct DataChange {
     /// Deleted key ranges. The end of each range is exclusive.
@@ -93,12 +94,12 @@ pub struct DataChange {
 
 pub type DataKey = (ColumnFamily, Bytes);
 
-/// How a transaction changed a log on disk.
+/// The changes that a transaction made to a persisted log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogChange {
     /// Old entries were deleted from this index on.
     pub from: LogIndex,
-    /// The new entries. The first one has the index `from`.
+    /// The new entries, starting at index `from`.
     pub entries: Vec<EntryBrief>,
 }
 
@@ -113,14 +114,14 @@ pub struct ProgressTold<'a> {
     pub seen: &'a [ProgressSeen],
 }
 
-/// How much a leader may have in flight to one follower.
+/// Per-follower limits on in-flight appends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProgressLimits {
-    /// The most appends with entries.
+    /// Maximum number of non-empty appends in flight.
     pub in_flight_appends: u64,
-    /// The most bytes of entries. The last append may exceed this.
+    /// Maximum bytes of entries in flight. The last append may exceed this limit.
     pub in_flight_bytes: u64,
-    /// The most bytes of one append. `in_flight_bytes` may be exceeded by this much.
+    /// Maximum bytes per append. `in_flight_bytes` may be exceeded by this much.
     pub append_bytes: u64,
 }
 
@@ -131,8 +132,8 @@ pub struct ProgressSeen {
     pub matched: LogIndex,
     pub next: LogIndex,
     pub kind: ProgressKind,
-    /// Appends with entries in flight, including a probe.
+    /// Number of non-empty appends in flight, including a probe.
     pub in_flight: u64,
-    /// The bytes of entries in these appends.
+    /// Total size of the entries in flight, in bytes.
     pub in_flight_bytes: u64,
 }

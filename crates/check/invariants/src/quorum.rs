@@ -1,5 +1,4 @@
-//! Counts majorities. It does not use the code of the Raft core, because then it would make the
-//! same mistakes.
+//! Quorum computation, implemented separately from the Raft core so that they cannot share bugs.
 
 use types::id::PeerId;
 use types::raft::ConfState;
@@ -34,7 +33,7 @@ mod tests {
     }
 
     #[test]
-    fn more_than_half_of_each_half_decides() {
+    fn quorum_requires_majority_of_both_configs() {
         assert!(decided(&[1, 2, 3], &[], &[], &[1, 3]));
         assert!(!decided(&[1, 2, 3], &[], &[], &[1]));
         assert!(!decided(&[1, 2, 3, 4], &[], &[], &[1, 2]));
@@ -43,7 +42,7 @@ mod tests {
     }
 
     #[test]
-    fn a_learner_is_never_counted_and_nobody_is_no_majority() {
+    fn learners_and_empty_config_form_no_quorum() {
         assert!(!decided(&[1, 2, 3], &[], &[4], &[1, 4]));
         assert!(!decided(&[], &[], &[], &[]));
         assert!(!decided(&[], &[], &[1], &[1]));

@@ -1,4 +1,5 @@
-//! The checker's model of one peer: its memory from its facts, its disk from its host's reports.
+//! The checker's model of one peer. In-memory state is derived from the peer's facts, and on-disk
+//! state from the host's reports.
 
 use types::id::{Incarnation, PeerId, StoreId};
 use types::raft::{EntryBrief, HardState, LogIndex, LogPosition, ProgressKind, Role, Term};
@@ -8,7 +9,7 @@ use crate::checks::membership::AppliedConfig;
 use crate::mirror::LogMirror;
 use crate::violation::{FailedCheck, Invariant, failure};
 
-/// What a store has on disk for one group.
+/// The persisted state of one peer.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Disk {
     pub(crate) hard_state: HardState,
@@ -21,33 +22,33 @@ pub(crate) struct Disk {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct FollowerView {
     pub(crate) kind: ProgressKind,
-    /// How many appends with entries were sent since that report.
+    /// Number of non-empty appends sent since that report.
     pub(crate) appends: u64,
 }
 
-/// One peer, as far as it was observed.
+/// The observed state of one peer.
 #[derive(Debug, Clone)]
 pub(crate) struct Replica {
     pub(crate) store: StoreId,
     pub(crate) peer: PeerId,
     pub(crate) incarnation: Incarnation,
     pub(crate) term: Term,
-    /// The candidate that got its vote in `term`. The vote may not be on disk yet.
+    /// The candidate voted for in `term`. The vote may not be persisted yet.
     pub(crate) vote: Option<PeerId>,
     pub(crate) role: Role,
     pub(crate) leader: Option<PeerId>,
-    /// The votes that it has counted as a candidate.
+    /// Votes received as a candidate, and whether each was granted.
     pub(crate) votes: Vec<(PeerId, bool)>,
     pub(crate) log: LogMirror,
-    /// The lowest index deleted from the log in memory since that log last equaled the one on disk.
+    /// The lowest index truncated in memory since the in-memory and on-disk logs last matched.
     pub(crate) cut: Option<LogIndex>,
     pub(crate) commit: LogIndex,
     pub(crate) applied: LogIndex,
-    /// The last entry of the latest snapshot that replaced its log, since the process started.
+    /// The index of the latest snapshot restored since the process started.
     pub(crate) restored: LogIndex,
     pub(crate) applied_config: AppliedConfig,
     pub(crate) disk: Disk,
-    /// Whether the disk write that creates this peer is not done yet.
+    /// Whether the disk write that creates this peer is still pending.
     pub(crate) awaits_creation: bool,
     pub(crate) follower_views: SortedMap<PeerId, FollowerView>,
 }
@@ -68,7 +69,8 @@ impl Start<'_> {
         self.entries.last().map_or(self.truncated, position)
     }
 
-    /// The term at `index`. Known from the last compacted entry to the last one.
+    /// Returns the term at `index`, or `None` outside the range from the truncated index to the
+    /// last index.
     pub(crate) fn term(&self, index: LogIndex) -> Option<Term> {
         if index == self.truncated.index {
             return Some(self.truncated.term);
@@ -80,7 +82,7 @@ impl Start<'_> {
 }
 
 impl Replica {
-    /// Whether the disk has the same log as the memory, up to `to`.
+    /// Whether the on-disk log matches the in-memory log up to `to`.
     pub(crate) fn is_durable(&self, to: LogIndex) -> bool {
         let disk = &self.disk.log;
         match self.log.term(to) {
@@ -89,7 +91,8 @@ impl Replica {
         }
     }
 
-    /// A peer that has just started. Its disk is assumed to have exactly what it reported.
+    /// Creates the model of a newly started peer, assuming that its disk holds exactly the reported
+    /// state.
     pub(crate) fn start(store: StoreId, start: &Start<'_>, applied_config: AppliedConfig) -> Self {
         let mut log = LogMirror::new(start.truncated);
         for &entry in start.entries {
@@ -120,7 +123,7 @@ impl Replica {
         }
     }
 
-    /// Deletes all entries from `from` on from its log in memory.
+    /// Truncates the in-memory log, starting at `from`.
     pub(crate) fn cut(&mut self, from: LogIndex) {
         self.log.cut(from);
         self.cut = Some(self.cut.map_or(from, |cut| cut.min(from)));
@@ -143,7 +146,7 @@ impl Replica {
         self.role == Role::Leader
     }
 
-    /// Whether it has reported that it leads `term`.
+    /// Whether the peer has reported that it is the leader of `term`.
     pub(crate) fn leads_in(&self, term: Term) -> bool {
         self.leads() && self.term == term
     }
@@ -158,15 +161,15 @@ impl Replica {
         self.leader = None;
     }
 
-    /// The term has ended. `leader` stays: if the same peer is elected again, the follower reports
-    /// no change.
+    /// Resets per-term state. `leader` is kept because a follower reports no change if the same
+    /// peer is reelected.
     pub(crate) fn end_term(&mut self) {
         self.role = Role::Follower;
         self.votes.clear();
         self.follower_views.clear();
     }
 
-    /// A failed check of this peer, in its current term.
+    /// Builds a failure in this peer's current term.
     pub(crate) fn failure(
         &self,
         invariant: Invariant,

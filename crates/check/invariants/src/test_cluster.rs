@@ -1,5 +1,5 @@
-//! A small group of correct peers for tests. It reports their observations to a checker. A test
-//! then adds one observation that no correct peer makes.
+//! A small test group of correct peers that reports its observations to a checker. Tests then
+//! inject an observation that no correct peer would produce.
 
 use std::collections::BTreeMap;
 
@@ -75,7 +75,7 @@ pub(crate) fn brief(index: u64, term: u64, kind: EntryKind) -> EntryBrief {
     }
 }
 
-/// The invariant that was broken. The test fails if none was.
+/// Returns the violated invariant. Panics if there was no violation.
 pub(crate) fn broken(outcome: Outcome) -> Invariant {
     outcome.expect_err("a violation was planted").invariant
 }
@@ -88,10 +88,10 @@ fn prefix_hash(log: &[EntryBrief], to: u64) -> u64 {
     })
 }
 
-// Reports of single observations, right or wrong.
+// Helpers that report a single observation, which may be invalid.
 
 impl TestCluster {
-    /// Starts peers 1 to `peers`. All are voters, and each is on the store with its number.
+    /// Starts voters 1 to `peers`, each on the store with the same ID.
     pub(crate) fn of(peers: u64) -> Self {
         let ids: Vec<u64> = (1..=peers).collect();
         let mut cluster = Self {
@@ -224,7 +224,7 @@ impl TestCluster {
         prefix_hash(&self.peers[&id].log, to)
     }
 
-    /// What a peer reports when it starts from its disk.
+    /// Builds the `Started` fact for a peer from its persisted state.
     pub(crate) fn started(&mut self, id: u64) -> FactBody {
         let peer_state = self.peer_mut(id);
         peer_state.incarnation += 1;
@@ -261,7 +261,7 @@ impl TestCluster {
         self.start(id).expect("a correct peer");
     }
 
-    /// Restarts a peer with its whole memory, even if the disk did not have it.
+    /// Restarts a peer with its entire in-memory log, including unpersisted entries.
     pub(crate) fn restart_with_all(&mut self, id: u64) -> Outcome {
         self.observe(id, Observation::Down).expect("a correct peer");
         let peer_state = self.peer_mut(id);
@@ -302,7 +302,7 @@ impl TestCluster {
             .expect("a correct peer");
     }
 
-    /// Starts an election, with the vote for itself on disk.
+    /// Starts an election and persists the candidate's own vote.
     pub(crate) fn campaign(&mut self, id: u64, in_term: u64) {
         self.enter_term(id, in_term);
         self.peer_mut(id).hard_state.vote = Some(peer(id));
@@ -366,7 +366,7 @@ impl TestCluster {
         )
     }
 
-    /// Gives a candidate a vote that is on disk. The candidate counts it.
+    /// Persists and sends a vote, which the candidate then counts.
     pub(crate) fn grant(&mut self, id: u64, candidate: u64, in_term: u64) {
         self.enter_term(id, in_term);
         self.voted(id, candidate, in_term).expect("a correct peer");
@@ -405,7 +405,7 @@ impl TestCluster {
         }
     }
 
-    /// A leader appends an entry in memory. Returns its index.
+    /// Appends an entry to a leader's in-memory log and returns its index.
     pub(crate) fn append(&mut self, id: u64, kind: EntryKind) -> u64 {
         let entry = brief(
             self.last(id) + 1,
@@ -458,7 +458,7 @@ impl TestCluster {
         self.raft(id, fact)
     }
 
-    /// A leader reports a commit up to `to`. It counts what the voters have on disk.
+    /// Reports a quorum commit up to `to`, using the voters' persisted logs as match indexes.
     pub(crate) fn counted(&mut self, id: u64, to: u64) -> Outcome {
         let both = self.conf.voters.iter().chain(&self.conf.outgoing);
         let mut matched: Vec<(PeerId, LogIndex)> = both
@@ -491,7 +491,7 @@ impl TestCluster {
         self.peer_mut(id).hard_state.commit = index(to);
     }
 
-    /// A follower reports a commit up to `to`, which it learned from its leader.
+    /// Reports that a follower learned the commit index `to` from its leader.
     pub(crate) fn followed(&mut self, id: u64, to: u64) -> Outcome {
         let evidence = CommitEvidence::Leader {
             leader_commit: index(to),
@@ -540,7 +540,7 @@ impl TestCluster {
         self.raft(id, RaftFact::ConfChanged { conf_state })
     }
 
-    /// As `write`, for a membership change.
+    /// Like `write`, but for a membership change.
     pub(crate) fn change(&mut self, id: u64, others: &[u64], conf: &ConfState) -> u64 {
         let to = self.write(id, others, EntryKind::ConfChange);
         for each in [&[id], others].concat() {
@@ -569,7 +569,7 @@ impl TestCluster {
         self.disk(id, change).expect("a correct peer");
     }
 
-    /// Three peers. Peer 1 leads term 1, and all of them have applied three entries.
+    /// Returns a three-peer group in which peer 1 leads term 1 and all have applied three entries.
     pub(crate) fn settled() -> Self {
         let mut cluster = Self::of(3);
         cluster.elect(1, 1, &[2, 3]);

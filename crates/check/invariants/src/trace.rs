@@ -1,4 +1,4 @@
-//! The latest events of a group, in a short form.
+//! A compact trace of a group's most recent events.
 
 use std::collections::VecDeque;
 
@@ -11,10 +11,10 @@ pub use types::verdict::{Seen, TraceStep};
 
 use crate::observation::{DiskChange, Observation};
 
-/// How many steps a violation can show.
+/// Maximum number of steps included in a violation.
 const STEPS_KEPT: usize = 200;
 
-/// The short form of an observation. `None` if it would not help to explain a violation.
+/// Summarizes an observation, or returns `None` if it would not help to explain a violation.
 pub(crate) fn brief(observation: &Observation<'_>) -> Option<Seen> {
     match observation {
         Observation::Fact(fact) => of_fact(&fact.body),
@@ -135,7 +135,7 @@ fn of_raft(fact: &RaftFact) -> Option<Seen> {
     })
 }
 
-/// The latest steps of a group.
+/// A ring buffer of a group's most recent steps.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Trace {
     steps: VecDeque<TraceStep>,
@@ -160,7 +160,7 @@ mod tests {
     use types::{id::StoreId, verdict::Moment};
 
     #[test]
-    fn only_the_last_steps_are_kept() {
+    fn trace_keeps_only_latest_steps() {
         let mut trace = Trace::default();
         for index in 0..STEPS_KEPT as u64 + 5 {
             trace.push(TraceStep {

@@ -1,10 +1,10 @@
-//! A broken invariant, with place and time.
+//! Invariant violations, with their location and time.
 
 use types::raft::{LogIndex, Term};
 
 pub use types::verdict::{Invariant, Violation};
 
-/// A failed check. The checker adds the store and the time, and makes a [`Violation`] of it.
+/// A failed check. The checker adds the store and the time to turn it into a [`Violation`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct FailedCheck {
     pub(crate) invariant: Invariant,

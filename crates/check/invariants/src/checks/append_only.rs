@@ -14,7 +14,7 @@ pub(crate) fn restored(replica: &Replica, last: LogIndex) -> CheckResult {
     keeps(replica, last, "put a snapshot in the place of its own log")
 }
 
-/// Appended entries must come after the last one.
+/// Checks that a leader appends only after its last entry.
 pub(crate) fn appended(replica: &Replica, first: LogIndex) -> CheckResult {
     if first > replica.log.last_index() {
         return Ok(());
@@ -38,7 +38,7 @@ mod tests {
     use types::raft::{EntryKind, RaftFact};
 
     #[test]
-    fn a_deposed_leader_may_cut_what_it_never_committed() {
+    fn deposed_leader_may_truncate_uncommitted_entries() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -50,7 +50,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_cuts_its_log_is_found() {
+    fn detects_leader_truncating_its_log() {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::Normal);
         let from = index(last);
@@ -61,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_overwrites_its_log_is_found() {
+    fn detects_leader_overwriting_its_log() {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::Normal);
         let again = brief(last, 1, EntryKind::Normal);
@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_takes_a_snapshot_for_its_log_is_found() {
+    fn detects_leader_restoring_snapshot() {
         let mut cluster = TestCluster::settled();
         let restored = RaftFact::SnapshotRestored {
             last: at(3, 1),

@@ -1,11 +1,11 @@
-//! M14, batch whole: all groups of a store share each disk write. If a crash destroys a write, it
-//! is lost for all of them. So after a restart, no peer may have more than was reported for its
-//! disk. R8 checks that none has less.
+//! M14, atomic write batch: all groups on a store share each disk write, so a write lost in a crash
+//! is lost for all of them. After a restart, no peer may have more state than was reported as
+//! persisted. R8 checks that none has less.
 
 use crate::replica::{Replica, Start};
 use crate::violation::{CheckResult, Invariant};
 
-/// Checks a restarted peer. `before` is the peer before the restart.
+/// Checks a restarted peer against `before`, its state before the restart.
 pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
     let disk = &before.disk;
     let (last, durable) = (start.last(), disk.log.last());
@@ -32,7 +32,7 @@ mod tests {
     use types::raft::EntryKind;
 
     #[test]
-    fn a_peer_that_comes_up_with_what_no_write_brought_is_found() {
+    fn detects_unpersisted_entry_after_restart() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         let mut honest = cluster.clone();

@@ -1,5 +1,5 @@
-//! R7, committed immutable: after an entry was committed, no peer ever commits, keeps or restores
-//! another one at its index, also after restarts.
+//! R7, committed entries are immutable: once an entry is committed, no peer ever commits, keeps or
+//! restores a different entry at that index, even across restarts.
 
 use types::raft::{LogIndex, LogPosition};
 
@@ -8,15 +8,13 @@ use crate::mirror::LogMirror;
 use crate::replica::{Replica, Start};
 use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
-/// Compares all entries that a peer newly commits with those that others have committed, and
-/// records them.
+/// Checks a peer's newly committed entries against the ledger and records them.
 pub(crate) fn committed(replica: &Replica, to: LogIndex, ledger: &mut Ledger) -> CheckResult {
     let begin = replica.commit.max(replica.log.truncated().index.prev());
     agree(&replica.log, begin.next(), to, ledger)
 }
 
-/// Compares the committed entries that a peer has on disk with those of the others, and records
-/// them.
+/// Checks the committed entries loaded from disk against the ledger and records them.
 pub(crate) fn started(start: &Start<'_>, ledger: &mut Ledger) -> CheckResult {
     let commit = start.hard_state.commit;
     let mut index = start.truncated.index.max(LogIndex::new(1));
@@ -29,9 +27,9 @@ pub(crate) fn started(start: &Start<'_>, ledger: &mut Ledger) -> CheckResult {
     Ok(())
 }
 
-/// A log may delete entries only if they are not committed. There is one exception. If the peer is
-/// still in an earlier term than the leader that committed an entry, a late leader of that earlier
-/// term may make it delete the entry.
+/// Checks that a truncation removes only uncommitted entries. As an exception, a peer whose term is
+/// lower than the term in which an entry was committed may delete it at the request of a stale
+/// leader.
 pub(crate) fn truncated(replica: &Replica, from: LogIndex, ledger: &Ledger) -> CheckResult {
     let by = ledger.committed_before(replica.term.next());
     let is_settled = by.is_some_and(|by| from <= by.index);
@@ -48,7 +46,7 @@ pub(crate) fn truncated(replica: &Replica, from: LogIndex, ledger: &Ledger) -> C
     Err(replica.failure(Invariant::CommittedImmutable, from, message))
 }
 
-/// A snapshot, or a log that was compacted up to `at`, needs a committed entry there.
+/// Checks that `at`, the last entry of a snapshot or of a compacted prefix, is committed.
 pub(crate) fn check_committed(replica: &Replica, at: LogPosition, ledger: &Ledger) -> CheckResult {
     if at.index == LogIndex::ZERO || ledger.is_forgotten(at.index) {
         return Ok(());
@@ -66,8 +64,8 @@ pub(crate) fn check_committed(replica: &Replica, at: LogPosition, ledger: &Ledge
     }
 }
 
-/// The last committed entry on the disk that must still be there after the next write. Entries that
-/// were correctly deleted in memory may be deleted from the disk, too.
+/// Returns the last committed entry on disk that must survive the next write. Entries that were
+/// legitimately truncated in memory may also be truncated on disk.
 pub(crate) fn durable(replica: &Replica, ledger: &Ledger) -> Option<LogPosition> {
     let disk = &replica.disk;
     let held = |index: LogIndex| {
@@ -133,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stale_tail_is_no_commit_and_may_go() {
+    fn stale_uncommitted_tail_may_be_truncated() {
         let mut cluster = with_a_stale_tail();
         cluster.restart(3);
         cluster.follow_leader(3, 1, 3);
@@ -163,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn who_lives_in_an_earlier_term_may_lose_what_a_later_one_committed() {
+    fn peer_in_older_term_may_truncate_committed_entry() {
         let mut cluster = with_a_late_leader();
         cluster.follow_leader(1, 3, 3);
         cluster.copy(3, 1);
@@ -175,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn who_heard_of_the_term_that_committed_an_entry_may_not_lose_it() {
+    fn detects_truncation_in_committing_term() {
         let mut cluster = with_a_late_leader();
         cluster.enter_term(1, 4);
         let truncated = RaftFact::ConflictsDeleted { from: index(2) };
@@ -186,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_that_loses_more_than_memory_cut_is_found() {
+    fn detects_disk_truncating_more_than_memory() {
         let mut cluster = with_a_late_leader();
         cluster.follow_leader(1, 3, 3);
         cluster.copy(3, 1);
@@ -204,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_that_caught_up_keeps_what_is_committed_again() {
+    fn detects_truncation_after_disk_catches_up() {
         let mut cluster = with_a_late_leader();
         cluster.follow_leader(1, 3, 3);
         cluster.copy(3, 1);
@@ -225,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn another_commit_at_an_index_is_found() {
+    fn detects_conflicting_commit() {
         let mut cluster = with_a_stale_tail();
         assert_eq!(
             broken(cluster.followed(3, 4)),
@@ -234,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_that_tells_another_commit_at_a_start_is_found() {
+    fn detects_conflicting_commit_on_restart() {
         let mut cluster = with_a_stale_tail();
         cluster.peer_mut(3).hard_state.commit = index(4);
         cluster.persist(3);
@@ -242,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_that_drops_what_it_committed_is_found() {
+    fn detects_truncation_of_committed_entry() {
         let mut cluster = TestCluster::settled();
         let truncated = RaftFact::ConflictsDeleted { from: index(3) };
         assert_eq!(
@@ -252,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_that_loses_a_committed_entry_is_found() {
+    fn detects_committed_entry_lost_from_disk() {
         let mut cluster = TestCluster::settled();
         let change = DiskChange {
             log: Some(LogChange {
@@ -268,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_that_writes_a_committed_entry_again_is_fine() {
+    fn rewriting_committed_entry_is_allowed() {
         let mut cluster = TestCluster::settled();
         let change = DiskChange {
             log: Some(LogChange {
@@ -284,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_of_what_nobody_committed_is_found_when_it_leaves_and_when_it_is_taken() {
+    fn detects_uncommitted_snapshot_on_send_and_restore() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         let restored = RaftFact::SnapshotRestored {

@@ -1,13 +1,12 @@
-//! R11, current-term commit: a leader counts replicas only for entries of its own term. Earlier
-//! entries commit with them (paper, section 5.4.2 and figure 8).
+//! R11, current-term commit: a leader commits by counting replicas only for entries of its own
+//! term. Earlier entries are committed indirectly (paper, section 5.4.2 and figure 8).
 
 use types::raft::{LogIndex, Term};
 
 use crate::replica::Replica;
 use crate::violation::{CheckResult, Invariant};
 
-/// Checks a commit by counting replicas. `claimed` is the term of the entry according to the
-/// leader.
+/// Checks a quorum commit. `claimed` is the entry's term as reported by the leader.
 pub(crate) fn counted(leader: &Replica, to: LogIndex, claimed: Term) -> CheckResult {
     let found = leader.log.term(to);
     if claimed == leader.term && found == Some(claimed) {
@@ -43,7 +42,7 @@ mod tests {
     }
 
     #[test]
-    fn an_earlier_entry_commits_with_one_of_the_leaders_own_term() {
+    fn old_entry_commits_with_current_term_entry() {
         let mut cluster = figure_8();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -54,7 +53,7 @@ mod tests {
     }
 
     #[test]
-    fn counting_for_an_entry_of_an_earlier_term_is_found() {
+    fn detects_quorum_commit_of_old_term_entry() {
         let mut cluster = figure_8();
         let violation = cluster.counted(1, 1).expect_err("it is of term 2");
         assert_eq!(violation.invariant, Invariant::CurrentTermCommit);
@@ -62,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_claims_a_term_that_the_entry_has_not_is_found() {
+    fn detects_misreported_entry_term() {
         let mut cluster = figure_8();
         let evidence = CommitEvidence::Quorum {
             matched: [1, 2, 3].map(|id| (peer(id), index(1))).to_vec(),

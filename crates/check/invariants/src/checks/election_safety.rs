@@ -1,5 +1,5 @@
-//! R1, election safety: there is at most one leader in each term, over the whole run (paper,
-//! section 5.2). Each leader was elected by a quorum.
+//! R1, election safety: at most one leader is elected per term over the whole run (paper, section
+//! 5.2), and every leader is elected by a quorum.
 
 use types::id::StoreId;
 use types::raft::{LogIndex, Term};
@@ -17,8 +17,9 @@ pub(crate) struct Leaders {
 }
 
 impl Leaders {
-    /// Records that a store became leader of `term`. No store can do this twice in a term: a leader
-    /// that stepped down needs a new term. Returns whether the previous leader was another store.
+    /// Records that `store` became leader of `term`, and returns whether leadership moved to a
+    /// different store. Even the same store cannot win a term twice: a leader that steps down needs
+    /// a new term.
     pub(crate) fn elect(&mut self, store: StoreId, term: Term) -> Result<bool, FailedCheck> {
         if let Some(first) = self.by_term.insert(term, store) {
             return Err(failure(
@@ -36,14 +37,14 @@ impl Leaders {
         self.by_term.get(&term).copied()
     }
 
-    /// The latest term with a leader, and that leader.
+    /// Returns the highest term that has a leader, and that leader's store.
     pub(crate) fn newest(&self) -> Option<(Term, StoreId)> {
         let (term, store) = self.by_term.last_key_value()?;
         Some((*term, *store))
     }
 }
 
-/// The votes of a new leader must be a quorum of its members. Learners do not count.
+/// Checks that a quorum of voters elected the new leader. Learners do not count.
 pub(crate) fn by_majority(replica: &Replica, term: Term) -> CheckResult {
     let yes = |peer| replica.votes.contains(&(peer, true));
     match replica.applied_config.membership() {
@@ -83,7 +84,7 @@ mod tests {
     use types::raft::{ConfState, Role};
 
     #[test]
-    fn leaders_of_different_terms_are_fine_however_late_the_older_one_is_elected() {
+    fn delayed_election_in_older_term_is_allowed() {
         let mut cluster = TestCluster::of(5);
         cluster.campaign(1, 1);
         cluster.grant(4, 1, 1);
@@ -98,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn a_second_leader_of_a_term_is_found_long_after_the_first_has_gone() {
+    fn detects_second_leader_after_first_is_gone() {
         let mut cluster = TestCluster::settled();
         cluster.elect(2, 2, &[1, 3]);
         cluster.elect(3, 3, &[1, 2]);
@@ -113,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_that_lost_its_office_does_not_win_the_same_term_again() {
+    fn detects_same_store_winning_term_twice() {
         let mut cluster = TestCluster::settled();
         cluster
             .role(1, Role::Follower, 1)
@@ -125,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_elected_by_less_than_a_majority_of_each_half_is_found() {
+    fn detects_election_without_joint_quorum() {
         let mut cluster = TestCluster::settled();
         for new_peer in [4, 5] {
             cluster.start(new_peer).expect("it holds nothing");
@@ -148,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_elected_by_half_of_an_even_group_or_by_a_learner_is_found() {
+    fn detects_election_by_tie_or_learner_vote() {
         let mut cluster = TestCluster::of(4);
         cluster.campaign(1, 1);
         cluster.grant(2, 1, 1);

@@ -1,8 +1,8 @@
-//! R4, leader completeness: a leader has all entries that were committed in earlier terms (paper,
-//! section 5.4).
+//! R4, leader completeness: a leader has all entries committed in earlier terms (paper, section
+//! 5.4).
 //!
-//! A leader of an earlier term may be elected late, because its votes were delayed. It need not
-//! have the entries that later leaders have committed.
+//! Delayed votes can elect the leader of an older term late. Such a leader need not have entries
+//! committed in later terms.
 
 use types::raft::{LogPosition, Term};
 
@@ -10,7 +10,7 @@ use crate::ledger::Ledger;
 use crate::replica::Replica;
 use crate::violation::{CheckResult, Invariant, failure};
 
-/// Checks a new leader of `term`.
+/// Checks that the new leader of `term` has all entries committed in earlier terms.
 pub(crate) fn elected(replica: &Replica, term: Term, ledger: &Ledger) -> CheckResult {
     match ledger.committed_before(term) {
         Some(committed) => holds(replica, term, committed),
@@ -18,8 +18,7 @@ pub(crate) fn elected(replica: &Replica, term: Term, ledger: &Ledger) -> CheckRe
     }
 }
 
-/// The leader of `term` commits an entry when there may already be leaders of later terms. They
-/// must have the entry, too.
+/// Checks that existing leaders of later terms have the entry just committed in `term`.
 pub(crate) fn committed<'a>(
     replicas: impl Iterator<Item = &'a Replica>,
     term: Term,
@@ -54,7 +53,7 @@ mod tests {
     use types::raft::{EntryKind, Role};
 
     #[test]
-    fn a_leader_whose_log_holds_all_commits_is_fine_after_compaction_too() {
+    fn compacted_log_counts_as_complete() {
         let mut cluster = TestCluster::settled();
         cluster.compact(2);
         cluster.elect(2, 2, &[3]);
@@ -64,7 +63,7 @@ mod tests {
     }
 
     #[test]
-    fn a_late_leader_of_an_earlier_term_need_not_know_later_commits() {
+    fn delayed_leader_may_lack_later_commits() {
         let mut cluster = TestCluster::of(3);
         cluster.campaign(1, 1);
         cluster.elect(2, 2, &[3]);
@@ -77,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_without_a_committed_entry_is_found() {
+    fn detects_leader_missing_committed_entry() {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -93,11 +92,11 @@ mod tests {
     }
 
     #[test]
-    fn a_commit_that_a_later_leader_lacks_is_found_when_it_comes_late() {
+    fn detects_late_commit_missing_from_newer_leader() {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
-        // Peer 2 writes the entry to disk, but votes for peer 3, whose log is shorter.
+        // Peer 2 persists the entry but votes for peer 3, whose log is shorter.
         cluster.replicate(1, 2);
         cluster.elect(3, 2, &[2]);
         assert_eq!(

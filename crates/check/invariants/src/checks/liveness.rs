@@ -1,6 +1,5 @@
-//! R17, liveness: after all faults have ended, and after some time, the group has one leader, equal
-//! logs that are committed to their ends, equal data and no joint configuration, and it has
-//! committed a new write.
+//! R17, liveness: once all faults have ended, the group eventually has one leader, identical and
+//! fully committed logs, identical data and no joint configuration, and it commits a new write.
 
 use types::id::StoreId;
 use types::raft::{LogIndex, LogPosition, Role};
@@ -11,7 +10,8 @@ use crate::ledger::Ledger;
 use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant};
 
-/// Checks the replicas that run and can reach each other. `written` is the index of the new write.
+/// Checks that the running, connected replicas in `core` have converged. `written` is the index of
+/// the new write.
 pub(crate) fn converged(
     core: &[&Replica],
     written: LogIndex,
@@ -41,7 +41,7 @@ pub(crate) fn converged(
     }
 }
 
-/// A store that should be part of the group has never started.
+/// Reports an expected member of the group that never started.
 pub(crate) fn missing(store: StoreId, other: Option<&Replica>) -> CheckResult {
     match other {
         Some(replica) => Err(stuck(replica, format!("{store} never started"))),
@@ -73,8 +73,7 @@ fn equal_log(replica: &Replica, leader: &Replica, ledger: &Ledger) -> CheckResul
         return Err(stuck(replica, message));
     }
     let LogPosition { index, .. } = own.0;
-    // If the last entries are equal, the logs are equal (R3). But R3 needs a prefix hash that was
-    // reported.
+    // Equal last entries imply equal logs (R3), but only if a prefix hash was reported.
     if index > LogIndex::ZERO && own.1 == index && ledger.prefix_hash(own.0) == 0 {
         return Err(stuck(
             replica,
@@ -84,8 +83,8 @@ fn equal_log(replica: &Replica, leader: &Replica, ledger: &Ledger) -> CheckResul
     Ok(())
 }
 
-/// An uncommitted entry can be a membership change. Until it is applied, it is not known which
-/// peers the group needs.
+/// Requires a fully committed log. An uncommitted entry may be a membership change, and the set of
+/// required peers is unknown until it is applied.
 fn is_committed_to_its_end(leader: &Replica) -> CheckResult {
     let last = leader.log.last();
     if last.index == leader.commit {
@@ -105,8 +104,7 @@ fn equal_data(replica: &Replica, leader: &Replica, applied: &AppliedHashes) -> C
         );
         return Err(stuck(replica, message));
     }
-    // If the applied indexes are equal, the data is equal (R5). But R5 needs a hash that was
-    // reported.
+    // Equal applied indexes imply equal data (R5), but only if a data hash was reported.
     if own > LogIndex::ZERO && !applied.is_told(own) {
         return Err(stuck(
             replica,
@@ -116,7 +114,7 @@ fn equal_data(replica: &Replica, leader: &Replica, applied: &AppliedHashes) -> C
     Ok(())
 }
 
-/// A group must leave its joint configuration in the end (R13).
+/// Checks that the peer has left the joint configuration (R13).
 fn left_joint(replica: &Replica) -> CheckResult {
     match replica.applied_config.membership() {
         Some(membership) if membership.is_joint() => {
@@ -153,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_group_that_came_together_is_fine() {
+    fn converged_group_passes() {
         let mut cluster = TestCluster::settled();
         judge(&cluster, 3).expect("it did");
         cluster.append(1, EntryKind::Normal);
@@ -165,14 +163,14 @@ mod tests {
     }
 
     #[test]
-    fn a_group_that_nobody_leads_is_found() {
+    fn detects_missing_leader() {
         let mut cluster = TestCluster::settled();
         cluster.restart(1);
         assert_eq!(broken(judge(&cluster, 3)), Invariant::Liveness);
     }
 
     #[test]
-    fn a_peer_that_follows_another_is_found() {
+    fn detects_follower_with_wrong_leader_or_term() {
         let mut cluster = TestCluster::settled();
         cluster.follow_leader(3, 2, 1);
         assert_eq!(broken(judge(&cluster, 3)), Invariant::Liveness);
@@ -182,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn logs_that_are_not_equal_are_found() {
+    fn detects_unequal_logs() {
         let mut cluster = TestCluster::settled();
         cluster.write(1, &[2], EntryKind::Normal);
         let violation = judge(&cluster, 4).expect_err("3 lags");
@@ -194,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn data_that_is_not_applied_is_found() {
+    fn detects_unapplied_entries() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -213,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_that_waits_in_equal_logs_is_found() {
+    fn detects_uncommitted_conf_change_in_equal_logs() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::ConfChange);
         cluster.persist(1);
@@ -231,13 +229,13 @@ mod tests {
     }
 
     #[test]
-    fn a_write_that_did_not_commit_is_found() {
+    fn detects_uncommitted_write() {
         let cluster = TestCluster::settled();
         assert_eq!(broken(judge(&cluster, 4)), Invariant::Liveness);
     }
 
     #[test]
-    fn a_follower_of_a_leader_that_was_elected_again_need_not_tell_it() {
+    fn follower_need_not_report_reelected_leader() {
         let mut cluster = TestCluster::settled();
         cluster.campaign(1, 2);
         cluster.grant(2, 1, 2);
@@ -258,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn data_of_which_nobody_told_the_hash_is_found() {
+    fn detects_missing_data_hash() {
         let mut cluster = TestCluster::of(1);
         cluster.elect(1, 1, &[]);
         cluster.append(1, EntryKind::NoOp);
@@ -278,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_that_never_came_up_is_found() {
+    fn detects_store_that_never_started() {
         let cluster = TestCluster::settled();
         let stores = [1, 2, 3, 4].map(StoreId::new);
         let input = ConvergenceInput {
@@ -291,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn a_joint_phase_that_is_never_left_is_found() {
+    fn detects_stuck_joint_configuration() {
         let mut cluster = TestCluster::settled();
         let joint = ConfState {
             outgoing: voters(&[1, 2, 3]).voters,

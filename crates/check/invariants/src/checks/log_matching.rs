@@ -1,9 +1,8 @@
-//! R3, log matching: if two logs have an entry with the same index and term, they are equal up to
-//! this entry (paper, section 5.3).
+//! R3, log matching: if two logs contain an entry with the same index and term, they are identical
+//! up to that entry (paper, section 5.3).
 //!
-//! Every entry of every log is compared with the group's ledger: its kind, the term of the entry
-//! before it, and the prefix hash if it was reported. By induction, all earlier entries are equal,
-//! too.
+//! Each entry's kind, preceding term and prefix hash (if reported) are compared with the group's
+//! ledger. By induction, all earlier entries match as well.
 
 use types::raft::{EntryBrief, LogPosition, Term};
 
@@ -42,14 +41,14 @@ pub(crate) fn started(start: &Start<'_>, ledger: &mut Ledger) -> CheckResult {
     enter_all(start.truncated, start.entries, ledger)
 }
 
-/// Checks entries that were written to disk, where the log was `log` before.
+/// Checks entries written to disk. `log` is the on-disk log before the write.
 pub(crate) fn written(
     log: &LogMirror,
     first: types::raft::LogIndex,
     entries: &[EntryBrief],
     ledger: &mut Ledger,
 ) -> CheckResult {
-    // A write may contain entries that are already compacted. They no longer matter.
+    // Skip entries in the write that are already compacted.
     let alive = entries.partition_point(|entry| entry.index <= log.truncated().index);
     let begin = first.max(log.truncated().index.next()).prev();
     let Some(term) = log.term(begin) else {
@@ -120,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn logs_that_differ_by_term_and_are_repaired_match() {
+    fn repaired_divergent_logs_match() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.append(1, EntryKind::Normal);
@@ -135,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_behind_another_prefix_is_found() {
+    fn detects_entry_with_different_prefix() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -152,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_of_another_kind_is_found() {
+    fn detects_entry_with_different_kind() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         let planted = brief(4, 1, EntryKind::ConfChange);
@@ -163,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_with_another_payload_is_found_by_its_hash() {
+    fn detects_different_payload_by_hash() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         let same = brief(4, 1, EntryKind::Normal);
@@ -174,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_that_no_leader_made_is_found() {
+    fn detects_entry_not_created_by_leader() {
         let mut cluster = TestCluster::settled();
         let planted = brief(4, 1, EntryKind::Normal);
         assert_eq!(
@@ -184,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hole_in_a_log_is_found_in_memory_and_on_a_disk() {
+    fn detects_log_gap_in_memory_and_on_disk() {
         let mut cluster = TestCluster::settled();
         let planted = [brief(5, 1, EntryKind::Normal)];
         assert_eq!(
@@ -198,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_of_a_later_term_than_its_peer_is_found() {
+    fn detects_entry_from_future_term() {
         let mut cluster = TestCluster::settled();
         let planted = brief(4, 2, EntryKind::Normal);
         assert_eq!(
@@ -208,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn another_entry_on_a_disk_is_found_when_it_is_written_and_when_it_is_read() {
+    fn detects_disk_mismatch_on_write_and_load() {
         let mut cluster = TestCluster::settled();
         let planted = brief(3, 1, EntryKind::NoOp);
         let outcome = cluster.clone().disk(2, write(3, &[planted]));
@@ -239,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_repeats_dropped_entries_is_fine() {
+    fn write_may_repeat_compacted_entries() {
         let mut cluster = TestCluster::settled();
         cluster.compact(2);
         cluster.append(1, EntryKind::Normal);

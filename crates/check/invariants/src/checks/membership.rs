@@ -1,17 +1,17 @@
 //! R13, membership (paper, section 6; thesis, chapter 4):
 //!
 //! - A leader has at most one membership change in progress.
-//! - Quorums before and after a change share a peer.
-//! - All peers have the same members at the same index.
-//! - Learners never count for a quorum.
+//! - Quorums before and after a change overlap.
+//! - All peers have the same membership at the same index.
+//! - Learners never count toward a quorum.
 //! - A peer is removed only by a membership change.
 //!
-//! A change takes effect when a peer applies its entry. The peer then reports its new members, but
-//! not the index of the entry. So the checker takes the oldest membership entry in the peer's log
-//! that was not used yet. An entry that is applied without such a report has changed nothing.
+//! A change takes effect when a peer applies its entry. The peer reports the new membership but not
+//! the entry's index, so the checker attributes the report to the oldest unmatched membership entry
+//! in the peer's log. An entry applied without such a report is treated as a no-op.
 //!
-//! After a reload, the checker has missed the earlier changes, and peers start at different points
-//! of the log. Then it knows the memberships only from the highest starting point on.
+//! After a reload, the checker has missed earlier changes and peers start at different log indexes.
+//! Memberships are then known only from the highest starting index onward.
 
 use std::collections::VecDeque;
 use std::ops::Bound;
@@ -24,37 +24,37 @@ use types::sorted::SortedMap;
 use crate::replica::{Replica, Start};
 use crate::violation::{CheckResult, FailedCheck, Invariant};
 
-/// The memberships of a group, each with the index at which it took effect.
+/// The membership history of a group, keyed by the index at which each change took effect.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Memberships {
-    /// Has no gaps from its first index on. Nothing is known about lower indexes.
+    /// Complete from its first index onward. Memberships at lower indexes are unknown.
     in_force: SortedMap<LogIndex, ConfState>,
     /// Whether the checker has observed the group since its creation.
     is_complete: bool,
 }
 
-/// What a peer has done since its last report of members.
+/// A peer's most recent activity since it last reported its membership.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Phase {
-    /// It has started, and may report the members that it found on its disk.
+    /// The peer has started and may report the membership loaded from disk.
     Started,
-    /// It has received a snapshot, and must report the members in it.
+    /// The peer has restored a snapshot and must report the snapshot's membership.
     Restored,
     Applying,
 }
 
-/// The members of one peer, and the changes that it has yet to apply.
+/// A peer's current membership and its unapplied membership changes.
 #[derive(Debug, Clone)]
 pub(crate) struct AppliedConfig {
     membership: Option<ConfState>,
     phase: Phase,
     /// Membership entries up to this index are already applied.
     done: LogIndex,
-    /// Membership entries of its log after `done`.
+    /// Indexes of the membership entries after `done`.
     entries: VecDeque<LogIndex>,
 }
 
-/// What a reported membership means for the group.
+/// The effect of a reported membership on the group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Change {
     /// No peer has reported this change before.
@@ -64,9 +64,11 @@ pub(crate) struct Change {
 }
 
 impl AppliedConfig {
-    /// A peer that has just started. It may have applied entries and crashed before it reported
-    /// them. One of them may have changed its members. So entries that no peer has reported yet
-    /// count as not applied. If the history is incomplete, the members on its disk are trusted.
+    /// Creates the state of a peer that has just started.
+    ///
+    /// The peer may have applied a membership change and crashed before reporting it, so entries
+    /// that no peer has reported are treated as unapplied. If the history is incomplete, the
+    /// membership on disk is trusted.
     pub(crate) fn new(start: &Start<'_>, memberships: &Memberships) -> Self {
         let is_unreported =
             |entry: &EntryBrief| memberships.is_complete && !memberships.is_known(entry.index);
@@ -85,7 +87,7 @@ impl AppliedConfig {
         }
     }
 
-    /// The members that this peer uses to count quorums.
+    /// Returns the membership that this peer uses for quorums, if known.
     pub(crate) fn membership(&self) -> Option<&ConfState> {
         self.membership.as_ref()
     }
@@ -99,14 +101,14 @@ impl AppliedConfig {
         while self.entries.pop_back_if(|index| *index >= from).is_some() {}
     }
 
-    /// The peer has applied further entries. Those up to `before` were applied earlier, so their
-    /// changes are done.
+    /// Records that the peer applied more entries. `before` is the previous applied index, so the
+    /// membership changes up to it are complete.
     pub(crate) fn applied(&mut self, before: LogIndex) {
         self.phase = Phase::Applying;
         self.finish(before);
     }
 
-    /// A snapshot up to `last` has replaced the log.
+    /// Records that a snapshot ending at `last` replaced the log.
     pub(crate) fn restored(&mut self, last: LogIndex, memberships: &Memberships) {
         self.phase = Phase::Restored;
         self.entries.clear();
@@ -122,7 +124,7 @@ impl AppliedConfig {
 }
 
 impl Memberships {
-    /// Sets the first members of a group, if none are known.
+    /// Sets the initial membership, unless one is already known.
     pub(crate) fn bootstrap(&mut self, membership: &ConfState) {
         if self.in_force.is_empty() {
             self.in_force.insert(LogIndex::ZERO, membership.clone());
@@ -134,27 +136,27 @@ impl Memberships {
         self.is_complete
     }
 
-    /// The members at `index`.
+    /// Returns the membership in effect at `index`.
     pub(crate) fn at(&self, index: LogIndex) -> Option<&ConfState> {
         let (_, membership) = self.in_force.range(..=index).next_back()?;
         Some(membership)
     }
 
-    /// The membership at `index`, and all later memberships.
+    /// Iterates over the membership at `index` and all later ones.
     fn since(&self, index: LogIndex) -> impl Iterator<Item = &ConfState> {
         let later = (Bound::Excluded(index), Bound::Unbounded);
         let later = self.in_force.range(later).map(|(_, later)| later);
         self.at(index).into_iter().chain(later)
     }
 
-    /// The latest members that any peer has reported.
+    /// Returns the latest membership reported by any peer.
     pub(crate) fn newest(&self) -> Option<&ConfState> {
         let (_, membership) = self.in_force.last_key_value()?;
         Some(membership)
     }
 
-    /// Checks the members that a peer reports. They must come from its next membership entry, or be
-    /// the ones that it already has.
+    /// Checks a reported membership. It must either be unchanged or result from the peer's next
+    /// membership entry.
     pub(crate) fn apply_config(
         &mut self,
         replica: &mut Replica,
@@ -169,7 +171,7 @@ impl Memberships {
         } else if is_known && (is_found || next.is_none()) {
             Change::default()
         } else if applied_config.phase == Phase::Started && replica.commit == LogIndex::ZERO {
-            // A peer without any entries only knows the members that its host gave it.
+            // An empty peer has only the membership supplied by its host.
             Change::default()
         } else if applied_config.phase == Phase::Restored {
             let message = format!(
@@ -191,8 +193,8 @@ impl Memberships {
         Ok(change)
     }
 
-    /// The entry that led to the members `now`: the oldest committed change that is not applied
-    /// yet. Skips changes that are known to lead to other members, unless all of them do.
+    /// Finds the entry that produced `now`: the oldest committed, unapplied change. Skips changes
+    /// known to produce a different membership, unless all of them do.
     fn entry_of(&self, replica: &Replica, now: &ConfState) -> Option<LogIndex> {
         let committed = replica.applied_config.entries.iter().copied();
         let mut committed = committed
@@ -205,12 +207,12 @@ impl Memberships {
         committed.find(fits).or(oldest)
     }
 
-    /// Whether a peer has reported members that took effect at `index` or later.
+    /// Whether any peer has reported a membership that took effect at or after `index`.
     fn is_known(&self, index: LogIndex) -> bool {
         self.in_force.range(index..).next().is_some()
     }
 
-    /// Accepts the members that a peer has at `index`. Unobserved changes may have led to them, so
+    /// Accepts a peer's membership at `index` unchecked. It may result from unobserved changes, so
     /// the history before `index` is dropped.
     fn adopt(&mut self, index: LogIndex, now: &ConfState) -> Change {
         let is_too_old = !self.in_force.is_empty() && self.at(index).is_none();
@@ -283,8 +285,8 @@ pub(crate) fn appended(replica: &Replica, entries: &[EntryBrief]) -> CheckResult
     Ok(())
 }
 
-/// A candidate must be a voter. It must also have applied all membership changes that it knows to
-/// be committed. Otherwise it would count the votes of an old quorum.
+/// Checks that a candidate is a voter and has applied every membership change up to its commit
+/// index. Otherwise it would count votes against a stale configuration.
 pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
     let applied_config = &replica.applied_config;
     if let Some(membership) = applied_config.membership()
@@ -305,9 +307,9 @@ pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
     }
 }
 
-/// A peer may be removed only if its last applied membership, or a later one, excludes it.
-/// Exceptions: the peer is empty, the history is incomplete, or the peer's log has a change that no
-/// peer has reported yet, which may be its removal.
+/// Checks that a removed peer is excluded from its last applied membership or a later one. The
+/// check is skipped if the peer is empty, the history is incomplete, or the peer's log contains an
+/// unreported change, which may be its removal.
 pub(crate) fn removed(replica: &Replica, memberships: &Memberships) -> CheckResult {
     let (peer, applied) = (
         replica.peer,
@@ -328,7 +330,7 @@ pub(crate) fn removed(replica: &Replica, memberships: &Memberships) -> CheckResu
     Ok(())
 }
 
-/// A leader may count only voters for a commit.
+/// Checks that a leader counts only voters toward a commit.
 pub(crate) fn counted(
     replica: &Replica,
     to: LogIndex,
@@ -346,7 +348,7 @@ pub(crate) fn counted(
     }
 }
 
-/// A snapshot must have the members that were valid at its last entry.
+/// Checks that a snapshot carries the membership in effect at its last entry.
 pub(crate) fn snapshot(
     replica: &Replica,
     last: LogIndex,
@@ -363,8 +365,9 @@ pub(crate) fn snapshot(
     }
 }
 
-/// Says why `after` must not follow `before`, or `None`. A change is valid if it changes at most
-/// one voter, or goes through a joint configuration. Then all quorums share a peer.
+/// Returns the reason why `after` cannot follow `before`, or `None` if the change is valid. A valid
+/// change adds or removes at most one voter, or goes through a joint configuration, so that quorums
+/// always overlap.
 fn objection(before: &ConfState, after: &ConfState) -> Option<&'static str> {
     if after.learners.iter().any(|peer| after.is_voter(*peer)) {
         return Some("a learner votes");
@@ -434,7 +437,7 @@ mod tests {
         }
     }
 
-    /// The group after [`TestCluster::settled`], and peers 4 and 5 without any entries.
+    /// Returns [`TestCluster::settled`] plus the empty peers 4 and 5.
     fn with_new_peers() -> TestCluster {
         let mut cluster = TestCluster::settled();
         for new_peer in [4, 5] {
@@ -447,7 +450,7 @@ mod tests {
         cluster
     }
 
-    /// Peer 4 gets a snapshot up to index 3.
+    /// Restores a snapshot at index 3 on peer 4.
     fn snapshot_for_4(cluster: &mut TestCluster) {
         let restored = RaftFact::SnapshotRestored {
             last: at(3, 1),
@@ -457,7 +460,7 @@ mod tests {
     }
 
     #[test]
-    fn one_voter_at_a_time_or_a_joint_phase_changes_a_membership() {
+    fn single_voter_and_joint_changes_are_allowed() {
         let mut cluster = with_new_peers();
         cluster.change(1, &[2, 3], &voters(&[1, 2, 3, 4]));
         cluster.replicate(1, 4);
@@ -472,7 +475,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restarted_peer_tells_the_membership_of_its_applied_index() {
+    fn restarted_peer_reports_membership_at_applied_index() {
         let mut cluster = with_new_peers();
         let before = cluster.conf.clone();
         cluster.change(1, &[2, 3], &voters(&[1, 2]));
@@ -498,7 +501,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_that_was_called_off_is_passed_over() {
+    fn canceled_change_is_skipped() {
         let mut cluster = with_new_peers();
         cluster.write(1, &[2], EntryKind::ConfChange);
         cluster.change(1, &[2], &voters(&[1, 2]));
@@ -514,7 +517,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_to_tell_may_have_passed_an_entry_that_was_called_off() {
+    fn first_reporter_may_skip_canceled_change() {
         let mut cluster = with_new_peers();
         let commit = |cluster: &mut TestCluster| {
             cluster.append(1, EntryKind::ConfChange);
@@ -540,7 +543,7 @@ mod tests {
     }
 
     #[test]
-    fn a_peer_that_leaves_though_no_change_took_it_out_is_found() {
+    fn detects_removal_without_conf_change() {
         let mut cluster = with_new_peers();
         let leave = |cluster: &TestCluster, id: u64| {
             let mut cluster = cluster.clone();
@@ -551,14 +554,14 @@ mod tests {
         assert_eq!(broken(leave(&cluster, 2)), Invariant::Membership);
         leave(&cluster, 3).expect("it was taken out");
         leave(&cluster, 4).expect("it holds nothing");
-        // A peer may be the first one that applies its own removal.
+        // A peer may be the first to apply its own removal.
         cluster.append(1, EntryKind::ConfChange);
         cluster.replicate(1, 2);
         leave(&cluster, 2).expect("the change may be its end");
     }
 
     #[test]
-    fn two_voters_changed_at_once_are_found() {
+    fn detects_two_voters_changed_at_once() {
         let mut cluster = with_new_peers();
         cluster.write(1, &[2, 3], EntryKind::ConfChange);
         let planted = voters(&[1, 2, 4]);
@@ -569,7 +572,7 @@ mod tests {
     }
 
     #[test]
-    fn joint_phases_that_begin_or_end_wrongly_are_found() {
+    fn detects_invalid_joint_transitions() {
         let mut cluster = with_new_peers();
         let change = |cluster: &TestCluster, planted: &ConfState| {
             let mut cluster = cluster.clone();
@@ -598,7 +601,7 @@ mod tests {
     }
 
     #[test]
-    fn a_learner_that_votes_is_found() {
+    fn detects_learner_that_is_also_voter() {
         let mut cluster = with_new_peers();
         cluster.write(1, &[2, 3], EntryKind::ConfChange);
         let planted = ConfState {
@@ -612,7 +615,7 @@ mod tests {
     }
 
     #[test]
-    fn another_membership_at_the_same_entry_is_found() {
+    fn detects_different_memberships_at_same_index() {
         let mut cluster = with_new_peers();
         cluster.write(1, &[2, 3], EntryKind::ConfChange);
         cluster
@@ -625,7 +628,7 @@ mod tests {
     }
 
     #[test]
-    fn a_membership_without_an_entry_is_found() {
+    fn detects_membership_change_without_entry() {
         let mut cluster = with_new_peers();
         cluster
             .conf_changed(1, &voters(&[1, 2, 3]))
@@ -637,7 +640,7 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_brings_the_membership_of_its_index() {
+    fn snapshot_must_carry_membership_at_its_index() {
         let mut cluster = with_new_peers();
         let before = cluster.conf.clone();
         let after = voters(&[1, 2, 3, 4]);
@@ -663,7 +666,7 @@ mod tests {
     }
 
     #[test]
-    fn a_second_change_while_the_first_waits_is_found() {
+    fn detects_second_pending_change() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::ConfChange);
         let planted = crate::test_cluster::brief(5, 1, EntryKind::ConfChange);
@@ -674,7 +677,7 @@ mod tests {
     }
 
     #[test]
-    fn a_new_leader_waits_for_the_change_that_it_inherits() {
+    fn new_leader_must_apply_inherited_change_first() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::ConfChange);
         cluster.persist(1);
@@ -694,7 +697,7 @@ mod tests {
     }
 
     #[test]
-    fn a_candidate_that_does_not_vote_is_found() {
+    fn detects_non_voter_candidate() {
         let mut cluster = with_new_peers();
         cluster.change(1, &[2, 3], &voters(&[1, 2]));
         let mut outsider = cluster.clone();
@@ -709,7 +712,7 @@ mod tests {
     }
 
     #[test]
-    fn a_candidate_with_a_committed_change_unapplied_is_found() {
+    fn detects_candidate_with_unapplied_change() {
         let mut cluster = with_new_peers();
         cluster.append(1, EntryKind::ConfChange);
         cluster.persist(1);
@@ -727,7 +730,7 @@ mod tests {
     }
 
     #[test]
-    fn a_learner_that_is_counted_for_a_commit_is_found() {
+    fn detects_learner_counted_toward_commit() {
         let mut cluster = with_new_peers();
         let with_learner = ConfState {
             learners: vec![peer(4)],

@@ -1,5 +1,5 @@
-//! The invariants of one group, one module each. A check is a small function that sees the state
-//! before an observation. If an invariant has to remember something, its module holds that, too.
+//! Single-group invariants, one per module. Each check is a small function over the state before an
+//! observation. Any state that an invariant needs is defined in its module.
 
 pub(crate) mod append_only;
 pub(crate) mod batch_whole;

@@ -1,5 +1,5 @@
-//! R8, monotonic: while a process runs, its term, commit index, applied index and first index never
-//! fall. Term, vote and log on disk also survive a restart (paper, figure 2).
+//! R8, monotonicity: a running peer's term, commit index, applied index and first index never
+//! decrease. The persisted term, vote and log also survive a restart (paper, figure 2).
 
 use types::raft::{HardState, LogIndex, LogPosition, Term};
 
@@ -18,7 +18,7 @@ pub(crate) fn term_changed(replica: &Replica, from: Term, to: Term) -> CheckResu
     Err(replica.failure(Invariant::Monotonic, LogIndex::ZERO, message))
 }
 
-/// A peer cannot change its role in an earlier term.
+/// Checks that a role change does not lower the term.
 pub(crate) fn role_changed(replica: &Replica, term: Term) -> CheckResult {
     if term >= replica.term {
         return Ok(());
@@ -52,7 +52,7 @@ pub(crate) fn compacted(replica: &Replica, to: LogIndex) -> CheckResult {
     )
 }
 
-/// Checks a disk write.
+/// Checks that a disk write does not lower the term or any persisted index.
 pub(crate) fn written(replica: &Replica, change: &DiskChange) -> CheckResult {
     let Disk {
         hard_state,
@@ -81,8 +81,8 @@ pub(crate) fn written(replica: &Replica, change: &DiskChange) -> CheckResult {
     }
 }
 
-/// Checks that a restarted peer still has everything that was on its disk. `before` is the peer
-/// before the restart.
+/// Checks that a restarted peer retains all of its persisted state. `before` is its state before
+/// the restart.
 pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
     if start.incarnation <= before.incarnation {
         let message = format!(
@@ -120,8 +120,8 @@ pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
     Ok(())
 }
 
-/// A split replaced the empty peer `before` without a restart of the store. The new peer keeps its
-/// term and its vote.
+/// Checks that term and vote are preserved when a split replaces the empty peer `before` without a
+/// store restart.
 pub(crate) fn replaced(before: &Replica, start: &Start<'_>) -> CheckResult {
     hard_state_survived(before, start.hard_state)
 }
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn indexes_rise_and_a_restart_may_take_back_what_was_never_durable() {
+    fn restart_may_lose_unpersisted_entries() {
         let mut cluster = TestCluster::settled();
         cluster.compact(1);
         cluster.append(1, EntryKind::Normal);
@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn a_term_that_falls_is_found_in_memory_in_a_role_and_on_a_disk() {
+    fn detects_term_regression() {
         let mut cluster = TestCluster::settled();
         cluster.elect(2, 4, &[1, 3]);
         let (from, to) = (term(4), term(3));
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn commit_and_applied_indexes_that_fall_are_found() {
+    fn detects_commit_and_applied_index_regression() {
         let mut cluster = TestCluster::settled();
         assert_eq!(broken(cluster.clone().followed(2, 2)), Invariant::Monotonic);
         let hash = cluster.hash(2, 2) + 1;
@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_whose_beginning_comes_back_is_found_in_memory_and_on_a_disk() {
+    fn detects_truncated_index_regression() {
         let mut cluster = TestCluster::settled();
         cluster.compact(2);
         let fact = RaftFact::Compacted { to: at(2, 1) };
@@ -236,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_that_takes_a_peer_back_is_found() {
+    fn detects_snapshot_below_commit_index() {
         let mut cluster = TestCluster::settled();
         let fact = RaftFact::SnapshotRestored {
             last: at(2, 1),
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn the_peer_of_a_split_takes_the_place_of_a_blank_one_in_its_life_and_keeps_its_promise() {
+    fn split_replacing_empty_peer_keeps_its_vote() {
         let mut cluster = TestCluster::settled();
         let brought = cluster.started(2);
         let mut blank = brought.clone();
@@ -313,7 +313,7 @@ mod tests {
         assert_eq!(broken(cluster.fact(4, kept)), Invariant::Monotonic);
     }
 
-    /// Restarts peer 2 with a changed disk. Returns the invariant that this breaks.
+    /// Restarts peer 2 with a modified disk and returns the violated invariant.
     fn comes_up(change: impl FnOnce(&mut FactBody)) -> Invariant {
         let mut cluster = TestCluster::settled();
         cluster.elect(2, 2, &[3]);
@@ -324,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_that_lost_its_term_its_vote_or_its_commit_is_found_at_the_start() {
+    fn detects_lost_hard_state_on_restart() {
         let with = |change: fn(&mut HardState)| {
             comes_up(|started| {
                 if let FactBody::Started { hard_state, .. } = started {
@@ -342,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_that_lost_entries_is_found_at_the_start() {
+    fn detects_lost_entries_on_restart() {
         let lost = comes_up(|started| {
             if let FactBody::Started { entries, .. } = started {
                 entries.pop();
@@ -352,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn a_life_that_was_lived_before_is_found() {
+    fn detects_reused_incarnation() {
         let again = comes_up(|started| {
             if let FactBody::Started { incarnation, .. } = started {
                 *incarnation = incarnation.prev();
@@ -362,7 +362,7 @@ mod tests {
     }
 
     #[test]
-    fn a_write_that_a_crash_left_open_may_be_found_at_the_start() {
+    fn detects_loss_of_write_completed_after_crash() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         let entry = cluster.peers[&1].log[3];

@@ -1,5 +1,5 @@
-//! R9, one vote per term: in each term, a peer votes for one candidate (paper, section 5.2).
-//! Checked in memory while a process runs, and on disk over restarts.
+//! R9, one vote per term: a peer votes for at most one candidate per term (paper, section 5.2).
+//! This is checked in memory while a process runs, and on disk across restarts.
 
 use types::id::PeerId;
 use types::raft::{HardState, LogIndex};
@@ -19,7 +19,7 @@ pub(crate) fn given(replica: &Replica, candidate: PeerId) -> CheckResult {
     }
 }
 
-/// Checks a new hard state on disk.
+/// Checks that a hard state write does not change or clear the vote within a term.
 pub(crate) fn written(replica: &Replica, next: HardState) -> CheckResult {
     let before = replica.disk.hard_state;
     match before.vote {
@@ -57,7 +57,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_is_repeated_and_is_free_again_in_the_next_term() {
+    fn vote_may_repeat_and_resets_in_next_term() {
         let mut cluster = TestCluster::of(3);
         cluster.elect(1, 1, &[2, 3]);
         cluster.voted(2, 1, 1).expect("asked again");
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn a_second_vote_in_one_term_is_found_in_memory() {
+    fn detects_double_vote_in_memory() {
         let mut cluster = TestCluster::of(3);
         cluster.elect(1, 1, &[2]);
         assert_eq!(
@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_that_changes_or_goes_in_its_term_is_found_on_the_disk() {
+    fn detects_changed_or_cleared_vote_on_disk() {
         let mut cluster = TestCluster::of(3);
         cluster
             .disk(2, disk(None, 1))
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_that_a_crash_lost_before_it_was_durable_is_no_vote() {
+    fn unpersisted_vote_lost_in_crash_is_ignored() {
         let mut cluster = TestCluster::of(3);
         cluster.enter_term(2, 1);
         cluster.persist(2);

@@ -6,7 +6,7 @@ use types::raft::{LogIndex, LogPosition};
 use crate::replica::{Replica, Start};
 use crate::violation::{CheckResult, Invariant, failure};
 
-/// Checks what a peer loaded from disk.
+/// Checks the order of the indexes loaded from disk.
 pub(crate) fn started(start: &Start<'_>) -> CheckResult {
     let (truncated, applied) = (start.truncated.index, start.applied);
     let (commit, last) = (start.hard_state.commit, start.last().index);
@@ -25,7 +25,7 @@ pub(crate) fn started(start: &Start<'_>) -> CheckResult {
     ))
 }
 
-/// The commit index must not exceed the log.
+/// The commit index must not exceed the last log index.
 pub(crate) fn committed(replica: &Replica, to: LogIndex) -> CheckResult {
     let last = replica.log.last_index();
     if to <= last {
@@ -35,7 +35,7 @@ pub(crate) fn committed(replica: &Replica, to: LogIndex) -> CheckResult {
     Err(replica.failure(Invariant::Order, to, message))
 }
 
-/// Applied entries must be committed, and on the peer's own disk.
+/// Applied entries must be committed and persisted locally.
 pub(crate) fn applied(replica: &Replica, to: LogIndex) -> CheckResult {
     if to > replica.commit {
         let message = format!(
@@ -74,12 +74,13 @@ pub(crate) fn compacted(replica: &Replica, to: LogPosition) -> CheckResult {
     behind_applied(replica, "dropped its log", to.index)
 }
 
-/// A snapshot has only applied entries.
+/// A snapshot may contain only applied entries.
 pub(crate) fn snapshot_sent(replica: &Replica, last: LogIndex) -> CheckResult {
     behind_applied(replica, "sent a snapshot", last)
 }
 
-/// The log on disk must not start after the applied index on disk, or entries would be missing.
+/// The persisted truncated index must not exceed the persisted applied index, or the entries in
+/// between would be lost.
 pub(crate) fn written(replica: &Replica) -> CheckResult {
     let (truncated, applied) = (replica.disk.log.truncated().index, replica.disk.applied);
     if truncated <= applied {
@@ -108,7 +109,7 @@ mod tests {
     use types::view::FactBody;
 
     #[test]
-    fn what_is_committed_and_durable_is_applied_flushed_and_dropped() {
+    fn apply_flush_and_compact_in_order_pass() {
         let mut cluster = TestCluster::settled();
         let to = index(3);
         cluster
@@ -122,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn a_commit_beyond_the_log_is_found() {
+    fn detects_commit_beyond_last_index() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -132,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn applying_what_is_not_committed_is_found() {
+    fn detects_apply_of_uncommitted_entry() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -140,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn applying_what_is_not_durable_is_found() {
+    fn detects_apply_of_unpersisted_entry() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -158,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn flushing_and_dropping_what_is_not_applied_is_found() {
+    fn detects_flush_or_compaction_of_unapplied_entry() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -171,14 +172,14 @@ mod tests {
     }
 
     #[test]
-    fn a_beginning_that_ends_with_another_entry_is_found() {
+    fn detects_compaction_with_wrong_term() {
         let mut cluster = TestCluster::settled();
         let compacted = RaftFact::Compacted { to: at(2, 2) };
         assert_eq!(broken(cluster.raft(1, compacted)), Invariant::Order);
     }
 
     #[test]
-    fn a_snapshot_of_what_is_not_applied_is_found() {
+    fn detects_snapshot_of_unapplied_entry() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -201,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_whose_log_begins_behind_its_data_is_found() {
+    fn detects_disk_truncated_beyond_applied_index() {
         let mut cluster = TestCluster::settled();
         let change = DiskChange {
             truncated: Some(at(3, 1)),
@@ -212,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn a_start_out_of_order_is_found() {
+    fn detects_misordered_indexes_on_start() {
         let start = |truncated: u64, applied: u64, commit: u64| {
             let started = Start {
                 incarnation: types::id::Incarnation::new(1),

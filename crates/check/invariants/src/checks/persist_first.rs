@@ -1,15 +1,15 @@
-//! R12, persist before promise: a store sends a vote, a vote request or an acceptance only after
-//! its disk has the term, the vote and the entries. A peer also counts its own vote and its own
-//! match index only then (paper, figure 2: "updated on stable storage before responding to RPCs").
+//! R12, persist before promise: a store sends a vote, a vote request or a successful append
+//! response only after persisting the term, the vote and the entries. The same applies to counting
+//! its own vote and its own match index (paper, figure 2: "updated on stable storage before
+//! responding to RPCs").
 //!
-//! This check compares each message with the disk at the moment when it is sent. Pre-votes,
-//! refusals, heartbeats, appends, snapshots and reads promise nothing, so they can be sent at any
-//! time.
+//! Each message is compared with the disk at the time it is sent. Pre-votes, rejections,
+//! heartbeats, appends, snapshots and reads imply no durability, so they can be sent at any time.
 //!
-//! If the term on disk is already later than that of the message, there are two cases. An old vote
-//! or vote request is harmless: no vote in that term can change any more. But an old acceptance
-//! still counts for a leader that does not know the later term. So the entries must still be on the
-//! disk.
+//! The persisted term may already be higher than the message's term. A stale vote or vote request
+//! is then harmless, because the vote in that term can no longer change. A stale append response,
+//! however, is still counted by a leader that has not seen the higher term, so the entries must
+//! still be on disk.
 
 use types::id::PeerId;
 use types::raft::{AppendResult, LogIndex, LogPosition, Message, MessageBody, Role, Term};
@@ -17,7 +17,7 @@ use types::raft::{AppendResult, LogIndex, LogPosition, Message, MessageBody, Rol
 use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
-/// A candidate may count its own vote only when it is on disk.
+/// A candidate may count its own vote only after persisting it.
 pub(crate) fn own_vote(replica: &Replica) -> CheckResult {
     let durable = replica.disk.hard_state;
     if durable.term == replica.term && durable.vote == Some(replica.peer) {
@@ -27,7 +27,7 @@ pub(crate) fn own_vote(replica: &Replica) -> CheckResult {
     Err(early(replica, replica.term, LogIndex::ZERO, &what))
 }
 
-/// A new leader must have its term on disk.
+/// A new leader must have persisted its term.
 pub(crate) fn elected(replica: &Replica, term: Term) -> CheckResult {
     if replica.disk.hard_state.term == term {
         return Ok(());
@@ -36,12 +36,12 @@ pub(crate) fn elected(replica: &Replica, term: Term) -> CheckResult {
     Err(early(replica, term, LogIndex::ZERO, &what))
 }
 
-/// The peer reports that its log is on disk up to `to`.
+/// Checks a peer's report that its log is persisted up to `to`.
 pub(crate) fn believed_durable(replica: &Replica, to: LogIndex) -> CheckResult {
     own_log(replica, to, "took its log for durable")
 }
 
-/// A leader may count only those of its own entries that are on disk.
+/// A leader's own match index must not exceed its persisted log.
 pub(crate) fn own_match(replica: &Replica, matched: &[(PeerId, LogIndex)]) -> CheckResult {
     match matched.iter().find(|(peer, _)| *peer == replica.peer) {
         Some((_, index)) => own_log(replica, *index, "counted its own log"),
@@ -49,8 +49,7 @@ pub(crate) fn own_match(replica: &Replica, matched: &[(PeerId, LogIndex)]) -> Ch
     }
 }
 
-/// Checks a message that was sent. `leader` is the peer that has reported to lead the message's
-/// term.
+/// Checks an outgoing message. `leader` is the leader of the message's term, if known.
 pub(crate) fn sent(replica: &Replica, message: &Message, leader: Option<&Replica>) -> CheckResult {
     match &message.body {
         MessageBody::RequestVote { last, .. } => vote_request(replica, message.term, *last),
@@ -65,8 +64,8 @@ pub(crate) fn sent(replica: &Replica, message: &Message, leader: Option<&Replica
     }
 }
 
-/// A vote request promises the candidate's vote for itself, and that its log is on disk. After the
-/// candidacy, the log may grow, and answers no longer count.
+/// A vote request implies that the candidate has persisted its own vote and its log. The log is
+/// checked only during the candidacy: afterward it may grow, and responses are ignored.
 fn vote_request(replica: &Replica, term: Term, last: LogPosition) -> CheckResult {
     let what = format!("asked for votes in {term}");
     vote(replica, term, replica.peer, &what)?;
@@ -93,7 +92,7 @@ fn acceptance(
     leader: Option<&Replica>,
 ) -> CheckResult {
     let disk = &replica.disk;
-    // The text is only needed for a violation.
+    // Format the message lazily, since only a violation needs it.
     let what = || format!("accepted the log up to {index} in {term}");
     if disk.hard_state.term < term || !disk.log.covers(index) {
         return Err(early(replica, term, index, &what()));
@@ -101,8 +100,7 @@ fn acceptance(
     let Some(leader) = leader else {
         return Ok(());
     };
-    // A leader never changes its log in its term. So the entry that it has now is the one that it
-    // sent.
+    // A leader never overwrites its log during its term, so its current entry is the one it sent.
     match leader.log.term(index) {
         Some(theirs)
             if !disk.log.holds(LogPosition {
@@ -164,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn what_claims_nothing_may_leave_at_any_time() {
+    fn messages_without_promises_need_no_persistence() {
         let mut cluster = TestCluster::of(3);
         cluster.enter_term(1, 7);
         let (last, commit) = (at(9, 6), at(3, 6));
@@ -194,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_that_leaves_before_it_is_durable_is_found() {
+    fn detects_vote_sent_before_persisted() {
         let mut cluster = TestCluster::of(3);
         cluster.campaign(1, 1);
         cluster.enter_term(2, 1);
@@ -212,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_for_another_than_the_disk_names_is_found() {
+    fn detects_vote_differing_from_disk() {
         let mut cluster = TestCluster::of(3);
         cluster.campaign(1, 1);
         cluster.grant(2, 1, 1);
@@ -220,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_of_a_term_that_the_disk_has_left_binds_all_the_same() {
+    fn stale_vote_is_allowed_after_higher_term_persists() {
         let mut cluster = TestCluster::of(3);
         cluster.campaign(1, 1);
         cluster.grant(2, 1, 1);
@@ -235,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_that_leaves_before_term_and_vote_are_durable_is_found() {
+    fn detects_vote_request_before_hard_state_persists() {
         let mut cluster = TestCluster::of(3);
         cluster.enter_term(1, 1);
         cluster.role(1, Role::Candidate, 1).expect("in memory");
@@ -243,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_that_claims_a_log_that_is_not_durable_is_found() {
+    fn detects_vote_request_claiming_unpersisted_log() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.copy(1, 2);
@@ -269,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn an_own_vote_that_counts_before_it_is_durable_is_found() {
+    fn detects_own_vote_counted_before_persisted() {
         let mut cluster = TestCluster::of(1);
         cluster.enter_term(1, 1);
         cluster.role(1, Role::Candidate, 1).expect("in memory");
@@ -278,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn an_acceptance_that_leaves_before_entries_or_term_are_durable_is_found() {
+    fn detects_ack_before_entries_or_term_persist() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.copy(1, 2);
@@ -294,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn an_acceptance_of_entries_that_the_leader_has_not_is_found() {
+    fn detects_ack_of_entries_leader_lacks() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -315,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn an_acceptance_of_an_earlier_term_must_still_be_true() {
+    fn stale_ack_requires_entries_on_disk() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -335,14 +333,14 @@ mod tests {
     }
 
     #[test]
-    fn a_late_answer_below_the_truncated_position_is_covered() {
+    fn ack_below_truncated_index_is_allowed() {
         let mut cluster = TestCluster::settled();
         cluster.compact(2);
         cluster.accepted(2, 1, 1, 2).expect("applied and gone");
     }
 
     #[test]
-    fn a_snapshot_that_is_accepted_before_it_is_durable_is_found() {
+    fn detects_snapshot_ack_before_persisted() {
         let mut cluster = TestCluster::settled();
         cluster.start(4).expect("a new peer");
         cluster.follow_leader(4, 1, 1);
@@ -378,7 +376,7 @@ mod tests {
     }
 
     #[test]
-    fn an_own_log_that_counts_before_it_is_durable_is_found() {
+    fn detects_own_log_counted_before_persisted() {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::Normal);
         let to = index(last);

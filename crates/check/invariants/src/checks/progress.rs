@@ -1,9 +1,9 @@
-//! R15, progress: `match < next`. The appends in flight stay within the limits, and a probe is only
-//! one append. While a follower waits for a snapshot, it gets no entries (etcd: `Progress`).
+//! R15, progress (etcd: `Progress`): `match < next`, in-flight appends stay within their limits, a
+//! probe is a single append, and no entries are sent to a follower that is waiting for a snapshot.
 //!
-//! Leaders report their views only after an event. So a follower counts as waiting for a snapshot
-//! if two reports in a row show that state, with no `Progressed` fact in between. An append without
-//! entries is allowed, because it may be a heartbeat.
+//! Leaders report progress only at the end of an event. A follower is therefore considered to be
+//! waiting for a snapshot if two consecutive reports show that state with no `Progressed` fact in
+//! between. Empty appends are allowed because they may be heartbeats.
 
 use types::id::PeerId;
 use types::raft::{LogIndex, Message, MessageBody, ProgressKind};
@@ -30,7 +30,7 @@ pub(crate) fn check_progress(replica: &mut Replica, told: &ProgressTold<'_>) -> 
     Ok(())
 }
 
-/// The leader has reported a follower's progress (`Progressed`), so the earlier view is outdated.
+/// Handles a `Progressed` fact, which invalidates the previous view of that follower.
 pub(crate) fn learned(
     replica: &mut Replica,
     peer: PeerId,
@@ -41,7 +41,7 @@ pub(crate) fn learned(
     matches_before_next(replica, peer, matched, next)
 }
 
-/// Counts the appends with entries that were sent.
+/// Counts outgoing non-empty appends.
 pub(crate) fn sent(replica: &mut Replica, message: &Message) {
     if let MessageBody::Append { entries, .. } = &message.body
         && !entries.is_empty()
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn windows_that_are_kept_are_fine_and_one_append_may_pass_the_bytes() {
+    fn inflight_within_limits_passes() {
         let mut cluster = TestCluster::settled();
         tell(&mut cluster, seen(ProgressKind::Probe, 1, 0)).expect("one probe");
         tell(&mut cluster, seen(ProgressKind::Replicate, 4, 1_100)).expect("full");
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn a_match_that_is_not_before_next_is_found_in_facts_and_in_views() {
+    fn detects_match_not_below_next() {
         let mut cluster = TestCluster::settled();
         assert_eq!(
             broken(cluster.clone().raft(1, learn(4, 4))),
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_window_that_is_passed_is_found() {
+    fn detects_exceeded_inflight_limit() {
         let planted = [
             seen(ProgressKind::Probe, 2, 0),
             seen(ProgressKind::Replicate, 5, 0),
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_that_leave_during_a_snapshot_are_found() {
+    fn detects_entries_sent_during_snapshot() {
         let mut cluster = TestCluster::settled();
         let waits = seen(ProgressKind::Snapshot, 0, 0);
         append(&mut cluster, 1);
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_that_leave_once_the_snapshot_arrived_are_fine() {
+    fn entries_may_be_sent_after_snapshot_finishes() {
         let mut cluster = TestCluster::settled();
         let waits = seen(ProgressKind::Snapshot, 0, 0);
         tell(&mut cluster, waits).expect("it waits");
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn a_view_of_another_term_is_not_judged() {
+    fn progress_from_other_term_is_ignored() {
         let mut cluster = TestCluster::settled();
         let told = ProgressTold {
             region: REGION,

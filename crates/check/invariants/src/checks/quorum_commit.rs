@@ -1,8 +1,8 @@
-//! R6, committed on quorum: when an entry is committed, it is on the disks of a quorum (paper,
+//! R6, committed on quorum: an entry is committed only after a quorum has persisted it (paper,
 //! section 5.3).
 //!
-//! This check looks at the reported disk writes and counts majorities itself. It does not use the
-//! leader's match indexes.
+//! The check computes majorities from the reported disk writes instead of trusting the leader's
+//! match indexes.
 
 use types::id::{PeerId, StoreId};
 use types::raft::{ConfState, LogIndex, LogPosition};
@@ -19,12 +19,12 @@ use crate::violation::{CheckResult, FailedCheck, Invariant};
 pub(crate) struct Disks<'a> {
     pub(crate) replicas: &'a SortedMap<StoreId, Replica>,
     pub(crate) store_of_peer: &'a SortedMap<PeerId, StoreId>,
-    /// The log that each removed peer had on disk at its removal.
+    /// The persisted log of each removed peer at the time of its removal.
     pub(crate) removed: &'a SortedMap<PeerId, LogMirror>,
 }
 
 impl Disks<'_> {
-    /// Whether the disk of `peer` has an entry. `None` if the peer has never started.
+    /// Whether `peer` has persisted the entry `at`, or `None` if the peer has never started.
     fn holds(&self, peer: PeerId, at: LogPosition) -> Option<bool> {
         let replica = self.replicas.get(self.store_of_peer.get(&peer)?);
         match replica.filter(|replica| replica.peer == peer) {
@@ -75,9 +75,9 @@ pub(crate) fn followed(replica: &Replica, to: LogIndex, ledger: &Ledger) -> Chec
     Err(replica.failure(Invariant::CommittedOnQuorum, to, message))
 }
 
-/// A peer starts with a commit index that was never reported. The leader may have crashed after it
-/// committed. Still, the entry must be on a quorum, either of the members that the peer knows or of
-/// the `newest` ones. Peers that never started are counted as having it.
+/// Checks a commit index loaded at startup that may never have been reported, because the leader
+/// crashed right after committing. The entry must still be on a quorum of either the peer's own
+/// membership or the `newest` one. Peers that never started are assumed to have the entry.
 pub(crate) fn restarted(
     replica: &Replica,
     to: LogIndex,
@@ -133,7 +133,7 @@ mod tests {
     use types::view::FactBody;
 
     #[test]
-    fn what_a_majority_durably_holds_is_committed_whoever_is_down() {
+    fn restarted_peer_counts_toward_quorum() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn a_commit_that_a_follower_holds_in_memory_only_is_found() {
+    fn detects_commit_of_unpersisted_entry() {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_peer_held_when_it_left_its_store_is_counted_and_nothing_later() {
+    fn removed_peer_counts_only_for_entries_it_held() {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::ConfChange);
         cluster.persist(1);
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn a_commit_counts_by_each_half_of_a_joint_membership() {
+    fn joint_commit_requires_both_majorities() {
         let mut cluster = TestCluster::settled();
         cluster.start(4).expect("a new peer");
         cluster.start(5).expect("a new peer");
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn a_learner_is_not_a_part_of_the_majority() {
+    fn learner_does_not_count_toward_quorum() {
         let mut cluster = TestCluster::settled();
         cluster.start(4).expect("a new peer");
         let with_learner = ConfState {
@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn who_does_not_lead_cannot_commit_by_counting() {
+    fn detects_quorum_commit_by_non_leader() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn a_follower_ahead_of_every_leader_is_found() {
+    fn detects_follower_committing_ahead_of_leader() {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -244,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn a_commit_that_only_the_disk_of_a_dead_leader_tells_is_believed_when_a_quorum_holds_it() {
+    fn unreported_commit_on_restart_requires_quorum() {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);

@@ -1,12 +1,11 @@
 //! R14, read safety (thesis, section 6.4):
 //!
-//! - The index for a read is at least the highest one that any peer had committed when the read was
-//!   asked.
-//! - A leader that answers by a lease leads the latest term.
-//! - No other leader is elected while such a lease lasts.
+//! - A read index is at least the highest index committed by any peer when the read was requested.
+//! - Only the leader of the latest term serves lease reads.
+//! - No other leader is elected while such a lease is valid.
 //!
-//! If a read is asked again with the same id, the first time counts: an answer that is new enough
-//! for the first request is correct.
+//! A retried read with the same ID is checked against the first request: a response that is recent
+//! enough for that request is correct.
 
 use std::collections::VecDeque;
 
@@ -19,16 +18,16 @@ use crate::quorum::decides;
 use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant};
 
-/// How many reads are remembered. Later answers to older reads are not checked.
+/// Maximum number of tracked reads. Responses to evicted reads are not checked.
 const READS_KEPT: usize = 1 << 16;
 
-/// What was committed when each read was asked.
+/// Tracks the group's commit index at the time each read was requested.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Reads {
     asked: SortedMap<(PeerId, ReadId), LogIndex>,
     in_order: VecDeque<(PeerId, ReadId)>,
     has_forgotten: bool,
-    /// The leases that were used for reads: the leader's term, and when the lease ends.
+    /// The term and expiry time of each lease that has served a read.
     leases: SortedMap<StoreId, (Term, VirtualTime)>,
 }
 
@@ -48,18 +47,18 @@ impl Reads {
         }
     }
 
-    /// Records that the leader of `term` has answered a read by its lease.
+    /// Records that the leader of `term` served a lease read.
     pub(crate) fn hold_lease(&mut self, store: StoreId, term: Term, until: VirtualTime) {
         self.leases.insert(store, (term, until));
     }
 
-    /// The leader has given up its lease, or is no longer leader.
+    /// Records that the leader gave up its lease or stepped down.
     pub(crate) fn end_lease(&mut self, store: StoreId) {
         self.leases.remove(&store);
     }
 
-    /// When a leader is elected, all leases of earlier leaders must have ended. The checker ignores
-    /// clock drift, because leases are already shortened to allow for it.
+    /// Checks that the leases of earlier leaders have expired when a new leader is elected. Clock
+    /// drift is ignored because leases are already shortened to allow for it.
     pub(crate) fn elected(&self, leader: &Replica, term: Term, now: VirtualTime) -> CheckResult {
         let holds = |(old, until): (Term, VirtualTime)| old < term && now < until;
         let other = self
@@ -77,7 +76,7 @@ impl Reads {
         Err(leader.failure(Invariant::ReadSafety, leader.commit, message))
     }
 
-    /// Checks the index that a leader gives for a read.
+    /// Checks the read index returned by a leader.
     pub(crate) fn confirm(
         &self,
         leader: &Replica,
@@ -106,7 +105,8 @@ impl Reads {
     }
 }
 
-/// Checks why a leader thinks that it still leads. `newest` is the latest term with a leader.
+/// Checks the evidence that the leader still held leadership. `newest` is the highest term that has
+/// a leader.
 pub(crate) fn evidence(
     leader: &Replica,
     index: LogIndex,
@@ -128,7 +128,7 @@ pub(crate) fn evidence(
     }
 }
 
-/// A quorum, counting the leader, must have answered heartbeat round `needed` or a later one.
+/// A quorum, including the leader, must have acknowledged heartbeat round `needed` or later.
 fn round(leader: &Replica, needed: u64, answered: &[(PeerId, u64)]) -> Option<String> {
     let has = |peer: PeerId| {
         peer == leader.peer
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_read_sees_what_was_committed_when_it_was_first_asked() {
+    fn retried_read_is_checked_against_first_request() {
         let mut cluster = TestCluster::settled();
         ask(&mut cluster, 3, 3, 7);
         cluster.write(1, &[2, 3], EntryKind::Normal);
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_below_what_was_committed_is_found_whoever_had_committed_it() {
+    fn detects_read_index_below_group_commit() {
         let mut cluster = TestCluster::settled();
         cluster.elect(2, 2, &[3]);
         cluster.write(2, &[3], EntryKind::NoOp);
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_without_a_quorum_of_the_round_is_found() {
+    fn detects_read_without_heartbeat_quorum() {
         let mut cluster = TestCluster::settled();
         ask(&mut cluster, 1, 1, 1);
         let round = ReadEvidence::Round {
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lease_that_ran_out_or_that_another_leader_overtook_is_found() {
+    fn detects_expired_or_superseded_lease() {
         let mut cluster = TestCluster::settled();
         ask(&mut cluster, 1, 1, 1);
         let outcome = confirm(&mut cluster.clone(), 1, 1, 1, 3, lease(1_000));
@@ -244,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_is_elected_while_a_lease_holds_is_found_unless_it_was_given_up() {
+    fn detects_election_during_unreleased_lease() {
         let mut cluster = TestCluster::settled();
         ask(&mut cluster, 1, 1, 1);
         confirm(&mut cluster, 1, 1, 1, 3, lease(0)).expect("the lease holds");
@@ -263,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_by_who_does_not_lead_and_one_to_no_question_are_found() {
+    fn detects_unrequested_read_and_non_leader_read() {
         let mut cluster = TestCluster::settled();
         let outcome = answer(&mut cluster, 1, 1, 9, 3);
         assert_eq!(broken(outcome), Invariant::ReadSafety, "nobody asked");
@@ -276,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_without_number_are_forgotten_from_the_oldest_on() {
+    fn oldest_reads_are_evicted() {
         let mut reads = Reads::default();
         for id in 0..=READS_KEPT as u64 {
             reads.ask(peer(1), ReadId(id), index(1));

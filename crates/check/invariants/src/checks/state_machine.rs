@@ -1,5 +1,5 @@
-//! R5, state machine safety: all peers that have applied the same index have the same data, also
-//! after restarts (paper, section 5.4.3). R7 checks that they applied the same commands.
+//! R5, state machine safety: all peers at the same applied index have the same data, even across
+//! restarts (paper, section 5.4.3). R7 checks that they applied the same commands.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ pub(crate) struct AppliedHashes {
 }
 
 impl AppliedHashes {
-    /// Compares the data of a peer with that of the others.
+    /// Compares a peer's data hash with the first one reported for the same index.
     pub(crate) fn applied(
         &mut self,
         replica: &Replica,
@@ -38,7 +38,7 @@ impl AppliedHashes {
         self.by_index.contains_key(&index)
     }
 
-    /// Forgets indexes that no peer will apply again.
+    /// Discards the hashes below `floor`, which no peer will apply again.
     pub(crate) fn forget_below(&mut self, floor: LogIndex) {
         while let Some(entry) = self.by_index.first_entry() {
             if *entry.key() >= floor {
@@ -56,7 +56,7 @@ mod tests {
     use crate::test_cluster::{TestCluster, broken};
 
     #[test]
-    fn a_restarted_peer_applies_the_same_again() {
+    fn restarted_peer_reapplies_same_data() {
         let mut cluster = TestCluster::settled();
         cluster.persist(2);
         cluster.restart(2);
@@ -65,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn other_data_at_the_same_index_is_found_on_another_store_and_in_another_life() {
+    fn detects_different_data_after_restart() {
         let mut cluster = TestCluster::settled();
         cluster.persist(2);
         cluster.restart(2);
@@ -76,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_data_at_another_index_is_no_matter() {
+    fn same_data_at_different_index_is_allowed() {
         let mut cluster = TestCluster::of(1);
         cluster.elect(1, 1, &[]);
         cluster.append(1, types::raft::EntryKind::NoOp);

@@ -1,5 +1,5 @@
-//! M15: a split neither loses nor adds keys. The hash of a region's data is a sum over its keys and
-//! values. So the hashes of the two parts must add up to the hash of the old region. R5 checks that
+//! M15: a split neither loses nor adds keys. A region's data hash is a sum over its key-value
+//! pairs, so the hashes of the two halves must add up to the hash before the split. R5 checks that
 //! all replicas have the same data.
 
 use types::id::{RegionId, StoreId};
@@ -11,10 +11,9 @@ use crate::violation::{CheckResult, Invariant};
 /// The data hashes that stores have reported.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Conserved {
-    /// The last two hashes of each region, the newest one last.
+    /// The previous and the current hash of each region.
     hashes: SortedMap<(StoreId, RegionId), (Option<u64>, u64)>,
-    /// New regions from a split that have not reported a hash yet, with the regions that they come
-    /// from.
+    /// Maps each split child that has not yet reported a hash to its parent.
     created: SortedMap<(StoreId, RegionId), RegionId>,
 }
 
@@ -23,8 +22,7 @@ impl Conserved {
         self.created.insert((store, child), parent);
     }
 
-    /// Records a hash. If it is the first one of a new region, it is compared with the region that
-    /// was split.
+    /// Records a hash. The first hash of a split child is checked against its parent's hashes.
     pub(super) fn applied(&mut self, store: StoreId, region: RegionId, hash: u64) -> CheckResult {
         let before = self.hashes.get(&(store, region)).map(|(_, last)| *last);
         self.hashes.insert((store, region), (before, hash));
@@ -66,7 +64,7 @@ mod tests {
     }
 
     #[test]
-    fn pairs_that_are_lost_or_doubled_by_a_split_are_found() {
+    fn detects_pairs_lost_or_duplicated_by_split() {
         assert_eq!(split(100, 60, 40), None);
         assert_eq!(split(3, u64::MAX, 4), None);
         for (left, right) in [(60, 39), (60, 60), (0, 0)] {

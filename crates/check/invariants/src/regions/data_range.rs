@@ -1,5 +1,6 @@
-//! M10: a disk holds no keys outside the ranges of its regions. A split, a snapshot or a removal
-//! must delete the keys that no region covers any more, and no keys of another region.
+//! M10: a disk holds no keys outside the ranges of its regions. A split, a snapshot or a peer
+//! removal must delete the keys that no region covers anymore, and must not delete keys of another
+//! region.
 
 use std::collections::BTreeSet;
 
@@ -34,8 +35,7 @@ impl StoreData {
 }
 
 impl DataRanges {
-    /// Records a region that a store has loaded from its disk, if nothing is known about this disk
-    /// yet.
+    /// Records a region loaded at startup, unless keys are already tracked for this disk.
     pub(super) fn started(&mut self, store: StoreId, region: &Region) {
         let disk = self.disks.entry(store).or_default();
         if !region.peers.is_empty() && disk.keys.is_empty() {
@@ -60,8 +60,8 @@ impl DataRanges {
         disk.changed.insert(change.region);
     }
 
-    /// Checks a store's write: it must remove no key of another region, and each key that it
-    /// writes must lie in a region of the store.
+    /// Checks that a write removes no keys of another region and writes only keys within the
+    /// store's regions.
     pub(super) fn written(&mut self, store: StoreId, change: &DataChange) -> CheckResult {
         let disk = self.disks.entry(store).or_default();
         let changed = std::mem::take(&mut disk.changed);
@@ -140,7 +140,7 @@ mod tests {
         }
     }
 
-    /// A disk with two regions that meet at "m". They have the keys "a" and "x".
+    /// Returns a disk with two regions split at "m", holding the keys "a" and "x".
     fn disk() -> DataRanges {
         let mut ranges = DataRanges::default();
         for region in [region(1, "", "m", (1, 2)), region(2, "m", "", (1, 2))] {
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_of_no_region_is_found_when_it_is_written_and_when_its_region_leaves() {
+    fn detects_stray_key_on_write_and_peer_removal() {
         let gone = DiskChange {
             region: RegionId::new(2),
             peer: Some(PeerOnDisk::Gone {
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn a_removal_that_hits_the_keys_of_another_region_is_found() {
+    fn detects_range_deletion_in_other_region() {
         let removal = DataChange {
             removed: vec![(key(""), key("zz"))],
             ..DataChange::default()

@@ -1,4 +1,4 @@
-//! M9: a snapshot replaces log, applied index, commit index, range and members in one transaction.
+//! M9: a snapshot atomically replaces the log, applied index, commit index, range and membership.
 
 use types::id::{RegionId, StoreId};
 use types::sorted::SortedSet;
@@ -7,14 +7,14 @@ use super::broken;
 use crate::observation::{DiskChange, PeerOnDisk};
 use crate::violation::{CheckResult, Invariant};
 
-/// The peers whose disk reports include a region. Groups without regions have none.
+/// Tracks the peers whose disk reports include region metadata. Raw groups have none.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Installs {
     shaped: SortedSet<(StoreId, RegionId)>,
 }
 
 impl Installs {
-    /// Checks one transaction.
+    /// Checks that a transaction installing a snapshot is complete.
     pub(super) fn disk(&mut self, store: StoreId, change: &DiskChange) -> CheckResult {
         let key = (store, change.region);
         let was_shaped = self.shaped.contains(&key);
@@ -44,7 +44,7 @@ impl Installs {
     }
 }
 
-/// Says what is missing in the transaction that installs a snapshot.
+/// Returns what a snapshot transaction lacks, or `None` if it is complete.
 fn missing(change: &DiskChange, is_shaped: bool) -> Option<&'static str> {
     let Some(truncated) = change.truncated else {
         return Some("the position at which it ends");
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_that_reaches_the_disk_in_parts_is_found() {
+    fn detects_partial_snapshot_install() {
         let mut installs = Installs::default();
         assert_eq!(installs.disk(S1, &install()), Ok(()));
         let plants: [fn(&mut DiskChange); 5] = [
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_that_goes_with_its_peer_is_no_snapshot() {
+    fn peer_removal_is_not_treated_as_snapshot() {
         let gone = DiskChange {
             region: RegionId::new(1),
             replaces_log: true,

@@ -1,5 +1,5 @@
-//! M7: a late split does not create a peer that was removed meanwhile. Only removals that are on
-//! the store's disk count.
+//! M7: a delayed split does not recreate a peer that has since been removed. Only persisted
+//! removals are considered.
 
 use types::id::{RegionId, StoreId};
 use types::sorted::SortedMap;
@@ -9,7 +9,7 @@ use super::broken;
 use crate::observation::{DiskChange, PeerOnDisk};
 use crate::violation::{CheckResult, Invariant};
 
-/// For each removed peer, the region's `conf_ver` at its removal, as it is on disk.
+/// The persisted `conf_ver` at which each peer was removed.
 #[derive(Debug, Clone, Default)]
 pub(super) struct LateSplits {
     destroyed: SortedMap<(StoreId, RegionId), u64>,
@@ -29,7 +29,7 @@ impl LateSplits {
         }
     }
 
-    /// A split created this region on a store, or changed it.
+    /// Checks a region that a split created or changed on `store`.
     pub(super) fn split(&self, store: StoreId, region: &Region) -> CheckResult {
         match self.destroyed.get(&(store, region.id)) {
             Some(gone) if *gone > region.epoch.conf_ver => {
@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn a_split_that_makes_a_peer_which_was_removed_is_found() {
+    fn detects_split_recreating_removed_peer() {
         let child = region(2, "m", "", (3, 2));
         let planted = destroyed_at(4).split(S1, &child);
         assert_eq!(found(planted), Some(Invariant::SplitTooLate));

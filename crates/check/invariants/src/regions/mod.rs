@@ -1,8 +1,8 @@
-//! Invariants about several regions, M1 to M15, each in its own module.
+//! The multi-region invariants M1 to M15.
 //!
-//! M12, and M1 at the end of a run, are checked on the state of all peers ([`views`]). M14 is among
-//! the checks of one group, because it needs the group's disks. M11, and the parts of M4, M12 and
-//! M15 that concern merged regions, need merging, which does not exist yet.
+//! M12, and M1 at the end of a run, are checked against the state of all peers ([`views`]). M14 is
+//! a single-group check because it needs the group's disks. M11 and parts of M4, M12 and M15
+//! concern region merge, which is not implemented.
 
 mod conserved;
 mod data_range;
@@ -23,7 +23,7 @@ use types::view::{Fact, FactBody, RegionChange};
 use crate::observation::{DataChange, DiskChange, Observation};
 use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
-/// The checks about several regions.
+/// The state of all multi-region checks.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Regions {
     shapes: shapes::Shapes,
@@ -36,7 +36,7 @@ pub(crate) struct Regions {
     conserved: conserved::Conserved,
 }
 
-/// A failed check that concerns no term and no index.
+/// Builds a failure that has no associated term or index.
 fn broken(invariant: Invariant, message: String) -> FailedCheck {
     failure(invariant, Term::ZERO, LogIndex::ZERO, message)
 }
@@ -47,7 +47,7 @@ fn share_keys(one: &Region, other: &Region) -> bool {
 }
 
 impl Regions {
-    /// The checker sees the run from the beginning, when one region had all keys.
+    /// Declares that the run is observed from the beginning, when a single region covered all keys.
     pub(crate) fn begin(&mut self) {
         self.tiling.begin();
     }
@@ -79,7 +79,7 @@ impl Regions {
     }
 
     fn fact(&mut self, event: EventId, store: StoreId, fact: &Fact) -> CheckResult {
-        // Most facts come from Raft. They do not concern a region's range or data.
+        // Fast path: most facts come from Raft and affect neither a region's range nor its data.
         if matches!(fact.body, FactBody::Raft(_)) {
             return Ok(());
         }
@@ -119,7 +119,7 @@ impl Regions {
         self.data.written(store, change)
     }
 
-    /// A process ended. When the store starts again, it reports its regions.
+    /// Drops the volatile state of a stopped store, which reports its regions again on restart.
     fn down(&mut self, store: StoreId) {
         self.shapes.down(store);
         self.served.down(store);
@@ -129,7 +129,7 @@ impl Regions {
         }
     }
 
-    /// Forgets a store, because its disk has changed in a way that was not reported.
+    /// Discards the recorded state of a store whose disk has unreported changes.
     pub(crate) fn forget_store(&mut self, store: StoreId) {
         self.down(store);
         self.late_splits.forget(store);
@@ -156,7 +156,7 @@ mod test_regions {
         EventId { segment: 1, seq }
     }
 
-    /// A region with peers on stores 1 to 3. Peer ids are made from the region's id.
+    /// Builds a region with peers on stores 1 to 3. Peer IDs are derived from the region ID.
     pub(super) fn region(
         id: u64,
         start: &'static str,
@@ -210,7 +210,7 @@ mod test_regions {
         fact(region.id, body)
     }
 
-    /// The invariant that a check found broken.
+    /// Returns the violated invariant, if any.
     pub(super) fn found(judgement: CheckResult) -> Option<Invariant> {
         judgement.err().map(|failure| failure.invariant)
     }

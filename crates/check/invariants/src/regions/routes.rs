@@ -1,5 +1,5 @@
-//! M13: the scheduler's routes only get newer. While its process runs, neither number of a region's
-//! epoch falls, and no old region replaces a newer one.
+//! M13: the scheduler's routes never regress. While the scheduler runs, neither component of a
+//! region's epoch decreases, and a stale region never replaces a newer one.
 
 use types::id::RegionId;
 use types::scheduler::RouteReply;
@@ -9,14 +9,14 @@ use types::store::Region;
 use super::{broken, share_keys};
 use crate::violation::{CheckResult, Invariant};
 
-/// The regions in the scheduler's latest answers.
+/// The regions in the scheduler's most recent replies.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Routes {
     told: SortedMap<RegionId, Region>,
 }
 
 impl Routes {
-    /// Checks the scheduler's answer to a client that asked for the region of a key.
+    /// Checks the scheduler's reply to a region lookup.
     pub(super) fn check_route(&mut self, reply: &RouteReply) -> CheckResult {
         let Some(route) = &reply.route else {
             return Ok(());
@@ -41,7 +41,7 @@ impl Routes {
         Ok(())
     }
 
-    /// The scheduler has restarted. It may have lost its latest changes.
+    /// Clears the recorded routes, since a restarted scheduler may have lost its latest changes.
     pub(super) fn forget(&mut self) {
         self.told.clear();
     }
@@ -68,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn a_route_that_falls_back_behind_a_newer_one_is_found() {
+    fn detects_route_regression() {
         let mut routes = Routes::default();
         assert_eq!(told(&mut routes, region(1, "", "", (3, 1))), None);
         let older = region(1, "", "", (2, 1));
@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_beside_the_newer_region_may_be_told_of_in_the_older_shape() {
+    fn older_non_overlapping_route_is_allowed() {
         let mut routes = Routes::default();
         let mut right = region(2, "m", "", (1, 2));
         right.end = Bytes::from_static(b"x");

@@ -1,9 +1,9 @@
-//! M3 and M5: a region executes a command only if it has the command's keys (M3), and if its
-//! `version` is the one that the client named (M5).
+//! M3 and M5: a region executes a command only if it contains the command's keys (M3) and its
+//! `version` matches the request's (M5).
 //!
-//! This is checked when a store answers. The region may have changed in the same event, so every
-//! shape (range and epoch) that it had in this event is allowed. Repeated operations of a session
-//! are not checked, because they may have been executed before a split.
+//! The check runs when a store replies. The region may have changed during the same event, so any
+//! range and epoch it had in that event is accepted. Retried session operations are skipped because
+//! they may have been executed before a split.
 
 use bytes::Bytes;
 use types::event::EventId;
@@ -15,12 +15,12 @@ use types::view::{Fact, FactBody};
 use super::broken;
 use crate::violation::{CheckResult, Invariant};
 
-/// The open requests, and the regions of each store.
+/// Pending requests and the regions of each store.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Served {
     asked: SortedMap<(StoreId, RequestId), Asked>,
     shapes: SortedMap<(StoreId, RegionId), RecentShapes>,
-    /// The latest operation of each session.
+    /// The highest sequence number seen in each session.
     sessions: SortedMap<ClientId, u64>,
 }
 
@@ -31,7 +31,7 @@ struct Asked {
     keys: Vec<Bytes>,
 }
 
-/// The current shape of a region on a store, and its earlier shapes in the same event.
+/// A region's current metadata on a store, preceded by its earlier versions from the same event.
 #[derive(Debug, Clone)]
 struct RecentShapes {
     event: EventId,
@@ -80,7 +80,7 @@ impl Served {
         known.all.extend(shape.map(|shape| *shape));
     }
 
-    /// Checks the answer to a request.
+    /// Checks the reply to a request.
     pub(super) fn answered(
         &mut self,
         event: EventId,
@@ -119,7 +119,7 @@ impl Served {
         Err(broken(Invariant::ServedInRange, message))
     }
 
-    /// A process ended, so its open requests get no answer.
+    /// Drops the pending requests and the regions of a stopped store.
     pub(super) fn down(&mut self, store: StoreId) {
         self.asked.retain(|(of, _), _| *of != store);
         self.shapes.retain(|(of, _), _| *of != store);
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_outside_of_the_range_and_another_version_are_found() {
+    fn detects_key_out_of_range_and_version_mismatch() {
         let inside = request("a", 2, None);
         assert_eq!(answer(&mut served(), 6, &inside), None);
         let outside = request("x", 2, None);
@@ -186,12 +186,12 @@ mod tests {
     }
 
     #[test]
-    fn what_was_carried_out_right_before_a_split_is_answered_with_it() {
+    fn reply_in_split_event_may_use_old_range() {
         assert_eq!(answer(&mut served(), 5, &request("x", 1, None)), None);
     }
 
     #[test]
-    fn a_repeated_operation_of_a_session_is_answered_from_what_is_remembered() {
+    fn retried_session_operation_is_not_checked() {
         let mut served = served();
         let first = request("a", 2, Some(7));
         assert_eq!(answer(&mut served, 6, &first), None);

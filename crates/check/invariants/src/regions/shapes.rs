@@ -1,4 +1,4 @@
-//! The ranges and members of regions, over all groups and stores: M2, M4, M6 and M8.
+//! M2, M4, M6 and M8: region ranges and memberships across all groups and stores.
 
 use types::id::{PeerId, RegionId, StoreId};
 use types::raft::ConfState;
@@ -14,13 +14,13 @@ use crate::violation::{CheckResult, Invariant};
 pub(crate) struct Shapes {
     /// The current regions of each store.
     held: SortedMap<StoreId, SortedMap<RegionId, Region>>,
-    /// All ranges and members that a region ever had, by epoch.
+    /// The metadata of each region at every observed epoch.
     ever: SortedMap<(RegionId, RegionEpoch), Region>,
-    /// The peers that a region had at each `conf_ver`, and which of them voted.
+    /// The peers and the configuration of each region at each `conf_ver`.
     members: SortedMap<(RegionId, u64), (SortedSet<PeerId>, ConfState)>,
     /// For each peer that was removed from a store, the region's `conf_ver` at that time.
     left: SortedMap<(StoreId, RegionId), u64>,
-    /// The region and the store of each peer id.
+    /// The region and store that each peer ID belongs to.
     homes: SortedMap<PeerId, (RegionId, StoreId)>,
 }
 
@@ -53,7 +53,7 @@ impl Shapes {
         }
     }
 
-    /// A process ended. When the store starts again, it reports its regions.
+    /// Drops the regions of a stopped store, which reports them again on restart.
     pub(crate) fn down(&mut self, store: StoreId) {
         self.held.remove(&store);
     }
@@ -63,8 +63,7 @@ impl Shapes {
         held.is_some_and(|held| held.contains_key(&region))
     }
 
-    /// The region that was split to create `child`: it ends where `child` starts, and has the same
-    /// epoch.
+    /// Finds the parent of a split: the region with the same epoch that ends where `child` starts.
     pub(super) fn parent_of(&self, store: StoreId, child: &Region) -> Option<RegionId> {
         let mut held = self.held.get(&store).into_iter().flatten();
         let found = held.find(|(_, other)| other.end == child.start && other.epoch == child.epoch);
@@ -112,7 +111,7 @@ impl Shapes {
         }
     }
 
-    /// M4: an epoch always means the same range and the same members.
+    /// M4: an epoch uniquely determines the range and the membership.
     fn check_epoch(&mut self, region: &Region) -> CheckResult {
         let key = (region.id, region.epoch);
         let known = self.ever.entry(key).or_insert_with(|| region.clone());
@@ -127,7 +126,7 @@ impl Shapes {
         Err(broken(Invariant::EpochNamesShape, message))
     }
 
-    /// M4: each membership change raises `conf_ver` by one, and nothing else raises it.
+    /// M4: each membership change increments `conf_ver` by one, and nothing else changes it.
     fn check_conf_ver(&mut self, region: &Region, members: &ConfState) -> CheckResult {
         let (id, conf_ver) = (region.id, region.epoch.conf_ver);
         let peers = region.peers.iter().map(|peer| peer.id).collect();
@@ -143,7 +142,7 @@ impl Shapes {
         Ok(())
     }
 
-    /// M8: a peer id is never used again for another region or store.
+    /// M8: a peer ID is never reused for another region or store.
     fn check_peer_ids(&mut self, region: &Region) -> CheckResult {
         for peer in &region.peers {
             let home = (region.id, peer.store);
@@ -156,7 +155,7 @@ impl Shapes {
         Ok(())
     }
 
-    /// M2: two regions on one store have no common key.
+    /// M2: regions on the same store do not overlap.
     fn check_no_overlap(&self, store: StoreId, region: &Region) -> CheckResult {
         let held = self.held.get(&store).into_iter().flatten();
         for (_, other) in held {
@@ -168,8 +167,7 @@ impl Shapes {
         Ok(())
     }
 
-    /// M6: a new region from a split starts where the old one now ends. Both have the same epoch
-    /// and the same stores.
+    /// M6: a split child starts where its parent now ends, and both have the same epoch and stores.
     fn check_split(&self, store: StoreId, child: &Region) -> CheckResult {
         let mut held = self.held.get(&store).into_iter().flatten();
         let is_parent = |(_, other): &(&RegionId, &Region)| {
@@ -183,7 +181,7 @@ impl Shapes {
     }
 }
 
-/// M4: an epoch never falls.
+/// M4: an epoch never decreases.
 fn check_epoch_rises(before: &Region, after: &Region) -> CheckResult {
     let (old, new) = (before.epoch, after.epoch);
     if new.version >= old.version && new.conf_ver >= old.conf_ver {
@@ -219,14 +217,14 @@ mod tests {
     }
 
     #[test]
-    fn regions_of_a_store_that_share_a_key_are_found() {
+    fn detects_overlapping_regions_on_store() {
         let overlapping = region(3, "x", "", (1, 1));
         let found = tell(&mut store(true), &overlapping, RegionChange::Snapshot);
         assert_eq!(found, Some(Invariant::RangesApart));
     }
 
     #[test]
-    fn an_epoch_that_falls_and_one_with_two_shapes_are_found() {
+    fn detects_epoch_regression_and_ambiguous_epoch() {
         let older = region(1, "", "", (1, 1));
         let found = tell(&mut store(true), &older, RegionChange::Snapshot);
         assert_eq!(found, Some(Invariant::EpochNamesShape));
@@ -237,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_that_counts_twice_and_a_region_without_keys_are_found() {
+    fn detects_spurious_conf_ver_and_empty_range() {
         let again = region(1, "", "", (2, 1));
         let found = tell(&mut store(false), &again, RegionChange::Membership);
         assert_eq!(found, Some(Invariant::EpochNamesShape));
@@ -247,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn a_child_that_leaves_a_hole_is_found() {
+    fn detects_gap_after_split() {
         let mut shapes = store(false);
         let left = region(1, "", "m", (1, 2));
         assert_eq!(tell(&mut shapes, &left, RegionChange::Split), None);
@@ -257,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn a_peer_that_left_comes_back_by_a_later_membership_only() {
+    fn removed_peer_returns_only_with_higher_conf_ver() {
         let mut shapes = store(false);
         let peer = PeerId::new(11);
         let gone = fact(RegionId::new(1), FactBody::PeerRemoved { peer });
@@ -270,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn a_peers_id_that_is_given_away_again_is_found() {
+    fn detects_reused_peer_id() {
         let mut shapes = store(true);
         let mut other = region(1, "", "m", (2, 2));
         other.peers[0].id = PeerId::new(21);

@@ -1,6 +1,5 @@
-//! M1: the newest known ranges of all regions cover all keys without gaps or overlaps. A store
-//! reports the two parts of a split one after the other, so it is checked after all facts of an
-//! event.
+//! M1: the latest known ranges of all regions cover the key space without gaps or overlaps. A store
+//! reports the two halves of a split separately, so the check runs after all facts of an event.
 
 use types::event::EventId;
 use types::id::{RegionId, StoreId};
@@ -17,8 +16,7 @@ type OutputId = (StoreId, EventId);
 #[derive(Debug, Clone, Default)]
 pub(super) struct Tiling {
     newest: SortedMap<RegionId, Region>,
-    /// Whether the checker has seen the run from the beginning. Otherwise, there may be regions
-    /// that were never reported.
+    /// Whether the run was observed from the beginning. If not, some regions may be unreported.
     sees_whole_run: bool,
     /// The output that last changed a region. It may not be complete yet.
     open: Option<OutputId>,
@@ -29,8 +27,8 @@ impl Tiling {
         self.sees_whole_run = true;
     }
 
-    /// Called before each observation. If it belongs to another output, the previous one is
-    /// complete, and the regions are checked.
+    /// Called before each observation. Checks key coverage once an observation from a different
+    /// output shows that the previous output is complete.
     pub(super) fn finish_output(&mut self, output: OutputId) -> CheckResult {
         if !self.sees_whole_run || self.open.is_none_or(|open| open == output) {
             return Ok(());
@@ -67,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn newest_shapes_with_a_hole_or_an_overlap_between_them_are_found() {
+    fn detects_gap_or_overlap_in_latest_regions() {
         let whole = region(1, "", "", (1, 1));
         let left = region(1, "", "m", (1, 2));
         let split = [whole, left, region(2, "m", "", (1, 2))];
@@ -82,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn an_older_shape_of_another_store_is_no_hole() {
+    fn stale_region_version_is_ignored() {
         let left = region(1, "", "m", (1, 2));
         let right = region(2, "m", "", (1, 2));
         let older = region(1, "", "", (9, 1));

@@ -1,5 +1,4 @@
-//! Checks of a whole cluster: M1 for any set of regions, and M12 for the peers of a cluster after
-//! all faults.
+//! Cluster-wide checks: M1 for any set of regions, and M12 for all peers after faults have ended.
 
 use bytes::Bytes;
 use types::id::{PeerId, RegionId, StoreId};
@@ -9,14 +8,13 @@ use types::store::Region;
 use super::broken;
 use crate::violation::{FailedCheck, Invariant};
 
-/// A peer as its store shows it.
+/// A peer as reported by its store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PeerSeen {
     pub store: StoreId,
     pub peer: PeerId,
     pub region: RegionId,
-    /// The region as this peer knows it. It has no peers while the peer waits for its first
-    /// snapshot.
+    /// The peer's view of the region. Its peer list is empty until the first snapshot arrives.
     pub shape: Region,
 }
 
@@ -75,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn a_peer_that_its_region_does_not_name_any_more_is_found() {
+    fn detects_peer_missing_from_latest_region() {
         let old = region(1, "", "", (1, 1));
         let mut new = region(1, "", "", (2, 1));
         new.peers.remove(2);
@@ -92,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leaver_that_knows_nobody_who_is_still_there_has_to_leave_too() {
+    fn detects_removed_peer_with_no_known_members() {
         let mut old = region(1, "", "", (1, 1));
         let mut new = region(1, "", "", (2, 1));
         new.peers.retain(|peer| peer.store == StoreId::new(1));
