@@ -1,16 +1,16 @@
-//! Judges one key: finds an order, or the first answer that no order explains.
+//! Checks one key: finds a linearization, or the first response that cannot be linearized.
 
 use crate::operation::History;
 use crate::problem::Problem;
 use crate::search::{Found, Partial, search};
 use crate::verdict::{Budget, Report, Verdict};
 
-/// The cost of judging so far.
+/// The resources used so far.
 #[derive(Debug, Default)]
 pub(crate) struct Spent {
-    /// The steps of all searches.
+    /// Total steps across all searches.
     pub(crate) steps: u64,
-    /// The most configurations that one search remembered.
+    /// Peak number of configurations cached by a single search.
     pub(crate) remembered: usize,
 }
 
@@ -27,17 +27,17 @@ impl Spent {
 /// The result for one key.
 pub(crate) enum Judged {
     Ordered(Vec<usize>),
-    /// No order explains the key's answers. The fields are those of [`Verdict::NotLinearizable`].
+    /// The key is not linearizable. See [`Verdict::NotLinearizable`] for the fields.
     Broken {
         prefix: Vec<usize>,
         blocked: usize,
         longest: bool,
     },
-    /// The budget was spent first.
+    /// The budget ran out before a result was found.
     Open,
 }
 
-/// Judges one key.
+/// The linearizability checker for one key.
 pub(crate) struct Judge<'a> {
     pub(crate) history: &'a History,
     /// The positions of the key's operations in the history, sorted by `Operation::rank`.
@@ -57,8 +57,8 @@ impl Judge<'_> {
         }
     }
 
-    /// Searches for an order of the first `cut` returns. It uses at most half of the steps that are
-    /// left, so that there are some for other cuts.
+    /// Searches for an order of the first `cut` returns, using at most half of the remaining steps
+    /// so that other cuts can still be tried.
     fn search(&mut self, returns: &[usize], cut: usize) -> Found {
         let problem = Problem::new(self.history, self.operations, returns, cut);
         let left = self.limits.steps.saturating_sub(self.spent.steps);
@@ -69,8 +69,8 @@ impl Judge<'_> {
         search(&problem, limits, self.spent)
     }
 
-    /// The search of all returns was too expensive. Tries shorter cuts, beginning right after the
-    /// returns that were ordered, until one has no order.
+    /// Fallback for when the full search exceeds its budget. Tries growing cuts, starting just past
+    /// the best prefix so far, until one is not linearizable.
     fn shorten(&mut self, returns: &[usize], mut best: Partial) -> Judged {
         let mut step = 1;
         while best.returns + step < returns.len() {
@@ -88,8 +88,8 @@ impl Judge<'_> {
         Judged::Open
     }
 
-    /// Finds the first return that no order explains. It is among the first `broken` returns, and
-    /// usually the last of them. So this alternates between the cut at `broken - 1` and bisection.
+    /// Finds the first return that cannot be linearized. It is among the first `broken` returns and
+    /// is usually the last of them, so this alternates between trying `broken - 1` and bisecting.
     fn narrow(&mut self, returns: &[usize], mut broken: usize, mut best: Partial) -> Judged {
         let mut halves = false;
         while broken - best.returns > 1 {

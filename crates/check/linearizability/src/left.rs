@@ -1,4 +1,4 @@
-//! The calls that are not placed in the order yet, in several queues for fast lookups.
+//! The calls not yet placed in the order, indexed by several queues for fast lookup.
 
 use std::collections::BTreeMap;
 
@@ -9,26 +9,25 @@ use crate::value::Name;
 /// The remaining calls.
 #[derive(Debug)]
 pub(crate) struct Left {
-    /// All calls in the order of their invocations: one queue for those that must have happened,
-    /// one for those without an answer.
+    /// All calls in invocation order, in two queues: required and optional.
     all: Queues,
-    /// The calls that must come before others, in the order of their returns.
+    /// Calls that must precede others, in return order.
     returns: Queues,
-    /// The calls that must be placed and need a specific value, in the order of their returns.
+    /// Required calls that need a specific value, in return order.
     readers: Queues,
-    /// The calls of `readers`, with a queue for each value.
+    /// The calls in `readers`, with one queue per value.
     readers_of: Queues,
-    /// For each value, the calls that need it, in the order of their invocations.
+    /// For each value, the calls that need it, in invocation order.
     needing: Queues,
-    /// The failed compare-and-sets (`Needs::IsNot`), in the order of their invocations.
+    /// Failed compare-and-sets (`Needs::IsNot`), in invocation order.
     refusing: Queues,
-    /// The calls that set a value, with a queue for each value, in the order of invocations.
+    /// For each value, the calls that write it, in invocation order.
     writers_of: Queues,
-    /// Calls with the same need and effect share a queue, in the order of their returns.
+    /// One queue per combination of precondition and effect, in return order.
     equivalents: Queues,
     /// The queue of each call in `equivalents`.
     kind: Vec<usize>,
-    /// The number of calls that must be placed and read the key.
+    /// The number of required calls that read the key.
     pub(crate) looks: usize,
 }
 
@@ -95,7 +94,7 @@ impl Left {
         self.looks -= usize::from(looks(call));
     }
 
-    /// Puts a call back. Calls must come back in the reverse order of [`Self::take`].
+    /// Reinserts a call. Calls must be reinserted in the reverse order of [`Self::take`].
     pub(crate) fn put_back(&mut self, number: usize, call: &Call) {
         for queues in self.queues() {
             queues.put_back(number);
@@ -131,12 +130,12 @@ impl Left {
         self.all.after(call)
     }
 
-    /// The calls that are not optional, in the order of their invocations.
+    /// Iterates over the non-optional calls in invocation order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = usize> {
         self.all.iter(ONLY)
     }
 
-    /// The optional calls, in the order of their invocations.
+    /// Iterates over the optional calls in invocation order.
     pub(crate) fn optional(&self) -> impl Iterator<Item = usize> {
         self.all.iter(OPTIONAL)
     }
@@ -153,22 +152,22 @@ impl Left {
         self.returns.iter(ONLY)
     }
 
-    /// Of the calls that must be placed and need a specific value, the first to return.
+    /// Returns the earliest-returning required call that needs a specific value.
     pub(crate) fn first_reader(&self) -> Option<usize> {
         self.readers.first(ONLY)
     }
 
-    /// Of the calls that must be placed and need this value, the first to return.
+    /// Returns the earliest-returning required call that needs the value `name`.
     pub(crate) fn first_reader_of(&self, name: Name) -> Option<usize> {
         self.readers_of.first(name.number())
     }
 
-    /// The calls that need this value, in the order of their invocations.
+    /// Iterates over the calls that need the value `name`, in invocation order.
     pub(crate) fn needing(&self, name: Name) -> impl Iterator<Item = usize> {
         self.needing.iter(name.number())
     }
 
-    /// The failed compare-and-sets (`Needs::IsNot`), in the order of their invocations.
+    /// Iterates over the failed compare-and-sets (`Needs::IsNot`) in invocation order.
     pub(crate) fn refusing(&self) -> impl Iterator<Item = usize> {
         self.refusing.iter(ONLY)
     }
@@ -178,7 +177,7 @@ impl Left {
         self.writers_of.first(name.number())
     }
 
-    /// The calls with the same need and effect as `call` that precede it in the order of returns.
+    /// Iterates over the calls that are equivalent to `call` and precede it in return order.
     pub(crate) fn more_urgent(&self, call: usize) -> impl Iterator<Item = usize> {
         let equivalents = self.equivalents.iter(self.kind[call]);
         equivalents.take_while(move |&other| other != call)
@@ -201,7 +200,7 @@ fn refuses(call: &Call) -> bool {
     call.counts() && matches!(call.needs, Needs::IsNot(_))
 }
 
-/// Groups the calls by need and effect. Returns the group of each call, and the number of groups.
+/// Groups calls by precondition and effect. Returns each call's group and the number of groups.
 fn kinds(calls: &[Call]) -> (Vec<usize>, usize) {
     let mut numbers = BTreeMap::new();
     let kinds = calls.iter().map(|call| {

@@ -1,8 +1,9 @@
-//! Checks whether the history of a key-value store is linearizable: whether one order of all
-//! operations respects real time and explains every response (invariant R16).
+//! Checks whether the history of a key-value store is linearizable, that is, whether some total
+//! order of its operations respects real time and is consistent with every response (invariant
+//! R16).
 //!
 //! The entry points are [`check`] for a complete [`History`], and [`LiveHistory`] for one that is
-//! still growing. A [`Verdict`] is a valid order, the operation that no order explains, or
+//! still growing. A [`Verdict`] is a valid order, the operation that cannot be linearized, or
 //! "unknown" if the [`Budget`] ran out.
 //!
 //! The algorithm is that of Wing and Gong ("Testing and verifying concurrent objects", 1993) with
@@ -10,54 +11,54 @@
 //! key at a time and never visits a configuration (the operations placed so far, and the value of
 //! the key) twice.
 //!
-//! # What counts as order
+//! # Ordering constraints
 //!
-//! * Operation A comes before B if A returned at an *earlier* instant than B was invoked. At equal
-//!   instants the two are concurrent, because clocks are rounded.
-//! * Operations of one client keep their order, even if one returns at the instant at which the
-//!   next is invoked. If two of them took no time at the same instant, their order is unknown.
-//! * An operation with an unknown outcome may take effect at any instant after its invocation, or
-//!   never. Its client may have continued with others meanwhile.
-//! * An operation that certainly failed had no effect and does not belong into a history. A
-//!   compare-and-set that found another value does: it has an answer.
+//! * Operation A precedes B if A returned *strictly before* B was invoked. With equal timestamps
+//!   the two are concurrent, because clocks are rounded.
+//! * Operations of one client keep their order, even if one returns at the instant the next is
+//!   invoked. The order of two zero-duration operations at the same instant is unknown.
+//! * An operation with an unknown outcome may take effect at any time after its invocation, or
+//!   never. Its client may issue other operations in the meantime.
+//! * An operation that definitely failed had no effect and must be omitted from the history. A
+//!   compare-and-set that found a different value has a response and must be included.
 //!
-//! # What a key does
+//! # Data model
 //!
-//! A key holds bytes or is absent. At first it is absent. An append to an absent key works like a
-//! put. A compare-and-set may expect absence. For stores that cannot tell an absent key from an
-//! empty value, use [`History::with_absent_as_empty`].
+//! A key either holds bytes or does not exist. Initially no key exists. An append to a missing key
+//! acts as a put, and a compare-and-set may expect a missing key. For stores that do not
+//! distinguish a missing key from an empty value, use [`History::with_absent_as_empty`].
 //!
-//! # Which prefix is the longest
+//! # Longest linearizable prefix
 //!
-//! Cut the history of one key right after a return. Operations that returned by then must be in
-//! the order. Operations that were open then are optional, but if one is in the order, it must fit
-//! its later answer. If a cut has an order, every earlier cut has one, too. So there is a first
-//! return without an order: that operation *cannot be placed*, and an order for the cut before it
-//! is the *longest linearizable prefix*. Returns of the same instant count in the order of their
-//! invocations, then of the list.
+//! Cut the history of one key just after a return. Operations that have returned by then must be in
+//! the order. Pending operations are optional, but any that is included must be consistent with its
+//! later response. If a cut is linearizable, so is every earlier cut. A non-linearizable history
+//! therefore has a first failing return: that operation *cannot be placed*, and an order for the
+//! preceding cut is the *longest linearizable prefix*. Simultaneous returns are ordered by
+//! invocation time, then by position in the list.
 //!
-//! # Why the search is short
+//! # Pruning the search
 //!
 //! A get or a compare-and-set reads the key. All other operations are *blind*. A put or a delete
-//! also hides the value before it. So every order consists of *segments*: a blind write, then
-//! operations up to the last read, then blind operations whose effects nobody reads. For example,
-//! in `put 1, get → 1, put 2, put 3, get → 3`, nobody reads the 2. The search only decides about
-//! effects that are read (`search::moves`). A blind operation that was open during a blind write
-//! can always be placed right before it, so the search need not decide when it happened.
+//! also hides the previous value. Every order thus consists of *segments*: a blind write, then
+//! operations up to the last read, then blind operations whose effects are never read. For example,
+//! in `put 1, get → 1, put 2, put 3, get → 3`, the value 2 is never read. The search branches only
+//! on effects that are read (`search::moves`). A blind operation that is concurrent with a blind
+//! write can always be placed just before it, so its exact position does not matter.
 //!
-//! Four rules make the search smaller. They can be combined, because each has the form *if the
-//! order so far can be completed, then one completion ...*
+//! Four rules prune the search further. They compose, because each has the form *if the current
+//! order can be completed, then some completion ...*
 //!
-//! * ... first places the reads whose answers fit, the writes that nobody can read, and the writes
-//!   whose readers are all open (`search::forced`);
-//! * ... lets every read find its value before it returns (`search::dead_end`);
-//! * ... takes, of operations with the same effect, the first to return (`search::choice`);
-//! * ... also exists if fewer optional operations were placed so far (`optional`).
+//! * ... starts with the reads that match the current value, the writes that cannot be read, and
+//!   the writes whose readers are all pending (`search::forced`);
+//! * ... makes each read's value available before the read returns (`search::dead_end`);
+//! * ... picks the first to return among operations with the same effect (`search::choice`);
+//! * ... also exists if fewer optional operations have been placed (`optional`).
 //!
-//! A failed search remembers the latest return that made it backtrack. The history up to that
-//! return has no order either.
+//! A failed search records the latest return that caused backtracking. The history up to that
+//! return is not linearizable either.
 //!
-//! Recording histories and file formats belong to other crates.
+//! Recording histories and parsing file formats are left to other crates.
 
 #![deny(missing_docs)]
 #![deny(clippy::float_arithmetic)]
@@ -84,12 +85,12 @@ pub use verdict::{Budget, KeyOrder, Report, Verdict};
 
 use crate::judge::{Judge, Judged, Spent};
 
-/// Judges a history, the keys with the fewest operations first. If one key has no order, the
-/// history is not linearizable, even if other keys are undecided.
+/// Checks a history for linearizability, starting with the keys that have the fewest operations.
+/// One non-linearizable key fails the whole history, even if other keys are undecided.
 ///
-/// The steps of the budget are for the whole history. Each key may use an equal share of what is
-/// left. So a hard key does not use up the steps of the others, and the last and largest key gets
-/// everything that remains.
+/// The step budget covers the whole history. Each key may use an equal share of the remaining
+/// steps, so an expensive key cannot starve the others, and the last and largest key gets all that
+/// remain.
 #[must_use]
 pub fn check(history: &History, budget: Budget) -> Report {
     let mut keys: Vec<(&[u8], &[usize])> = history.keys().collect();

@@ -1,22 +1,22 @@
-//! Judges a history while it happens, one key at a time. This is Lowe's "just-in-time"
-//! linearizability ("Testing for linearizability", 2017).
+//! Checks a history incrementally, one key at a time, using Lowe's just-in-time linearization
+//! ("Testing for linearizability", 2017).
 //!
-//! For each key it keeps a set of *configurations*. Each is a possible value of the key, with the
-//! open operations that already took effect. An operation takes effect only when an answer needs
-//! it. If an answer leaves no configuration, no order explains the history.
+//! Each key has a set of *configurations*. A configuration is a possible value of the key together
+//! with the pending operations that have already taken effect. An operation takes effect only when
+//! a response requires it. If a response eliminates every configuration, the history is not
+//! linearizable.
 //!
-//! For example, after `put 1` was answered and while `put 2` is open, there is one configuration:
-//! the key holds 1. An answer `get → 2` needs the open put, so only "the key holds 2, `put 2` took
-//! effect" is left.
+//! For example, after `put 1` has returned and while `put 2` is pending, there is one
+//! configuration: the key holds 1. The response `get → 2` requires the pending put, which leaves
+//! only "the key holds 2, `put 2` took effect".
 //!
-//! A put that its client has given up can take effect at any later time, so it stays open for ever.
-//! Each one would double the configurations. So it is *parked* until an operation can show its
-//! value.
+//! A put abandoned by its client can take effect at any later time, so it stays pending forever.
+//! Each such put would double the number of configurations, so it is *parked* until an operation
+//! can observe its value.
 //!
-//! The value of a key can be unknown at the start. The first answer that reads the key shows it.
+//! A key's initial value may be unknown, in which case the first read determines it.
 //!
-//! The operation whose answer fits no order is not always the wrong one. An earlier answer can be
-//! wrong.
+//! The reported operation is not always the faulty one: an earlier response may have been wrong.
 
 mod parking;
 
@@ -26,60 +26,60 @@ use serde::{Deserialize, Serialize};
 
 use super::Action;
 
-/// At most this many operations of one key can be open, besides parked puts.
+/// Maximum number of pending operations per key, excluding parked puts.
 pub const OPEN_MAX: usize = 12;
-/// At most this many puts of one key are parked.
+/// Maximum number of parked puts per key.
 const PARKED_MAX: usize = 4_096;
-/// At most this many configurations are examined for one answer.
+/// Maximum number of configurations examined per response.
 const CONFIGURATIONS_MAX: usize = 20_000;
-/// How many of the newest operations of an order are remembered.
+/// Number of most recent operations kept in each order.
 const ORDER_KEPT: usize = 12;
 
-/// The value of a key; `None` if it is absent.
+/// The value of a key, or `None` if the key does not exist.
 type Value = Option<Vec<u8>>;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 enum State {
     Is(Value),
-    /// The unknown value from before the history.
+    /// The unknown initial value.
     Before,
-    /// The unknown value from before the history, with bytes appended to it.
+    /// The unknown initial value with bytes appended to it.
     Grown,
 }
 
-/// An operation without an answer so far.
+/// A pending operation.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Open {
     name: u64,
-    /// The request. Its answer fields have no meaning yet.
+    /// The request. Its response fields are not yet meaningful.
     ask: Action,
-    /// Whether the client no longer waits for the answer. It can still arrive.
+    /// Whether the client has stopped waiting. A response may still arrive.
     is_given_up: bool,
-    /// How many operations of the key were invoked before it.
+    /// Number of operations invoked on the key before this one.
     nth: u64,
 }
 
-/// A put or a delete that took effect. It hides any put just before it.
+/// A put or delete that took effect, hiding any put placed just before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Overwrite {
     name: u64,
-    /// How many operations of the key were invoked by then.
+    /// Number of operations invoked on the key when it took effect.
     invoked: u64,
 }
 
-/// One possible state of a key that explains all answers so far.
+/// A possible state of a key that is consistent with all responses so far.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Configuration {
     state: State,
-    /// The open operations that took effect: one bit for each place (index) in `Key::open`.
+    /// Bitset of the pending operations that have taken effect, indexed like `Key::open`.
     done: u16,
-    /// The states that each open read may have seen, by its index in `Key::open`.
+    /// The states that each pending read may have observed, keyed by its index in `Key::open`.
     seen: BTreeMap<usize, BTreeSet<State>>,
     /// The latest put or delete that took effect.
     overwrite: Option<Overwrite>,
 }
 
-/// The end of an order that leads to a configuration.
+/// The most recent operations of an order that leads to a configuration.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 struct Order {
     newest: VecDeque<u64>,
@@ -105,62 +105,61 @@ impl Order {
 
 type Configurations = BTreeMap<Configuration, Order>;
 
-/// The open operations and configurations of one key.
+/// The pending operations and configurations of one key.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Key {
     open: Vec<Option<Open>>,
-    /// Given-up puts that no answer needs so far. They have not taken effect in any configuration.
+    /// Abandoned puts that no response has needed and that no configuration has applied.
     parked: Vec<Open>,
     configurations: Configurations,
-    /// How many operations were invoked.
+    /// Number of operations invoked so far.
     invoked: u64,
 }
 
-/// An operation whose answer fits no order.
+/// An operation whose response cannot be linearized.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unexplained {
-    /// The key.
+    /// The key that the operation accessed.
     pub key: Vec<u8>,
-    /// The operation.
+    /// The operation's ID, as passed to `LiveHistory::invoke`.
     pub operation: u64,
-    /// The end of an order that explains all earlier answers. The operation that took effect last
-    /// is the last one.
+    /// The most recent operations of a linearization of all earlier responses, oldest first.
     pub order: Vec<u64>,
-    /// How many earlier operations are omitted from `order`.
+    /// Number of earlier operations omitted from `order`.
     pub earlier: u64,
 }
 
-/// The verdict about a live history so far.
+/// The current verdict on a live history.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LiveVerdict {
-    /// All answers so far can be explained.
+    /// All responses so far are linearizable.
     Linearizable,
-    /// Too many operations of this key were open at once, so it is no longer judged. All other
-    /// answers can be explained.
+    /// A key had too many concurrent operations and is no longer checked. All other responses are
+    /// linearizable.
     Undecided {
-        /// The first such key.
+        /// The first key that exceeded the limit.
         key: Vec<u8>,
     },
-    /// An answer cannot be explained.
+    /// A response cannot be linearized.
     Broken(Unexplained),
 }
 
-/// A history that is still being recorded. Each operation has a unique name.
+/// A history that is checked while it is being recorded. Each operation has a unique ID, `name`.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct LiveHistory {
     is_fresh: bool,
     keys: BTreeMap<Vec<u8>, Key>,
-    /// Keys that are no longer judged.
+    /// Keys that are no longer checked.
     lost: BTreeSet<Vec<u8>>,
-    /// The key of each open operation.
+    /// The key of each pending operation.
     key_of: BTreeMap<u64, Vec<u8>>,
     judged: u64,
     verdict: LiveVerdict,
 }
 
 impl LiveHistory {
-    /// An empty history. If it `is_fresh`, every key is absent at first. Otherwise their values are
-    /// unknown.
+    /// Creates an empty history. If `is_fresh` is true, no key exists initially. Otherwise the
+    /// initial values are unknown.
     #[must_use]
     pub fn new(is_fresh: bool) -> Self {
         Self {
@@ -173,19 +172,19 @@ impl LiveHistory {
         }
     }
 
-    /// The verdict so far.
+    /// Returns the verdict on the responses seen so far.
     #[must_use]
     pub const fn verdict(&self) -> &LiveVerdict {
         &self.verdict
     }
 
-    /// The number of judged operations.
+    /// Returns the number of operations checked so far.
     #[must_use]
     pub const fn judged(&self) -> u64 {
         self.judged
     }
 
-    /// Adds an operation when it is sent for the first time.
+    /// Records an invocation. Call this when the request is first sent, not on retries.
     pub fn invoke(&mut self, name: u64, key: &[u8], ask: Action) {
         if self.is_over() || self.lost.contains(key) {
             return;
@@ -205,18 +204,19 @@ impl LiveHistory {
         }
     }
 
-    /// Judges the answer of an operation. `answered` is the operation with its answer.
+    /// Checks the response to operation `name`. `answered` is the action with its response fields
+    /// set.
     pub fn answer(&mut self, name: u64, answered: &Action) {
         self.judge(name, |key, place| key.answer(place, answered));
     }
 
-    /// Removes an operation that certainly had no effect and never will.
+    /// Removes an operation that definitely had no effect and never will.
     pub fn cancel(&mut self, name: u64) {
         self.judge(name, Key::cancel);
     }
 
-    /// The client no longer waits for the answer. The operation can take effect at any time, or
-    /// never. A late answer still counts if the operation can change the key.
+    /// Records that the client stopped waiting. The operation may take effect at any time, or
+    /// never. A late response is still checked if the operation can modify the key.
     pub fn give_up(&mut self, name: u64) {
         if let Some(key) = self.key_of.get(&name)
             && let Some(known) = self.keys.get_mut(key)
@@ -239,7 +239,7 @@ impl LiveHistory {
         if known.unpark(|put| put.name == name).is_none() {
             return self.lose(key);
         }
-        // After `give_up`, the operation may have ended.
+        // An abandoned operation may already have been retired.
         let Some(place) = known.place_of(name) else {
             return;
         };
@@ -294,7 +294,7 @@ impl Key {
         }
     }
 
-    /// Adds an operation. Returns `None` if more than [`OPEN_MAX`] would be open.
+    /// Adds a pending operation. Returns `None` if that would exceed [`OPEN_MAX`].
     fn invoke(&mut self, name: u64, ask: Action) -> Option<()> {
         if builds_on_value(&ask) {
             self.unpark(|_| true)?;
@@ -380,7 +380,7 @@ impl Key {
         self.settle(place, left)
     }
 
-    /// Ends the operation at `place` and keeps the configurations that are `left`.
+    /// Retires the operation at `place` and keeps only the configurations in `left`.
     fn settle(&mut self, place: usize, left: Configurations) -> Judged {
         let before = std::mem::replace(&mut self.configurations, left);
         self.open[place] = None;
@@ -392,8 +392,7 @@ impl Key {
         Judged::Broken(order.unwrap_or_default())
     }
 
-    /// Ends each operation that took effect in every configuration and whose client no longer
-    /// waits.
+    /// Retires each abandoned operation that has taken effect in every configuration.
     fn close(&mut self) {
         let all = self
             .configurations
@@ -426,7 +425,7 @@ impl Key {
             return;
         };
         open.is_given_up = true;
-        // A read without an answer does not matter.
+        // An abandoned read does not constrain the order.
         if !acts(&open.ask) {
             self.open[place] = None;
         }
@@ -441,17 +440,17 @@ const fn bit(place: usize) -> u16 {
     1 << place
 }
 
-/// Whether the answer of an operation depends on the value of the key.
+/// Whether an operation's response depends on the key's value.
 const fn looks(ask: &Action) -> bool {
     matches!(ask, Action::Get { .. } | Action::CompareAndSet { .. })
 }
 
-/// Whether the effect of an operation depends on the value of the key.
+/// Whether an operation's effect depends on the key's value.
 const fn builds_on_value(ask: &Action) -> bool {
     matches!(ask, Action::Append { .. } | Action::CompareAndSet { .. })
 }
 
-/// Whether an operation can change the key. A compare-and-set that failed cannot.
+/// Whether an operation can modify the key. A failed compare-and-set cannot.
 const fn acts(ask: &Action) -> bool {
     !matches!(
         ask,
@@ -460,16 +459,17 @@ const fn acts(ask: &Action) -> bool {
 }
 
 impl Configuration {
-    /// Ends the operation at `place`.
+    /// Clears the state of the operation at `place`.
     fn settle(&mut self, place: usize) {
         self.done &= !bit(place);
         self.seen.remove(&place);
     }
 
-    /// This configuration, if it explains the answer of the operation at `place`.
+    /// Returns this configuration if it is consistent with the response of the operation at
+    /// `place`.
     ///
-    /// The second value is false if this needs an assumption about the unknown first value of the
-    /// key. Then other configurations can explain the answer, too, and the search continues.
+    /// The flag is false if that requires an assumption about the key's unknown initial value.
+    /// Other configurations may then also be consistent, so the search must continue.
     fn explains(&self, place: usize, answered: &Action) -> Option<(Self, bool)> {
         let is_done = self.done & bit(place) != 0;
         let sure = || (self.clone(), true);
@@ -479,7 +479,7 @@ impl Configuration {
         if is_done {
             return None;
         }
-        // `give_up` has deleted the states that this read could find. So any answer fits.
+        // `give_up` discarded the states this read could observe, so any response is valid.
         let Some(seen) = self.seen.get(&place) else {
             return Some(sure());
         };
@@ -499,7 +499,7 @@ impl Configuration {
         }
     }
 
-    /// This configuration, if the unknown first value of the key was `value`.
+    /// Returns this configuration with `value` substituted for the unknown initial value.
     fn with_first_value(&self, value: &Value) -> Self {
         let tell = |state: &State| match state {
             State::Before => State::Is(value.clone()),
@@ -515,8 +515,8 @@ impl Configuration {
         }
     }
 
-    /// The configuration after the open operation at `place` took effect. Returns `None` if it
-    /// cannot take effect here. `invoked` counts the key's operations so far.
+    /// Applies the pending operation at `place`, or returns `None` if it cannot take effect here.
+    /// `invoked` is the number of operations invoked on the key so far.
     fn with(&self, place: usize, open: &Open, invoked: u64) -> Option<Self> {
         let mut configuration = self.clone();
         let state = match &open.ask {

@@ -1,74 +1,73 @@
-//! The operations of clients and their answers.
+//! Client operations and their responses.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// The most operations of one history.
+/// Maximum number of operations in a history.
 pub const OPERATIONS_MAX: usize = 1 << 20;
 
-/// An operation together with its answer. The answer has no meaning if the operation never
-/// returned.
+/// A request and its response. The response fields are ignored if the operation never returned.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Action {
     /// Reads the key.
     Get {
-        /// Answer: the value of the key; `None` if it is absent.
+        /// Response: the value read, or `None` if the key does not exist.
         value: Option<Vec<u8>>,
     },
     /// Sets the value of the key.
     Put {
-        /// The value.
+        /// The value to write.
         value: Vec<u8>,
     },
-    /// Adds bytes at the end of the value. On an absent key, this is a put.
+    /// Appends bytes to the value. Acts as a put if the key does not exist.
     Append {
-        /// The bytes.
+        /// The bytes to append.
         value: Vec<u8>,
     },
-    /// Makes the key absent. It may be absent already.
+    /// Deletes the key, if it exists.
     Delete,
-    /// Puts `value` if the key holds `expected`. Otherwise it changes nothing.
+    /// Writes `value` if the key holds `expected`, and has no effect otherwise.
     CompareAndSet {
-        /// The expected value; `None` for an absent key.
+        /// The expected value, or `None` if the key must not exist.
         expected: Option<Vec<u8>>,
-        /// The value to put.
+        /// The value to write on success.
         value: Vec<u8>,
-        /// Answer: whether the key held `expected`.
+        /// Response: whether the key held `expected`.
         ok: bool,
     },
 }
 
-/// One operation of one client on one key.
+/// A client's operation on a single key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Operation {
-    /// The client. It sends the next operation only after an answer, or after it gave up waiting.
+    /// The client ID. A client issues its next operation only after a response or a timeout.
     pub client: u64,
-    /// The key.
+    /// The key that the operation accesses.
     pub key: Vec<u8>,
-    /// The operation and its answer.
+    /// The request and its response.
     pub action: Action,
-    /// The instant at which it was first sent. All instants of a history have the same unit.
+    /// When the request was first sent. All timestamps in a history use the same unit.
     pub invoked: u64,
-    /// The instant of the answer; `None` if the outcome is unknown.
+    /// When the response arrived, or `None` if the outcome is unknown.
     pub returned: Option<u64>,
 }
 
 impl Operation {
-    /// Sorts the operations of one client. If several were invoked at the same instant, all but the
-    /// last took no time or got no answer, and their order is unknown.
+    /// The sort key for one client's operations. If several were invoked at the same instant, all
+    /// but the last had zero duration or no response, and their order is unknown.
     pub(crate) fn rank(&self) -> (u64, Option<u64>) {
         (self.invoked, self.returned)
     }
 }
 
-/// Why a list of operations is not a history.
+/// The reason why a list of operations is not a valid history.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum HistoryError {
     /// There are more operations than [`OPERATIONS_MAX`].
     #[error("{operations} operations, at most {OPERATIONS_MAX} can be judged")]
     TooMany {
-        /// Their number.
+        /// The number of operations in the list.
         operations: usize,
     },
     /// An operation returned before it was invoked.
@@ -76,19 +75,19 @@ pub enum HistoryError {
     ReturnedFirst {
         /// The position of the operation in the list.
         operation: usize,
-        /// When it returned.
+        /// The return timestamp.
         returned: u64,
-        /// When it was invoked.
+        /// The invocation timestamp.
         invoked: u64,
     },
-    /// A client invoked an operation while another of its operations had yet to return.
+    /// A client invoked an operation while another of its operations was still pending.
     #[error("client {client} invoked it at {invoked}, while another had yet to return at {busy}")]
     Overlap {
-        /// The client.
+        /// The client that issued both operations.
         client: u64,
         /// The position of the later operation in the list.
         operation: usize,
-        /// The position of the operation that had yet to return.
+        /// The position of the operation that was still pending.
         earlier: usize,
         /// When the later one was invoked.
         invoked: u64,
@@ -97,8 +96,8 @@ pub enum HistoryError {
     },
 }
 
-/// A well-formed list of operations: none returns before its invocation, and the answered
-/// operations of a client do not overlap.
+/// A well-formed list of operations: none returns before its invocation, and a client's completed
+/// operations do not overlap.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct History {
     operations: Vec<Operation>,
@@ -108,12 +107,12 @@ pub struct History {
 }
 
 impl History {
-    /// Makes a history from operations in any order. Reports name them by their positions in this
-    /// list.
+    /// Creates a history from operations in any order. Reports identify operations by their
+    /// position in this list.
     ///
     /// # Errors
     ///
-    /// [`HistoryError`] if the list is impossible or too long.
+    /// Returns a [`HistoryError`] if the list is malformed or too long.
     pub fn new(operations: Vec<Operation>) -> Result<Self, HistoryError> {
         if operations.len() > OPERATIONS_MAX {
             return Err(HistoryError::TooMany {
@@ -141,7 +140,7 @@ impl History {
         })
     }
 
-    /// Sets whether the store treats an absent key like an empty value. By default it does not.
+    /// Sets whether a missing key is equivalent to an empty value. Defaults to `false`.
     #[must_use]
     pub fn with_absent_as_empty(self, absent_is_empty: bool) -> Self {
         Self {
@@ -150,7 +149,7 @@ impl History {
         }
     }
 
-    /// The value as this store sees it.
+    /// Normalizes a value according to `absent_is_empty`.
     pub(crate) fn value<'a>(&self, value: Option<&'a [u8]>) -> Option<&'a [u8]> {
         if self.absent_is_empty {
             Some(value.unwrap_or_default())
@@ -159,13 +158,13 @@ impl History {
         }
     }
 
-    /// The operations, in the order of the list given to [`History::new`].
+    /// Returns the operations in the order passed to [`History::new`].
     #[must_use]
     pub fn operations(&self) -> &[Operation] {
         &self.operations
     }
 
-    /// Each key with the positions of its operations, in the order of their invocations.
+    /// Iterates over the keys, each with the positions of its operations in invocation order.
     pub fn keys(&self) -> impl Iterator<Item = (&[u8], &[usize])> {
         self.by_key
             .iter()

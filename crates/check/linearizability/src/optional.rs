@@ -1,6 +1,6 @@
-//! Sets of optional calls: operations without an answer, which an order may contain or not.
+//! Sets of optional calls: operations without a response, which an order may include or omit.
 
-/// One set of [`OptionalCalls`].
+/// A handle to a set stored in [`OptionalCalls`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Set(pub(crate) u32);
 
@@ -13,8 +13,8 @@ struct Node {
     len: u32,
 }
 
-/// The optional calls in the current order, and remembered sets of them. A set is a path in a tree,
-/// so sets that begin with the same calls share memory.
+/// The optional calls in the current order, and saved sets of such calls. Each set is a path in a
+/// tree, so sets with a common prefix share memory.
 #[derive(Debug)]
 pub(crate) struct OptionalCalls {
     nodes: Vec<Node>,
@@ -49,7 +49,7 @@ impl OptionalCalls {
         self.used.len()
     }
 
-    /// Remembers the set of the calls in the current order.
+    /// Saves the set of optional calls in the current order and returns its handle.
     pub(crate) fn keep(&mut self) -> Set {
         let first = self.used.partition_point(|(_, set)| set.is_some());
         for number in first..self.used.len() {
@@ -91,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_set_is_in_use_when_all_its_calls_are_in_whatever_order() {
+    fn has_ignores_order_of_calls() {
         let mut optional = OptionalCalls::new();
         let none = optional.keep();
         optional.push(7);

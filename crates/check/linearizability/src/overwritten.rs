@@ -1,9 +1,10 @@
-//! Finds the operation after which the value of a write can no longer be read.
+//! Finds the operation after which a written value can no longer be read.
 
 use crate::problem::{Call, Effect, Needs};
 use crate::value::Name;
 
-/// The earliest returns among some calls: of the writes, and of the reads of two different values.
+/// The earliest-returning write among some calls, and the earliest-returning reads of two distinct
+/// values.
 #[derive(Debug, Clone, Copy, Default)]
 struct First {
     change: Option<usize>,
@@ -30,8 +31,8 @@ impl First {
         }
     }
 
-    /// Suppose that `name` was written before all added calls. Any write among them, or a read of
-    /// another value, proves that the value was replaced. Returns the first such call to return.
+    /// Returns the earliest-returning call that proves `name` was overwritten: any write, or a read
+    /// of another value. Assumes that `name` was written before all added calls.
     fn end(&self, calls: &[Call], name: Name) -> Option<usize> {
         let other = |(read, _): &&(Name, usize)| *read != name;
         let read = self.reads.iter().flatten().find(other);
@@ -42,8 +43,8 @@ impl First {
     }
 }
 
-/// For each write that must be placed: the call after which the written value can no longer be
-/// read. For example, in `put 1, put 2, get`, the second put ends the first one.
+/// For each required write, returns the call after which its value can no longer be read. For
+/// example, in `put 1, put 2, get`, that call for the first put is the second put.
 pub(crate) fn ends(calls: &[Call]) -> Vec<Option<usize>> {
     let mut ends = vec![None; calls.len()];
     let mut writes: Vec<(usize, Name)> = Vec::new();

@@ -1,11 +1,11 @@
-//! The values that operations append.
+//! The byte strings ("pieces") that operations append.
 
-/// Finds out whether a value begins or ends with one of the appended pieces.
+/// An index for testing whether a value starts or ends with an appended piece.
 #[derive(Debug)]
 pub(crate) struct Pieces<'a> {
-    /// Sorted. A piece that begins with another one is left out.
+    /// Sorted, omitting pieces that have another piece as a prefix.
     starts: Vec<&'a [u8]>,
-    /// Sorted by their reversed bytes. A piece that ends with another one is left out.
+    /// Sorted by reversed bytes, omitting pieces that have another piece as a suffix.
     ends: Vec<&'a [u8]>,
     has_empty: bool,
 }
@@ -31,16 +31,16 @@ impl<'a> Pieces<'a> {
         self.starts.is_empty() && !self.has_empty
     }
 
-    /// Whether a value begins with a piece. Only the empty value begins with an empty piece.
+    /// Whether `value` starts with a piece. An empty piece matches only the empty value.
     pub(crate) fn begin(&self, value: &[u8]) -> bool {
-        // If a piece is a prefix of the value, everything sorted between the two has that prefix,
-        // too, and was left out. So only the last piece that is not after the value can fit.
+        // If a piece is a prefix of the value, everything sorted between the two shares that prefix
+        // and was omitted. So only the greatest piece not above the value can match.
         let later = self.starts.partition_point(|piece| *piece <= value);
         let last = later.checked_sub(1).map(|last| self.starts[last]);
         last.is_some_and(|piece| value.starts_with(piece)) || value.is_empty() && self.has_empty
     }
 
-    /// Whether a value ends with a piece. Only the empty value ends with an empty piece.
+    /// Whether `value` ends with a piece. An empty piece matches only the empty value.
     pub(crate) fn end(&self, value: &[u8]) -> bool {
         let not_after = |piece: &&[u8]| piece.iter().rev().le(value.iter().rev());
         let later = self.ends.partition_point(not_after);
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn beginnings_and_ends_are_found_among_others_that_are_near() {
+    fn prefix_and_suffix_lookup_matches_linear_scan() {
         let all = ["ab", "abc", "b", "xab", "", "ca"];
         let pieces = Pieces::new(all.iter().map(|piece| piece.as_bytes()).collect());
         for value in [

@@ -6,7 +6,7 @@ use crate::operation::{Action, History, Operation};
 use crate::pieces::Pieces;
 use crate::value::{Name, Values};
 
-/// The value that the key must have for the answer of a call.
+/// The precondition that a call's response imposes on the key's value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Needs {
     /// The call is blind: it does not read the key.
@@ -23,36 +23,36 @@ pub(crate) enum Effect<'a> {
     Append(&'a [u8]),
 }
 
-/// An instant that never comes.
+/// A timestamp later than any event.
 pub(crate) const NEVER: u64 = u64::MAX;
 
-/// An operation in a search. Operations that can never matter are left out.
+/// An operation as represented in the search. Operations that cannot affect the result are omitted.
 #[derive(Debug, Clone)]
 pub(crate) struct Call<'a> {
-    /// Its position in the history.
+    /// The operation's position in the history.
     pub(crate) position: usize,
     pub(crate) needs: Needs,
     pub(crate) effect: Effect<'a>,
-    /// Its number among the returns before the cut. If it has one, it must be in the order.
+    /// The call's index among the returns before the cut. If set, the call must be in the order.
     pub(crate) returned: Option<usize>,
-    /// The instant of its invocation.
+    /// The invocation time.
     pub(crate) from: u64,
-    /// The instant of its return, or [`NEVER`]. Calls that were invoked later must come after it.
+    /// The return time, or [`NEVER`]. Calls invoked later must be ordered after this one.
     pub(crate) until: u64,
-    /// Calls of the same client that returned at the instant at which this one was invoked. They
-    /// must come before it.
+    /// Calls by the same client that returned at the instant this one was invoked, and so must
+    /// precede it.
     pub(crate) after: Vec<usize>,
-    /// Whether this call is in `after` of another one.
+    /// Whether this call appears in another call's `after`.
     pub(crate) precedes: bool,
 }
 
 impl Call<'_> {
-    /// Whether every order must contain it.
+    /// Whether every order must contain this call.
     pub(crate) const fn must(&self) -> bool {
         self.returned.is_some()
     }
 
-    /// Whether it is not optional: it must be in the order, or another call can only come after it.
+    /// Whether this call is required, either by every order or as another call's predecessor.
     pub(crate) const fn counts(&self) -> bool {
         self.must() || self.precedes
     }
@@ -61,7 +61,7 @@ impl Call<'_> {
         self.needs == Needs::Anything
     }
 
-    /// Whether it changes nothing.
+    /// Whether this call leaves the key unchanged.
     pub(crate) fn is_read(&self) -> bool {
         self.effect == Effect::Nothing
     }
@@ -70,7 +70,7 @@ impl Call<'_> {
 /// The calls of one key up to a cut.
 #[derive(Debug)]
 pub(crate) struct Problem<'a> {
-    /// In the order of their invocations.
+    /// Sorted by invocation time.
     pub(crate) calls: Vec<Call<'a>>,
     pub(crate) values: Values<'a>,
     /// The value of the key before the first call.
@@ -81,27 +81,28 @@ pub(crate) struct Problem<'a> {
 #[derive(Debug, Default)]
 struct Ended {
     at: u64,
-    /// The call that began earlier. A client's calls do not overlap, so there is at most one.
+    /// The call with a nonzero duration. There is at most one, since a client's calls do not
+    /// overlap.
     long: Option<usize>,
-    /// The calls that took no time. Their order is unknown.
+    /// The zero-duration calls, whose relative order is unknown.
     short: Vec<usize>,
 }
 
 impl<'a> Problem<'a> {
-    /// The positions of the operations that returned, in the order of their returns.
+    /// Returns the positions of the completed operations in return order.
     pub(crate) fn returns(history: &History, operations: &[usize]) -> Vec<usize> {
         let all = history.operations();
         let mut returned: Vec<(u64, usize)> = operations
             .iter()
             .filter_map(|&position| Some((all[position].returned?, position)))
             .collect();
-        // The sort is stable, and the operations are in the order of their invocations.
+        // The sort is stable, so ties stay in invocation order.
         returned.sort_by_key(|&(instant, _)| instant);
         returned.into_iter().map(|(_, position)| position).collect()
     }
 
-    /// The problem of ordering the first `cut` of these returns of one key. The operations must be
-    /// in the order of `Operation::rank`.
+    /// Builds the search problem for the first `cut` returns of one key. `operations` must be
+    /// sorted by `Operation::rank`.
     pub(crate) fn new(
         history: &'a History,
         operations: &[usize],
@@ -141,7 +142,7 @@ impl<'a> Problem<'a> {
         problem
     }
 
-    /// The call for an operation; `None` if it can never matter.
+    /// Converts an operation to a call, or returns `None` if it cannot affect the result.
     fn call(
         &self,
         history: &'a History,
@@ -190,8 +191,8 @@ impl<'a> Problem<'a> {
         })
     }
 
-    /// Sets which calls of the same client must come before the last call, although they returned
-    /// at the instant of its invocation.
+    /// Orders the most recently added call after the same client's calls that returned at the
+    /// instant it was invoked.
     fn order(&mut self, operation: &Operation, ended: &mut Ended) {
         let number = self.calls.len() - 1;
         let is_short = operation.returned == Some(operation.invoked);

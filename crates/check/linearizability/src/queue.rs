@@ -1,5 +1,5 @@
-//! Queues of calls, as linked lists in one array. A call can be removed from the middle, and put
-//! back later at the same place.
+//! Queues of calls, stored as doubly linked lists in one array. A call can be removed from the
+//! middle and later reinserted at the same position.
 
 #[derive(Debug, Clone, Copy)]
 struct Link {
@@ -10,15 +10,15 @@ struct Link {
 /// Several queues. Each call is in at most one of them.
 #[derive(Debug)]
 pub(crate) struct Queues {
-    /// The links of all calls, then one head for each queue. A head is before the first call and
-    /// after the last one. A call without a queue points to itself.
+    /// The links of all calls, followed by one sentinel per circular queue. A call that is in no
+    /// queue links to itself.
     links: Vec<Link>,
     calls: usize,
 }
 
 impl Queues {
-    /// Makes queues for calls with numbers below `calls`. `members` are pairs of a queue and a
-    /// call, in the order in which the calls are queued.
+    /// Creates queues for the calls `0..calls`. `members` yields `(queue, call)` pairs in queue
+    /// order.
     pub(crate) fn new(
         calls: usize,
         queues: usize,
@@ -46,8 +46,8 @@ impl Queues {
         self.after(self.calls + queue)
     }
 
-    /// The next call in the queue. For a call that was taken out, this is its successor at that
-    /// time.
+    /// Returns the next call in the queue. For a removed call, this is its successor at the time of
+    /// removal.
     pub(crate) fn after(&self, call: usize) -> Option<usize> {
         let after = self.links[call].after;
         (after < self.calls).then_some(after)
@@ -64,7 +64,7 @@ impl Queues {
         self.links[after].before = before;
     }
 
-    /// Puts a call back. Calls must come back in the reverse order of [`Self::take`].
+    /// Reinserts a call. Calls must be reinserted in the reverse order of [`Self::take`].
     pub(crate) fn put_back(&mut self, call: usize) {
         let Link { before, after } = self.links[call];
         self.links[before].after = call;
@@ -77,7 +77,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_removed_call_comes_back_at_its_place() {
+    fn put_back_restores_original_position() {
         let mut queues = Queues::new(6, 2, [(0, 3), (1, 0), (0, 1), (0, 5), (1, 2)]);
         let all = |queues: &Queues| [0, 1].map(|queue| queues.iter(queue).collect::<Vec<_>>());
         assert_eq!(all(&queues), [vec![3, 1, 5], vec![0, 2]]);

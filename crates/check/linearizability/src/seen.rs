@@ -4,7 +4,7 @@ use types::codec;
 
 use crate::optional::Set;
 
-/// A hash of 128 bits.
+/// Computes a 128-bit hash.
 pub(crate) fn hash(numbers: [u64; 3]) -> u128 {
     let mut bytes = [0; 24];
     for (part, number) in bytes.chunks_exact_mut(8).zip(numbers) {
@@ -15,9 +15,9 @@ pub(crate) fn hash(numbers: [u64; 3]) -> u128 {
     u128::from(high) << 64 | u128::from(low)
 }
 
-/// Configurations, each with a set of optional calls. The table uses open addressing and is at most
-/// three quarters full. A configuration is identified by 96 bits of its hash. For two million of
-/// them, the probability of a collision is below 1 in 2^54.
+/// Visited configurations, each with a set of optional calls. The table uses open addressing with a
+/// maximum load factor of 3/4. A configuration is identified by 96 bits of its hash, so the
+/// collision probability for two million of them is below 1 in 2^54.
 #[derive(Debug)]
 pub(crate) struct Seen {
     /// The configuration is in the upper 96 bits, and the set in the lower 32.
@@ -30,11 +30,11 @@ pub(crate) struct Seen {
 const EMPTY: u128 = 0;
 const SLOTS_MIN: usize = 64;
 const SET_BITS: u32 = 32;
-/// At most this many sets are remembered for one configuration.
+/// Maximum number of sets stored per configuration.
 const SETS_MAX: usize = 64;
 
 impl Seen {
-    /// A table for at most `limit` configurations.
+    /// Creates a table that holds at most `limit` configurations.
     pub(crate) fn new(limit: usize) -> Self {
         Self {
             slots: vec![EMPTY; SLOTS_MIN],
@@ -56,7 +56,8 @@ impl Seen {
         self.len >= self.limit
     }
 
-    /// Adds a configuration with a set, unless there are too many.
+    /// Adds a configuration with a set. Does nothing if the table or the configuration is at its
+    /// limit.
     pub(crate) fn insert(&mut self, configuration: u128, set: Set) {
         if self.is_full() || self.sets(configuration).count() >= SETS_MAX {
             return;
@@ -87,7 +88,7 @@ impl Seen {
         same.map(|content| Set((content & u128::from(u32::MAX)) as u32))
     }
 
-    /// The slots in the order in which a configuration is searched.
+    /// Returns the linear probe sequence for `content`.
     fn places(&self, content: u128) -> impl Iterator<Item = usize> + use<> {
         let mask = self.slots.len() - 1;
         let first = (content >> SET_BITS) as usize;
@@ -108,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn different_numbers_have_different_hashes_in_both_halves() {
+    fn both_hash_halves_are_collision_free() {
         let mut halves = BTreeSet::new();
         for kind in 0..4 {
             for number in 0..5_000 {
@@ -131,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn a_configuration_is_known_also_when_there_are_many() {
+    fn lookup_works_after_table_grows() {
         let configurations = |from: u128| (from..from + 5_000).map(|number| number << 40);
         let seen = seen(10_000, configurations(0));
         let knows = |configuration| seen.sets(configuration).eq([Set(7)]);
@@ -141,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn a_full_table_takes_no_more_and_forgets_nothing() {
+    fn full_table_ignores_inserts_and_keeps_entries() {
         let seen = seen(3, (1..=5).map(|number| number << 40));
         assert_eq!((seen.len(), seen.slots.len()), (3, SLOTS_MIN));
         let known = (1..=5).filter(|number| seen.sets(number << 40).next().is_some());

@@ -1,26 +1,26 @@
-//! The values that operations name, and the possible values of a key.
+//! Interned values, and the abstract states that a key can be in.
 
 use crate::pieces::Pieces;
 
-/// The number of a value that an operation puts, reads or expects; 0 for absence.
+/// The ID of a value that an operation writes, reads or expects. Zero stands for a missing key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Name(usize);
 
 impl Name {
-    /// The value of an absent key.
+    /// The ID that stands for a missing key.
     pub(crate) const ABSENT: Self = Self(0);
 
-    /// The number as an index.
+    /// Returns the ID as an index.
     pub(crate) const fn number(self) -> usize {
         self.0
     }
 }
 
-/// The value of a key. Values that no read can tell apart are equal, also after further appends. So
-/// all values that cannot become a named value are the same [`Held::Other`].
+/// The abstract value of a key. Values that no read can distinguish, even after further appends,
+/// are equal. All values that cannot become a named value therefore collapse into [`Held::Other`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Held {
-    /// The key is absent.
+    /// The key does not exist.
     Absent,
     /// The common prefix, `length` bytes long, of the values in `Values::named[first..end]`.
     Start {
@@ -28,27 +28,27 @@ pub(crate) enum Held {
         end: usize,
         length: usize,
     },
-    /// A value that no operation names, and that appends cannot turn into a named value.
+    /// A value that is not named and that appends cannot extend to a named value.
     Other,
 }
 
-/// The values that the operations of one key name.
+/// The named values of one key: those that its operations write, read or expect.
 #[derive(Debug)]
 pub(crate) struct Values<'a> {
     /// Sorted, without duplicates.
     named: Vec<&'a [u8]>,
-    /// For each value, the end of the range of longer values that it can become by appends. The
-    /// range begins at the value itself.
+    /// For each value, the end of the range of values that appends can extend it to. The range
+    /// starts at the value itself.
     ends: Vec<usize>,
     pieces: Pieces<'a>,
 }
 
-/// At most this many longer values are compared. If there are more, we assume that a value can
-/// become one of them.
+/// Maximum number of longer values to compare. Beyond this, a value is assumed to be extensible to
+/// one of them.
 const LONGER_MAX: usize = 64;
 
 impl<'a> Values<'a> {
-    /// Indexes the values that operations name. `pieces` are the appended values.
+    /// Indexes the named values. `pieces` are the byte strings that operations append.
     pub(crate) fn new(mut named: Vec<&'a [u8]>, pieces: Pieces<'a>) -> Self {
         named.sort_unstable();
         named.dedup();
@@ -78,7 +78,7 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// The number of names, including the one for absence.
+    /// Returns the number of IDs, including the one for a missing key.
     pub(crate) fn names(&self) -> usize {
         self.named.len() + 1
     }
@@ -87,7 +87,7 @@ impl<'a> Values<'a> {
         (0..self.names()).map(Name)
     }
 
-    /// The name of a value. It must be one of those given to [`Values::new`].
+    /// Returns the ID of a value, which must have been passed to [`Values::new`].
     pub(crate) fn name(&self, value: Option<&[u8]>) -> Name {
         let Some(value) = value else {
             return Name::ABSENT;
@@ -98,7 +98,7 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// The state of a key with this value.
+    /// Returns the state of a key that holds the value `name`.
     pub(crate) fn held(&self, name: Name) -> Held {
         match name.0.checked_sub(1) {
             None => Held::Absent,
@@ -110,7 +110,7 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// The name of the value of a key, if an operation names it.
+    /// Returns the ID of the held value, or `None` if it is not a named value.
     pub(crate) fn name_of(&self, held: Held) -> Option<Name> {
         match held {
             Held::Absent => Some(Name::ABSENT),
@@ -128,7 +128,7 @@ impl<'a> Values<'a> {
             Held::Start { first, end, length } => (first, end, length),
             Held::Other => return Held::Other,
         };
-        // All of these begin with the same `length` bytes, so the bytes after them are sorted, too.
+        // These values share their first `length` bytes, so their suffixes are also sorted.
         let rests = &self.named[first..end];
         let start = |value: &&[u8]| {
             let rest = &value[length..];
@@ -147,12 +147,12 @@ impl<'a> Values<'a> {
         self.name_of(made).map_or(made, |name| self.held(name))
     }
 
-    /// Whether there is any append.
+    /// Whether the history contains an append.
     pub(crate) fn has_appends(&self) -> bool {
         !self.pieces.is_empty()
     }
 
-    /// Whether a key holds the named value, or can get it by appends alone.
+    /// Whether `held` is the value `name` or can be extended to it by appends.
     pub(crate) fn may_become(&self, held: Held, name: Name) -> bool {
         match (held, name.0.checked_sub(1)) {
             (Held::Absent, None) => true,
@@ -162,7 +162,7 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// Whether appends alone can give the key another named value.
+    /// Whether appends can extend `held` to a different named value.
     pub(crate) fn may_grow(&self, held: Held) -> bool {
         match held {
             Held::Absent => self.has_appends() && !self.named.is_empty(),
@@ -181,8 +181,8 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// For each name, the longest shorter value that an operation `writes` and that appends can
-    /// turn into it.
+    /// For each value, returns its longest proper prefix that satisfies `writes` and that appends
+    /// can extend to it.
     pub(crate) fn origins(&self, writes: impl Fn(Name) -> bool) -> Vec<Option<Name>> {
         let mut origins = vec![None];
         let mut open: Vec<usize> = Vec::new();
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn what_appends_make_is_the_same_however_it_was_put_together() {
+    fn append_result_is_independent_of_piece_boundaries() {
         let values = values(&["abc", "abd", "x"], &["a", "ab", "b", "bc", "c"]);
         let content = |pieces: &[&str]| {
             let add = |held, piece: &&str| values.append(held, piece.as_bytes());
@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_can_become_a_longer_one_if_something_fitting_is_appended() {
+    fn may_become_requires_matching_piece() {
         let values = values(&["1", "12", "123", "2", "3"], &["23", "3"]);
         let name = |value: &str| values.name(Some(value.as_bytes()));
         let becomes = |from, to| values.may_become(values.held(name(from)), name(to));

@@ -1,20 +1,20 @@
-//! The result of judging a history.
+//! The result of a linearizability check.
 
 use serde::{Deserialize, Serialize};
 
-/// The limits for judging a history.
+/// Resource limits for checking a history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Budget {
-    /// Steps for the whole history. One step examines one operation. A native machine makes some
-    /// tens of millions in a second.
+    /// Maximum steps for the whole history. One step examines one operation. A native build runs
+    /// tens of millions of steps per second.
     pub steps: u64,
-    /// At most this many configurations are remembered, with up to 100 bytes each. After that a
-    /// search continues more slowly, until its steps are spent.
+    /// Maximum number of cached configurations, at up to 100 bytes each. Once the cache is full,
+    /// the search continues more slowly until it runs out of steps.
     pub remembered: usize,
 }
 
 impl Default for Budget {
-    /// A few seconds and at most 200 MiB.
+    /// Allows a few seconds of CPU time and at most 200 MiB.
     fn default() -> Self {
         Self {
             steps: 200_000_000,
@@ -23,53 +23,53 @@ impl Default for Budget {
     }
 }
 
-/// An order for one key.
+/// A linearization of one key.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct KeyOrder {
-    /// The key.
+    /// The key that the operations access.
     pub key: Vec<u8>,
     /// Positions of operations in the history, in the order in which they took effect. An operation
-    /// without an answer is missing if no other needs its effect.
+    /// without a response is omitted unless another depends on its effect.
     pub order: Vec<usize>,
 }
 
-/// Whether a history can be explained.
+/// Whether a history is linearizable.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Verdict {
-    /// An order explains every answer.
+    /// Some order is consistent with every response.
     Linearizable {
-        /// One such order for each key.
+        /// A valid order for each key.
         witness: Vec<KeyOrder>,
     },
-    /// No order explains every answer.
+    /// No order is consistent with every response.
     NotLinearizable {
-        /// A key without an order.
+        /// A key whose history is not linearizable.
         key: Vec<u8>,
-        /// An order, as positions, of the longest prefix that has one: all operations that returned
-        /// before `blocked`, and those that were open then and are needed.
+        /// The longest linearizable prefix, as positions in the history. It contains all operations
+        /// that returned before `blocked`, and any pending ones that they depend on.
         prefix: Vec<usize>,
-        /// The position of the operation that cannot be placed. With its return, there is no order.
+        /// The position of the operation whose return makes the history non-linearizable.
         blocked: usize,
-        /// Whether `prefix` is certainly the longest one. If not, the budget was spent first, and
-        /// an operation that returned before `blocked` may be the first without an order.
+        /// Whether `prefix` is known to be the longest. If `false`, the budget ran out, and the
+        /// first violation may be an operation that returned before `blocked`.
         longest: bool,
     },
-    /// The budget was spent before there was an answer.
+    /// The budget ran out before a result was found.
     Unknown {
-        /// The first undecided key. All other keys have an order or are undecided, too.
+        /// The first undecided key. Every other key is linearizable or also undecided.
         key: Vec<u8>,
-        /// The budget.
+        /// The budget that was exhausted.
         budget: Budget,
     },
 }
 
-/// A verdict and what it cost.
+/// A verdict and the resources used to reach it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
-    /// The verdict.
+    /// The outcome of the check.
     pub verdict: Verdict,
-    /// The steps made.
+    /// Total search steps taken.
     pub steps: u64,
-    /// The most configurations that one search remembered.
+    /// Peak number of configurations cached by a single search.
     pub remembered: usize,
 }

@@ -1,13 +1,13 @@
-//! Keeps given-up puts out of the configurations while they cannot matter.
+//! Keeps abandoned puts out of the configurations until they can affect a response.
 //!
-//! Say `put 1` is given up, and then `put 2` is answered. Either `put 1` is still to come, or
-//! `put 2` has overwritten it. The second configuration follows from the first. So it is dropped,
-//! and made again if a get returns 1.
+//! Suppose `put 1` is abandoned and `put 2` then returns. Either `put 1` has yet to take effect, or
+//! `put 2` overwrote it. The second configuration can be derived from the first, so it is dropped
+//! and recreated only if a get returns 1.
 
 use super::{Action, Configuration, Key, Open, PARKED_MAX, State, bit, builds_on_value};
 
 impl Key {
-    /// Parks each given-up put that no configuration needs.
+    /// Parks each abandoned put that no configuration depends on.
     pub(super) fn park(&mut self) {
         let mut open = self.open.iter().flatten();
         if open.any(|open| builds_on_value(&open.ask)) {
@@ -26,7 +26,7 @@ impl Key {
         }
     }
 
-    /// Whether a configuration is only possible if the operation at `place` took effect.
+    /// Whether some configuration is possible only if the operation at `place` took effect.
     fn needs(&self, place: usize) -> bool {
         let mut all = self.configurations.keys();
         all.any(|configuration| {
@@ -39,7 +39,7 @@ impl Key {
         })
     }
 
-    /// Reopens the parked puts that `is_wanted` selects. Returns `None` if `open` has no room.
+    /// Unparks the puts selected by `is_wanted`. Returns `None` if `open` is full.
     pub(super) fn unpark(&mut self, is_wanted: impl Fn(&Open) -> bool) -> Option<()> {
         while let Some(at) = self.parked.iter().position(&is_wanted) {
             let place = self.open.iter().position(Option::is_none)?;
@@ -50,8 +50,9 @@ impl Key {
         Some(())
     }
 
-    /// Adds the configurations in which the put took effect and was overwritten. The newest
-    /// overwrite is enough: an open read that overlaps an older one also overlaps the newest.
+    /// Adds the configurations in which the put took effect and was then overwritten. Only the
+    /// latest overwrite matters: a pending read that overlaps an older one also overlaps the
+    /// latest.
     fn add_overwritten(&mut self, place: usize, put: &Open) {
         let Action::Put { value } = &put.ask else {
             return;

@@ -1,13 +1,13 @@
-//! The moves between which the search can choose.
+//! Enumerates the moves that the search can branch on.
 
 use crate::problem::{Effect, NEVER};
 use crate::search::Search;
 use crate::search::moves::{Move, ValueSegment, View};
 
 impl Search<'_> {
-    /// The move to try after `last`. First come the calls whose effects are read, in the order of
-    /// their invocations, then the end of the segment, then calls whose effects nobody reads, and
-    /// finally the optional ones.
+    /// Returns the move to try after `last`. Moves are tried in this order: placing calls whose
+    /// effects are read (in invocation order), ending the segment, hiding calls whose effects are
+    /// never read, and placing optional calls.
     pub(super) fn next(&self, last: Option<Move>) -> Option<Move> {
         let seen = match last {
             None => self.placeable(self.left.first()),
@@ -30,7 +30,8 @@ impl Search<'_> {
             .or_else(|| self.placeable(self.left.first_optional()))
     }
 
-    /// The first call, from `at` in its queue, that can be placed so that others read its effect.
+    /// Finds the first call, starting at `at` in its queue, that can be placed so that its effect
+    /// is read.
     fn placeable(&self, mut at: Option<usize>) -> Option<Move> {
         let barrier = self.barrier();
         while let Some(call) = at
@@ -48,9 +49,9 @@ impl Search<'_> {
         None
     }
 
-    /// The first call that can be hidden, from `at` in the order of returns. Only calls that block
-    /// others matter: the first return, and returns of the same instant that come before another
-    /// call of their client.
+    /// Finds the first call that can be hidden, starting at `at` in return order. Only calls that
+    /// block others are considered: the first return, and simultaneous returns that precede another
+    /// call by their client.
     fn hideable(&self, mut at: Option<usize>) -> Option<Move> {
         let first = self.left.first_return();
         let barrier = self.barrier();
@@ -67,7 +68,7 @@ impl Search<'_> {
         None
     }
 
-    /// Whether an open call can be placed here and another call could read its effect.
+    /// Whether a pending call can be placed here and another call could read its effect.
     fn is_of_use(&self, number: usize) -> bool {
         let call = self.call(number);
         let values = &self.problem.values;
@@ -84,8 +85,8 @@ impl Search<'_> {
         }
     }
 
-    /// Whether another open call has the same effect and is earlier in the order of returns. The
-    /// two can swap places in any order, so the search tries only the earlier one.
+    /// Whether another pending call has the same effect and returns earlier. The two are
+    /// interchangeable, so the search tries only the earlier one.
     fn has_more_urgent_equivalent(&self, number: usize) -> bool {
         let call = self.call(number);
         let barrier = self.barrier();
@@ -101,7 +102,7 @@ impl Search<'_> {
         if let Some(other_call) = better
             && self.call(other_call).returned > call.returned
         {
-            // In a shorter prefix, only this call must be placed, so they cannot change places.
+            // A shorter prefix requires only this call, so the two are not interchangeable there.
             self.blame(other_call);
         }
         better.is_some()

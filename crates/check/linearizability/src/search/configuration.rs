@@ -1,4 +1,4 @@
-//! Recognises configurations that a search has visited: the placed calls, and the value of the key.
+//! Memoizes visited configurations, each consisting of the placed calls and the key's value.
 
 use crate::optional::Set;
 use crate::search::Search;
@@ -19,8 +19,9 @@ pub(super) fn number(call: usize) -> u128 {
 }
 
 impl Search<'_> {
-    /// Records this configuration, and returns whether it is new. An earlier visit with a subset of
-    /// the placed optional calls counts, too: it allowed every order that continues from here.
+    /// Records the current configuration and returns whether it is new. An earlier visit with a
+    /// subset of the placed optional calls also counts, since it allowed every continuation of this
+    /// one.
     pub(super) fn visit(&mut self) -> bool {
         let configuration = self.configuration();
         if self.knows(configuration, None) {
@@ -32,13 +33,14 @@ impl Search<'_> {
         true
     }
 
-    /// Whether this configuration was visited with a subset of the placed optional calls, `set`.
+    /// Whether the current configuration was visited with a subset of `set`, the placed optional
+    /// calls.
     pub(super) fn is_outdone(&self, set: Set) -> bool {
         self.knows(self.configuration(), Some(set))
     }
 
-    /// Whether this configuration was visited with a set of optional calls that are all placed now.
-    /// The set `except` does not count.
+    /// Whether `configuration` was visited with a set of optional calls, other than `except`, that
+    /// are all currently placed.
     fn knows(&self, configuration: u128, except: Option<Set>) -> bool {
         let is_in_use = |call: usize| {
             self.step();
@@ -50,7 +52,7 @@ impl Search<'_> {
         })
     }
 
-    /// A hash of the placed calls, without the optional ones, and of the view.
+    /// Hashes the placed non-optional calls and the view.
     fn configuration(&self) -> u128 {
         let View::Clear(segment) = self.view else {
             return self.sum;

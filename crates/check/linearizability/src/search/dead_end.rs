@@ -1,11 +1,11 @@
-//! Finds configurations from which no order can continue.
+//! Detects configurations that cannot be extended to a complete order.
 
 use crate::problem::{Effect, NEVER, Needs};
 use crate::search::Search;
 use crate::search::moves::{Move, ValueSegment, View};
 use crate::value::{Held, Name};
 
-/// Whether a remaining call can read the value of the key, as it is or after appends.
+/// Whether a remaining call can read the key's value, either unchanged or after appends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Visibility {
     Readable,
@@ -15,8 +15,8 @@ pub(super) enum Visibility {
 }
 
 impl Search<'_> {
-    /// Whether a move made it impossible for a read to find its value. It checks the reads of the
-    /// value that the move replaced or hid, and the read that returns first.
+    /// Whether a move made some read unsatisfiable. Checks the reads of the value that the move
+    /// replaced or hid, and the earliest-returning read.
     pub(super) fn loses_needed_value(&self, play: Move, before: View) -> bool {
         let values = &self.problem.values;
         let held = match before {
@@ -43,7 +43,7 @@ impl Search<'_> {
             .any(|name| self.is_unreachable(name))
     }
 
-    /// Whether a remaining call must read this value, and the key cannot get it before that call
+    /// Whether a remaining call must read `name` but the key cannot take that value before the call
     /// returns.
     fn is_unreachable(&self, name: Name) -> bool {
         let Some(reader) = self.left.first_reader_of(name) else {
@@ -61,8 +61,8 @@ impl Search<'_> {
         is_unreachable
     }
 
-    /// Whether a remaining call that was invoked up to this instant can write this value, or one
-    /// that appends can turn into it.
+    /// Whether a remaining call invoked by `until` can write `name`, or a value that appends can
+    /// extend to it.
     fn can_come(&self, name: Name, until: u64) -> bool {
         let writes = |name: Name| {
             self.step();
@@ -74,16 +74,15 @@ impl Search<'_> {
             || self.problem.values.may_become(Held::Absent, name) && writes(Name::ABSENT)
     }
 
-    /// Whether some call can still read the present value of the key. Another call may have to
-    /// overwrite the value first: one that returned before the reading call was invoked.
+    /// Determines whether any call can still read the key's current value. A call that returned
+    /// before the reader was invoked may have to overwrite the value first.
     pub(super) fn visibility(&self) -> Visibility {
         let View::Clear(ValueSegment { held, .. }) = self.view else {
             return Visibility::Unread;
         };
         let values = &self.problem.values;
         let name = values.name_of(held);
-        // A call that must read exactly this value now, because the key cannot get it again in
-        // time.
+        // A call that must read the current value, because it cannot be rewritten in time.
         let waits = name.and_then(|name| {
             let reader = self.left.first_reader_of(name)?;
             (!self.can_come(name, self.call(reader).until)).then_some(reader)

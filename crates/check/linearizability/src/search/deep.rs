@@ -4,7 +4,7 @@ use crate::search::Search;
 use crate::search::moves::Move;
 
 impl Search<'_> {
-    /// Whether there is an order; `None` if the budget was spent first.
+    /// Returns whether an order exists, or `None` if the budget ran out.
     pub(super) fn deep(&mut self) -> Option<bool> {
         if self.is_impossible() {
             return Some(false);

@@ -1,4 +1,4 @@
-//! Moves without an alternative: if any order continues from here, one begins with this move.
+//! Forced moves: if the current order can be completed, some completion starts with such a move.
 
 use crate::problem::{Effect, NEVER, Needs};
 use crate::search::Search;
@@ -7,8 +7,7 @@ use crate::search::moves::{Move, View};
 use crate::value::Name;
 
 impl Search<'_> {
-    /// Makes all moves that have no alternative. Returns false if no order continues from here, or
-    /// if the search has visited this configuration before.
+    /// Makes all forced moves. Returns `false` at a dead end or an already visited configuration.
     pub(super) fn settle(&mut self) -> bool {
         loop {
             if !self.pass() {
@@ -38,8 +37,8 @@ impl Search<'_> {
         }
     }
 
-    /// Places all calls that change nothing, and those whose effects nobody can read. Returns false
-    /// if no order continues from here.
+    /// Places all read-only calls and all calls whose effects cannot be read. Returns `false` at a
+    /// dead end.
     fn pass(&mut self) -> bool {
         loop {
             if !self.read() {
@@ -54,7 +53,7 @@ impl Search<'_> {
         }
     }
 
-    /// Places all reads whose answers fit. Returns false if no order continues from here.
+    /// Places all reads that match the current value. Returns `false` at a dead end.
     fn read(&mut self) -> bool {
         let View::Clear(_) = self.view else {
             return true;
@@ -78,7 +77,7 @@ impl Search<'_> {
         true
     }
 
-    /// The first call to return, if it is blind, no call can read its effect, and it can be hidden.
+    /// Returns the earliest-returning call if its effect cannot be read and it can be hidden.
     fn unread_return(&self) -> Option<usize> {
         let first = self.left.first_return()?;
         (self.is_next_of_client(first) && self.may_hide(first) && self.is_unread(first))
@@ -98,7 +97,7 @@ impl Search<'_> {
         is_unread
     }
 
-    /// Calls invoked after this instant cannot read what the call writes.
+    /// Returns the time after which newly invoked calls cannot read this call's write.
     fn unreadable_from(&self, number: usize) -> u64 {
         self.ends[number].map_or(NEVER, |end| self.call(end).until)
     }
@@ -109,8 +108,8 @@ impl Search<'_> {
         }
     }
 
-    /// A blind write that can be placed now together with all its possible readers. Placing them at
-    /// once rules out no solution, because they then block no other call.
+    /// Finds a blind write that can be placed now together with all its possible readers. Doing so
+    /// loses no solution, because they then block no other call.
     fn write_with_readers(&self) -> Option<usize> {
         let barrier = self.barrier();
         let open = self.left.iter();
@@ -128,8 +127,7 @@ impl Search<'_> {
         })
     }
 
-    /// Whether all calls that can read this value because of this write can be placed right after
-    /// it.
+    /// Whether every call that can read `name` from this write can be placed directly after it.
     fn has_all_readers(&self, write: usize, name: Name) -> bool {
         let values = &self.problem.values;
         if values.may_grow(values.held(name)) {

@@ -1,4 +1,4 @@
-//! The search for an order: its state and its strategies.
+//! The state and strategies of the search for a linearization.
 
 mod choice;
 mod configuration;
@@ -22,25 +22,25 @@ use crate::seen::Seen;
 use crate::value::{Held, Name};
 use crate::verdict::Budget;
 
-/// The result of a search. Orders are positions of operations in the history.
+/// The result of a search. An order is a list of operation positions in the history.
 #[derive(Debug)]
 pub(crate) enum Found {
-    /// An order of all operations that must be in one.
+    /// An order that contains all required operations.
     Order(Vec<usize>),
-    /// There is no order.
+    /// No valid order exists.
     Nothing {
-        /// Even the first `broken` returns have no order.
+        /// The first `broken` returns are already not linearizable.
         broken: usize,
         best: Partial,
     },
-    /// The budget was spent first.
+    /// The budget ran out before a result was found.
     Budget { best: Partial },
 }
 
-/// The longest prefix of the history that a search could order.
+/// The longest prefix of the history that a search linearized.
 #[derive(Debug, Default)]
 pub(crate) struct Partial {
-    /// How many operations return within that prefix.
+    /// Number of returns in the prefix.
     pub(crate) returns: usize,
     pub(crate) order: Vec<usize>,
 }
@@ -50,7 +50,7 @@ impl Partial {
         Self { returns, order }
     }
 
-    /// The longer one of the two.
+    /// Returns the longer of the two prefixes.
     pub(crate) fn or(self, other: Self) -> Self {
         if other.returns > self.returns {
             other
@@ -63,9 +63,9 @@ impl Partial {
 /// A search strategy.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Way {
-    /// Depth first. It quickly finds an order if there are many, even with a hundred open calls.
+    /// Depth-first. Fast when many orders exist, even with a hundred concurrent calls.
     Deep,
-    /// Breadth first. It proves sooner that there is no order if many calls are optional.
+    /// Breadth-first. Faster at proving that no order exists when many calls are optional.
     Wide,
 }
 
@@ -114,14 +114,14 @@ pub(crate) fn search_in(
     Found::Budget { best }
 }
 
-/// A move costs as much as looking at this many calls.
+/// The cost of one move, in steps. One step examines one call.
 const MOVE_STEPS: u64 = 4;
 
 struct Search<'a> {
     problem: &'a Problem<'a>,
     /// See [`Values::origins`](crate::value::Values::origins).
     origins: Vec<Option<Name>>,
-    /// For each call, the call after which nobody reads its value. See [`overwritten::ends`].
+    /// For each call, the call after which its value is unreadable. See [`overwritten::ends`].
     ends: Vec<Option<usize>>,
     left: Left,
     view: View,
@@ -135,7 +135,7 @@ struct Search<'a> {
     numbers: Vec<u128>,
     /// The sum of `numbers` over the placed calls that are not optional: a hash of their set.
     sum: u128,
-    /// How many placed calls are not optional.
+    /// Number of placed non-optional calls.
     done: usize,
     best: Best,
     /// The latest return that made the search backtrack.
@@ -181,8 +181,8 @@ impl<'a> Search<'a> {
         self.steps.get() > self.steps_max
     }
 
-    /// Notes that a configuration is given up because this call must be placed. If the whole
-    /// search fails, every prefix that contains the latest blamed return has no order either.
+    /// Records that a configuration was abandoned because `call` must be placed. If the whole
+    /// search fails, no prefix containing the latest blamed return is linearizable.
     fn blame(&self, call: usize) {
         let returned = self.call(call).returned.unwrap_or(0);
         self.blamed.set(self.blamed.get().max(returned));
@@ -198,14 +198,13 @@ impl<'a> Search<'a> {
         first.map_or(NEVER, |call| self.call(call).until)
     }
 
-    /// Whether a call that was invoked up to the barrier can be placed now: earlier calls of its
-    /// client are placed.
+    /// Whether the call's predecessors from the same client have all been placed.
     fn is_next_of_client(&self, call: usize) -> bool {
         let after = &self.call(call).after;
         after.iter().all(|&before| self.placed[before].is_some())
     }
 
-    /// Whether the value of the key fits the answer of a call.
+    /// Whether the key's current value is consistent with the call's response.
     fn fits(&self, call: &Call) -> bool {
         let View::Clear(ValueSegment { held, .. }) = self.view else {
             return call.is_blind();
@@ -218,7 +217,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Whether a remaining call invoked up to `until` could read `held`, as it is or after appends.
+    /// Whether a remaining call invoked by `until` could read `held`, unchanged or after appends.
     fn may_be_read(&self, held: Held, until: u64) -> bool {
         let values = &self.problem.values;
         let is_near = |call: usize| self.call(call).from <= until;

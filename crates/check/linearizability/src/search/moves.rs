@@ -1,10 +1,10 @@
-//! The moves of a search, and how they are undone.
+//! Making and undoing search moves.
 
 use crate::problem::{Effect, Problem};
 use crate::search::Search;
 use crate::value::Held;
 
-/// What later calls can read at the end of the order so far.
+/// What later calls can observe at the end of the current order.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum View {
     /// The value of the key.
@@ -19,7 +19,7 @@ pub(super) struct ValueSegment {
     pub(super) held: Held,
     /// The number of moves before that write.
     pub(super) start: usize,
-    /// Blind calls that were invoked up to this instant can also be placed right before that write.
+    /// Blind calls invoked by this time can also be placed just before that write.
     pub(super) reach: Option<u64>,
     /// The sum of `Search::numbers` over the unplaced blind calls that can go before that write.
     pub(super) covered: u128,
@@ -43,12 +43,12 @@ impl ValueSegment {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Move {
-    /// Places a call at the end.
+    /// Appends a call to the order.
     Place(usize),
-    /// Decides that no call reads the key before the next blind write.
+    /// Commits to having no reads before the next blind write.
     EndSegment,
-    /// Places a blind call right before a blind write, where no call reads its effect: before the
-    /// next one if the view is hidden, otherwise before the last one.
+    /// Places a blind call just before a blind write, so that its effect is never read. Uses the
+    /// next blind write if the view is hidden, and the previous one otherwise.
     Hide(usize),
 }
 
@@ -62,7 +62,7 @@ pub(super) struct Frame {
 }
 
 impl Search<'_> {
-    /// Makes a move. Returns false if a read can no longer find its value. The move is made in
+    /// Makes a move, and returns `false` if it made some read unsatisfiable. The move is made in
     /// either case.
     pub(super) fn play(&mut self, play: Move, forced: bool) -> bool {
         self.count_move();
@@ -131,7 +131,7 @@ impl Search<'_> {
         }
     }
 
-    /// The sum of the numbers of the blind calls, except this one, that could be placed now.
+    /// Sums `numbers` over the blind calls, other than `except`, that could be placed now.
     fn open_and_blind(&self, except: usize) -> u128 {
         let barrier = self.barrier();
         let mut sum = 0_u128;

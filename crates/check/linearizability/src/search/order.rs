@@ -1,10 +1,10 @@
-//! Turns moves into an order of operations.
+//! Converts a sequence of moves into an order of operations.
 
 use crate::problem::Problem;
 use crate::search::moves::{Frame, Move, View};
 use crate::search::{Partial, Search};
 
-/// The moves that ordered the longest prefix.
+/// The moves that produced the longest linearized prefix.
 #[derive(Debug, Default)]
 pub(super) struct Best {
     returns: usize,
@@ -14,14 +14,14 @@ pub(super) struct Best {
 }
 
 impl Best {
-    /// Notes that the search undid all moves except the first `moves`.
+    /// Records that the search backtracked to its first `moves` moves.
     pub(super) fn forget(&mut self, moves: usize) {
         self.same = self.same.min(moves);
     }
 }
 
 impl Search<'_> {
-    /// Called before the search undoes moves. Remembers them if they ordered a longer prefix.
+    /// Called before backtracking. Saves the current moves if they linearize a longer prefix.
     pub(super) fn give_up(&mut self) {
         let Some(first) = self.left.first_return() else {
             return;
@@ -46,8 +46,8 @@ impl Search<'_> {
         }
     }
 
-    /// The order of all moves, followed by the remaining calls that must be placed. No call reads
-    /// their effects.
+    /// Returns the current order followed by the remaining required calls, whose effects are never
+    /// read.
     pub(super) fn whole_order(&self) -> Vec<usize> {
         let mut order = order(self.problem, &self.frames);
         let unseen = self.left.iter().map(|call| self.call(call));
@@ -56,7 +56,7 @@ impl Search<'_> {
     }
 }
 
-/// The order of these moves, as positions in the history.
+/// Returns the order produced by `frames`, as positions in the history.
 fn order(problem: &Problem, frames: &[Frame]) -> Vec<usize> {
     let mut places = Vec::with_capacity(frames.len());
     for (number, frame) in frames.iter().enumerate() {

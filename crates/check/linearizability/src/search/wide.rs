@@ -1,5 +1,5 @@
-//! Breadth-first search. It continues with the configuration that has the fewest calls in the
-//! order, so it reaches each configuration first with the fewest optional calls.
+//! Breadth-first search. It expands the configuration with the fewest placed calls first, so each
+//! configuration is first reached with the fewest optional calls.
 
 use std::collections::BTreeSet;
 
@@ -7,11 +7,11 @@ use crate::optional::Set;
 use crate::search::Search;
 use crate::search::moves::Move;
 
-/// A move in the tree of all orders that were tried.
+/// A move in the search tree.
 #[derive(Debug, Clone, Copy)]
 struct Node {
     parent: usize,
-    /// The number of moves from the root to this one, including both.
+    /// Number of moves from the root, including this one.
     depth: usize,
     play: Move,
 }
@@ -35,7 +35,7 @@ struct Tree {
 const ROOT: usize = 0;
 
 impl Search<'_> {
-    /// Whether there is an order; `None` if the budget was spent first.
+    /// Returns whether an order exists, or `None` if the budget ran out.
     pub(super) fn wide(&mut self) -> Option<bool> {
         let mut tree = Tree::new();
         let mut plans = BTreeSet::new();
@@ -95,7 +95,7 @@ impl Search<'_> {
         }
     }
 
-    /// Undoes and makes moves until the current moves are those that lead to `node`.
+    /// Moves the search to `node` by undoing and replaying moves.
     fn go_to(&mut self, node: usize, tree: &mut Tree) {
         let mut ahead = Vec::new();
         let mut at = node;

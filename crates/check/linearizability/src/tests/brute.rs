@@ -1,4 +1,5 @@
-//! Brute force: tries every order that respects real time. It shares no code with the search.
+//! A brute-force reference checker that tries every order consistent with real time. It shares no
+//! code with the search.
 
 use std::collections::BTreeMap;
 
@@ -9,8 +10,8 @@ use crate::problem::Problem;
 use crate::search::{Found, Way, search_in};
 use crate::{Action, Budget, History, Operation, Verdict, check};
 
-/// The sort key for the operations of one client. Two that took no time at the same instant have
-/// equal keys: their order is unknown.
+/// The sort key for one client's operations. Two zero-duration operations at the same instant have
+/// equal keys, since their order is unknown.
 fn rank(operation: &Operation) -> (u64, Option<u64>) {
     (operation.invoked, operation.returned)
 }
@@ -24,7 +25,7 @@ fn comes_before(operations: &[Operation], first: usize, second: usize) -> bool {
     returned < b.invoked || same_client
 }
 
-/// The value of the key after the operation; `None` if its answer does not fit the value before.
+/// Returns the key's value after the operation, or `None` if its response contradicts `held`.
 fn effect(operation: &Operation, held: Option<&[u8]>) -> Option<Option<Vec<u8>>> {
     let known = operation.returned.is_some();
     let same = || Some(held.map(<[u8]>::to_vec));
@@ -75,7 +76,7 @@ fn can_be_ordered(
     })
 }
 
-/// The positions of the operations that returned, in the order of their returns.
+/// Returns the positions of the completed operations in return order.
 fn returns(operations: &[Operation]) -> Vec<usize> {
     let known = |position: &usize| operations[*position].returned.is_some();
     let mut returns: Vec<usize> = (0..operations.len()).filter(known).collect();
@@ -87,7 +88,7 @@ fn returns(operations: &[Operation]) -> Vec<usize> {
     returns
 }
 
-/// Whether the first `cut` returns of one key have an order.
+/// Whether the first `cut` returns of one key are linearizable.
 fn cut_can_be_ordered(operations: &[Operation], cut: usize) -> bool {
     let mut must = vec![false; operations.len()];
     for &position in &returns(operations)[..cut] {
@@ -102,7 +103,7 @@ pub(super) fn is_linearizable(operations: &[Operation]) -> bool {
     cut_can_be_ordered(operations, returns(operations).len())
 }
 
-/// The first return without an order.
+/// Returns the position of the first operation that cannot be linearized.
 fn first_break(operations: &[Operation]) -> usize {
     let returns = returns(operations);
     let breaks = |cut: &usize| !cut_can_be_ordered(operations, *cut);
@@ -110,7 +111,7 @@ fn first_break(operations: &[Operation]) -> usize {
     returns[cut - 1]
 }
 
-/// Panics unless `order` is an order of operations on one key that holds all of `must`.
+/// Panics unless `order` is a valid single-key linearization that includes everything in `must`.
 pub(super) fn replay(operations: &[Operation], order: &[usize], must: impl Fn(usize) -> bool) {
     let mut turn = BTreeMap::new();
     let mut held: Option<Vec<u8>> = None;
@@ -163,7 +164,8 @@ fn agrees(operations: &[Operation], linearizable: bool) {
     }
 }
 
-/// Compares `count` right and `count` wrong histories with brute force, using seeds after `seed`.
+/// Compares `count` linearizable and `count` non-linearizable histories with brute force, using the
+/// seeds after `seed`.
 fn agrees_on(count: u32, mut seed: u64) {
     let (mut right, mut wrong, mut open, mut ties) = (0, 0, 0, 0);
     while right < count || wrong < count {
@@ -196,18 +198,18 @@ fn agrees_on(count: u32, mut seed: u64) {
 }
 
 #[test]
-fn it_agrees_with_brute_force_on_10_000_right_and_10_000_wrong_histories() {
+fn matches_brute_force() {
     agrees_on(10_000, 0);
 }
 
 #[test]
 #[ignore = "further seeds"]
-fn it_agrees_with_brute_force_on_40_000_more_right_and_wrong_histories() {
+fn matches_brute_force_on_more_seeds() {
     agrees_on(40_000, 1 << 32);
 }
 
 #[test]
-fn each_way_to_search_agrees_with_brute_force_by_itself() {
+fn each_strategy_matches_brute_force() {
     for seed in 0..20_000 {
         let mut random = Random::new(2 << 40 | seed);
         let operations = super::random::noise(&mut random);
@@ -232,7 +234,7 @@ fn each_way_to_search_agrees_with_brute_force_by_itself() {
 }
 
 #[test]
-fn whether_any_answers_fit_agrees_with_brute_force_where_nothing_was_planted() {
+fn matches_brute_force_on_random_responses() {
     let (mut right, mut wrong) = (0, 0);
     for seed in 0..40_000 {
         let mut random = Random::new(1 << 40 | seed);
@@ -248,8 +250,7 @@ fn whether_any_answers_fit_agrees_with_brute_force_where_nothing_was_planted() {
     );
 }
 
-/// Translates a history of a store that treats an absent key like an empty value. In the result,
-/// keys are empty at first and never absent.
+/// Rewrites a history so that a missing key is represented by the empty value.
 fn without_absence(operations: &[Operation]) -> Vec<Operation> {
     let mut operations = operations.to_vec();
     for Operation { action, .. } in &mut operations {
@@ -265,7 +266,7 @@ fn without_absence(operations: &[Operation]) -> Vec<Operation> {
 }
 
 #[test]
-fn a_store_without_absent_keys_is_judged_as_by_brute_force() {
+fn missing_key_as_empty_matches_brute_force() {
     let (mut right, mut wrong) = (0, 0);
     for seed in 0..20_000 {
         let operations = super::random::noise(&mut Random::new(1 << 41 | seed));

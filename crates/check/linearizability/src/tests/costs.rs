@@ -1,4 +1,4 @@
-//! The cost of judging, counted in steps, because times depend on the machine.
+//! Performance tests. Cost is measured in steps because wall-clock time depends on the machine.
 
 use super::random::{Random, RandomHistory, plant};
 use super::{append, blocked, get, judge, lost, put, swap};
@@ -19,7 +19,7 @@ fn busy(values: usize, lost: usize) -> RandomHistory {
     }
 }
 
-/// Clients that all send at once and are all answered at the end, by a correct store.
+/// Generates a linearizable history in which all clients' operations are concurrent.
 fn crowd(clients: usize, values: usize, others: usize, random: &mut Random) -> Vec<Operation> {
     let random_history = RandomHistory {
         operations: clients,
@@ -48,13 +48,13 @@ fn judge_within(operations: Vec<Operation>, steps: u64, remembered: usize) -> Ve
     let budget = Budget { steps, remembered };
     let report = check(&History::new(operations).expect("a history"), budget);
     assert!(report.remembered <= remembered, "{report:?}");
-    // The last step may be a walk along a whole window, or a copy of an order.
+    // The last step may overshoot by scanning a whole window or copying an order.
     assert!(report.steps <= steps + 1_000, "{report:?}");
     report.verdict
 }
 
 #[test]
-fn ten_thousand_operations_of_ten_clients_on_ten_keys_take_few_steps() {
+fn large_history_takes_few_steps() {
     for seed in 0..10 {
         for (lost, values) in [(0, 1_000), (0, 5), (1, 50), (5, 1_000)] {
             let operations = busy(values, lost).tell(&mut Random::new(seed));
@@ -77,7 +77,7 @@ fn ten_thousand_operations_of_ten_clients_on_ten_keys_take_few_steps() {
 }
 
 #[test]
-fn a_wrong_answer_among_ten_thousand_operations_is_found_in_few_steps() {
+fn stale_read_in_large_history_takes_few_steps() {
     let mut found = 0;
     for seed in 0..20 {
         let mut random = Random::new(seed);
@@ -89,7 +89,7 @@ fn a_wrong_answer_among_ten_thousand_operations_is_found_in_few_steps() {
         let reads: Vec<usize> = (0..operations.len())
             .filter(|&position| read(&operations[position]))
             .collect();
-        // This answer was correct long ago.
+        // Replace a read's response with a long-stale one.
         let (old, new) = (reads[50], reads[200 + random.below(150)]);
         operations[new].action = operations[old].action.clone();
         let report = judge(&operations);
@@ -104,7 +104,7 @@ fn a_wrong_answer_among_ten_thousand_operations_is_found_in_few_steps() {
 }
 
 #[test]
-fn a_hundred_concurrent_operations_end_within_their_budget_and_never_wrongly() {
+fn concurrent_operations_stay_within_budget() {
     let (mut decided, mut open) = (0, 0);
     for seed in 0..60 {
         let mut random = Random::new(seed);
@@ -131,9 +131,9 @@ fn a_hundred_concurrent_operations_end_within_their_budget_and_never_wrongly() {
 }
 
 #[test]
-fn a_hundred_concurrent_swaps_with_one_that_does_not_fit_end_within_their_budget() {
-    // Two calls set each value and two expect it. A third call expects one of them, so there is no
-    // order. No rule finds this without a search.
+fn concurrent_swaps_stay_within_budget() {
+    // Each value is written by two calls and expected by two. A third call expecting one of them
+    // makes the history non-linearizable, which no pruning rule detects without searching.
     let name = |number: usize| (number % 50).to_string();
     let mut operations = vec![put(1_000, "0", 0, 1)];
     for client in 0..100 {
@@ -152,7 +152,7 @@ fn a_hundred_concurrent_swaps_with_one_that_does_not_fit_end_within_their_budget
 }
 
 #[test]
-fn a_hundred_concurrent_appends_and_a_read_of_all_take_few_steps() {
+fn concurrent_appends_take_few_steps() {
     let mut operations: Vec<Operation> = (0..100)
         .map(|client| append(client, &format!("{client} "), 0, 10))
         .collect();
@@ -168,7 +168,7 @@ fn a_hundred_concurrent_appends_and_a_read_of_all_take_few_steps() {
 }
 
 #[test]
-fn writes_of_unknown_outcome_that_nobody_saw_cost_little() {
+fn unread_lost_puts_are_cheap() {
     let mut operations = Vec::new();
     for number in 0..300_u64 {
         operations.push(lost(put(number, &format!("lost {number}"), number, 0)));
@@ -191,19 +191,19 @@ fn writes_of_unknown_outcome_that_nobody_saw_cost_little() {
 }
 
 #[test]
-fn a_spent_budget_is_no_answer() {
+fn exhausted_budget_returns_unknown() {
     let mut random = Random::new(7);
     let operations = busy(50, 1).tell(&mut random);
     let unknown = |verdict| matches!(verdict, Verdict::Unknown { .. });
     assert!(unknown(judge_within(operations.clone(), 0, 10)));
     assert!(unknown(judge_within(operations.clone(), 5_000, 10)));
-    // Without remembered configurations the search is slower, but still correct.
+    // Without the configuration cache, the search is slower but still correct.
     let verdict = judge_within(operations, 50_000_000, 0);
     assert!(matches!(verdict, Verdict::Linearizable { .. }));
 }
 
 #[test]
-fn a_key_that_is_too_hard_does_not_hide_one_that_is_wrong() {
+fn expensive_key_does_not_mask_violation() {
     let mut operations = crowd(100, 2, 15, &mut Random::new(3));
     operations.push(get(100, Some("nobody"), 0, 1_005));
     let easy = operations.len();
@@ -219,8 +219,8 @@ fn a_key_that_is_too_hard_does_not_hide_one_that_is_wrong() {
     assert_eq!(blocked(&check(&history, budget)), Some((easy + 1, true)));
 }
 
-/// One key of a busy store with unique values, and writes without an answer whose values no
-/// operation reads.
+/// Generates a busy single-key history with unique values, plus timed-out writes that are never
+/// read.
 fn with_lost_writes(seed: u64) -> Vec<Operation> {
     let mut random = Random::new(seed);
     let random_history = RandomHistory {
@@ -253,7 +253,7 @@ fn with_lost_writes(seed: u64) -> Vec<Operation> {
 }
 
 #[test]
-fn writes_without_outcomes_that_nobody_saw_cost_little() {
+fn unread_lost_writes_are_cheap_in_busy_history() {
     for seed in 0..20 {
         let report = judge_within(with_lost_writes(seed), 2_000_000, 100_000);
         let fine = matches!(report, Verdict::Linearizable { .. });
@@ -262,7 +262,7 @@ fn writes_without_outcomes_that_nobody_saw_cost_little() {
 }
 
 #[test]
-fn a_write_that_comes_later_or_never_does_not_make_appends_hard() {
+fn later_or_lost_put_keeps_appends_cheap() {
     let mut operations: Vec<Operation> = (0..12)
         .map(|client| append(client, &format!("{client} "), 0, 10))
         .collect();
@@ -277,8 +277,8 @@ fn a_write_that_comes_later_or_never_does_not_make_appends_hard() {
 }
 
 #[test]
-fn appends_that_a_write_hides_cost_little_whoever_sees_the_others() {
-    // Twenty appends come before or after the put. The get shows that two came after it.
+fn overwritten_appends_are_cheap() {
+    // Twenty appends are concurrent with the put. The get shows that two came after it.
     let mut operations: Vec<Operation> = (0..20)
         .map(|client| append(client, &format!("{client} "), 0, 10))
         .collect();
@@ -294,7 +294,7 @@ fn appends_that_a_write_hides_cost_little_whoever_sees_the_others() {
 }
 
 #[test]
-fn appends_one_after_the_other_cost_the_same_however_long_the_value_is() {
+fn sequential_appends_take_linear_steps() {
     let count = 40_000_u64;
     let mut operations: Vec<Operation> = (0..count)
         .map(|number| append(1, &format!("{number:07} "), 2 * number, 2 * number + 1))
@@ -307,7 +307,7 @@ fn appends_one_after_the_other_cost_the_same_however_long_the_value_is() {
 }
 
 #[test]
-fn a_hundred_thousand_values_that_begin_alike_are_read_before_the_first_step() {
+fn indexes_many_values_with_common_prefix() {
     let mut operations = vec![get(0, Some("v"), 0, 1)];
     for number in 1..100_000 {
         let at = 2 * number;
@@ -321,7 +321,7 @@ fn a_hundred_thousand_values_that_begin_alike_are_read_before_the_first_step() {
 }
 
 #[test]
-fn a_shorter_cut_can_show_what_the_whole_does_not_in_time() {
+fn shorter_cut_finds_violation_within_budget() {
     let budget = Budget {
         steps: 500,
         remembered: 1_000,

@@ -1,13 +1,13 @@
-//! The live judge gives the same verdict at each answer as the judge of whole histories.
+//! Tests that the incremental checker agrees with the offline checker.
 
 use super::judge;
 use super::random::{Random, RandomHistory, plant};
 use crate::{Action, LiveHistory, LiveVerdict, OPEN_MAX, Operation, Verdict};
 
-/// An event of a history: the operation, and whether it returns.
+/// An operation's position, and whether the event is its return (`true`) or invocation (`false`).
 type Event = (usize, bool);
 
-/// The events in order. At the same instant, returns come first.
+/// Returns the events in time order, with returns first on ties.
 fn events(operations: &[Operation]) -> Vec<Event> {
     let mut events = Vec::new();
     for (number, operation) in operations.iter().enumerate() {
@@ -21,7 +21,7 @@ fn events(operations: &[Operation]) -> Vec<Event> {
     events.into_iter().map(|(_, _, event)| event).collect()
 }
 
-/// The same history with a different instant for each event, in the order of `events`.
+/// Returns the same history with a distinct timestamp for each event, in the order of `events`.
 fn apart(operations: &[Operation], events: &[Event]) -> Vec<Operation> {
     let mut apart = operations.to_vec();
     for (client, operation) in (0..).zip(&mut apart) {
@@ -51,7 +51,7 @@ fn asked(action: &Action) -> Action {
     }
 }
 
-/// The number of the event that no order explains.
+/// Returns the index of the first event that cannot be linearized.
 fn first_broken(
     operations: &[Operation],
     events: &[Event],
@@ -65,7 +65,7 @@ fn first_broken(
             live.answer(name, &operation.action);
         } else {
             live.invoke(name, &operation.key, asked(&operation.action));
-            // The answer of a put counts also after its client has given up.
+            // A put's response is still checked after its client has given up.
             let is_late = name % 2 == 0 && matches!(operation.action, Action::Put { .. });
             if gives_up && (operation.returned.is_none() || is_late) {
                 live.give_up(name);
@@ -92,7 +92,7 @@ fn is_linearizable(operations: &[Operation]) -> bool {
 }
 
 #[test]
-fn ten_thousand_small_histories_are_judged_as_they_are_when_they_are_over() {
+fn matches_offline_verdict_on_small_histories() {
     let mut random = Random::new(7);
     let (mut good, mut bad) = (0, 0);
     for round in 0..10_000 {
@@ -105,7 +105,7 @@ fn ten_thousand_small_histories_are_judged_as_they_are_when_they_are_over() {
         let found = first_broken(&apart, &events, true, round % 2 == 0);
         assert_eq!(found.is_none(), is_linearizable(&apart), "{apart:?}");
         if found.is_none() {
-            // If the first value of a key is unknown, more answers are possible.
+            // An unknown initial value can only allow more responses.
             assert_eq!(
                 first_broken(&apart, &events, false, true),
                 None,
@@ -120,7 +120,7 @@ fn ten_thousand_small_histories_are_judged_as_they_are_when_they_are_over() {
 }
 
 #[test]
-fn the_answer_that_breaks_a_history_is_the_one_that_cannot_be_placed() {
+fn reports_same_operation_as_offline_checker() {
     let mut random = Random::new(99);
     let mut broken = 0;
     while broken < 500 {
@@ -150,7 +150,7 @@ fn get(value: Option<&str>) -> Action {
 }
 
 #[test]
-fn a_key_whose_past_is_unknown_is_held_to_the_first_answer() {
+fn first_read_fixes_unknown_initial_value() {
     let mut live = LiveHistory::new(false);
     for (name, value) in [(1, Some("old")), (2, Some("old")), (3, None)] {
         live.invoke(name, b"k", get(None));
@@ -167,7 +167,7 @@ fn a_key_whose_past_is_unknown_is_held_to_the_first_answer() {
 }
 
 #[test]
-fn a_lost_put_whose_value_was_seen_is_open_no_longer() {
+fn abandoned_put_is_retired_once_read() {
     let mut live = LiveHistory::new(true);
     for name in 0..100 {
         let value = name.to_string();
@@ -186,7 +186,7 @@ fn a_lost_put_whose_value_was_seen_is_open_no_longer() {
 }
 
 #[test]
-fn more_open_operations_than_a_key_may_have_leave_it_undecided_and_others_judged() {
+fn overloaded_key_is_undecided_but_others_are_checked() {
     let mut live = LiveHistory::new(true);
     for name in 0..=OPEN_MAX as u64 {
         live.invoke(name, b"busy", put(&name.to_string()));
@@ -200,7 +200,7 @@ fn more_open_operations_than_a_key_may_have_leave_it_undecided_and_others_judged
 }
 
 #[test]
-fn an_operation_that_was_called_off_and_seen_all_the_same_is_found() {
+fn detects_read_of_canceled_put() {
     let mut live = LiveHistory::new(true);
     live.invoke(1, b"k", put("never"));
     live.invoke(2, b"k", get(None));
@@ -213,7 +213,7 @@ fn an_operation_that_was_called_off_and_seen_all_the_same_is_found() {
 }
 
 #[test]
-fn twelve_writes_at_once_are_decided_or_given_up_in_little_time() {
+fn terminates_with_maximum_concurrency() {
     let mut live = LiveHistory::new(true);
     for name in 0..OPEN_MAX as u64 - 1 {
         live.invoke(name, b"k", put(&name.to_string()));
@@ -224,7 +224,7 @@ fn twelve_writes_at_once_are_decided_or_given_up_in_little_time() {
 }
 
 #[test]
-fn hundreds_of_lost_puts_leave_a_key_decided() {
+fn many_abandoned_puts_keep_key_decidable() {
     let mut live = LiveHistory::new(true);
     for name in 0..300 {
         live.invoke(name, b"k", put(&name.to_string()));

@@ -1,4 +1,4 @@
-//! Tests of the whole crate: against brute force, with injected errors, and for the cost.
+//! Crate-level tests: comparison with brute force, injected errors, and performance.
 
 mod brute;
 mod costs;
@@ -11,7 +11,7 @@ mod reports;
 
 use crate::{Action, Budget, History, Operation, Report, Verdict, check};
 
-/// Judges with the default budget.
+/// Checks a history with the default budget.
 fn judge(operations: &[Operation]) -> Report {
     let history = History::new(operations.to_vec()).expect("a history");
     check(&history, Budget::default())
@@ -67,7 +67,7 @@ fn lost(mut operation: Operation) -> Operation {
     operation
 }
 
-/// The operation that cannot be placed, and whether the prefix is certainly the longest one.
+/// Returns the operation that cannot be placed, and whether the prefix is known to be the longest.
 fn blocked(report: &Report) -> Option<(usize, bool)> {
     match report.verdict {
         Verdict::NotLinearizable {

@@ -1,4 +1,4 @@
-//! Injects errors of recorders and stores into a correct history, one kind at a time.
+//! Injects recorder and store errors into a correct history, one kind at a time.
 
 use super::random::{Random, RandomHistory};
 use super::{append, blocked, delete, get, judge, lost, put, swap};
@@ -7,8 +7,8 @@ use crate::{Operation, Verdict};
 /// The client of the injected operations. All others have smaller numbers.
 const OURS: u64 = 100;
 
-/// 300 correct operations, then those of `plant` on the same key, then 300 correct ones. Returns
-/// the history and the position of the first injected operation.
+/// Surrounds `plant` with 300 correct operations on each side, all on the same key. Returns the
+/// history and the position of the first injected operation.
 fn surround(plant: &[Operation], seed: u64) -> (Vec<Operation>, usize) {
     let random_history = RandomHistory {
         operations: 300,
@@ -48,8 +48,8 @@ fn surround(plant: &[Operation], seed: u64) -> (Vec<Operation>, usize) {
     (operations, first)
 }
 
-/// Checks that `right` is linearizable and that the operation `culprit` of `wrong` cannot be
-/// placed, alone and within a longer history.
+/// Asserts that `right` is linearizable and that operation `culprit` of `wrong` cannot be placed,
+/// when each is embedded in a longer history.
 fn caught(right: &[Operation], wrong: &[Operation], culprit: usize) {
     for seed in 0..20 {
         let (operations, _) = surround(right, seed);
@@ -69,7 +69,7 @@ fn caught(right: &[Operation], wrong: &[Operation], culprit: usize) {
 }
 
 #[test]
-fn a_stale_read_is_caught() {
+fn detects_stale_read() {
     let history = |seen| {
         [
             put(OURS, "a", 0, 1),
@@ -78,8 +78,8 @@ fn a_stale_read_is_caught() {
         ]
     };
     caught(&history("b"), &history("a"), 2);
-    // While the second write is open, a read may return either value. After a read has returned the
-    // new one, only that is correct.
+    // While the second write is pending, a read may return either value. Once a read has returned
+    // the new value, the old one is stale.
     let history = |first, second| {
         [
             put(OURS, "a", 0, 1),
@@ -93,7 +93,7 @@ fn a_stale_read_is_caught() {
 }
 
 #[test]
-fn a_lost_write_is_caught() {
+fn detects_lost_write() {
     let history = |value| {
         [
             delete(OURS, 0, 1),
@@ -115,7 +115,7 @@ fn a_lost_write_is_caught() {
 }
 
 #[test]
-fn an_append_that_took_effect_twice_is_caught() {
+fn detects_duplicated_append() {
     let history = |value| {
         [
             put(OURS, "a", 0, 1),
@@ -126,7 +126,7 @@ fn an_append_that_took_effect_twice_is_caught() {
     caught(&history("ab"), &history("abb"), 2);
     caught(&history("ab"), &history("a"), 2);
     caught(&history("ab"), &history("ba"), 2);
-    // Two open appends can take effect in either order, but each only once.
+    // Two concurrent appends can take effect in either order, but each only once.
     let history = |value| {
         [
             put(OURS, "a", 0, 1),
@@ -140,7 +140,7 @@ fn an_append_that_took_effect_twice_is_caught() {
 }
 
 #[test]
-fn a_value_from_nowhere_is_caught() {
+fn detects_value_never_written() {
     let history = |value| [put(OURS, "a", 0, 1), get(OURS, Some(value), 2, 3)];
     caught(&history("a"), &history("nowhere"), 1);
     // A value cannot be read before its write was sent.
@@ -155,7 +155,7 @@ fn a_value_from_nowhere_is_caught() {
 }
 
 #[test]
-fn a_swap_that_succeeded_on_another_value_is_caught() {
+fn detects_wrong_compare_and_set_result() {
     let history = |expected, ok| {
         [
             put(OURS, "a", 0, 1),
@@ -188,7 +188,7 @@ fn a_swap_that_succeeded_on_another_value_is_caught() {
 }
 
 #[test]
-fn a_deleted_value_that_came_back_is_caught() {
+fn detects_resurrected_value() {
     let history = |value| {
         [
             put(OURS, "a", 0, 1),
@@ -197,7 +197,7 @@ fn a_deleted_value_that_came_back_is_caught() {
         ]
     };
     caught(&history(None), &history(Some("a")), 2);
-    // A write without an answer may take effect after the delete, but only once.
+    // A write without a response may take effect after the delete, but only once.
     let history = |last| {
         [
             lost(put(OURS, "a", 0, 1)),
@@ -210,7 +210,7 @@ fn a_deleted_value_that_came_back_is_caught() {
 }
 
 #[test]
-fn instants_that_were_recorded_out_of_order_are_caught() {
+fn detects_misordered_timestamps() {
     let history = |invoked, returned| {
         [
             put(OURS, "a", 0, 1),
@@ -224,7 +224,7 @@ fn instants_that_were_recorded_out_of_order_are_caught() {
 }
 
 #[test]
-fn at_one_instant_clients_are_concurrent_and_a_client_keeps_its_order() {
+fn equal_timestamps_order_only_same_client() {
     let history = |client| [put(OURS, "a", 0, 5), get(client, None, 5, 9)];
     let began = |client| [&[delete(client, 0, 0)], &history(client)[..]].concat();
     assert!(blocked(&judge(&began(101))).is_none());

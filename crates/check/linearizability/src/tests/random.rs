@@ -1,8 +1,8 @@
-//! Random histories of clients and one correct store, and ways to damage them.
+//! Generates random histories against a correct store, and corrupts them.
 
 use crate::{Action, Operation};
 
-/// A stream of numbers from a seed: `SplitMix64` (Steele, Lea and Flood, 2014).
+/// A seeded RNG: `SplitMix64` (Steele, Lea and Flood, 2014).
 pub(super) struct Random(u64);
 
 impl Random {
@@ -28,26 +28,25 @@ impl Random {
     }
 }
 
-/// The properties of a random history.
+/// Parameters for generating a random history.
 pub(super) struct RandomHistory {
     pub(super) operations: usize,
     pub(super) clients: usize,
     pub(super) keys: usize,
-    /// How many values puts choose from; more make histories easier.
+    /// Number of distinct values to write. More values make the search easier.
     pub(super) values: usize,
-    /// The chance that an operation gets no answer, in percent.
+    /// Percentage of operations that get no response.
     pub(super) lost: usize,
-    /// The longest time between two events.
+    /// Maximum time between two events.
     pub(super) pause_max: usize,
-    /// The shares of appends, deletes and compare-and-sets, in percent. The rest are gets and puts
-    /// in equal parts.
+    /// Percentage each of appends, deletes and compare-and-sets. The rest are gets and puts.
     pub(super) others: usize,
 }
 
-/// The values of histories with few values. Appends can turn some of them into others.
+/// The values used in histories with few distinct values. Appends can turn some into others.
 const FEW: [&str; 4] = ["0", "", "1", "01"];
 
-/// An open operation.
+/// A pending operation.
 struct Open {
     position: usize,
     applied: bool,
@@ -67,7 +66,7 @@ impl RandomHistory {
         }
     }
 
-    /// The history of random clients and a correct store.
+    /// Generates a history of random clients against a correct store.
     pub(super) fn tell(&self, random: &mut Random) -> Vec<Operation> {
         let mut told: Vec<Operation> = Vec::new();
         let mut held: Vec<Option<Vec<u8>>> = vec![None; self.keys];
@@ -141,7 +140,7 @@ impl RandomHistory {
     }
 }
 
-/// Applies the operation to the value and sets its answer.
+/// Applies the operation to `held` and fills in its response.
 pub(super) fn apply(operation: &mut Operation, held: &mut Option<Vec<u8>>) {
     match &mut operation.action {
         Action::Get { value } => value.clone_from(held),
@@ -161,8 +160,8 @@ pub(super) fn apply(operation: &mut Operation, held: &mut Option<Vec<u8>>) {
     }
 }
 
-/// Changes the answer or the effect of one operation. The result is still a valid history, but it
-/// may not be linearizable.
+/// Changes the response or the effect of one operation. The history stays well-formed but may no
+/// longer be linearizable.
 pub(super) fn plant(operations: &mut [Operation], random: &mut Random) {
     let others = [None, Some(""), Some("0"), Some("1"), Some("01"), Some("7")];
     let other = others[random.below(others.len())];
@@ -180,7 +179,7 @@ pub(super) fn plant(operations: &mut [Operation], random: &mut Random) {
     }
 }
 
-/// Up to seven operations with random answers.
+/// Generates up to seven operations with random responses.
 pub(super) fn noise(random: &mut Random) -> Vec<Operation> {
     let random_history = RandomHistory {
         operations: 1 + random.below(7),

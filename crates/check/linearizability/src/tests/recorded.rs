@@ -1,4 +1,4 @@
-//! Large recordings like those of other systems: the cost of judging them, and one wrong answer
+//! Tests on large, realistic histories: the cost of checking them, and finding one wrong response
 //! among thousands.
 
 use super::brute::replay;
@@ -18,7 +18,7 @@ const CALM: Recording = Recording {
     ask: lab,
 };
 
-/// The kinds of recordings, each with the allowed average number of steps for an operation.
+/// Returns the workloads, each with its limit on the average steps per operation.
 fn recordings() -> Vec<(&'static str, Recording, u64)> {
     let of = |ask| Recording { ask, ..CALM };
     let crowd = |ask| Recording {
@@ -64,13 +64,13 @@ fn recordings() -> Vec<(&'static str, Recording, u64)> {
     ]
 }
 
-/// The average steps of an operation.
+/// Returns the average number of steps per operation.
 fn steps(report: &Report, operations: &[Operation]) -> u64 {
     report.steps / operations.len() as u64
 }
 
 #[test]
-fn right_recordings_take_few_steps() {
+fn linearizable_recordings_take_few_steps() {
     for (name, recording, steps_max) in recordings() {
         for seed in 0..3 {
             let operations = recording.tell(seed);
@@ -84,7 +84,7 @@ fn right_recordings_take_few_steps() {
 }
 
 #[test]
-fn one_wrong_answer_in_a_recording_is_found_in_few_steps() {
+fn wrong_response_is_found_in_few_steps() {
     type Plant = fn(&mut [Operation], &mut Random) -> Option<usize>;
     let plants: [Plant; 2] = [plant_stale_read, plant_lost_append];
     for (name, recording, steps_max) in recordings() {
@@ -116,7 +116,7 @@ fn one_wrong_answer_in_a_recording_is_found_in_few_steps() {
 }
 
 #[test]
-fn a_register_with_operations_that_stay_open_is_judged() {
+fn register_with_timeouts_takes_few_steps() {
     for (clients, operations, lost) in [(5, 200, 20), (10, 200, 10), (10, 2_000, 5)] {
         for seed in 0..10 {
             let recording = Recording {

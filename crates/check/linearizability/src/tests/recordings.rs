@@ -1,26 +1,25 @@
-//! Makes recordings like those of other systems: clients that wait for each answer, a network that
-//! stalls, and one correct store.
+//! Generates realistic histories: synchronous clients, a network that stalls, and a correct store.
 
 use std::collections::BTreeMap;
 
 use super::random::{Random, apply};
 use crate::{Action, Operation};
 
-/// The properties of a recording.
+/// Parameters for generating a history.
 pub(super) struct Recording {
     pub(super) clients: usize,
     pub(super) operations: usize,
-    /// In percent: how many operations wait for a partition to heal.
+    /// Percentage of operations that stall until a partition heals.
     pub(super) stalled: usize,
-    /// In percent: how many operations end in a timeout. They may take effect later, or never.
+    /// Percentage of operations that time out. They may take effect later, or never.
     pub(super) lost: usize,
-    /// The recorded clock advances once in this many instants of the store.
+    /// Resolution of the recorded clock, in units of simulated time.
     pub(super) tick: u64,
-    /// The next operation of a client, from the number of its earlier ones.
+    /// Generates a key and an action from the client ID and the number of operations so far.
     pub(super) ask: fn(&mut Random, usize, usize) -> (usize, Action),
 }
 
-/// The next event of an operation, which is named by its position.
+/// A scheduled event. Operations are identified by their position.
 #[derive(Clone, Copy)]
 enum Next {
     Ask { client: usize },
@@ -61,7 +60,7 @@ impl Recording {
 }
 
 impl Telling<'_> {
-    /// Schedules an event at a random instant at most `within` later.
+    /// Schedules an event after a random delay of at most `within`.
     fn plan(&mut self, now: u64, within: usize, next: Next) -> u64 {
         let at = now + 1 + self.random.below(within) as u64;
         self.planned += 1;
@@ -114,8 +113,8 @@ impl Telling<'_> {
     }
 }
 
-/// Like the tests of 6.824's key-value lab: unique appends, reads, and sometimes a put. Keys are
-/// empty at first.
+/// Mimics the 6.824 key-value lab tests: unique appends, reads and occasional puts. Keys start
+/// empty.
 pub(super) fn lab(random: &mut Random, client: usize, asked: usize) -> (usize, Action) {
     let value = format!("x {client} {asked} y").into_bytes();
     let action = match random.below(20) {
@@ -167,8 +166,8 @@ pub(super) fn hundred(random: &mut Random, _: usize, _: usize) -> (usize, Action
     (0, action)
 }
 
-/// Replaces the answer of a late get by an outdated one that cannot be correct. Returns its
-/// position, if there is such a get.
+/// Replaces the response of a get in the second half with a provably stale one. Returns the get's
+/// position, or `None` if no candidate was found.
 pub(super) fn plant_stale_read(operations: &mut [Operation], random: &mut Random) -> Option<usize> {
     let reads: Vec<usize> = (0..operations.len())
         .filter(|&position| {
@@ -189,8 +188,8 @@ pub(super) fn plant_stale_read(operations: &mut [Operation], random: &mut Random
     None
 }
 
-/// Whether the value that the first get read was certainly overwritten before the second one was
-/// invoked: by a write after the first get and after all puts of that value.
+/// Whether the value read by `old` was definitely overwritten before `new` was invoked, by a write
+/// that follows both `old` and every put of that value.
 fn is_over(operations: &[Operation], old: usize, new: usize) -> bool {
     let (old, new) = (&operations[old], &operations[new]);
     let Action::Get { value: Some(value) } = &old.action else {
@@ -220,8 +219,8 @@ fn is_over(operations: &[Operation], old: usize, new: usize) -> bool {
         })
 }
 
-/// Removes one append from the answer of a late get, although the answer contains a later append.
-/// Returns its position, if there is such a get.
+/// Removes one append from the response of a get in the second half, keeping a later append.
+/// Returns the get's position, or `None` if no candidate was found.
 pub(super) fn plant_lost_append(
     operations: &mut [Operation],
     random: &mut Random,

@@ -1,11 +1,11 @@
-//! Which histories are accepted, and what a verdict contains.
+//! Tests of history validation and verdict contents.
 
 use super::brute::replay;
 use super::{append, delete, get, judge, lost, operation, put, swap};
 use crate::{Action, Budget, History, HistoryError, KeyOrder, Operation, Verdict, check};
 
 #[test]
-fn an_empty_history_is_linearizable() {
+fn empty_history_is_linearizable() {
     let report = judge(&[]);
     let witness = Vec::new();
     assert_eq!(report.verdict, Verdict::Linearizable { witness });
@@ -13,7 +13,7 @@ fn an_empty_history_is_linearizable() {
 }
 
 #[test]
-fn a_client_that_does_two_things_at_once_is_refused() {
+fn rejects_overlapping_operations_of_one_client() {
     let error = |operations: &[_]| History::new(operations.to_vec()).expect_err("no history");
     let overlap = error(&[put(2, "a", 0, 9), put(1, "b", 7, 9), put(1, "a", 5, 8)]);
     let wanted = HistoryError::Overlap {
@@ -31,7 +31,7 @@ fn a_client_that_does_two_things_at_once_is_refused() {
 }
 
 #[test]
-fn a_client_may_go_on_after_it_gave_up_and_at_the_instant_of_an_answer() {
+fn client_may_continue_after_timeout_or_at_return() {
     let operations = [
         put(1, "c", 9, 9),
         lost(put(1, "a", 3, 0)),
@@ -46,7 +46,7 @@ fn a_client_may_go_on_after_it_gave_up_and_at_the_instant_of_an_answer() {
 }
 
 #[test]
-fn an_answer_before_the_question_is_refused() {
+fn rejects_return_before_invocation() {
     let error = History::new(vec![put(1, "a", 0, 1), put(2, "b", 5, 4)]).expect_err("no history");
     assert!(matches!(
         error,
@@ -57,7 +57,7 @@ fn an_answer_before_the_question_is_refused() {
 }
 
 #[test]
-fn each_key_has_an_order_of_its_own() {
+fn witness_has_one_order_per_key() {
     let mut operations = vec![
         put(1, "1", 0, 1),
         put(1, "2", 2, 3),
@@ -75,7 +75,7 @@ fn each_key_has_an_order_of_its_own() {
 }
 
 #[test]
-fn the_longest_prefix_has_all_that_returned_before_the_one_that_cannot_be_placed() {
+fn longest_prefix_includes_all_earlier_returns() {
     let operations = [
         put(1, "a", 0, 10),
         put(2, "b", 0, 20),
@@ -101,8 +101,9 @@ fn the_longest_prefix_has_all_that_returned_before_the_one_that_cannot_be_placed
 }
 
 #[test]
-fn what_was_open_at_the_cut_is_bound_by_its_later_answer() {
-    // The compare-and-set failed, as its later answer shows. So the get cannot have read its value.
+fn pending_operation_must_match_later_response() {
+    // The compare-and-set's later response shows that it failed, so the get cannot have read its
+    // value.
     let operations = [
         put(1, "a", 0, 1),
         swap(2, (Some("x"), "b"), false, 2, 9),
@@ -115,7 +116,7 @@ fn what_was_open_at_the_cut_is_bound_by_its_later_answer() {
 }
 
 #[test]
-fn what_an_unknown_operation_says_it_was_answered_does_not_count() {
+fn response_of_unknown_outcome_is_ignored() {
     let asked = Action::CompareAndSet {
         expected: None,
         value: b"a".to_vec(),
@@ -133,7 +134,7 @@ fn what_an_unknown_operation_says_it_was_answered_does_not_count() {
 }
 
 #[test]
-fn a_prefix_is_not_called_the_longest_when_the_budget_ended_first() {
+fn prefix_is_not_longest_if_budget_runs_out() {
     let mut operations = vec![put(0, "start", 0, 1)];
     for number in 0..200 {
         let at = 10 * number;
@@ -164,7 +165,7 @@ fn a_prefix_is_not_called_the_longest_when_the_budget_ended_first() {
 }
 
 #[test]
-fn of_what_one_client_did_in_no_time_at_one_instant_no_order_is_known() {
+fn simultaneous_zero_duration_calls_are_unordered() {
     let read = get(1, Some("a"), 5, 5);
     let write = put(1, "a", 5, 5);
     let fine = |operations: &[Operation]| {
@@ -181,7 +182,7 @@ fn of_what_one_client_did_in_no_time_at_one_instant_no_order_is_known() {
 }
 
 #[test]
-fn a_store_may_take_an_absent_key_for_an_empty_value() {
+fn missing_key_can_equal_empty_value() {
     let operations = |first, last| {
         [
             get(1, first, 0, 1),
