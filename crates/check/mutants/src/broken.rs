@@ -1,4 +1,4 @@
-//! The table of injected bugs, each with its own table of rules.
+//! The catalog of injected Raft bugs, each with its own rule table.
 
 use raft::{CORRECT, Rules};
 use types::raft::Preset;
@@ -13,7 +13,7 @@ mod replication;
 
 macro_rules! broken {
     ($($module:ident::$name:ident: $of:ident, [$($caught:literal)+], $preset:ident;)*) => {
-        /// In the order of the Raft core's modules.
+        /// All injected Raft bugs, in the order of the Raft core's modules.
         pub static CATALOGUE: &[InjectedBug] = &[$(InjectedBug {
             name: stringify!($name),
             of: stringify!($of),

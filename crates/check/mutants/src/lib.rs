@@ -22,23 +22,24 @@ pub use broken::CATALOGUE;
 pub use scheduling::SCHEDULING;
 pub use stores::STORES;
 
-/// A bug of the Raft core.
+/// An injected bug in the Raft core.
 #[derive(Debug, Clone, Copy)]
 pub struct InjectedBug {
     pub name: &'static str,
     /// The name of the replaced rule in [`raft::Rules`].
     pub of: &'static str,
-    /// The invariants that have found it, "R1" to "R17". Which one comes first depends on the run.
+    /// The invariants ("R1" to "R17") known to detect this bug. Which one fails first depends on
+    /// the run.
     pub caught_by: &'static [&'static str],
-    /// The dialect in which the bug shows.
+    /// The preset under which the bug manifests.
     pub preset: Preset,
-    /// All rules, one of them broken.
+    /// The Raft rule table with the faulty rule substituted.
     pub rules: &'static Rules,
-    /// The same for a store and its peers.
+    /// The store rule table whose peers use the faulty rule.
     pub store: &'static raftstore::Rules,
 }
 
-/// A bug of a store, or a bug of its peers that only a whole store shows.
+/// An injected bug in a store, or a Raft bug that manifests only in a full store.
 #[derive(Debug, Clone, Copy)]
 pub struct StoreBug {
     pub name: &'static str,
@@ -47,7 +48,7 @@ pub struct StoreBug {
     pub rules: &'static raftstore::Rules,
 }
 
-/// A bug of the scheduler.
+/// An injected bug in the scheduler.
 #[derive(Debug, Clone, Copy)]
 pub struct SchedulerBug {
     pub name: &'static str,
@@ -56,19 +57,19 @@ pub struct SchedulerBug {
     pub rules: &'static scheduler::rules::Rules,
 }
 
-/// All injected bugs of stores and of the scheduler.
+/// Registries that resolve injected bug names to store and scheduler rules.
 pub const RULE_REGISTRIES: RuleRegistries = RuleRegistries {
     stores: RuleRegistry::new(rules),
     scheduler: RuleRegistry::new(scheduler_rules),
 };
 
-/// The bug of the Raft core with this name.
+/// Looks up a Raft core bug by name.
 #[must_use]
 pub fn find(name: &str) -> Option<&'static InjectedBug> {
     CATALOGUE.iter().find(|broken| broken.name == name)
 }
 
-/// The rules of a store with this bug, in its peers or in itself.
+/// Returns the store rules for the named Raft or store bug, or `None` if there is no such bug.
 #[must_use]
 pub fn rules(name: &str) -> Option<&'static raftstore::Rules> {
     let own = || STORES.iter().find(|broken| broken.name == name);
@@ -77,14 +78,14 @@ pub fn rules(name: &str) -> Option<&'static raftstore::Rules> {
         .or_else(|| own().map(|broken| broken.rules))
 }
 
-/// The rules of a scheduler with this bug.
+/// Returns the scheduler rules for the named bug, or `None` if there is no such bug.
 #[must_use]
 pub fn scheduler_rules(name: &str) -> Option<&'static scheduler::rules::Rules> {
     let broken = SCHEDULING.iter().find(|broken| broken.name == name);
     broken.map(|broken| broken.rules)
 }
 
-/// The same name with a static lifetime, if there is such a bug.
+/// Returns `name` with a static lifetime, or `None` if there is no such bug.
 #[must_use]
 pub fn name(name: &str) -> Option<&'static str> {
     let of_raft = CATALOGUE.iter().map(|broken| broken.name);
@@ -101,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_name_is_there_once_and_can_be_found() {
+    fn bug_names_are_unique_and_resolvable() {
         let of_raft = CATALOGUE.iter().map(|broken| broken.name);
         let of_stores = STORES.iter().map(|broken| broken.name);
         let of_scheduler = SCHEDULING.iter().map(|broken| broken.name);

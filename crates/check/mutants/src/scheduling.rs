@@ -1,4 +1,4 @@
-//! Injected bugs of the scheduler.
+//! Injected bugs in the scheduler.
 
 use scheduler::rules::{CORRECT, HeartbeatVerdict, MoveVerdict, Rules};
 
@@ -6,7 +6,7 @@ use crate::SchedulerBug;
 
 macro_rules! broken {
     ($($name:ident: $of:ident = $wrong:expr;)*) => {
-        /// Every injected bug of the scheduler.
+        /// All injected scheduler bugs.
         pub static SCHEDULING: &[SchedulerBug] = &[$(SchedulerBug {
             name: stringify!($name),
             of: stringify!($of),

@@ -1,4 +1,4 @@
-//! Injected bugs of stores.
+//! Injected bugs in stores.
 
 use raftstore::{
     CORRECT, Rules,
@@ -102,7 +102,7 @@ broken! {
     next_below_its_base: "next_after_refusal" { raft: &crashes::NEXT_BELOW_ITS_BASE }
 }
 
-/// A client gets the result of an entry that replaced its own.
+/// A client receives the result of the entry that overwrote its proposal.
 fn by_index(check: &AnswerCheck) -> AnswerVerdict {
     if check.place.index == check.at.index {
         AnswerVerdict::Result

@@ -1,10 +1,10 @@
-//! Files of an earlier build stay readable. A recording replays to the same hashes, and a saved
-//! cluster continues in the same way.
+//! Tests compatibility with files from an earlier build: a recording replays to the same hashes,
+//! and a saved cluster resumes identically.
 //!
-//! `UPDATE_FIXTURES=1 cargo test -p mutants --test fixtures` writes the files again. Do this only
-//! if `ENGINE_VERSION` or the version of a file changes.
+//! `UPDATE_FIXTURES=1 cargo test -p mutants --test fixtures` regenerates the files. Do this only
+//! when `ENGINE_VERSION` or a file format version changes.
 
-// A test may ask its environment and read files; the crate itself may not.
+// Unlike the crate itself, tests may read environment variables and files.
 #![allow(clippy::disallowed_methods)]
 
 use std::{fmt::Write as _, path::PathBuf};
@@ -35,7 +35,7 @@ fn read(name: &str) -> Vec<u8> {
     std::fs::read(path(name)).expect("the fixture is there")
 }
 
-/// The file's bytes, after they were replaced by `made` where that is wanted.
+/// Reads a fixture, first regenerating it with `made` if `UPDATE_FIXTURES` is set.
 fn fixture(name: &str, made: impl FnOnce() -> Vec<u8>) -> Vec<u8> {
     if std::env::var_os("UPDATE_FIXTURES").is_some() {
         std::fs::create_dir_all(path("")).expect("a folder for fixtures");
@@ -60,7 +60,7 @@ fn config() -> SimulationConfig {
     config
 }
 
-/// A little of everything that a person can do, with a conductor that starts twice.
+/// Runs a sample of user actions, including a conductor reload.
 fn run() -> Sim {
     let mut sim = Sim::with_setup(config(), RULE_REGISTRIES);
     let act = |sim: &mut Sim, action: Action| {
@@ -109,7 +109,7 @@ fn run() -> Sim {
     sim
 }
 
-/// A line for each end, without names of types: those may change.
+/// Formats one line per segment end. Type names are omitted because they may change.
 fn lines(ends: &[SegmentEnd]) -> String {
     let mut text = String::new();
     for end in ends {
@@ -131,7 +131,7 @@ fn lines(ends: &[SegmentEnd]) -> String {
 }
 
 #[test]
-fn a_recording_of_an_earlier_build_replays_to_its_hashes() {
+fn old_recording_replays_to_same_hashes() {
     let bytes = fixture("run.recording", || run().recording().to_vec());
     let recording = Recording::decode(&bytes).expect("the recording can be read");
     let replayed = replay_nodes::<Server>(&recording, &RULE_REGISTRIES).expect("it replays");
@@ -141,7 +141,7 @@ fn a_recording_of_an_earlier_build_replays_to_its_hashes() {
 }
 
 #[test]
-fn a_cluster_saved_by_an_earlier_build_goes_on_as_it_did() {
+fn old_saved_cluster_resumes_to_same_hashes() {
     let bytes = fixture("cluster.saved", || run().conductor().saved().encode());
     let saved = SavedCluster::decode(&bytes).expect("the saved cluster can be read");
     assert!(saved.encode() == bytes, "it is written as it was read");

@@ -1,5 +1,5 @@
-//! Runs the page's stores with each injected bug. The result must be a verdict, or a store that
-//! stops with a reason, and never a panic of our own code.
+//! Runs the web app's stores with each injected bug. A bug may violate an invariant or stop a store
+//! with an error, but must never cause a panic.
 
 mod support;
 
@@ -17,9 +17,9 @@ const UNTIL: VirtualTime = VirtualTime::new(15_000_000);
 /// How a run ended.
 #[derive(Default)]
 struct End {
-    /// The invariant that was broken, by its number.
+    /// The number of the violated invariant.
     broken: Option<u8>,
-    /// The words of a panic.
+    /// The panic message, if a store panicked.
     panic: Option<String>,
 }
 
@@ -50,7 +50,7 @@ fn run(broken: Option<&InjectedBug>, seed: u64) -> End {
     End { broken, panic }
 }
 
-/// Runs every bug with these seeds. Most must be named, and none may make a store panic.
+/// Runs every bug with these seeds. At least 15 bugs must be detected, and none may cause a panic.
 fn judge_bugs(seeds: Range<u64>) {
     let ends = on_two_threads(CATALOGUE.iter().collect(), |bug: &InjectedBug| {
         let ends = seeds.clone().map(|seed| run(Some(bug), seed));
@@ -64,13 +64,13 @@ fn judge_bugs(seeds: Range<u64>) {
 }
 
 #[test]
-fn no_broken_rule_makes_a_store_panic_and_most_are_named_live() {
+fn injected_bugs_are_detected_without_panics() {
     judge_bugs(0..2);
 }
 
 #[test]
 #[ignore = "further seeds"]
-fn no_broken_rule_makes_a_store_panic_with_further_seeds() {
+fn injected_bugs_do_not_panic_on_more_seeds() {
     judge_bugs(2..6);
 }
 
@@ -82,12 +82,12 @@ fn judge_correct_rules(seeds: Range<u64>) {
 }
 
 #[test]
-fn the_correct_rules_are_never_objected_to() {
+fn correct_rules_pass() {
     judge_correct_rules(0..10);
 }
 
 #[test]
 #[ignore = "further seeds"]
-fn the_correct_rules_are_never_objected_to_with_further_seeds() {
+fn correct_rules_pass_on_more_seeds() {
     judge_correct_rules(10..40);
 }

@@ -1,10 +1,11 @@
-//! Our own runs as anybody's log. Lines of correct rules accuse nobody, whatever is left out or
-//! mixed, and those of an injected bug lead to the rule that it breaks.
+//! Runs the log checker on logs from the simulator. Logs of a correct implementation must show no
+//! violation, even when incomplete or interleaved. Logs of an injected bug must identify the
+//! violated invariant.
 //!
-//! `LOG_SEEDS=n cargo test -p mutants --test logs` runs another number of seeds, and `BUG_SEED=n`
-//! starts at another one.
+//! `LOG_SEEDS=n cargo test -p mutants --test logs` sets the number of seeds, and `BUG_SEED=n` sets
+//! the first seed.
 
-// A test may ask its environment; the crate itself may not.
+// Unlike the crate itself, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
 
 mod support;
@@ -20,9 +21,9 @@ use types::raft::Preset;
 
 use support::on_two_threads;
 
-/// Messages of a short run. Most faults come several times in it.
+/// Number of messages in a short run, enough for most faults to occur several times.
 const MESSAGES: u64 = 250;
-/// Messages of a run in which a bug shall do harm.
+/// Number of messages in a run that should trigger a bug.
 const HUNT_MESSAGES: u64 = 3_000;
 
 fn number(name: &str, usual: u64) -> u64 {
@@ -30,7 +31,7 @@ fn number(name: &str, usual: u64) -> u64 {
     value.and_then(|value| value.parse().ok()).unwrap_or(usual)
 }
 
-/// The report on several files.
+/// Checks the files as one log and returns the report.
 fn check<'a>(files: impl IntoIterator<Item = &'a str>) -> Report {
     let mut check = LogCheck::new();
     for file in files {
@@ -41,7 +42,7 @@ fn check<'a>(files: impl IntoIterator<Item = &'a str>) -> Report {
     check.report(&mut |_| Vec::new())
 }
 
-/// What is wrong with a report on correct rules.
+/// Returns the false positive or the skipped check in a report on a correct run, if any.
 fn wrong(report: &Report) -> Option<String> {
     let found = report.proof.as_ref().map(|proof| format!("{proof:?}"));
     let doubts = report
@@ -51,7 +52,7 @@ fn wrong(report: &Report) -> Option<String> {
     found.or_else(|| doubts.map(|section| format!("{section:?}")).next())
 }
 
-/// The log as one file for each server, the last one first.
+/// Splits the log into one file per server, in reverse order.
 fn by_server(log: &str) -> Vec<String> {
     let mut files = BTreeMap::<&str, String>::new();
     for line in log.lines() {
@@ -66,7 +67,7 @@ fn by_server(log: &str) -> Vec<String> {
     files.into_values().rev().collect()
 }
 
-/// The log without some lines and some optional fields.
+/// Randomly drops lines and optional fields from the log.
 fn with_gaps(log: &str, seed: u64) -> String {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
     let kept = 1 + rng.next_u64() % 9;
@@ -84,7 +85,7 @@ fn with_gaps(log: &str, seed: u64) -> String {
         }
         let mut line = line.to_owned();
         for field in fields {
-            // A field without a meaning is as good as none.
+            // Renaming a field to an unknown name is equivalent to removing it.
             if rng.next_u64().is_multiple_of(8) {
                 line = line.replace(field, "\"none\":");
             }
@@ -95,11 +96,11 @@ fn with_gaps(log: &str, seed: u64) -> String {
     text
 }
 
-/// The lines of two runs in one file, each in its own order.
+/// Randomly interleaves the lines of two runs, preserving the order within each.
 fn at_once(one: &str, other: &str, seed: u64) -> String {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
     let (mut one, mut other) = (one.lines().peekable(), other.lines().peekable());
-    // One of them may begin later, or be quicker.
+    // Vary the start offset and the relative speed of the runs.
     let (begin, share) = (rng.next_u64() % 60, 1 + rng.next_u64() % 9);
     let mut text: String = one
         .by_ref()
@@ -129,9 +130,9 @@ fn judge_correct_rules(first: u64, seeds: u64) {
         let apart = check(files.iter().map(String::as_str));
         let gaps = check([with_gaps(&log, seed).as_str()]);
         let found = wrong(&whole).or_else(|| wrong(&apart));
-        // Without some fields, some rules cannot be judged; but nobody is accused.
+        // Missing fields may disable some checks, but must not cause a false positive.
         let found = found.or_else(|| gaps.proof.map(|proof| format!("with gaps: {proof:?}")));
-        // Two tests that run at once have servers of the same names, but with other lives.
+        // Concurrent tests share server names but have different incarnations.
         let other = trial::state_lines(&Trial {
             messages: MESSAGES,
             ..Trial::new(seed + 1_000_000, preset)
@@ -153,17 +154,17 @@ fn judge_correct_rules(first: u64, seeds: u64) {
 }
 
 #[test]
-fn logs_of_correct_rules_accuse_nobody() {
+fn correct_logs_have_no_violations() {
     judge_correct_rules(0, 150);
 }
 
 #[test]
 #[ignore = "further seeds"]
-fn more_logs_of_correct_rules_accuse_nobody() {
+fn correct_logs_have_no_violations_on_more_seeds() {
     judge_correct_rules(150, 1_850);
 }
 
-/// The injected bugs that a log can show within a few seeds.
+/// The injected bugs that are detectable from a log within a few seeds.
 const SHOWN: [&str; 18] = [
     "vote_cleared_in_the_same_term",
     "votes_for_everybody",
@@ -184,36 +185,36 @@ const SHOWN: [&str; 18] = [
     "entries_accepted_before_they_are_durable",
     "entries_skipped_when_handed_over",
 ];
-/// The seeds within which it must.
+/// Maximum number of seeds to try per bug.
 const SEEDS: u64 = 60;
-/// Only few logs show this one. A seed that does comes first.
+/// A bug that few logs reveal, and a seed known to reveal it.
 const RARELY_SHOWN: (&str, u64) = ("entries_accepted_before_they_are_durable", 39);
 
-/// The rules that the log of such a bug may show to be broken first.
+/// Returns the invariants that the log checker may report first for this bug.
 fn rules(bug: &InjectedBug) -> Vec<&'static str> {
     let mut rules = bug.caught_by.to_vec();
-    // No line tells what lies on disks. It is seen when a committed entry is gone.
+    // Logs do not record disk contents, so R6 shows up only as a lost committed entry.
     if rules.contains(&"R6") {
         rules.extend(["R4", "R7"]);
     }
-    // One line shows a leader whose own vote went to another. So it comes before two leaders.
+    // A leader that voted for another peer shows in a single line, before a second leader does.
     if rules.contains(&"R1") {
         rules.push("R9");
         // Two leaders of one term also write conflicting entries, which a log may show first.
         rules.push("R3");
     }
-    // Acknowledged entries that a follower loses are committed twice.
+    // If a follower loses acknowledged entries, their indexes can be committed twice.
     if rules.contains(&"R12") {
         rules.push("R7");
     }
-    // Logs that do not match are committed all the same.
+    // Mismatched logs can also lead to conflicting commits.
     if rules.contains(&"R3") {
         rules.push("R7");
     }
     rules
 }
 
-/// The rule that is broken first in the log of the first seed that shows any.
+/// Tries seeds until a log shows a violation, and returns the violated invariant.
 fn hunt(bug: &InjectedBug) -> Option<String> {
     let (rare, seed) = RARELY_SHOWN;
     let first = if bug.name == rare { seed } else { 0 };
@@ -230,7 +231,7 @@ fn hunt(bug: &InjectedBug) -> Option<String> {
 }
 
 #[test]
-fn logs_of_injected_bugs_name_the_rule() {
+fn buggy_logs_report_expected_invariant() {
     let bugs = SHOWN.iter().filter_map(|name| mutants::find(name));
     let found = on_two_threads(bugs.collect(), |bug| (bug, hunt(bug)));
     assert_eq!(found.len(), SHOWN.len());

@@ -1,12 +1,13 @@
-//! Each injected bug must be caught by an invariant within 300 seeds. The correct rules must pass.
+//! Each injected bug must be caught by an invariant within 300 seeds, and the correct rules must
+//! pass.
 //!
-//! The usual tests begin with seeds that are known to be quick. The further ones take theirs from
-//! the commit, so each commit tries new ones and can be repeated.
+//! The default bug search starts from seeds known to fail quickly. The extended tests derive their
+//! seeds from the commit hash, so each commit tries new seeds reproducibly.
 //!
-//! `BUG=name cargo test -p mutants --test mutation -- --nocapture` tries one bug. `BUG_SEED=n`
-//! starts at another seed.
+//! `BUG=name cargo test -p mutants --test mutation -- --nocapture` tests a single bug. `BUG_SEED=n`
+//! sets the first seed.
 
-// A test may ask its environment; the crate itself may not.
+// Unlike the crate itself, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
 
 mod support;
@@ -23,10 +24,10 @@ use support::on_two_threads;
 /// Seeds within which an injected bug must be caught.
 const SEEDS: u64 = 300;
 
-/// Messages that a hunted group exchanges before it is healed, if nothing caught it before.
+/// Number of messages exchanged before faults are healed, unless a violation ends the run first.
 const HUNT_MESSAGES: u64 = 4_000;
 
-/// The first seeds that show a bug which few seeds show. The others are shown by one of the first.
+/// The first seed that triggers each rare bug. Other bugs are triggered within the first few seeds.
 const SEEDS_OF_RARE_BUGS: [(&str, u64); 10] = [
     ("snapshot_keeps_the_old_log", 32),
     ("old_votes_count", 31),
@@ -46,12 +47,12 @@ fn known_seed(bug: &InjectedBug) -> u64 {
         .map_or(1, |(_, seed)| *seed)
 }
 
-/// The seed that a person wants to start with.
+/// Returns the seed set in `BUG_SEED`, if any.
 fn wanted_seed() -> Option<u64> {
     std::env::var("BUG_SEED").ok()?.parse().ok()
 }
 
-/// The beginning of the commit's hash.
+/// Derives a seed from the hash of the current commit.
 fn fresh_seed() -> u64 {
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output();
     let hash = head.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
@@ -60,7 +61,7 @@ fn fresh_seed() -> u64 {
         .chars()
         .take(12)
         .collect::<String>();
-    // Without a repository there is no commit to be fresh for.
+    // Fall back to a fixed seed outside a Git repository.
     u64::from_str_radix(&digits, 16).unwrap_or(1)
 }
 
@@ -88,7 +89,7 @@ fn hunt(broken: &InjectedBug, first: u64) -> Result<(), String> {
     Err(end)
 }
 
-/// Hunts all bugs, or the one that a person wants.
+/// Searches for a failing seed for every bug, or only for the one named in `BUG`.
 fn hunt_all(first: impl Fn(&InjectedBug) -> u64 + Sync) {
     let only = std::env::var("BUG").ok();
     let wanted = |broken: &&InjectedBug| only.as_ref().is_none_or(|name| name == broken.name);
@@ -103,12 +104,12 @@ fn hunt_all(first: impl Fn(&InjectedBug) -> u64 + Sync) {
 }
 
 #[test]
-fn every_broken_rule_is_caught_by_an_invariant_within_three_hundred_seeds() {
+fn every_bug_is_caught_within_300_seeds() {
     hunt_all(known_seed);
 }
 
 #[test]
-fn no_drift_that_the_page_allows_makes_a_read_stale() {
+fn allowed_clock_drift_causes_no_stale_reads() {
     for seed in 1..=12 {
         let trial = Trial {
             messages: HUNT_MESSAGES,
@@ -122,24 +123,24 @@ fn no_drift_that_the_page_allows_makes_a_read_stale() {
 
 #[test]
 #[ignore = "further seeds"]
-fn every_broken_rule_is_caught_with_the_seeds_of_this_commit() {
+fn every_bug_is_caught_with_commit_seeds() {
     let first = fresh_seed();
     hunt_all(|_| first);
 }
 
 #[test]
-fn the_correct_rules_are_never_caught() {
-    // `many_groups_keep_all_invariants_and_converge` runs hundreds of them.
+fn correct_rules_pass() {
+    // The simulator's own tests cover hundreds more seeds.
     none_is_caught(0..SEEDS / 20);
 }
 
 #[test]
 #[ignore = "further seeds"]
-fn the_correct_rules_are_not_caught_with_further_seeds() {
+fn correct_rules_pass_on_more_seeds() {
     none_is_caught(SEEDS / 20..SEEDS);
 }
 
-/// Runs the correct rules with some of the seeds of this commit.
+/// Asserts that the correct rules pass on the given offsets from this commit's seed.
 fn none_is_caught(seeds: Range<u64>) {
     let first = wanted_seed().unwrap_or_else(fresh_seed);
     let todo = seeds

@@ -1,6 +1,6 @@
-//! Each injected bug of stores is found. The symptom finder demonstrates most of them, and
-//! `scenario/tests/bugs.rs` runs these demonstrations. Here are the others: small clusters show
-//! some, and soaks the rest. `scheduler/tests/broken.rs` has the bugs of the scheduler.
+//! Tests that every injected store bug is detected. Most have a demo in the symptom finder, which
+//! `scenario/tests/bugs.rs` runs. This file covers the rest with small clusters and soak runs.
+//! Scheduler bugs are covered by `scheduler/tests/broken.rs`.
 
 #[path = "../../../core/raftstore/tests/store/harness.rs"]
 mod harness;
@@ -26,11 +26,11 @@ use support::on_two_threads;
 /// A soak must find a bug within this many seeds.
 const SEEDS: u64 = 20;
 
-/// Uses a cluster of three stores. Returns whether they did the right thing.
+/// Runs a scenario on a three-store cluster and returns whether it behaved correctly.
 type Case = fn(&mut Loop) -> bool;
 
-/// A bug, and a case that goes wrong with the bug alone. The number is the limit for the log of a
-/// store that compacts its own log, in bytes; zero is no limit.
+/// Each bug, with a scenario that fails only when the bug is injected. The number is the log size
+/// in bytes at which a store compacts on its own, where zero means no limit.
 const CASES: [(&str, Option<u64>, Case); 6] = [
     ("leader_not_named", None, |all| {
         let leader = all.elect();
@@ -100,17 +100,17 @@ fn cluster(bug: Option<&'static str>, limit: Option<u64>) -> Loop {
 }
 
 #[test]
-fn a_small_cluster_goes_wrong_with_each_of_these_bugs_alone() {
+fn small_cluster_cases_fail_only_with_bug() {
     for (bug, limit, case) in CASES {
         assert!(case(&mut cluster(None, limit)), "without {bug}");
-        // A check of the harness may fail first.
+        // An assertion in the harness may panic first.
         let with_bug = std::panic::catch_unwind(|| case(&mut cluster(Some(bug), limit)));
         assert!(!with_bug.unwrap_or(false), "with {bug}");
     }
 }
 
 #[test]
-fn soaks_find_every_bug_of_stores_that_nothing_else_shows() {
+fn soak_detects_remaining_store_bugs() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let cases = CASES.iter().map(|(bug, ..)| *bug);
     let shown: BTreeSet<&str> = library.demos().chain(cases).collect();

@@ -1,4 +1,4 @@
-//! The page and the documentation have every injected bug.
+//! Tests that the web app and the documentation list every injected bug.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -11,7 +11,7 @@ fn read(path: &str) -> String {
 }
 
 #[test]
-fn the_page_offers_every_broken_rule_once_and_no_other() {
+fn web_app_lists_each_raft_bug_once() {
     let source = read("crates/web/app-logic/src/i18n/injected_bugs.rs");
     let names = source.lines().filter_map(|line| {
         let line = line.trim();
@@ -24,7 +24,7 @@ fn the_page_offers_every_broken_rule_once_and_no_other() {
 }
 
 #[test]
-fn the_tables_of_mutations_and_pitfalls_name_bugs_and_tests_that_exist() {
+fn docs_reference_existing_bugs_and_tests() {
     let quoted = |page: &'static str| -> Vec<String> {
         let rows = page
             .lines()

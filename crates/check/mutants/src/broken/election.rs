@@ -1,4 +1,4 @@
-//! Terms, votes and leaders.
+//! Injected bugs in terms, voting and leader election.
 
 use raft::quorum::{self, VoteResult};
 use raft::rules::{CampaignCheck, VoteRequest, decide_vote, may_campaign};
@@ -15,7 +15,7 @@ pub(super) fn vote_cleared_in_the_same_term(_own: HardState, _term: Term) -> Opt
     None
 }
 
-/// A learner or a removed peer raises terms and deposes leaders of a group in which it has no vote.
+/// A learner or a removed peer campaigns, raising the term and deposing the leader.
 pub(super) fn outsiders_campaign(check: &CampaignCheck) -> bool {
     may_campaign(&CampaignCheck {
         is_voter: true,
@@ -23,7 +23,7 @@ pub(super) fn outsiders_campaign(check: &CampaignCheck) -> bool {
     })
 }
 
-/// A candidate counts votes by a membership that is no longer valid.
+/// A candidate counts votes against a stale membership.
 pub(super) fn campaigns_with_a_change_unapplied(check: &CampaignCheck) -> bool {
     may_campaign(&CampaignCheck {
         has_unapplied_change: false,
@@ -31,7 +31,7 @@ pub(super) fn campaigns_with_a_change_unapplied(check: &CampaignCheck) -> bool {
     })
 }
 
-/// A voter votes for every candidate of a term, and two of them become leader.
+/// A voter grants every vote request in a term, so two leaders can be elected.
 pub(super) fn votes_for_everybody(request: &VoteRequest) -> VoteVerdict {
     decide_vote(&VoteRequest {
         vote: None,
@@ -48,7 +48,7 @@ pub(super) fn logs_not_compared(request: &VoteRequest) -> VoteVerdict {
     })
 }
 
-/// A long log of an old term beats a short one that holds the committed entries.
+/// A longer log from an older term beats a shorter one that holds the committed entries.
 pub(super) fn longer_log_wins(request: &VoteRequest) -> VoteVerdict {
     let same_term = |last: LogPosition| LogPosition {
         term: Term::ZERO,
@@ -61,7 +61,7 @@ pub(super) fn longer_log_wins(request: &VoteRequest) -> VoteVerdict {
     })
 }
 
-/// A candidate with a log as good as the voter's is refused, and there is no leader.
+/// Voters reject a candidate whose log equals their own, so no leader is elected.
 pub(super) fn equal_log_loses(request: &VoteRequest) -> VoteVerdict {
     if request.candidate_last == request.own_last {
         VoteVerdict::LogBehind
@@ -84,7 +84,7 @@ pub(super) fn half_is_a_majority(voters: usize, yes: usize, no: usize) -> VoteRe
     }
 }
 
-/// The first reply decides, and one term can have two leaders.
+/// The first response decides the election, so a term can have two leaders.
 pub(super) fn more_yes_than_no_wins(voters: usize, yes: usize, no: usize) -> VoteResult {
     if yes > no {
         VoteResult::Won
@@ -93,12 +93,12 @@ pub(super) fn more_yes_than_no_wins(voters: usize, yes: usize, no: usize) -> Vot
     }
 }
 
-/// Votes that were won in an older term make a leader of the new one.
+/// Votes from an older term count toward the current election.
 pub(super) fn old_votes_count(_given: Term, _own: Term) -> bool {
     true
 }
 
-/// In a joint phase the new voters elect a leader without the old ones.
+/// In a joint configuration, the incoming voters elect a leader without the outgoing ones.
 pub(super) fn one_half_of_a_joint_group_elects(
     incoming: VoteResult,
     _outgoing: VoteResult,
@@ -106,7 +106,7 @@ pub(super) fn one_half_of_a_joint_group_elects(
     incoming
 }
 
-/// A leader is elected with its own vote, which it then forgets in a crash.
+/// A candidate counts its own vote before persisting it, and can lose the vote in a crash.
 pub(super) fn own_vote_counts_before_it_is_durable(
     _current: HardState,
     _durable: HardState,

@@ -1,4 +1,4 @@
-//! Logs, commits, snapshots and transfers.
+//! Injected bugs in log replication, commit, snapshots and leadership transfer.
 
 use raft::rules::{
     CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Refusal, RepairCheck, SnapshotCheck,
@@ -33,7 +33,7 @@ pub(super) fn conflicts_kept(check: &SpliceCheck) -> Splice {
     }
 }
 
-/// A late, short append deletes acknowledged entries.
+/// A delayed, shorter append truncates acknowledged entries.
 pub(super) fn truncates_always(check: &SpliceCheck) -> Splice {
     if check.first <= check.own_last {
         Splice::Replace { from: check.first }
@@ -42,7 +42,7 @@ pub(super) fn truncates_always(check: &SpliceCheck) -> Splice {
     }
 }
 
-/// A follower acknowledges old entries of its own that the leader does not have.
+/// A follower acknowledges stale entries that the leader does not have.
 pub(super) fn acknowledges_its_last_index(_message_end: LogIndex, last: LogIndex) -> LogIndex {
     last
 }
@@ -69,29 +69,29 @@ pub(super) fn snapshot_keeps_the_old_log(check: &SnapshotCheck) -> SnapshotVerdi
     }
 }
 
-/// A late snapshot deletes entries that were acknowledged after it was made.
+/// A delayed snapshot deletes entries that were acknowledged after it was created.
 pub(super) fn snapshot_always_taken(_check: &SnapshotCheck) -> SnapshotVerdict {
     SnapshotVerdict::Restore
 }
 
-/// A leader sends a follower the same append again and again.
+/// A leader retries the same rejected append forever.
 pub(super) fn refusal_goes_nowhere(refusal: &Refusal) -> LogIndex {
     refusal.refused.next()
 }
 
-/// After a late refusal, a leader sends entries that the follower already has.
+/// After a delayed rejection, a leader resends entries that the follower already has.
 pub(super) fn refusal_goes_below_the_match(_refusal: &Refusal) -> LogIndex {
     LogIndex::ZERO
 }
 
-/// An entry on half of the voters counts as committed, and the other half never saw it.
+/// An entry is committed once half of the voters have it, which is not a majority.
 pub(super) fn half_commits(matched: &mut [LogIndex]) -> LogIndex {
     sort::by(matched, |a, b| b.cmp(a));
     let half = (matched.len() / 2).max(1);
     matched.get(half - 1).copied().unwrap_or_default()
 }
 
-/// In a joint phase the new voters commit without the old ones.
+/// In a joint configuration, the incoming voters commit without the outgoing ones.
 pub(super) fn one_half_of_a_joint_group_commits(
     incoming: LogIndex,
     _outgoing: LogIndex,
@@ -99,7 +99,8 @@ pub(super) fn one_half_of_a_joint_group_commits(
     incoming
 }
 
-/// An entry of an earlier term is committed by counting and lost again (figure 8 of the paper).
+/// An entry from an earlier term is committed by counting replicas and later lost (paper, figure
+/// 8).
 pub(super) fn old_terms_are_counted(check: &CommitCheck) -> CommitVerdict {
     leader_commit(&CommitCheck {
         reached_term: check.reached_term.map(|_| check.term),
@@ -122,7 +123,7 @@ pub(super) fn lost_news_not_repaired(_check: &RepairCheck) -> bool {
     false
 }
 
-/// A transfer to a peer that never replies blocks every write.
+/// A leadership transfer to an unresponsive peer blocks all writes.
 pub(super) fn transfer_never_ends(_timeout_passed: bool) -> bool {
     false
 }

@@ -1,15 +1,15 @@
-//! Arithmetic errors that end the process, as they did for students. The rule panics.
+//! Injected bugs that panic, modeled on indexing errors in student implementations.
 
 use raft::{CORRECT, Rules, rules};
 use types::raft::{ConfState, LogIndex};
 
-/// How far `index` is after `base`. Panics if `base` is larger, which the students did not expect.
+/// Returns `index - base`. Panics on underflow, like the student code it imitates.
 fn offset(index: LogIndex, base: LogIndex) -> u64 {
     let offset = index.get().checked_sub(base.get());
     offset.expect("index out of range")
 }
 
-/// A late append with a `prev` before the compacted entries reads outside of the log.
+/// A delayed append whose `prev` is already compacted causes an out-of-bounds log access.
 pub(super) static INDEXES_BEHIND_ITS_LOG: Rules = Rules {
     check_prev: |check| {
         offset(check.prev.index, check.truncated);
@@ -18,7 +18,7 @@ pub(super) static INDEXES_BEHIND_ITS_LOG: Rules = Rules {
     ..CORRECT
 };
 
-/// A `prev` right before the first entry gives an index below zero.
+/// A `prev` just before the first entry produces a negative offset.
 pub(super) static SUBTRACTS_BELOW_ITS_BASE: Rules = Rules {
     check_prev: |check| {
         offset(check.prev.index, check.truncated.next());
@@ -27,7 +27,7 @@ pub(super) static SUBTRACTS_BELOW_ITS_BASE: Rules = Rules {
     ..CORRECT
 };
 
-/// A `prev` after the end of the log has no term, and that counts as an error.
+/// A `prev` beyond the end of the log has no term, which is treated as a fatal error.
 pub(super) static MISSING_TERM_IS_FATAL: Rules = Rules {
     check_prev: |check| {
         assert!(check.own_term.is_some(), "the entry is unavailable");
@@ -36,13 +36,13 @@ pub(super) static MISSING_TERM_IS_FATAL: Rules = Rules {
     ..CORRECT
 };
 
-/// A restarted peer gets no list of members, and does not read it from its disk.
+/// A restarted peer starts with an empty membership instead of loading it from disk.
 pub(super) static MEMBERS_NOT_READ: Rules = Rules {
     members_at_start: |_, _| ConfState::default(),
     ..CORRECT
 };
 
-/// A follower with an empty log computes an index below its first one.
+/// A rejection by a follower with an empty log produces a negative offset.
 pub(super) static NEXT_BELOW_ITS_BASE: Rules = Rules {
     next_after_refusal: |refusal| {
         offset(refusal.agreeable, refusal.matched.next());

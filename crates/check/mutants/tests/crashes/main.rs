@@ -1,8 +1,10 @@
-//! Runs a script with every admin command, and crashes a store at every disk write: before the
-//! write, after it, and after the messages that waited for it. The invariants must hold, no
-//! acknowledged write is lost, no batch is applied in part, and every disk is sound.
+//! Runs a script of all admin commands and crashes a store at each disk write: before the write,
+//! after it, and after sending the messages that waited for it. The invariants must hold, no
+//! acknowledged write may be lost, no batch may be partially applied, and every disk must be
+//! consistent.
 //!
-//! `cargo test -p mutants --test crashes -- --nocapture` prints how many points each command has.
+//! `cargo test -p mutants --test crashes -- --nocapture` prints the number of crash points per
+//! command.
 
 #[path = "../../../../core/raftstore/tests/store/harness.rs"]
 mod harness;
@@ -29,9 +31,9 @@ use types::{
 use harness::{CrashPlan, CrashPoint, Loop, Observer, R1, R2, StoreEvent, b, config};
 use support::on_two_threads;
 
-/// The region that the split in halves creates.
+/// The region created by the "split in halves" step.
 const R3: RegionId = RegionId::new(3);
-/// So many more commands of the script run after the one with the crash.
+/// Number of script commands to run after the one that crashes.
 const AFTERMATH: usize = 2;
 
 /// The only command without a disk write.
@@ -48,21 +50,21 @@ const fn on(id: u64, store: u64) -> PeerMeta {
 enum ScriptStep {
     /// A command for the leader of a region.
     Ask(RegionId, AdminCommand),
-    /// The same command for its first follower.
+    /// A command for the first follower of a region.
     AskFollower(RegionId, AdminCommand),
     /// Changes a setting on every store.
     Set(fn(&mut StoreOptions)),
-    /// The same, followed by a write. Some settings take effect only when the log grows.
+    /// Changes a setting and then writes, since some settings take effect only when the log grows.
     SetAndWrite(fn(&mut StoreOptions)),
 }
 
-/// The settings of the stores, and the steps with their names.
+/// Store options and a list of named steps.
 struct Script {
     options: fn(StoreOptions) -> StoreOptions,
     steps: fn() -> Vec<(&'static str, ScriptStep)>,
 }
 
-/// Every `AdminCommand`, every `OperatorStep`, and the compactions that stores start by themselves.
+/// Covers every `AdminCommand`, every `OperatorStep` and automatic log compaction.
 static SCRIPTS: [Script; 2] = [
     Script {
         options: |options| options,
@@ -161,7 +163,7 @@ static SCRIPTS: [Script; 2] = [
     },
 ];
 
-/// Checks the invariants at every event. `what` names the run in a failure.
+/// Returns an observer that checks the invariants on every event. `what` labels failures.
 fn check_invariants(what: String) -> Observer {
     let voters = (1..=3).map(PeerId::new).collect();
     let mut checker = Checker::new();
@@ -196,7 +198,7 @@ fn check_invariants(what: String) -> Observer {
     })
 }
 
-/// Writes a value to a key in two column families at once.
+/// Builds a batch that writes the same key and value to two column families.
 fn in_two_families(key: &str, value: &str) -> Command {
     let put = |cf| Change {
         cf,
@@ -208,7 +210,7 @@ fn in_two_families(key: &str, value: &str) -> Command {
     }
 }
 
-/// The disk writes of a command, and how many of them messages waited for.
+/// The disk writes of a command, and how many of them had messages waiting.
 #[derive(Debug, Default)]
 struct Writes {
     numbers: Vec<u64>,
@@ -244,7 +246,7 @@ impl Run {
         }
     }
 
-    /// The leader of the region of a key, and the region.
+    /// Returns the leader's store and the region that contains `key`.
     fn region_of(&self, key: &str) -> Option<(u64, Region)> {
         [R1, R2, R3].into_iter().find_map(|region| {
             let leader = self.all.leader_of(region)?;
@@ -254,7 +256,7 @@ impl Run {
         })
     }
 
-    /// Repeats a write until it is acknowledged.
+    /// Retries a write until it is acknowledged.
     fn write(&mut self, key: &str) {
         for _ in 0..30 {
             if let Some((leader, region)) = self.region_of(key) {
@@ -301,7 +303,7 @@ impl Run {
         self.give_split_ids();
     }
 
-    /// Answers a leader that asks for the ids of a split, like the scheduler.
+    /// Stands in for the scheduler by answering requests for split IDs.
     fn give_split_ids(&mut self) {
         for (store, message) in std::mem::take(&mut self.all.to_scheduler) {
             if let ToScheduler::AskSplit { region, key } = message {
@@ -339,7 +341,7 @@ impl Run {
         self.all.run_ms(600);
     }
 
-    /// The writes after the first `done`.
+    /// Returns the writes after the first `done`.
     fn writes_since(&self, done: u64) -> Writes {
         let first = done + 1;
         let with_messages = self.all.writes_with_messages.range(first..).count() as u64;
@@ -349,8 +351,8 @@ impl Run {
         }
     }
 
-    /// Runs the script, and after a crash only [`AFTERMATH`] more commands of it. Returns the
-    /// writes of each command, and those of the clients.
+    /// Runs the script, stopping [`AFTERMATH`] commands after a crash. Returns the disk writes
+    /// caused by each command and by clients.
     fn play(&mut self, script: &Script) -> Vec<(&'static str, Writes)> {
         for key in ["k1", "k4", "k5", "k9"] {
             self.write(key);
@@ -379,13 +381,14 @@ impl Run {
         }
         writes.push(("writes of clients", of_clients));
         self.all.run_ms(4_000);
-        // In 6.824 a new leader appends no empty entry. Earlier entries commit with this write.
+        // In 6.824, a new leader appends no no-op, so this write is needed to commit earlier
+        // entries.
         self.write("k3");
         self.all.run_ms(1_000);
         writes
     }
 
-    /// No store has applied only a part of a batch.
+    /// Asserts that no store has partially applied a batch.
     fn assert_whole(&self) {
         let nodes = self.all.nodes.iter();
         let peers = nodes.flat_map(|node| [R1, R2, R3].map(|region| node.peer(region)));
@@ -399,7 +402,7 @@ impl Run {
         }
     }
 
-    /// Every acknowledged write is still there, and the disks agree.
+    /// Asserts that all acknowledged writes survived and that the disks are consistent.
     fn check(&self) {
         self.assert_whole();
         let what = &self.what;
@@ -416,7 +419,7 @@ impl Run {
     }
 }
 
-/// Every moment at which a store can crash in a script.
+/// Enumerates every crash point in the scripts.
 #[expect(clippy::print_stdout, reason = "the numbers of crashes are useful")]
 fn all_crashes() -> Vec<(&'static Script, CrashPlan)> {
     let mut todo = Vec::new();
@@ -427,7 +430,7 @@ fn all_crashes() -> Vec<(&'static Script, CrashPlan)> {
         for (name, writes) in writes {
             let count = writes.numbers.len() as u64;
             assert!(name == FORGETS || count > 0, "{name} writes nothing");
-            // If no message waits for a write, two of the three crashes are the same.
+            // If no message waits for a write, two of its three crash points are equivalent.
             println!(
                 "{name}: {} crashes at {count} writes",
                 2 * count + writes.with_messages
@@ -455,24 +458,24 @@ fn crash_at(todo: Vec<(&'static Script, CrashPlan)>) {
     });
 }
 
-/// One of so many crashes is tried each time. It has no factor in common with the kinds of crashes.
+/// Sampling stride for the default test. It is coprime with the number of crash point kinds.
 const SHARE: usize = 7;
 
 #[test]
-fn a_crash_during_any_admin_command_breaks_nothing_and_halves_no_batch() {
+fn admin_commands_survive_sampled_crash_points() {
     crash_at(all_crashes().into_iter().step_by(SHARE).collect());
 }
 
 #[test]
 #[ignore = "further crashes"]
-fn a_crash_at_any_write_of_any_admin_command_breaks_nothing_and_halves_no_batch() {
+fn admin_commands_survive_remaining_crash_points() {
     let crashes = all_crashes().into_iter().enumerate();
     let others = crashes.filter(|(nth, _)| !nth.is_multiple_of(SHARE));
     crash_at(others.map(|(_, crash)| crash).collect());
 }
 
 #[test]
-fn these_runs_notice_an_injected_bug() {
+fn crash_harness_detects_injected_bug() {
     let broken = || {
         let mut run = Run::new(&SCRIPTS[0], None);
         run.all.rules = Some((

@@ -1,4 +1,4 @@
-//! Functions that several tests share.
+//! Shared test helpers.
 
 #![allow(dead_code, reason = "each test target needs its own part of it")]
 #![allow(clippy::disallowed_methods, reason = "reports for people are files")]
@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 use std::sync::Mutex;
 
-/// Carries `work` out on two threads, in the order of `todo`.
+/// Maps `work` over `todo` on two threads, preserving the order of results.
 pub(crate) fn on_two_threads<T: Send, R: Send>(
     todo: Vec<T>,
     work: impl Fn(T) -> R + Sync,
@@ -30,7 +30,7 @@ pub(crate) fn on_two_threads<T: Send, R: Send>(
     done.into_iter().map(|(_, result)| result).collect()
 }
 
-/// Leaves a file for people in the `target` folder.
+/// Writes a report file to the `target` directory.
 pub(crate) fn write_file(name: &str, text: &str) {
     let target = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../target");
     std::fs::create_dir_all(target).expect("a target folder");
