@@ -1,5 +1,5 @@
-//! End-to-end benchmark: virtual seconds that five stores run per real second, with invariants
-//! checked after every step and the client history checked at the end.
+//! End-to-end benchmark of a five-store cluster, in virtual seconds per wall-clock second.
+//! Invariants are checked after every step, and the client history at the end.
 
 #![expect(
     clippy::disallowed_types,

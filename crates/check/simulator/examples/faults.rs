@@ -1,4 +1,4 @@
-//! Runs the faults of `docs/faults.md` and prints a figure for each: before the repair, and now.
+//! Runs the scenarios from `docs/faults.md` and prints each metric before and after its fix.
 //!
 //! `cargo run -p simulator --example faults`
 
@@ -15,15 +15,15 @@ use simulator::soak::{Profile, run};
 use types::settings::Settings;
 
 const SEEDS: std::ops::Range<u64> = 1..4;
-/// Seeds of the soak in which a region once took no write after everything was healed.
+/// Soak seeds in which a region used to reject writes after healing.
 const SOAKED: std::ops::Range<u64> = 910_147..910_148;
 
-/// Prints one line: what was measured, what it was at engine version 10, and what it is now.
+/// Prints one row: the metric, its value at engine version 10, and its current value.
 fn line(point: &str, what: &str, before: &str, now: &str) {
     println!("{point:<2} {what:<52} {before:<16} {now}");
 }
 
-/// One figure for each seed.
+/// Computes a metric for each seed and joins the results.
 fn each(figure: impl Fn(u64) -> String) -> String {
     SEEDS.map(figure).collect::<Vec<_>>().join(", ")
 }
@@ -99,7 +99,7 @@ fn main() {
     warnings();
 }
 
-/// Prints the page's warnings for settings with which no leader can be elected.
+/// Prints the web app's warnings for settings that prevent leader election.
 fn warnings() {
     for (name, value) in [
         ("tick_ms", "1"),

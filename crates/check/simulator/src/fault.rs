@@ -1,31 +1,31 @@
-//! The kinds of faults.
+//! The kinds of faults that the simulator can inject.
 
 use serde::Serialize;
 use strum::{Display, VariantArray};
 
-/// A kind of fault. The order of the variants determines which faults a seed draws.
+/// A kind of fault. Reordering the variants changes which faults a seed generates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Display, VariantArray)]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum FaultKind {
-    /// A store crashes and starts again.
+    /// A store crashes and restarts.
     Crash,
-    /// The network is partitioned into two or three groups, and healed.
+    /// The network is partitioned into two or three groups and later healed.
     Partition,
     Loss,
-    /// Messages arrive twice.
+    /// Messages are duplicated.
     Duplicate,
-    /// Messages arrive in another order.
+    /// Messages are reordered.
     Reorder,
-    /// The network is slow.
+    /// Network latency increases.
     Latency,
-    /// Disks are slow.
+    /// Disk latency increases.
     Disk,
-    /// Some links lose all messages in one direction.
+    /// Some links drop all messages in one direction.
     OneWay,
-    /// One link has its own latency, and its own rates of loss, duplication and reordering.
+    /// One link gets its own latency and its own loss, duplication and reordering rates.
     LinkPlan,
-    /// Links carry few bytes in a millisecond.
+    /// Link bandwidth is limited.
     Bandwidth,
     /// A link holds all messages and later releases them at once.
     Clog,
@@ -35,48 +35,47 @@ pub enum FaultKind {
     DropMessage,
     /// A single message is delayed.
     DelayMessage,
-    /// A single message arrives twice.
+    /// A single message is duplicated.
     DoubleMessage,
-    /// A store crashes during a simulation round, while the cluster waits for the stores' outputs.
+    /// A store crashes in the middle of a simulation round, while store outputs are being
+    /// collected.
     CrashInRound,
-    /// A store delivers its output after the simulation round has stopped waiting for it.
+    /// A store delivers its output after the simulation round has timed out.
     LateAnswer,
-    /// A disk write takes so long that the virtual clock no longer waits for it.
+    /// A disk write is so slow that virtual time advances without waiting for it.
     LateDisk,
-    /// The start of a store takes so long that the virtual clock no longer waits for it.
+    /// A store starts so slowly that virtual time advances without waiting for it.
     LateStart,
     /// A store's process is paused for a while.
     Pause,
-    /// A store's clock runs at the wrong speed.
+    /// A store's clock runs fast or slow.
     Drift,
     /// A disk is full for a while.
     DiskFull,
-    /// A bit of a row flips on the disk of a crashed store.
+    /// A bit is flipped in a row on a crashed store's disk.
     CorruptRow,
-    /// A disk is wiped, and its machine returns as a new store.
+    /// A disk is wiped, and its machine rejoins as a new store.
     Wipe,
-    /// A process crashes, and the disk write that it had requested is lost.
+    /// A process crashes, and its pending disk write is lost.
     CrashBeforeWrite,
-    /// A process crashes after its disk write, before it sends the messages that waited for the
-    /// write.
+    /// A process crashes after a disk write but before sending the messages that waited for it.
     CrashAfterWrite,
-    /// A process crashes after it sent the messages that waited for a disk write, before it handles
-    /// anything else.
+    /// A process crashes immediately after sending the messages that waited for a disk write.
     CrashAfterMessages,
-    /// A peer of a raw group crashes while it installs a snapshot.
+    /// A raw group peer crashes while installing a snapshot.
     SnapshotCrash,
-    /// A store crashes while it installs a region's snapshot.
+    /// A store crashes while installing a region snapshot.
     StoreSnapshotCrash,
-    /// A store crashes after it applied a split, before it learns that the split is on disk.
+    /// A store crashes after applying a split but before the disk write is confirmed.
     SplitCrash,
-    /// Messages to the scheduler, from it, or both are lost.
+    /// Messages to or from the scheduler, or both, are dropped.
     SchedulerUnreachable,
     /// The scheduler crashes and restarts, or is paused for a while.
     SchedulerRestart,
 }
 
 impl FaultKind {
-    /// The kinds that the golden runs draw from. Another kind here would change their hashes.
+    /// The faults used by the golden runs. Changing this list changes their hashes.
     pub const BASIC: [Self; 8] = [
         Self::Crash,
         Self::Partition,
@@ -88,7 +87,7 @@ impl FaultKind {
         Self::OneWay,
     ];
 
-    /// The simulated host causes these by itself, without a script.
+    /// Faults that the simulated host injects on its own, without a script.
     pub const OF_HOSTS: [Self; 4] = [
         Self::CrashInRound,
         Self::LateAnswer,
@@ -96,7 +95,7 @@ impl FaultKind {
         Self::LateStart,
     ];
 
-    /// Faults of single messages. They are chosen while the messages are in flight.
+    /// Faults that target a single in-flight message.
     pub const OF_MESSAGES: [Self; 4] = [
         Self::HoldMessage,
         Self::DropMessage,
@@ -104,7 +103,7 @@ impl FaultKind {
         Self::DoubleMessage,
     ];
 
-    /// Further kinds for raw Raft groups, besides [`Self::BASIC`] and [`Self::OF_HOSTS`].
+    /// Faults for raw Raft groups, in addition to [`Self::BASIC`] and [`Self::OF_HOSTS`].
     pub const OF_GROUPS: [Self; 10] = [
         Self::LinkPlan,
         Self::Bandwidth,
@@ -118,7 +117,7 @@ impl FaultKind {
         Self::SnapshotCrash,
     ];
 
-    /// Further kinds for clusters with many regions and a scheduler.
+    /// Additional faults for multi-region clusters with a scheduler.
     pub const OF_REGIONS: [Self; 4] = [
         Self::StoreSnapshotCrash,
         Self::SplitCrash,

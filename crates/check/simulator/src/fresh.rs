@@ -1,23 +1,23 @@
-//! Runs with new seeds. Their hashes must be equal natively and in WebAssembly. The seeds come from
-//! the Git commit, so each commit tries new ones, reproducibly.
+//! Runs whose hashes must match between native and WebAssembly builds. Seeds are derived from the
+//! Git commit, so each commit tries new ones reproducibly.
 
 use std::fmt::Write as _;
 
 pub const COUNT: u64 = 21;
-/// The length of a run with one region.
+/// Duration of a single-region run.
 pub const VIRTUAL_SECONDS: u64 = 20;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Run {
     pub seed: u64,
-    /// The hash of everything that happened.
+    /// The hash of all events in the run.
     pub run: u64,
     /// The hash of the final state.
     pub state: u64,
 }
 
 impl Run {
-    /// Runs a seed. Every third one is a cluster with many regions and all faults of a soak.
+    /// Runs one seed. Every third seed uses a multi-region cluster with all soak faults.
     #[must_use]
     pub fn of(seed: u64) -> Self {
         let (run, state) = if seed.is_multiple_of(3) {
@@ -29,14 +29,14 @@ impl Run {
     }
 }
 
-/// Runs the seeds from `first` on.
+/// Runs `COUNT` consecutive seeds, starting at `first`.
 #[must_use]
 pub fn run(first: u64) -> Vec<Run> {
     let seeds = (0..COUNT).map(|nth| first.wrapping_add(nth));
     seeds.map(Run::of).collect()
 }
 
-/// One line for each run.
+/// Formats the runs, one per line.
 #[must_use]
 pub fn text(runs: &[Run]) -> String {
     let mut text = String::new();
@@ -46,7 +46,7 @@ pub fn text(runs: &[Run]) -> String {
     text
 }
 
-/// Parses the result of [`text`]. `None` if a line is invalid.
+/// Parses the output of [`text`]. Returns `None` if any line is invalid.
 #[must_use]
 pub fn parse(text: &str) -> Option<Vec<Run>> {
     let run = |line: &str| {

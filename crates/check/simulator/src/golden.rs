@@ -1,26 +1,27 @@
-//! The golden run hashes, which are the same on every platform. A native test and a test in a
-//! browser read the same file.
+//! Golden run hashes, which are identical on every platform. The native test and the browser test
+//! read the same file.
 
 use std::fmt::Write as _;
 
 pub const FILE: &str = include_str!("../../../../tests/golden/run-hashes.txt");
-/// The length of each run.
+/// Duration of each run.
 pub const VIRTUAL_SECONDS: u64 = 30;
 pub const SEEDS: std::ops::RangeInclusive<u64> = 1..=100;
 
 const HEAD: &str = "engine version";
 
-/// The content of the file.
+/// The parsed golden file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Golden {
-    /// The [`cluster::ENGINE_VERSION`] that the hashes belong to.
+    /// The [`cluster::ENGINE_VERSION`] that produced the hashes.
     pub version: u32,
     /// Pairs of a seed and its run hash.
     pub runs: Vec<(u64, u64)>,
 }
 
 impl Golden {
-    /// Parses the file: a line with the version, then a line for each seed.
+    /// Parses a version line followed by one line per seed. Returns `None` if the text is
+    /// malformed.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let mut lines = text.lines();
@@ -42,7 +43,7 @@ impl Golden {
         text
     }
 
-    /// Runs the seeds with this build.
+    /// Computes the hashes of `seeds` with the current build.
     #[must_use]
     pub fn run(seeds: impl Iterator<Item = u64>) -> Self {
         let run = |seed| (seed, crate::run_hash(seed, VIRTUAL_SECONDS));

@@ -4,9 +4,9 @@
 //! * [`mod@shrink`] reduces a failing run to a few steps.
 //! * [`random_config`] and [`draw_plan`] derive a cluster and its faults from a seed.
 //! * [`group`] hosts a *raw group*: Raft peers without the store layer.
-//! * [`golden`] and [`fresh`] are runs whose hashes must be equal on every platform.
+//! * [`golden`] and [`fresh`] define runs whose hashes must be identical on every platform.
 //!
-//! This crate uses no clocks, threads or files, and the page does not depend on it.
+//! This crate uses no clocks, threads or files, and the web app does not depend on it.
 
 #![deny(clippy::float_arithmetic)]
 

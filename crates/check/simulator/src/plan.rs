@@ -1,4 +1,4 @@
-//! Chooses the faults of a run from its seed.
+//! Generates the fault schedule of a run from its seed.
 
 use cluster::{
     rng::Rng,
@@ -14,22 +14,22 @@ use types::{
 
 use crate::FaultKind;
 
-/// How often faults begin, and how long they last. Pairs are the shortest and the longest time.
+/// The frequency and duration of faults. Each pair is a `(min, max)` range.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct FaultTiming {
     /// When the first fault begins.
     pub start_ms: u64,
-    /// From the beginning of one fault to the beginning of the next.
+    /// Time between the starts of consecutive faults.
     pub interval_ms: (u64, u64),
     pub duration_ms: (u64, u64),
-    /// The most latency that a fault adds to the network or to disks.
+    /// Maximum latency that a fault adds to the network or to disks.
     pub extra_latency_ms: u64,
-    /// How far the speed of a clock may be off, in thousandths; at most 500.
+    /// Maximum clock rate error, in thousandths. Must not exceed 500.
     pub drift_permille: u64,
 }
 
 impl FaultTiming {
-    /// Fits the default settings.
+    /// Timing suited to the default cluster settings.
     pub const DEFAULT: Self = Self {
         start_ms: 1_000,
         interval_ms: (150, 1_500),
@@ -39,12 +39,14 @@ impl FaultTiming {
     };
 }
 
-/// How many partitions have three groups instead of two, in thousandths.
+/// Probability that a partition has three groups instead of two, in thousandths.
 const THREE_GROUPS_PERMILLE: u64 = 300;
 
-/// Draws faults of these kinds, in order of time. They begin before `until`, and each is undone,
-/// some after `until`. Only corrupt and wiped disks are permanent, and a quorum always keeps its
-/// disks. The plan does not depend on what happens in the run.
+/// Generates a time-ordered script of faults of the given kinds, independent of how the run
+/// unfolds.
+///
+/// Every fault starts before `until` and is reverted, possibly after `until`. Only corrupted and
+/// wiped disks are permanent, and a quorum always keeps its disks.
 #[must_use]
 pub fn draw_plan(
     seed: u64,
@@ -58,7 +60,7 @@ pub fn draw_plan(
         third_group: Rng::new(&("third group", seed)),
         settings,
         timing,
-        // Not every seed loses as many disks as its regions can bear.
+        // Randomize the limit, so that not every seed loses the maximum number of disks.
         disks_to_lose: Rng::new(&("doomed", seed)).below(most_lost_stores(settings) + 1),
         until,
         down_until: vec![VirtualTime::ZERO; usize::try_from(settings.stores).expect("few")],
@@ -75,20 +77,21 @@ pub fn draw_plan(
     planner.script
 }
 
-/// How many stores can be lost before some region may lose its quorum, wherever its replicas are.
+/// Returns how many stores can be lost while every region keeps a quorum, for any replica
+/// placement.
 fn most_lost_stores(settings: &Settings) -> u64 {
     (settings.stores.min(settings.replicas) - 1) / 2
 }
 
 struct Planner<'a> {
     rng: Rng,
-    /// A separate random stream, so that three-way partitions do not change the rest of the plan.
+    /// A separate RNG, so that three-way partitions do not change the rest of the plan.
     third_group: Rng,
     settings: &'a Settings,
     timing: FaultTiming,
     /// For each store, the time until which the plan keeps it down.
     down_until: Vec<VirtualTime>,
-    /// How many more disks may be corrupted or wiped, so that a quorum keeps its disks.
+    /// Remaining number of disks that may be corrupted or wiped without losing a quorum.
     disks_to_lose: u64,
     until: VirtualTime,
     script: Vec<(VirtualTime, ScriptStep)>,
@@ -151,7 +154,7 @@ impl Planner<'_> {
                 self.block(ways, at, end);
             }
             FaultKind::SchedulerRestart => self.stop_scheduler(at, end),
-            // The host causes these by itself, or they are done to single messages.
+            // These are not scripted: they come from the host or target in-flight messages.
             FaultKind::HoldMessage
             | FaultKind::DropMessage
             | FaultKind::DelayMessage
@@ -221,8 +224,8 @@ impl Planner<'_> {
         self.act(end, Action::Drift { store, rate });
     }
 
-    /// Corrupts or wipes a disk in the last third of the run. A wiped store returns with a new id,
-    /// which the other planned faults do not know.
+    /// Corrupts or wipes a disk in the last third of the run. A wiped store rejoins with a new ID,
+    /// so other planned faults do not target it.
     fn lose_disk(&mut self, at: VirtualTime, is_corrupted: bool) {
         let at = self.until.get() - self.until.since(at) / 3;
         let at = VirtualTime::new(at / US_PER_MS * US_PER_MS);
@@ -258,7 +261,7 @@ impl Planner<'_> {
         self.act(end, Action::Start { store });
     }
 
-    /// Two random groups that are not empty. Sometimes the second one is split again.
+    /// Splits the stores into two, or sometimes three, random non-empty groups.
     fn groups(&mut self) -> Vec<Vec<StoreId>> {
         let mut stores: Vec<StoreId> = (1..=self.settings.stores).map(StoreId::new).collect();
         for last in (1..stores.len()).rev() {
@@ -276,7 +279,7 @@ impl Planner<'_> {
         groups
     }
 
-    /// One-way links to block: all from one store, all to one store, or a single one.
+    /// Picks one-way links to block: all from one store, all to one store, or a single link.
     fn ways(&mut self) -> Vec<(StoreId, StoreId)> {
         let one = StoreId::new(self.rng.between(1, self.settings.stores));
         let others = (1..=self.settings.stores).map(StoreId::new);
@@ -292,7 +295,7 @@ impl Planner<'_> {
         }
     }
 
-    /// The links to the scheduler, from it, or both.
+    /// Picks the links to the scheduler, from it, or both.
     fn ways_of_scheduler(&mut self) -> Vec<(StoreId, StoreId)> {
         let scheduler = StoreId::SCHEDULER;
         let (asks, answers) = match self.rng.below(3) {
@@ -329,7 +332,7 @@ impl Planner<'_> {
         self.act(end, set(0));
     }
 
-    /// Raises the upper end of a range of milliseconds.
+    /// Temporarily raises the `{range}_max` latency setting.
     fn set_longest(&mut self, range: &str, at: VirtualTime, end: VirtualTime) {
         let more = self.timing.extra_latency_ms;
         let name = format!("{range}_max");
@@ -369,8 +372,7 @@ mod tests {
         })
     }
 
-    /// The stores that are useless after the plan: down, paused, with a full disk, or without their
-    /// disk.
+    /// Returns the stores that the plan leaves unusable: down, paused, or with a full or lost disk.
     fn lost(plan: &[(VirtualTime, ScriptStep)]) -> BTreeSet<StoreId> {
         let (mut down, mut frozen, mut full) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
         let mut without_disk = BTreeSet::new();
@@ -398,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn no_plan_takes_a_quorum_for_good_wherever_the_replicas_are() {
+    fn plan_never_permanently_loses_quorum() {
         let mut most_lost = 0;
         for (settings, plan) in plans() {
             let lost = lost(&plan).len();
@@ -411,7 +413,7 @@ mod tests {
     }
 
     #[test]
-    fn every_way_is_open_when_a_plan_is_over() {
+    fn plan_ends_with_all_links_restored() {
         for (_, plan) in plans() {
             let last = |is_wanted: fn(&Action) -> bool| {
                 let mut actions =
@@ -432,7 +434,7 @@ mod tests {
     }
 
     #[test]
-    fn cuts_part_every_store_into_two_groups_or_three() {
+    fn partitions_cover_all_stores_in_2_or_3_groups() {
         let mut cuts = [0; 2];
         for (settings, plan) in plans() {
             for (_, script_step) in plan {

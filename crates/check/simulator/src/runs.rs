@@ -1,4 +1,4 @@
-//! The run of a seed, and its result.
+//! Configures and runs a simulation from a seed.
 
 use std::collections::BTreeMap;
 
@@ -15,8 +15,8 @@ use types::{
 
 use crate::{FaultKind, FaultTiming, draw_plan};
 
-/// Draws a run from its seed: size, timings, clients, and faults until `until`. A run has only a
-/// random subset of the kinds of faults (swarm testing).
+/// Derives a configuration from a seed: cluster size, timing, clients, and faults until `until`.
+/// Each seed enables a random subset of the fault kinds (swarm testing).
 #[must_use]
 pub fn random_config(seed: u64, until: VirtualTime) -> SimulationConfig {
     let mut rng = Rng::new(&("simulation", seed));
@@ -53,8 +53,8 @@ pub fn random_config(seed: u64, until: VirtualTime) -> SimulationConfig {
     }
 }
 
-/// How often each kind of fault changed something so far. Kinds that the host does not count are
-/// absent.
+/// Returns how many times each kind of fault has taken effect. Kinds that the host does not count
+/// are omitted.
 #[must_use]
 pub fn effective_faults<N: Node>(simulation: &Simulation<N>) -> BTreeMap<FaultKind, u64> {
     let (host, fault_counts) = (simulation.counts(), simulation.conductor().fault_counts());
@@ -94,14 +94,14 @@ pub fn effective_faults<N: Node>(simulation: &Simulation<N>) -> BTreeMap<FaultKi
     counts.into_iter().collect()
 }
 
-/// The hash of a seed's run after `virtual_seconds`, with faults. It is the same in every build and
-/// on every platform.
+/// Runs a seed with faults for `virtual_seconds` and returns the run hash, which is identical
+/// across builds and platforms.
 #[must_use]
 pub fn run_hash(seed: u64, virtual_seconds: u64) -> u64 {
     run(seed, virtual_seconds).0
 }
 
-/// As [`run_hash`], with the last event of the run.
+/// Like [`run_hash`], but also returns the ID of the last event.
 #[must_use]
 pub fn run(seed: u64, virtual_seconds: u64) -> (u64, EventId) {
     let simulation = simulate(seed, virtual_seconds);
@@ -109,7 +109,7 @@ pub fn run(seed: u64, virtual_seconds: u64) -> (u64, EventId) {
     (conductor.run_hash(), conductor.event())
 }
 
-/// As [`run_hash`], with the hash of the final state.
+/// Like [`run_hash`], but also returns the hash of the final state.
 #[must_use]
 pub fn end_hashes(seed: u64, virtual_seconds: u64) -> (u64, u64) {
     let simulation = simulate(seed, virtual_seconds);

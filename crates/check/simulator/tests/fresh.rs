@@ -1,5 +1,5 @@
-//! New seeds give the same hashes in two native runs. `target/fresh-seeds.txt` holds them for the
-//! tests that run the same seeds in WebAssembly.
+//! Tests that commit-derived seeds produce the same hashes in two native runs. The hashes are
+//! written to `target/fresh-seeds.txt` for the WebAssembly tests to compare against.
 
 // Tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
@@ -8,7 +8,7 @@ use std::process::Command;
 
 use simulator::fresh;
 
-/// The beginning of the commit's hash; `FRESH_SEED=n` repeats a run.
+/// Derives a seed from the commit hash. Set `FRESH_SEED=n` to reproduce a run.
 fn first_seed() -> u64 {
     let wanted = std::env::var("FRESH_SEED").ok();
     if let Some(seed) = wanted.and_then(|seed| seed.parse().ok()) {
@@ -17,12 +17,12 @@ fn first_seed() -> u64 {
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output();
     let hash = head.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
     let digits: String = hash.unwrap_or_default().chars().take(12).collect();
-    // There is no commit without a repository.
+    // Fall back to a fixed seed outside a Git repository.
     u64::from_str_radix(&digits, 16).unwrap_or(1)
 }
 
 #[test]
-fn fresh_seeds_have_the_same_hashes_twice() {
+fn fresh_seeds_are_deterministic() {
     let first = first_seed();
     let (runs, again) = std::thread::scope(|scope| {
         let again = scope.spawn(|| fresh::run(first));
@@ -34,14 +34,14 @@ fn fresh_seeds_have_the_same_hashes_twice() {
     let target = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../target");
     std::fs::create_dir_all(target).expect("a target folder");
     let path = format!("{target}/fresh-seeds.txt");
-    // A changed file would be compiled into the other tests again.
+    // Rewriting an unchanged file would force the tests that include it to recompile.
     if std::fs::read_to_string(&path).ok().as_ref() != Some(&text) {
         std::fs::write(path, text).expect("a file");
     }
 }
 
 #[test]
-fn an_invalid_list_of_runs_is_refused() {
+fn parse_rejects_invalid_run_list() {
     for bad in ["x", "1", "1 ff", "1 ff xyz", "x 1 1"] {
         assert_eq!(fresh::parse(bad), None, "{bad:?}");
     }

@@ -1,4 +1,4 @@
-//! Equal seeds give equal runs on every machine.
+//! Tests that a seed produces the same run on every machine.
 
 #![allow(
     clippy::disallowed_methods,
@@ -7,11 +7,11 @@
 
 use simulator::golden::{FILE, Golden, SEEDS};
 
-/// Writes the file instead of comparing with it.
+/// Set this environment variable to regenerate the golden file instead of comparing against it.
 const UPDATE: &str = "UPDATE_GOLDEN";
 
 #[test]
-fn a_hundred_runs_with_faults_end_in_the_hashes_of_the_golden_file() {
+fn run_hashes_match_golden_file() {
     let half = SEEDS.end() / 2;
     let here = std::thread::scope(|scope| {
         let first = scope.spawn(|| Golden::run(*SEEDS.start()..=half));
@@ -45,7 +45,7 @@ fn a_hundred_runs_with_faults_end_in_the_hashes_of_the_golden_file() {
 }
 
 #[test]
-fn an_invalid_golden_file_is_refused() {
+fn parse_rejects_invalid_golden_file() {
     for bad in [
         "",
         "engine version x\n",

@@ -1,5 +1,5 @@
-//! Ten minutes of a workload, with a replay that follows it as in the page. This is a program of
-//! its own, because it counts all allocations.
+//! Measures memory use over ten minutes of load, with a replay following the run as in the web app.
+//! This is a separate test binary because it counts all allocations.
 
 use std::alloc::System;
 
@@ -14,17 +14,17 @@ use types::{action::Action, workload::Workload};
 #[global_allocator]
 static COUNTING: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
 
-/// The replay catches up after so many seconds.
+/// Interval at which the replay catches up.
 const FOLLOW_SECONDS: u64 = 5;
 
-/// The bytes that are allocated now.
+/// Returns the number of bytes currently allocated.
 fn allocated() -> usize {
     let stats = COUNTING.stats();
     stats.bytes_allocated - stats.bytes_deallocated
 }
 
 #[test]
-fn fifty_writes_a_second_are_acknowledged_and_memory_stops_growing_after_two_minutes() {
+fn memory_is_bounded_under_sustained_writes() {
     let mut sim = Simulation::<Server>::new(SimulationConfig::without_faults(1));
     let writers = Workload {
         per_second: 50,
@@ -51,6 +51,6 @@ fn fifty_writes_a_second_are_acknowledged_and_memory_stops_growing_after_two_min
     }
     let done = sim.conductor_mut().frame().load.done;
     assert!((29_000..31_000).contains(&done), "{done}");
-    // It depends on how long the logs were when each keyframe was made.
+    // Allow 10% slack, since usage depends on the log length at each keyframe.
     assert!(late <= early + early / 10, "{early} bytes, later {late}");
 }

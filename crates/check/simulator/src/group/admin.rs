@@ -1,4 +1,4 @@
-//! Requests of an operator. A peer that cannot carry one out ignores it.
+//! Admin commands for raw groups. A peer ignores commands that it cannot execute.
 
 use types::{raft::LogIndex, store::AdminCommand};
 
@@ -6,7 +6,7 @@ use super::GroupNode;
 
 impl GroupNode {
     pub(super) fn admin(&mut self, command: &AdminCommand) {
-        // A refused request has no effect. The reported facts show which requests took effect.
+        // Errors are ignored: a rejected command has no effect, and facts report the accepted ones.
         match command {
             AdminCommand::TransferLeader { to } => drop(self.raft.transfer_leader(*to)),
             AdminCommand::ChangePeers { change } => drop(self.raft.propose_conf_change(change)),
@@ -23,8 +23,8 @@ impl GroupNode {
         }
     }
 
-    /// Compacts the log, except for the last `keep` applied entries. The next write deletes the
-    /// compacted entries from the disk, and saves the state machine that replaces them.
+    /// Compacts the log, keeping the last `keep` applied entries. The next write deletes the
+    /// compacted entries from disk and persists the state machine.
     fn compact(&mut self, keep: u64) {
         let applied = self.state.index();
         let to = LogIndex::new(applied.get().saturating_sub(keep));

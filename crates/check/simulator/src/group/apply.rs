@@ -1,4 +1,4 @@
-//! Applies entries in order and once, up to the end of the log on disk.
+//! Applies committed, persisted entries in order and exactly once.
 
 use types::{
     codec,
@@ -12,7 +12,7 @@ use types::{
 use super::GroupNode;
 
 impl GroupNode {
-    /// Applies at most `budget` entries. Returns whether there were any.
+    /// Applies at most `budget` entries. Returns whether the applied index advanced.
     pub(super) fn apply_queue(
         &mut self,
         budget: &mut u64,
@@ -60,7 +60,7 @@ impl GroupNode {
         output.replies.push(Reply { id, result });
     }
 
-    /// A change that is invalid for the current configuration has no effect, on any peer.
+    /// Applies a membership change. An invalid change is a no-op on every peer.
     fn apply_change(&mut self, entry: &Entry) {
         let Some(change) = raft::conf_change_of(entry) else {
             return;

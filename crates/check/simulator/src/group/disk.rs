@@ -1,7 +1,7 @@
-//! The disk of a raw group's peer. Its rows have the format of a store.
+//! Storage for a raw group peer, using the same row format as a store.
 //!
-//! The whole state machine is one row. It is written from time to time, before the log is
-//! compacted, and with a snapshot. After a restart the log after it is applied again.
+//! The whole state machine is a single row, written periodically, before log compaction, and when
+//! installing a snapshot. After a restart, the later log entries are reapplied.
 
 use bytes::Bytes;
 use raft::Restored;
@@ -24,16 +24,16 @@ const STATE_KEY: &[u8] = b"state";
 /// One disk write, and the messages that wait for it.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(super) struct Batch {
-    /// The number of the last `Ready` in it; zero if there is none.
+    /// The number of the last `Ready` in the batch, or zero if there is none.
     pub(super) ready: u64,
     pub(super) hard_state: HardState,
     /// A snapshot from the leader. It replaces everything on disk.
     pub(super) snapshot: Option<State>,
     pub(super) entries: Vec<Entry>,
     pub(super) messages_after: Vec<Message>,
-    /// Whether the state machine is written, too.
+    /// Whether to also persist the state machine.
     pub(super) flush: bool,
-    /// Whether a write is needed at all.
+    /// Whether the batch has anything to persist.
     pub(super) is_needed: bool,
     /// The applied index on disk after this write, if the write changes it.
     pub(super) flushes: Option<LogIndex>,
@@ -46,14 +46,14 @@ pub(super) struct LogStart {
     pub(super) hash: u64,
 }
 
-/// What a disk holds.
+/// The state loaded from disk.
 pub(super) struct Loaded {
     pub(super) state: State,
     pub(super) restored: Restored,
     pub(super) written: Cycle,
 }
 
-/// Reads a disk. `initial` is the state of a peer that has written nothing yet.
+/// Loads a disk image. `initial` is the state to use if nothing has been written yet.
 pub(super) fn read(image: &DiskImage, initial: (HardState, State)) -> Result<Loaded, Stop> {
     let (mut hard_state, mut state) = initial;
     let mut log_start = LogStart {

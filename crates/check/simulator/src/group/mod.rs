@@ -1,9 +1,9 @@
-//! A host for raw Raft groups: consensus with membership changes, snapshots, transfers and reads,
-//! but without regions. It tests Raft alone, and shows that the simulator does not depend on
+//! A host for raw Raft groups, with membership changes, snapshots, leadership transfer and reads,
+//! but no regions. It tests Raft in isolation and shows that the simulator does not depend on
 //! stores.
 //!
-//! The state machine is a map in memory. Only entries that are on disk are applied. From time to
-//! time the map is written as one row, together with the members at its index.
+//! The state machine is an in-memory map. Only persisted entries are applied. The map is
+//! periodically written as one row, together with the membership at its applied index.
 
 mod admin;
 mod apply;
@@ -59,22 +59,21 @@ pub struct GroupNode {
     state: State,
     /// Entries to apply, in order.
     queue: VecDeque<Entry>,
-    /// Requests whose entries are not applied yet, with the term of the entry.
+    /// Proposals waiting to be applied, with the term in which each was proposed.
     waiting: BTreeMap<LogIndex, (Term, RequestId)>,
     reads: BTreeMap<ReadId, PendingRead>,
-    /// The id of the next read. Its upper half is the incarnation, so a restarted peer uses other
-    /// ids.
+    /// The next read ID. The upper 32 bits hold the incarnation, so IDs are unique across restarts.
     next_read: u64,
     /// For each follower with an unacknowledged snapshot, the tick at which it was sent.
     snapshots_sent: BTreeMap<PeerId, u64>,
-    /// From the last `Ready`.
+    /// The most recent hard state received in a `Ready`.
     hard_state: HardState,
     /// Where the log on disk starts after the next write of the state machine.
     log_start: LogStart,
     written: Cycle,
     open_batch: Option<Batch>,
     next_batch: Batch,
-    /// The error for the first received message that a correct peer would never send.
+    /// The error from the first received message that no correct peer would send.
     illegal_message: Option<String>,
 }
 
@@ -164,7 +163,7 @@ impl Node for GroupNode {
                 Input::Admin(request) => self.admin(&request.command),
                 // The rules of a raw group are fixed.
                 Input::Rules(_) => {}
-                // A raw group has neither a scheduler nor settings that change.
+                // A raw group has no scheduler, and its settings are fixed.
                 Input::Options(_)
                 | Input::FromScheduler(_)
                 | Input::ToScheduler { .. }
@@ -192,7 +191,7 @@ impl GroupNode {
         &self.state.data
     }
 
-    /// The error for the first received message that a correct peer would never send.
+    /// Returns the error from the first received message that no correct peer would send.
     #[must_use]
     pub fn illegal_message(&self) -> Option<&str> {
         self.illegal_message.as_deref()
@@ -207,9 +206,9 @@ impl GroupNode {
         });
     }
 
-    /// Counts the ticks since the last envelope. The clock of a removed leader stands still: it
-    /// still answers, but sends no heartbeats, so the others can elect a leader. TinyKV destroys
-    /// such a peer.
+    /// Advances Raft by the ticks elapsed since the last envelope. A removed leader is not ticked:
+    /// it still responds but sends no heartbeats, so the others can elect a new leader. TinyKV
+    /// would destroy such a peer.
     fn pass_time(&mut self, now: StoreTime, output: &mut Output) {
         let ticks = now.get() / self.tick_us;
         let passed = ticks.saturating_sub(self.ticks);
@@ -229,7 +228,8 @@ impl GroupNode {
         self.raft.role() == Role::Leader && !self.raft.conf_state().contains(self.own.id)
     }
 
-    /// Drops messages that Raft refuses, and remembers the first one that only a faulty peer sends.
+    /// Steps Raft with a message. Rejected messages are dropped, and the first one that indicates a
+    /// faulty sender is recorded.
     fn step(&mut self, message: Message) {
         let Err(error) = self.raft.step(message) else {
             return;
@@ -298,9 +298,8 @@ impl GroupNode {
         }
     }
 
-    /// The batch is on disk, so the messages that waited for it can be sent. If the term changed
-    /// within the batch, the votes and acknowledgements of the earlier term were never on disk.
-    /// They are not sent.
+    /// Sends the messages that waited for a persisted batch. If the term changed within the batch,
+    /// votes and acknowledgments from the earlier term were never persisted and are dropped.
     fn finish_batch(&mut self, batch: Batch, output: &mut Output) {
         if batch.ready > 0 {
             self.raft.persisted(batch.ready);
@@ -325,9 +324,11 @@ impl GroupNode {
         }
     }
 
-    /// Handles everything that Raft has ready: sends messages, applies entries, and starts a write
-    /// if none is open. Entries are applied only when no `Ready` is left. A snapshot in a `Ready`
-    /// discards the entries that wait, and Raft already uses the configuration of the snapshot.
+    /// Drains Raft's pending work: sends messages, applies entries, and starts a write if none is
+    /// in flight.
+    ///
+    /// Entries are applied only when no `Ready` is left, because a snapshot in a `Ready` discards
+    /// the queued entries and Raft already uses that snapshot's configuration.
     fn finish(&mut self, cause: EventId, output: &mut Output) {
         let mut budget = self.host_options.apply_at_once.unwrap_or(u64::MAX);
         loop {
@@ -370,8 +371,8 @@ impl GroupNode {
         self.provide_snapshots(&ready.snapshots_wanted);
     }
 
-    /// Starts the next write. A batch that needs none is finished at once. Returns whether there
-    /// was a batch.
+    /// Starts writing the next batch, or completes it immediately if it has nothing to persist.
+    /// Returns whether there was a batch.
     fn start_batch(&mut self, output: &mut Output) -> bool {
         if self.next_batch.ready == 0 && !self.next_batch.is_needed {
             return false;
@@ -388,7 +389,7 @@ impl GroupNode {
         true
     }
 
-    /// When to wake this peer if no input comes before.
+    /// Returns when this peer must be woken if no input arrives first.
     fn wake_at(&self) -> Option<StoreTime> {
         let timer = (!self.is_removed_leader())
             .then(|| self.ticks + u64::from(self.raft.ticks_to_deadline()));

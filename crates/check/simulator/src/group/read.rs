@@ -1,5 +1,5 @@
-//! Reads that do not go through the log (thesis, section 6.4). A leader or a follower asks for an
-//! index, waits until it has applied that index, and answers from its map.
+//! `ReadIndex` reads (thesis, section 6.4). A leader or follower requests a read index, waits until
+//! it has applied that index, and then reads from its map.
 
 use raft::{ReadError, ReadState};
 use serde::Serialize;
@@ -11,7 +11,7 @@ use types::{
 
 use super::GroupNode;
 
-/// A get that waits for its read index.
+/// A get that is waiting for its read index to be confirmed and applied.
 #[derive(Debug, Clone, Serialize)]
 pub(super) struct PendingRead {
     request: Request,
@@ -19,11 +19,11 @@ pub(super) struct PendingRead {
     asked: u64,
     /// The number of attempts.
     times: u32,
-    /// The data must be applied up to here before the answer.
+    /// The index that must be applied before replying, once it is known.
     index: Option<LogIndex>,
 }
 
-/// After this many attempts, the get is refused.
+/// Maximum number of attempts before a get is rejected.
 const TIMES_MAX: u32 = 4;
 
 impl GroupNode {
@@ -54,8 +54,8 @@ impl GroupNode {
         }
     }
 
-    /// Repeats the requests for a read index that were not answered within an election timeout,
-    /// with the same ids. A get has no effect, so it can be refused at any time.
+    /// Retries read index requests that got no response within an election timeout, reusing their
+    /// IDs. A get has no side effects, so it is safe to reject at any time.
     pub(super) fn ask_reads_again(&mut self, output: &mut Output) {
         let due = self.ticks.saturating_sub(self.election_ticks);
         let is_due = |read: &PendingRead| read.index.is_none() && read.asked <= due;
@@ -79,7 +79,7 @@ impl GroupNode {
         open.map(|read| read.asked + self.election_ticks).min()
     }
 
-    /// Answers the gets whose index is applied.
+    /// Replies to the gets whose read index has been applied.
     pub(super) fn serve_reads(&mut self, output: &mut Output) {
         let applied = self.state.index();
         let is_ready = |read: &PendingRead| read.index.is_some_and(|index| index <= applied);

@@ -1,4 +1,4 @@
-//! The configuration of the peers of a raw group: Raft alone, without stores and regions.
+//! Configuration for raw groups, which run Raft without stores or regions.
 
 use raft::{CORRECT, Config, Instrumented, Lease, Limits, Rules};
 use serde::Serialize;
@@ -11,35 +11,36 @@ use types::{
 
 use super::state::State;
 
-/// The configuration of all peers of a raw group. The Raft dialect comes from the settings of the
-/// cluster.
+/// Configuration shared by all peers of a raw group. The Raft dialect comes from the cluster
+/// settings.
 #[derive(Debug, Clone)]
 pub struct GroupSetup {
-    /// How many stores are members at first: those with the lowest ids. The peers on the others can
-    /// be added later. `None` makes all of them members.
+    /// Number of initial voters, taken from the stores with the lowest IDs. The others can be added
+    /// later. `None` makes every store a voter.
     pub first_voters: Option<u64>,
-    /// Where the log of the first members starts. If members change, this must be after (0, 0), for
-    /// example (5, 5) as in TinyKV. Then a peer that is added later needs a snapshot, which tells
-    /// it the members.
+    /// The position at which the initial members' logs start. If the membership can change, this
+    /// must be after (0, 0), for example (5, 5) as in TinyKV. That forces a new peer to receive a
+    /// snapshot, from which it learns the membership.
     pub log_start: LogPosition,
-    /// Present if leases confirm reads.
+    /// The lease configuration, or `None` to disable lease reads.
     pub lease: Option<Lease>,
     pub limits: Limits,
     pub host_options: HostOptions,
     pub rules: &'static Rules,
 }
 
-/// How the host uses Raft. Raft must work with any values; random ones test more orders of events.
+/// Options for how the host drives Raft. Raft must be correct for any values, and randomizing them
+/// covers more interleavings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct HostOptions {
     /// Whether gets use [`raft::RawNode::read_index`], also on followers. Otherwise they go through
     /// the log.
     pub reads_by_index: bool,
-    /// The most entries that are applied at once. `None` is no limit.
+    /// Maximum number of entries applied per batch, or `None` for no limit.
     pub apply_at_once: Option<u64>,
-    /// How many disk writes include the state machine, in thousandths.
+    /// Probability that a disk write also persists the state machine, in thousandths.
     pub flush_permille: u64,
-    /// How many snapshots are not ready when Raft asks for them, in thousandths.
+    /// Probability that a snapshot is unavailable when Raft requests it, in thousandths.
     pub not_ready_permille: u64,
 }
 
@@ -68,7 +69,7 @@ impl GroupSetup {
         term: Term::new(5),
     };
 
-    /// The first members of the group, out of all peers of the cluster.
+    /// Selects the initial membership from all peers in the cluster.
     #[must_use]
     pub fn first_members(&self, peers: impl Iterator<Item = PeerId>) -> ConfState {
         let most = self
@@ -99,7 +100,7 @@ impl GroupSetup {
 
     pub(super) fn raft_config(&self, config: &BootConfig, own: PeerId, now: StoreTime) -> Config {
         let options = &config.options;
-        // The first members come with the restored state.
+        // The initial membership comes from the restored state.
         Config {
             election_ticks: options.election_ticks,
             heartbeat_ticks: options.heartbeat_ticks,
@@ -111,7 +112,7 @@ impl GroupSetup {
         }
     }
 
-    /// Reports all facts, because the checker needs them.
+    /// Enables tracing, because the checker needs all facts.
     pub(super) const fn instrumentation(&self) -> Instrumented {
         Instrumented {
             rules: self.rules,

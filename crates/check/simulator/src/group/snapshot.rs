@@ -1,5 +1,5 @@
-//! Snapshots of the state machine in memory. They are installed in the same write as the hard
-//! state, and count as lost if no answer comes.
+//! Snapshots of the in-memory state machine. A snapshot is installed in the same write as the hard
+//! state, and is considered lost if it is not acknowledged in time.
 
 use raft::progress::ProgressState;
 use types::{event::EventId, id::PeerId, io::Output, raft::Snapshot, view::FactBody};
@@ -9,11 +9,11 @@ use super::{GroupNode, disk::Batch, state::State};
 /// A snapshot counts as lost after this many minimum election timeouts.
 const LOST_AFTER: u64 = 2;
 
-// The leader.
+// Leader side.
 
 impl GroupNode {
-    /// Provides the snapshots that Raft asks for. At random, a snapshot is "not ready": the host
-    /// reports a failure or ignores the request. Raft asks again in both cases.
+    /// Provides the snapshots that Raft requested. Some are randomly treated as unavailable, in
+    /// which case the host reports a failure or ignores the request. Raft retries either way.
     pub(super) fn provide_snapshots(&mut self, wanted: &[PeerId]) {
         for &to in wanted {
             if self.rng.happens(self.host_options.not_ready_permille) {
@@ -26,7 +26,7 @@ impl GroupNode {
         }
     }
 
-    /// Reports snapshots as lost that were not acknowledged in time.
+    /// Reports a failure for each snapshot that was not acknowledged in time.
     pub(super) fn give_up_snapshots(&mut self) {
         let is_sent = |state| matches!(state, ProgressState::Snapshot { last: Some(_) });
         let sent = self
@@ -57,11 +57,11 @@ impl GroupNode {
     }
 }
 
-// The follower.
+// Follower side.
 
 impl GroupNode {
-    /// Takes a snapshot from the leader, to write it next. It replaces everything that waits to be
-    /// written or applied.
+    /// Queues a received snapshot for the next write, discarding all pending writes and unapplied
+    /// entries.
     pub(super) fn receive_snapshot(&mut self, snapshot: &Snapshot) {
         let Some(state) = State::of_snapshot(snapshot) else {
             self.illegal_message = Some("a snapshot holds no map".to_owned());
@@ -73,14 +73,14 @@ impl GroupNode {
         self.next_batch.snapshot = Some(state);
     }
 
-    /// Whether a received snapshot is not on disk yet. Until it is, the log starts at the snapshot,
-    /// but the state machine in memory is still the old one.
+    /// Whether a received snapshot is waiting to be persisted. Until then, the log starts at the
+    /// snapshot but the in-memory state machine is still the old one.
     pub(super) fn has_pending_snapshot(&self) -> bool {
         let has_one = |batch: &Batch| batch.snapshot.is_some();
         has_one(&self.next_batch) || self.open_batch.as_ref().is_some_and(has_one)
     }
 
-    /// The snapshot is on disk, and now replaces the state machine.
+    /// Replaces the state machine with a persisted snapshot.
     pub(super) fn install(&mut self, state: State, cause: EventId, output: &mut Output) {
         let to = state.index();
         self.waiting.retain(|index, _| *index > to);

@@ -1,4 +1,4 @@
-//! The state machine of a raw group: a map, and the members at its index.
+//! The state machine of a raw group: a key-value map and the applied membership.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +12,10 @@ use types::{
     store::{Change, ColumnFamily, Command, CommandResult, ReplyError},
 };
 
-/// The state machine at one index. On disk it is one row. Snapshots have the same content.
+/// The state machine at one applied index. It is stored as a single row and sent in snapshots.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub(super) struct State {
-    /// The entry that was applied last.
+    /// The last applied entry.
     pub(super) applied: LogPosition,
     /// The chained hash of the log up to `applied`.
     pub(super) log_hash: u64,
@@ -25,7 +25,7 @@ pub(super) struct State {
 }
 
 impl State {
-    /// `None` if the bytes of the snapshot are invalid.
+    /// Decodes a snapshot. Returns `None` if its data is invalid.
     pub(super) fn of_snapshot(snapshot: &Snapshot) -> Option<Self> {
         Some(Self {
             applied: snapshot.last,
@@ -53,8 +53,8 @@ impl State {
         self.applied.index
     }
 
-    /// Counts `entry` as applied. The caller carries out its command. This does not check that
-    /// entries come in order: with an injected bug, the checker must find that by comparing hashes.
+    /// Marks `entry` as applied. The caller executes its command. Entry order is deliberately not
+    /// checked here, so that the checker has to detect injected bugs by comparing hashes.
     pub(super) fn mark_applied(&mut self, entry: &Entry) {
         self.applied = LogPosition {
             index: entry.index,
@@ -63,7 +63,7 @@ impl State {
         self.log_hash = chain_entry(self.log_hash, entry);
     }
 
-    /// Carries a command out, as a store does.
+    /// Executes a command with the same semantics as a store.
     pub(super) fn carry_out(&mut self, command: Command) -> Result<CommandResult, ReplyError> {
         Ok(match command {
             Command::Put { cf, key, value } => {

@@ -1,4 +1,4 @@
-//! The state of all peers of a run as text, in the format of `docs/logs.md`.
+//! Logs the state of each peer in the format described in `docs/logs.md`.
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
@@ -13,11 +13,11 @@ use types::{
 use super::GroupNode;
 use cluster::{HostEvent, Observed, sim::Simulation};
 
-/// One line for each change of a peer.
+/// A log with one line per peer state change.
 #[derive(Debug, Default)]
 pub(super) struct StateLines {
     incarnations: BTreeMap<StoreId, Incarnation>,
-    /// The newest line of each peer, without its time.
+    /// The latest line of each peer, without its timestamp.
     newest: BTreeMap<StoreId, String>,
     pub(super) text: String,
 }
@@ -52,7 +52,7 @@ impl StateLines {
     }
 }
 
-/// A state line without its time and the opening brace.
+/// Formats a state line, omitting the opening brace and the timestamp.
 fn state(node: &GroupNode, incarnation: u64) -> String {
     let raft = node.raft();
     let hard_state = raft.hard_state();
@@ -77,7 +77,8 @@ fn state(node: &GroupNode, incarnation: u64) -> String {
     )
 }
 
-/// Where each term begins in a log, the newest first. The list ends with the last compacted entry.
+/// Returns the first position of each term in the log, newest first, ending with the truncated
+/// position.
 fn terms(log: &Log<Instrumented>) -> Vec<LogPosition> {
     let (truncated, mut last) = (log.truncated(), log.last());
     let mut begins = Vec::new();

@@ -1,9 +1,9 @@
-//! The thresholds of a long soak. A run in which little happens proves little.
+//! Coverage thresholds, which ensure that a long soak actually exercises the system.
 
 use super::{Profile, RareEvent, Totals};
 use crate::FaultKind;
 
-/// Shorter soaks have no thresholds.
+/// Minimum number of seeds for the thresholds to apply.
 pub const SEEDS_JUDGED: u64 = 1_000;
 /// The median run of each kind must acknowledge at least this many operations.
 pub const ACKNOWLEDGED_MIN: u64 = 300;
@@ -11,7 +11,8 @@ pub const ACKNOWLEDGED_MIN: u64 = 300;
 pub const LEADER_PERMILLE_MIN: u64 = 500;
 /// Each kind of fault must take effect at least this often per [`SEEDS_JUDGED`] seeds.
 pub const FAULT_MIN: u64 = 100;
-/// At most this share of seeds, in thousandths, may be excused because faults destroyed a quorum.
+/// Maximum fraction of seeds, in thousandths, that may be excused because faults destroyed a
+/// quorum.
 pub const EXCUSED_PERMILLE_MAX: u64 = 20;
 
 /// A threshold that was missed.
@@ -39,9 +40,9 @@ pub enum CoverageGap {
     Unknown { histories: usize },
 }
 
-/// The thresholds that were missed. Soaks of fewer than [`SEEDS_JUDGED`] seeds have none. For raw
-/// groups there are no thresholds for operations and leaders: they have no clients of their own,
-/// and their faults never pause.
+/// Returns the missed thresholds, or an empty list for fewer than [`SEEDS_JUDGED`] seeds. Raw
+/// groups are exempt from the operation and leader thresholds, because they have no workload and
+/// their faults never pause.
 #[must_use]
 pub fn missed(totals: &Totals) -> Vec<CoverageGap> {
     let mut missed = Vec::new();
@@ -92,7 +93,7 @@ mod tests {
 
     const RUNS: [Profile; 2] = [Profile::Store, Profile::MultiRaft];
 
-    /// A soak that just reaches every threshold.
+    /// Returns totals that exactly meet every threshold.
     fn enough() -> Totals {
         let seeds = 1_000;
         let mut totals = Totals::new(Profile::All);
@@ -118,12 +119,12 @@ mod tests {
     }
 
     #[test]
-    fn a_soak_that_reaches_every_threshold_misses_none() {
+    fn meeting_all_thresholds_reports_no_gaps() {
         assert_eq!(missed(&enough()), []);
     }
 
     #[test]
-    fn each_kind_of_run_has_a_median_of_three_hundred_operations_by_itself() {
+    fn median_operations_are_checked_per_profile() {
         for run in RUNS {
             let few = [(299, 501), (9_000, 499)].into();
             let gap = only_gap(|totals| {
@@ -134,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn each_kind_of_run_has_a_leader_for_half_of_the_time_by_itself() {
+    fn leader_time_is_checked_per_profile() {
         for run in RUNS {
             let gap = only_gap(|totals| {
                 totals.activity.entry(run).or_default().leader_us -= 10_000;
@@ -145,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn the_threshold_for_faults_grows_with_the_seeds() {
+    fn fault_threshold_scales_with_seeds() {
         let mut totals = enough();
         totals.seeds = 5_000;
         let first = totals
@@ -167,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn each_kind_of_fault_that_changed_too_little_is_a_gap() {
+    fn too_few_effective_faults_is_a_gap() {
         for name in enough().faults.keys() {
             let gap = only_gap(|totals| {
                 totals.faults.insert(*name, 99);
@@ -183,14 +184,14 @@ mod tests {
     }
 
     #[test]
-    fn more_than_two_in_a_hundred_seeds_excused_are_a_gap() {
+    fn too_many_excused_seeds_is_a_gap() {
         let gap = only_gap(|totals| totals.excused_seeds = 21);
         let (excused, seeds) = (21, 1_000);
         assert_eq!(gap, CoverageGap::Excused { excused, seeds });
     }
 
     #[test]
-    fn each_rare_event_that_never_happened_is_a_gap() {
+    fn missing_rare_event_is_a_gap() {
         for name in enough().rare.keys() {
             let gap = only_gap(|totals| {
                 totals.rare.insert(*name, 0);
@@ -201,13 +202,13 @@ mod tests {
     }
 
     #[test]
-    fn one_history_without_a_verdict_is_a_gap() {
+    fn undecided_history_is_a_gap() {
         let gap = only_gap(|totals| totals.unknown = vec![7]);
         assert_eq!(gap, CoverageGap::Unknown { histories: 1 });
     }
 
     #[test]
-    fn a_short_soak_has_no_thresholds() {
+    fn short_soak_has_no_thresholds() {
         let mut totals = Totals::new(Profile::All);
         totals.seeds = 999;
         assert_eq!(missed(&totals), []);
@@ -216,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn raw_groups_are_not_asked_for_operations_and_leaders() {
+    fn raw_groups_skip_activity_thresholds() {
         let mut totals = Totals::new(Profile::Raft);
         totals.seeds = 1_000;
         let asked = |gap: &CoverageGap| {

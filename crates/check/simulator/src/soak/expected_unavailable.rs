@@ -1,39 +1,39 @@
-//! Why a healed cluster may stay unavailable: the faults destroyed its quorum.
+//! Determines whether a healed cluster is expected to stay unavailable because it lost its quorum.
 
 use serde::Serialize;
 
-/// The only accepted reasons. The state of the cluster decides which one holds, not the plan of
-/// faults.
+/// The accepted reasons for unavailability, derived from the cluster state rather than the fault
+/// plan.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::Display)]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum ExpectedUnavailable {
-    /// Fewer than a quorum of the voters run and reach each other.
+    /// Fewer than a quorum of voters are running and connected.
     QuorumLost,
-    /// There is a quorum only with voters whose disks are full.
+    /// A quorum would require voters whose disks are full.
     DisksFull,
-    /// There is a quorum only with voters whose disks were found corrupt.
+    /// A quorum would require voters whose disks are corrupt.
     DisksCorrupt,
-    /// There is a quorum only with voters whose disks were wiped.
+    /// A quorum would require voters whose disks were wiped.
     DisksWiped,
 }
 
 /// The condition of a store after the faults. All voters on a store share it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Condition {
-    /// The store runs, its disk works, and its messages reach the healed stores.
+    /// The store is running, has a working disk, and can reach the healed stores.
     Available,
-    /// The store is down, or its messages do not reach the healed stores.
+    /// The store is down or cannot reach the healed stores.
     Unreachable,
-    /// It runs, but its disk is full.
+    /// The store is running, but its disk is full.
     DiskFull,
-    /// It found a corrupt row and stays down.
+    /// The store found a corrupt row and cannot start.
     DiskCorrupt,
-    /// Its disk was wiped; its machine is another store now.
+    /// The store's disk was wiped, and its machine rejoined as a new store.
     DiskWiped,
 }
 
-/// Whether a group of voters cannot work, and why. `None` if it can work.
+/// Returns why these voters cannot form a quorum, or `None` if they can.
 pub(super) fn expected_unavailable(voters: &[Condition]) -> Option<ExpectedUnavailable> {
     let quorum = voters.len() / 2 + 1;
     let number = |wanted: Condition| voters.iter().filter(|found| **found == wanted).count();
@@ -64,7 +64,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cluster_without_a_quorum_is_excused_by_what_it_lacks_and_a_bare_quorum_is_not() {
+    fn unavailability_is_expected_only_below_quorum() {
         for (others, wanted) in [
             (Condition::Unreachable, ExpectedUnavailable::QuorumLost),
             (Condition::DiskFull, ExpectedUnavailable::DisksFull),

@@ -1,4 +1,4 @@
-//! A failure in one line: what was violated, where and when.
+//! One-line failure reports that state what was violated, where and when.
 
 use std::fmt::{self, Display};
 
@@ -12,15 +12,15 @@ use types::{
 use super::Profile;
 use crate::group::trial;
 
-/// A failed run. It prints as one line.
+/// A failed run. Its `Display` output is a single line.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Failure {
     pub seed: u64,
     /// The kind of run that failed. It is [`Profile::All`] only if the simulator itself panicked.
     pub profile: Profile,
-    /// Invariant, store, region, term, index, event and what was seen, in one line.
+    /// A one-line description with the invariant, store, region, term, index, event and details.
     pub what: String,
-    /// The steps that lead to the failure, oldest first.
+    /// The steps leading up to the failure, oldest first.
     #[serde(skip)]
     pub trace: Vec<String>,
 }
@@ -61,7 +61,7 @@ impl Failure {
         }
     }
 
-    /// The command that runs the seed again and prints the trace.
+    /// Returns the command that reproduces the failure and prints its trace.
     #[must_use]
     pub fn command(&self, rule: Option<&str>) -> String {
         let (seed, next, profile) = (self.seed, self.seed.saturating_add(1), self.profile);
@@ -80,7 +80,7 @@ impl Display for Failure {
     }
 }
 
-/// Where a failure happened, as far as that is known.
+/// The location of a failure. Unknown parts are `None`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) struct Location {
     pub(super) store: Option<StoreId>,
@@ -90,7 +90,7 @@ pub(super) struct Location {
 }
 
 impl Location {
-    /// The location that a store reported when it stopped itself.
+    /// Adds the location details from a store's stop reason.
     pub(super) const fn of_stop(self, store: StoreId, stop: &Stop) -> Self {
         let mut location = self;
         location.store = Some(store);
@@ -115,7 +115,7 @@ impl Location {
         location
     }
 
-    /// One line in the format of a violation. A dash stands for an unknown part.
+    /// Formats a line like a violation, with a dash for each unknown part.
     pub(super) fn line(
         &self,
         what: impl Display,
@@ -132,7 +132,7 @@ fn or_dash<T: Display>(letter: &str, known: Option<T>) -> String {
     known.map_or_else(|| format!("{letter}-"), |known| known.to_string())
 }
 
-/// The text of a panic may have several lines.
+/// Returns the first line of the stop reason, since a panic message may span several.
 pub(super) fn first_line(stop: &Stop) -> String {
     let text = stop.to_string();
     text.lines().next().unwrap_or_default().to_owned()
@@ -143,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_says_what_is_known_and_has_a_dash_for_the_rest() {
+    fn line_shows_dash_for_unknown_parts() {
         let location = Location {
             region: Some(RegionId::new(7)),
             ..Location::default()

@@ -1,4 +1,4 @@
-//! The clients' history, for the linearizability check (R16).
+//! Collects the client history for the linearizability check (R16).
 
 use std::collections::BTreeSet;
 
@@ -11,12 +11,11 @@ use types::{
 
 use cluster::{History, HistoryEvent, HistoryFault};
 
-/// The ids of the soak's own clients begin here.
+/// The first client ID reserved for the soak's own verification clients.
 const OWN_CLIENTS: u64 = 1 << 40;
 
-/// The soak's own client in a region, which writes and reads after the healing. Each region has its
-/// own. A session executes one operation after the other, so a region that is stuck would hold up
-/// the others.
+/// Returns the client that verifies a region after healing. Each region has its own, because a
+/// session runs operations sequentially and one stuck region would block the others.
 pub(super) const fn own_client(region: RegionId) -> ClientId {
     ClientId::new(OWN_CLIENTS + region.get())
 }
@@ -27,33 +26,33 @@ pub(super) struct ClientHistory {
     history: History,
 }
 
-/// How operations ended.
+/// Counts of operation outcomes.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Endings {
-    /// Acknowledged operations, by kind.
+    /// Operations that were acknowledged.
     pub(super) acknowledged: u64,
-    /// Operations whose client gave up before an answer came.
+    /// Operations that timed out on the client.
     pub(super) unknown: u64,
-    /// How many of the `unknown` operations were answered later.
+    /// Number of `unknown` operations that received a late response.
     pub(super) late: u64,
 }
 
 impl ClientHistory {
-    /// Adds what the clients did since the last call.
+    /// Appends the client events since the last call.
     pub(super) fn add(&mut self, history: History) {
         self.history.extend(history);
     }
 
-    /// All operations, in the form that the checker needs.
+    /// Converts the history to the linearizability checker's format.
     ///
     /// # Errors
     ///
-    /// If the history is incomplete or contradictory, so that no verdict about it would be valid.
+    /// Fails if the history is incomplete or inconsistent, which would invalidate any verdict.
     pub(super) fn operations(&self) -> Result<Vec<Operation>, HistoryFault> {
         Ok(self.history.convert()?.operations)
     }
 
-    /// How the operations of the workload ended. The soak's own clients do not count.
+    /// Counts the outcomes of workload operations, excluding the verification clients.
     pub(super) fn endings(&self) -> Endings {
         let mut endings = Endings::default();
         let mut given_up: BTreeSet<(ClientId, OperationId)> = BTreeSet::new();
@@ -94,7 +93,7 @@ pub(super) mod tests {
         VirtualTime::new(ms * 1_000)
     }
 
-    /// A read after the healing. It returns ten milliseconds later.
+    /// Builds a verification read that returns after 10 ms.
     pub(crate) fn read(key: Bytes, value: Option<&'static str>, at: VirtualTime) -> History {
         let (client, operation) = (own_client(RegionId::new(1)), OperationId::new(1_000));
         let value = value.map(|value| Bytes::from_static(value.as_bytes()));
@@ -118,7 +117,7 @@ pub(super) mod tests {
         }
     }
 
-    /// Client 2 writes "a" and gives up at 20 ms. If `late` is set, the answer arrives at `late`
+    /// Client 2 writes "a" and times out at 20 ms. If `late` is set, the response arrives at `late`
     /// ms.
     fn client_history(late: Option<u64>) -> ClientHistory {
         let (client, operation) = (ClientId::new(2), OperationId::new(1));
@@ -152,7 +151,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn an_operation_that_is_settled_late_was_unknown_before() {
+    fn late_response_also_counts_as_unknown() {
         let endings = client_history(Some(30)).endings();
         let acknowledged = 1;
         let (unknown, late) = (1, 1);
@@ -166,7 +165,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn reads_after_the_healing_are_judged_and_do_not_count_as_operations() {
+    fn verification_reads_are_checked_but_not_counted() {
         for (late, value, is_good) in [
             (None, None, true),
             (None, Some("a"), true),

@@ -1,5 +1,5 @@
-//! Counts events that no invariant needs: the time with a leader, split votes, and changes of
-//! regions.
+//! Metrics that the invariant checker does not track: time with a leader, split votes, and region
+//! changes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,10 +13,10 @@ use types::{
 
 use cluster::{HostEvent, Observed};
 
-/// Counts from the observed events of all stores.
+/// Metrics computed from the observed events of all stores.
 #[derive(Debug, Clone)]
 pub(crate) struct SoakMetrics {
-    /// The time with a leader is measured for this region.
+    /// The region for which time with a leader is measured.
     first: RegionId,
     leading: BTreeSet<StoreId>,
     since: VirtualTime,
@@ -29,17 +29,16 @@ pub(crate) struct SoakMetrics {
     counts: RegionCounts,
 }
 
-/// How often regions changed.
+/// Counts of region changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct RegionCounts {
-    /// A split counts once, not once for each store.
+    /// Splits, counted once per split rather than per store.
     pub(crate) splits: u64,
-    /// Splits during which another leader was elected: after the first store applied the split, and
-    /// before the last one did.
+    /// Splits during which a leader was elected between the first and the last store applying them.
     pub(crate) split_leader_changes: u64,
-    /// Installed snapshots.
+    /// Snapshots installed.
     pub(crate) snapshots: u64,
-    /// Removed peers.
+    /// Peers removed.
     pub(crate) removals: u64,
 }
 
@@ -58,7 +57,7 @@ struct Election {
 }
 
 impl SoakMetrics {
-    /// Metrics of a cluster whose first region is `first`.
+    /// Creates metrics for a cluster whose first region is `first`.
     pub(crate) const fn of(first: RegionId) -> Self {
         Self {
             first,
@@ -77,7 +76,7 @@ impl SoakMetrics {
         }
     }
 
-    /// Counts new events, which must come in order.
+    /// Records new events, which must be in order.
     pub(crate) fn take(&mut self, observed: &[Observed]) {
         for Observed {
             store,
@@ -127,8 +126,9 @@ impl SoakMetrics {
         }
     }
 
-    /// Counts a split that a store applied. The store reports both resulting regions, but only the
-    /// one that keeps its id counts. The other one is new, so its first leader is no leader change.
+    /// Records a split applied by a store. The store reports both halves, but only the one that
+    /// keeps the region ID is tracked, since the new region's first election is not a leader
+    /// change.
     fn split(&mut self, store: StoreId, region: &Region) {
         let is_known = self.elections.keys().any(|(of, _)| *of == region.id);
         let key = (region.id, region.epoch.version);
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn time_with_two_leaders_counts_once_and_ends_when_the_leader_crashes() {
+    fn leader_time_counts_overlap_once_and_ends_on_crash() {
         let mut metrics = SoakMetrics::of(RegionId::new(1));
         metrics.take(&[
             role(1, 10, Role::Leader, 1),
@@ -241,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_is_split_if_a_term_has_two_candidates_and_no_leader() {
+    fn split_vote_needs_two_candidates_and_no_leader() {
         let mut metrics = SoakMetrics::of(RegionId::new(1));
         metrics.take(&[
             role(1, 10, Role::Candidate, 1),
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn a_split_counts_once_and_an_election_counts_between_its_first_and_its_last_store() {
+    fn election_counts_only_during_pending_split() {
         let counts = |elected_ms: u64| {
             let mut metrics = SoakMetrics::of(RegionId::new(1));
             let mut seen = vec![

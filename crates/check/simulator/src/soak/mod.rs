@@ -1,15 +1,16 @@
-//! Soak tests run many seeds. A seed and a profile determine a run, and all checks judge it.
+//! Soak testing: runs many seeds and applies every check. A seed and a profile fully determine a
+//! run.
 //!
-//! A *store run* is a cluster with clients. It begins with a phase of faults. Then at least a
-//! quorum of stores, the *core*, is *healed*: its faults end. The core must converge and accept new
-//! writes. A *multi-raft run* also has a scheduler and many regions, which split and move all the
-//! time. A *raft run* is a [`crate::group::trial`] of a raw Raft group.
+//! A *store run* is a cluster with clients. After a fault phase, at least a quorum of stores (the
+//! *core*) is *healed*, meaning that its faults end. The core must then converge and accept new
+//! writes. A *multi-raft run* adds a scheduler and many regions that split and move continuously. A
+//! *raft run* is a [`crate::group::trial`] of a raw Raft group.
 //!
-//! * [`run`] gives a [`SeedReport`], and [`Totals`] adds them up.
-//! * [`coverage`] names the thresholds that a long soak has missed.
+//! * [`run`] returns a [`SeedReport`], and [`Totals`] aggregates the reports.
+//! * [`coverage`] reports the thresholds that a long soak missed.
 //! * [`shrink()`] reduces a failing run to a few steps.
 //!
-//! Threads, files and the command line are in `cargo xtask soak`.
+//! Threading, file output and the command line are implemented in `cargo xtask soak`.
 
 pub mod coverage;
 mod expected_unavailable;
@@ -40,22 +41,22 @@ pub(crate) use store::end_hashes;
 use crate::group::trial;
 use cluster::RuleRegistries;
 
-/// A rule that is broken on purpose, to test whether a soak finds it.
+/// A deliberately broken rule, used to test that a soak detects it.
 #[derive(Debug, Clone, Copy)]
 pub struct InjectedBug {
     /// The name for `cargo xtask soak --rule`.
     pub name: &'static str,
-    /// Present if a rule of Raft is broken. Raw groups use it directly.
+    /// The broken Raft rules for raw groups, or `None` if the bug is not in the Raft core.
     pub raft: Option<InjectedRaftBug>,
-    /// Stores and the scheduler look the name up here. If they find it, they use the broken rule.
+    /// The registries in which stores and the scheduler look up `name`.
     pub rule_registries: RuleRegistries,
 }
 
 #[derive(Debug, Clone, Copy)]
 pub struct InjectedRaftBug {
-    /// The dialect in which the bug shows. Stores use it, too.
+    /// The dialect under which the bug manifests. Store runs also use it.
     pub preset: Preset,
-    /// All rules, one of them broken.
+    /// The Raft rule table with the faulty rule substituted.
     pub rules: &'static Rules,
 }
 
@@ -68,19 +69,19 @@ impl InjectedBug {
             || profile.has_regions() && self.can_be_in(Profile::MultiRaft)
     }
 
-    /// Whether a store or the scheduler of such a cluster can have the bug. A cluster with one
-    /// region has no scheduler.
+    /// Whether the bug applies to the stores or the scheduler of this profile. A single-region
+    /// cluster has no scheduler.
     fn can_be_in(&self, profile: Profile) -> bool {
         self.rule_registries.stores.knows(self.name)
             || profile == Profile::MultiRaft && self.rule_registries.scheduler.knows(self.name)
     }
 }
 
-/// With an injected bug, a raw group exchanges this many messages before it is healed.
+/// Number of messages that a raw group with an injected bug exchanges before healing.
 const HUNT_MESSAGES: u64 = 4_000;
 
-/// Runs one seed. An injected bug is active from the beginning to the end. Runs that cannot contain
-/// the bug are skipped.
+/// Runs one seed. An injected bug is active for the whole run, and runs that it does not apply to
+/// are skipped.
 #[must_use]
 pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport {
     let mut report = SeedReport::new(seed);

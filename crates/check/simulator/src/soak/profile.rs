@@ -1,11 +1,11 @@
-//! The kinds of runs.
+//! Soak profiles, which select the kinds of runs.
 
 use serde::Serialize;
 use strum::{Display, EnumString, VariantArray};
 
 use crate::FaultKind;
 
-/// What a seed runs.
+/// The kind of run to perform for each seed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
 #[derive(Display, EnumString, VariantArray)]
@@ -15,24 +15,24 @@ pub enum Profile {
     Store,
     /// A raw Raft group with membership changes, snapshots and transfers.
     Raft,
-    /// A cluster with many regions and a scheduler: splits, moves, snapshots and transfers under
-    /// every kind of fault.
+    /// A multi-region cluster with a scheduler, covering splits, moves, snapshots and transfers
+    /// under every kind of fault.
     MultiRaft,
-    /// A user who operates the page at random. It needs the page's logic, so `cargo xtask soak`
-    /// runs it, not this crate.
+    /// Random user actions in the web app. This depends on the app's logic, so it is run by
+    /// `cargo xtask soak` rather than by this crate.
     Page,
     /// All profiles except [`Profile::Page`].
     All,
 }
 
 impl Profile {
-    /// Whether clusters of stores with one region are run.
+    /// Whether this profile runs single-region clusters.
     #[must_use]
     pub const fn has_stores(self) -> bool {
         matches!(self, Self::Store | Self::All)
     }
 
-    /// Whether clusters of stores with many regions are run.
+    /// Whether this profile runs multi-region clusters.
     #[must_use]
     pub const fn has_regions(self) -> bool {
         matches!(self, Self::MultiRaft | Self::All)
@@ -43,21 +43,21 @@ impl Profile {
         self.has_stores() || self.has_regions()
     }
 
-    /// The kinds of runs that have clients.
+    /// Iterates over the included profiles that have a client workload.
     pub fn runs_with_clients(self) -> impl Iterator<Item = Self> {
         let stores = self.has_stores().then_some(Self::Store);
         let regions = self.has_regions().then_some(Self::MultiRaft);
         stores.into_iter().chain(regions)
     }
 
-    /// Whether raw groups are run.
+    /// Whether this profile runs raw groups.
     #[must_use]
     pub const fn has_groups(self) -> bool {
         matches!(self, Self::Raft | Self::All)
     }
 
-    /// Whether runs of this profile have this kind of fault. The disks of raw groups are never
-    /// corrupted or wiped. Clusters with one region have neither snapshots nor a scheduler.
+    /// Whether this profile can inject `kind`. Raw groups never have corrupted or wiped disks, and
+    /// single-region clusters have no snapshots or scheduler.
     #[must_use]
     pub fn has_fault(self, kind: FaultKind) -> bool {
         let by_groups = FaultKind::BASIC.contains(&kind)

@@ -1,4 +1,4 @@
-//! Rare events that a soak must contain.
+//! Rare events that a long soak must cover.
 
 use serde::Serialize;
 
@@ -27,12 +27,12 @@ enum Scope {
     Everywhere,
     /// Runs with clients.
     Clients,
-    /// Clusters with one region.
+    /// Single-region clusters.
     Stores,
-    /// Clusters with many regions.
+    /// Multi-region clusters.
     Regions,
     Groups,
-    /// Runs in which members change: raw groups, and clusters with many regions.
+    /// Runs with membership changes: raw groups and multi-region clusters.
     Members,
 }
 
@@ -43,19 +43,19 @@ events! {
     Truncation: Everywhere;
     /// A term had two or more candidates and no leader.
     SplitVote: Everywhere;
-    /// A crash lost entries that were not on disk yet.
+    /// A crash lost unpersisted entries.
     EntriesLost: Everywhere;
     /// A store restarted from its disk.
     Restart: Everywhere;
-    /// A client gave up before an answer came.
+    /// A client timed out waiting for a response.
     UnknownOutcome: Clients;
-    /// An answer came after its client had given up.
+    /// A response arrived after its client had timed out.
     LateOutcome: Clients;
-    /// A full disk refused to write entries, a vote or a snapshot.
+    /// A write of entries, a vote or a snapshot failed because the disk was full.
     DiskFull: Clients;
     /// A store found a corrupt row when it started, and stayed down.
     CorruptRow: Clients;
-    /// A machine with a wiped disk came back as a new store.
+    /// A machine with a wiped disk rejoined as a new store.
     WipedReturn: Clients;
     /// Only some of the stores (the core) were healed.
     LeanCore: Clients;
@@ -65,7 +65,7 @@ events! {
     JointPhase: Members;
     /// A leader was elected during a joint configuration.
     JointLeaderChange: Members;
-    /// The transferee led in a later term.
+    /// A leadership transfer's target became leader in a later term.
     TransferCompleted: Members;
     /// A transfer was aborted after an election timeout.
     TransferAborted: Members;
@@ -73,10 +73,10 @@ events! {
     ReadByRound: Members;
     /// A lease confirmed a read.
     ReadByLease: Members;
-    /// A store received an operation of a session for the second time.
+    /// A store received a retry of a session operation.
     SessionRetry: Regions;
     Split: Regions;
-    /// A leader changed between the first and the last store that applied a split.
+    /// The leader changed while a split was applied on only some stores.
     SplitLeaderChange: Regions;
     /// A store installed a snapshot of a region.
     StoreSnapshot: Regions;
@@ -88,7 +88,7 @@ events! {
 }
 
 impl RareEvent {
-    /// Whether it can happen in runs of `profile`.
+    /// Whether this event can occur in runs of `profile`.
     #[must_use]
     pub const fn is_of(self, profile: Profile) -> bool {
         match self.scope() {

@@ -7,14 +7,14 @@ use invariants::Counts;
 use super::{ExpectedUnavailable, Failure, Profile, RareEvent};
 use crate::{FaultKind, group::trial::Outcome};
 
-/// The activity of one run.
+/// Activity statistics for one run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Activity {
     /// Virtual time, in microseconds.
     pub virtual_us: u64,
     /// The part of `virtual_us` in which the first region had a leader.
     pub leader_us: u64,
-    /// Acknowledged operations of clients.
+    /// Number of client operations acknowledged.
     pub acknowledged: u64,
 }
 
@@ -22,17 +22,17 @@ pub struct Activity {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SeedReport {
     pub seed: u64,
-    /// Handled events.
+    /// Number of events processed.
     pub events: u64,
     /// One entry for each run of the seed.
     pub activity: BTreeMap<Profile, Activity>,
-    /// How often each kind of fault changed something.
+    /// Number of times each kind of fault took effect.
     pub faults: BTreeMap<FaultKind, u64>,
-    /// How often each rare event happened.
+    /// Number of occurrences of each rare event.
     pub rare: BTreeMap<RareEvent, u64>,
-    /// Why runs were allowed to stay unavailable.
+    /// The reason for each run that was expected to stay unavailable.
     pub excused: Vec<ExpectedUnavailable>,
-    /// Histories for which the checker reached its budget before a verdict.
+    /// Number of histories for which the linearizability checker ran out of budget.
     pub unknown: u64,
     pub failures: Vec<Failure>,
     /// The hash of the last run.
@@ -40,7 +40,7 @@ pub struct SeedReport {
 }
 
 impl SeedReport {
-    /// An empty report.
+    /// Creates an empty report for `seed`.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         Self {
@@ -49,7 +49,7 @@ impl SeedReport {
         }
     }
 
-    /// A seed whose run panicked outside of its stores: a bug of the simulator.
+    /// Creates a report for a panic outside the stores, which indicates a simulator bug.
     #[must_use]
     pub fn panicked(seed: u64, profile: Profile, words: &str) -> Self {
         let mut report = Self::new(seed);
@@ -104,7 +104,7 @@ impl SeedReport {
         self.run_hash = outcome.run_hash;
     }
 
-    /// Counts events of runs in which members change.
+    /// Counts the events specific to runs with membership changes.
     pub(super) fn add_members(&mut self, counts: &Counts) {
         for (event, times) in [
             (RareEvent::JointPhase, counts.joint_phases),

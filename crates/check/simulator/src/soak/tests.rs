@@ -3,14 +3,14 @@ use strum::VariantArray;
 use super::*;
 
 #[test]
-fn a_seed_and_a_profile_determine_the_run() {
+fn run_is_deterministic() {
     for profile in [Profile::Store, Profile::MultiRaft, Profile::Raft] {
         assert_eq!(run(0, profile, None), run(0, profile, None), "{profile}");
     }
 }
 
 #[test]
-fn a_seed_of_all_is_the_sum_of_its_runs() {
+fn all_profile_sums_individual_profiles() {
     let parts = [Profile::Store, Profile::MultiRaft, Profile::Raft];
     let parts = parts.map(|profile| run(10, profile, None));
     let all = run(10, Profile::All, None);
@@ -23,7 +23,7 @@ fn a_seed_of_all_is_the_sum_of_its_runs() {
 }
 
 #[test]
-fn an_injected_bug_fails_with_one_line_and_the_trace_that_leads_there() {
+fn injected_raft_bug_reports_failure_and_trace() {
     let rules: &'static Rules = {
         static RULES: Rules = Rules {
             leader_commit: |_| raft::rules::CommitVerdict::Unchanged,
@@ -73,7 +73,7 @@ pub(super) fn of_machines(name: &'static str) -> InjectedBug {
 }
 
 #[test]
-fn an_injected_bug_of_stores_fails_in_clusters_and_raw_groups_are_not_run() {
+fn store_bug_fails_clusters_and_skips_raw_groups() {
     let bug = of_machines("mute");
     for profile in [Profile::Store, Profile::MultiRaft] {
         assert_eq!(run(3, profile, None).failures, []);
@@ -92,7 +92,7 @@ fn an_injected_bug_of_stores_fails_in_clusters_and_raw_groups_are_not_run() {
 }
 
 #[test]
-fn an_injected_bug_of_the_scheduler_is_run_where_there_is_one() {
+fn scheduler_bug_runs_only_in_multiraft() {
     let bug = of_machines("believes");
     assert_ne!(run(0, Profile::MultiRaft, Some(bug)).events, 0);
     assert_eq!(run(0, Profile::Store, Some(bug)).events, 0);
@@ -100,7 +100,7 @@ fn an_injected_bug_of_the_scheduler_is_run_where_there_is_one() {
 }
 
 #[test]
-fn a_rule_runs_where_a_machine_decides_by_it() {
+fn runs_in_matches_profiles_that_use_the_rule() {
     let runs_in =
         |bug: InjectedBug| Vec::from_iter(Profile::VARIANTS.iter().map(|it| bug.runs_in(*it)));
     // In the order of profiles: store, raft, multiraft, page, all.

@@ -1,4 +1,4 @@
-//! The totals of a soak.
+//! Aggregated results of a soak.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ pub struct ActivityTotals {
     pub virtual_us: u64,
     /// The part of `virtual_us` with a leader.
     pub leader_us: u64,
-    /// The number of runs, by how many operations they acknowledged.
+    /// A histogram that maps a count of acknowledged operations to the number of runs.
     pub acknowledged: BTreeMap<u64, u64>,
 }
 
@@ -26,7 +26,7 @@ impl ActivityTotals {
         *self.acknowledged.entry(activity.acknowledged).or_default() += 1;
     }
 
-    /// The median number of acknowledged operations per run. Of two middle values, the lower one.
+    /// Returns the lower median of acknowledged operations per run.
     #[must_use]
     pub fn median_acknowledged(&self) -> u64 {
         let half = self.acknowledged.values().sum::<u64>().div_ceil(2);
@@ -52,15 +52,15 @@ pub struct Totals {
     pub profile: Profile,
     pub seeds: u64,
     pub events: u64,
-    /// Acknowledged operations of clients.
+    /// Number of client operations acknowledged.
     pub operations: u64,
     /// Virtual time, in microseconds.
     pub virtual_us: u64,
     pub activity: BTreeMap<Profile, ActivityTotals>,
-    /// How often each kind of fault had an effect.
+    /// Number of times each kind of fault took effect.
     pub faults: BTreeMap<FaultKind, u64>,
     pub rare: BTreeMap<RareEvent, u64>,
-    /// How often each reason excused an unavailable region.
+    /// Number of runs excused for each reason.
     pub excused: BTreeMap<ExpectedUnavailable, u64>,
     /// Seeds with an excused run.
     pub excused_seeds: u64,
@@ -102,7 +102,7 @@ impl Totals {
             self.virtual_us += activity.virtual_us;
             self.activity.entry(*run).or_default().add(activity);
         }
-        // Reports also have zeros for faults that the profile cannot produce.
+        // Skip zero counts, which include faults that the profile cannot produce.
         for (kind, times) in report.faults.iter().filter(|(_, times)| **times > 0) {
             *self.faults.entry(*kind).or_default() += times;
         }

@@ -1,4 +1,4 @@
-//! A quorum keeps serving, even if one store, disk or link fails.
+//! Tests that a quorum stays available when one store, disk or link fails.
 
 mod scenarios;
 mod slow_snapshot;
@@ -71,23 +71,23 @@ mod a_store_that_comes_back_over_slow_links {
     }
 
     #[test]
-    fn catches_up_by_entries() {
+    fn catches_up_from_log() {
         by_entries(&SEEDS);
     }
 
     #[test]
-    fn catches_up_by_a_snapshot_in_one_chunk_or_in_many() {
+    fn catches_up_from_single_or_chunked_snapshot() {
         by_snapshot(&SEEDS);
     }
 
     #[test]
-    fn catches_up_by_a_single_value_of_a_megabyte() {
+    fn catches_up_with_one_megabyte_value() {
         by_one_value(&(1..2));
     }
 
     #[test]
     #[ignore = "further seeds"]
-    fn catches_up_with_further_seeds() {
+    fn catches_up_on_more_seeds() {
         by_entries(&MORE_SEEDS);
         by_snapshot(&MORE_SEEDS);
         by_one_value(&(2..6));
@@ -95,23 +95,23 @@ mod a_store_that_comes_back_over_slow_links {
 }
 
 #[test]
-fn a_leader_whose_disk_is_full_hands_over_and_the_next_one_stays() {
+fn leader_with_full_disk_is_replaced_once() {
     fill_disks(&SEEDS);
 }
 
 #[test]
-fn a_leader_that_only_one_follower_hears_gives_way_to_a_quorum() {
+fn leader_reaching_one_follower_is_replaced() {
     leave_one_follower(&SEEDS);
 }
 
 #[test]
-fn a_split_in_the_midst_of_a_move_leaves_no_replica_too_many() {
+fn split_during_move_leaves_no_extra_replica() {
     split_and_move(&(1..2));
 }
 
 #[test]
 #[ignore = "further seeds"]
-fn service_goes_on_with_further_seeds() {
+fn stays_available_on_more_seeds() {
     fill_disks(&MORE_SEEDS);
     leave_one_follower(&MORE_SEEDS);
     split_and_move(&(2..4));
@@ -157,7 +157,7 @@ fn split_and_move(seeds: &Range<u64>) {
     }
 }
 
-/// Numbers that are the same on every machine.
+/// A portable seeded RNG. Returns a number less than `below`.
 fn draw(state: &mut u64, below: u64) -> u64 {
     *state = state
         .wrapping_mul(6_364_136_223_846_793_005)
@@ -166,7 +166,7 @@ fn draw(state: &mut u64, below: u64) -> u64 {
 }
 
 #[test]
-fn settings_without_a_warning_elect_a_leader_within_a_minute() {
+fn settings_without_warning_elect_leader() {
     let names = [
         "stores",
         "preset",
@@ -192,11 +192,11 @@ fn settings_without_a_warning_elect_a_leader_within_a_minute() {
             }
             let spec = TABLE.iter().find(|spec| spec.name == name);
             let spec = spec.expect("a setting");
-            // Small numbers as often as large ones.
+            // Use a log-uniform distribution, so that small values are as likely as large ones.
             let bits = 64 - (spec.max() - spec.min()).leading_zeros();
             let bits = draw(&mut state, u64::from(bits) + 1);
             let value = spec.min() + draw(&mut state, 1 << bits);
-            // Values that contradict others are refused.
+            // Values that conflict with other settings are rejected.
             drop(settings.set(name, &value.min(spec.max()).to_string()));
         }
         if settings.election_warning().is_some() {
@@ -228,7 +228,7 @@ mod a_snapshot_over_a_slow_link {
         slow_snapshot::{Trip, come_back},
     };
 
-    /// The time for latency, the disk and the next heartbeat, on any link.
+    /// Fixed allowance for latency, disk writes and the next heartbeat.
     const USUAL_MS: u64 = 1_000;
     /// The bandwidth of the slowest link, in bytes per millisecond.
     const SLOWEST: u64 = 5;
@@ -255,7 +255,7 @@ mod a_snapshot_over_a_slow_link {
         }
     }
 
-    /// Runs with random bandwidths and shares of writes, as many slow links as fast ones.
+    /// Runs with log-uniformly distributed bandwidths and random write loads.
     fn arrive_in_time(preset: &'static str, regions: usize, log_gc_entries: u64, runs: u64) {
         let mut state = 32;
         let mut late = Vec::new();
@@ -274,8 +274,8 @@ mod a_snapshot_over_a_slow_link {
             let is_in_time = |ms: Option<u64>, needed_ms: u64| {
                 ms.is_some_and(|ms| ms <= 2 * needed_ms + USUAL_MS)
             };
-            // Clients' writes take their part of the link. If the log was not compacted, the
-            // follower gets all of them as entries, in turn with the regions that still wait.
+            // Client writes use part of the bandwidth. Without compaction, the follower receives
+            // them all as entries, interleaved with the regions that are still catching up.
             let with_writes_ms = arrival.needed_ms * 100 / (100 - trip.written_percent);
             let is_by_snapshot = log_gc_entries > 0;
             let first_ms = if is_by_snapshot {
@@ -293,7 +293,7 @@ mod a_snapshot_over_a_slow_link {
     }
 
     #[test]
-    fn takes_at_most_twice_the_time_that_the_link_needs() {
+    fn takes_at_most_twice_the_transfer_time() {
         for preset in ["mit6824", "tinykv", "etcd"] {
             arrive_in_time(preset, 1, 10, 12);
         }
@@ -308,13 +308,13 @@ mod a_snapshot_over_a_slow_link {
     }
 
     #[test]
-    fn shares_the_link_with_those_of_eleven_other_regions() {
+    fn shares_link_with_other_regions() {
         share_the_link(4);
     }
 
     #[test]
     #[ignore = "further seeds"]
-    fn shares_the_link_with_further_seeds() {
+    fn shares_link_on_more_seeds() {
         share_the_link(12);
     }
 }

@@ -1,5 +1,5 @@
-//! Situations in which clusters once stopped working, and how to measure them. The tests beside
-//! this file check the results; `cargo run -p simulator --example faults` prints them.
+//! Regression scenarios for past availability bugs. The tests in this directory check the results,
+//! and `cargo run -p simulator --example faults` prints them.
 
 #![allow(
     dead_code,
@@ -108,7 +108,7 @@ pub(crate) fn write(sim: &mut Sim, key: &str, bytes: usize, patience_ms: u64) ->
     None
 }
 
-/// The acknowledged writes of the workload since the last call.
+/// Counts the workload's acknowledged writes since the last call.
 fn count_writes(sim: &mut Sim) -> u64 {
     let history = sim.conductor_mut().take_history();
     let mut open = std::collections::BTreeSet::new();
@@ -135,14 +135,14 @@ fn count_writes(sim: &mut Sim) -> u64 {
     writes
 }
 
-/// How a store caught up after it returned over a slow link.
+/// Measurements of a store catching up over a slow link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Return {
-    /// Milliseconds until it had everything that was committed when it returned.
+    /// Milliseconds until the store applied everything committed before its restart.
     pub(crate) caught_up_ms: Option<u64>,
-    /// Acknowledged writes in the minute after its return.
+    /// Writes acknowledged in the minute after the restart.
     pub(crate) writes_per_minute: u64,
-    /// Terms that began in the same minute.
+    /// Number of new terms in that minute.
     pub(crate) terms: u64,
 }
 
@@ -153,8 +153,8 @@ pub(crate) struct Missed {
     pub(crate) bytes: usize,
 }
 
-/// One of three stores is down while values are written. It returns when each link carries
-/// 100 bytes in a millisecond.
+/// Crashes one of three stores, writes values, and restarts the store with every link limited to
+/// 100 bytes per millisecond.
 pub(crate) fn come_back_over_slow_links(
     seed: u64,
     change: &[(&str, &str)],
@@ -200,8 +200,8 @@ pub(crate) fn come_back_over_slow_links(
     }
 }
 
-/// The leader's disk is full. Returns after how many milliseconds a write is acknowledged,
-/// and whether the region has another leader a minute later.
+/// Fills the leader's disk. Returns the milliseconds until a write is acknowledged, and whether a
+/// new leader then stays in place for a minute.
 pub(crate) fn fill_the_leaders_disk(seed: u64, change: &[(&str, &str)]) -> (Option<u64>, bool) {
     let change = [&[("stores", "3")], change].concat();
     let mut sim = cluster(seed, &change);
@@ -220,8 +220,8 @@ pub(crate) fn fill_the_leaders_disk(seed: u64, change: &[(&str, &str)]) -> (Opti
     (served, stays)
 }
 
-/// Of five stores, only B receives messages of the leader, while B, C and D reach each
-/// other. Returns after how many milliseconds a write is acknowledged.
+/// Partitions five stores so that the leader reaches only B, while B, C and D reach each other.
+/// Returns the milliseconds until a write is acknowledged.
 pub(crate) fn leave_the_leader_one_follower(seed: u64, change: &[(&str, &str)]) -> Option<u64> {
     let change = [&[("stores", "5")], change].concat();
     let mut sim = cluster(seed, &change);
@@ -243,15 +243,15 @@ pub(crate) fn leave_the_leader_one_follower(seed: u64, change: &[(&str, &str)]) 
     write(&mut sim, "after", 10, PATIENCE_MS)
 }
 
-/// Who requests the split during a move.
+/// The component that receives the split request during a move.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SplitBy {
     Scheduler,
     Leader,
 }
 
-/// A replica moves to the fourth store, and `after_ms` later the region is split. Returns
-/// how many replicas each region has two minutes later.
+/// Moves a replica to the fourth store and splits the region `after_ms` later. Returns each
+/// region's replica count after two minutes.
 pub(crate) fn split_in_the_midst_of_a_move(
     seed: u64,
     after_ms: u64,

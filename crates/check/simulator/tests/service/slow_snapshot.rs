@@ -20,16 +20,15 @@ use crate::{
     scenarios::{Sim, act, cluster, wait_for_leader},
 };
 
-/// How many values the follower misses, and how long each is.
+/// Number and size of the values that the follower misses.
 const VALUES: usize = 60;
 const VALUE_BYTES: usize = 3_000;
-/// How long a value is that clients write while the snapshot travels, and what its entry takes on
-/// the link.
+/// Size of each value written during the transfer, and the wire size of its entry.
 const WRITE_BYTES: usize = 400;
 const ENTRY_BYTES: u64 = 520;
 /// The timeout of a run, as a multiple of the time that the transfer needs.
 const GIVEN_UP_AFTER: u64 = 12;
-/// How late entries may arrive at a follower that has caught up.
+/// Maximum replication lag at which a follower counts as caught up.
 const LAG_MS: u64 = 500;
 
 /// The parameters of a run.
@@ -38,11 +37,11 @@ pub(crate) struct Trip {
     pub(crate) seed: u64,
     pub(crate) preset: &'static str,
     pub(crate) regions: usize,
-    /// The setting of this name. If it is zero, the follower gets entries and no snapshots.
+    /// The log compaction threshold. If zero, the follower receives entries instead of snapshots.
     pub(crate) log_gc_entries: u64,
     /// The bandwidth of each link of the follower.
     pub(crate) bytes_per_ms: u64,
-    /// The share of the bandwidth that clients' writes need, in percent.
+    /// Percentage of the bandwidth used by client writes.
     pub(crate) written_percent: u64,
     /// The clock rates of the follower and of the other stores during the transfer.
     pub(crate) clocks: (ClockRate, ClockRate),
@@ -51,13 +50,13 @@ pub(crate) struct Trip {
 /// The result of a run.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Arrival {
-    /// How long the link needs for what the follower lacks.
+    /// Minimum time to transfer the missing data at the link's bandwidth.
     pub(crate) needed_ms: u64,
-    /// After how long the follower had it; absent after a timeout.
+    /// Time until the follower applied the missing data, or `None` on timeout.
     pub(crate) took_ms: Option<u64>,
-    /// After how long it also had what was written meanwhile.
+    /// Time until it also applied the writes made during the transfer.
     pub(crate) level_ms: Option<u64>,
-    /// How many terms began meanwhile.
+    /// Number of new terms during the transfer.
     pub(crate) terms: u64,
 }
 
@@ -105,7 +104,7 @@ fn peers(sim: &Sim, id: StoreId) -> Vec<PeerView> {
     store.map_or_else(Vec::new, |store| store.view().peers)
 }
 
-/// How far each region that `leader` leads is committed.
+/// Returns the commit index of each region led by `leader`.
 fn committed(sim: &Sim, leader: StoreId) -> Vec<(RegionId, LogIndex)> {
     let peers = peers(sim, leader).into_iter();
     let led = peers.filter(|peer| peer.role == Role::Leader);
@@ -113,7 +112,7 @@ fn committed(sim: &Sim, leader: StoreId) -> Vec<(RegionId, LogIndex)> {
         .collect()
 }
 
-/// Whether a store has applied every region up to there.
+/// Whether a store has applied each region up to its index in `goals`.
 fn has_applied(sim: &Sim, store: StoreId, goals: &[(RegionId, LogIndex)]) -> bool {
     let peers = peers(sim, store);
     let has = |(region, goal): &(RegionId, LogIndex)| {
@@ -136,7 +135,7 @@ fn submit(sim: &mut Sim, nth: usize, bytes: usize) -> types::action::OperationId
     }
 }
 
-/// Writes the `nth` value and waits for the answer.
+/// Writes the `nth` value and waits for the acknowledgment.
 fn write(sim: &mut Sim, nth: usize, bytes: usize) {
     let id = submit(sim, nth, bytes);
     let settled = |sim: &mut Sim| {
@@ -149,7 +148,7 @@ fn write(sim: &mut Sim, nth: usize, bytes: usize) {
     assert!(sim.run_while_not(10_000, settled), "a quorum answers");
 }
 
-/// Three stores with as many regions, led by one store.
+/// Creates three stores with `trip.regions` regions, all led by the same store.
 fn regions(trip: &Trip) -> (Sim, StoreId) {
     let scheduler = if trip.regions > 1 { "on" } else { "off" };
     let log_gc_entries = trip.log_gc_entries.to_string();
@@ -175,7 +174,7 @@ fn regions(trip: &Trip) -> (Sim, StoreId) {
     (sim, leader)
 }
 
-/// A follower is down while clients write, and comes back over slow links.
+/// Crashes a follower while clients write, then restarts it behind slow links.
 pub(crate) fn come_back(trip: &Trip) -> Arrival {
     let (mut sim, leader) = regions(trip);
     let follower = (1..=3).map(StoreId::new).find(|id| *id != leader);
@@ -209,7 +208,7 @@ pub(crate) fn come_back(trip: &Trip) -> Arrival {
     let needed_ms = (VALUES * VALUE_BYTES) as u64 / trip.bytes_per_ms;
     let (mut took_ms, mut level_ms) = (None, None);
     let (mut state, mut written) = (trip.seed, 0);
-    // What was committed some time ago. The newest entries may be on their way.
+    // Compare against earlier commit indexes, since the latest entries may be in flight.
     let mut older = (0, goals.clone());
     while level_ms.is_none() {
         sim.run_ms(20);

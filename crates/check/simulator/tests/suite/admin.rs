@@ -1,4 +1,4 @@
-//! Every administrative request completes or fails with a reason.
+//! Tests that every admin request either completes or fails with a reason.
 
 use cluster::sim::SimulationConfig;
 use types::{
@@ -48,7 +48,7 @@ fn split(key: &'static str) -> OperatorRequest {
     OperatorRequest::Split { region, key }
 }
 
-/// The states of the last `N` requests after two seconds.
+/// Runs for two seconds and returns the states of the last `N` requests.
 fn results<const N: usize>(sim: &mut Sim) -> [AdminState; N] {
     sim.run_ms(2_000);
     assert!(sim.conductor().violation().is_none());

@@ -1,4 +1,4 @@
-//! Commands of clients, and clients that run by themselves.
+//! Tests of client commands and automatic workloads.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,7 +45,7 @@ fn swapped(swapped: bool, found: Option<&str>) -> CommandResult {
     CommandResult::CompareAndSet { swapped, found }
 }
 
-/// Every kind of operation, on few keys.
+/// A workload with every kind of operation on a few keys.
 const EVERYTHING: WorkloadPlan = WorkloadPlan {
     clients: 4,
     keys: 5,
@@ -70,7 +70,7 @@ fn three_stores(workload: Option<WorkloadPlan>) -> SimulationConfig {
 }
 
 #[test]
-fn appends_and_compare_and_sets_go_through_the_log_of_three_stores_and_survive_their_restart() {
+fn append_and_cas_survive_full_restart() {
     let mut sim = Sim::new(three_stores(None));
     wait_for_leader(&mut sim, &[]);
     for (command, result) in [
@@ -100,7 +100,7 @@ fn appends_and_compare_and_sets_go_through_the_log_of_three_stores_and_survive_t
 }
 
 #[test]
-fn an_append_beyond_the_longest_value_fails_for_good_and_changes_nothing() {
+fn oversized_append_fails_without_effect() {
     let (mut sim, _) = led(1);
     let most = usize::try_from(VALUE_BYTES_MAX).expect("a megabyte");
     let id = submit(&mut sim, put("k", &"x".repeat(most)), None);
@@ -131,7 +131,7 @@ fn an_append_beyond_the_longest_value_fails_for_good_and_changes_nothing() {
 }
 
 #[test]
-fn a_batch_has_some_changes_and_they_have_few_bytes_together() {
+fn batch_enforces_count_and_size_limits() {
     let (mut sim, _) = led(1);
     let change = |key: u64, bytes: u64| Change {
         cf: ColumnFamily::Lock,
@@ -161,7 +161,7 @@ fn a_batch_has_some_changes_and_they_have_few_bytes_together() {
 }
 
 #[test]
-fn a_raw_group_carries_out_the_same_commands() {
+fn raw_group_supports_append_and_cas() {
     let mut sim = Simulation::<GroupNode>::new(three_stores(None));
     sim.run_ms(3_000);
     for command in [
@@ -202,7 +202,7 @@ fn a_raw_group_carries_out_the_same_commands() {
     }
 }
 
-/// Expects a linearizable history of all clients.
+/// Asserts that the client history is linearizable, and returns it.
 fn check_linearizable(sim: &mut Sim) -> History {
     let seed = sim.conductor().settings().seed;
     let history = sim.conductor_mut().take_history();
@@ -246,7 +246,7 @@ fn histories_under_faults_are_linearizable() {
 }
 
 #[test]
-fn compare_and_set_sometimes_succeeds_and_sometimes_fails() {
+fn workload_cas_both_succeeds_and_fails() {
     let mut sim = Sim::new(three_stores(Some(EVERYTHING)));
     sim.run_until(seconds(30));
     let history = check_linearizable(&mut sim);
@@ -269,7 +269,7 @@ fn compare_and_set_sometimes_succeeds_and_sometimes_fails() {
     assert!(swapped > 30 && not > 30, "{swapped} swapped, {not} not");
 }
 
-/// The most operations that one client had open at once.
+/// Returns the peak number of concurrent operations of any one client.
 fn most_open(history: &History) -> usize {
     let mut open: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     let mut most = 0;
@@ -293,7 +293,7 @@ fn most_open(history: &History) -> usize {
 }
 
 #[test]
-fn an_open_loop_client_continues_without_answers_up_to_a_limit() {
+fn open_loop_client_caps_pending_operations() {
     let run = |client_loop, latency_ms| {
         let mut config = three_stores(Some(WorkloadPlan {
             client_loop,
@@ -317,7 +317,7 @@ fn an_open_loop_client_continues_without_answers_up_to_a_limit() {
 }
 
 #[test]
-fn the_history_can_include_the_client_of_the_page() {
+fn history_can_include_page_client() {
     let history = |records: bool| {
         let mut sim = Sim::new(three_stores(None));
         if records {
@@ -333,7 +333,7 @@ fn the_history_can_include_the_client_of_the_page() {
 }
 
 #[test]
-fn a_saved_cluster_with_a_workload_out_of_range_is_refused() {
+fn saved_cluster_rejects_invalid_workload() {
     let saved = |workload| SavedCluster::fresh(Settings::default(), Some(workload)).encode();
     assert!(SavedCluster::decode(&saved(EVERYTHING)).is_ok());
     for hostile in [
@@ -384,7 +384,7 @@ fn leader_of(sim: &Sim) -> Option<StoreId> {
 }
 
 #[test]
-fn a_client_does_not_stay_with_a_leader_that_was_cut_off_before_a_split() {
+fn client_leaves_isolated_leader_after_split() {
     for (key, other) in [("a", "z"), ("z", "a")] {
         let mut sim = led_by_the_first(Settings::default());
         let first = store(1);
@@ -411,7 +411,7 @@ fn a_client_does_not_stay_with_a_leader_that_was_cut_off_before_a_split() {
 }
 
 #[test]
-fn an_answer_from_before_a_reload_does_not_answer_a_later_operation() {
+fn session_does_not_reuse_response_after_reload() {
     let mut sim = led_by_the_first(Settings {
         sessions: Override::On,
         ..Settings::default()
@@ -429,7 +429,7 @@ fn an_answer_from_before_a_reload_does_not_answer_a_later_operation() {
 }
 
 #[test]
-fn a_scan_continues_from_region_to_region() {
+fn scan_crosses_region_boundaries() {
     let mut sim = led_by_the_first(Settings::default());
     for key in ["a", "f", "n", "t", "z"] {
         let id = submit(&mut sim, put(key, key), None);
@@ -463,7 +463,7 @@ fn is_written(sim: &mut Sim, key: &str) -> bool {
 }
 
 #[test]
-fn a_client_finds_the_leader_while_any_other_store_is_paused() {
+fn client_finds_leader_while_follower_is_paused() {
     for seed in 0..10 {
         for paused in 1..=5 {
             let (mut sim, leader) = led(seed);
@@ -478,7 +478,7 @@ fn a_client_finds_the_leader_while_any_other_store_is_paused() {
 }
 
 #[test]
-fn a_client_finds_the_next_leader_after_a_pause_or_a_partition() {
+fn client_finds_new_leader_after_pause_or_partition() {
     for seed in 0..10 {
         for is_paused in [true, false] {
             let (mut sim, old) = led(seed);
@@ -499,7 +499,7 @@ fn a_client_finds_the_next_leader_after_a_pause_or_a_partition() {
 }
 
 #[test]
-fn a_put_through_a_cut_off_leader_does_not_block_its_session() {
+fn put_to_isolated_leader_does_not_block_session() {
     for seed in 0..10 {
         let mut config = SimulationConfig::without_faults(seed);
         config.cluster.settings.preset = Preset::Mit6824;

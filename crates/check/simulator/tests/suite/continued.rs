@@ -1,4 +1,4 @@
-//! Another host continues a recorded run from its last moment.
+//! Tests of resuming a recorded run on another host.
 
 use cluster::{
     Conductor, MemoryHost, Node, Recording, RuleRegistries, Server,
@@ -53,7 +53,7 @@ impl Host {
     }
 }
 
-/// Replays a recording to its end, in several parts.
+/// Replays a recording to its end in several increments.
 fn continued(recording: Recording) -> Continued<Server> {
     let run = Continuation::new(recording, RuleRegistries::default());
     let mut run = run.expect("it is of this engine");
@@ -68,7 +68,7 @@ fn continued(recording: Recording) -> Continued<Server> {
 }
 
 #[test]
-fn a_continued_run_makes_progress_and_its_whole_recording_replays() {
+fn resumed_run_makes_progress_and_replays() {
     for seed in 0..24 {
         let mut config = simulator::random_config(seed, seconds(4));
         config.host = HostConfig::unreliable(seed);
@@ -104,18 +104,18 @@ fn a_continued_run_makes_progress_and_its_whole_recording_replays() {
         let end = playback.hashes().expect("a moment is shown");
         assert_eq!((end.run, end.conductor), (run, conductor), "seed {seed}");
         assert!(end.stores.iter().map(|store| store.state).eq(stores));
-        // The earlier moments are still there.
+        // Moments before the takeover can still be replayed.
         let (event, now) = (moment.event, Some(moment.now));
         playback.go(Goal::Event { event, now }).expect("it has it");
         let there = playback.hashes().expect("a moment is shown");
-        // Late answers arrived at that instant, so the state of the conductor may differ.
+        // Late outputs arrived at that instant, so the conductor's state may differ.
         let known = (there.run, there.stores);
         assert_eq!(known, (moment.run, moment.stores), "seed {seed}");
     }
 }
 
 #[test]
-fn a_continued_run_keeps_its_leader_its_log_and_its_crashed_stores() {
+fn resumed_run_keeps_leader_and_crashed_stores() {
     let mut sim = Sim::new(SimulationConfig::without_faults(5));
     sim.run_ms(2_000);
     let command = Command::put("colour", "red");

@@ -1,4 +1,4 @@
-//! The dialects, their differences as settings, and timers that change while a cluster runs.
+//! Tests of dialect settings and of changing timers at runtime.
 
 use cluster::sim::SimulationConfig;
 use types::{
@@ -26,7 +26,7 @@ fn change(name: &str, value: u64) -> Action {
 }
 
 #[test]
-fn timers_change_while_a_cluster_runs_and_a_replay_changes_them_too() {
+fn runtime_timer_changes_apply_and_replay() {
     for seed in 0..5 {
         let mut sim = led_with(Settings {
             seed,
@@ -61,7 +61,7 @@ fn timers_change_while_a_cluster_runs_and_a_replay_changes_them_too() {
 }
 
 #[test]
-fn timers_cannot_change_while_leases_confirm_reads() {
+fn timer_changes_are_rejected_with_lease_reads() {
     let mut sim = led_with(Settings {
         read_mode: ReadMode::Lease,
         ..Settings::default()
@@ -75,7 +75,7 @@ fn timers_cannot_change_while_leases_confirm_reads() {
 }
 
 #[test]
-fn a_dialect_with_fixed_members_refuses_a_change_of_them() {
+fn fixed_membership_dialect_rejects_conf_change() {
     let mut config = SimulationConfig::without_faults(1);
     config.cluster.settings = Settings {
         preset: Preset::Mit6824,

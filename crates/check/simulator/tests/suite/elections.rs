@@ -10,7 +10,7 @@ use crate::support::{
 };
 
 #[test]
-fn a_new_cluster_elects_one_leader_within_three_seconds() {
+fn new_cluster_elects_leader_within_3_seconds() {
     for seed in 0..60 {
         let mut sim = default_cluster(seed);
         let elected = sim.run_while_not(3_000, |sim| leader(sim, &[]).is_some());
@@ -25,7 +25,7 @@ fn a_new_cluster_elects_one_leader_within_three_seconds() {
 }
 
 #[test]
-fn without_a_scheduler_an_idle_cluster_only_sends_heartbeats() {
+fn idle_cluster_sends_only_heartbeats() {
     let (mut sim, _) = led(1);
     let seen = |sim: &Sim| (sim.conductor().event().seq, sim.counts().messages);
     let others = sim.conductor().running().len() as u64 - 1;
@@ -36,7 +36,7 @@ fn without_a_scheduler_an_idle_cluster_only_sends_heartbeats() {
     let messages = after.1 - before.1;
     let wakes = after.0 - before.0 - messages;
     assert!(wakes > 0, "nobody woke");
-    // Each heartbeat is one message to every follower, and one answer.
+    // Each heartbeat round has one request and one response per follower.
     let beats = messages / (2 * others);
     assert!(
         wakes.abs_diff(beats) <= 1,
@@ -45,7 +45,7 @@ fn without_a_scheduler_an_idle_cluster_only_sends_heartbeats() {
 }
 
 #[test]
-fn a_written_value_can_be_read_and_is_on_every_store() {
+fn write_is_readable_and_replicated() {
     for seed in 0..20 {
         let mut sim = default_cluster(seed);
         write(&mut sim, "key", "value");
@@ -61,7 +61,7 @@ fn a_written_value_can_be_read_and_is_on_every_store() {
 }
 
 #[test]
-fn after_a_crash_of_the_leader_another_one_has_the_value() {
+fn write_survives_leader_crash() {
     for seed in 0..20 {
         let (mut sim, first) = led(seed);
         write(&mut sim, "key", "value");
@@ -80,7 +80,7 @@ fn after_a_crash_of_the_leader_another_one_has_the_value() {
 }
 
 #[test]
-fn a_minority_neither_commits_nor_elects_a_leader() {
+fn minority_cannot_commit_or_elect_leader() {
     for seed in 0..10 {
         let (mut sim, old) = led(seed);
         let ally = if old == store(1) { store(2) } else { store(1) };
@@ -104,7 +104,7 @@ fn a_minority_neither_commits_nor_elects_a_leader() {
 }
 
 #[test]
-fn a_cluster_that_was_down_as_a_whole_comes_back_with_its_data() {
+fn data_survives_full_cluster_restart() {
     for seed in 0..10 {
         let (mut sim, _) = led(seed);
         write(&mut sim, "key", "value");
@@ -125,7 +125,7 @@ fn a_cluster_that_was_down_as_a_whole_comes_back_with_its_data() {
 }
 
 #[test]
-fn a_message_to_a_store_that_restarts_meanwhile_arrives() {
+fn in_flight_message_reaches_restarted_store() {
     for seed in 0..10 {
         let (mut sim, leader) = led(seed);
         set(&mut sim, "latency_ms_max", 300);
@@ -164,7 +164,7 @@ fn a_message_to_a_store_that_restarts_meanwhile_arrives() {
 }
 
 #[test]
-fn a_message_of_a_crashed_sender_arrives_and_one_to_a_crashed_receiver_is_lost() {
+fn crash_drops_inbound_but_not_outbound_messages() {
     let (mut sim, leader) = led(3);
     set(&mut sim, "latency_ms_max", 300);
     set(&mut sim, "latency_ms_min", 300);
@@ -192,7 +192,7 @@ fn a_message_of_a_crashed_sender_arrives_and_one_to_a_crashed_receiver_is_lost()
 }
 
 #[test]
-fn a_message_in_flight_is_lost_when_the_network_is_partitioned() {
+fn partition_drops_in_flight_message() {
     let (mut sim, leader) = led(4);
     set(&mut sim, "latency_ms_max", 300);
     set(&mut sim, "latency_ms_min", 300);
@@ -211,7 +211,7 @@ fn a_message_in_flight_is_lost_when_the_network_is_partitioned() {
 }
 
 #[test]
-fn a_leader_that_can_receive_but_not_send_is_replaced() {
+fn leader_that_cannot_send_is_replaced() {
     let (mut sim, leader) = led(5);
     let others = all(&sim).into_iter().filter(|other| *other != leader);
     let ways = others.map(|other| (leader, other)).collect();
@@ -231,16 +231,16 @@ fn a_leader_that_can_receive_but_not_send_is_replaced() {
 }
 
 #[test]
-fn a_block_between_stores_that_do_not_exist_is_refused() {
+fn block_with_unknown_store_is_rejected() {
     let (mut sim, leader) = led(6);
     let ways = vec![(leader, store(99))];
     let refused = sim.act(Action::Block { ways });
     assert_eq!(refused, Err(Misuse::NoSuchStore { store: store(99) }));
 }
 
-/// A host without late answers, so that only the cluster decides what happens.
+/// Uses a host without late outputs, so that only the cluster determines the outcome.
 #[test]
-fn after_a_reload_the_majority_keeps_its_new_leader() {
+fn majority_keeps_new_leader_after_reload() {
     for seed in 0..20 {
         let (mut sim, old) = led(seed);
         isolate(&mut sim, &[old]);

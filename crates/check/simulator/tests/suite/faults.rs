@@ -56,13 +56,13 @@ fn with_faults(seed: u64, kinds: &[FaultKind]) -> SimulationConfig {
 }
 
 #[test]
-fn whatever_happens_one_leader_per_term_and_no_acknowledged_write_is_lost() {
+fn random_faults_preserve_safety() {
     survive_all_faults(0..40);
 }
 
 #[test]
 #[ignore = "further seeds"]
-fn whatever_happens_no_acknowledged_write_is_lost_with_further_seeds() {
+fn random_faults_preserve_safety_on_more_seeds() {
     survive_all_faults(40..100);
 }
 
@@ -85,7 +85,7 @@ fn survive_all_faults(seeds: Range<u64>) {
 }
 
 #[test]
-fn lost_doubled_and_reordered_messages_break_nothing() {
+fn loss_duplication_and_reordering_are_safe() {
     for seed in 100..120 {
         let kinds = [FaultKind::Loss, FaultKind::Duplicate, FaultKind::Reorder];
         let run = check_safety(seed, with_faults(seed, &kinds));
@@ -94,7 +94,7 @@ fn lost_doubled_and_reordered_messages_break_nothing() {
 }
 
 #[test]
-fn a_write_may_survive_a_crash_or_be_lost() {
+fn pending_disk_write_may_or_may_not_survive_crash() {
     let (mut kept, mut lost) = (0, 0);
     for seed in 200..230 {
         let mut config = with_faults(seed, &[FaultKind::Crash, FaultKind::Disk]);
@@ -111,7 +111,7 @@ fn a_write_may_survive_a_crash_or_be_lost() {
 }
 
 #[test]
-fn late_answers_late_disks_and_crashes_during_rounds_break_nothing() {
+fn unreliable_host_preserves_safety() {
     let mut counts = [0; 5];
     for seed in 300..330 {
         let mut config = simulator::random_config(seed, seconds(15));

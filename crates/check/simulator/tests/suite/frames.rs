@@ -14,7 +14,7 @@ use crate::support::{
 };
 
 #[test]
-fn what_is_shown_of_a_store_is_what_its_memory_holds() {
+fn frame_matches_store_state() {
     for seed in 0..30 {
         let until = VirtualTime::new(8_000_000);
         let mut config = simulator::random_config(seed, until);
@@ -68,7 +68,7 @@ fn check_equal(seed: u64, shown: &StoreFrame, view: &PeerView) {
 }
 
 #[test]
-fn messages_in_flight_have_unique_ids_and_are_due_later() {
+fn in_flight_messages_are_unique_and_not_yet_due() {
     let (mut sim, _) = led(3);
     crate::support::set(&mut sim, "duplicate_permille", 300);
     for _ in 0..200 {
@@ -85,7 +85,7 @@ fn messages_in_flight_have_unique_ids_and_are_due_later() {
 }
 
 #[test]
-fn every_message_is_in_a_frame_however_few_frames_there_are() {
+fn every_message_appears_at_any_frame_rate() {
     let seen = |apart_ms: u64| {
         let (mut sim, _) = led(3);
         sim.conductor_mut().frame();
@@ -103,7 +103,7 @@ fn every_message_is_in_a_frame_however_few_frames_there_are() {
 }
 
 #[test]
-fn a_frame_shows_the_newest_operations_and_says_how_many_facts_it_left_out() {
+fn frame_limits_operations_and_counts_skipped_facts() {
     let (mut sim, _) = led(1);
     write(&mut sim, "key", "value");
     sim.conductor_mut().frame();
@@ -129,7 +129,7 @@ fn a_frame_shows_the_newest_operations_and_says_how_many_facts_it_left_out() {
 }
 
 #[test]
-fn a_crashed_store_shows_its_last_known_state() {
+fn crashed_store_shows_last_known_state() {
     let (mut sim, leader) = led(1);
     write(&mut sim, "key", "value");
     let last = peer(&sim, leader).last;
@@ -149,7 +149,7 @@ fn a_crashed_store_shows_its_last_known_state() {
 }
 
 #[test]
-fn a_store_that_crashed_during_a_write_shows_it_until_its_restart() {
+fn crashed_store_shows_pending_write_until_restart() {
     let (mut sim, leader) = led(1);
     submit(&mut sim, put("key", "value"), Some(leader));
     let writing = |sim: &mut Sim| {
@@ -167,7 +167,7 @@ fn a_store_that_crashed_during_a_write_shows_it_until_its_restart() {
 }
 
 #[test]
-fn a_frame_tells_which_entry_of_the_log_an_operation_is() {
+fn frame_maps_operation_to_log_entry() {
     let (mut sim, leader) = led(7);
     let written = submit(&mut sim, put("drink", "tea"), None);
     sim.run_ms(1_000);
@@ -184,7 +184,7 @@ fn a_frame_tells_which_entry_of_the_log_an_operation_is() {
 }
 
 #[test]
-fn isolated_leader_is_shown_with_only_its_own_knowledge() {
+fn isolated_leader_shows_its_own_stale_view() {
     let mut config = SimulationConfig::without_faults(1);
     config.cluster.settings.scheduler = true;
     let mut sim = Sim::new(config);

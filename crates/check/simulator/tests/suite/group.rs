@@ -1,4 +1,4 @@
-//! The simulator also runs raw Raft groups.
+//! Tests of raw Raft groups in the simulator.
 
 use bytes::Bytes;
 use cluster::{
@@ -23,7 +23,7 @@ use crate::support::{invariants::Invariants, seconds};
 type Group = Simulation<GroupNode>;
 
 #[test]
-fn a_raw_group_is_safe_under_faults_and_replays() {
+fn raw_group_is_safe_under_faults_and_replays() {
     let mut applied = 0;
     for seed in 0..40 {
         let until = seconds(10);
@@ -48,7 +48,7 @@ fn a_raw_group_is_safe_under_faults_and_replays() {
 }
 
 #[test]
-fn a_raw_group_agrees_once_it_is_healed() {
+fn raw_group_converges_after_healing() {
     for seed in 0..10 {
         let until = seconds(8);
         let mut config = simulator::random_config(seed, until);
@@ -132,7 +132,7 @@ fn voters(ids: &[u64]) -> ConfState {
 }
 
 #[test]
-fn a_peer_that_is_added_gets_a_snapshot_and_finds_its_membership_again_after_a_restart() {
+fn added_peer_gets_snapshot_and_persists_membership() {
     let (mut sim, setup) = three_of_four(Preset::TinyKv);
     let newcomer = StoreId::new(4);
     put(&mut sim, "a", "1");
@@ -164,7 +164,7 @@ fn a_peer_that_is_added_gets_a_snapshot_and_finds_its_membership_again_after_a_r
 }
 
 #[test]
-fn a_compacted_log_begins_where_it_was_cut_after_a_restart_too() {
+fn compaction_survives_restart() {
     let (mut sim, _) = three_of_four(Preset::Etcd);
     for nth in 0..6 {
         put(&mut sim, "a", &nth.to_string());
@@ -186,7 +186,7 @@ fn a_compacted_log_begins_where_it_was_cut_after_a_restart_too() {
 }
 
 #[test]
-fn a_removed_leader_is_replaced_in_both_dialects() {
+fn removed_leader_is_replaced_in_both_dialects() {
     for preset in [Preset::TinyKv, Preset::Etcd] {
         let (mut sim, _) = three_of_four(preset);
         let removed = leader(&sim).expect("a leader");
@@ -203,7 +203,7 @@ fn a_removed_leader_is_replaced_in_both_dialects() {
 }
 
 #[test]
-fn an_operator_can_transfer_leadership() {
+fn admin_can_transfer_leadership() {
     let (mut sim, _) = three_of_four(Preset::Etcd);
     let before = leader(&sim).expect("a leader");
     let to = PeerId::new(before.get() % 3 + 1);
@@ -213,7 +213,7 @@ fn an_operator_can_transfer_leadership() {
 }
 
 #[test]
-fn a_follower_answers_a_get_without_an_entry_in_the_log() {
+fn follower_read_appends_no_log_entry() {
     let (mut sim, _) = three_of_four(Preset::Etcd);
     put(&mut sim, "a", "1");
     let leader = leader(&sim).expect("a leader");
@@ -237,7 +237,7 @@ fn a_follower_answers_a_get_without_an_entry_in_the_log() {
 }
 
 #[test]
-fn a_trial_gives_the_same_result_twice() {
+fn trial_is_deterministic() {
     for preset in Preset::ALL {
         let trial = Trial::new(3, preset);
         let first = run(&trial).expect("a sound trial");
@@ -246,7 +246,7 @@ fn a_trial_gives_the_same_result_twice() {
 }
 
 #[test]
-fn a_trial_of_peers_that_grant_every_vote_violates_an_invariant() {
+fn trial_detects_peers_granting_every_vote() {
     static EVERYBODY: Rules = Rules {
         decide_vote: |_| VoteVerdict::Granted,
         ..CORRECT

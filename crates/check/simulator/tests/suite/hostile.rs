@@ -1,4 +1,4 @@
-//! Recordings and links that were changed on purpose are either read or refused.
+//! Tests that maliciously modified recordings are decoded or rejected without a panic.
 
 use cluster::{
     Recording, RuleRegistries, Server,
@@ -9,10 +9,10 @@ use types::{codec, time::VirtualTime};
 
 use crate::support::{Sim, crash, leader};
 
-/// The bytes of a chunk before what it holds: magic, version, segment, number, length and hash.
+/// Size of a chunk header: magic, version, segment, number, length and hash.
 const HEADER_BYTES: usize = 26;
 
-/// A small random generator, the same on every platform.
+/// A small, portable seeded RNG.
 struct Rng(u64);
 
 impl Rng {
@@ -25,7 +25,7 @@ impl Rng {
     }
 }
 
-/// The chunks of a recording, one after the other.
+/// Splits a recording into its chunks.
 fn chunks(mut bytes: &[u8]) -> Vec<Vec<u8>> {
     let mut chunks = Vec::new();
     while !bytes.is_empty() {
@@ -38,7 +38,7 @@ fn chunks(mut bytes: &[u8]) -> Vec<Vec<u8>> {
     chunks
 }
 
-/// Changes or removes some bytes and makes the hash fit again, as an attacker would.
+/// Modifies or removes some bytes and recomputes the hash, as an attacker would.
 fn damage(bytes: &[u8], rng: &mut Rng) -> Vec<u8> {
     let (header, payload) = bytes.split_at(HEADER_BYTES);
     let mut payload = payload.to_vec();
@@ -60,7 +60,7 @@ fn damage(bytes: &[u8], rng: &mut Rng) -> Vec<u8> {
 }
 
 #[test]
-fn twenty_thousand_damaged_recordings_are_read_or_refused() {
+fn corrupted_recordings_do_not_panic() {
     let mut sim = Sim::new(SimulationConfig::without_faults(3));
     sim.run_ms(2_000);
     let first = leader(&sim, &[]).expect("somebody leads");
@@ -77,7 +77,7 @@ fn twenty_thousand_damaged_recordings_are_read_or_refused() {
             continue;
         };
         read += 1;
-        // A recording that can be read can be played, up to its first contradiction.
+        // A recording that decodes must also play without a panic, up to its first divergence.
         if nth % 20 == 0 {
             let mut playback = Playback::<Server>::new(recording, RuleRegistries::default());
             let _ = playback.go(Goal::Time(VirtualTime::new((1 << 53) - 1)));

@@ -1,4 +1,4 @@
-//! A conductor that checks the invariants of its own stores, as that of the page does.
+//! Tests of the conductor's built-in invariant checking, as used by the web app.
 
 use cluster::{HistoryEvent, HistoryJudge, sim::HostConfig};
 use types::{
@@ -10,8 +10,8 @@ use types::{
 
 use crate::support::{Sim, crash, get, led, put, seconds, wait_for_leader, write};
 
-/// A run with all kinds of faults that is checked from beginning to end, and reloaded every 700 ms.
-/// Returns how many commits were checked, and how many stores restarted with a log.
+/// Runs a seed with faults, checking every 700 ms and reloading every 1.4 s. Returns the
+/// observation and restart counts, summed over all checks.
 fn reloaded(seed: u64) -> (u64, u64) {
     let until = seconds(10);
     let mut config = simulator::random_config(seed, until);
@@ -38,7 +38,7 @@ fn reloaded(seed: u64) -> (u64, u64) {
 }
 
 #[test]
-fn correct_stores_violate_no_invariant_across_reloads() {
+fn invariants_hold_across_reloads() {
     let (mut judged, mut restarts) = (0, 0);
     for seed in 0..300 {
         let (more, again) = reloaded(seed);
@@ -50,7 +50,7 @@ fn correct_stores_violate_no_invariant_across_reloads() {
 }
 
 #[test]
-fn checking_a_run_does_not_change_it() {
+fn checking_does_not_change_run() {
     let run = |watches: bool| {
         let until = seconds(5);
         let mut config = simulator::random_config(3, until);
@@ -68,7 +68,7 @@ fn checking_a_run_does_not_change_it() {
 }
 
 #[test]
-fn the_log_of_a_leader_from_before_a_reload_is_accepted() {
+fn log_from_before_reload_is_accepted() {
     let (mut sim, leader) = led(11);
     write(&mut sim, "key", "value");
     crash(&mut sim, leader);
@@ -82,7 +82,7 @@ fn the_log_of_a_leader_from_before_a_reload_is_accepted() {
     assert!(conductor.watched().commits > 0);
 }
 
-/// Checks the clients' history of a run with faults and reloads while it grows.
+/// Incrementally checks the client history of a run with faults and reloads.
 fn judged_live(seed: u64, mut tamper: impl FnMut(&mut HistoryEvent)) -> HistoryCheck {
     let until = seconds(10);
     let mut config = simulator::random_config(seed, until);
@@ -118,7 +118,7 @@ fn judged_live(seed: u64, mut tamper: impl FnMut(&mut HistoryEvent)) -> HistoryC
 }
 
 #[test]
-fn clients_of_correct_stores_have_linearizable_histories_across_reloads() {
+fn histories_are_linearizable_across_reloads() {
     let (mut judged, mut undecided) = (0, 0);
     for seed in 0..60 {
         let check = judged_live(seed, |_| {});
@@ -134,7 +134,7 @@ fn clients_of_correct_stores_have_linearizable_histories_across_reloads() {
 }
 
 #[test]
-fn a_value_that_was_never_written_is_reported_with_its_key_and_operation() {
+fn unwritten_value_is_reported_with_operation() {
     let mut gets = 0;
     let wrong = CommandResult::Get {
         value: Some("nobody wrote this".into()),

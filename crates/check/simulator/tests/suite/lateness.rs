@@ -15,7 +15,7 @@ fn life(sim: &mut Sim, id: StoreId) -> Life {
 }
 
 #[test]
-fn a_late_leader_does_not_stop_the_others_and_catches_up_later() {
+fn stalled_leader_is_replaced_and_catches_up() {
     for seed in 0..10 {
         let (mut sim, stuck) = led(seed);
         sim.set_stuck(stuck, true);
@@ -33,7 +33,7 @@ fn a_late_leader_does_not_stop_the_others_and_catches_up_later() {
 }
 
 #[test]
-fn messages_for_a_late_store_wait_and_none_is_lost() {
+fn messages_to_stalled_store_are_queued() {
     let (mut sim, leader) = led(11);
     let follower = if leader == StoreId::new(1) {
         StoreId::new(2)
@@ -55,7 +55,7 @@ fn messages_for_a_late_store_wait_and_none_is_lost() {
 }
 
 #[test]
-fn a_late_store_can_crash_and_restart() {
+fn stalled_store_can_crash_and_restart() {
     for seed in 0..10 {
         let (mut sim, stuck) = led(seed);
         sim.set_stuck(stuck, true);
@@ -70,7 +70,7 @@ fn a_late_store_can_crash_and_restart() {
 }
 
 #[test]
-fn a_command_at_a_late_store_is_unknown_until_it_answers() {
+fn request_to_stalled_store_is_unknown_until_reply() {
     let (mut sim, stuck) = led(2);
     sim.set_stuck(stuck, true);
     sim.run_ms(200);

@@ -1,4 +1,4 @@
-//! Links with their own settings, and actions on single messages.
+//! Tests of per-link settings and of actions on individual messages.
 
 use cluster::SavedCluster;
 use simulator::{FaultKind, FaultTiming, draw_plan};
@@ -41,7 +41,7 @@ fn on_link(sim: &mut Sim, from: StoreId, to: StoreId) -> Vec<MessageFrame> {
     messages
 }
 
-/// The same message in the newest frame.
+/// Looks up a message in the latest frame.
 fn shown(sim: &mut Sim, message: &MessageFrame) -> Option<MessageFrame> {
     let name = (message.id, message.duplicate);
     let messages = frame(sim).messages.into_iter();
@@ -73,7 +73,7 @@ fn with_message(seed: u64) -> (Sim, MessageFrame) {
 }
 
 #[test]
-fn a_link_can_have_its_own_latency_in_one_direction() {
+fn link_latency_applies_in_one_direction() {
     let (mut sim, leader) = led(1);
     let (slow, usual) = followers(&sim, leader);
     let own = plan(|plan| {
@@ -110,7 +110,7 @@ fn a_link_can_have_its_own_latency_in_one_direction() {
 }
 
 #[test]
-fn a_clogged_link_delivers_nothing_and_then_everything_in_order() {
+fn clogged_link_holds_then_delivers_in_order() {
     let (mut sim, leader) = led(2);
     let (far, _) = followers(&sim, leader);
     let flying = |sim: &mut Sim| !on_link(sim, leader, far).is_empty();
@@ -139,7 +139,7 @@ fn a_clogged_link_delivers_nothing_and_then_everything_in_order() {
 }
 
 #[test]
-fn a_link_with_a_limit_carries_a_large_value_late() {
+fn bandwidth_limit_delays_large_value() {
     let commits_after = |bytes_per_ms| {
         let (mut sim, leader) = led(3);
         for to in all(&sim).into_iter().filter(|to| *to != leader) {
@@ -162,7 +162,7 @@ fn a_link_with_a_limit_carries_a_large_value_late() {
 }
 
 #[test]
-fn no_message_is_seconds_late_after_a_limit_ends() {
+fn lifting_bandwidth_limit_reschedules_messages() {
     for by_plan in [false, true] {
         let (mut sim, leader) = led(3);
         let (slow, _) = followers(&sim, leader);
@@ -191,7 +191,7 @@ fn no_message_is_seconds_late_after_a_limit_ends() {
 }
 
 #[test]
-fn the_settings_of_all_links_can_have_a_limit_and_a_long_tail() {
+fn global_bandwidth_and_long_tail_settings_apply() {
     let (mut sim, _) = led(4);
     set(&mut sim, "latency_ms_max", 200);
     set(&mut sim, "latency_shape", 1);
@@ -203,7 +203,7 @@ fn the_settings_of_all_links_can_have_a_limit_and_a_long_tail() {
 }
 
 #[test]
-fn a_held_message_waits_until_it_is_released_even_if_the_network_heals() {
+fn held_message_stays_held_after_heal() {
     let (mut sim, message) = with_message(5);
     act(&mut sim, action(&message, MessageAction::Hold));
     let since = sim.conductor().now();
@@ -230,7 +230,7 @@ fn a_held_message_waits_until_it_is_released_even_if_the_network_heals() {
 }
 
 #[test]
-fn a_single_message_can_be_dropped_delayed_and_duplicated() {
+fn message_can_be_dropped_delayed_and_duplicated() {
     let (mut sim, message) = with_message(6);
     act(&mut sim, action(&message, MessageAction::Delay { ms: 700 }));
     let delayed = shown(&mut sim, &message).expect("it is on its way");
@@ -257,7 +257,7 @@ fn a_single_message_can_be_dropped_delayed_and_duplicated() {
 }
 
 #[test]
-fn an_impossible_action_on_a_message_or_a_link_changes_nothing() {
+fn invalid_message_or_link_action_has_no_effect() {
     let (mut sim, message) = with_message(7);
     act(&mut sim, action(&message, MessageAction::Double));
     let before = sim.end();
@@ -309,7 +309,7 @@ fn an_impossible_action_on_a_message_or_a_link_changes_nothing() {
 }
 
 #[test]
-fn held_messages_and_the_settings_of_links_are_part_of_the_state() {
+fn state_hash_covers_held_messages_and_links() {
     let state = |actions: &[Action]| {
         let (mut sim, message) = with_message(8);
         for action in actions {
@@ -342,7 +342,7 @@ fn held_messages_and_the_settings_of_links_are_part_of_the_state() {
 }
 
 #[test]
-fn settings_of_links_survive_a_reload_and_held_messages_do_not() {
+fn reload_keeps_link_settings_but_not_held_messages() {
     let (mut sim, message) = with_message(9);
     act(&mut sim, action(&message, MessageAction::Hold));
     let clogged = plan(|plan| plan.clogged = true);
@@ -360,7 +360,7 @@ fn settings_of_links_survive_a_reload_and_held_messages_do_not() {
 }
 
 #[test]
-fn a_machine_that_returns_as_a_new_store_keeps_its_links() {
+fn wiped_store_keeps_link_settings() {
     let (mut sim, _) = led(10);
     link(
         &mut sim,
@@ -377,7 +377,7 @@ fn a_machine_that_returns_as_a_new_store_keeps_its_links() {
     check_replay(&mut sim);
 }
 
-/// Random numbers that are independent of those of the run.
+/// An RNG that is independent of the simulation's own.
 struct Mix(u64);
 
 impl Mix {
@@ -426,7 +426,7 @@ fn random_action(sim: &mut Sim, mix: &mut Mix) -> Option<Action> {
 }
 
 #[test]
-fn runs_with_all_network_faults_are_safe_converge_and_replay() {
+fn network_faults_are_safe_and_replay() {
     let mut tricks = cluster::NetworkCounts::default();
     for seed in 0..30 {
         let until = seconds(10);
@@ -441,7 +441,7 @@ fn runs_with_all_network_faults_are_safe_converge_and_replay() {
         while sim.conductor().now() < until {
             sim.run_ms(20);
             if let Some(action) = random_action(&mut sim, &mut mix) {
-                // Some actions are impossible, such as a link from a store to itself.
+                // Some actions are invalid, such as a link from a store to itself.
                 drop(sim.act(action));
             }
             invariants.judge(&mut sim);
@@ -476,7 +476,7 @@ fn runs_with_all_network_faults_are_safe_converge_and_replay() {
 }
 
 #[test]
-fn actions_on_messages_do_not_count_as_network_faults() {
+fn message_actions_are_not_counted_as_faults() {
     let (mut sim, _) = led(3);
     let mut chosen = 0;
     for turn in 0..300 {

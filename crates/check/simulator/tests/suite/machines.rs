@@ -1,5 +1,5 @@
-//! Faults of a store's machine: pauses, clock drift, full, corrupt and wiped disks, and crashes at
-//! exact points.
+//! Tests of machine faults: pauses, clock drift, full, corrupt and wiped disks, and crashes at
+//! specific points.
 
 use std::collections::BTreeSet;
 
@@ -38,7 +38,7 @@ fn follower(sim: &Sim) -> StoreId {
 }
 
 #[test]
-fn a_paused_leader_is_replaced_and_gives_way_when_it_goes_on() {
+fn paused_leader_steps_down_after_resume() {
     let (mut sim, old) = led(1);
     act(&mut sim, Action::Pause { store: old });
     assert_eq!(
@@ -57,7 +57,7 @@ fn a_paused_leader_is_replaced_and_gives_way_when_it_goes_on() {
 }
 
 #[test]
-fn a_paused_store_sends_nothing_and_cannot_be_paused_again() {
+fn paused_store_is_silent_and_rejects_second_pause() {
     let (mut sim, _) = led(2);
     let store = follower(&sim);
     act(&mut sim, Action::Pause { store });
@@ -92,7 +92,7 @@ fn a_paused_store_sends_nothing_and_cannot_be_paused_again() {
 }
 
 #[test]
-fn a_store_whose_clock_runs_twice_as_fast_campaigns_first() {
+fn store_with_fast_clock_campaigns_first() {
     let mut firsts = 0;
     for seed in 0..20 {
         let mut sim = default_cluster(seed);
@@ -121,7 +121,7 @@ fn a_store_whose_clock_runs_twice_as_fast_campaigns_first() {
 }
 
 #[test]
-fn a_lease_ends_before_others_vote_with_the_worst_clocks() {
+fn lease_expires_before_election_under_max_drift() {
     for seed in 0..10 {
         let mut config = SimulationConfig::without_faults(seed);
         config.cluster.settings.read_mode = ReadMode::Lease;
@@ -149,7 +149,7 @@ fn a_lease_ends_before_others_vote_with_the_worst_clocks() {
 }
 
 #[test]
-fn a_store_with_a_full_disk_acknowledges_nothing_until_there_is_room() {
+fn full_disk_blocks_acks_until_space_is_freed() {
     let (mut sim, led_by) = led(3);
     let settings = *sim.conductor().settings();
     let full: Vec<StoreId> = all(&sim).into_iter().filter(|id| *id != led_by).collect();
@@ -188,7 +188,7 @@ fn a_store_with_a_full_disk_acknowledges_nothing_until_there_is_room() {
 }
 
 #[test]
-fn a_stalled_disk_delays_what_waits_for_it_and_the_replay_is_the_same() {
+fn stalled_disk_delays_commit() {
     let (mut sim, led_by) = led(3);
     let others: Vec<StoreId> = all(&sim).into_iter().filter(|id| *id != led_by).collect();
     for &store in &others {
@@ -208,7 +208,7 @@ fn a_stalled_disk_delays_what_waits_for_it_and_the_replay_is_the_same() {
 }
 
 #[test]
-fn a_write_that_a_full_disk_refused_is_gone_with_its_store() {
+fn write_blocked_by_full_disk_is_lost_on_crash() {
     for seed in 0..20 {
         let (mut sim, _) = led(seed);
         let store = follower(&sim);
@@ -229,7 +229,7 @@ fn a_write_that_a_full_disk_refused_is_gone_with_its_store() {
 }
 
 #[test]
-fn a_corrupt_row_is_found_at_the_start_and_the_store_stays_down_until_it_is_wiped() {
+fn corrupt_row_prevents_start_until_wipe() {
     let rows = {
         let (mut sim, _) = led(4);
         write(&mut sim, "key", "value");
@@ -272,7 +272,7 @@ fn a_corrupt_row_is_found_at_the_start_and_the_store_stays_down_until_it_is_wipe
 }
 
 #[test]
-fn a_wiped_machine_keeps_its_links_and_its_new_id_after_a_reload() {
+fn wiped_store_keeps_faults_and_id_after_reload() {
     let (mut sim, _) = led(5);
     let store = follower(&sim);
     let others = all(&sim).into_iter().filter(|id| *id != store).collect();
@@ -294,7 +294,7 @@ fn a_wiped_machine_keeps_its_links_and_its_new_id_after_a_reload() {
     check_replay(&mut sim);
 }
 
-/// Wipes stores that keep their ids, one after the other. Returns the violation that this causes.
+/// Wipes followers one at a time, and returns the resulting violation, if any.
 fn forgetful(seed: u64, identity: Identity) -> Option<invariants::Violation> {
     let mut config = SimulationConfig::without_faults(seed);
     config.host.observe = true;
@@ -318,7 +318,7 @@ fn forgetful(seed: u64, identity: Identity) -> Option<invariants::Violation> {
 }
 
 #[test]
-fn a_wiped_store_with_its_old_id_is_a_violation_and_one_with_a_new_id_is_not() {
+fn wipe_is_violation_only_if_id_is_kept() {
     for seed in 0..10 {
         let violation = forgetful(seed, Identity::Kept);
         let violation = violation.expect("what it forgot is missed");
@@ -328,7 +328,7 @@ fn a_wiped_store_with_its_old_id_is_a_violation_and_one_with_a_new_id_is_not() {
 }
 
 #[test]
-fn a_crash_at_each_named_point_loses_nothing() {
+fn every_crash_point_preserves_invariants() {
     let mut fired = [0; 3];
     for seed in 0..15 {
         let points = [
@@ -365,7 +365,7 @@ fn a_crash_at_each_named_point_loses_nothing() {
     assert!(fired.iter().all(|count| *count >= 40), "{fired:?}");
 }
 
-/// Takes single events until a store is down. Its host soon restarts it.
+/// Steps one event at a time until the store is down, since its host restarts it soon after.
 fn until_dead(sim: &mut Sim, id: StoreId) {
     for _ in 0..10_000 {
         if sim.node(id).is_none() {
@@ -376,7 +376,7 @@ fn until_dead(sim: &mut Sim, id: StoreId) {
     panic!("{id} lives on");
 }
 
-/// Whether a message in flight says that the store has an entry after `index`.
+/// Whether the store has an in-flight acknowledgment of an entry after `index`.
 fn has_said(sim: &mut Sim, id: StoreId, index: LogIndex) -> bool {
     let messages = frame(sim).messages.into_iter();
     let mut its_own = messages.filter(|message| message.from == id);
@@ -384,7 +384,7 @@ fn has_said(sim: &mut Sim, id: StoreId, index: LogIndex) -> bool {
 }
 
 #[test]
-fn a_crash_comes_before_the_write_or_after_it_or_after_its_messages() {
+fn crash_point_determines_write_and_ack() {
     for (point, has_it, says_it) in [
         (CrashPoint::BeforeWrite, false, false),
         (CrashPoint::AfterWrite, true, false),
@@ -410,7 +410,7 @@ fn a_crash_comes_before_the_write_or_after_it_or_after_its_messages() {
 }
 
 #[test]
-fn a_store_that_crashes_during_a_split_has_both_regions_or_the_old_one() {
+fn split_is_atomic_across_crash() {
     let mut found = BTreeSet::new();
     for seed in 0..30 {
         let mut config = SimulationConfig::without_faults(seed);
@@ -449,7 +449,7 @@ fn a_store_that_crashes_during_a_split_has_both_regions_or_the_old_one() {
 }
 
 #[test]
-fn pauses_end_with_the_conductor_and_clocks_never_run_backwards_over_a_reload() {
+fn reload_ends_pauses_and_keeps_clocks_monotonic() {
     let (mut sim, _) = led(6);
     let store = follower(&sim);
     let rate = ClockRate { ahead: 2, of: 1 };

@@ -1,4 +1,4 @@
-//! The cluster in virtual time, over many seeds.
+//! Integration tests that run the cluster in virtual time over many seeds.
 
 mod admin;
 mod clients;

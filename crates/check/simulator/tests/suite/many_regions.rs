@@ -1,4 +1,4 @@
-//! Many regions: splits while clients write, without faults and with each usual kind.
+//! Multi-region tests: splits under client load, with and without faults.
 
 use bytes::Bytes;
 use cluster::{
@@ -17,9 +17,9 @@ use types::{
 
 use crate::support::{Sim, done, seconds, submit};
 
-/// These cost regions their leaders, their quorum and their messages.
+/// Faults that cause leader changes, quorum loss and message loss.
 const HURTING: [FaultKind; 3] = [FaultKind::Crash, FaultKind::Partition, FaultKind::Loss];
-/// Clients start new operations until then.
+/// How long clients keep issuing operations.
 const BUSY_SECONDS: u64 = 15;
 
 fn config(seed: u64, kinds: &[FaultKind]) -> SimulationConfig {
@@ -61,8 +61,8 @@ fn check_no_violation(sim: &Sim, seed: u64) {
     }
 }
 
-/// Everything at once: regions move between stores, clients use all kinds of reads and sessions,
-/// hosts are late, and the scheduler crashes now and then.
+/// Combines region moves, all read modes, sessions, an unreliable host, and periodic scheduler
+/// crashes.
 fn unreliable(seed: u64) -> SimulationConfig {
     let mut config = config(seed, &FaultKind::BASIC);
     let settings = &mut config.cluster.settings;
@@ -102,7 +102,7 @@ fn run(seed: u64, config: SimulationConfig) -> (usize, usize) {
     }
     sim.heal(&usual);
     for store in 0..=usual.stores {
-        // Running stores refuse this.
+        // This fails harmlessly for stores that are already running.
         drop(sim.act(Action::Start {
             store: StoreId::new(store),
         }));
@@ -124,7 +124,7 @@ fn run(seed: u64, config: SimulationConfig) -> (usize, usize) {
     (regions, count)
 }
 
-/// Reads every key, and counts the regions that the scheduler knows.
+/// Reads every key and returns the scheduler's region count.
 fn read_all(sim: &mut Sim) -> usize {
     for key in 0..60 {
         let key = Bytes::from(format!("k{key:03}"));
@@ -138,7 +138,7 @@ fn read_all(sim: &mut Sim) -> usize {
 }
 
 #[test]
-fn regions_split_while_clients_write_and_every_client_finds_its_keys() {
+fn regions_split_under_load() {
     for seed in 0..4 {
         let (regions, operations) = run(seed, config(seed, &[]));
         assert!(regions > 3, "seed {seed}: {regions} regions");
@@ -147,7 +147,7 @@ fn regions_split_while_clients_write_and_every_client_finds_its_keys() {
 }
 
 #[test]
-fn crashes_partitions_loss_and_compaction_break_no_region() {
+fn regions_survive_faults_and_compaction() {
     let mut regions = 0;
     for seed in 0..8 {
         regions += run(seed, config(seed, &HURTING)).0;
@@ -156,15 +156,15 @@ fn crashes_partitions_loss_and_compaction_break_no_region() {
 }
 
 #[test]
-fn no_fault_of_the_older_kinds_breaks_a_region() {
+fn regions_survive_basic_faults() {
     for seed in 100..108 {
         run(seed, config(seed, &FaultKind::BASIC));
     }
 }
 
 #[test]
-fn moves_of_peers_and_crashes_of_the_scheduler_break_no_region() {
-    // The last three seeds once found a bug.
+fn regions_survive_moves_and_scheduler_crashes() {
+    // The last three seeds are regression cases.
     for seed in (200..205).chain([1001, 1011, 1131]) {
         run(seed, unreliable(seed));
     }
@@ -172,7 +172,7 @@ fn moves_of_peers_and_crashes_of_the_scheduler_break_no_region() {
 
 #[test]
 #[ignore = "further seeds"]
-fn further_seeds_of_many_regions_break_none() {
+fn regions_survive_faults_on_more_seeds() {
     for nth in 0..12 {
         run(4 + nth, config(4 + nth, &[]));
         run(8 + nth, config(8 + nth, &HURTING));

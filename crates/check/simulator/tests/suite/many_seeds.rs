@@ -1,8 +1,8 @@
-//! Hundreds of Raft groups, each with its own size, timings and faults. Invariants are checked
-//! after each step.
+//! Runs hundreds of Raft groups with random sizes, timing and faults, checking invariants after
+//! every step.
 //!
-//! `GROUP_SEED=17 GROUP_PRESET=etcd cargo test -p simulator many_seeds -- --nocapture` runs one of
-//! them alone. `GROUP_SEEDS` sets another number of seeds.
+//! `GROUP_SEED=17 GROUP_PRESET=etcd cargo test -p simulator many_seeds --
+//! --nocapture` runs a single group. `GROUP_SEEDS` sets the number of seeds.
 
 use std::{ops::Range, thread};
 
@@ -11,11 +11,11 @@ use types::raft::Preset;
 
 /// The number of seeds, over all presets.
 const SEEDS: u64 = 200;
-/// `cargo xtask test --all` adds these.
+/// Additional seeds for `cargo xtask test --all`.
 const MORE_SEEDS: u64 = 1_800;
 const THREADS: usize = 2;
 
-/// A choice of the person who runs the test.
+/// Reads an override from the environment.
 #[expect(
     clippy::disallowed_methods,
     reason = "a person chooses which seeds to run; a seed determines everything else"
@@ -24,7 +24,8 @@ fn wanted(name: &str) -> Option<String> {
     std::env::var(name).ok()
 }
 
-/// Consecutive seeds use different dialects. A person may choose others than `usual`.
+/// Builds trials for the `usual` seeds, cycling through the dialects. Environment variables
+/// override both.
 fn trials(usual: Range<u64>) -> Vec<Trial> {
     let number = |name| wanted(name).map(|text| text.parse().expect("a number"));
     let preset = wanted("GROUP_PRESET").map(|name| {
@@ -43,7 +44,7 @@ fn trials(usual: Range<u64>) -> Vec<Trial> {
         .collect()
 }
 
-/// Describes a failure: one line, the command that repeats it, and the steps before it.
+/// Formats a failure with the command that reproduces it and, for a single seed, its trace.
 fn words(failure: &Failure) -> String {
     let (seed, preset) = (failure.seed, failure.preset.name());
     let mut words = format!(
@@ -131,7 +132,7 @@ fn judge(usual: Range<u64>) {
     );
     let messages = outcomes.iter().map(|outcome| outcome.messages).min();
     assert!(messages >= Some(1_000), "a group had {messages:?} messages");
-    // Fewer seeds, chosen by hand, need not reach these counts.
+    // Manually selected seeds need not meet the coverage thresholds.
     if wanted("GROUP_SEED").is_none() && wanted("GROUP_SEEDS").is_none() {
         assert!(commits >= 50, "the median is {commits} commits");
         for (name, count) in counters {
@@ -141,12 +142,12 @@ fn judge(usual: Range<u64>) {
 }
 
 #[test]
-fn many_groups_keep_all_invariants_and_converge() {
+fn random_groups_are_safe_and_converge() {
     judge(0..SEEDS);
 }
 
 #[test]
 #[ignore = "further seeds"]
-fn many_more_groups_keep_all_invariants_and_converge() {
+fn random_groups_are_safe_on_more_seeds() {
     judge(SEEDS..SEEDS + MORE_SEEDS);
 }

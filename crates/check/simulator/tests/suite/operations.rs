@@ -11,7 +11,7 @@ use crate::support::{
 };
 
 #[test]
-fn operations_through_a_cut_off_leader_end_unknown_and_it_commits_nothing() {
+fn isolated_leader_times_out_and_commits_nothing() {
     for seed in 0..20 {
         let (mut sim, old) = led(seed);
         write(&mut sim, "key", "before");
@@ -35,7 +35,7 @@ fn operations_through_a_cut_off_leader_end_unknown_and_it_commits_nothing() {
         converge(&mut sim);
         sim.run_ms(1_000);
         assert_eq!(agreement(&sim), Ok(()), "seed {seed}");
-        // Other entries took their places, and the late answers say so.
+        // The entries were overwritten, so the late responses report a stale command.
         for id in [lost, asked] {
             let state = state(&mut sim, id);
             let error = ReplyError::StaleCommand {
@@ -53,7 +53,7 @@ fn operations_through_a_cut_off_leader_end_unknown_and_it_commits_nothing() {
 }
 
 #[test]
-fn a_follower_refuses_a_put_and_names_the_leader() {
+fn follower_rejects_put_with_leader_hint() {
     let (mut sim, leader) = led(1);
     let follower = if leader == store(1) {
         store(2)
@@ -75,7 +75,7 @@ fn a_follower_refuses_a_put_and_names_the_leader() {
 }
 
 #[test]
-fn a_client_finds_the_leader() {
+fn client_finds_leader() {
     for seed in 0..20 {
         let mut sim = default_cluster(seed);
         write(&mut sim, "key", "value");
@@ -86,7 +86,7 @@ fn a_client_finds_the_leader() {
 }
 
 #[test]
-fn with_every_store_down_an_operation_was_never_sent() {
+fn operation_is_never_sent_if_all_stores_are_down() {
     let mut sim = default_cluster(1);
     sim.run_ms(100);
     for id in 1..=5 {
@@ -101,7 +101,7 @@ fn with_every_store_down_an_operation_was_never_sent() {
 }
 
 #[test]
-fn a_delete_removes_and_a_scan_reads_in_order() {
+fn scan_is_ordered_and_skips_deleted_key() {
     let mut sim = default_cluster(1);
     for key in ["a", "b", "c"] {
         write(&mut sim, key, key);
@@ -121,7 +121,7 @@ fn a_delete_removes_and_a_scan_reads_in_order() {
 }
 
 #[test]
-fn an_impossible_action_changes_nothing() {
+fn invalid_action_has_no_effect() {
     let (mut sim, _) = led(1);
     let before = sim.end();
     let set = |name: &str, value| Action::Set {

@@ -1,4 +1,4 @@
-//! Crashes that wait for a moment that a person has chosen.
+//! Tests of crashes that the user schedules for a specific event.
 
 use types::{
     action::{Action, CrashMoment},
@@ -22,7 +22,7 @@ fn shown(sim: &mut Sim, id: StoreId) -> (Life, Option<CrashMoment>) {
     (store.life, store.crashes_at)
 }
 
-/// Starts a store that has crashed as planned. It hears nobody, so it knows only its disk.
+/// Restarts a crashed store in isolation, so that its state comes only from disk.
 fn start_alone(sim: &mut Sim, store: StoreId) {
     assert_eq!(shown(sim, store), (Life::Crashed, None));
     isolate(sim, &[store]);
@@ -36,7 +36,7 @@ fn followers(sim: &Sim, leader: StoreId) -> [StoreId; 2] {
 }
 
 #[test]
-fn a_vote_is_lost_whether_it_is_for_another_store_or_for_the_voter() {
+fn crash_before_vote_loses_vote() {
     for seed in 0..12 {
         let (mut sim, leader) = led(seed);
         converge(&mut sim);
@@ -59,7 +59,7 @@ fn a_vote_is_lost_whether_it_is_for_another_store_or_for_the_voter() {
 }
 
 #[test]
-fn an_entry_is_on_the_disk_and_not_known_to_be_committed() {
+fn crash_after_append_keeps_uncommitted_entry() {
     for seed in 0..12 {
         let (mut sim, leader) = led(seed);
         converge(&mut sim);
@@ -80,7 +80,7 @@ fn an_entry_is_on_the_disk_and_not_known_to_be_committed() {
 }
 
 #[test]
-fn a_crash_that_is_called_off_does_not_happen() {
+fn canceled_crash_does_not_happen() {
     let (mut sim, leader) = led(1);
     converge(&mut sim);
     plan(&mut sim, leader, Some(CrashMoment::AfterAppend));

@@ -21,21 +21,21 @@ fn run(seed: u64, host: HostConfig) -> Sim {
 }
 
 #[test]
-fn a_replay_ends_in_the_hashes_of_the_original() {
+fn replay_matches_original_hashes() {
     for seed in 0..60 {
         check_replay(&mut run(seed, HostConfig::new(seed)));
     }
 }
 
 #[test]
-fn a_replay_of_a_run_with_late_answers_ends_in_the_hashes_of_the_original() {
+fn replay_matches_with_unreliable_host() {
     for seed in 0..100 {
         check_replay(&mut run(seed, HostConfig::unreliable(seed)));
     }
 }
 
 #[test]
-fn what_clients_do_by_hand_is_replayed() {
+fn driven_client_operations_are_replayed() {
     let (mut sim, _) = led(7);
     sim.conductor_mut().set_client_loss(300);
     for nth in 0..40 {
@@ -49,7 +49,7 @@ fn what_clients_do_by_hand_is_replayed() {
 }
 
 #[test]
-fn reading_hashes_and_recordings_does_not_change_a_run() {
+fn observing_does_not_change_run() {
     for seed in 0..10 {
         let whole = run(seed, HostConfig::new(seed));
         let until = seconds(10);
@@ -65,7 +65,7 @@ fn reading_hashes_and_recordings_does_not_change_a_run() {
 }
 
 #[test]
-fn every_moment_of_a_run_can_be_replayed() {
+fn run_replays_at_any_point() {
     let mut config = simulator::random_config(5, seconds(10));
     config.host = HostConfig::unreliable(5);
     let mut sim = Sim::new(config);
@@ -76,7 +76,7 @@ fn every_moment_of_a_run_can_be_replayed() {
 }
 
 #[test]
-fn a_cluster_that_was_reloaded_goes_on_and_every_segment_replays() {
+fn every_segment_replays_after_reload() {
     for seed in 0..20 {
         let mut config = SimulationConfig::without_faults(seed);
         config.host = HostConfig::unreliable(seed);
@@ -103,7 +103,7 @@ fn a_cluster_that_was_reloaded_goes_on_and_every_segment_replays() {
 }
 
 #[test]
-fn after_a_reload_a_cut_is_still_there_and_an_open_operation_is_unknown() {
+fn reload_keeps_partition_and_abandons_operations() {
     let (mut sim, leader) = led(7);
     crate::support::isolate(&mut sim, &[leader]);
     let put = crate::support::put("key", "value");
@@ -122,7 +122,7 @@ fn after_a_reload_a_cut_is_still_there_and_an_open_operation_is_unknown() {
 }
 
 #[test]
-fn a_recording_without_its_tail_replays_as_far_as_it_goes() {
+fn truncated_recording_replays_complete_chunks() {
     let mut sim = run(3, HostConfig::unreliable(3));
     let mut chunked = Sim::new({
         let mut config = simulator::random_config(3, seconds(10));
@@ -150,7 +150,7 @@ fn a_recording_without_its_tail_replays_as_far_as_it_goes() {
 }
 
 #[test]
-fn a_recording_of_another_engine_is_refused() {
+fn replay_rejects_other_engine_version() {
     let mut recording = recorded(1);
     recording.segments[0].engine_version = ENGINE_VERSION + 1;
     assert!(matches!(
@@ -160,7 +160,7 @@ fn a_recording_of_another_engine_is_refused() {
 }
 
 #[test]
-fn a_replay_names_the_first_answer_that_differs() {
+fn replay_reports_first_divergence() {
     let mut recording = recorded(2);
     let answer = &mut recording.segments[0].answers[40];
     answer.hash ^= 1;
@@ -176,7 +176,7 @@ fn a_replay_names_the_first_answer_that_differs() {
 }
 
 #[test]
-fn an_incomplete_recording_does_not_replay() {
+fn recording_with_missing_input_fails_to_replay() {
     let inputs = recorded(3).segments[0].inputs.len();
     for left_out in 0..inputs {
         let mut recording = recorded(3);
@@ -186,7 +186,7 @@ fn an_incomplete_recording_does_not_replay() {
 }
 
 #[test]
-fn a_hostile_recording_is_refused() {
+fn corrupted_recording_is_rejected() {
     assert!(matches!(
         Recording::decode(b"GIF89a"),
         Err(RecordingError::NotARecording { at: 0 })
@@ -197,7 +197,7 @@ fn a_hostile_recording_is_refused() {
     for at in (0..bytes.len()).step_by(61) {
         let mut spoilt = bytes.clone();
         spoilt[at] ^= 0x55;
-        // A changed length can look like a missing end. Every other change is found.
+        // A corrupted length can look like a truncated recording. Any other change is detected.
         if let Ok(recording) = Recording::decode(&spoilt) {
             assert!(
                 recording.segments.is_empty() || replay(&recording).is_err(),
@@ -208,7 +208,7 @@ fn a_hostile_recording_is_refused() {
 }
 
 #[test]
-fn an_impossible_external_input_is_a_divergence_and_no_panic() {
+fn invalid_external_input_diverges_without_panic() {
     use cluster::{ClientInput, ExternalInput};
     let nobody = StoreId::new(77);
     let inputs = [

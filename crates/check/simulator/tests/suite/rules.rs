@@ -1,4 +1,4 @@
-//! Stores with an injected bug for part of a run.
+//! Tests of enabling and disabling injected bugs during a run.
 
 use cluster::{
     ENGINE_VERSION, Recording,
@@ -52,7 +52,7 @@ fn in_force(sim: &mut Sim) -> Vec<Option<String>> {
 }
 
 #[test]
-fn two_leaders_in_one_term_are_a_violation_with_store_and_event() {
+fn two_leaders_in_one_term_are_reported() {
     let mut sim = watched(SimulationConfig::without_faults(4));
     for id in all(&sim) {
         rule(&mut sim, id, Some("lonely"));
@@ -73,7 +73,7 @@ fn two_leaders_in_one_term_are_a_violation_with_store_and_event() {
 }
 
 #[test]
-fn the_same_seed_with_the_correct_rules_has_no_violation() {
+fn same_seed_passes_with_correct_rules() {
     let mut sim = watched(SimulationConfig::without_faults(4));
     set(&mut sim, "latency_ms_max", 900);
     set(&mut sim, "latency_ms_min", 800);
@@ -82,7 +82,7 @@ fn the_same_seed_with_the_correct_rules_has_no_violation() {
 }
 
 #[test]
-fn a_run_replays_if_a_rule_is_switched_on_and_off_in_it() {
+fn run_replays_with_rule_changes() {
     for seed in 0..30 {
         let until = seconds(8);
         let mut config = simulator::random_config(seed, until);
@@ -111,7 +111,7 @@ fn a_run_replays_if_a_rule_is_switched_on_and_off_in_it() {
 }
 
 #[test]
-fn a_store_keeps_and_reports_its_rules_after_crashes_and_reloads() {
+fn rules_survive_crashes_and_reloads() {
     let mut sim = watched(SimulationConfig::without_faults(9));
     sim.run_ms(100);
     assert_eq!(in_force(&mut sim), [None, None, None, None, None]);
@@ -146,7 +146,7 @@ fn a_store_keeps_and_reports_its_rules_after_crashes_and_reloads() {
 }
 
 #[test]
-fn unknown_rules_are_refused() {
+fn unknown_rules_are_rejected() {
     let mut sim = watched(SimulationConfig::without_faults(1));
     sim.run_ms(100);
     let before = (sim.end(), sim.recording().len());

@@ -1,4 +1,4 @@
-//! Seeking in a recording: the state at each moment, and how runs continue from there.
+//! Tests of seeking in a recording and of resuming from a position.
 
 use cluster::{
     Recording, RuleRegistries, Server,
@@ -24,7 +24,7 @@ pub(crate) fn playback(sim: &mut Sim) -> Playback<Server> {
     Playback::new(recording, RuleRegistries::default())
 }
 
-/// Goes to an event and returns the hashes there.
+/// Seeks to an event and returns the hashes there.
 fn hashes_at(
     playback: &mut Playback<Server>,
     event: EventId,
@@ -36,7 +36,7 @@ fn hashes_at(
 }
 
 #[test]
-fn every_moment_of_a_recording_has_the_hashes_that_the_run_had_there() {
+fn seek_reproduces_original_hashes() {
     for seed in 0..12 {
         let until = seconds(6);
         let mut config = simulator::random_config(seed, until);
@@ -64,7 +64,7 @@ fn every_moment_of_a_recording_has_the_hashes_that_the_run_had_there() {
 }
 
 #[test]
-fn an_event_within_a_round_shows_the_end_of_the_round() {
+fn seek_within_round_lands_on_round_end() {
     let until = seconds(3);
     let mut sim = Sim::new(simulator::random_config(2, until));
     sim.run_until(until);
@@ -83,7 +83,7 @@ fn an_event_within_a_round_shows_the_end_of_the_round() {
 }
 
 #[test]
-fn a_moment_that_a_recording_does_not_have_is_refused() {
+fn seek_to_unknown_event_fails() {
     let mut sim = Sim::new(SimulationConfig::without_faults(5));
     sim.run_ms(500);
     let mut playback = playback(&mut sim);
@@ -95,7 +95,7 @@ fn a_moment_that_a_recording_does_not_have_is_refused() {
 }
 
 #[test]
-fn steps_back_show_the_same_moments_as_steps_forward() {
+fn stepping_back_mirrors_stepping_forward() {
     for seed in 0..6 {
         let until = seconds(6);
         let mut config = simulator::random_config(seed, until);
@@ -128,7 +128,7 @@ fn steps_back_show_the_same_moments_as_steps_forward() {
 }
 
 #[test]
-fn an_instant_shows_what_had_happened_by_then() {
+fn seek_by_time_includes_events_up_to_that_time() {
     let mut sim = Sim::new(SimulationConfig::without_faults(5));
     sim.run_ms(2_000);
     let early = sim.end();
@@ -144,7 +144,7 @@ fn an_instant_shows_what_had_happened_by_then() {
     };
     assert_eq!(at(5_000), late);
     assert_eq!(at(1_999).stores.len(), 5);
-    // The store crashed at that very instant.
+    // The store crashed at exactly this time.
     assert_eq!(at(2_000).stores.len(), 4);
     assert_eq!(at(2_000).event, early.event);
     assert_eq!(at(60_000), late, "there is nothing later");
@@ -161,7 +161,7 @@ fn leader(sim: &Sim) -> StoreId {
 }
 
 #[test]
-fn a_leader_is_explained_from_the_crash_of_the_last_one_on() {
+fn why_traces_leader_to_previous_leader_crash() {
     for seed in 0..5 {
         let mut sim = Sim::new(SimulationConfig::without_faults(seed));
         sim.run_ms(2_000);
@@ -199,7 +199,7 @@ fn a_leader_is_explained_from_the_crash_of_the_last_one_on() {
             votes, 2,
             "seed {seed}: with its own that is a majority of five"
         );
-        // A crashed store is down only because of the crash.
+        // The crash is the only cause for a crashed store's state.
         let why = playback
             .why(WhyTopic::Role(first), RegionId::new(1))
             .expect("it has it");
@@ -208,7 +208,7 @@ fn a_leader_is_explained_from_the_crash_of_the_last_one_on() {
 }
 
 #[test]
-fn a_longer_recording_continues_at_the_same_moment() {
+fn extended_recording_matches_fresh_playback() {
     for seed in 0..4 {
         let until = seconds(8);
         let mut config = simulator::random_config(seed, until);
@@ -242,7 +242,7 @@ fn a_longer_recording_continues_at_the_same_moment() {
 }
 
 #[test]
-fn hashes_after_the_forgotten_ones_are_still_compared() {
+fn later_hashes_are_checked_after_discarding_old() {
     let mut sim = Sim::new(simulator::random_config(2, seconds(4)));
     sim.run_ms(4_000);
     let mut recording = Recording::decode(sim.recording()).expect("a recording of our own");
@@ -271,7 +271,7 @@ fn put(sim: &mut Sim) -> OperationId {
     }
 }
 
-/// The kinds of links in a chain, and the index of the entry that it names.
+/// Returns the kind of each step in a causal chain, and the index of the proposed entry.
 fn told(why: &[Happening]) -> (Vec<(Option<StoreId>, &'static str)>, Option<LogIndex>) {
     let mut index = None;
     let kinds = why.iter().map(|link| match link {
@@ -297,7 +297,7 @@ fn told(why: &[Happening]) -> (Vec<(Option<StoreId>, &'static str)>, Option<LogI
 }
 
 #[test]
-fn a_write_is_explained_from_the_command_to_the_commit() {
+fn why_traces_write_from_request_to_commit() {
     for seed in 0..5 {
         let mut sim = Sim::new(SimulationConfig::without_faults(seed));
         sim.run_ms(2_000);
@@ -328,7 +328,7 @@ fn a_write_is_explained_from_the_command_to_the_commit() {
 }
 
 #[test]
-fn a_write_that_no_quorum_holds_has_no_commit_among_its_reasons() {
+fn why_omits_commit_without_quorum() {
     let mut sim = Sim::new(SimulationConfig::without_faults(3));
     sim.run_ms(2_000);
     let leader = leader(&sim);
@@ -346,9 +346,9 @@ fn a_write_that_no_quorum_holds_has_no_commit_among_its_reasons() {
     assert_eq!(told(&why).0, [(None, "asked"), (Some(leader), "proposed")]);
 }
 
-/// Asks many questions about runs with faults.
+/// Queries causes for many topics in runs with faults.
 #[test]
-fn every_reason_is_an_event_of_the_run_and_most_questions_have_one() {
+fn why_cites_past_events_and_answers_most_topics() {
     let (mut asked, mut answered) = (0, 0);
     for seed in 0..8 {
         let mut config = simulator::random_config(seed, seconds(5));
@@ -377,8 +377,7 @@ fn every_reason_is_an_event_of_the_run_and_most_questions_have_one() {
         let operations = operations.map(|one| WhyTopic::Operation(one.id));
         for topic in stores.chain(reports).chain(entries).chain(operations) {
             let why = playback.why(topic, frame.region.id).expect("it has it");
-            // A store may report something that it did after the shown moment. Then there is no
-            // answer.
+            // A report from after the current position has no explanation.
             if let (WhyTopic::Report(store, event), Some(last)) = (topic, why.last()) {
                 let Happening::Fact(last) = last else {
                     panic!("seed {seed}: {topic:?} has {why:?}");
@@ -410,7 +409,7 @@ fn every_reason_is_an_event_of_the_run_and_most_questions_have_one() {
 }
 
 #[test]
-fn a_link_leads_to_the_same_moment_and_is_short() {
+fn share_link_is_short_and_restores_position() {
     for seed in 0..5 {
         let mut sim = Sim::new(SimulationConfig::without_faults(seed));
         sim.run_ms(2_000);
@@ -431,7 +430,7 @@ fn a_link_leads_to_the_same_moment_and_is_short() {
             .expect("it has it");
         assert_eq!(opened.hashes(), wanted, "seed {seed}");
         assert!(opened.matches_recording());
-        // Other moments can be shown, as in any other recording.
+        // A shared link supports seeking like any other recording.
         opened.go(Goal::Back).expect("it goes back");
         assert!(opened.hashes() != wanted);
         for nth in 0..link.len() {
@@ -445,11 +444,10 @@ fn a_link_leads_to_the_same_moment_and_is_short() {
     }
 }
 
-/// Whether a frame shows the event that is searched for. `before` is the frame of the previous
-/// round.
+/// Whether a frame shows the event being searched for. `before` is the previous round's frame.
 type Shown = fn(before: &Frame, frame: &Frame) -> bool;
 
-/// Searches, and how frames show their events.
+/// Search conditions, each with a predicate that recognizes the event in a frame.
 const SEARCHED: [(UntilEvent, Option<StoreId>, Shown); 6] = [
     (UntilEvent::Vote, None, |_, frame| {
         frame.facts.iter().any(is_vote)
@@ -525,7 +523,7 @@ fn eventful(seed: u64, reloads: bool) -> Sim {
 }
 
 #[test]
-fn a_search_finds_every_moment_in_both_directions() {
+fn search_finds_every_match_in_both_directions() {
     let begin = Goal::Event {
         event: EventId { segment: 1, seq: 0 },
         now: None,
@@ -572,7 +570,7 @@ fn a_search_finds_every_moment_in_both_directions() {
 }
 
 #[test]
-fn a_run_pauses_where_a_search_finds_the_first_moment() {
+fn run_until_stops_at_first_search_match() {
     let mut playback = playback(&mut eventful(5, false));
     for (event, store, _) in SEARCHED {
         let region = None;

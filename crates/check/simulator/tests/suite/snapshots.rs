@@ -1,4 +1,4 @@
-//! Snapshots of regions: over slow links, through a lossy network, and with crashes in between.
+//! Tests of region snapshots under slow links, message loss and crashes.
 
 use std::collections::BTreeSet;
 
@@ -53,7 +53,7 @@ fn catches_up(sim: &mut Sim) {
 }
 
 #[test]
-fn a_slow_link_carries_chunks_and_commits_do_not_wait_for_all_of_them() {
+fn snapshot_chunks_do_not_starve_heartbeats() {
     for seed in 0..3 {
         let mut sim = behind(seed, |_| {});
         // A chunk takes a hundred milliseconds.
@@ -64,7 +64,7 @@ fn a_slow_link_carries_chunks_and_commits_do_not_wait_for_all_of_them() {
         for _ in 0..1_000 {
             sim.run_ms(10);
             let state = peer(&sim, store(3)).snapshot;
-            // From now on, no message is in flight that was sent before the transfer.
+            // By now, all messages sent before the transfer have been delivered.
             let is_under_way = matches!(state, SnapshotState::Receiving { got: 4.., .. });
             let messages = frame(&mut sim).messages;
             for message in messages.iter().filter(|message| message.to == store(3)) {
@@ -90,7 +90,7 @@ fn a_slow_link_carries_chunks_and_commits_do_not_wait_for_all_of_them() {
         assert!(has_all(&sim, store(3)), "seed {seed}");
         assert!(chunks.len() >= 20, "seed {seed}: {chunks:?}");
         assert_eq!(states.len(), 2, "seed {seed}: {states:?}");
-        // The latency, one chunk, and a few small messages.
+        // The bound allows for the latency, one chunk, and a few small messages.
         let longest = heartbeats.iter().max();
         assert!(
             longest.is_some_and(|ms| *ms <= 25 + 104 + 20),
@@ -107,7 +107,7 @@ fn a_slow_link_carries_chunks_and_commits_do_not_wait_for_all_of_them() {
 }
 
 #[test]
-fn a_snapshot_arrives_over_a_lossy_network() {
+fn snapshot_completes_over_lossy_network() {
     for seed in 0..10 {
         let mut sim = behind(seed, |_| {});
         act(&mut sim, Action::Heal);
@@ -120,7 +120,7 @@ fn a_snapshot_arrives_over_a_lossy_network() {
 }
 
 #[test]
-fn a_store_that_crashes_while_it_installs_a_snapshot_has_it_after_its_restart() {
+fn snapshot_survives_crash_during_install() {
     for seed in 0..10 {
         let mut sim = behind(seed, |_| {});
         sim.crash_at(store(3), CrashPoint::InSnapshotInstall);
@@ -140,7 +140,7 @@ fn a_store_that_crashes_while_it_installs_a_snapshot_has_it_after_its_restart() 
 }
 
 #[test]
-fn a_snapshot_arrives_although_stores_crash_during_the_transfer() {
+fn snapshot_completes_despite_crashes() {
     for seed in 0..10 {
         let mut sim = behind(seed, |settings| settings.snapshot_chunk_bytes = 500);
         act(&mut sim, Action::Heal);
@@ -152,7 +152,7 @@ fn a_snapshot_arrives_although_stores_crash_during_the_transfer() {
             drop(sim.act(Action::Start { store: victim }));
         }
         for id in all(&sim) {
-            // Running stores refuse this.
+            // This fails harmlessly for stores that are already running.
             drop(sim.act(Action::Start { store: id }));
         }
         catches_up(&mut sim);

@@ -1,31 +1,31 @@
-//! A short soak with new seeds, and with the seeds that failed once. `cargo xtask soak` runs more.
+//! A short soak with commit-derived seeds and regression seeds. `cargo xtask soak` runs more.
 
 use std::process::Command;
 use std::thread;
 
 use simulator::soak::{Profile, Totals, run};
 
-/// New seeds for clusters with one region, and for raw groups.
+/// Number of seeds for single-region clusters and raw groups.
 const SEEDS: u64 = 8;
-/// `cargo xtask test --all` runs so many.
+/// Number of seeds for `cargo xtask test --all`.
 const MORE_SEEDS: u64 = 40;
-/// New seeds for clusters with many regions.
+/// Number of seeds for multi-region clusters.
 const REGION_SEEDS: u64 = 12;
-/// With so many seeds, every fault and every rare event happens.
+/// Enough seeds for every fault and rare event to occur.
 const MANY_REGION_SEEDS: u64 = 200;
 const THREADS: u64 = 2;
 
-/// From the commit's hash, so each commit has new seeds and can be repeated.
+/// Derives a seed from the commit hash, so that each commit tries new seeds reproducibly.
 fn first_seed() -> u64 {
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output();
     let hash = head.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
     let hash = hash.unwrap_or_default();
     let digits: String = hash.chars().take(12).collect();
-    // There is no commit without a repository.
+    // Fall back to a fixed seed outside a Git repository.
     u64::from_str_radix(&digits, 16).unwrap_or(1)
 }
 
-/// Runs so many new seeds and expects no failure.
+/// Runs `seeds` commit-derived seeds and asserts that none fails.
 fn soak(profile: Profile, seeds: u64) -> Totals {
     let from = first_seed();
     let mut all = Totals::new(profile);
@@ -47,7 +47,7 @@ fn soak(profile: Profile, seeds: u64) -> Totals {
     all
 }
 
-/// All failures, each with the command that repeats it.
+/// Formats each failure with the command that reproduces it.
 fn words(totals: &Totals) -> Vec<String> {
     let failures = totals.failures.iter();
     let words = failures.map(|failure| format!("{failure}\n  {}", failure.command(None)));
@@ -55,19 +55,19 @@ fn words(totals: &Totals) -> Vec<String> {
 }
 
 #[test]
-fn fresh_seeds_of_stores_and_groups_break_nothing() {
+fn store_and_raft_soaks_pass() {
     soak(Profile::Raft, SEEDS);
     check_liveness(&soak(Profile::Store, SEEDS));
 }
 
 #[test]
 #[ignore = "further seeds"]
-fn more_fresh_seeds_of_stores_and_groups_break_nothing() {
+fn store_and_raft_soaks_pass_on_more_seeds() {
     soak(Profile::Raft, MORE_SEEDS);
     check_liveness(&soak(Profile::Store, MORE_SEEDS));
 }
 
-/// Clients make progress, and there is a leader most of the time.
+/// Asserts that clients make progress and that there is a leader at least half the time.
 fn check_liveness(totals: &Totals) {
     let activity = &totals.activity[&totals.profile];
     assert!(activity.median_acknowledged() >= 300, "{activity:?}");
@@ -75,13 +75,13 @@ fn check_liveness(totals: &Totals) {
 }
 
 #[test]
-fn fresh_seeds_of_many_regions_break_nothing() {
+fn multiraft_soak_passes() {
     check_liveness(&soak(Profile::MultiRaft, REGION_SEEDS));
 }
 
 #[test]
 #[ignore = "further seeds"]
-fn more_fresh_seeds_of_many_regions_break_nothing_and_have_all_events() {
+fn long_multiraft_soak_covers_all_events() {
     let all = soak(Profile::MultiRaft, MANY_REGION_SEEDS);
     check_liveness(&all);
     assert!(
@@ -90,12 +90,12 @@ fn more_fresh_seeds_of_many_regions_break_nothing_and_have_all_events() {
         all.faults
     );
     assert!(all.rare.values().all(|times| *times > 0), "{:?}", all.rare);
-    // The limit is 2 % of a thousand seeds. So few seeds can exceed it by chance.
+    // Allow 5% rather than the usual 2%, which a small sample can exceed by chance.
     assert!(all.excused_seeds * 20 <= all.seeds, "{:?}", all.excused);
 }
 
 #[test]
-fn seeds_that_failed_once_pass() {
+fn regression_seeds_pass() {
     let lines = include_str!("../failed-seeds.txt").lines();
     let mut failed = Vec::new();
     for line in lines.filter(|line| !line.starts_with('#')) {

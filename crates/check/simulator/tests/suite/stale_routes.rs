@@ -1,4 +1,4 @@
-//! A client reaches every region that has a quorum, whatever it has cached.
+//! Tests that a client reaches every region with a quorum, even with a stale route cache.
 
 use types::{action::Action, frame::OperationState, id::StoreId, raft::Role};
 
@@ -7,7 +7,7 @@ use crate::{
     support::{Sim, act, admin, crash, frame, isolate, put, set, split_at, state, store, submit},
 };
 
-/// How many writes to `key` it takes until one is acknowledged.
+/// Returns the number of attempts until a write to `key` is acknowledged.
 fn writes_needed(sim: &mut Sim, key: &str) -> u32 {
     let is_acknowledged = |_: &u32| {
         let id = submit(sim, put(key, "v"), None);

@@ -13,7 +13,7 @@ use types::{
 use crate::support::{Sim, check_replay, frame, led, put, seconds, submit};
 
 #[test]
-fn a_step_takes_exactly_one_event() {
+fn step_processes_exactly_one_event() {
     let (mut sim, _) = led(1);
     for _ in 0..500 {
         let before = sim.conductor().event();
@@ -25,7 +25,7 @@ fn a_step_takes_exactly_one_event() {
 }
 
 #[test]
-fn a_step_delivers_at_most_one_input() {
+fn step_delivers_at_most_one_input() {
     let mut conductor = new_conductor();
     conductor.begin();
     for id in 1..=3 {
@@ -48,7 +48,7 @@ fn a_step_delivers_at_most_one_input() {
 }
 
 #[test]
-fn without_another_step_every_hash_stays() {
+fn hashes_are_stable_without_steps() {
     let until = seconds(5);
     let mut config = simulator::random_config(9, until);
     config.host = HostConfig::unreliable(9);
@@ -63,7 +63,7 @@ fn without_another_step_every_hash_stays() {
 }
 
 #[test]
-fn the_clock_waits_for_loads_and_then_boots_all_stores_in_one_round() {
+fn boot_waits_for_loads_then_uses_one_round() {
     let mut conductor = new_conductor();
     let effects = conductor.begin();
     let load = |id| HostEffect::Load {
@@ -100,7 +100,7 @@ fn the_clock_waits_for_loads_and_then_boots_all_stores_in_one_round() {
 }
 
 #[test]
-fn answers_count_in_the_order_of_stores_and_not_of_arrival() {
+fn outputs_are_processed_in_store_order() {
     let run = |order: [u64; 3]| {
         let mut conductor = booting();
         for id in order {
@@ -114,7 +114,7 @@ fn answers_count_in_the_order_of_stores_and_not_of_arrival() {
 }
 
 #[test]
-fn an_early_disk_answer_has_no_effect_before_its_time() {
+fn early_disk_completion_is_deferred() {
     let mut conductor = booting();
     for id in 1..=3 {
         conductor.answer(StoreId::new(id), writing());
@@ -132,7 +132,7 @@ fn an_early_disk_answer_has_no_effect_before_its_time() {
 }
 
 #[test]
-fn an_unexpected_answer_is_dropped() {
+fn unexpected_output_is_dropped() {
     let mut conductor = booting();
     let store = StoreId::new(2);
     conductor
@@ -147,7 +147,7 @@ fn an_unexpected_answer_is_dropped() {
 }
 
 #[test]
-fn a_store_that_wants_to_wake_in_the_past_does_not_stop_the_clock() {
+fn wakeup_in_past_does_not_stall_clock() {
     let mut conductor = booting();
     for id in 1..=3 {
         let wake_at = Some(StoreTime::ZERO);
@@ -176,7 +176,7 @@ fn new_conductor() -> Conductor {
     })
 }
 
-/// A conductor that waits for the first answers of its three stores.
+/// Returns a conductor that is waiting for the first outputs of its three stores.
 fn booting() -> Conductor {
     let mut conductor = new_conductor();
     conductor.begin();
@@ -187,12 +187,12 @@ fn booting() -> Conductor {
     conductor
 }
 
-/// An answer without messages, writes or timers.
+/// Returns an output with no messages, writes or timers.
 fn idle_output() -> Output {
     Output::default()
 }
 
-/// An answer with a write.
+/// Returns an output with a disk write.
 fn writing() -> Output {
     Output {
         write: Some(Arc::new(types::disk::DiskWrite {
@@ -204,7 +204,7 @@ fn writing() -> Output {
 }
 
 #[test]
-fn in_an_idle_cluster_only_timers_are_reset_until_a_client_sends_a_request() {
+fn idle_cluster_reports_only_timer_resets() {
     let (mut sim, _) = led(7);
     sim.run_until(seconds(10));
     frame(&mut sim);

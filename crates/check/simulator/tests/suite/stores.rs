@@ -1,4 +1,4 @@
-//! Adding and removing stores of a running cluster.
+//! Tests of adding and removing stores in a running cluster.
 
 use cluster::sim::SimulationConfig;
 use types::{
@@ -16,7 +16,7 @@ fn four(seed: u64) -> Sim {
     three_on(4, seed)
 }
 
-/// Three replicas on so many stores, and a scheduler.
+/// Creates a cluster of `stores` stores with three replicas and a scheduler.
 fn three_on(stores: u64, seed: u64) -> Sim {
     let mut config = SimulationConfig::without_faults(seed);
     let settings = &mut config.cluster.settings;
@@ -58,7 +58,7 @@ fn until_members(sim: &mut Sim, wanted: impl Fn(&[StoreId]) -> bool) {
 }
 
 #[test]
-fn a_store_that_is_added_takes_over_from_one_that_is_emptied_and_removed() {
+fn added_store_replaces_drained_store() {
     for seed in 0..5 {
         let mut sim = four(seed);
         write(&mut sim, "key", "value");
@@ -91,7 +91,7 @@ fn a_store_that_is_added_takes_over_from_one_that_is_emptied_and_removed() {
 }
 
 #[test]
-fn a_cluster_has_one_store_at_least_and_nine_at_most() {
+fn store_count_stays_between_1_and_9() {
     let (mut sim, _) = led(1);
     for _ in 6..=STORES_MAX {
         add(&mut sim);
@@ -124,7 +124,7 @@ fn a_cluster_has_one_store_at_least_and_nine_at_most() {
 }
 
 #[test]
-fn a_new_store_joins_the_first_island_and_an_empty_island_is_removed() {
+fn partition_groups_track_added_and_removed_stores() {
     let (mut sim, _) = led(2);
     let groups = vec![vec![store(1), store(2), store(3), store(4)], vec![store(5)]];
     act(&mut sim, Action::Partition { groups });
@@ -147,7 +147,7 @@ fn a_new_store_joins_the_first_island_and_an_empty_island_is_removed() {
 }
 
 #[test]
-fn a_region_outlives_a_store_that_is_removed_with_its_peer_on_it() {
+fn region_survives_removal_of_leader_store() {
     for seed in 0..5 {
         let mut sim = four(seed);
         write(&mut sim, "key", "value");
@@ -159,14 +159,14 @@ fn a_region_outlives_a_store_that_is_removed_with_its_peer_on_it() {
     }
 }
 
-/// How many regions have a peer on a store.
+/// Returns the number of peers on a store.
 fn peers_on(sim: &Sim, id: StoreId) -> usize {
     let node = sim.node(id).and_then(|node| node.store());
     node.expect("it runs").view().peers.len()
 }
 
 #[test]
-fn a_peer_that_is_cut_off_while_its_region_moves_away_learns_of_it_from_the_scheduler() {
+fn stale_peer_learns_of_removal_via_scheduler() {
     for seed in 0..5 {
         let mut sim = three_on(5, seed);
         write(&mut sim, "key", "value");
@@ -194,8 +194,8 @@ fn a_peer_that_is_cut_off_while_its_region_moves_away_learns_of_it_from_the_sche
         act(&mut sim, Action::Operator { request });
         until_members(&mut sim, |on| *on == [store(4), store(5)]);
         act(&mut sim, Action::Heal);
-        // All members that the peer knows have left the region. The scheduler tells it the present
-        // ones, and they tell it of its removal.
+        // Every member in the peer's view has left the region. It gets the current members from the
+        // scheduler, and they notify it of its removal.
         let is_gone = |sim: &mut Sim| peers_on(sim, gone) == 0;
         assert!(sim.run_while_not(20_000, is_gone), "seed {seed}: it stays");
         assert_eq!(read(&mut sim, "key").as_deref(), Some("value"));

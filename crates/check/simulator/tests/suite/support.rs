@@ -1,4 +1,4 @@
-//! Helpers for tests, and conditions that must hold in every run.
+//! Shared test helpers and assertions.
 
 pub(crate) mod invariants;
 
@@ -29,12 +29,12 @@ pub(crate) const fn store(id: u64) -> StoreId {
     StoreId::new(id)
 }
 
-/// A cluster of default settings.
+/// Creates a cluster with default settings.
 pub(crate) fn default_cluster(seed: u64) -> Sim {
     Sim::new(SimulationConfig::without_faults(seed))
 }
 
-/// A cluster of default settings that has a leader.
+/// Creates a cluster with default settings and waits for a leader.
 pub(crate) fn led(seed: u64) -> (Sim, StoreId) {
     let mut sim = default_cluster(seed);
     let leader = wait_for_leader(&mut sim, &[]);
@@ -87,20 +87,20 @@ pub(crate) fn start(sim: &mut Sim, store: StoreId) {
     act(sim, Action::Start { store });
 }
 
-/// Sends an admin command to a store's peer of the shown region.
+/// Sends an admin command to a store's peer of the selected region.
 pub(crate) fn admin(sim: &mut Sim, store: StoreId, command: AdminCommand) {
     let region = sim.conductor().region().id;
     let request = AdminRequest { region, command };
     act(sim, Action::Admin { store, request });
 }
 
-/// The split of a region at a key, which its leader asks the scheduler for.
+/// Builds a command that splits a region at `key`.
 pub(crate) fn split_at(key: &str) -> AdminCommand {
     let key = Some(key.to_owned().into());
     AdminCommand::Step(OperatorStep::Split { key })
 }
 
-/// How many regions a running store has.
+/// Returns the number of regions on a running store.
 pub(crate) fn regions_of(sim: &Sim, store: StoreId) -> usize {
     let node = sim.node(store).and_then(|node| node.store());
     node.map_or(0, |node| node.groups().count())
@@ -144,14 +144,14 @@ pub(crate) fn frame(sim: &mut Sim) -> Frame {
     sim.conductor_mut().frame()
 }
 
-/// The state of an operation of the page's client.
+/// Returns the state of an operation submitted by the web app's client.
 pub(crate) fn state(sim: &mut Sim, id: OperationId) -> OperationState {
     let operations = frame(sim).operations;
     let operation = operations.into_iter().find(|operation| operation.id == id);
     operation.expect("the operation is remembered").state
 }
 
-/// Runs until an operation has ended, and expects it to be acknowledged.
+/// Runs until an operation finishes, and asserts that it was acknowledged.
 pub(crate) fn done(sim: &mut Sim, id: OperationId) -> CommandResult {
     let settled = |sim: &mut Sim| state(sim, id) != OperationState::Open;
     assert!(sim.run_while_not(20_000, settled), "{id} is open for 20 s");
@@ -161,9 +161,8 @@ pub(crate) fn done(sim: &mut Sim, id: OperationId) -> CommandResult {
     }
 }
 
-/// Writes a value and waits for the acknowledgement. A client may still send to a store that does
-/// not answer. It notices this at its deadline, and then the value is written again. If the host is
-/// late all the time, this takes several attempts.
+/// Writes a value and waits for the acknowledgment, retrying on failure. The client may time out on
+/// an unresponsive store, and an unreliable host can require several attempts.
 pub(crate) fn write(sim: &mut Sim, key: &str, value: &str) {
     let mut ends = Vec::new();
     for _ in 0..10 {
@@ -189,7 +188,7 @@ pub(crate) fn read(sim: &mut Sim, key: &str) -> Option<String> {
     }
 }
 
-/// Undoes all faults and runs until all stores agree. Then a new write must succeed.
+/// Heals all faults, runs until all stores agree, and asserts that a new write succeeds.
 pub(crate) fn converge(sim: &mut Sim) {
     for id in all(sim) {
         sim.set_stuck(id, false);
@@ -199,7 +198,7 @@ pub(crate) fn converge(sim: &mut Sim) {
         set(sim, name, 0);
     }
     for id in all(sim) {
-        // Running stores refuse this.
+        // This fails harmlessly for stores that are already running.
         drop(sim.act(Action::Start { store: id }));
     }
     let whole = |sim: &mut Sim| agreement(sim).is_ok();
@@ -208,7 +207,7 @@ pub(crate) fn converge(sim: &mut Sim) {
     write(sim, "fresh", "value");
 }
 
-/// Whether all stores run and have equal logs that are fully committed and applied.
+/// Checks that all stores are running and have identical, fully committed and applied logs.
 pub(crate) fn agreement(sim: &Sim) -> Result<(), String> {
     let stores = all(sim);
     if sim.conductor().running().len() != stores.len() {
@@ -231,7 +230,7 @@ pub(crate) fn agreement(sim: &Sim) -> Result<(), String> {
     Ok(())
 }
 
-/// Replays the recording so far, and expects the hashes of this moment.
+/// Replays the recording so far and asserts that it ends with the current hashes.
 pub(crate) fn check_replay(sim: &mut Sim) -> Vec<SegmentEnd> {
     let recording = Recording::decode(sim.recording()).expect("our own recording is readable");
     let seed = sim.conductor().settings().seed;

@@ -1,4 +1,4 @@
-//! *Why?*: prepared situations, and the chain of causes that answers each question.
+//! Tests of the *Why?* feature, which explains a state with a chain of causes.
 
 use std::cell::Cell;
 
@@ -22,7 +22,7 @@ use crate::{
 
 const REGION: RegionId = RegionId::new(1);
 
-/// The answer at the end of the run.
+/// Returns the causal chain for `topic` at the end of the run.
 fn why(sim: &mut Sim, topic: WhyTopic) -> Vec<Happening> {
     let mut playback = playback(sim);
     let end = Goal::Time(VirtualTime::new(1 << 40));
@@ -30,7 +30,7 @@ fn why(sim: &mut Sim, topic: WhyTopic) -> Vec<Happening> {
     playback.why(topic, REGION).expect("it has it")
 }
 
-/// One word for each link of the chain, with its store. An action of a person has none.
+/// Returns the store and a label for each step in the chain. User actions have no store.
 fn words(why: &[Happening]) -> Vec<(Option<StoreId>, &'static str)> {
     let word = |body: &FactBody| match body {
         FactBody::PeerRemoved { .. } => "destroyed",
@@ -66,7 +66,7 @@ fn stores(sim: &mut Sim) -> Vec<StoreFrame> {
 }
 
 #[test]
-fn a_vote_is_explained_by_the_logs_the_campaign_and_the_crash_before_it() {
+fn vote_is_traced_to_campaign_and_crash() {
     for seed in 0..5 {
         let (mut sim, first) = led(seed);
         crash(&mut sim, first);
@@ -101,7 +101,7 @@ fn a_vote_is_explained_by_the_logs_the_campaign_and_the_crash_before_it() {
 }
 
 #[test]
-fn a_store_that_missed_the_election_has_no_vote() {
+fn missed_election_explains_missing_vote() {
     for seed in 0..5 {
         let (mut sim, first) = led(seed);
         let others = all(&sim).into_iter().filter(|one| *one != first);
@@ -128,7 +128,7 @@ fn a_store_that_missed_the_election_has_no_vote() {
 }
 
 #[test]
-fn refused_entries_name_the_entry_that_is_missing() {
+fn rejected_append_reports_missing_entry() {
     let (mut sim, leader) = led(1);
     let behind = all(&sim).into_iter().find(|one| *one != leader);
     let behind = behind.expect("there are five");
@@ -137,7 +137,7 @@ fn refused_entries_name_the_entry_that_is_missing() {
         submit(&mut sim, put(key, "1"), None);
         sim.run_ms(200);
     }
-    // The next leader does not know yet how long the other logs are.
+    // The next leader has to probe for the followers' log positions.
     crash(&mut sim, leader);
     act(&mut sim, Action::Heal);
     let refused = |fact: &FactFrame| {
@@ -179,7 +179,7 @@ fn refused_entries_name_the_entry_that_is_missing() {
 }
 
 #[test]
-fn a_refused_candidate_learns_the_reason() {
+fn rejected_vote_is_traced_to_campaign() {
     for seed in 0..5 {
         let (mut sim, first) = led(seed);
         let behind = all(&sim).into_iter().find(|one| *one != first);
@@ -235,7 +235,7 @@ fn three_on_five() -> (Sim, StoreId, StoreId) {
 }
 
 #[test]
-fn a_destroyed_peer_is_explained_by_the_change_of_members() {
+fn destroyed_peer_is_traced_to_conf_change() {
     let (mut sim, gone, _) = three_on_five();
     let request = OperatorRequest::RemovePeer {
         region: REGION,
@@ -257,7 +257,7 @@ fn a_destroyed_peer_is_explained_by_the_change_of_members() {
 }
 
 #[test]
-fn a_missing_replica_is_explained_by_a_partition() {
+fn missing_replica_is_traced_to_partition() {
     let (mut sim, _, new) = three_on_five();
     isolate(&mut sim, &[new]);
     let request = OperatorRequest::AddPeer {
@@ -275,7 +275,7 @@ fn a_missing_replica_is_explained_by_a_partition() {
 }
 
 #[test]
-fn a_missing_leader_is_explained_by_the_crash_and_the_failed_campaign() {
+fn missing_leader_is_traced_to_crash_and_campaign() {
     let (mut sim, leader) = led(3);
     let others = all(&sim).into_iter().filter(|one| *one != leader);
     let others: Vec<StoreId> = others.collect();
@@ -289,7 +289,7 @@ fn a_missing_leader_is_explained_by_the_crash_and_the_failed_campaign() {
 }
 
 #[test]
-fn a_paused_store_is_paused_because_of_you_and_then_follows_again() {
+fn paused_store_is_traced_to_user_action() {
     let (mut sim, leader) = led(4);
     let other = all(&sim).into_iter().find(|one| *one != leader);
     let store = other.expect("there are five");
@@ -304,7 +304,7 @@ fn a_paused_store_is_paused_because_of_you_and_then_follows_again() {
 }
 
 #[test]
-fn a_leader_whose_links_are_clogged_is_the_reason_for_the_next_one() {
+fn new_leader_is_traced_to_clogged_links() {
     let (mut sim, first) = led(2);
     let plan = LinkPlan {
         clogged: true,
@@ -336,7 +336,7 @@ fn a_leader_whose_links_are_clogged_is_the_reason_for_the_next_one() {
 }
 
 #[test]
-fn a_planned_crash_explains_why_its_store_is_down_and_why_another_one_leads() {
+fn planned_crash_explains_downtime_and_new_leader() {
     let (mut sim, store) = led(1);
     let moment = Some(CrashMoment::AfterAppend);
     act(&mut sim, Action::CrashAt { store, moment });

@@ -1,4 +1,4 @@
-//! Readers and writers that a person starts.
+//! Tests of user-started workloads.
 
 use cluster::HistoryJudge;
 use types::{
@@ -21,7 +21,7 @@ fn writers() -> Workload {
 }
 
 #[test]
-fn an_election_is_a_gap_in_the_throughput_and_a_slow_network_raises_the_latency() {
+fn load_samples_reflect_elections_and_latency() {
     let (mut sim, leader) = led(2);
     act(&mut sim, Action::Workload(Some(writers())));
     sim.run_ms(3_000);
@@ -42,7 +42,7 @@ fn an_election_is_a_gap_in_the_throughput_and_a_slow_network_raises_the_latency(
 }
 
 #[test]
-fn the_history_of_a_workload_stays_decided_after_a_minute_without_a_quorum() {
+fn history_stays_decidable_after_quorum_loss() {
     let (mut sim, leader) = led(4);
     let mixed = Workload {
         write_percent: 80,
@@ -65,7 +65,7 @@ fn the_history_of_a_workload_stays_decided_after_a_minute_without_a_quorum() {
 }
 
 #[test]
-fn an_election_is_told_also_if_a_frame_has_no_room_for_all_facts() {
+fn frame_keeps_election_facts_when_truncated() {
     let (mut sim, leader) = led(2);
     act(&mut sim, Action::Workload(Some(writers())));
     frame(&mut sim);
@@ -81,7 +81,7 @@ fn an_election_is_told_also_if_a_frame_has_no_room_for_all_facts() {
 }
 
 #[test]
-fn a_workload_replaces_the_one_before_and_can_be_stopped() {
+fn workload_can_be_replaced_and_stopped() {
     let (mut sim, _) = led(3);
     for _ in 0..3 {
         act(&mut sim, Action::Workload(Some(writers())));
@@ -99,7 +99,7 @@ fn a_workload_replaces_the_one_before_and_can_be_stopped() {
 }
 
 #[test]
-fn a_workload_with_a_number_out_of_range_is_refused() {
+fn out_of_range_workload_is_rejected() {
     let (mut sim, _) = led(4);
     let workload = Workload {
         per_second: 0,

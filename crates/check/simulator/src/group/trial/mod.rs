@@ -1,6 +1,6 @@
-//! A trial runs a raw group under random faults, with one seed, one dialect (variant of Raft) and
-//! one table of rules. The checker judges R1 to R15 after each step. Then the group is *healed*:
-//! all faults end, and it must converge (R17).
+//! A trial runs a raw group under random faults, for one seed, Raft dialect and rule table. R1 to
+//! R15 are checked after every step. The group is then *healed*: all faults end, and it must
+//! converge (R17).
 
 mod plan;
 mod reproduce;
@@ -34,7 +34,7 @@ use steps::{StepEffects, Transferee};
 
 pub use reproduce::{FixedTrial, fixed_trial_of, lines, run_again, shrink_trial};
 
-/// The parameters of a trial. They determine everything that happens in it.
+/// The parameters of a trial, which fully determine its outcome.
 #[derive(Debug, Clone, Copy)]
 pub struct Trial {
     pub seed: u64,
@@ -43,8 +43,8 @@ pub struct Trial {
     pub rules: &'static Rules,
     /// The faults end after this many delivered messages.
     pub messages: u64,
-    /// Whether the trial fails if a peer receives a message that no correct peer sends. With an
-    /// injected bug this is off: the receiver drops the message, and the trial continues until an
+    /// Whether to fail if a peer receives a message that no correct peer would send. Disable this
+    /// with an injected bug, so that the message is dropped and the trial continues until an
     /// invariant is violated.
     pub strict: bool,
     /// Whether clocks run at half to double speed, as in the web app. Reads then use leases that
@@ -52,33 +52,33 @@ pub struct Trial {
     pub has_wide_drift: bool,
 }
 
-/// The result of a trial that did not fail.
+/// Statistics from a successful trial.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Outcome {
     /// Events that the checker counted.
     pub counts: Counts,
-    /// Delivered messages.
+    /// Number of messages delivered.
     pub messages: u64,
-    /// Crashes that lost log entries, because these were not on disk yet.
+    /// Number of crashes that lost unpersisted log entries.
     pub entries_lost: u64,
-    /// Virtual time until the healing, in microseconds.
+    /// Virtual duration of the fault phase, in microseconds.
     pub faults_us: u64,
-    /// Virtual time from the healing until the group had converged, in microseconds.
+    /// Virtual time from healing to convergence, in microseconds.
     pub settled_us: u64,
-    /// Handled events.
+    /// Number of events processed.
     pub events: u64,
     /// Virtual time with a leader, in microseconds.
     pub led_us: u64,
     /// Terms with two or more candidates and no leader.
     pub split_votes: u64,
-    /// Acknowledged requests.
+    /// Number of requests acknowledged.
     pub requests_done: u64,
-    /// How often each kind of fault changed something before the healing.
+    /// Number of times each kind of fault took effect before healing.
     pub effective_faults: BTreeMap<FaultKind, u64>,
     pub run_hash: u64,
 }
 
-/// A trial that failed. It prints as one line.
+/// A failed trial. Its `Display` output is a single line.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub struct Failure {
     pub seed: u64,
@@ -93,15 +93,15 @@ pub struct Failure {
 pub enum Reason {
     /// An invariant was violated, such as R17 (liveness).
     Violation(Box<Violation>),
-    /// A store stopped itself: its disk is inconsistent, or its code panicked.
+    /// A store stopped because of an inconsistent disk or a panic.
     Stopped { store: StoreId, stop: Stop },
-    /// A peer received a message that no correct peer sends.
+    /// A peer received a message that no correct peer would send.
     Impossible {
-        /// The receiver.
+        /// The store that received the message.
         store: StoreId,
-        /// Its term.
+        /// The receiver's term.
         term: Term,
-        /// Its error.
+        /// The error that the receiver reported.
         message: String,
     },
 }
@@ -122,7 +122,7 @@ impl fmt::Display for Reason {
         match self {
             Self::Violation(violation) => write!(f, "{violation}"),
             Self::Stopped { store, stop } => {
-                // The text of a panic may have several lines.
+                // A panic message may span several lines.
                 let text = stop.to_string();
                 write!(
                     f,
@@ -141,7 +141,7 @@ impl fmt::Display for Reason {
 }
 
 impl Trial {
-    /// The trial of `seed` in a dialect, with correct rules and 1,000 messages.
+    /// Creates a trial with the correct rules and 1,000 messages.
     #[must_use]
     pub const fn new(seed: u64, preset: Preset) -> Self {
         Self {
@@ -155,25 +155,25 @@ impl Trial {
     }
 }
 
-/// Runs a trial. A node that panics counts as a store that stopped.
+/// Runs a trial. A panic in a node is reported as a stopped store.
 ///
 /// # Errors
 ///
-/// The first [`Failure`].
+/// Returns the first [`Failure`].
 pub fn run(trial: &Trial) -> Result<Outcome, Failure> {
     let mut trial_run = TrialRun::new(trial);
     let outcome = trial_run.carry_out();
     outcome.map_err(|reason| trial_run.failure(reason))
 }
 
-/// Runs a trial until its healing, and writes the state of each peer after each step, in the format
-/// of `docs/logs.md`. No invariant is checked, so the run continues after a violation. It ends
-/// early only if a store stops itself.
+/// Runs the fault phase of a trial and returns a log of each peer's state after each step, in the
+/// format of `docs/logs.md`. Invariants are not checked, so the run ends early only if a store
+/// stops.
 #[must_use]
 pub fn state_lines(trial: &Trial) -> String {
     let mut trial_run = TrialRun::new(trial);
     trial_run.state_lines = Some(StateLines::default());
-    // The lines are valid, however the run ends.
+    // The lines are valid even if the run ends early.
     drop(trial_run.run_faults());
     let lines = trial_run.state_lines.take();
     lines.map(|lines| lines.text).unwrap_or_default()
@@ -190,13 +190,13 @@ struct TrialRun {
     effects: StepEffects,
     /// Stores that must stay down.
     kept_down: Vec<StoreId>,
-    /// The moments at which time was stopped before the healing, and the actions there.
+    /// The steps chosen before healing. `None` is a pause in which no action was taken.
     done: Vec<(VirtualTime, Option<ScriptStep>)>,
-    /// When the healing began.
+    /// When the group was healed.
     healed_at: Option<VirtualTime>,
-    /// How often each kind of fault changed something before the healing.
+    /// Number of times each kind of fault took effect before healing.
     effective_faults: BTreeMap<FaultKind, u64>,
-    /// Present if the states of peers are written. Then no invariant is checked.
+    /// The state log, if one is being recorded. Recording disables invariant checks.
     state_lines: Option<StateLines>,
 }
 
@@ -241,7 +241,7 @@ impl TrialRun {
         Ok(self.outcome())
     }
 
-    /// Later faults only test whether the group recovers, and do not count.
+    /// Freezes the fault counts. Later faults only test recovery and are not counted.
     fn end_faults(&mut self) {
         self.healed_at = Some(self.now());
         self.effective_faults = crate::effective_faults(&self.sim);
@@ -275,7 +275,7 @@ impl TrialRun {
         }
     }
 
-    /// Runs faults, operator steps and client commands until enough messages were delivered.
+    /// Runs faults, operator steps and client commands until enough messages have been delivered.
     fn run_faults(&mut self) -> Result<(), Reason> {
         let (mut step_at, mut submit_at) = (VirtualTime::ZERO, VirtualTime::ZERO);
         let end = VirtualTime::new(self.plan.longest_ms * US_PER_MS);
@@ -294,8 +294,8 @@ impl TrialRun {
         self.add_last_fault()
     }
 
-    /// Some groups are healed in the middle of a transfer to an unreachable peer, or right after
-    /// many messages were lost.
+    /// Optionally injects one last fault, so that healing starts during a transfer to an
+    /// unreachable peer or just after heavy message loss.
     fn add_last_fault(&mut self) -> Result<(), Reason> {
         match self.rng.below(6) {
             0 => {
@@ -333,7 +333,7 @@ impl TrialRun {
         self.now().plus(self.rng.between(min, max) * US_PER_MS)
     }
 
-    /// Carries out an action, if that is possible now.
+    /// Performs an action, ignoring it if it is currently invalid.
     fn act(&mut self, action: Action) {
         if self.healed_at.is_none() {
             let script_step = ScriptStep::Act(action.clone());

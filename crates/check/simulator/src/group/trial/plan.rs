@@ -1,5 +1,5 @@
-//! What the seed of a trial decides: the size of the group, its timing, its hosts, and a random
-//! subset of the faults and steps (swarm testing).
+//! Derives a trial from its seed: group size, timing, host options, and a random subset of faults
+//! and operator steps (swarm testing).
 
 use raft::{Lease, Limits};
 use types::{
@@ -23,8 +23,8 @@ use cluster::{
 
 /// How long the script injects faults, in virtual time.
 const FAULTS_MS: u64 = 60_000;
-/// The group is healed after this virtual time at the latest. It exceeds `FAULTS_MS`, because a
-/// group that long lacks a quorum needs more time to exchange enough messages.
+/// Upper bound on the virtual time before healing. It exceeds `FAULTS_MS` because a group that
+/// lacks a quorum for long needs more time to exchange enough messages.
 const LONGEST_MS: u64 = 10 * FAULTS_MS;
 
 /// The random choices of a trial, drawn from its seed.
@@ -35,8 +35,8 @@ pub(super) struct TrialPlan {
     pub(super) step_kinds: Vec<StepKind>,
     pub(super) step_pause_ms: (u64, u64),
     pub(super) submit_pause_ms: (u64, u64),
-    /// How many of the commands write, in thousandths. If there are few, a store that was cut off
-    /// for a while is still up to date.
+    /// Fraction of commands that are writes, in thousandths. With few writes, a briefly partitioned
+    /// store stays up to date.
     pub(super) write_permille: u64,
     pub(super) longest_ms: u64,
 }
@@ -44,7 +44,7 @@ pub(super) struct TrialPlan {
 /// A step of the simulated operator.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum StepKind {
-    /// Changes the members, or ends a joint configuration.
+    /// Changes the membership or leaves a joint configuration.
     Change,
     Transfer,
     /// Transfers leadership to a peer that is cut off in one direction.
@@ -52,14 +52,14 @@ pub(super) enum StepKind {
     Compact,
     Campaign,
     Forget,
-    /// Crashes the leader and starts it again.
+    /// Crashes and restarts the leader.
     CrashLeader,
     /// Blocks the links between the leader and one other store. All other links work.
     CutFromLeader,
 }
 
-/// Each row has a step, the chance that a seed enables it (in thousandths), and its weight in
-/// `step_kinds`. MIT 6.824 has a fixed membership.
+/// Each step with its probability of being enabled (in thousandths) and its weight in `step_kinds`.
+/// Membership changes are never enabled for MIT 6.824.
 const STEPS: [(StepKind, u64, u64); 8] = [
     (StepKind::Change, 800, 5),
     (StepKind::Transfer, 700, 3),
@@ -79,7 +79,7 @@ impl TrialPlan {
             .into_iter()
             .filter(|_| rng.happens(600))
             .collect();
-        // A separate random stream, so that seeds without these faults keep their trials.
+        // Use a separate RNG so that seeds without these faults produce unchanged trials.
         let mut machines = Rng::new(&("machines", trial.seed, trial.preset));
         let has_more = machines.happens(400);
         let more = FaultKind::OF_GROUPS.into_iter();
@@ -94,7 +94,7 @@ impl TrialPlan {
             interval_ms: (20, rng.between(100, 500)),
             duration_ms: (5, longest),
             extra_latency_ms: rng.between(5, 80),
-            // Leases allow clocks to differ by less than a tenth.
+            // Leases tolerate a clock rate difference of less than 10%.
             drift_permille: 40,
         };
         let until = VirtualTime::new(FAULTS_MS * US_PER_MS);
@@ -154,7 +154,7 @@ fn draw_settings(trial: &Trial, rng: &mut Rng) -> Settings {
     }
 }
 
-/// New speeds for all clocks, again and again until the faults end.
+/// Generates periodic random clock rate changes for all stores until the faults end.
 fn draw_wide_drift(trial: &Trial, settings: &Settings) -> Vec<(VirtualTime, ScriptStep)> {
     let mut rng = Rng::new(&("clocks", trial.seed));
     let mut script = Vec::new();

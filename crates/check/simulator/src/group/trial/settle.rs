@@ -1,4 +1,4 @@
-//! Ends all faults. Then the group must converge.
+//! The healing phase of a trial: ends all faults and checks that the group converges.
 
 use bytes::Bytes;
 use invariants::ConvergenceInput;
@@ -17,22 +17,22 @@ use super::{Reason, TrialRun};
 const CONVERGE_TIMEOUTS: u64 = 120;
 /// Like `CONVERGE_TIMEOUTS`, for a bare quorum: just enough voters run to form a majority.
 const BARE_QUORUM_TIMEOUTS: u64 = 40;
-/// How often the group must converge with a bare quorum.
+/// Number of bare-quorum rounds per trial.
 const BARE_QUORUM_ROUNDS: u32 = 3;
-/// How often the simulated operator polls the group.
+/// Interval at which the simulated operator polls the group.
 const LOOK_MS: u64 = 20;
-/// The operator acts once in this many polls.
+/// Number of polls between operator actions.
 const ACT_LOOKS: u64 = 10;
 
 const FINAL_KEY: Bytes = Bytes::from_static(b"fresh");
 
 impl TrialRun {
-    /// Heals everything. Then the group must converge: first without a write, then with one, and
-    /// then several times with a bare quorum in which only one store is up to date.
+    /// Heals all faults and checks that the group converges: first without a write, then with one,
+    /// and then repeatedly with a bare quorum in which only one store is up to date.
     pub(super) fn settle(&mut self) -> Result<(), Reason> {
         self.heal();
-        // In MIT 6.824, leaders append no entry after an election. So only a write commits the
-        // entries of earlier leaders.
+        // MIT 6.824 leaders append no no-op after an election, so only a write commits entries from
+        // earlier terms.
         if self.trial.preset != Preset::Mit6824 {
             self.converge(None, CONVERGE_TIMEOUTS)?;
         }
@@ -46,9 +46,9 @@ impl TrialRun {
         Ok(())
     }
 
-    /// Waits until the group has converged, and has applied `value` if there is one.
+    /// Waits until the group has converged and applied `value`, if given.
     ///
-    /// Some groups apply only a few entries at a time. So the timeout restarts whenever the slowest
+    /// Some groups apply only a few entries at a time, so the timeout restarts whenever the slowest
     /// member makes progress on the entries that existed when the wait began.
     fn converge(&mut self, value: Option<&Bytes>, timeouts: u64) -> Result<(), Reason> {
         let patience = timeouts * self.timeout_us();
@@ -144,11 +144,11 @@ impl TrialRun {
         }
     }
 
-    /// Helps the group to converge. This ends a joint configuration that does not end by itself,
-    /// stops removed peers (which TinyKV would destroy), starts all members, and writes `value`.
+    /// Drives the group toward convergence: leaves an explicit joint configuration, stops removed
+    /// peers (which TinyKV would destroy), starts all members, and writes `value`.
     fn operate(&mut self, value: Option<&Bytes>) {
-        // The write is repeated: a new leader that appends no no-op entry needs a write to commit
-        // the entries of earlier terms.
+        // Repeat the write, because a new leader that appends no no-op needs one to commit entries
+        // from earlier terms.
         if let Some(value) = value.cloned() {
             let command = Command::put(FINAL_KEY, value);
             self.act(Action::Submit { command, via: None });
@@ -175,8 +175,8 @@ impl TrialRun {
         }
     }
 
-    /// Whether a member still counts the vote of a store that was removed. If none does, the store
-    /// can only disturb: its elections can end each term before the leader commits anything.
+    /// Whether any member still has the removed store in its configuration. If not, the store is
+    /// only disruptive: its elections can end every term before the leader commits anything.
     fn is_needed(&self, removed: StoreId) -> bool {
         let peer = PeerId::new(removed.get());
         let members = self.members().into_iter();
@@ -184,7 +184,7 @@ impl TrialRun {
         members.any(|member| member.raft().conf_state().contains(peer))
     }
 
-    /// The leader's applied index, if its data has `value`.
+    /// Returns the leader's applied index if it has applied `value`.
     fn is_written(&self, value: &Bytes) -> Option<LogIndex> {
         let (store, raft) = self.leader()?;
         let data = self.sim.node(store)?.data();
@@ -192,7 +192,7 @@ impl TrialRun {
         found.then(|| raft.applied_index())
     }
 
-    /// Whether the members have converged. `None` if the leader has not applied `value` yet.
+    /// Checks convergence. Returns `None` if there is no leader or it has not applied `value` yet.
     fn converged(&mut self, value: Option<&Bytes>) -> Option<Result<(), Reason>> {
         let written = match value {
             Some(value) => self.is_written(value)?,
@@ -201,7 +201,8 @@ impl TrialRun {
         Some(self.check_converged(written, &self.members()))
     }
 
-    /// The stores of the members that the leader knows; all stores if there is no leader.
+    /// Returns the stores in the leader's configuration, or all stores if there is no leader.
+    /// Stores that are kept down are excluded.
     fn members(&self) -> Vec<StoreId> {
         let mut stores = self.stores();
         stores.retain(|store| !self.kept_down.contains(store));

@@ -1,4 +1,4 @@
-//! Steps of operators and clients. Unlike faults, they depend on the present state of the group.
+//! Operator and client steps. Unlike faults, they depend on the group's current state.
 
 use std::collections::BTreeMap;
 
@@ -14,24 +14,24 @@ use types::{
 
 use super::{TrialRun, plan::StepKind};
 
-/// How well the target of a transfer is connected.
+/// The connectivity of a leadership transfer's target.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Transferee {
     Connected,
-    /// No message reaches it.
+    /// All incoming messages are blocked.
     CannotReceive,
-    /// Its messages reach no other store.
+    /// All outgoing messages are blocked.
     CannotSend,
 }
 
 /// The effects of the steps so far.
 #[derive(Default)]
 pub(super) struct StepEffects {
-    /// How many values were written.
+    /// Number of values written.
     values: u64,
-    /// Crashed stores, and when to start them again.
+    /// The restart time of each crashed store.
     crashed: BTreeMap<StoreId, VirtualTime>,
-    /// When to open the blocked links again.
+    /// When to unblock the blocked links.
     blocked_until: Option<VirtualTime>,
 }
 
@@ -69,7 +69,7 @@ impl TrialRun {
         self.act(Action::Admin { store, request });
     }
 
-    /// Undoes the steps that are due, and takes a random new one.
+    /// Reverts expired steps and takes a new random one.
     pub(super) fn take_step(&mut self) {
         self.undo();
         let kind = self.rng.pick(&self.plan.step_kinds);
@@ -118,8 +118,8 @@ impl TrialRun {
         }
     }
 
-    /// Compacts the logs of the leader and of one store, or sometimes of all. Then a follower that
-    /// is behind needs a snapshot.
+    /// Compacts the logs of the leader and `store`, or sometimes of all stores, so that lagging
+    /// followers need a snapshot.
     fn compact(&mut self, store: StoreId) {
         let keep = self.rng.below(6);
         let all = self.rng.happens(300);
@@ -182,7 +182,7 @@ impl TrialRun {
         self.admin(store, AdminCommand::ChangePeers { change });
     }
 
-    /// A random membership change of one to three peers that leaves at least two voters.
+    /// Generates a membership change of up to three peers that leaves at least two voters.
     fn draw_change(&mut self, conf_state: &ConfState) -> ConfChange {
         let transition = match self.rng.below(10) {
             0..=4 => Transition::Auto,
@@ -231,7 +231,7 @@ impl TrialRun {
         change
     }
 
-    /// Submits a random command. The client finds the leader by itself.
+    /// Submits a random command. The client locates the leader.
     pub(super) fn submit(&mut self) {
         let key = Bytes::from(format!("k{}", self.rng.below(4)));
         let writes = self.rng.happens(self.plan.write_permille);
@@ -240,7 +240,7 @@ impl TrialRun {
             0 => Command::delete(key),
             _ => Command::put(key, self.next_value()),
         };
-        // Gets go anywhere, since followers may answer them.
+        // Send gets to a random store, since followers may serve them.
         let stores = self.stores();
         let somewhere = self.rng.pick(&stores);
         let via = somewhere.filter(|_| matches!(command, Command::Get { .. }));

@@ -10,14 +10,14 @@ use types::{
 /// The term and the commit index of a group's leader.
 pub(super) type Lead = (Term, LogIndex);
 
-/// The last write to a group, which must succeed before the group can converge.
+/// Tracks the final write, which must succeed before a group counts as converged.
 ///
-/// A new leader commits entries of earlier terms only together with an entry of its own (paper,
-/// section 5.4.2). Leaders of MIT 6.824 append no such entry by themselves. So if the leader
-/// changes after the write, another write is needed.
+/// A new leader commits entries from earlier terms only together with one of its own (paper,
+/// section 5.4.2). MIT 6.824 leaders append no no-op, so a leader change after the write requires
+/// another write.
 #[derive(Debug, Default)]
 pub(super) struct FinalWrite {
-    /// The attempts under the present leader.
+    /// Write attempts under the current leader.
     pub(super) tried: BTreeSet<OperationId>,
     done: Option<Lead>,
     /// The term of the last known leader.
@@ -25,12 +25,12 @@ pub(super) struct FinalWrite {
 }
 
 impl FinalWrite {
-    /// Takes the present leader, and whether one of the attempts was answered.
+    /// Updates the state from the current leader and whether any attempt was acknowledged.
     pub(super) fn update(&mut self, lead: Option<Lead>, is_answered: bool) {
         let Some((term, commit)) = lead else {
             return;
         };
-        // If the leader is new, the answer may have come from the old one.
+        // After a leader change, the acknowledgment may have come from the old leader.
         let is_new = self.led.replace(term).is_some_and(|before| before < term);
         if is_new && (is_answered || self.done.is_some()) {
             self.tried.clear();
@@ -40,7 +40,7 @@ impl FinalWrite {
         }
     }
 
-    /// The leader's commit index when the write was answered.
+    /// Returns the leader's commit index at the time the write was acknowledged.
     pub(super) fn written(&self) -> Option<LogIndex> {
         self.done.map(|(_, commit)| commit)
     }
@@ -55,7 +55,7 @@ mod tests {
     }
 
     #[test]
-    fn a_write_is_done_once_it_is_answered_and_there_is_a_leader() {
+    fn write_completes_when_acked_with_leader() {
         let mut write = FinalWrite::default();
         write.update(lead(8, 474), false);
         write.update(None, true);
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_that_comes_with_a_new_leader_is_not_its_own() {
+    fn ack_during_leader_change_is_discarded() {
         let mut write = FinalWrite::default();
         write.update(lead(38, 25), false);
         write.tried.insert(OperationId::new(1));
@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_came_after_the_write_is_asked_for_another() {
+    fn leader_change_requires_another_write() {
         let mut write = FinalWrite::default();
         write.tried.insert(OperationId::new(1));
         write.update(lead(8, 475), true);

@@ -1,4 +1,4 @@
-//! Faults of single messages in flight.
+//! Faults that target individual in-flight messages.
 
 use std::collections::BTreeMap;
 
@@ -13,9 +13,9 @@ use super::{Reason, SoakRun};
 use crate::FaultKind;
 use cluster::rng::Rng;
 
-/// The shortest and the longest time between two message faults.
+/// The `(min, max)` interval between message faults.
 const PAUSE_MS: (u64, u64) = (40, 400);
-/// How long a message is held or delayed.
+/// The `(min, max)` time for which a message is held or delayed.
 const LASTS_MS: (u64, u64) = (1, 1_500);
 
 /// Holds, drops, delays and duplicates single messages.
@@ -25,7 +25,7 @@ pub(super) struct MessageFaults {
     kinds: Vec<FaultKind>,
     /// Held messages, and when to release them.
     held: BTreeMap<(MadeBy, bool), VirtualTime>,
-    /// How often each kind of fault was done.
+    /// Number of times each kind of fault was injected.
     pub(super) done: BTreeMap<FaultKind, u64>,
 }
 
@@ -45,7 +45,7 @@ impl MessageFaults {
 }
 
 impl SoakRun {
-    /// Runs until the faults end. Besides the planned faults, it disturbs single messages. In a
+    /// Runs the fault phase, injecting message faults in addition to the planned ones. In a
     /// multi-raft run, a simulated operator also changes the regions.
     pub(super) fn run_faults(&mut self) -> Result<(), Reason> {
         if let Some(steps) = self.plan.fixed_steps.take() {
@@ -64,7 +64,7 @@ impl SoakRun {
         self.advance_to(self.plan.until)
     }
 
-    /// Releases messages that were held long enough, and disturbs one more.
+    /// Releases held messages that are due, and injects one new message fault.
     fn handle(&mut self) {
         let now = self.now();
         let due = self

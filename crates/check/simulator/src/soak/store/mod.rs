@@ -1,5 +1,5 @@
-//! A store run: a cluster with clients, a phase of faults, a phase of healing, and all checks. With
-//! many regions there are also a scheduler and a simulated operator.
+//! A store run: a cluster with clients goes through a fault phase and a healing phase under all
+//! checks. Multi-region runs add a scheduler and a simulated operator.
 
 mod final_write;
 mod fixed_steps;
@@ -40,13 +40,13 @@ use text::in_words;
 pub(super) use plan::Plan;
 pub(super) use shrink::{run_again, shrink};
 
-/// The limit for checking a history. Few histories need even 1% of it. The hardest ones have many
-/// unknown outcomes on one key.
+/// The budget for the linearizability check. Few histories need even 1% of it. The most expensive
+/// ones have many unknown outcomes on one key.
 const BUDGET: Budget = Budget {
     steps: 1_000_000_000,
     remembered: 1 << 21,
 };
-/// How many operations of a history are shown with a failure.
+/// Maximum number of preceding operations shown with a linearizability failure.
 const SHOWN: usize = 30;
 
 /// Runs a cluster of stores with this seed, and with the injected bug if there is one.
@@ -67,7 +67,7 @@ pub(super) fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>, report:
     }
 }
 
-/// See [`crate::soak::end_hashes`].
+/// Runs the fault phase of a multi-raft seed and returns the run hash and the state hash.
 pub(crate) fn end_hashes(seed: u64) -> (u64, u64) {
     let mut plan = Plan::draw(seed, Profile::MultiRaft);
     // WebAssembly cannot catch panics.
@@ -98,14 +98,14 @@ struct SoakRun {
     client_history: ClientHistory,
     message_faults: MessageFaults,
     operator: Operator,
-    /// How often each kind of fault changed something before the healing; `None` until then. Later
-    /// faults are part of the healing phase and do not count.
+    /// Number of times each kind of fault took effect, captured at healing and `None` before.
+    /// Faults in the healing phase are not counted.
     effective_faults: Option<BTreeMap<FaultKind, u64>>,
-    /// Starts at which a store found the row that a fault had corrupted.
+    /// Number of starts at which a store detected an injected corrupt row.
     corrupt_starts: u64,
-    /// Wiped stores that had returned with a new id before the healing.
+    /// Number of wiped stores that rejoined with a new ID before healing.
     returned_stores: u64,
-    /// How many values the soak's own clients wrote. This makes each value unique.
+    /// A counter that makes each value written by the verification clients unique.
     written_values: u64,
     /// The steps chosen before healing. `None` is a pause in which no action was taken.
     done: Vec<(VirtualTime, Option<ScriptStep>)>,
@@ -118,7 +118,7 @@ impl SoakRun {
         Self::with_rule_registries(plan, RuleRegistries::default())
     }
 
-    /// A run in which the stores and the scheduler can look up injected bugs. None is active yet.
+    /// Creates a run with these rule registries. No injected bug is active yet.
     fn with_rule_registries(plan: Plan, rule_registries: RuleRegistries) -> Self {
         let mut sim = Simulation::<Server>::with_setup(plan.config.clone(), rule_registries);
         sim.conductor_mut().stop_recording();
@@ -145,7 +145,7 @@ impl SoakRun {
         }
     }
 
-    /// A run with the injected bug, or with the correct rules.
+    /// Creates a run with `bug` active, or with the correct rules if it is `None`.
     fn with_rules(plan: Plan, bug: Option<InjectedBug>) -> Self {
         let mut soak_run =
             Self::with_rule_registries(plan, bug.map(|it| it.rule_registries).unwrap_or_default());
@@ -155,8 +155,8 @@ impl SoakRun {
         soak_run
     }
 
-    /// Activates the bug on all stores and on the scheduler, if their rule registry lists it. A
-    /// wiped store that returns with a new id has the correct rules.
+    /// Activates the bug on the stores and the scheduler whose registries contain it. A wiped store
+    /// that rejoins with a new ID uses the correct rules.
     fn inject_bug(&mut self, bug: &InjectedBug) {
         let mut machines = Vec::new();
         if bug.rule_registries.stores.knows(bug.name) {
@@ -191,24 +191,24 @@ impl SoakRun {
         }
     }
 
-    /// Whether there are many regions, and a scheduler.
+    /// Whether this is a multi-region run with a scheduler.
     fn has_many_regions(&self) -> bool {
         self.plan.profile == Profile::MultiRaft
     }
 
-    /// All present stores, without the scheduler.
+    /// Returns the IDs of all current stores, excluding the scheduler.
     fn store_ids(&self) -> Vec<StoreId> {
         let stores = self.sim.conductor().saved().stores.into_iter();
         let ids = stores.map(|store| store.id);
         ids.filter(|id| *id != StoreId::SCHEDULER).collect()
     }
 
-    /// Carries out an action, if that is possible now.
+    /// Performs an action, ignoring it if it is currently invalid.
     fn act(&mut self, action: Action) {
         self.try_act(action);
     }
 
-    /// Carries out an action. Returns whether that was possible.
+    /// Performs an action, and returns whether it was valid.
     fn try_act(&mut self, action: Action) -> bool {
         if self.effective_faults.is_none() {
             let script_step = ScriptStep::Act(action.clone());
@@ -265,7 +265,7 @@ impl SoakRun {
         Ok(())
     }
 
-    /// Reports everything except failures.
+    /// Adds this run's statistics to `report`. Failures are added separately.
     fn fill_report(&mut self, report: &mut SeedReport) {
         let (now, event) = (self.now(), self.sim.conductor().event());
         let history = self.sim.conductor_mut().take_history();
@@ -283,7 +283,7 @@ impl SoakRun {
             .clone()
             .unwrap_or_else(|| crate::effective_faults(&self.sim));
         if let Some(crashes) = effective_faults.remove(&FaultKind::SnapshotCrash) {
-            // Stores install snapshots of regions.
+            // The host counts all snapshot crashes together, but here they are region snapshots.
             effective_faults.insert(FaultKind::StoreSnapshotCrash, crashes);
         }
         report.count_faults(&effective_faults);
@@ -333,7 +333,7 @@ impl SoakRun {
         }
     }
 
-    /// Operators that finished all their steps, as far as the scheduler remembers them.
+    /// Counts the finished operators that are still in the scheduler's history.
     fn operators_finished(&self) -> u64 {
         let node = self.sim.node(StoreId::SCHEDULER);
         let scheduler = node.and_then(|node| node.scheduler());
@@ -343,7 +343,7 @@ impl SoakRun {
         u64::try_from(finished.count()).expect("few operators")
     }
 
-    /// Running stores that were wiped and returned with a new id.
+    /// Counts the running stores that were wiped and rejoined with a new ID.
     fn replacements(&self) -> u64 {
         let stores = self.sim.conductor().settings().stores;
         let running = self.sim.conductor().running().into_iter();
@@ -351,7 +351,7 @@ impl SoakRun {
         u64::try_from(replacements.count()).expect("few stores")
     }
 
-    /// R16: whether one order of all operations explains every answer.
+    /// Checks that the client history is linearizable (R16).
     fn judge_history(&self, report: &mut SeedReport) -> Result<(), Reason> {
         let none = |error: String| Reason::History {
             region: None,

@@ -1,8 +1,8 @@
-//! The newest members of each region, and whether they can still elect a leader.
+//! Determines each region's latest membership and whether it can still elect a leader.
 //!
-//! This check knows more than any running store: it also reads the disks of stores that are down or
-//! cut off, and the tombstones of removed peers. A leader can apply a change, answer, and be lost
-//! before any other peer learns that the change is committed.
+//! This uses more information than any running store has: it also reads the disks of crashed or
+//! partitioned stores and the tombstones of removed peers. That is necessary because a leader can
+//! apply a change, reply, and fail before any other peer learns that the change was committed.
 
 use std::collections::BTreeMap;
 
@@ -58,7 +58,7 @@ impl SoakRun {
                 keep_newer(&mut all, &state.region, &state.conf_state);
             }
         }
-        // If every disk of a region is lost, the scheduler still knows it.
+        // The scheduler still has a record of a region that lost all its disks.
         for known in self.memberships_of_scheduler() {
             all.entry(known.region.id).or_insert(known);
         }
@@ -78,9 +78,9 @@ impl SoakRun {
         all.into_iter().map(newest).collect()
     }
 
-    /// A region needs a quorum in two configurations: the one that the healed stores know, to elect
-    /// a leader, and the newest one, to commit. An unavailable region can make others unavailable,
-    /// so this repeats until no more are found.
+    /// Finds the unavailable regions. A region needs a quorum in two configurations: the one on the
+    /// healed stores, to elect a leader, and the latest one, to commit. One unavailable region can
+    /// make others unavailable, so this iterates to a fixed point.
     fn unavailable(&self, in_core: &Memberships, newest: &Memberships) -> Unavailable {
         let mut unavailable = Unavailable::new();
         loop {
@@ -96,9 +96,9 @@ impl SoakRun {
         }
     }
 
-    /// The condition of a store for a region that has a peer there. If an unavailable region was
-    /// split, its peer on this store may never learn of the split. That peer keeps its old range,
-    /// so the store refuses every region that overlaps this range.
+    /// Returns a store's condition with respect to `region`. If an unavailable region was split,
+    /// its peer on this store may never apply the split. That peer keeps its old range, so the
+    /// store rejects every overlapping region.
     pub(super) fn condition_for(
         &self,
         store: StoreId,
@@ -118,7 +118,7 @@ impl SoakRun {
         condition
     }
 
-    /// The region states on a store's disk. Removed peers have left theirs as tombstones.
+    /// Reads the region states on a store's disk, including the tombstones of removed peers.
     fn region_states(&self, store: StoreId) -> impl Iterator<Item = RegionState> {
         let [first, last] =
             [RegionId::ZERO, RegionId::new(MAX_SAFE)].map(|region| RowKey::RegionState { region });
@@ -134,8 +134,8 @@ impl SoakRun {
         })
     }
 
-    /// The members of all regions that the scheduler knows. The scheduler does not distinguish the
-    /// incoming and outgoing voters of a joint configuration.
+    /// Returns the scheduler's view of each region's membership. The scheduler does not distinguish
+    /// the incoming and outgoing voters of a joint configuration.
     pub(super) fn memberships_of_scheduler(&self) -> Vec<Membership> {
         let node = self.sim.node(StoreId::SCHEDULER);
         let scheduler = node.and_then(|node| node.scheduler());
@@ -154,7 +154,7 @@ impl SoakRun {
         regions.collect()
     }
 
-    /// Why these members cannot elect a leader or commit; `None` if they can. In a joint
+    /// Returns why this membership cannot elect a leader or commit, or `None` if it can. In a joint
     /// configuration, each half needs a quorum of available stores.
     pub(super) fn expected_unavailable_of(
         &self,
@@ -176,8 +176,8 @@ impl SoakRun {
     }
 }
 
-/// Keeps the newer state of a region. Ignores a state without peers: its store does not know the
-/// members yet.
+/// Records a region's state if its epoch is newer. Uninitialized regions, which have no peers, are
+/// ignored.
 fn keep_newer(all: &mut Memberships, region: &Region, members: &ConfState) {
     let epoch_of = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
     let known = all.get(&region.id);

@@ -1,5 +1,5 @@
-//! A simulated operator of a cluster with many regions. It splits, moves, transfers and compacts
-//! regions, sends snapshots, and makes joint changes.
+//! A simulated administrator for multi-region clusters. It splits, moves and compacts regions,
+//! transfers leadership, sends snapshots, and makes joint membership changes.
 
 use raft::{Instrumented, RawNode};
 use types::{
@@ -13,12 +13,12 @@ use types::{
 use super::SoakRun;
 use cluster::rng::Rng;
 
-/// A command of the operator to a region.
+/// A command that the simulated operator can issue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::VariantArray)]
 pub(super) enum RegionCommand {
-    /// Splits a region in halves, or at a key.
+    /// Splits a region in half or at a given key.
     Split,
-    /// Lets the scheduler move a peer to another store.
+    /// Asks the scheduler to move a peer to another store.
     Move,
     Add,
     Remove,
@@ -31,11 +31,11 @@ pub(super) enum RegionCommand {
     ChangeJointly,
     /// Makes a follower start an election.
     Campaign,
-    /// Takes a store out of service, or brings it back.
+    /// Takes a store offline or brings it back online.
     Service,
     /// Switches the scheduler's balancing on or off.
     Balance,
-    /// Cancels the steps that the scheduler is running on the region (also called an operator).
+    /// Cancels the scheduler operator that is running on the region.
     Cancel,
 }
 
@@ -43,8 +43,7 @@ pub(super) enum RegionCommand {
 pub(super) struct Operator {
     rng: Rng,
     region_commands: Vec<RegionCommand>,
-    /// Stores that are out of service. The operator takes out one at a time, unless its steps are
-    /// fixed.
+    /// Stores taken offline. Random commands take at most one offline at a time.
     offline: Vec<StoreId>,
 }
 
@@ -83,7 +82,7 @@ pub(super) struct Led {
 }
 
 impl SoakRun {
-    /// The regions of all peers that believe they lead.
+    /// Returns the store and region of every peer in the leader role, including stale leaders.
     pub(super) fn led(&self) -> Vec<Led> {
         let leads = |raft: &RawNode<Instrumented>| raft.role() == Role::Leader;
         let mut led = Vec::new();
@@ -101,7 +100,7 @@ impl SoakRun {
         led
     }
 
-    /// Gives a random command to a random region.
+    /// Issues a random command to a random region.
     pub(super) fn operate(&mut self) {
         let led = self.led();
         let (Some(command), Some(at)) = (
@@ -155,7 +154,7 @@ impl SoakRun {
         }
     }
 
-    /// Undoes requests with a lasting effect.
+    /// Brings all offline stores back online.
     pub(super) fn undo_requests(&mut self) {
         while let Some(store) = self.operator.offline.pop() {
             self.ask(OperatorRequest::BringOnline { store });
@@ -181,7 +180,7 @@ impl SoakRun {
         self.operator.rng.pick(&others)
     }
 
-    /// A store without a peer of the region.
+    /// Picks a random store that has no peer of the region.
     fn store_without_peer(&mut self, at: &Led) -> Option<StoreId> {
         let mut stores = self.store_ids();
         stores.retain(|store| at.region.peer_on(*store).is_none());
@@ -215,7 +214,7 @@ impl SoakRun {
         }
     }
 
-    /// Replaces a peer by one on another store, in one joint change.
+    /// Replaces a peer with one on another store in a single joint change.
     fn replace_jointly(&mut self, at: &Led) {
         let (Some(old), Some(store)) = (self.other_member(at), self.store_without_peer(at)) else {
             return;

@@ -1,5 +1,4 @@
-//! What the seed of a store run decides: the cluster, its clients, its faults, and what is healed
-//! at the end.
+//! Derives a store run from its seed: the cluster, its clients, its faults, and the stores to heal.
 
 use strum::VariantArray;
 use types::{
@@ -22,14 +21,14 @@ use cluster::{
     sim::{HostConfig, ScriptStep, SimulationConfig},
 };
 
-/// How likely a kind of fault is among those of a seed, in thousandths (swarm testing).
+/// Probability that a seed enables a given kind of fault, in thousandths (swarm testing).
 const SWARM_PERMILLE: u64 = 600;
-/// Like `SWARM_PERMILLE`, for each kind of fault that the host causes by itself.
+/// Like `SWARM_PERMILLE`, for the faults that the host injects on its own.
 const HOST_PERMILLE: u64 = 250;
 /// The chance, in thousandths, of healing every store that keeps its disk.
 const WHOLE_PERMILLE: u64 = 400;
 
-/// Sorts before every key of the clients.
+/// The key for large values. It sorts before all client keys.
 const LONG_KEY: &str = "a long value";
 
 /// The random choices of a store run, drawn from its seed.
@@ -40,7 +39,7 @@ pub(in super::super) struct Plan {
     pub(super) config: SimulationConfig,
     /// When the faults end.
     pub(super) until: VirtualTime,
-    /// The kinds of faults of single messages.
+    /// The enabled single-message faults.
     pub(super) message_faults: Vec<FaultKind>,
     /// The commands that the operator chooses from.
     pub(super) region_commands: Vec<RegionCommand>,
@@ -48,23 +47,23 @@ pub(in super::super) struct Plan {
     pub(super) lost_disks: Vec<StoreId>,
     /// The stores that are healed at the end: at least a quorum.
     pub(super) core: Vec<StoreId>,
-    /// The fault that the stores outside `core` have until the end.
+    /// The fault that remains on the stores outside `core` until the end.
     pub(super) lasting_fault: LastingFault,
     pub(super) clients: WorkloadPlan,
     /// A fixed list of faults, instead of random ones.
     pub(super) fixed_steps: Option<Vec<Step>>,
 }
 
-/// The lasting fault of the stores that are not healed.
+/// A permanent fault for the stores that are not healed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum LastingFault {
-    /// They crashed.
+    /// The stores are crashed.
     Crashed,
-    /// They run, but are partitioned from the core.
+    /// The stores are running but partitioned from the core.
     CutOff,
-    /// They run, but their disks are full.
+    /// The stores are running, but their disks are full.
     DiskFull,
-    /// They run and receive everything, but their messages do not reach the core.
+    /// The stores receive messages but cannot send to the core.
     CannotSend,
 }
 
@@ -179,7 +178,7 @@ fn one_of<T: Copy>(all: &[T], rng: &mut Rng) -> T {
     all[rng.index(all.len())]
 }
 
-/// Adds a scheduler, and makes regions so small that they split all the time.
+/// Adds a scheduler and lowers the region size limit so that regions split continuously.
 fn with_regions(settings: Settings, rng: &mut Rng) -> Settings {
     let most = (settings.stores - 1) / 2 * 2 + 1;
     let is_wide = rng.happens(200);
@@ -236,7 +235,7 @@ fn draw_clients(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
         } else {
             ClientLoop::Closed
         },
-        // An open-loop client must not send faster than the cluster can answer.
+        // An open-loop client must not send faster than the cluster can respond.
         think_ms_max: small(rng.between(10, 60)) * if is_open { 4 } else { 1 },
         put_permille: small(rng.between(150, 350)),
         delete_permille,
@@ -266,8 +265,8 @@ fn draw_host(seed: u64, rng: &mut Rng) -> HostConfig {
     }
 }
 
-/// Whenever the plan limits the bandwidth, this writes a value that can occupy a link for longer
-/// than an election timeout. No client uses its key.
+/// Adds a large write to each bandwidth fault, which can occupy a link for longer than an election
+/// timeout. No client uses its key.
 fn write_long_values(
     settings: &Settings,
     script: &mut Vec<(VirtualTime, ScriptStep)>,

@@ -1,4 +1,4 @@
-//! Checks after every event what leaders know about their followers (R15).
+//! Checks leaders' follower progress after every event (R15).
 
 use invariants::Observation;
 use types::id::StoreId;

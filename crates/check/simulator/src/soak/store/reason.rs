@@ -1,4 +1,4 @@
-//! Why a run failed.
+//! Failure reasons for store runs, and their conversion to reports.
 
 use std::mem::discriminant;
 
@@ -34,17 +34,17 @@ pub(super) enum Lack {
 pub(super) enum Reason {
     /// An invariant was violated, such as R17 (liveness).
     Violation(Box<Violation>),
-    /// A store stopped itself, although no fault explains it.
+    /// A store stopped for a reason that no injected fault explains.
     Stopped(StoreId, Stop),
-    /// The clients' history is not linearizable (R16), or is contradictory.
+    /// The client history is not linearizable (R16) or is malformed.
     History {
         /// The region that holds the key at the end.
         region: Option<RegionId>,
         what: String,
-        /// The operations that lead to the failure.
+        /// The operations leading up to the failure.
         trace: Vec<String>,
     },
-    /// A healed region did not converge (R17). Without a region, the cluster as a whole did not.
+    /// A healed region did not converge (R17). `region` is `None` for a cluster-wide failure.
     Stuck {
         region: Option<RegionId>,
         lack: Lack,
@@ -91,7 +91,7 @@ impl SoakRun {
                 what,
                 trace,
             } => {
-                // A history is about all stores and terms, so only the region is known.
+                // A history spans all stores and terms, so only the region is known.
                 let location = Location {
                     region: *region,
                     ..Location::default()

@@ -1,8 +1,8 @@
-//! The healing phase with many regions. Every region that can still work must converge.
+//! The healing phase of a multi-region run. Every region that still has a quorum must converge.
 //!
-//! The regions must cover all keys. Each needs a leader and equal logs, and must accept a new
-//! write. No removed peer may remain on its store. The scheduler must know all regions, every key
-//! must be readable, and the disks must pass the audit.
+//! The regions must cover all keys. Each must have a leader and identical logs, and must accept a
+//! new write. No removed peer may remain on its store. The scheduler must have a record of every
+//! region, every key must be readable, and the disks must pass the audit.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,7 +35,7 @@ const CONVERGE_TIMEOUTS: u64 = 400;
 const REGION_CHANGES: [&str; 3] = ["balance_region", "balance_leader", "region_max_bytes"];
 
 impl SoakRun {
-    /// Stops all changes of regions except repairs.
+    /// Disables all region changes except repairs.
     pub(super) fn stop_region_changes(&mut self) {
         for name in REGION_CHANGES {
             let (name, value) = (name.to_owned(), 0);
@@ -68,7 +68,7 @@ impl SoakRun {
         Ok(expected_unavailable.map_or(End::Converged, End::Excused))
     }
 
-    /// The deadline of a phase that begins now.
+    /// Returns the convergence deadline for a phase that starts now.
     fn regions_deadline(&self) -> VirtualTime {
         self.now().plus(CONVERGE_TIMEOUTS * self.timeout_us())
     }
@@ -81,7 +81,7 @@ impl SoakRun {
         node.into_iter().flat_map(raftstore::Store::groups)
     }
 
-    /// Writes to each region that has no final write yet.
+    /// Attempts the final write on each available region that has not completed it.
     fn write_to_regions(
         &mut self,
         newest: &BTreeMap<RegionId, Newest>,
@@ -118,7 +118,7 @@ impl SoakRun {
         holder.map(|newest| newest.region.id)
     }
 
-    /// The state of each peer on the healed stores, ordered by region.
+    /// Describes each peer on the healed stores, sorted by region.
     pub(super) fn peers_in_words(&self) -> Vec<String> {
         let mut peers = Vec::new();
         for store in &self.plan.core {
@@ -155,9 +155,9 @@ impl SoakRun {
         self.check_scheduler(newest)
     }
 
-    /// M12 and M1: every peer belongs to its region, and the regions cover all keys without
-    /// overlap. A removed peer of an unavailable region is ignored, because no other peer can tell
-    /// it of its removal.
+    /// Checks that every peer belongs to its region (M12) and that the regions cover all keys
+    /// without overlap (M1). Removed peers of unavailable regions are ignored, because no peer is
+    /// left to notify them.
     fn check_shapes(&self, newest: &BTreeMap<RegionId, Newest>) -> Result<(), Reason> {
         let mut peers = Vec::new();
         for store in &self.plan.core {
@@ -191,8 +191,8 @@ impl SoakRun {
         judged.map_err(Reason::Violation)
     }
 
-    /// The scheduler must know every region as its leader does. It may have old knowledge of an
-    /// unavailable region, and of regions that were split off it.
+    /// Checks that the scheduler's view of each available region is up to date. It may be stale for
+    /// an unavailable region and for regions split from one.
     fn check_scheduler(&self, newest: &BTreeMap<RegionId, Newest>) -> Result<(), Reason> {
         let node = self.sim.node(StoreId::SCHEDULER);
         let Some(scheduler) = node.and_then(|node| node.scheduler()) else {
@@ -225,7 +225,7 @@ impl SoakRun {
         Ok(())
     }
 
-    /// As [`SoakRun::read_all`], without the keys of unavailable regions.
+    /// Like [`SoakRun::read_all`], but skips the keys of unavailable regions.
     fn read_all_regions(&mut self) -> Result<(), Reason> {
         for key in self.keys() {
             let newest = self.newest();
@@ -254,7 +254,7 @@ impl SoakRun {
         Ok(())
     }
 
-    /// Checks the disks of the healed stores for consistency, each one alone and all together.
+    /// Audits the disks of the healed stores, individually and against each other.
     fn audit(&self) -> Result<(), Reason> {
         let disks = self.plan.core.iter();
         let image = |store: &StoreId| Some((*store, self.sim.disk(*store)?.image()));

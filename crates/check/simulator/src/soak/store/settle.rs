@@ -25,18 +25,18 @@ use super::{
 };
 use cluster::SavedLife;
 
-/// How long the core may take to converge, in minimum election timeouts. In this time clients give
-/// up requests that hang, some elections may fail, and long logs are sent again.
+/// How long the core may take to converge, in minimum election timeouts. This allows for client
+/// timeouts, some failed elections, and resending long logs.
 const CONVERGE_TIMEOUTS: u64 = 120;
-/// How often the soak polls the cluster.
+/// Interval at which the cluster is polled.
 const LOOK_MS: u64 = 20;
-/// The final write is retried at most once in this many polls.
+/// Minimum number of polls between retries of the final write.
 const WRITE_LOOKS: u64 = 25;
 
 const FINAL_KEY: &[u8] = b"fresh";
 
 impl SoakRun {
-    /// Undoes all faults of the core. The other stores get a lasting fault, so the core must
+    /// Reverts all faults in the core. The other stores get a permanent fault, so the core must
     /// converge without them, even if one of them was the leader.
     pub(super) fn heal(&mut self) {
         let usual = self.plan.config.cluster.settings;
@@ -85,14 +85,14 @@ impl SoakRun {
         }
     }
 
-    /// All stores outside of the core. This includes wiped ones that returned with a new id.
+    /// Returns the stores outside the core, including wiped ones that rejoined with a new ID.
     fn others(&self) -> Vec<StoreId> {
         let stores = self.store_ids().into_iter();
         stores.filter(|id| !self.plan.core.contains(id)).collect()
     }
 
-    /// Waits until the core has converged and accepted a final write. Then it reads every key. A
-    /// core that does not converge is a violation, unless the condition of its stores explains it.
+    /// Waits until the core has converged and accepted a final write, then reads every key. Failing
+    /// to converge is a violation unless the stores' conditions explain it.
     pub(super) fn settle(&mut self) -> Result<End, Reason> {
         let end = self.deadline_from(self.now());
         let region = self.sim.conductor().region().id;
@@ -125,8 +125,7 @@ impl SoakRun {
         self.read_all(end)
     }
 
-    /// Reads every key once more. The check of the history (R16) then finds acknowledged writes
-    /// that were lost.
+    /// Reads every key once more, so that the linearizability check (R16) detects lost writes.
     fn read_all(&mut self, end: VirtualTime) -> Result<End, Reason> {
         let end = self.deadline_from(end);
         let region = self.sim.conductor().region().id;
@@ -157,7 +156,7 @@ impl SoakRun {
         self.advance_to(self.now().plus(LOOK_MS * US_PER_MS))
     }
 
-    /// The deadline of a phase that begins at `from`.
+    /// Returns the convergence deadline for a phase that starts at `from`.
     fn deadline_from(&self, from: VirtualTime) -> VirtualTime {
         from.plus(CONVERGE_TIMEOUTS * self.timeout_us())
     }
@@ -168,8 +167,8 @@ impl SoakRun {
         settings.election_ticks * settings.tick_ms * US_PER_MS
     }
 
-    /// Whether to try the final write of a group again. Only one attempt is open at a time: a
-    /// session executes one operation after the other, so more of them would pile up.
+    /// Whether to retry a group's final write. Only one attempt is pending at a time, because a
+    /// session runs operations sequentially and further attempts would queue up.
     pub(super) fn wants_write(
         &self,
         region: RegionId,
@@ -180,7 +179,7 @@ impl SoakRun {
         is_due && final_write.written().is_none() && !self.any_open(region, &final_write.tried)
     }
 
-    /// Writes a new value, different from all others.
+    /// Submits a put with a unique value.
     pub(super) fn write(&mut self, region: RegionId, key: Bytes) -> OperationId {
         self.written_values += 1;
         let value = Bytes::from(format!("fresh {}", self.written_values));
@@ -226,8 +225,8 @@ impl SoakRun {
         judged.map_err(Reason::Violation)
     }
 
-    /// The cluster may stay unavailable if the condition of its stores explains that. Otherwise
-    /// this returns `reason`.
+    /// Excuses the run if the stores' conditions explain its unavailability, and fails with
+    /// `reason` otherwise.
     fn excused_or(&self, reason: Reason) -> Result<End, Reason> {
         expected_unavailable(&self.conditions()).map_or(Err(reason), |expected_unavailable| {
             Ok(End::Excused(expected_unavailable))
@@ -240,8 +239,8 @@ impl SoakRun {
         stores.map(|store| self.condition(store)).collect()
     }
 
-    /// The condition of a store after the faults. A store that is missing or stopped without a
-    /// fault as the cause can count as available, so that a bug does not excuse the run.
+    /// Returns a store's condition after the faults. A store that is missing or stopped for a
+    /// reason other than a fault may count as available, so that a bug cannot excuse the run.
     pub(super) fn condition(&self, id: StoreId) -> Condition {
         let saved = self.sim.conductor().saved().stores;
         let Some(store) = saved.iter().find(|store| store.id == id) else {

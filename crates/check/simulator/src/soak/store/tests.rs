@@ -18,8 +18,7 @@ use super::{
 };
 use cluster::sim::ScriptStep;
 
-/// A cluster right after its healing. No disk was corrupted or wiped, and all stores belong to the
-/// core.
+/// Returns a just-healed cluster with no corrupted or wiped disks and all stores in the core.
 fn healed(seed: u64) -> SoakRun {
     let mut plan = Plan::draw(seed, Profile::Store);
     let stores = plan.config.cluster.settings.stores;
@@ -42,7 +41,7 @@ fn healed(seed: u64) -> SoakRun {
     soak_run
 }
 
-/// A fault that makes a store useless for its group.
+/// A fault that makes a store unavailable to its group.
 #[derive(Debug, Clone, Copy)]
 enum Loss {
     Crashed,
@@ -68,8 +67,8 @@ impl SoakRun {
             Loss::Full => self.act(Action::FillDisk { store, full: true }),
             Loss::Corrupt => {
                 self.plan.lost_disks.push(store);
-                // The first rows hold the identity of the store. Without them, it could not say
-                // which store is corrupt.
+                // Skip the first rows, which hold the store identity needed to report the
+                // corruption.
                 self.act(Action::CorruptRow { store, nth: 2 });
                 self.act(Action::Start { store });
             }
@@ -89,7 +88,7 @@ impl SoakRun {
 }
 
 #[test]
-fn a_cluster_that_lost_a_quorum_of_any_kind_is_excused() {
+fn quorum_loss_is_excused() {
     for (seed, (loss, expected_unavailable)) in (0..).zip(LOSSES) {
         let mut soak_run = healed(seed);
         let spare = soak_run.spare();
@@ -105,7 +104,7 @@ fn a_cluster_that_lost_a_quorum_of_any_kind_is_excused() {
 }
 
 #[test]
-fn a_cluster_that_lost_as_much_as_it_can_spare_is_not_excused_and_takes_fresh_writes() {
+fn minority_loss_is_not_excused_and_converges() {
     for (seed, (loss, _)) in (0..).zip(LOSSES) {
         let mut soak_run = healed(seed);
         let spare = soak_run.spare();
@@ -128,7 +127,7 @@ fn a_cluster_that_lost_as_much_as_it_can_spare_is_not_excused_and_takes_fresh_wr
 }
 
 #[test]
-fn a_core_that_could_converge_and_does_not_is_never_excused() {
+fn stuck_core_with_quorum_is_violation() {
     for seed in 0..5 {
         let mut soak_run = healed(seed);
         let set = Action::Set {
@@ -182,7 +181,7 @@ fn a_false_answer_to_a_client_is_found_in_the_history() {
 }
 
 #[test]
-fn an_injected_bug_is_in_force_in_every_machine_that_knows_it_and_after_a_restart() {
+fn injected_bug_stays_active_after_restart() {
     for (name, of_stores) in [("mute", true), ("believes", false)] {
         let plan = Plan::draw(1, Profile::MultiRaft);
         let mut soak_run = SoakRun::with_rule_registries(plan, REGISTRIES);
@@ -206,7 +205,7 @@ fn an_injected_bug_is_in_force_in_every_machine_that_knows_it_and_after_a_restar
 }
 
 #[test]
-fn healed_regions_without_a_network_are_stuck_and_the_trace_shows_each_peer() {
+fn stuck_region_trace_lists_each_peer() {
     let mut plan = Plan::draw(3, Profile::MultiRaft);
     plan.config.cluster.settings.sessions = types::settings::Override::On;
     let mut soak_run = SoakRun::new(plan);
@@ -233,7 +232,7 @@ fn healed_regions_without_a_network_are_stuck_and_the_trace_shows_each_peer() {
     assert!(operations.count() <= 1, "writes to one region pile up");
 }
 
-/// The stores of the voters of each region, and why it cannot converge.
+/// Returns each region's voter stores and its expected unavailability, if any.
 fn voters_and_reasons(soak_run: &SoakRun) -> Vec<(Vec<StoreId>, Option<ExpectedUnavailable>)> {
     let newest = soak_run.newest().into_values();
     let of_region = |newest: Newest| {
@@ -246,8 +245,8 @@ fn voters_and_reasons(soak_run: &SoakRun) -> Vec<(Vec<StoreId>, Option<ExpectedU
     newest.map(of_region).collect()
 }
 
-/// Regions on seven stores after a run without faults, and two of the stores: some regions have
-/// voters on both, others do not.
+/// Runs seven stores without faults. Also returns a pair of stores on which some regions, but not
+/// all, have two voters.
 fn spread() -> (SoakRun, [StoreId; 2]) {
     let mut plan = Plan::draw(5, Profile::MultiRaft);
     plan.set_dialect(Preset::TinyKv);
@@ -276,7 +275,7 @@ fn spread() -> (SoakRun, [StoreId; 2]) {
 }
 
 #[test]
-fn a_region_that_lost_its_quorum_is_excused_and_no_other_is() {
+fn only_regions_without_quorum_are_excused() {
     for (loss, expected_unavailable) in LOSSES {
         let (mut soak_run, pair) = spread();
         for store in pair {
@@ -303,7 +302,7 @@ fn a_region_that_lost_its_quorum_is_excused_and_no_other_is() {
 }
 
 #[test]
-fn the_reason_of_one_region_does_not_cover_another_that_is_stuck() {
+fn excused_region_does_not_mask_stuck_region() {
     let (mut soak_run, pair) = spread();
     for store in pair {
         soak_run.lose(store, Loss::Crashed);
@@ -315,7 +314,7 @@ fn the_reason_of_one_region_does_not_cover_another_that_is_stuck() {
 }
 
 #[test]
-fn a_peer_that_its_store_does_not_hold_without_a_fault_is_a_violation() {
+fn missing_peer_without_fault_is_not_excused() {
     let (soak_run, _) = spread();
     let newest = soak_run.newest().into_values().next().expect("a region");
     let peers = newest.region.peers.iter().map(|peer| peer.id);
@@ -328,8 +327,7 @@ fn a_peer_that_its_store_does_not_hold_without_a_fault_is_a_violation() {
     assert_eq!(reason, None);
 }
 
-/// Adds a learner to a region of three voters. Returns the region's id, and its members as the
-/// leader knows them.
+/// Adds a learner to a three-voter region. Returns the region ID and the leader's configuration.
 fn add_learner(soak_run: &mut SoakRun) -> (RegionId, ConfState) {
     let led = soak_run.led().into_iter().next().expect("a region");
     let (region, mut stores) = (led.region.id, soak_run.store_ids());
@@ -351,7 +349,7 @@ fn add_learner(soak_run: &mut SoakRun) -> (RegionId, ConfState) {
 }
 
 #[test]
-fn the_members_of_a_region_are_known_without_its_stores_and_a_learner_has_no_vote() {
+fn membership_outlives_stores_and_excludes_learners() {
     let (mut soak_run, _) = spread();
     let (region, members) = add_learner(&mut soak_run);
     let known = soak_run.memberships_of_scheduler().into_iter();
@@ -369,7 +367,7 @@ fn the_members_of_a_region_are_known_without_its_stores_and_a_learner_has_no_vot
 }
 
 #[test]
-fn a_peer_of_an_unavailable_region_keeps_others_from_its_keys() {
+fn unavailable_region_blocks_overlapping_regions() {
     let (soak_run, _) = spread();
     let led = soak_run.led().into_iter().next().expect("a region");
     let mut other = led.region.clone();
@@ -385,7 +383,7 @@ fn a_peer_of_an_unavailable_region_keeps_others_from_its_keys() {
 }
 
 #[test]
-fn each_kind_of_fault_is_in_some_runs_and_not_in_others() {
+fn each_fault_appears_in_some_but_not_all_plans() {
     let comes = |plan: &Plan, is_it: fn(&Action) -> bool| {
         let mut script = plan.config.script.iter();
         script

@@ -1,4 +1,4 @@
-//! Operations and peers as text.
+//! Formats operations and peers for failure reports.
 
 use linearizability::{Action, Operation};
 use types::{
@@ -7,7 +7,7 @@ use types::{
     view::PeerView,
 };
 
-/// One line for an operation.
+/// Formats an operation as one line.
 pub(super) fn in_words(operation: &Operation) -> String {
     let Operation {
         client,
@@ -43,7 +43,7 @@ fn action_in_words(action: &Action) -> String {
     }
 }
 
-/// A note about a peer, unless it is a plain voter.
+/// Returns a suffix for the peer's membership role, or an empty string for a plain voter.
 fn vote_in_words(members: &ConfState, peer: PeerId) -> &'static str {
     let [incoming, outgoing] = [&members.voters, &members.outgoing].map(|it| it.contains(&peer));
     match (incoming, outgoing) {
@@ -54,7 +54,7 @@ fn vote_in_words(members: &ConfState, peer: PeerId) -> &'static str {
     }
 }
 
-/// The present state of a peer, in one line.
+/// Formats a peer's current state as one line.
 pub(super) fn peer_in_words(store: StoreId, view: &PeerView, members: &ConfState) -> String {
     let epoch = view.region.epoch;
     let known = view.region.peers.iter().map(|peer| {

@@ -1,4 +1,4 @@
-//! Conditions that must hold in every run, checked by facts, histories and disks.
+//! Safety assertions over the facts, histories and disks of a run.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +26,7 @@ pub(crate) struct Invariants {
 }
 
 impl Invariants {
-    /// For a run whose first region has a peer on every store.
+    /// Creates a checker for a run whose first region has a peer on every store.
     pub(crate) fn of<N: Node>(sim: &Simulation<N>) -> Self {
         let region = sim.conductor().region();
         let watch = new_checker(region);
@@ -73,8 +73,8 @@ pub(crate) fn acknowledged(history: &History) -> Vec<Command> {
     done
 }
 
-/// Expects the value of every acknowledged put in the log on every disk. The stores must agree
-/// already, so that their logs hold only committed entries.
+/// Asserts that every acknowledged put is in the log on every disk. The stores must already have
+/// converged, so that their logs hold only committed entries.
 pub(crate) fn check_all_kept(sim: &Sim, acknowledged: &[Command]) {
     for store in all(sim) {
         let logged = values_in_log(sim, store);
