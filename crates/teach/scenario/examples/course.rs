@@ -1,10 +1,10 @@
-//! Carries out course tests and prints when each step began, or why one failed.
+//! Runs course tests and prints the start time of each step and any failure.
 //!
 //! `cargo run -p scenario --example course -- TestReElection2A` runs the tests whose names contain
-//! the text. With names of injected bugs after it, or with `any`, it looks for seeds with which the
-//! tests fail: for 5 of them, unless `COURSE_SEEDS` says otherwise.
+//! the argument. Append the names of injected bugs, or `any`, to search for seeds that make the
+//! tests fail. `COURSE_SEEDS` sets the number of seeds to try (default 5).
 
-// An example may read files and print; the crate itself may not.
+// Unlike the library, examples may read files and print.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
 use std::path::Path;
@@ -54,7 +54,7 @@ fn main() {
         for bug in &bugs {
             let found = (1..=seeds).find_map(|seed| {
                 let shown = show_with(test, Some(bug), seed, RULE_REGISTRIES).expect("a run");
-                // In a browser, a panic would end the run.
+                // Skip panics, which would abort the run in a browser.
                 let failure = shown
                     .run
                     .failure

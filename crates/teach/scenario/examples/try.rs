@@ -1,8 +1,9 @@
-//! For authors: carries scenarios out, shows where each step ends, and names what is wrong.
+//! A tool for scenario authors: runs scenarios, prints the state after each step and reports
+//! errors.
 //!
 //! `cargo run -p scenario --example try -- www/scenarios/lessons/three-of-five.toml`
 
-// An example may ask its environment; the crate itself may not.
+// Unlike the library, examples may access the environment.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
 use std::process::ExitCode;

@@ -1,7 +1,7 @@
-//! A run that shows an injected bug: the steps that the symptom finder names, carried out.
+//! Demonstrates an injected bug by running the steps listed in the symptom finder.
 //!
-//! The seed of a demo is its schedule. With the first one a person looks for two seconds after each
-//! step. Each other seed gives other pauses, and other delays of messages and disks.
+//! A demo's seed determines its schedule. With the first seed, each step is followed by a
+//! two-second pause. Other seeds vary the pauses and the message and disk latencies.
 
 use cluster::{
     Recording, RuleRegistries, Server,
@@ -27,25 +27,25 @@ use types::{
 
 use crate::{Condition, RunError, condition::Progress};
 
-/// How long a person looks before the next step, in virtual milliseconds.
+/// Default pause between steps, in virtual milliseconds.
 const LOOK_MS: u64 = 2_000;
-/// How long a cluster takes to come to rest, in virtual milliseconds.
+/// Time allowed for a cluster to settle, in virtual milliseconds.
 pub const REST_MS: u64 = 20_000;
-/// How long the run that is shown lasts before the first step, in virtual milliseconds.
+/// Time before the first step, in virtual milliseconds.
 const BEGIN_MS: u64 = 2_000;
-/// How long it goes on after the last one, in virtual milliseconds, unless an invariant breaks.
+/// Time after the last step, in virtual milliseconds. An invariant violation cuts it short.
 const END_MS: u64 = 4_000;
-/// How many other seeds are tried.
+/// Number of seeds tried when searching for another schedule.
 const SEEDS: u64 = 30;
-/// On another schedule the invariant breaks by then.
+/// An alternative schedule must violate the invariant by this time.
 const WITHIN: VirtualTime = VirtualTime::new(10_000 * US_PER_MS);
 
-/// Carries out a demo, with its bug or with the correct rules. The recording ends where an
-/// invariant breaks, or where the effect can be seen.
+/// Runs a demo with or without its bug. The recording ends at the first invariant violation, or
+/// when the bug's effect becomes visible.
 ///
 /// # Errors
 ///
-/// [`RunError::Recording`].
+/// Returns [`RunError::Recording`] if the recording cannot be decoded or replayed.
 pub fn show(
     demo: &Demo,
     has_bug: bool,
@@ -66,12 +66,12 @@ pub fn show(
     Ok((playback.excerpt().unwrap_or(recording), Some(violation)))
 }
 
-/// Carries out a demo, with its bug or with the correct rules. An invariant that breaks does not
-/// end the run, so that its consequences can be seen.
+/// Runs a demo with or without its bug. The run continues after an invariant violation to show its
+/// consequences.
 ///
 /// # Errors
 ///
-/// [`RunError::Recording`].
+/// Returns [`RunError::Recording`] if the recording cannot be decoded.
 pub fn record(
     demo: &Demo,
     has_bug: bool,
@@ -88,7 +88,7 @@ pub fn record(
     })
 }
 
-/// The first fact in which two runs differ. The injection of the bug does not count.
+/// Returns the first fact that differs between two runs, ignoring the bug injection itself.
 #[must_use]
 pub fn first_difference(one: &[Frame], other: &[Frame]) -> Option<Difference> {
     let facts = |film: &[Frame]| {
@@ -127,8 +127,8 @@ fn carry_out(
     (run, violation)
 }
 
-/// The next schedule on which the bug breaks the same invariant, without the steps that it does not
-/// need; nothing where none of the next seeds has one.
+/// Searches the following seeds for a schedule that violates the same invariant, and drops the
+/// steps that are not needed to reproduce it. Returns `None` if no such seed is found.
 #[must_use]
 pub fn other_schedule(
     demo: &Demo,
@@ -157,7 +157,7 @@ pub fn other_schedule(
     Some(found)
 }
 
-/// The removal of each follower.
+/// Returns a `RemovePeer` step for each follower.
 fn removals(frame: &Frame) -> impl Iterator<Item = OperatorStep> {
     let first = leader(frame);
     let peers = frame.region.peers.iter();
@@ -165,7 +165,7 @@ fn removals(frame: &Frame) -> impl Iterator<Item = OperatorStep> {
     followers.map(|peer| OperatorStep::RemovePeer { peer: *peer })
 }
 
-/// The store that leads in the latest term.
+/// Returns the running leader with the highest term.
 #[must_use]
 pub fn leader(frame: &Frame) -> Option<StoreId> {
     let leads = frame
@@ -175,25 +175,26 @@ pub fn leader(frame: &Frame) -> Option<StoreId> {
     leads.max_by_key(|store| store.term).map(|store| store.id)
 }
 
-/// A cluster as the page opens it, with the steps of a demo.
+/// Runs the steps of a demo on a cluster configured like the page's.
 pub struct BugRun {
-    /// The run.
+    /// The underlying simulation.
     pub sim: Simulation<Server>,
     store: StoreId,
     written: u64,
-    /// What the pauses between steps follow from; absent where a person looks.
+    /// Seed for random pauses between steps, or `None` to pause for `LOOK_MS`.
     pauses: Option<u64>,
-    /// What can be seen of the bug in the end. Empty before the last step that it needs.
+    /// Conditions under which the bug's effect is visible. Empty until the last step needed to
+    /// trigger the bug.
     sees: Vec<Condition>,
     progress: Progress,
 }
 
 impl BugRun {
-    /// A cluster after all steps of a demo.
+    /// Creates a cluster and runs all steps of the demo.
     fn of(demo: &Demo, has_bug: bool, rule_registries: RuleRegistries) -> Self {
         let mut run = Self::new(demo, has_bug, demo.seed, rule_registries, BEGIN_MS);
         run.pauses = (demo.seed != FIRST_SEED).then_some(demo.seed);
-        // A write at the end only shows that the effect lasts.
+        // Trailing writes only show that the effect persists.
         let last = demo.steps.iter().rposition(|step| *step != Step::Write);
         for (nth, step) in demo.steps.iter().enumerate() {
             if nth == last.unwrap_or_default() {
@@ -208,11 +209,11 @@ impl BugRun {
         run
     }
 
-    /// Lets a new cluster run for `begin_ms`, and injects the bug if wanted.
+    /// Runs a new cluster for `begin_ms`, then injects the bug if `has_bug` is set.
     ///
     /// # Panics
     ///
-    /// When the cluster has no leader by then.
+    /// Panics if no leader is elected within a further `REST_MS`.
     #[must_use]
     pub fn new(
         demo: &Demo,
@@ -263,8 +264,8 @@ impl BugRun {
         };
         let target = shown.store;
         for store in frame.stores.iter().map(|store| store.id) {
-            // Without the bug, the store is told to use the correct rules. So both runs have the
-            // same events until the bug shows.
+            // The run without the bug also gets a `Rule` action, so both runs have identical events
+            // until the bug takes effect.
             if demo.is_everywhere || store == target {
                 let name = has_bug.then(|| demo.bug.clone());
                 shown.act(Action::Rule { store, name });
@@ -273,17 +274,17 @@ impl BugRun {
         shown
     }
 
-    /// What the page would draw.
+    /// Returns the current frame.
     pub fn frame(&mut self) -> Frame {
         self.sim.conductor_mut().frame()
     }
 
     fn act(&mut self, action: Action) {
-        // A step that makes no sense any more is disabled in the page.
+        // Ignore the error: the page disables steps that no longer apply.
         drop(self.sim.act(action));
     }
 
-    /// Does what a person does for a step, and lets them look.
+    /// Performs the user actions for `step`, then pauses.
     pub fn carry_out(&mut self, step: Step) {
         let (store, frame) = (self.store, self.frame());
         let region = frame.region.id;
@@ -351,8 +352,8 @@ impl BugRun {
         self.look();
     }
 
-    /// The leader receives the messages of the store, but its answers wait. No other store reaches
-    /// it.
+    /// Starts an election on the target store. The leader receives the store's messages, but its
+    /// responses are held, and the store is disconnected from all other stores.
     fn hold_vote(&self, frame: &Frame, leader: Option<StoreId>) -> Vec<Action> {
         let store = self.store;
         let Some(leader) = leader.filter(|leader| *leader != store) else {
@@ -391,7 +392,7 @@ impl BugRun {
         }
     }
 
-    /// Lets time pass until an invariant breaks or the effect of the bug can be seen.
+    /// Runs for up to `ms`, stopping at an invariant violation or when the bug's effect is visible.
     fn run_on(&mut self, ms: u64) {
         let end = self.sim.conductor().now().plus(ms * US_PER_MS);
         while self.sim.conductor().now() < end && !self.is_over() {
@@ -407,7 +408,7 @@ impl BugRun {
         self.progress.have_held(&self.sees, &frame)
     }
 
-    /// The leader removes itself, and what it says last is lost.
+    /// Makes the leader remove itself, then isolates it so that its last messages are lost.
     fn remove_unheard(&mut self, frame: &Frame) {
         let Some(peer) = leader(frame).and_then(|store| frame.region.peer_on(store)) else {
             return;

@@ -1,5 +1,5 @@
-//! Checks a scenario: its script reaches the end of each step, no step is done before it begins,
-//! and every instruction is needed.
+//! Validates a scenario: its script completes every step, no step is already complete when it
+//! starts, and every instruction is necessary.
 
 use std::{collections::BTreeSet, fmt};
 
@@ -8,14 +8,14 @@ use types::{frame::Frame, settings::Settings, verdict::HistoryVerdict};
 
 use crate::{Changes, Condition, Line, Run, RunError, Scenario};
 
-/// Where in a file something is.
+/// A section of a scenario file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Place {
-    /// In `before`.
+    /// The `before` script.
     Before,
-    /// In a step, counted from 1.
+    /// A step, numbered from 1.
     Step(usize),
-    /// In `after`.
+    /// The `after` script.
     After,
 }
 
@@ -29,65 +29,66 @@ impl fmt::Display for Place {
     }
 }
 
-/// Why a scenario fails its check.
+/// The reason a scenario failed validation.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CheckError {
-    /// An instruction failed, or a condition did not come true.
+    /// An instruction failed, or a condition timed out.
     #[error("{place}: {error}")]
     Run {
-        /// Where.
+        /// The section that contains the failing line.
         place: Place,
-        /// What happened.
+        /// The underlying error.
         error: RunError,
     },
-    /// The condition that ends a step is true before the step begins.
+    /// A step's end condition already holds when the step starts.
     #[error("{place}: {condition:?} held before the step began")]
     Early {
-        /// Which step.
+        /// The affected step.
         place: Place,
-        /// The condition.
+        /// The source text of the condition.
         condition: String,
     },
-    /// An invariant broke, and no condition expects that.
+    /// An invariant was violated, and no condition expects a violation.
     #[error("{place}: {violation}")]
     Broken {
-        /// The last step of that run.
+        /// The last section that ran on the affected cluster.
         place: Place,
-        /// What broke.
+        /// A description of the violation.
         violation: String,
     },
     /// The scenario also passes without this instruction.
     #[error("{place}: {instruction:?} changes nothing")]
     NoEffect {
-        /// Where.
+        /// The section that contains the instruction.
         place: Place,
-        /// The instruction.
+        /// The source text of the instruction.
         instruction: String,
     },
 }
 
-/// One thing that a run does or must pass.
+/// A single action or assertion in a run.
 #[derive(Clone, Copy)]
 enum Part<'a> {
     Line(&'a Line),
     /// None of these may hold yet.
     NotYet(&'a [Condition]),
     Until(&'a [Condition]),
-    /// Carried out in a copy of the run.
+    /// Runs on a clone, so later steps are unaffected.
     Expect(&'a [Line]),
 }
 
-/// What happens to one cluster, from its start to the next restart.
+/// The parts that run on one cluster, up to the next restart.
 struct Segment<'a> {
     settings: Settings,
     parts: Vec<(Place, Part<'a>)>,
 }
 
-/// Runs the whole scenario and checks it. `watch` gets each place, and the frame at its end.
+/// Runs and validates a scenario. Calls `watch` with each section and its final frame.
 ///
 /// # Errors
 ///
-/// The first error. Instructions without an effect are reported together, after everything else.
+/// Returns the first error. If there is no other error, returns all instructions that have no
+/// effect.
 pub fn check(
     scenario: &Scenario,
     rule_registries: RuleRegistries,
@@ -199,7 +200,7 @@ impl Part<'_> {
 }
 
 impl Segment<'_> {
-    /// Invariants hold, and clients can be explained, unless a condition says otherwise.
+    /// Checks the invariants and linearizability, unless a condition expects a violation.
     fn judge(&self, frame: &Frame) -> Result<(), CheckError> {
         if self.parts.iter().any(|(_, part)| part.expects_violation()) {
             return Ok(());

@@ -1,7 +1,7 @@
-//! Conditions over the state of a cluster, as scenarios write them: `disks(2@1) = S1 S2`.
+//! Conditions on the cluster state, such as `disks(2@1) = S1 S2`.
 //!
-//! A condition reads a [`Frame`] and nothing else, so that a native test and the page come to the
-//! same answer. Time is the frame's virtual time.
+//! A condition depends only on a [`Frame`], including its virtual time, so native tests and the
+//! page evaluate it identically.
 
 use serde::{Deserialize, Deserializer};
 use types::{
@@ -22,74 +22,74 @@ use crate::words::{
     region, store, stores,
 };
 
-/// How long a scenario waits for a condition that names no limit, in milliseconds of virtual time.
+/// Timeout for a condition without a `within` clause, in virtual milliseconds.
 pub const LIMIT_MS: u64 = 10_000;
 
-/// Something that a scenario waits for, or demands.
+/// A predicate that a scenario waits for or asserts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Condition {
-    /// As it is written.
+    /// The source text.
     pub text: String,
-    /// For how long it must hold without a break, in milliseconds of virtual time.
+    /// How long the condition must hold continuously, in virtual milliseconds.
     pub lasts_ms: u64,
-    /// How long to wait for it at most, in milliseconds of virtual time.
+    /// Timeout, in virtual milliseconds.
     pub limit_ms: u64,
     test: Test,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Test {
-    /// One of these stores runs and leads, in a term like this.
+    /// One of these stores is a running leader whose term satisfies the optional bound.
     Leads(Vec<StoreId>, Option<Bound>),
-    /// So many running stores lead.
+    /// The number of running leaders.
     Leaders(Bound),
-    /// One of these stores asks for votes.
+    /// One of these stores is a candidate or pre-candidate.
     Campaigns(Vec<StoreId>),
-    /// The newest term has two candidates, all votes are given, and there is no leader.
+    /// All running stores have voted in the latest term, with multiple candidates and no leader.
     SplitVote,
-    /// These disks hold the entry of that index and term.
+    /// The set of stores that have persisted the entry with this index and term.
     Disks(u64, u64, Comparison, Vec<StoreId>),
-    /// How far the first store knows, as a leader, that the log of the second one is like its own.
+    /// The match index that the first store, as leader, tracks for the second.
     Match(StoreId, StoreId, Bound),
-    /// A number of a store.
+    /// A numeric field of a store.
     Number(Field, StoreId, Bound),
-    /// What the client knows of the write of this value.
+    /// The client-visible outcome of the latest write of this value.
     Write(String, OperationOutcome),
-    /// What the client knows of the last read of this key.
+    /// The client-visible outcome (`Ok`) or returned value (`Err`) of the latest read of this key.
     Read(String, Result<OperationOutcome, Option<String>>),
-    /// The network is cut into these groups.
+    /// The network is partitioned into these groups.
     Partition(Vec<Vec<StoreId>>),
-    /// Nothing is cut or blocked.
+    /// There are no partitions or blocked links.
     Whole,
     /// These stores are down.
     Down(Vec<StoreId>),
-    /// These stores run.
+    /// These stores are running.
     Up(Vec<StoreId>),
-    /// These stores ended by themselves.
+    /// These stores have stopped on their own, as opposed to being crashed.
     Stopped(Vec<StoreId>),
-    /// The logs of all running stores are the same.
+    /// All running stores have identical logs.
     SameLogs,
     /// The members of a region are on these stores.
     Members(RegionId, Vec<StoreId>),
-    /// Two configurations of a region count.
+    /// The region is in joint consensus.
     Joint(RegionId),
-    /// These stores hold a peer of the region that is shown.
+    /// The set of stores that have a peer of the displayed region.
     Peers(Comparison, Vec<StoreId>),
-    /// So many regions.
+    /// The number of regions.
     Regions(Bound),
     /// The version of a region's epoch.
     Version(RegionId, Bound),
-    /// A store fetches a snapshot.
+    /// A snapshot is in flight to this store.
     Fetches(StoreId),
-    /// Entries are on their way from one store to another.
+    /// Entries are in flight from the first store to the second.
     Sends(StoreId, StoreId),
-    /// The user holds so many messages.
+    /// The number of messages held by the user.
     Held(Bound),
-    /// A store waits for a write to its disk.
+    /// The store has a pending disk write.
     Writes(StoreId),
-    /// One of these invariants was broken.
+    /// One of these invariants was violated.
     Broken(Vec<Invariant>),
-    /// All tests of one of these groups hold: `a and b or c`.
+    /// A disjunction of conjunctions: `a and b or c`.
     Any(Vec<Vec<Test>>),
 }
 
@@ -103,15 +103,15 @@ enum Field {
     Truncated,
 }
 
-/// What a client knows of an operation.
+/// The outcome of an operation as seen by the client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum OperationOutcome {
     Open,
     Done,
     Unknown,
-    /// Another entry took its place.
+    /// The proposal was overwritten by another entry.
     Stale,
-    /// It was not carried out, for another reason.
+    /// The operation was not executed for any other reason.
     Refused,
 }
 
@@ -148,7 +148,7 @@ impl<'de> Deserialize<'de> for Condition {
     }
 }
 
-/// `for 2 s: TEST within 30 s`
+/// Parses `for 2 s: TEST within 30 s` into the duration, the timeout and the test.
 fn parts(text: &str) -> Result<(u64, u64, Test), String> {
     let (text, limit_ms) = match text.rsplit_once(" within ") {
         Some((text, limit)) => (text, duration_ms(limit)?),
@@ -166,7 +166,7 @@ fn parts(text: &str) -> Result<(u64, u64, Test), String> {
     Ok((lasts_ms, limit_ms, alternatives(text)?))
 }
 
-/// `TEST and TEST or TEST`; `and` binds more tightly.
+/// Parses `TEST and TEST or TEST`. `and` has higher precedence than `or`.
 fn alternatives(text: &str) -> Result<Test, String> {
     let all = |text| split(text, " and ").into_iter().map(test).collect();
     let groups = split(text, " or ").into_iter().map(all);
@@ -177,7 +177,7 @@ fn alternatives(text: &str) -> Result<Test, String> {
     })
 }
 
-/// Splits a text at a word, but not between brackets: `op(tea or milk)` names one value.
+/// Splits `text` on `word`, except inside parentheses: `op(tea or milk)` is a single test.
 fn split<'a>(text: &'a str, word: &str) -> Vec<&'a str> {
     let (mut parts, mut begin, mut is_inside) = (Vec::new(), 0, false);
     for (at, letter) in text.char_indices() {
@@ -282,7 +282,7 @@ fn test(text: &str) -> Result<Test, String> {
     }
 }
 
-/// `leads(S1)` or `leads(S3|S4, term >= 2)`
+/// Parses `leads(S1)` or `leads(S3|S4, term >= 2)`.
 fn leads(inner: &str, rest: &str) -> Result<Test, String> {
     let (stores, term) = match inner.split_once(',') {
         Some((stores, term)) => (stores, Some(term)),
@@ -301,7 +301,7 @@ fn leads(inner: &str, rest: &str) -> Result<Test, String> {
     Ok(Test::Leads(one_of(stores)?, term.map(bound).transpose()?))
 }
 
-/// Stores in order, or `none`.
+/// Parses a list of stores, or `none`, and sorts the result.
 fn some_stores(text: &str) -> Result<Vec<StoreId>, String> {
     if text == "none" {
         return Ok(Vec::new());
@@ -323,7 +323,7 @@ fn outcome(text: &str) -> Option<OperationOutcome> {
         .map(|(_, outcome)| *outcome)
 }
 
-/// `R7|R12`
+/// Parses a list of invariants such as `R7|R12`.
 fn invariants(text: &str) -> Result<Vec<Invariant>, String> {
     let named = |text: &str| {
         let is_it = |one: &&Invariant| format!("{}{}", one.letter(), one.number()) == text.trim();
@@ -334,31 +334,31 @@ fn invariants(text: &str) -> Result<Vec<Invariant>, String> {
 }
 
 impl Condition {
-    /// Whether it is about a broken invariant.
+    /// Returns whether the condition tests for an invariant violation.
     #[must_use]
     pub fn is_of_violation(&self) -> bool {
         self.tests().any(|test| matches!(test, Test::Broken(_)))
     }
 
-    /// Whether only the checker of the clients' history can tell.
+    /// Returns whether the condition depends on the linearizability checker.
     pub(crate) fn is_of_history(&self) -> bool {
         let mut tests = self.tests();
         tests
             .any(|test| matches!(test, Test::Broken(all) if all.contains(&Invariant::Linearizable)))
     }
 
-    /// The stores that it names.
+    /// Returns the stores that the condition refers to.
     pub(crate) fn stores(&self) -> Vec<StoreId> {
         self.test.stores()
     }
 
-    /// Whether it holds at the moment of a frame, no matter for how long.
+    /// Returns whether the condition holds in `frame`, ignoring any `for` duration.
     #[must_use]
     pub fn holds(&self, frame: &Frame) -> bool {
         self.test.holds(frame)
     }
 
-    /// Its test, and those that `and` and `or` combine.
+    /// Iterates over the top-level test and its `and`/`or` operands.
     fn tests(&self) -> impl Iterator<Item = &Test> {
         let groups = match &self.test {
             Test::Any(groups) => groups.as_slice(),
@@ -521,14 +521,14 @@ fn is_held(message: &MessageFrame) -> bool {
     message.held.is_some_and(|held| held.by == Holder::Hand)
 }
 
-/// Whether the disk of a store holds an entry.
+/// Returns whether the store has persisted the entry with this index and term.
 fn holds(store: &StoreFrame, index: u64, term: u64) -> bool {
     let mut entries = store.entries.iter();
     store.durable.get() >= index
         && entries.any(|entry| entry.index.get() == index && entry.term.get() == term)
 }
 
-/// Compares a set of stores with the wanted one, which is sorted.
+/// Compares `found` with `wanted` as sets. `wanted` must be sorted.
 fn is_set(
     found: impl Iterator<Item = StoreId>,
     comparison: Comparison,
@@ -551,13 +551,13 @@ fn is_split_vote(frame: &Frame) -> bool {
     has_voted && candidates.count() > 1 && running().all(|store| store.role != Role::Leader)
 }
 
-/// Both logs end alike, and hold the same entries where both are shown.
+/// Returns whether both logs have the same last entry and agree on the entries in the frame.
 fn is_same_log(one: &StoreFrame, other: &StoreFrame) -> bool {
     let pairs = one.entries.iter().rev().zip(other.entries.iter().rev());
     one.last == other.last && { pairs }.all(|(one, other)| one == other)
 }
 
-/// The newest write of a value.
+/// Returns the latest write of `value`.
 fn write<'a>(frame: &'a Frame, value: &str) -> Option<&'a OperationFrame> {
     let mut newest = frame.operations.iter().rev();
     newest.find(|one| match &one.command {
@@ -567,7 +567,7 @@ fn write<'a>(frame: &'a Frame, value: &str) -> Option<&'a OperationFrame> {
     })
 }
 
-/// The newest read of a key.
+/// Returns the latest read of `key`.
 fn read<'a>(frame: &'a Frame, key: &str) -> Option<&'a OperationFrame> {
     let mut newest = frame.operations.iter().rev();
     newest.find(|one| matches!(&one.command, Command::Get { key: asked, .. } if asked == key))
@@ -606,20 +606,20 @@ fn is_broken(frame: &Frame, invariant: Invariant) -> bool {
     broken.is_some_and(|broken| broken.invariant == invariant)
 }
 
-/// How long to wait at most until all of these hold, in microseconds of virtual time.
+/// Returns the longest timeout among `conditions`, in virtual microseconds.
 pub(crate) fn limit_us(conditions: &[Condition]) -> u64 {
     let limits = conditions.iter().map(|condition| condition.limit_ms);
     limits.max().unwrap_or_default() * US_PER_MS
 }
 
-/// Follows the same conditions over frames, oldest first, and knows for how long each holds.
+/// Tracks how long each condition in a fixed list has held. Frames must be passed in order.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Progress {
     since: Vec<Option<VirtualTime>>,
 }
 
 impl Progress {
-    /// Looks at the next frame. Returns which of the conditions hold, and have for long enough.
+    /// Processes the next frame and returns, for each condition, whether it has held long enough.
     pub fn observe(&mut self, conditions: &[Condition], frame: &Frame) -> Vec<bool> {
         self.since.resize(conditions.len(), None);
         let each = conditions.iter().zip(&mut self.since);
@@ -634,14 +634,14 @@ impl Progress {
         each.map(look).collect()
     }
 
-    /// The next instant after `now` at which a condition with `for` has held for long enough.
+    /// Returns the earliest time after `now` at which a `for` duration elapses.
     pub(crate) fn due_after(&self, all: &[Condition], now: VirtualTime) -> Option<VirtualTime> {
         let each = all.iter().zip(&self.since);
         let due = each.filter_map(|(one, since)| Some((*since)?.plus(one.lasts_ms * US_PER_MS)));
         due.filter(|due| *due > now).min()
     }
 
-    /// Whether all of them hold at the next frame, and have for long enough.
+    /// Processes the next frame and returns whether all conditions have held long enough.
     pub fn have_held(&mut self, conditions: &[Condition], frame: &Frame) -> bool {
         self.observe(conditions, frame).iter().all(|holds| *holds)
     }

@@ -1,7 +1,7 @@
-//! Tests of TinyKV and MIT 6.824, carried out so that they can be watched.
+//! Runs the tests of TinyKV and MIT 6.824 and records them for playback.
 //!
-//! The files in `www/scenarios/course/` name the steps of each test and say in lines what happens
-//! in them. `docs/course-tests.md` lists these lines.
+//! The files in `www/scenarios/course/` define each test as a list of scripted steps. See
+//! `docs/course-tests.md` for the script syntax.
 
 mod clients;
 mod file;
@@ -21,24 +21,24 @@ pub use file::read;
 use crate::{Run, RunError};
 use runner::Runner;
 
-/// A course test that was carried out.
+/// The result of running a course test.
 #[derive(Debug)]
 pub struct Shown {
-    /// The run. It ends where the test does.
+    /// The recording, up to the end of the test.
     pub recording: Recording,
-    /// How the test went.
+    /// The start time of each step, and the failure if there was one.
     pub run: CourseRun,
-    /// The first invariant violation. The test went on after it.
+    /// The first invariant violation. A violation does not stop the test.
     pub violation: Option<Violation>,
-    /// The cluster as the test left it.
+    /// The cluster in its final state.
     pub cluster: Run,
 }
 
-/// Carries out a test, with its bug or with the correct rules.
+/// Runs a test with or without its associated bug.
 ///
 /// # Errors
 ///
-/// [`RunError`] if its settings are invalid, or if it cannot be recorded.
+/// Returns [`RunError`] if the test's settings are invalid or the run cannot be recorded.
 pub fn show(
     test: &CourseTest,
     has_bug: bool,
@@ -50,11 +50,11 @@ pub fn show(
     show_with(test, bug, seed, rule_registries)
 }
 
-/// Carries out a test with any injected bug and seed.
+/// Runs a test with the given injected bug and seed.
 ///
 /// # Errors
 ///
-/// As [`show`].
+/// See [`show`].
 pub fn show_with(
     test: &CourseTest,
     bug: Option<&str>,

@@ -1,4 +1,4 @@
-//! What a scenario's file holds: settings, a script, and for lessons the steps with their texts.
+//! The scenario file format: settings, scripts and lesson steps.
 
 use std::{collections::BTreeMap, fmt};
 
@@ -15,38 +15,39 @@ use types::{
 
 use crate::{Condition, Goal, Line};
 
-/// A prepared run, and what there is to learn from it.
+/// A scripted run: a scene, an exercise or a lesson.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
-    /// Settings that differ from the usual ones, by name.
+    /// Overrides of the default settings.
     #[serde(default, deserialize_with = "read_changes")]
     pub settings: Changes,
     /// The heading above the stage.
     pub title: Option<Text>,
-    /// A sentence below the title: what to notice, or the task.
+    /// A sentence below the title that states what to observe or what to do.
     pub caption: Option<Text>,
-    /// What makes an exercise of it: the text of a valid [`Goal`].
+    /// The source text of a valid [`Goal`]. Makes the scenario an exercise.
     pub goal: Option<String>,
-    /// What the reader may do: a valid text for [`Permission::read_all`]. Absent for everything.
+    /// The reader's permissions, in the format of [`Permission::read_all`]. `None` allows
+    /// everything.
     pub allow: Option<String>,
-    /// What happens before the run is shown.
+    /// The script that runs before the cluster is displayed.
     #[serde(default)]
     pub before: Vec<Line>,
-    /// How a scene goes on after the moment that it is about. The page plays it.
+    /// The script that continues a scene after its key moment. The page plays it back.
     #[serde(default)]
     pub after: Vec<Line>,
-    /// What makes a lesson of it; absent in a scene.
+    /// Lesson metadata, or `None` for a scene.
     pub lesson: Option<Lesson>,
     /// The steps of the lesson, in order.
     #[serde(default)]
     pub steps: Vec<LessonStep>,
-    /// Where each line of `before` and then of `after` is in the file, counted from 1.
+    /// The 1-based line numbers of the lines in `before`, followed by those in `after`.
     #[serde(skip)]
     pub line_numbers: Vec<u32>,
 }
 
-/// The scripts of a scene as they are written.
+/// A scene's scripts with their source spans.
 #[derive(Deserialize)]
 struct Written {
     #[serde(default)]
@@ -55,41 +56,41 @@ struct Written {
     after: Vec<Spanned<String>>,
 }
 
-/// The number of the line with this byte of a text, counted from 1.
+/// Returns the 1-based line number of byte offset `at`.
 fn line_at(text: &str, at: usize) -> u32 {
     let before = text.bytes().take(at);
     before.fold(1, |line, byte| line + u32::from(byte == b'\n'))
 }
 
-/// Changed settings, by name; values as in links, so that choices can be named.
+/// Setting overrides by name. Values use the URL parameter syntax, which allows named choices.
 pub type Changes = BTreeMap<String, SettingText>;
 
-/// A step of a lesson: something to read, to do, or to predict.
+/// A lesson step: an explanation, a task or a question.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LessonStep {
-    /// What to read.
+    /// The text shown to the reader.
     pub text: Text,
-    /// Present where the cluster starts anew before this step: what differs from the settings of
-    /// the scenario. `before` happens again.
+    /// If set, the cluster is recreated with these additional overrides before the step, and
+    /// `before` runs again.
     #[serde(default, deserialize_with = "read_restart")]
     pub restart: Option<Changes>,
-    /// What happens by itself before the step is shown.
+    /// The script that runs automatically before the step is shown.
     #[serde(default)]
     pub setup: Vec<Line>,
-    /// What the reader is asked to do.
+    /// The script equivalent of the reader's task.
     #[serde(default)]
     pub todo: Vec<Line>,
-    /// How fast time passes while the reader watches, in thousandths of real time; 50 unless said.
+    /// Playback speed, in permille of real time. Defaults to 50.
     pub speed: Option<u32>,
     /// The step ends when all of these hold, whether the reader or the script caused it.
     #[serde(default)]
     pub until: Vec<Condition>,
-    /// What must be so after the step when its script did it, for tests alone. It may do something
-    /// to find out; the steps after it do not notice.
+    /// Test-only assertions that are checked after the step's script has run. They may include
+    /// instructions, which do not affect later steps.
     #[serde(default)]
     pub expect: Vec<Line>,
-    /// A question's answers; one of them is right.
+    /// The choices for a question. Exactly one is correct.
     #[serde(default)]
     pub answers: Vec<Answer>,
 }
@@ -98,7 +99,7 @@ pub struct LessonStep {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SettingText(pub String);
 
-/// Reads settings. An error has the place of the setting that is wrong.
+/// Deserializes setting overrides so that an error points to the invalid setting.
 pub(crate) fn read_changes<'de, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Changes, D::Error> {
@@ -122,12 +123,12 @@ pub(crate) fn read_changes<'de, D: Deserializer<'de>>(
     deserializer.deserialize_map(ChangesVisitor)
 }
 
-/// The same for a table that can be absent.
+/// Like `read_changes`, for an optional table.
 fn read_restart<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Changes>, D::Error> {
     read_changes(deserializer).map(Some)
 }
 
-/// The name of a setting.
+/// A validated setting name.
 struct Name(&'static SettingSpec);
 
 impl<'de> Deserialize<'de> for Name {
@@ -148,7 +149,7 @@ impl<'de> Deserialize<'de> for Name {
     }
 }
 
-/// The value of this setting.
+/// Deserializes and validates a value for the given setting.
 struct Value(&'static SettingSpec);
 
 impl Value {
@@ -184,35 +185,35 @@ impl Visitor<'_> for Value {
     }
 }
 
-/// A file that cannot be used.
+/// An error loading or parsing a scenario file.
 #[derive(Debug, thiserror::Error)]
 pub enum ReadError {
-    /// The server had no such file, or the network failed.
+    /// A built-in lesson was not found, or the network request failed.
     #[error("there is no lesson {name:?}, or it did not load")]
     Missing {
-        /// The id of the lesson.
+        /// The lesson ID.
         name: String,
     },
-    /// The same for a file at any address.
+    /// A file could not be loaded from its URL.
     #[error(
         "{address} did not load. If it is on another site than the playground, that site must \
          send Access-Control-Allow-Origin."
     )]
     NotLoaded { address: String },
-    /// A mistake in the file.
+    /// The file is invalid.
     #[error("{file}, line {line}: {problem}")]
     Mistake {
         /// The name of the file.
         file: String,
-        /// The line with the mistake, counted from 1.
+        /// The 1-based line number of the error.
         line: u32,
-        /// What is wrong there.
+        /// A description of the error.
         problem: String,
     },
 }
 
 impl ReadError {
-    /// A mistake at this byte of the file.
+    /// Creates an error at byte offset `at` of the file.
     pub(crate) fn at(file: &str, text: &str, at: usize, problem: impl fmt::Display) -> Self {
         Self::Mistake {
             file: file.to_owned(),
@@ -221,28 +222,28 @@ impl ReadError {
         }
     }
 
-    /// What the parser refuses.
+    /// Converts a TOML parse error.
     pub(crate) fn toml(file: &str, text: &str, error: &toml::de::Error) -> Self {
         let at = error.span().map_or(0, |span| span.start);
         Self::at(file, text, at, error.message())
     }
 }
 
-/// Where a scenario has a mistake.
+/// The location of a validation error.
 enum Location {
-    /// A key at the top of the file.
+    /// A top-level key.
     Key(&'static str),
     Lesson,
-    /// A step, counted from 0.
+    /// A step, by 0-based index.
     Step(usize),
-    /// The settings of a step.
+    /// The `restart` table of a step.
     Restart(usize),
-    /// This line, in a step or before all of them.
+    /// A script line in the given step, or at the top level if `None`.
     Line(Option<usize>, String),
 }
 
 impl Location {
-    /// Where it begins in the text of the file.
+    /// Returns the byte offset of this location in `text`.
     fn find(&self, text: &str) -> usize {
         let after = |from: usize, wanted: &str| from + text[from..].find(wanted).unwrap_or(0);
         let step = |nth: usize| {
@@ -264,17 +265,17 @@ impl Location {
     }
 }
 
-/// The number of the line in a file that has this line of a step, or else the start of the step.
+/// Returns the line number of `line` within the given step, falling back to the start of the step.
 pub(crate) fn line_in_step(text: &str, step: usize, line: &str) -> u32 {
     line_at(text, Location::Line(Some(step), line.to_owned()).find(text))
 }
 
 impl Scenario {
-    /// Reads the text of a file.
+    /// Parses and validates a scenario file.
     ///
     /// # Errors
     ///
-    /// [`ReadError`] names the file and the line.
+    /// Returns a [`ReadError`] with the file name and line number if the file is invalid.
     pub fn read(file: &str, text: &str) -> Result<Self, ReadError> {
         let mistake = |error| ReadError::toml(file, text, &error);
         let mut scenario: Self = toml::from_str(text).map_err(mistake)?;
@@ -287,7 +288,7 @@ impl Scenario {
         Ok(scenario)
     }
 
-    /// Checks what no single field shows.
+    /// Checks the constraints that span multiple fields.
     fn check_parts(&self) -> Result<(), (Location, String)> {
         if self.lesson.is_some() == self.steps.is_empty() {
             let problem = "a lesson has both `lesson` and `steps`";
@@ -342,18 +343,20 @@ impl Scenario {
         }
     }
 
-    /// The settings of its cluster, with later changes.
+    /// Returns the scenario's settings with `changes` applied on top.
     ///
     /// # Errors
     ///
-    /// [`SettingError`]; never for one that was read from a file, with the changes of its steps.
+    /// Returns [`SettingError`] if the result is invalid. This cannot happen for a parsed scenario
+    /// and the overrides of one of its steps.
     pub fn settings(&self, changes: &Changes) -> Result<Settings, SettingError> {
         let mut settings = Settings::default();
         for (name, value) in self.settings.iter().chain(changes) {
             let spec = SettingSpec::named(name)?;
             spec.set(&mut settings, spec.parse(&value.0)?)?;
         }
-        // Only all of them together must fit: a smaller maximum needs its smaller minimum.
+        // Validate only at the end, because lowering a maximum may also require lowering the
+        // minimum.
         settings.validate()
     }
 }
@@ -373,7 +376,7 @@ impl LessonStep {
     }
 }
 
-/// Checks that lines name no store above `count`. No line adds one.
+/// Checks that no line refers to a store ID above `count`. Scripts cannot add stores.
 fn check_stores<'a>(
     step: Option<usize>,
     lines: impl IntoIterator<Item = &'a Line>,

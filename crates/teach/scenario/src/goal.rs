@@ -1,39 +1,40 @@
-//! What the reader of an exercise should reach: `leads(S3) or leads(S4); always up(S1 S2)`.
+//! Exercise goals, such as `leads(S3) or leads(S4); always up(S1 S2)`.
 
 use protocol::lesson::GoalResult;
 use types::{frame::Frame, id::StoreId, time::VirtualTime};
 
 use crate::{Condition, Progress};
 
-/// A goal has at most this many conditions.
+/// Maximum number of conditions in a goal.
 const CONDITIONS_MAX: usize = 20;
-/// Before a condition that must always hold.
+/// Prefix for a condition that must always hold.
 const ALWAYS: &str = "always ";
 
-/// A goal, and how far one run has come.
+/// A goal and one run's progress toward it.
 #[derive(Debug, Clone, Default)]
 pub struct Goal {
-    /// These must hold together at the end.
+    /// Conditions that must hold simultaneously for the goal to be reached.
     reached: Vec<Condition>,
     progress: Progress,
-    /// These must hold all the time, from their first time on.
+    /// Conditions that must keep holding once they have become true.
     always: Vec<Always>,
 }
 
-/// A condition that must not break.
+/// A condition with the `always` prefix.
 #[derive(Debug, Clone)]
 struct Always {
     condition: Condition,
-    /// Whether it has held. While a cluster starts, no store is up yet.
+    /// Whether the condition has ever held. Needed because no store is up while the cluster boots.
     has_held: bool,
 }
 
 impl Goal {
-    /// Reads conditions with semicolons between them.
+    /// Parses a semicolon-separated list of conditions.
     ///
     /// # Errors
     ///
-    /// What is wrong with the first unreadable condition.
+    /// Returns a message if a condition is invalid, there are too many conditions, or all of them
+    /// start with `always`.
     pub fn read(text: &str) -> Result<Self, String> {
         let mut goal = Self::default();
         let parts: Vec<&str> = text.split(';').collect();
@@ -60,7 +61,7 @@ impl Goal {
         Ok(goal)
     }
 
-    /// The stores that it names.
+    /// Returns the stores that the goal refers to.
     #[must_use]
     pub fn stores(&self) -> Vec<StoreId> {
         let always = self.always.iter().map(|always| &always.condition);
@@ -68,7 +69,7 @@ impl Goal {
         all.flat_map(Condition::stores).collect()
     }
 
-    /// Looks at the next frame of a run. Returns nothing while the goal is open.
+    /// Processes the next frame. Returns `None` while the goal is neither reached nor missed.
     pub fn look(&mut self, frame: &Frame) -> Option<GoalResult> {
         for one in &mut self.always {
             let holds = one.condition.holds(frame);
@@ -82,13 +83,13 @@ impl Goal {
         (is_reached && is_kept).then_some(GoalResult::Reached)
     }
 
-    /// The next instant after `now` at which time alone can bring the goal nearer.
+    /// Returns the earliest time after `now` at which a `for` duration elapses.
     #[must_use]
     pub fn due_after(&self, now: VirtualTime) -> Option<VirtualTime> {
         self.progress.due_after(&self.reached, now)
     }
 
-    /// The conditions with `always` that have held, and do not hold in this frame.
+    /// Returns the `always` conditions that held earlier but do not hold in `frame`.
     #[must_use]
     pub fn broken(&self, frame: &Frame) -> Vec<String> {
         let always = self.always.iter();
@@ -96,7 +97,7 @@ impl Goal {
         broken.map(|one| one.condition.text.clone()).collect()
     }
 
-    /// The conditions that keep the goal open in this frame, which must be the newest one.
+    /// Returns the conditions that are not yet satisfied. `frame` must be the latest frame.
     pub fn missing(&mut self, frame: &Frame) -> Vec<String> {
         let holds = self.progress.observe(&self.reached, frame);
         let reached = self.reached.iter().zip(holds);
@@ -114,7 +115,8 @@ mod tests {
     use super::*;
     use crate::{Line, Run};
 
-    /// The first result of a goal, in three stores that elect nobody by themselves.
+    /// Runs `lines` on three stores with a long election timeout and returns the goal's first
+    /// result.
     fn result(goal: &str, lines: &[&str]) -> Option<GoalResult> {
         let settings = Settings {
             stores: 3,
@@ -131,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn one_of_several_conditions_is_enough() {
+    fn or_requires_only_one_alternative() {
         let lines = ["run 100 ms", "campaign S2", "leads(S2)"];
         for (goal, is_reached) in [
             ("leads(S1) or leads(S2)", true),
@@ -147,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn one_of_several_conditions_must_always_hold() {
+    fn always_accepts_alternatives() {
         const GOAL: &str = "leads(S3); always up(S1) or up(S2)";
         let one = ["run 100 ms", "crash S1", "campaign S3", "leads(S3)"];
         assert_eq!(result(GOAL, &one), Some(GoalResult::Reached));
@@ -156,13 +158,13 @@ mod tests {
     }
 
     #[test]
-    fn a_condition_that_never_held_has_not_always_held() {
+    fn goal_not_reached_if_always_condition_never_held() {
         let lines = ["run 100 ms", "campaign S3", "leads(S3)"];
         assert_eq!(result("leads(S3); always down(S1)", &lines), None);
     }
 
     #[test]
-    fn a_word_without_a_condition_is_refused() {
+    fn rejects_or_without_operand() {
         for text in ["leads(S1) or", "or leads(S1)", "whole or or whole"] {
             assert!(Goal::read(text).is_err(), "{text}");
         }

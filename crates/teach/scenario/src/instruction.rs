@@ -1,5 +1,5 @@
-//! What scenarios do to a cluster, in words: `crash S4 S5`. Each instruction becomes actions that
-//! a person could do, too.
+//! Scenario instructions, such as `crash S4 S5`. Each one maps to actions that are also available
+//! to the user.
 
 use serde::{Deserialize, Deserializer};
 use types::{
@@ -25,26 +25,26 @@ use crate::{
 /// One line of a script.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Line {
-    /// Does something.
+    /// Executes an instruction.
     Do(Instruction),
-    /// Lets so many microseconds of virtual time pass: `run 200 ms`.
+    /// Advances virtual time by this many microseconds: `run 200 ms`.
     Run(u64),
-    /// Waits until all of these hold together, with `; ` between them.
+    /// Waits until all conditions hold simultaneously. They are separated by `; ` in the source.
     Wait(Vec<Condition>),
 }
 
-/// Something to do.
+/// A parsed instruction.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Instruction {
-    /// As it is written.
+    /// The source text.
     pub text: String,
     verb: Verb,
 }
 
-/// A word, and what it does to a store.
+/// A keyword and the constructor of its action.
 type OnStore = (&'static str, fn(StoreId) -> Action);
 
-/// The words that do the same to each store behind them: `crash S4 S5`.
+/// Keywords that apply the same action to each listed store, as in `crash S4 S5`.
 pub(crate) const ON_STORES: [OnStore; 14] = [
     ("crash", |store| Action::Crash { store }),
     ("crash-before-vote", |store| {
@@ -78,29 +78,30 @@ const fn drift(store: StoreId, rate: ClockRate) -> Action {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Verb {
-    /// The same actions at every moment.
+    /// Actions that do not depend on the cluster state.
     Act(Vec<Action>),
     /// Start an election.
     Campaign(StoreId),
-    /// Ask the leader to hand over to this store: through a store, or by itself.
+    /// Transfer leadership to the first store. The request goes to the second, or else to the
+    /// first.
     Transfer(StoreId, Option<StoreId>),
-    /// Ask the client for something, or that one of these stores that leads.
+    /// Submit a client command, optionally via one of these stores (see `asked`).
     Submit(Command, Vec<StoreId>),
-    /// Compact the log of the region that is shown.
+    /// Compact the log of the displayed region.
     Compact(StoreId),
-    /// Let the scheduler split the region that is shown, at a key or in halves.
+    /// Ask the scheduler to split the displayed region at a key, or in half.
     Split(Option<String>),
-    /// Ask a store to split the region that is shown.
+    /// Ask a store to split the displayed region.
     SplitAt(String, StoreId),
-    /// Add a peer on the first store, or remove it; the second one leads, or is the scheduler.
+    /// Add (`true`) or remove a peer on the first store. The second is the leader or the scheduler.
     Change(bool, StoreId, StoreId),
-    /// Let exactly these stores vote in a region, through its leader or this store.
+    /// Replace the voters of a region, via the given store or else the region's leader.
     ChangeJointly(RegionId, Vec<StoreId>, Option<StoreId>),
-    /// Handle what is on its way between two stores.
+    /// Drop, hold or release the in-flight messages on a link.
     Messages(MessageAction, StoreId, StoreId),
-    /// Give links these settings of their own. Without any, they follow those of the cluster.
+    /// Override the settings of these links. An empty list restores the cluster's settings.
     Link(Vec<(StoreId, StoreId)>, Vec<(String, u64)>),
-    /// Keep what a link carries, or let it go.
+    /// Clog (`true`) or unclog a link.
     Clog(bool, StoreId, StoreId),
 }
 
@@ -139,7 +140,7 @@ impl<'de> Deserialize<'de> for Line {
 }
 
 impl Line {
-    /// The stores that it names.
+    /// Returns the stores that the line refers to.
     #[must_use]
     pub fn stores(&self) -> Vec<StoreId> {
         match self {
@@ -149,7 +150,7 @@ impl Line {
         }
     }
 
-    /// The line as it can be read again.
+    /// Formats the line so that it can be parsed again.
     #[must_use]
     pub fn text(&self) -> String {
         match self {
@@ -188,7 +189,7 @@ fn stores_of(action: &Action) -> Vec<StoreId> {
     }
 }
 
-/// Reads an instruction; nothing where the first word is none of theirs.
+/// Parses an instruction. Returns `None` if the line does not start with an instruction keyword.
 fn verb(text: &str) -> Option<Result<Verb, String>> {
     let (name, rest) = text.split_once(' ').unwrap_or((text, ""));
     let each = |on: Vec<StoreId>, action: &dyn Fn(StoreId) -> Action| {
@@ -247,7 +248,7 @@ fn verb(text: &str) -> Option<Result<Verb, String>> {
     Some(verb)
 }
 
-/// `colour = red via S1`
+/// Parses the arguments of a client command, such as `color = red via S1`.
 fn submit(name: &str, text: &str) -> Result<Verb, String> {
     let (text, via) = match text.split_once(" via ") {
         Some((text, via)) => (text, one_of(via)?),
@@ -275,7 +276,7 @@ fn submit(name: &str, text: &str) -> Result<Verb, String> {
     Ok(Verb::Submit(command, via))
 }
 
-/// `R1 to S3 S4 S5 via S1`
+/// Parses `R1 to S3 S4 S5 via S1`.
 fn change_jointly(text: &str) -> Result<Verb, String> {
     let (id, voters) = text.split_once(" to ").ok_or("write change R1 to S3 S4")?;
     let (voters, via) = match voters.split_once(" via ") {
@@ -285,7 +286,7 @@ fn change_jointly(text: &str) -> Result<Verb, String> {
     Ok(Verb::ChangeJointly(region(id)?, stores(voters)?, via))
 }
 
-/// `S1 -> S2: latency_ms_max = 300, loss_permille = 100`
+/// Parses `S1 -> S2: latency_ms_max = 300, loss_permille = 100`.
 fn link_plan(text: &str) -> Result<Verb, String> {
     let (on, settings) = text.split_once(':').unwrap_or((text, ""));
     let settings = settings.split(',').filter(|one| !one.trim().is_empty());
@@ -301,7 +302,7 @@ fn link_plan(text: &str) -> Result<Verb, String> {
     Ok(Verb::Link(ways(on)?, settings))
 }
 
-/// A setting that a link can have for itself: its name, and its place in a plan.
+/// The name of a per-link setting and an accessor for its `LinkPlan` field.
 type LinkSetting = (&'static str, fn(&mut LinkPlan) -> &mut u64);
 
 pub(crate) const LINK_SETTINGS: [LinkSetting; 6] = [
@@ -313,7 +314,7 @@ pub(crate) const LINK_SETTINGS: [LinkSetting; 6] = [
     ("bytes_per_ms", |plan| &mut plan.bytes_per_ms),
 ];
 
-/// `per_second = 50, keys = 1`, nothing for the usual one, or `off`
+/// Parses `per_second = 50, keys = 1`, `off`, or an empty string for the default workload.
 fn workload(text: &str) -> Result<Option<Workload>, String> {
     if text == "off" {
         return Ok(None);
@@ -337,7 +338,7 @@ fn workload(text: &str) -> Result<Option<Workload>, String> {
     }
 }
 
-/// `election_ticks = 10`
+/// Parses `election_ticks = 10`.
 fn set(text: &str) -> Result<Action, String> {
     let (name, value) = text.split_once('=').ok_or("write set NAME = 10")?;
     let name = name.trim().to_owned();
@@ -345,8 +346,8 @@ fn set(text: &str) -> Result<Action, String> {
 }
 
 impl Instruction {
-    /// The actions that it stands for at the moment of a frame; none where there is nothing to do
-    /// yet, as for messages that are not on their way.
+    /// Resolves the instruction to actions in the state given by `frame`. The result is empty if
+    /// there is no target yet, for example when no matching message is in flight.
     #[must_use]
     pub fn actions(&self, frame: &Frame) -> Vec<Action> {
         let region = frame.region.id;
@@ -453,8 +454,9 @@ fn links_changed(
     ways.iter().map(action).collect()
 }
 
-/// The store that gets a request: the only one that is named, or the leader among several. Without
-/// a name, the client finds the leader itself.
+/// Picks the store to send a request to: the only one listed, or the leader among several. Returns
+/// `Some(None)` for an empty list, which leaves routing to the client, and `None` if none of
+/// several stores is a leader.
 fn asked(frame: &Frame, via: &[StoreId]) -> Option<Option<StoreId>> {
     match via {
         [] => Some(None),

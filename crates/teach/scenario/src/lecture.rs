@@ -1,4 +1,4 @@
-//! Reads the files that a lecturer puts beside a course page: scenarios and playlists.
+//! Parses scenarios and playlists that instructors host on their own sites.
 
 use protocol::{
     lesson::{FromLesson, Text},
@@ -10,29 +10,29 @@ use types::permission::Permission;
 
 use crate::{Changes, Line, ReadError, Scenario};
 
-/// The largest file, in bytes.
+/// Maximum file size, in bytes.
 const BYTES_MAX: usize = 256 * 1_024;
-/// A playlist has at most this many chapters.
+/// Maximum number of chapters in a playlist.
 const CHAPTERS_MAX: usize = 40;
-/// The name of a file that has no address.
+/// Display name for a file without a URL.
 const NAMELESS: &str = "the file";
 
-/// The scenes of a lecture, in their order.
+/// An ordered list of scenes for a lecture.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Playlist {
-    /// Ids of our scenes, and addresses of scenarios, relative to that of the playlist.
+    /// Built-in scene IDs or scenario URLs. Relative URLs are resolved against the playlist's URL.
     chapters: Spanned<Vec<Spanned<String>>>,
 }
 
-/// Reads a scenario or a playlist for the page. `text` is absent if the file did not load.
+/// Parses a scenario or a playlist for the page. `text` is `None` if the file failed to load.
 ///
 /// # Errors
 ///
-/// [`ReadError`] names the file and the line.
+/// Returns [`ReadError`] if the file failed to load, is too large or is invalid.
 pub fn read_for_page(address: Option<&str>, text: Option<&str>) -> Result<FromLesson, ReadError> {
     let name = address.map_or(NAMELESS, |address| split(address).1);
-    // Some servers answer with a page of theirs if there is no such file.
+    // Some servers respond with an HTML page when the file does not exist.
     let Some(text) = text.filter(|text| !text.trim_start().starts_with('<')) else {
         let address = address.unwrap_or(NAMELESS).to_owned();
         return Err(ReadError::NotLoaded { address });
@@ -73,7 +73,7 @@ fn scene(scenario: &Scenario) -> Scene {
     }
 }
 
-/// The folder of an address with its last slash, and the name of its file.
+/// Splits a URL into its directory (with the trailing slash) and its file name.
 fn split(address: &str) -> (&str, &str) {
     let path = address.split(['?', '#']).next().unwrap_or_default();
     path.split_at(path.rfind('/').map_or(0, |slash| slash + 1))
@@ -93,7 +93,7 @@ fn chapters(address: Option<&str>, name: &str, text: &str) -> Result<Vec<String>
     chapters.get_ref().iter().map(read).collect()
 }
 
-/// The id or the address of a chapter in the playlist at this address.
+/// Resolves a chapter to a scene ID or a URL, given the playlist's URL.
 fn locate(chapter: &str, playlist: Option<&str>) -> Result<String, String> {
     let is_file = split(chapter).1.ends_with(".toml");
     if protocol::SCENES.contains(&chapter) || (is_file && chapter.contains("://")) {
@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn an_exercise_needs_one_language_and_knows_where_its_lines_are() {
+    fn parses_single_language_exercise_with_line_numbers() {
         let text = "caption.zh = '让 S2 当选'\ngoal = 'leads(S2)'\nallow = 'crash restart'\n\
             before = [\n  # campaign S1\n  'campaign S1', 'leads(S1)']\nafter = ['run 1 s']";
         let Ok(FromLesson::File(file)) = read_for_page(Some(ADDRESS), Some(text)) else {
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn the_files_of_a_playlist_are_beside_it() {
+    fn playlist_resolves_relative_urls() {
         let text = "chapters = ['figure-8', 'more/a.toml', 'https://other.example/b.toml']";
         let wanted = [
             "figure-8",
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mistake_in_a_playlist_is_named_with_its_line() {
+    fn playlist_error_reports_line_number() {
         for (text, wanted) in [
             (
                 "chapters = [\n'election',\n'figure-9']",
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_file_of_ours_is_refused() {
+    fn rejects_missing_html_and_oversized_files() {
         for text in [None, Some("\n<!doctype html>")] {
             assert!(refusal(Some(ADDRESS), text).contains("did not load"));
         }

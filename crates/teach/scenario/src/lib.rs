@@ -37,7 +37,7 @@ pub use script::{Script, Todo};
 pub use words::WordError;
 pub use written::{line_of, write};
 
-/// The scenes that come with the page, in the order in which they are offered: id and file.
+/// The built-in scenes as pairs of ID and file contents, in menu order.
 pub const SCENES: [(&str, &str); 9] = [
     (
         "election",
@@ -78,11 +78,11 @@ pub const SCENES: [(&str, &str); 9] = [
 ];
 
 impl Scenario {
-    /// A scene that comes with the page.
+    /// Returns the built-in scene with this ID, if there is one.
     ///
     /// # Panics
     ///
-    /// When its file is no scenario, which a test forbids.
+    /// Panics if the scene's file is invalid. A test parses all built-in scenes.
     #[must_use]
     pub fn named(id: &str) -> Option<Self> {
         let (_, text) = SCENES.iter().find(|(name, _)| *name == id)?;

@@ -1,8 +1,8 @@
-//! Leads a reader through a lesson on a live cluster.
+//! Guides a reader through a lesson on a live cluster.
 //!
-//! The player receives the messages of the conductor and the clicks of the reader. It replies with
-//! what to show and what to send to the conductor. It has no clock. To go to a step it restarts the
-//! cluster and gives the conductor a script of all earlier steps, which takes a moment.
+//! The player is a state machine without a clock. Its inputs are conductor messages and button
+//! presses, and its outputs are views to display and messages for the conductor. To jump to a step,
+//! it recreates the cluster and has the conductor run the scripts of all earlier steps.
 
 use std::collections::VecDeque;
 
@@ -21,102 +21,100 @@ use crate::{
     file::line_in_step,
 };
 
-/// The speed at which messages can be followed, unless a step names another one.
+/// Default playback speed, slow enough to follow messages. In permille of real time.
 const WATCHING_SPEED: u32 = 50;
-/// The speed while only time has to pass.
+/// Playback speed while only waiting for time to pass.
 const WAITING_SPEED: u32 = 1_000;
-/// If a step is not over so long after an action of the reader, the messages on the stage hardly
-/// matter any more, in virtual microseconds.
+/// Time after a reader's action at which an unfinished step speeds up, because individual messages
+/// are no longer of interest. In virtual microseconds.
 const WATCHED_US: u64 = 400 * US_PER_MS;
-/// How much longer than its limit an instruction may wait while the reader watches, because frames
-/// may be late.
+/// Timeout multiplier for lines that run while the reader watches, to allow for late frames.
 const SLACK: u64 = 3;
-/// For how many steps a prediction stays.
+/// Number of subsequent steps for which a prediction remains visible.
 const PREDICTION_STEPS: usize = 2;
 
-/// Where the names of the player's actions begin. Those of the page are below, those of scripts in
-/// the page from twice as many on.
+/// Start of the player's request ID range. The page uses lower IDs, and the page's scripts use IDs
+/// from twice this value.
 const FIRST_ASK: AskId = 0x4000_0000;
 
-/// What follows from what a [`LessonPlayer`] hears.
+/// An output of a [`LessonPlayer`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Reaction {
-    /// To be shown from now on.
+    /// Display this view.
     Show(Box<LessonView>),
-    /// To be told the conductor.
+    /// Send this message to the conductor.
     Tell(Box<ToConductor>),
-    /// A line of the file fails in a new cluster. The reason names the file and the line.
+    /// A script line failed on a fresh cluster. The message includes the file name and line number.
     Refuse(String),
 }
 
-/// A lesson that is being read.
+/// The state of a lesson in progress.
 #[derive(Debug)]
 pub struct LessonPlayer {
-    /// The name and the text of the file, for errors.
+    /// The file's name and contents, for error messages.
     file: (String, String),
-    /// Whether the script that runs began in a new cluster. Then the reader has not made it fail.
+    /// Whether the running script started on a fresh cluster, so a failure is not due to the
+    /// reader.
     is_script_whole: bool,
     scenario: Scenario,
     lesson: Lesson,
-    /// The step that is shown, counted from 0.
+    /// The 0-based index of the current step.
     step: usize,
     mode: Mode,
-    /// What is still to be done for the reader, who watches.
+    /// The remaining lines to run on the reader's behalf.
     todo: VecDeque<Line>,
-    /// Of the line or step that is waited for.
+    /// Progress of the line or step being waited for.
     progress: Progress,
-    /// Since when a line lets time pass, or the reader's step goes on.
+    /// When the current line or the reader's step started waiting.
     since: Option<VirtualTime>,
-    /// Whether the step goes on for longer than its conditions allow.
+    /// Whether the step has exceeded the timeout of its conditions.
     is_late: bool,
-    /// Whether the step is over, and the next one would replace the cluster. The reader sees the
-    /// result first.
+    /// Whether the step is complete but stays on screen, because the next step would replace the
+    /// cluster before the reader sees the result.
     is_finished: bool,
-    /// The question's step and the answer that was chosen.
+    /// The index of the question's step and of the chosen answer.
     prediction: Option<(usize, usize)>,
-    /// The step that was done for the reader, and its actions.
+    /// The step last performed on the reader's behalf, and its actions.
     done: (usize, Vec<Action>),
-    /// How many clusters are not open yet that the player has asked for. Until then, everything
-    /// comes from an older one.
+    /// Number of pending `Renew` requests. While it is nonzero, messages come from an old cluster.
     renewals: u32,
-    /// The name of the last action, and of the last one that the conductor has answered. Frames
-    /// between the two do not show all of them.
+    /// IDs of the last action sent and the last one acknowledged. While they differ, frames do not
+    /// reflect all actions.
     last_ask: AskId,
     last_answer: AskId,
-    /// The speed that was sent last; absent while time stands.
+    /// The speed last sent to the conductor, or `None` while paused.
     speed: Option<u32>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Mode {
-    /// The conductor carries out a script.
+    /// The conductor is running a script.
     Preparing(Then),
-    /// The cluster does what the reader was asked to do, to be watched.
+    /// The player is performing the task while the reader watches.
     Doing,
-    /// It is the reader's turn. After an action of the reader, only a new cluster can run the
-    /// script.
+    /// Waiting for the reader. Once the reader has acted, the script can only run on a new cluster.
     Reading { has_acted: bool },
 }
 
-/// What follows a script.
+/// What to do when a script completes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Then {
-    /// The reader reads the step.
+    /// Wait for the reader.
     Read,
-    /// The step is done for the reader.
+    /// Perform the step on the reader's behalf.
     Do,
-    /// The next step begins, because this one was skipped.
+    /// Advance to the next step, because this one was skipped.
     Next,
 }
 
 impl LessonPlayer {
-    /// Reads a lesson, and says how to begin at a step, counted from 0.
+    /// Parses a lesson and returns the player with the reactions that start it at `step` (0-based).
     ///
     /// # Errors
     ///
-    /// [`ReadError`], also for a scene.
+    /// Returns [`ReadError`] if the file is missing, invalid or not a lesson.
     pub fn open(file: &str, text: &str, step: usize) -> Result<(Self, Vec<Reaction>), ReadError> {
-        // Some servers answer with a page of theirs if there is no such file.
+        // Some servers respond with an HTML page when the file does not exist.
         if text.is_empty() || text.starts_with('<') {
             if file.contains("://") {
                 let address = file.to_owned();
@@ -153,13 +151,13 @@ impl LessonPlayer {
         Ok((player, begin))
     }
 
-    /// Hears what the conductor tells the page.
+    /// Handles a message from the conductor to the page.
     pub fn on_message(&mut self, message: &FromConductor) -> Vec<Reaction> {
         let mut out = Vec::new();
         match message {
             FromConductor::Opened { .. } => match self.renewals.checked_sub(1) {
                 Some(left) => self.renewals = left,
-                // The reader has reset the cluster, or its worker had to start again.
+                // The reader reset the cluster, or the worker restarted.
                 None => return self.go(self.step, Then::Read),
             },
             FromConductor::Scripted(result) if self.renewals == 0 => {
@@ -183,7 +181,7 @@ impl LessonPlayer {
         out
     }
 
-    /// Hears what the reader presses.
+    /// Handles a button press.
     pub fn press(&mut self, press: Press) -> Vec<Reaction> {
         let mut out = Vec::new();
         let Mode::Reading { has_acted } = self.mode else {
@@ -218,7 +216,7 @@ impl LessonPlayer {
         &self.scenario.steps[self.step]
     }
 
-    /// Starts the cluster anew and goes to the beginning of a step.
+    /// Recreates the cluster and runs it to the start of `step`.
     fn go(&mut self, step: usize, then: Then) -> Vec<Reaction> {
         self.step = step.min(self.scenario.steps.len() - 1);
         self.done.1.clear();
@@ -249,8 +247,8 @@ impl LessonPlayer {
         out
     }
 
-    /// Lets the conductor carry out a script. Time stands before and after it. Only a script that
-    /// begins in a new cluster has `line_numbers`.
+    /// Has the conductor run a script. The cluster is paused before and after it. `line_numbers` is
+    /// empty unless the script starts on a fresh cluster.
     fn prepare(
         &mut self,
         lines: Vec<String>,
@@ -271,7 +269,7 @@ impl LessonPlayer {
         out.push(Reaction::Tell(Box::new(script)));
     }
 
-    /// The script is over.
+    /// Handles the end of a script. `is_there` is whether it succeeded.
     fn prepared(&mut self, is_there: bool, out: &mut Vec<Reaction>) {
         let Mode::Preparing(then) = self.mode else {
             return;
@@ -284,7 +282,7 @@ impl LessonPlayer {
         }
     }
 
-    /// The step is over.
+    /// Advances to the next step, if there is one.
     fn next(&mut self, out: &mut Vec<Reaction>) {
         let Some(next) = self.scenario.steps.get(self.step + 1) else {
             return;
@@ -302,10 +300,10 @@ impl LessonPlayer {
         }
     }
 
-    /// Time stands, and it is the reader's turn.
+    /// Pauses the cluster and waits for the reader.
     fn let_read(&mut self, out: &mut Vec<Reaction>) {
         self.run(None, out);
-        // If the reader presses play, messages can be followed.
+        // Set the speed now so that messages can be followed if the reader presses Play.
         let speed = ToConductor::Run(Run::Speed(self.watching_speed()));
         out.push(Reaction::Tell(Box::new(speed)));
         self.set_mode(Mode::Reading { has_acted: false }, out);
@@ -325,7 +323,7 @@ impl LessonPlayer {
         self.show(out);
     }
 
-    /// The reader did something with the page's own controls: time passes until the step is over.
+    /// Handles an action from the page's own controls by running the cluster until the step ends.
     fn reader_acted(&mut self, out: &mut Vec<Reaction>) {
         let is_open = !self.is_finished && !self.now().until.is_empty();
         match &mut self.mode {
@@ -334,13 +332,13 @@ impl LessonPlayer {
                 self.since = None;
                 self.run(Some(self.watching_speed()), out);
             }
-            // The script does not lead to the step any more.
+            // The action invalidated the running script, so start over.
             Mode::Preparing(Then::Next) => out.extend(self.go(self.step + 1, Then::Read)),
             Mode::Preparing(then) => {
                 let then = *then;
                 out.extend(self.go(self.step, then));
             }
-            // Afterwards the reader tries something else, and wants to see what comes of it.
+            // After the last step, run the cluster so that the reader can experiment.
             Mode::Reading { .. } if self.step + 1 == self.scenario.steps.len() => {
                 self.run(Some(WAITING_SPEED), out);
             }
@@ -376,7 +374,7 @@ impl LessonPlayer {
             }
             let acted = matches!(self.todo.pop_front(), Some(Line::Do(_)));
             (self.progress, self.since) = (Progress::default(), None);
-            // No time passes between two actions, so both see the same frame.
+            // Consecutive actions use the same frame, because no time passes between them.
             if acted && !matches!(self.todo.front(), Some(Line::Do(_))) {
                 return;
             }
@@ -388,7 +386,7 @@ impl LessonPlayer {
         }
     }
 
-    /// Whether the first line has waited for too long.
+    /// Returns whether the first pending line has timed out.
     fn is_stuck(&mut self, frame: &Frame) -> bool {
         let limit_us = match self.todo.front() {
             Some(Line::Run(_)) | None => return false,
@@ -399,7 +397,7 @@ impl LessonPlayer {
         frame.now.since(since) > SLACK * limit_us
     }
 
-    /// The script cannot reach the step. The reader may start it again.
+    /// Stops a script that cannot complete the step. The reader can retry.
     fn give_up(&mut self, out: &mut Vec<Reaction>) {
         self.todo.clear();
         self.run(None, out);
@@ -408,7 +406,7 @@ impl LessonPlayer {
         self.show(out);
     }
 
-    /// Looks whether the step is over, or will never be.
+    /// Checks whether the step has completed or timed out.
     fn follow(&mut self, frame: &Frame, out: &mut Vec<Reaction>) {
         let until = &self.scenario.steps[self.step].until;
         if until.is_empty() || self.is_finished {
@@ -445,8 +443,8 @@ impl LessonPlayer {
         self.now().speed.unwrap_or(WATCHING_SPEED)
     }
 
-    /// Lets time pass at a speed, or stand. A speed that a person chose meanwhile stays until the
-    /// next change.
+    /// Runs the cluster at `speed`, or pauses it on `None`. Sends nothing if `speed` is unchanged,
+    /// which preserves any speed that the reader has chosen in the meantime.
     fn run(&mut self, speed: Option<u32>, out: &mut Vec<Reaction>) {
         if self.speed == speed {
             return;
@@ -483,7 +481,7 @@ impl LessonPlayer {
         })));
     }
 
-    /// What the script did for the reader, and the reader sees now.
+    /// Returns the actions performed on the reader's behalf in this step or the previous one.
     fn done_before(&self) -> Vec<Action> {
         let (step, actions) = &self.done;
         let is_shown = (*step..=step + 1).contains(&self.step);
@@ -491,7 +489,7 @@ impl LessonPlayer {
         actions.cloned().collect()
     }
 
-    /// What the reader predicted a short while ago.
+    /// Returns the reader's prediction if it was made within the last `PREDICTION_STEPS` steps.
     fn prediction(&self) -> Option<Text> {
         let (step, answer) = self.prediction?;
         let is_shown = (step..=step + PREDICTION_STEPS).contains(&self.step);
@@ -499,8 +497,8 @@ impl LessonPlayer {
     }
 }
 
-/// A step that is not shown: what is to be done, and its end. The checker of the clients' history
-/// follows by itself.
+/// Returns the script for skipping a step: its task, then its end conditions. Linearizability
+/// conditions are omitted because that checker catches up on its own.
 fn whole(step: &LessonStep) -> Vec<String> {
     let todo = step.todo.iter().map(Line::text);
     let until = step.until.iter().filter(|one| !one.is_of_history());

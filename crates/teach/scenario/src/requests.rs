@@ -1,7 +1,7 @@
-//! What the page around an embed asks for: lines as in a script, and a goal for the reader.
+//! Handles requests from an embed's host page: script lines, and a goal for the reader.
 //!
-//! The text comes from another site. So every line is read as strictly as in a file, and at most a
-//! few of them wait at the same time.
+//! The input comes from another site, so lines are validated as strictly as in a file and the
+//! number of pending lines is limited.
 
 use protocol::{
     AskId, FromConductor,
@@ -11,22 +11,22 @@ use types::{frame::Frame, id::StoreId, time::VirtualTime};
 
 use crate::{Goal, Line, Progress, condition::limit_us};
 
-/// At most this many lines wait for a condition or for time to pass.
+/// Maximum number of pending lines.
 const WAITING_MAX: usize = 20;
 
-/// The requests of the page around an embed.
+/// Pending requests from the host page.
 #[derive(Debug, Default)]
 pub struct Requests {
     frame: Option<Box<Frame>>,
-    /// Lines that came before the first frame.
+    /// Lines received before the first frame.
     early: Vec<(AskId, String)>,
     waiting: Vec<Waiting>,
     goal: Option<Goal>,
-    /// Whether the stores that the goal names were looked for in a frame.
+    /// Whether the goal's stores have been checked against a frame.
     is_goal_checked: bool,
 }
 
-/// A line that waits.
+/// A line that is waiting for a condition or for time to pass.
 #[derive(Debug)]
 struct Waiting {
     ask: AskId,
@@ -36,7 +36,7 @@ struct Waiting {
 }
 
 impl Requests {
-    /// Takes a line from the page around the embed.
+    /// Handles a script line from the host page.
     pub fn line(&mut self, ask: AskId, line: String) -> Vec<FromLesson> {
         if self.frame.is_none() && self.early.len() < WAITING_MAX {
             self.early.push((ask, line));
@@ -63,14 +63,14 @@ impl Requests {
                     since: frame.now,
                     progress: Progress::default(),
                 });
-                // It may hold already.
+                // The condition may already hold.
                 return self.look();
             }
         };
         vec![FromLesson::Line { ask, result }]
     }
 
-    /// Takes a goal, which replaces an earlier one.
+    /// Sets the goal, replacing any previous one.
     pub fn goal(&mut self, text: &str) -> Vec<FromLesson> {
         match Goal::read(text) {
             Ok(goal) => {
@@ -81,7 +81,7 @@ impl Requests {
         }
     }
 
-    /// Hears what the conductor tells the page.
+    /// Handles a message from the conductor to the page.
     pub fn on_message(&mut self, message: &FromConductor) -> Vec<FromLesson> {
         match message {
             FromConductor::Frame(frame) => {
@@ -93,8 +93,8 @@ impl Requests {
                 answers
             }
             FromConductor::Opened { .. } => {
-                // Time starts again. The page sets the goal again as soon as the new cluster is in
-                // its situation, and the old one must not reach it.
+                // The cluster was reset. Clear the goal so that the old cluster cannot satisfy it.
+                // The page sets it again once the new cluster is prepared.
                 (self.frame, self.goal) = (None, None);
                 let waiting = self.waiting.drain(..);
                 let refuse = |one: Waiting| one.answer(Err("the cluster was reset".to_owned()));
@@ -104,7 +104,7 @@ impl Requests {
         }
     }
 
-    /// Looks at the newest frame.
+    /// Evaluates the pending lines and the goal against the latest frame.
     fn look(&mut self) -> Vec<FromLesson> {
         let Some(frame) = &self.frame else {
             return Vec::new();
@@ -122,7 +122,7 @@ impl Requests {
         let is_new = !std::mem::replace(&mut self.is_goal_checked, true);
         let goal = self.goal.as_ref().filter(|_| is_new);
         if let Some(store) = goal.and_then(|goal| missing(&goal.stores(), frame)) {
-            // The reader may add it.
+            // Keep the goal, because the reader may still add the store.
             let reason = format!("the goal names {store}, but there is no {store}");
             answers.push(FromLesson::Goal(GoalResult::Unreadable(reason)));
         }
@@ -134,7 +134,7 @@ impl Requests {
     }
 }
 
-/// The first of these stores that the cluster does not have.
+/// Returns the first of `stores` that is not in the cluster.
 fn missing(stores: &[StoreId], frame: &Frame) -> Option<StoreId> {
     let is_there = |store: &StoreId| {
         *store == StoreId::SCHEDULER || frame.stores.iter().any(|one| one.id == *store)
@@ -143,7 +143,7 @@ fn missing(stores: &[StoreId], frame: &Frame) -> Option<StoreId> {
 }
 
 impl Waiting {
-    /// Whether it is over at the moment of a frame, and how.
+    /// Returns the line's result, or `None` if it is still pending in `frame`.
     fn look(&mut self, frame: &Frame) -> Option<Result<(), String>> {
         let passed = frame.now.since(self.since);
         match &self.line {
@@ -175,7 +175,7 @@ mod tests {
     use super::*;
     use crate::Run;
 
-    /// Three stores without a leader, and the requests about them.
+    /// Creates a leaderless three-store cluster and a `Requests` that has seen its first frame.
     fn open() -> (Run, Requests) {
         let settings = Settings {
             stores: 3,
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_becomes_the_actions_of_a_person() {
+    fn instruction_resolves_to_user_actions() {
         let (_, mut requests) = open();
         let store = StoreId::new(2);
         let result = Ok(vec![Action::Crash { store }]);
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_before_the_first_frame_waits_for_it() {
+    fn line_is_queued_until_first_frame() {
         let (mut run, _) = open();
         let mut requests = Requests::default();
         assert_eq!(requests.line(7, "crash S2".to_owned()), []);
@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn hostile_lines_are_refused_with_a_reason() {
+    fn malformed_lines_are_rejected_with_reason() {
         let (_, mut requests) = open();
         for line in [
             "",
@@ -247,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn a_condition_is_answered_when_it_holds_and_too_many_are_refused() {
+    fn pending_conditions_are_limited_and_resolve_when_true() {
         let (mut run, mut requests) = open();
         for ask in 0..20 {
             assert_eq!(requests.line(ask, "leads(S1)".to_owned()), []);
@@ -263,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_come_about_is_refused_after_its_limit() {
+    fn condition_fails_after_timeout() {
         let (mut run, mut requests) = open();
         let waits = requests.line(1, "leads(S1) within 300 ms".to_owned());
         assert_eq!(waits, []);
@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_that_the_cluster_does_not_have_is_named_at_once() {
+    fn unknown_store_is_reported_immediately() {
         for goal in ["leads(S7)", "leads(S1); always up(S1 S7)"] {
             let (mut run, _) = open();
             let mut requests = Requests::default();
@@ -292,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn a_goal_is_reached_once_and_missed_if_a_condition_breaks_that_must_always_hold() {
+    fn goal_reports_reached_or_missed_once() {
         const GOAL: &str = "leads(S3); always up(S1 S2 S3)";
         for (line, result) in [
             ("campaign S3", GoalResult::Reached),
@@ -310,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_reset_the_old_cluster_reaches_no_goal() {
+    fn old_cluster_cannot_reach_goal_after_reset() {
         let (mut run, mut requests) = open();
         carry_out(&mut run, "campaign S3");
         carry_out(&mut run, "leads(S3)");
@@ -325,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_that_is_no_goal_is_refused() {
+    fn invalid_goal_is_rejected() {
         let many = "leads(S1);".repeat(30);
         for text in [
             "",

@@ -1,4 +1,4 @@
-//! Carries scenarios out in the simulator.
+//! Runs scenarios in the simulator.
 
 use cluster::{
     HistoryJudge, Recording, RuleRegistries, Server,
@@ -17,57 +17,57 @@ use crate::{
     condition::{Progress, limit_us},
 };
 
-/// How long a run goes on between two looks at a cluster where nothing happens.
+/// Maximum interval between condition checks on an idle cluster, in virtual microseconds.
 const LOOK_US: u64 = 50 * US_PER_MS;
 
-/// A scenario that cannot be carried out.
+/// An error while running a scenario.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RunError {
-    /// The settings are not usable.
+    /// The settings are invalid.
     #[error("the settings: {0}")]
     Settings(#[from] SettingError),
-    /// An action makes no sense at that moment.
+    /// An action is invalid in the current state.
     #[error("{line:?}: {why}")]
     Misuse {
-        /// The line.
+        /// The source text of the line.
         line: String,
-        /// Why.
+        /// The reason the action was rejected.
         why: Misuse,
     },
-    /// An instruction finds nothing to work on.
+    /// An instruction has no target.
     #[error("{line:?}: there is nothing to do it to")]
     NothingThere {
-        /// The line.
+        /// The source text of the line.
         line: String,
     },
-    /// What is waited for does not come about.
+    /// A wait timed out.
     #[error("{missing:?} did not come about")]
     Waits {
-        /// The conditions that did not hold at the end.
+        /// The conditions that still did not hold.
         missing: Vec<String>,
     },
-    /// A line of a file fails.
+    /// Wraps an error with its line number in the file.
     #[error("line {number}: {error}")]
     Line {
-        /// Counted from 1.
+        /// The 1-based line number.
         number: u32,
         error: Box<Self>,
     },
     /// The run cannot be recorded.
     #[error("no recording: {reason}")]
     Recording {
-        /// Why.
+        /// The underlying error message.
         reason: String,
     },
 }
 
-/// Carries out a scene, or the script before a lesson. Returns the whole run
-/// and the moment that it is about. `rule_registries` hold the injected bugs that stores may get.
-/// `report` gets the progress.
+/// Runs a scene, or the `before` script of a lesson. Returns the full recording and the position at
+/// the end of `before`. `rule_registries` provides the injectable bugs, and `report` is called with
+/// the virtual time as the run progresses.
 ///
 /// # Errors
 ///
-/// [`RunError`] names the line that failed.
+/// Returns [`RunError`] if the settings are invalid, a line fails or the run cannot be recorded.
 pub fn run(
     scenario: &Scenario,
     rule_registries: RuleRegistries,
@@ -90,7 +90,7 @@ pub fn run(
     }
     let Frame { event, now, .. } = run.frame();
     if !scenario.after.is_empty() {
-        // What people did by an instant belongs to it, so the next action must come later.
+        // A position includes all actions at that time, so the next action must come later.
         run.sim.run_until(now.plus(1));
     }
     for line in &scenario.after {
@@ -113,7 +113,7 @@ impl Run {
     ///
     /// # Panics
     ///
-    /// When the settings are not valid.
+    /// Panics if the settings are invalid.
     #[must_use]
     pub fn new(settings: Settings, rule_registries: RuleRegistries) -> Self {
         let mut config = SimulationConfig::without_faults(settings.seed);
@@ -129,7 +129,7 @@ impl Run {
         }
     }
 
-    /// What the page would show now.
+    /// Returns the current frame, including the linearizability verdict.
     pub fn frame(&mut self) -> Frame {
         for event in self.sim.conductor_mut().take_history().events {
             self.judge.take(&event);
@@ -139,11 +139,11 @@ impl Run {
         frame
     }
 
-    /// Does what a line says, and waits where it waits.
+    /// Executes a line, advancing time if the line waits.
     ///
     /// # Errors
     ///
-    /// [`RunError`]
+    /// Returns [`RunError`] if an instruction has no target or is rejected, or a wait times out.
     pub fn carry_out(&mut self, line: &Line) -> Result<(), RunError> {
         match line {
             Line::Do(instruction) => self.act(instruction),
@@ -171,11 +171,11 @@ impl Run {
         Ok(())
     }
 
-    /// Lets time pass until all of these hold together, and stops at the event that brought it.
+    /// Advances time to the first event after which all `conditions` hold.
     ///
     /// # Errors
     ///
-    /// [`RunError::Waits`] after the longest of their limits.
+    /// Returns [`RunError::Waits`] once the longest of their timeouts has elapsed.
     pub fn wait(&mut self, conditions: &[Condition]) -> Result<(), RunError> {
         let end = self.sim.conductor().now().plus(limit_us(conditions));
         let mut progress = Progress::default();
@@ -197,16 +197,16 @@ impl Run {
         }
     }
 
-    /// The simulation, for callers that drive it themselves.
+    /// Returns the simulation, for callers that drive it directly.
     pub const fn sim_mut(&mut self) -> &mut Simulation<Server> {
         &mut self.sim
     }
 
-    /// The recording so far.
+    /// Returns the recording so far.
     ///
     /// # Errors
     ///
-    /// [`RunError::Recording`]
+    /// Returns [`RunError::Recording`] if the recording cannot be decoded.
     pub fn recording(&mut self) -> Result<Recording, RunError> {
         let recording = Recording::decode(self.sim.recording());
         recording.map_err(|error| RunError::Recording {

@@ -1,5 +1,5 @@
-//! A script that a cluster carries out as fast as it can. The caller checks the cluster after each
-//! round, so no action comes too late for the messages in flight.
+//! Runs a script on a cluster at full speed. The caller polls the script after each round, so that
+//! actions on in-flight messages are never too late.
 
 use std::collections::VecDeque;
 
@@ -11,39 +11,39 @@ use types::{
 
 use crate::{Line, Progress, condition::limit_us};
 
-/// How long time passes between two looks at a cluster where nothing happens.
+/// Maximum interval between condition checks on an idle cluster, in virtual microseconds.
 const LOOK_US: u64 = 50 * US_PER_MS;
 
-/// The lines that are still to do.
+/// The remaining lines of a running script.
 #[derive(Debug, Clone)]
 pub struct Script {
     lines: VecDeque<Line>,
-    /// Where its last lines are in their file, counted from 1.
+    /// The 1-based line numbers in the file, aligned with the end of `lines`.
     line_numbers: Vec<u32>,
-    /// How many lines follow the one that [`Script::next`] has looked at last.
+    /// Number of lines after the one that [`Script::next`] last processed.
     following: usize,
-    /// Since when the first line waits.
+    /// When the first line started waiting.
     since: Option<VirtualTime>,
     progress: Progress,
 }
 
-/// What to do next.
+/// What the caller should do next.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Todo {
-    /// Carry out these actions, and look again.
+    /// Execute these actions, then poll again.
     Act(Vec<Action>),
-    /// Take the next round up to this instant, and look again.
+    /// Run one round, no further than this time, then poll again.
     Pass(VirtualTime),
-    /// Everything is done.
+    /// The script has finished.
     End,
 }
 
 impl Script {
-    /// Reads the lines.
+    /// Parses a script.
     ///
     /// # Errors
     ///
-    /// What is wrong with the first unreadable line.
+    /// Returns the error message for the first invalid line.
     pub fn read(lines: Vec<String>) -> Result<Self, String> {
         let lines = lines.into_iter().map(Line::try_from);
         let lines: Result<_, _> = lines.collect();
@@ -56,19 +56,19 @@ impl Script {
         })
     }
 
-    /// Reads what follows a moment. It begins a microsecond later, because what people do at an
-    /// instant belongs to it.
+    /// Parses a script that continues from a recorded position. It starts one microsecond later,
+    /// because a position includes all actions at that time.
     ///
     /// # Errors
     ///
-    /// What is wrong with the first unreadable line.
+    /// Returns the error message for the first invalid line.
     pub fn sequel(lines: Vec<String>) -> Result<Self, String> {
         let mut script = Self::read(lines)?;
         script.lines.push_front(Line::Run(1));
         Ok(script)
     }
 
-    /// The script with the numbers that its lines have in their file.
+    /// Attaches source line numbers for error messages.
     #[must_use]
     pub fn numbered(self, line_numbers: &[u32]) -> Self {
         let line_numbers = line_numbers.to_vec();
@@ -78,19 +78,19 @@ impl Script {
         }
     }
 
-    /// The start of a message about the line that [`Script::next`] has looked at last: `line 7: `.
-    /// Empty if the lines have no numbers.
+    /// Returns an error prefix such as `line 7: ` for the line that [`Script::next`] last
+    /// processed, or an empty string if there are no line numbers.
     #[must_use]
     pub fn place(&self) -> String {
         let number = self.line_numbers.iter().rev().nth(self.following);
         number.map_or_else(String::new, |number| format!("line {number}: "))
     }
 
-    /// Looks at the cluster, and says what to do next.
+    /// Advances the script based on `frame` and returns what to do next.
     ///
     /// # Errors
     ///
-    /// The line that is impossible, or that did not come about.
+    /// Returns a message if an instruction has no target or a wait times out.
     pub fn next(&mut self, frame: &Frame) -> Result<Todo, String> {
         loop {
             let since = *self.since.get_or_insert(frame.now);
@@ -122,27 +122,27 @@ impl Script {
         }
     }
 
-    /// This script, and then the lines of another one.
+    /// Appends the lines of `other`, if any.
     #[must_use]
     pub fn followed_by(mut self, other: Option<Self>) -> Self {
         self.lines.extend(other.into_iter().flat_map(|it| it.lines));
         self
     }
 
-    /// Whether the next line does something.
+    /// Returns whether the next line is an instruction.
     #[must_use]
     pub fn is_at_action(&self) -> bool {
         matches!(self.lines.front(), Some(Line::Do(_)))
     }
 
-    /// Whether the next line waits for time or for conditions.
+    /// Returns whether the next line waits for a duration or for conditions.
     #[must_use]
     pub fn waits(&self) -> bool {
         matches!(self.lines.front(), Some(Line::Run(_) | Line::Wait(_)))
     }
 
-    /// Follows a run that somebody else drives: passes the lines that have waited long enough, up
-    /// to the next action. No line times out. Returns when time alone ends the current wait.
+    /// Skips completed waits up to the next instruction, for a run that is driven externally. Waits
+    /// never time out. Returns the time at which the current wait's duration elapses, if any.
     pub fn pass_waits(&mut self, frame: &Frame) -> Option<VirtualTime> {
         loop {
             let since = *self.since.get_or_insert(frame.now);

@@ -1,4 +1,4 @@
-//! The small words of which instructions and conditions are made: stores, numbers, comparisons.
+//! Parsers for the tokens of instructions and conditions: stores, numbers and comparisons.
 
 use std::{fmt, marker::PhantomData};
 
@@ -11,18 +11,18 @@ use types::{
     time::US_PER_MS,
 };
 
-/// A line of a scenario that says nothing we know.
+/// A syntax error in a scenario line.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{line:?}: {problem}")]
 pub struct WordError {
-    /// The line.
+    /// The source text of the line.
     pub line: String,
-    /// What is wrong with it.
+    /// A description of the error.
     pub problem: String,
 }
 
-/// Reads a line of a file. An error has the place of this line. With `#[serde(try_from)]` it would
-/// have that of the list around it.
+/// Deserializes a line so that an error points to the line itself. With `#[serde(try_from)]`, it
+/// would point to the enclosing array.
 pub(crate) fn read_line<'de, T, D>(deserializer: D) -> Result<T, D::Error>
 where
     T: TryFrom<String, Error = WordError>,
@@ -43,23 +43,22 @@ where
     deserializer.deserialize_str(LineVisitor(PhantomData))
 }
 
-/// A number that is compared with another one.
+/// A constraint on a number, such as `>= 2`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Bound {
-    /// How.
     pub comparison: Comparison,
-    /// With what.
+    /// The right-hand operand.
     pub value: u64,
 }
 
-/// How two values are compared.
+/// A comparison operator.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Comparison {
     /// `=`
     Equal,
-    /// `>=`; of sets of stores, at least these.
+    /// `>=`, or superset for sets of stores.
     AtLeast,
-    /// `<=`; of sets of stores, at most these.
+    /// `<=`, or subset for sets of stores.
     AtMost,
 }
 
@@ -72,7 +71,7 @@ impl Comparison {
 }
 
 impl Bound {
-    /// Whether `value` is within it.
+    /// Returns whether `value` satisfies the bound.
     #[must_use]
     pub(crate) const fn admits(self, value: u64) -> bool {
         match self.comparison {
@@ -83,7 +82,7 @@ impl Bound {
     }
 }
 
-/// Cuts a text at its first comparison.
+/// Splits `text` at the first comparison operator.
 pub(crate) fn compared(text: &str) -> Option<(&str, Comparison, &str)> {
     let at = text.find(['>', '<', '='])?;
     let (head, tail) = text.split_at(at);
@@ -98,7 +97,7 @@ pub(crate) fn number(text: &str) -> Result<u64, String> {
     number.ok_or_else(|| format!("{text:?} is no number"))
 }
 
-/// `S1`, or `scheduler`
+/// Parses `S1` or `scheduler`.
 pub(crate) fn store(text: &str) -> Result<StoreId, String> {
     if text.trim() == "scheduler" {
         return Ok(StoreId::SCHEDULER);
@@ -109,7 +108,7 @@ pub(crate) fn store(text: &str) -> Result<StoreId, String> {
         .ok_or_else(|| format!("{text:?} is no store; write S1"))
 }
 
-/// `R1`
+/// Parses `R1`.
 pub(crate) fn region(text: &str) -> Result<RegionId, String> {
     let digits = text.trim().strip_prefix('R');
     let id = digits.and_then(|digits| number(digits).ok());
@@ -117,7 +116,7 @@ pub(crate) fn region(text: &str) -> Result<RegionId, String> {
         .ok_or_else(|| format!("{text:?} is no region; write R1"))
 }
 
-/// `S1 S2`, at least one.
+/// Parses a nonempty list of stores: `S1 S2`.
 pub(crate) fn stores(text: &str) -> Result<Vec<StoreId>, String> {
     let stores: Vec<StoreId> = text
         .split_whitespace()
@@ -129,23 +128,23 @@ pub(crate) fn stores(text: &str) -> Result<Vec<StoreId>, String> {
     Ok(stores)
 }
 
-/// `S3|S4|S5`: one of these.
+/// Parses a list of alternative stores: `S3|S4|S5`.
 pub(crate) fn one_of(text: &str) -> Result<Vec<StoreId>, String> {
     text.split('|').map(store).collect()
 }
 
-/// `S1 S2 | S3 S4 S5`
+/// Parses `S1 S2 | S3 S4 S5`.
 pub(crate) fn groups(text: &str) -> Result<Vec<Vec<StoreId>>, String> {
     text.split('|').map(stores).collect()
 }
 
-/// `S1 -> S2`
+/// Parses `S1 -> S2`.
 pub(crate) fn link(text: &str) -> Result<(StoreId, StoreId), String> {
     let (from, to) = text.split_once("->").ok_or("write S1 -> S2")?;
     Ok((store(from)?, store(to)?))
 }
 
-/// `S1 S2` for both ways between two stores, or the ways themselves: `S1 -> S2, S1 -> S3`.
+/// Parses directed links: `S1 -> S2, S1 -> S3`, or `S1 S2` for both directions.
 pub(crate) fn ways(text: &str) -> Result<Vec<(StoreId, StoreId)>, String> {
     if text.contains("->") {
         return text.split(',').map(link).collect();
@@ -156,7 +155,7 @@ pub(crate) fn ways(text: &str) -> Result<Vec<(StoreId, StoreId)>, String> {
     }
 }
 
-/// `2 s` or `300 ms`, in milliseconds.
+/// Parses `2 s` or `300 ms` into milliseconds.
 pub(crate) fn duration_ms(text: &str) -> Result<u64, String> {
     let us = duration_us(text)?;
     let is_whole = us.is_multiple_of(US_PER_MS);
@@ -165,10 +164,10 @@ pub(crate) fn duration_ms(text: &str) -> Result<u64, String> {
         .ok_or_else(|| format!("{text:?} is no whole number of milliseconds"))
 }
 
-/// The longest time in a line, in microseconds: an hour.
+/// Maximum duration in a line (one hour), in microseconds.
 const TIME_US_MAX: u64 = 3_600_000 * US_PER_MS;
 
-/// `2 s`, `300 ms` or `300.25 ms`, in microseconds.
+/// Parses `2 s`, `300 ms` or `300.25 ms` into microseconds.
 pub(crate) fn duration_us(text: &str) -> Result<u64, String> {
     let wrong = || format!("{text:?} is no time; write 2 s or 300 ms");
     let (count, unit) = match text.trim().split_once(' ') {

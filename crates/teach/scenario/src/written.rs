@@ -1,7 +1,7 @@
-//! Writes a recorded run as a scenario, so that an author can go on from there.
+//! Exports a recorded run as a scenario file that an author can edit.
 //!
-//! The run is carried out once more while its lines are written. A line is taken only if reading it
-//! again gives the very actions that were recorded.
+//! The run is replayed while the lines are generated. A line is emitted only if parsing it yields
+//! exactly the recorded actions.
 
 use cluster::{ExternalInput, Recording, RuleRegistries, SavedCluster};
 use types::{
@@ -21,7 +21,7 @@ use crate::{
     instruction::{LINK_SETTINGS, ON_STORES},
 };
 
-/// The start of every file.
+/// The header of every exported file.
 const HEAD: &str = r#"# docs/scenarios.md explains the lines. With a goal, this file is an exercise:
 # title = "Week 5"
 # caption = "Make S2 or S3 the leader."
@@ -29,12 +29,12 @@ const HEAD: &str = r#"# docs/scenarios.md explains the lines. With a goal, this 
 # allow = "crash restart partition"
 "#;
 
-/// The text of a scenario that leads to the end of the recording's last segment. Comments name what
-/// the language cannot say.
+/// Exports the recording's last segment as a scenario. Actions that the scenario language cannot
+/// express are written as comments.
 ///
 /// # Panics
 ///
-/// When the recording holds settings that are not valid, which no decoded one does.
+/// Panics if the recording's settings are invalid. Decoded recordings always have valid settings.
 #[must_use]
 pub fn write(recording: &Recording, rule_registries: RuleRegistries) -> String {
     let mut text = String::from(HEAD);
@@ -73,7 +73,7 @@ pub fn write(recording: &Recording, rule_registries: RuleRegistries) -> String {
             }
         };
         for (_, action) in &left[..count] {
-            // What was possible then may not be where the run went another way.
+            // The action may be rejected if this run has diverged from the recording.
             drop(run.sim_mut().act((*action).clone()));
         }
         left = &left[count..];
@@ -89,7 +89,7 @@ pub fn write(recording: &Recording, rule_registries: RuleRegistries) -> String {
     text
 }
 
-/// Names the settings that differ from the usual ones.
+/// Writes the settings that differ from the defaults.
 fn write_settings(text: &mut String, settings: Settings) {
     for spec in TABLE {
         let value = spec.get(&settings);
@@ -103,7 +103,7 @@ fn write_settings(text: &mut String, settings: Settings) {
     }
 }
 
-/// Lets time pass up to an instant.
+/// Advances the run to `until` and emits the corresponding `run` line.
 fn pass(text: &mut String, run: &mut Run, until: VirtualTime) {
     let us = until.since(run.sim_mut().conductor().now());
     if us == 0 {
@@ -120,7 +120,7 @@ fn push_line(text: &mut String, line: &str) {
     text.push_str(&format!("  {},\n", quoted(line)));
 }
 
-/// A string of TOML.
+/// Formats `line` as a TOML string.
 fn quoted(line: &str) -> String {
     let mut text = String::from("\"");
     for letter in line.chars() {
@@ -136,7 +136,7 @@ fn quoted(line: &str) -> String {
     text
 }
 
-/// The line that does the first of these actions, and how many of them it does.
+/// Returns a line that reproduces a prefix of `actions`, and the length of that prefix.
 fn said(actions: &[(VirtualTime, &Action)], frame: &Frame) -> Option<(String, usize)> {
     let (at, first) = *actions.first()?;
     let line = line(first, frame)?;
@@ -151,7 +151,8 @@ fn said(actions: &[(VirtualTime, &Action)], frame: &Frame) -> Option<(String, us
     is_same.then_some((text, does.len()))
 }
 
-/// An action in the words of a scenario; its kind and its store if no line says it.
+/// Formats an action as a scenario line, falling back to its kind and store if there is no syntax
+/// for it.
 #[must_use]
 pub fn line_of(action: &Action, frame: &Frame) -> String {
     line(action, frame).unwrap_or_else(|| {
@@ -161,7 +162,7 @@ pub fn line_of(action: &Action, frame: &Frame) -> String {
     })
 }
 
-/// The line that may say this.
+/// Returns a candidate line for `action`. It may not reproduce the action exactly.
 fn line(action: &Action, frame: &Frame) -> Option<String> {
     if let Some(store) = action.store()
         && let Some((verb, _)) = ON_STORES.iter().find(|(_, make)| make(store) == *action)
@@ -238,7 +239,7 @@ fn link((from, to): (StoreId, StoreId)) -> String {
     format!("{} -> {}", name(from), name(to))
 }
 
-/// The settings of a link that differ from those of the cluster.
+/// Formats the link settings that differ from the cluster's.
 fn own(mut plan: LinkPlan, frame: &Frame) -> String {
     let mut usual = LinkPlan::of(&frame.settings);
     let settings = LINK_SETTINGS.iter().filter_map(|(name, place)| {
@@ -260,7 +261,7 @@ fn text(bytes: &[u8]) -> Option<&str> {
     std::str::from_utf8(bytes).ok()
 }
 
-/// What the client is asked for.
+/// Formats a client command.
 fn wish(command: &Command) -> Option<String> {
     Some(match command {
         Command::Put { key, value, .. } => format!("put {} = {}", text(key)?, text(value)?),
@@ -297,7 +298,7 @@ fn admin(request: &AdminRequest, store: StoreId, region: &Region) -> Option<Stri
     })
 }
 
-/// An action without a line, in words.
+/// Describes an action that has no scenario syntax.
 const fn describe(action: &Action) -> &'static str {
     match action {
         Action::AddStore => "a store was added",

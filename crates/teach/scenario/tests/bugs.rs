@@ -1,9 +1,9 @@
-//! What the symptom finder promises: a cluster as the page opens it shows the effect of each
-//! injected bug after the steps of its demo, and shows nothing after the same steps without it.
+//! Tests the symptom finder's demos: on a cluster configured like the page's, each demo's steps
+//! show an effect with the injected bug and none without it.
 //!
-//! `DEMO=half_commits cargo test -p scenario --test bugs -- --nocapture` prints what one shows.
+//! To run a single demo: `DEMO=half_commits cargo test -p scenario --test bugs -- --nocapture`.
 
-// A test may ask its environment and print; the crate itself may not.
+// Unlike the library, tests may access the environment and print.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
 #[path = "../../../check/mutants/tests/support/mod.rs"]
@@ -30,10 +30,10 @@ use types::{
 
 use support::on_two_threads;
 
-/// The seeds of the usual run, and all of them.
+/// The number of seeds in the default run, and the total including the ignored test.
 const SEEDS: (u64, u64) = (2, 5);
 
-/// What somebody sees who looks at the page.
+/// Summarizes the effects that a user could see on the page.
 fn visible_effects(run: &mut BugRun) -> BTreeSet<String> {
     let mut seen = BTreeSet::new();
     if let Some(violation) = run.sim.conductor().violation() {
@@ -137,7 +137,7 @@ fn show_all(seeds: RangeInclusive<u64>) {
 }
 
 #[test]
-fn what_is_shown_of_a_bug_ends_where_its_check_fires() {
+fn demo_recording_includes_violation() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let bugs: Vec<&str> = library.demos().collect();
     let fired = on_two_threads(bugs, |bug| {
@@ -155,7 +155,7 @@ fn what_is_shown_of_a_bug_ends_where_its_check_fires() {
     assert!(count * 3 > fired.len(), "{count} of {}", fired.len());
 }
 
-/// The last moment of the run that the page shows, and the violation there.
+/// Returns the last frame of the demo's recording and its violation, if any.
 fn last_shown(demo: &Demo, has_bug: bool) -> (Frame, Option<Violation>) {
     let shown = show(demo, has_bug, RULE_REGISTRIES);
     let (recording, violation) = shown.unwrap_or_else(|error| panic!("{error}"));
@@ -166,11 +166,11 @@ fn last_shown(demo: &Demo, has_bug: bool) -> (Frame, Option<Violation>) {
     (playback.frame(None).expect("a moment"), violation)
 }
 
-/// What the page says of a run's last moment, and does not show there.
+/// Returns the effects that the page describes but that are not visible in the last frame.
 fn unseen(demo: &Demo) -> Vec<String> {
     let (frame, violation) = last_shown(demo, true);
     if let Some(violation) = violation {
-        // The page marks this store, and this entry in the logs.
+        // The page highlights this store and this log entry.
         let is_there = frame.stores.iter().any(|store| store.id == violation.store);
         let mut logs = frame.stores.iter().map(|store| store.last.index);
         let is_marked = logs.any(|last| last >= violation.index);
@@ -197,11 +197,11 @@ fn unseen(demo: &Demo) -> Vec<String> {
     missing
 }
 
-/// The inspector shows the effect of these: the epoch of a region, and a row on a disk.
+/// Bugs whose effects are visible only in the inspector: a region epoch and a disk row.
 const IN_THE_INSPECTOR: [&str; 2] = ["changes_replayed", "apply_state_outlives_its_peer"];
 
 #[test]
-fn a_run_ends_where_the_reader_sees_what_the_page_says_of_it() {
+fn last_demo_frame_shows_described_effect() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let is_shown = |bug: &&str| {
         let is_fatal = library.demo(bug).is_some_and(|demo| demo.is_fatal);
@@ -216,7 +216,7 @@ fn a_run_ends_where_the_reader_sees_what_the_page_says_of_it() {
     assert!(lines.is_empty(), "not to be seen:\n{}", lines.join("\n"));
 }
 
-/// Frames of a run, a tenth of a second apart.
+/// Samples a frame of the run every 100 virtual milliseconds.
 fn film(demo: &Demo, has_bug: bool) -> Vec<Frame> {
     let recording = record(demo, has_bug, RULE_REGISTRIES);
     let recording = recording.unwrap_or_else(|error| panic!("{error}"));
@@ -232,7 +232,7 @@ fn film(demo: &Demo, has_bug: bool) -> Vec<Frame> {
 }
 
 #[test]
-fn a_run_with_a_bug_differs_from_the_correct_one_only_after_the_injection() {
+fn buggy_run_diverges_only_after_injection() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let bugs: Vec<&str> = library.demos().collect();
     let found = on_two_threads(bugs, |bug| {
@@ -246,13 +246,13 @@ fn a_run_with_a_bug_differs_from_the_correct_one_only_after_the_injection() {
     // The bug is injected after two seconds.
     let is_early = |(_, at): &&(&str, Option<u64>)| at.is_some_and(|at| at < 2_000_000);
     assert_eq!(found.iter().find(is_early), None);
-    // What a store writes to its disk is no fact, so a few bugs show in the disks alone.
+    // Disk writes are not recorded as facts, so a few bugs produce no difference here.
     let same = found.iter().filter(|(_, at)| at.is_none()).count();
     assert!(same * 10 < found.len(), "{found:?}");
 }
 
 #[test]
-fn another_schedule_breaks_the_same_invariant_in_another_run() {
+fn other_schedule_violates_same_invariant() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let bugs: Vec<&str> = library.demos().collect();
     let results = on_two_threads(bugs, |bug| {
@@ -268,7 +268,7 @@ fn another_schedule_breaks_the_same_invariant_in_another_run() {
         let (second, found) = run(&other);
         assert_eq!(found.map(|one| one.invariant), Some(invariant), "{bug}");
         assert_ne!(first.segments[0].end, second.segments[0].end, "{bug}");
-        // The next one follows from this one alone.
+        // The search is deterministic.
         let next = other_schedule(&other, invariant, RULE_REGISTRIES);
         assert_eq!(next, other_schedule(&other, invariant, RULE_REGISTRIES));
         println!(

@@ -1,10 +1,10 @@
-//! The tests of TinyKV and MIT 6.824 that run a cluster. Each is a playable file in
-//! `www/scenarios/course/`, and has a test of its name here.
+//! Runs the cluster tests of TinyKV and MIT 6.824. Each is defined in `www/scenarios/course/` and
+//! has a test of the same name here.
 //!
-//! A test passes with the seed that the page plays, or with as many as `COURSE_SEEDS` says. Then it
-//! fails with the injected bug that its file names, at the step that the file names.
+//! Each test must pass with the seed that the page uses, or with `COURSE_SEEDS` seeds if that is
+//! set. With the injected bug from its definition, it must fail at the specified step.
 
-// A test may read files and ask its environment; the crate itself may not.
+// Unlike the library, tests may read files and access the environment.
 #![allow(clippy::disallowed_methods)]
 
 #[path = "../../../check/mutants/tests/support/mod.rs"]
@@ -25,7 +25,7 @@ use types::{
     view::PeerView,
 };
 
-/// How long replicas may take to become equal after all faults, in virtual milliseconds.
+/// Timeout for replicas to converge after all faults are cleared, in virtual milliseconds.
 const PATIENCE_MS: u64 = 20_000;
 
 use support::on_two_threads;
@@ -94,7 +94,7 @@ fn every_test() -> Vec<CourseTest> {
     files.concat()
 }
 
-/// Converts `TestPersist12C` to `persist12c`, and so does `persist1_2c`.
+/// Normalizes a test name: both `TestPersist12C` and `persist1_2c` become `persist12c`.
 fn plain(name: &str) -> String {
     let name = name.strip_prefix("Test").unwrap_or(name);
     name.replace('_', "").to_lowercase()
@@ -136,8 +136,8 @@ fn every_test_passes_with_another_seed() {
     });
 }
 
-/// Checks the steps of a test, and what no step asks for: after all faults the replicas become
-/// equal, the disks are sound, and no answer to a client contradicts the others.
+/// Checks that the steps passed, the replicas converge once all faults are cleared, the disks pass
+/// the audit, no invariant was violated, and the client history is linearizable.
 fn check(shown: Shown) -> Result<(), String> {
     let mut cluster = shown.cluster;
     shown.run.failure.map_or(Ok(()), Err)?;
@@ -151,7 +151,7 @@ fn check(shown: Shown) -> Result<(), String> {
     });
     let stores: Vec<StoreId> = (1..=settings.stores).map(StoreId::new).collect();
     for store in &stores {
-        // Most of them run.
+        // Ignore errors from stores that are already running.
         drop(sim.act(Action::Start { store: *store }));
     }
     let end = sim
@@ -176,12 +176,12 @@ fn check(shown: Shown) -> Result<(), String> {
     }
     match cluster.frame().checks.history.verdict {
         HistoryVerdict::Broken(unplaced) => Err(format!("nothing explains {unplaced:?}")),
-        // Where too many operations were open at once, a key has no verdict.
+        // The check is inconclusive for a key with too many concurrent operations.
         _ => Ok(()),
     }
 }
 
-/// Whether every member of every region has the data of its leader.
+/// Returns whether every member of every region has the same data as its leader.
 fn is_agreed(cluster: &mut Run, stores: &[StoreId]) -> bool {
     let sim = cluster.sim_mut();
     let nodes = stores
@@ -204,7 +204,7 @@ fn is_agreed(cluster: &mut Run, stores: &[StoreId]) -> bool {
 }
 
 #[test]
-fn every_test_of_the_files_is_carried_out_and_in_the_documentation() {
+fn every_course_test_is_run_and_documented() {
     let tests = every_test();
     let found: BTreeSet<String> = tests.iter().map(|test| plain(&test.name)).collect();
     let carried_out: BTreeSet<String> = NAMES.iter().map(|name| plain(name)).collect();
@@ -223,7 +223,7 @@ fn every_test_of_the_files_is_carried_out_and_in_the_documentation() {
 }
 
 #[test]
-fn a_test_has_the_names_that_other_years_give_it() {
+fn course_tests_have_aliases_from_other_years() {
     let tests = every_test();
     let names = |name: &str| {
         let test = tests.iter().find(|test| test.name == name);
@@ -263,7 +263,7 @@ fn symptom_catalog_lists_every_course_test() {
 }
 
 #[test]
-fn a_file_with_a_mistake_is_refused_with_its_name_and_the_place() {
+fn invalid_file_error_has_name_and_location() {
     let rounds = r#"
 course = "X"
 [rounds]

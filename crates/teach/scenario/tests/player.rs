@@ -1,6 +1,6 @@
-//! Lessons as the page plays them: a live cluster whose frames come sixty times a second.
+//! Plays lessons as the page does, on a live cluster at 60 frames per second.
 
-// A test may read files and print; the crate itself may not.
+// Unlike the library, tests may read files and print.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
 use std::{fs, path::Path};
@@ -15,14 +15,14 @@ use types::{action::Action, frame::Life, id::StoreId, settings::Settings, store:
 
 /// Real time between two frames, in microseconds.
 const FRAME_US: u64 = 16_667;
-/// More frames than any step needs: two minutes.
+/// Frame limit for a single step (two minutes).
 const FRAMES_MAX: usize = 7_200;
 
-/// The page without its looks: a cluster, and who reads the lesson.
+/// A headless stand-in for the page: a cluster and a lesson player.
 struct Page {
     player: LessonPlayer,
     run: Run,
-    /// The conductor begins it with the next frame.
+    /// A script to run before the next frame.
     script: Option<Script>,
     /// How many actions the player has sent.
     acts: usize,
@@ -122,7 +122,7 @@ impl Page {
         }
     }
 
-    /// What the reader does has a small number.
+    /// Performs an action. The reader's actions use small `ask` IDs.
     fn act(&mut self, ask: AskId, action: Action) {
         let result = self.run.sim_mut().act(action);
         self.on_message(&FromConductor::Acted { ask, result });
@@ -134,7 +134,7 @@ impl Page {
             .expect("the player shows something first")
     }
 
-    /// Lets time pass until the next frame, if it passes.
+    /// Advances virtual time by one frame, unless paused.
     fn pass(&mut self) {
         if self.is_running {
             let passed = FRAME_US * self.speed_permille / 1_000;
@@ -157,7 +157,7 @@ impl Page {
         self.pass();
     }
 
-    /// Lets frames come until `wanted`.
+    /// Delivers frames until `wanted` returns `true`.
     fn wait(&mut self, wanted: impl Fn(&LessonView) -> bool) {
         for _ in 0..FRAMES_MAX {
             if wanted(self.view()) {
@@ -200,7 +200,7 @@ fn lessons() -> Vec<String> {
 }
 
 #[test]
-fn every_lesson_can_be_watched_to_its_end() {
+fn every_lesson_plays_to_completion() {
     for id in lessons() {
         println!("{id}");
         let mut page = Page::open(&id, 0);
@@ -212,7 +212,7 @@ fn every_lesson_can_be_watched_to_its_end() {
                 _ => Press::Next,
             };
             page.press(press);
-            // Before the cluster is replaced, the reader looks at the result.
+            // A step that precedes a cluster restart waits for the reader to see the result.
             page.wait(|view| view.step != step || view.state == StepState::Reading);
             if page.view().step == step && step + 1 < page.view().steps {
                 page.press(Press::Next);
@@ -222,7 +222,7 @@ fn every_lesson_can_be_watched_to_its_end() {
 }
 
 #[test]
-fn what_was_done_for_the_reader_is_listed_until_the_next_step_is_over() {
+fn automatic_actions_are_listed_until_next_step_ends() {
     let mut page = Page::open("three-of-five", 3);
     page.is_ready(3);
     page.press(Press::DoIt);
@@ -238,7 +238,7 @@ fn what_was_done_for_the_reader_is_listed_until_the_next_step_is_over() {
 }
 
 #[test]
-fn every_step_can_be_skipped_and_opened_by_a_link() {
+fn every_step_can_be_skipped_or_opened_directly() {
     for id in lessons() {
         println!("{id}");
         let mut page = Page::open(&id, 0);
@@ -256,7 +256,7 @@ fn every_step_can_be_skipped_and_opened_by_a_link() {
 }
 
 #[test]
-fn a_step_ends_when_the_reader_did_it_by_hand() {
+fn manual_action_completes_step() {
     let mut page = Page::open("partition", 0);
     page.is_ready(0);
     assert!(!page.is_running, "nobody reads against the clock");
@@ -271,7 +271,7 @@ fn a_step_ends_when_the_reader_did_it_by_hand() {
 }
 
 #[test]
-fn a_step_that_leads_nowhere_is_late_and_can_be_started_again() {
+fn stuck_step_times_out_and_can_be_retried() {
     let mut page = Page::open("three-of-five", 0);
     page.is_ready(0);
     let store = StoreId::new(1);
@@ -285,11 +285,11 @@ fn a_step_that_leads_nowhere_is_late_and_can_be_started_again() {
 }
 
 #[test]
-fn a_reader_who_went_wrong_is_told_soon() {
+fn wrong_actions_time_out_promptly() {
     let mut page = Page::open("three-of-five", 3);
     page.is_ready(3);
     let acted_ms = page.real_ms;
-    // The step asks to crash S3 first.
+    // The step requires crashing S3 first.
     let command = Command::put("drink", "juice");
     page.act(1, Action::Submit { command, via: None });
     for _ in 0..240 {
@@ -303,7 +303,7 @@ fn a_reader_who_went_wrong_is_told_soon() {
 }
 
 #[test]
-fn an_action_while_a_step_is_prepared_prepares_it_again() {
+fn action_during_setup_restarts_setup() {
     let mut page = Page::open("three-of-five", 4);
     assert_eq!(page.view().state, StepState::Preparing);
     let store = StoreId::new(1);
@@ -313,7 +313,7 @@ fn an_action_while_a_step_is_prepared_prepares_it_again() {
 }
 
 #[test]
-fn what_was_begun_for_the_reader_ends_with_its_step() {
+fn skipping_step_cancels_pending_actions() {
     let mut page = Page::open("partition", 2);
     page.is_ready(2);
     page.press(Press::DoIt);
@@ -329,7 +329,7 @@ fn what_was_begun_for_the_reader_ends_with_its_step() {
 }
 
 #[test]
-fn an_action_while_a_step_is_skipped_does_not_leave_it_out() {
+fn action_during_skip_still_applies_skipped_step() {
     let mut page = Page::open("partition", 0);
     page.is_ready(0);
     page.press(Press::Next);
@@ -342,7 +342,7 @@ fn an_action_while_a_step_is_skipped_does_not_leave_it_out() {
 }
 
 #[test]
-fn a_step_begins_again_in_a_cluster_that_somebody_else_has_opened() {
+fn step_restarts_after_external_cluster_reset() {
     let mut page = Page::open("three-of-five", 3);
     page.is_ready(3);
     page.run = Run::new(Settings::default(), RULE_REGISTRIES);
@@ -352,7 +352,7 @@ fn a_step_begins_again_in_a_cluster_that_somebody_else_has_opened() {
 }
 
 #[test]
-fn a_step_that_the_script_cannot_reach_is_late_and_can_be_started_again() {
+fn failing_script_is_reported_and_can_be_retried() {
     let (file, text) = lesson("three-of-five");
     let never = text.replacen("\"leads(S1)\"", "\"leads(S2)\"", 1);
     assert_ne!(text, never);
@@ -366,7 +366,7 @@ fn a_step_that_the_script_cannot_reach_is_late_and_can_be_started_again() {
 }
 
 #[test]
-fn a_prediction_stays_for_two_more_steps() {
+fn prediction_is_shown_for_two_more_steps() {
     let mut page = Page::open("three-of-five", 2);
     page.is_ready(2);
     page.press(Press::Answer(1));
@@ -379,7 +379,7 @@ fn a_prediction_stays_for_two_more_steps() {
 }
 
 #[test]
-fn a_file_that_is_no_lesson_is_refused() {
+fn open_rejects_scenes_and_missing_files() {
     assert!(Scenario::read("a scene", "before = []").is_ok());
     let refused = LessonPlayer::open("a scene", "before = []", 0).expect_err("it has no steps");
     assert!(refused.to_string().contains("no lesson"), "{refused}");

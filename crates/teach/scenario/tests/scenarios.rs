@@ -1,7 +1,7 @@
-//! Every scenario that comes with the page, or is in `tests/scenarios`, does what it says. With
-//! `-- --nocapture` the first test prints a table of them.
+//! Validates the built-in scenarios and those in `tests/scenarios`. With `-- --nocapture`, the
+//! first test prints a summary table.
 
-// A test may read files and print; the crate itself may not.
+// Unlike the library, tests may read files and print.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
 use mutants::RULE_REGISTRIES;
@@ -28,7 +28,7 @@ fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios")
 }
 
-/// The files of a folder with their names, in order.
+/// Returns the ID and contents of each scenario file in `folder`, sorted by name.
 fn files(folder: &Path) -> Vec<(String, String)> {
     let entries = fs::read_dir(folder).unwrap_or_else(|error| panic!("{folder:?}: {error}"));
     let paths: BTreeSet<PathBuf> = entries
@@ -56,7 +56,7 @@ fn every_scenario() -> Vec<(String, Scenario)> {
     files.into_iter().map(read).collect()
 }
 
-/// The terms and indexes that a reader sees.
+/// Returns the terms and indexes that are visible in `frame`.
 fn numbers(frame: &Frame) -> BTreeSet<u64> {
     let of_store = |store: &StoreFrame| {
         let entries = store.entries.iter();
@@ -69,8 +69,8 @@ fn numbers(frame: &Frame) -> BTreeSet<u64> {
     frame.stores.iter().flat_map(of_store).collect()
 }
 
-/// Terms and indexes in the texts of a lesson that are neither in the picture when the step begins
-/// nor when it ends.
+/// Returns the terms and indexes that a step's text mentions but that are visible at neither the
+/// start nor the end of the step.
 fn unseen_numbers(scenario: &Scenario, pictures: &[(Place, BTreeSet<u64>)]) -> Vec<String> {
     let mut unseen = Vec::new();
     for pair in pictures.windows(2) {
@@ -94,7 +94,7 @@ fn unseen_numbers(scenario: &Scenario, pictures: &[(Place, BTreeSet<u64>)]) -> V
 }
 
 #[test]
-fn every_scenario_ends_as_it_says_and_needs_each_of_its_lines() {
+fn every_scenario_passes_check() {
     let todo = Mutex::new(VecDeque::from(every_scenario()));
     let (failed, rows) = (Mutex::new(Vec::new()), Mutex::new(BTreeSet::new()));
     std::thread::scope(|scope| {
@@ -150,7 +150,7 @@ fn every_scene_can_be_replayed() {
 }
 
 #[test]
-fn a_scene_opens_at_the_end_of_before_and_not_after_the_next_action() {
+fn scene_opens_at_end_of_before_script() {
     let own = [
         (
             "crash",
@@ -185,11 +185,11 @@ after = ["put k = 2", "run 1 s"]"#,
 }
 
 #[test]
-fn the_page_offers_every_scene() {
+fn scene_ids_match_protocol() {
     assert_eq!(SCENES.map(|(id, _)| id), protocol::SCENES);
 }
 
-/// The faults of a scenario with these lines before anybody looks, and one step.
+/// Checks a one-step lesson with extra `before` lines and returns its errors, one per line.
 fn faults(before: &str, step: &str) -> String {
     let text = format!(
         r#"
@@ -213,7 +213,7 @@ text = {{ en = "", zh = "" }}
 }
 
 #[test]
-fn every_fault_of_a_scenario_is_named_with_its_place() {
+fn check_errors_include_location() {
     let put = r#"todo = ["put k = v"]"#;
     for (before, step, wanted) in [
         ("", r#"todo = ["put k = v"]"#, None),
@@ -258,7 +258,7 @@ fn every_fault_of_a_scenario_is_named_with_its_place() {
 }
 
 #[test]
-fn a_file_that_is_no_scenario_is_refused_with_file_line_and_field() {
+fn parse_errors_include_file_line_and_field() {
     for (text, wanted) in [
         (
             "\nbefore = [\"crush S1\"]",
@@ -297,7 +297,7 @@ fn a_file_that_is_no_scenario_is_refused_with_file_line_and_field() {
 }
 
 #[test]
-fn a_mistake_is_reported_for_its_line_wherever_it_is() {
+fn errors_point_to_correct_line() {
     const LESSON: &str = r#"
 [lesson]
 minutes = 5
@@ -358,7 +358,7 @@ alone = { en = "a", zh = "b" }
 }
 
 #[test]
-fn a_line_that_fails_while_it_runs_is_reported_with_its_number() {
+fn runtime_errors_include_line_number() {
     for line in ["leads(S1) within 300 ms", "restart S1", "drop S1 -> S2"] {
         let text = format!(
             "settings.election_ticks = 1000 # {line}\nbefore = [\n  \"run 1 s\",\n  {line:?},\n]"
@@ -373,7 +373,7 @@ fn a_line_that_fails_while_it_runs_is_reported_with_its_number() {
 }
 
 #[test]
-fn every_scene_is_read_without_a_parser_and_its_script_ends_alike() {
+fn scene_reader_matches_toml_parser() {
     for (id, text) in SCENES {
         let scenario = Scenario::read(id, text).expect("a scene");
         let scene = Scene::read(text).unwrap_or_else(|| panic!("{id} has another form"));

@@ -1,6 +1,6 @@
-//! The texts of lessons keep their rules, and the index and the schema say what is there.
+//! Checks lesson texts against the style rules, and the index and the schema against the code.
 
-// A test may read files; the crate itself may not.
+// Unlike the library, tests may read files.
 #![allow(clippy::disallowed_methods)]
 
 use std::{collections::BTreeSet, fs, path::Path};
@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use symptoms::Library;
 
-/// No word of praise, and none that calls something easy or hard.
+/// Banned words: praise, and judgments of difficulty.
 const UNWANTED: [&str; 9] = [
     "simply",
     "just",
@@ -43,14 +43,14 @@ fn lessons() -> Vec<(String, Scenario)> {
     names.map(read).collect()
 }
 
-/// What is wrong with a text that may have so many words, or characters in Chinese.
+/// Returns the first style problem in `text`, given limits on English words and Chinese characters.
 fn problem(text: &Text, words: usize, characters: usize) -> Option<String> {
     let (en, zh) = (&text.en, &text.zh);
     let lower = format!("{en} {zh}").to_lowercase();
     let mut all = lower.split(|letter: char| !letter.is_alphanumeric());
     let count = en.split_whitespace().count();
     let length = zh.chars().filter(|letter| !letter.is_ascii()).count();
-    // A single word, such as a value, can be the same in both.
+    // A single word, such as a value, may be the same in both languages.
     if en.is_empty() || zh.is_empty() || (en == zh && count > 1) {
         Some("a language is missing".to_owned())
     } else if count > words {
@@ -68,7 +68,7 @@ fn problem(text: &Text, words: usize, characters: usize) -> Option<String> {
 }
 
 #[test]
-fn texts_are_short_and_plain() {
+fn lesson_texts_follow_style_rules() {
     let mut problems = Vec::new();
     for (id, scenario) in lessons() {
         let lesson = scenario.lesson.expect("a lesson");
@@ -99,13 +99,13 @@ fn texts_are_short_and_plain() {
 }
 
 #[test]
-fn texts_of_course_tests_are_short_and_plain() {
+fn course_test_texts_follow_style_rules() {
     let mut problems = Vec::new();
     for file in ["course/tinykv.toml", "course/mit6824.toml"] {
         let tests = scenario::course::read(file, &read(file));
         for test in tests.unwrap_or_else(|error| panic!("{error}")) {
             let steps = test.steps.iter().map(|step| (&step.text, (30, 60)));
-            // The faults of a test are sentences of their own.
+            // `checks` has a higher limit because each fault adds a sentence to it.
             let texts = steps.chain([(&test.checks, (70, 150))]);
             let found = texts.filter_map(|(text, (words, characters))| {
                 let problem = problem(text, words, characters)?;
@@ -118,7 +118,7 @@ fn texts_of_course_tests_are_short_and_plain() {
 }
 
 #[test]
-fn every_lesson_asks_one_question_and_ends_with_what_happened() {
+fn every_lesson_has_one_question_and_a_conclusion() {
     for (id, scenario) in lessons() {
         let questions = scenario
             .steps
@@ -135,7 +135,7 @@ fn every_lesson_asks_one_question_and_ends_with_what_happened() {
 }
 
 #[test]
-fn the_index_names_every_lesson_once() {
+fn index_lists_every_lesson_once() {
     let index: Index = toml::from_str(&read("index.toml")).expect("an index");
     let entries: Vec<Entry> = index
         .chapters
@@ -163,7 +163,7 @@ fn the_index_names_every_lesson_once() {
     }
 }
 
-/// The fields that a type reads from a file, as its own complaint names them.
+/// Returns the field names of `T`, extracted from serde's unknown-field error.
 fn fields<T: DeserializeOwned>() -> BTreeSet<String> {
     let error = serde_json::from_str::<T>(r#"{ "?": 0 }"#)
         .err()
@@ -177,7 +177,7 @@ fn fields<T: DeserializeOwned>() -> BTreeSet<String> {
 }
 
 #[test]
-fn the_schema_knows_the_fields_and_the_words_that_the_code_knows() {
+fn schema_matches_fields_and_syntax() {
     let schema: Value = serde_json::from_str(&read("schema.json")).expect("a schema");
     let definitions = &schema["definitions"];
     let known = |name: &str| -> BTreeSet<String> {
@@ -207,7 +207,7 @@ fn the_schema_knows_the_fields_and_the_words_that_the_code_knows() {
 }
 
 #[test]
-fn the_links_for_lectures_lead_somewhere() {
+fn symptom_doc_links_are_valid() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/symptoms.md");
     let page = fs::read_to_string(path).expect("the page about symptoms");
     let library = Library::read().expect("complete data files");

@@ -1,11 +1,11 @@
-//! A recorded run that is written as a scenario and read again is the same run.
+//! Tests that exporting a recording as a scenario and running it reproduces the same run.
 
 use mutants::RULE_REGISTRIES;
 use proptest::prelude::*;
 use scenario::{Line, Run, Scenario, run, write};
 use types::{action::Action, settings::Settings};
 
-/// What an author may do, at any moment.
+/// Instructions for the property test to choose from.
 const DONE: [&str; 46] = [
     "crash S1",
     "crash S2 S3",
@@ -72,7 +72,7 @@ proptest! {
     })]
 
     #[test]
-    fn a_recorded_run_that_is_read_again_is_the_same_run(
+    fn exported_scenario_reproduces_run(
         script in prop::collection::vec((prop::sample::select(&DONE[..]), 0..900_000_u64), 1..16),
         seed in 1..1_000_u64,
     ) {
@@ -80,7 +80,7 @@ proptest! {
         author.carry_out(&Line::Run(1_500_000)).expect("time passes");
         for (line, us) in script {
             let line = Line::try_from(line.to_owned()).expect("a line");
-            // Not everything is possible at every moment.
+            // Ignore instructions that are invalid in the current state.
             drop(author.carry_out(&line));
             author.carry_out(&Line::Run(us)).expect("time passes");
         }
@@ -97,7 +97,7 @@ proptest! {
 }
 
 #[test]
-fn a_cluster_that_is_older_than_the_page_is_a_comment_and_takes_no_time() {
+fn resumed_cluster_exports_warning_and_relative_times() {
     let mut author = Run::new(settings(1), RULE_REGISTRIES);
     author
         .carry_out(&Line::Run(5_000_000))
@@ -114,7 +114,7 @@ fn a_cluster_that_is_older_than_the_page_is_a_comment_and_takes_no_time() {
 }
 
 #[test]
-fn what_has_no_line_is_a_comment() {
+fn unsupported_action_is_exported_as_comment() {
     let mut author = Run::new(settings(1), RULE_REGISTRIES);
     let added = author.sim_mut().act(Action::AddStore);
     added.expect("there are fewer than nine");

@@ -1,5 +1,4 @@
-//! Clients that work at the same time, each knowing what it must find, and what goes wrong
-//! meanwhile.
+//! Concurrent clients that verify their own reads, and the faults injected while they run.
 
 use std::ops::Range;
 
@@ -17,51 +16,51 @@ use types::{
 
 use super::runner::{ELECTION_MS, Outcome, PATIENCE_MS, Runner};
 
-/// How long clients work before the faults end, in virtual milliseconds.
+/// Duration of the workload and its faults, in virtual milliseconds.
 const WORK_MS: u64 = 5_000;
-/// The longest pause of a client for each client that there is, in virtual milliseconds. So twenty
-/// clients do about as much as one, and somebody can follow them.
+/// Maximum pause between a client's requests, in virtual milliseconds. It is multiplied by the
+/// number of clients to keep the total request rate low enough to watch.
 const PAUSE_MS: u64 = 20;
-/// How many pairs a scan wants at most; more than there ever are.
+/// Scan limit, large enough never to be reached.
 const PAIRS: u32 = 100_000;
-/// How many appends each client does where all share one key.
+/// Number of appends per client when all clients share one key.
 const APPENDS: u64 = 10;
-/// Lost messages in thousandths, as TinyKV's filter and as the network of MIT 6.824 lose them.
+/// Message loss rates of TinyKV's drop filter and of the MIT 6.824 network, in permille.
 const LOSS: (u64, u64) = (101, 100);
-/// How much longer a message takes at most on the unreliable network of MIT 6.824.
+/// Maximum extra message delay on the unreliable MIT 6.824 network.
 const DELAY_MS: u64 = 26;
-/// How long a membership change may take, in virtual milliseconds, before it is cancelled.
+/// Timeout after which a membership change is canceled, in virtual milliseconds.
 const CHANGE_MS: u64 = 5_000;
 
-/// What clients do.
+/// The operations that clients perform.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Mix {
-    /// Writes new keys of its own, or scans all of them.
+    /// Each client writes new keys or scans all of its keys.
     Scan,
-    /// Adds to the value of its own key, or reads it.
+    /// Each client appends to or reads its own key.
     Append,
-    /// Writes and reads keys that all clients share. Only the whole history can be judged.
+    /// Clients write and read shared keys. Only the linearizability checker can verify this.
     Shared,
-    /// Adds to the only key.
+    /// All clients append to a single key.
     OneKey,
 }
 
-/// A client and what it must find.
+/// A client and the data it expects to read.
 #[derive(Debug)]
 pub(super) struct Client {
     nth: u64,
     mix: Mix,
-    /// How many values it has written in this round.
+    /// Number of values written in this round.
     written: u64,
-    /// All of them in order.
+    /// The concatenation of the written values.
     expected: Vec<u8>,
     job: Option<(Command, OperationId)>,
-    /// When it wants something new.
+    /// Earliest time of the next request.
     next_at: VirtualTime,
 }
 
 impl Client {
-    /// The first client is that of the page, so its operations are listed there.
+    /// The first client reuses the page's client ID, so its operations appear in the UI.
     const fn id(&self) -> ClientId {
         ClientId::new(PAGE_CLIENT.get() + self.nth)
     }
@@ -78,7 +77,7 @@ impl Client {
         Bytes::from(format!("x {} {} y", self.nth, self.written))
     }
 
-    /// Reads everything that it wrote.
+    /// Returns a command that reads everything this client has written.
     fn look(&self) -> Command {
         match self.mix {
             Mix::Scan => Command::scan(self.key(0), self.key(self.written), PAIRS),
@@ -86,7 +85,7 @@ impl Client {
         }
     }
 
-    /// Compares an answer with what it must find.
+    /// Records a completed write, or checks a read against the expected data.
     fn answered(&mut self, command: &Command, result: CommandResult) -> Outcome {
         let found = match (command, result) {
             (Command::Put { value, .. } | Command::Append { value, .. }, _) => {
@@ -118,7 +117,7 @@ impl Client {
     }
 }
 
-/// A part of a long value, with enough around it to see an append that is there twice.
+/// Returns `part` of a long value with enough context to show a duplicated append.
 fn around(value: &str, part: Range<usize>) -> String {
     let (from, to) = (part.start.saturating_sub(24), part.end + 12);
     let shown = value.get(from..to.min(value.len())).unwrap_or(value);
@@ -127,7 +126,7 @@ fn around(value: &str, part: Range<usize>) -> String {
     format!("{before}{shown}{after}")
 }
 
-/// What goes wrong while clients work.
+/// The names of the faults to inject during the workload.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Faults<'a>(&'a [&'a str]);
 
@@ -137,7 +136,7 @@ impl Faults<'_> {
     }
 }
 
-/// A membership change: the region, its `conf_ver` before, and until when it may take.
+/// A pending membership change: the region, its previous `conf_ver`, and the deadline.
 type Change = (RegionId, u64, VirtualTime);
 
 impl Runner {
@@ -157,7 +156,7 @@ impl Runner {
         }
     }
 
-    /// So many clients work under these faults.
+    /// Runs `count` clients for `WORK_MS` while injecting `faults`.
     pub(super) fn work(&mut self, count: u64, faults: &[&str]) -> Outcome {
         let (mix, now, faults) = (self.mix(faults), self.now(), Faults(faults));
         let is_new = self.clients.is_empty();
@@ -175,7 +174,8 @@ impl Runner {
         if faults.has("unreliable") {
             self.disturb()?;
         }
-        // Members that join need snapshots, and so do stores that a partition cut off.
+        // Membership changes and partitions already trigger snapshots. Without them, disconnect a
+        // store so that it falls behind.
         if faults.has("snapshots") && !faults.has("members") && !faults.has("partitions") {
             let store = self.any_store();
             self.disconnect(vec![store])?;
@@ -202,7 +202,7 @@ impl Runner {
         Ok(())
     }
 
-    /// The faults end, and every client gets its answer.
+    /// Clears all faults and waits for the pending requests to complete.
     pub(super) fn calm(&mut self) -> Outcome {
         self.raise_all()?;
         let settings = self.settings();
@@ -213,7 +213,7 @@ impl Runner {
         self.finish()
     }
 
-    /// Every client reads what it wrote, and deletes its keys.
+    /// Verifies each client's writes and deletes the keys written by the scan workload.
     pub(super) fn check_clients(&mut self) -> Outcome {
         if self.clients.iter().any(|client| client.mix == Mix::OneKey) {
             return self.check_one_key();
@@ -254,7 +254,7 @@ impl Runner {
         Ok(())
     }
 
-    /// Every client goes on as far as it can. It begins something new only if it may.
+    /// Polls each client's pending request. Idle clients send a new one if `may_begin` is set.
     fn go_on(&mut self, may_begin: bool) -> Outcome {
         let pause = PAUSE_MS * self.clients.len() as u64;
         for nth in 0..self.clients.len() {
@@ -268,7 +268,7 @@ impl Runner {
                         (client.job, client.next_at) = (None, next_at);
                         client.answered(&command, result)?;
                     }
-                    // The courses' clients try again until they are answered.
+                    // Like the clients in the courses, retry until the request succeeds.
                     Some(_) => self.give(nth, command)?,
                 }
             }
@@ -284,7 +284,7 @@ impl Runner {
         Ok(())
     }
 
-    /// What a client does next; half of the time a write.
+    /// Picks a client's next command. In mixed workloads, half of the commands are writes.
     fn choose(&mut self, nth: usize) -> Option<Command> {
         let writes = self.rng.happens(500);
         let count = self.clients.len() as u64;
@@ -320,7 +320,7 @@ impl Runner {
         Ok(())
     }
 
-    /// Each append is there once, and those of a client are in order.
+    /// Checks that each append appears exactly once and that each client's appends are in order.
     fn check_one_key(&mut self) -> Outcome {
         let CommandResult::Get { value } = self.demand(&Command::get("k"))? else {
             return Err("a get brought something else".to_owned());
@@ -347,7 +347,7 @@ impl Runner {
         Ok(())
     }
 
-    /// The unreliable network.
+    /// Makes the network unreliable, using the parameters of the test's course.
     pub(super) fn disturb(&mut self) -> Outcome {
         let settings = self.settings();
         if settings.preset == Preset::TinyKv {
@@ -359,7 +359,7 @@ impl Runner {
         Ok(())
     }
 
-    /// Divides the stores at random, or disturbs single ones. Returns when it is due again.
+    /// Applies a random partition or churn. Returns the time of the next change.
     fn change_network(&mut self, faults: Faults<'_>) -> Outcome<VirtualTime> {
         if faults.has("partitions") {
             let stores = self.stores().into_iter();
@@ -379,7 +379,7 @@ impl Runner {
         Ok(self.after_ms(ms))
     }
 
-    /// One store may be disconnected, one may come back, and one may crash.
+    /// Randomly disconnects, reconnects and crashes up to one store each.
     fn churn(&mut self) -> Outcome {
         let (lost, back, dead) = (self.any_store(), self.any_store(), self.any_store());
         let mut away = self.away();
@@ -411,7 +411,7 @@ impl Runner {
         Ok(())
     }
 
-    /// Adds a peer or removes one, one change after the other. Returns when to come again.
+    /// Adds or removes a random peer, one change at a time. Returns the time of the next call.
     fn change_members(&mut self, open: &mut Option<Change>) -> Outcome<VirtualTime> {
         let frame = self.frame();
         let version = |id| {
@@ -425,7 +425,7 @@ impl Runner {
                 return Ok(self.after_ms(20));
             }
             *open = None;
-            // One that a partition holds up is cancelled.
+            // Cancel the operator in case a partition has stalled it.
             let request = OperatorRequest::Cancel { region };
             self.act(Action::Operator { request })?;
             let pause = 1 + self.rng.below(200);
@@ -444,9 +444,9 @@ impl Runner {
         Ok(self.after_ms(20))
     }
 
-    /// The rounds of both figure 8 tests: every leader gets a command. Shortly after, the last one
-    /// crashes, or is disconnected half of the time. If fewer than three stores are left, another
-    /// one comes back.
+    /// The main loop of both Figure 8 tests. Each round submits a command to the leader, waits
+    /// briefly, and then crashes the leader or disconnects it with 50% probability. If fewer than
+    /// three stores remain, a random store is restarted or reconnected.
     pub(super) fn figure_8(&mut self, rounds: u64, how: &str) -> Outcome {
         let crashes = how == "crash";
         for round in 0..rounds {

@@ -1,5 +1,5 @@
-//! Reads a file of course tests. Most tests of a course are the same one with other faults, so the
-//! file has their steps only once.
+//! Parses course test files. Most tests in a course differ only in their faults, so the file
+//! defines the shared steps once.
 
 use protocol::{
     course::{CourseBug, CourseStep, CourseTest},
@@ -14,25 +14,25 @@ use crate::{Changes, ReadError, file::read_changes};
 struct File {
     /// The name of the course.
     course: String,
-    /// The labs at the end of the tests' names, each followed by its numbers in other years.
+    /// Lab suffixes of the test names, each followed by its equivalents from other years.
     #[serde(default)]
     labs: Vec<Vec<String>>,
     /// Settings for all tests.
     #[serde(default, deserialize_with = "read_changes")]
     settings: Changes,
-    /// What tests with `clients` have in common.
+    /// The template for tests that set `clients`.
     rounds: Rounds,
     tests: Vec<TestTemplate>,
 }
 
-/// A test that several clients work in, in several rounds.
+/// A template for tests that run concurrent clients for several rounds.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Rounds {
     count: usize,
     checks: Text,
     steps: Vec<StepTemplate>,
-    /// What may go wrong meanwhile.
+    /// The faults that a test can enable.
     faults: Vec<Fault>,
 }
 
@@ -51,9 +51,9 @@ struct TestTemplate {
     name: String,
     #[serde(default, deserialize_with = "read_changes")]
     settings: Changes,
-    /// The number of clients of a test with rounds.
+    /// Number of clients. If set, the test is generated from the `rounds` template.
     clients: Option<u32>,
-    /// Their names in [`Rounds`].
+    /// Names of faults defined in [`Rounds`].
     #[serde(default)]
     faults: Vec<String>,
     checks: Option<Text>,
@@ -69,10 +69,10 @@ struct StepTemplate {
     zh: String,
     #[serde(rename = "do")]
     lines: Vec<String>,
-    /// How often the lines are carried out.
+    /// Number of times to run the lines.
     #[serde(default = "once")]
     times: usize,
-    /// The fault without which the step is left out.
+    /// If set, the step is included only when this fault is enabled.
     only: Option<String>,
 }
 
@@ -80,11 +80,11 @@ const fn once() -> usize {
     1
 }
 
-/// Reads a file of course tests.
+/// Parses a course test file.
 ///
 /// # Errors
 ///
-/// [`ReadError`] names the file and the line.
+/// Returns a [`ReadError`] with the file name and line number if the file is invalid.
 pub fn read(name: &str, text: &str) -> Result<Vec<CourseTest>, ReadError> {
     let file: File = toml::from_str(text).map_err(|error| ReadError::toml(name, text, &error))?;
     let tests = file.tests.iter().map(|test| {
@@ -176,7 +176,7 @@ impl StepTemplate {
     }
 }
 
-/// Something with places for values: `{round}`.
+/// Substitutes values for placeholders such as `{round}`.
 trait Fill {
     fn fill(&self, values: &[(&str, &str)]) -> Self;
 }

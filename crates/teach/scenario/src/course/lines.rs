@@ -1,4 +1,4 @@
-//! The lines of course tests. What is not here is a line of a scenario.
+//! Interprets course test scripts. Unrecognized lines are treated as scenario lines.
 
 use bytes::Bytes;
 use cluster::PAGE_CLIENT;
@@ -12,7 +12,7 @@ use types::{
 use super::runner::{Outcome, Runner, VALUE_BYTES};
 use crate::words::{number, store};
 
-/// The first of the clients that wait while the page's client goes on.
+/// First ID of the background clients, whose requests stay pending while the test continues.
 const OTHER_CLIENT: u64 = PAGE_CLIENT.get() + 50;
 
 fn stores(texts: &[&str]) -> Outcome<Vec<StoreId>> {
@@ -29,7 +29,7 @@ fn is_at_most(count: u64, most: &str) -> Outcome {
 }
 
 impl Runner {
-    /// Carries out a line. The test fails if something that it demands is not so.
+    /// Executes a line. An error fails the test.
     pub(super) fn carry_out(&mut self, line: &str) -> Outcome {
         if let Some((role @ ("leader" | "follower"), name)) = line.split_once(' ') {
             let leader = self.find_leader()?;
@@ -79,7 +79,7 @@ impl Runner {
         }
     }
 
-    /// Checks what a line demands; nothing if the line does something.
+    /// Evaluates an assertion, or returns `None` if the line is not an assertion.
     fn check(&mut self, words: &[&str]) -> Option<Outcome> {
         let outcome = match *words {
             ["no", "leader"] => match self.leaders().last() {
@@ -119,7 +119,7 @@ impl Runner {
         Some(outcome)
     }
 
-    /// Puts stores in the place of their names: `A`, `A+1` for the next one, `any` and `all`.
+    /// Expands store aliases: `A`, `A+1` (the store after `A`), `any` and `all`.
     fn with_stores(&mut self, line: &str) -> Outcome<String> {
         let count = self.settings().stores;
         let mut out = String::new();
@@ -149,14 +149,14 @@ impl Runner {
         Ok(out)
     }
 
-    /// What the course's functions with `Must` in their names do.
+    /// Implements the equivalents of the course's `Must*` helpers.
     fn must(&mut self, words: &[&str]) -> Outcome {
         match *words {
             ["put", key, "=", value] => {
                 let command = Command::put(bytes(key), bytes(value));
                 self.demand(&command).map(drop)
             }
-            // `k100 to k199`, each with the value of its own number: `v100`.
+            // `k100 to k199` writes `v100` to `k100`, `v101` to `k101`, and so on.
             ["put", first, "to", last] => {
                 let (first, last) = (number(&first[1..])?, number(&last[1..])?);
                 (first..=last).try_for_each(|nth| {
@@ -192,7 +192,7 @@ impl Runner {
         }
     }
 
-    /// Another client asks a store, and nobody waits for the answer.
+    /// Sends a request from a background client without waiting for the response.
     fn ask_aside(&mut self, words: &[&str]) -> Outcome {
         let (command, via) = match *words {
             ["puts", key, "=", value, "via", via] => (Command::put(bytes(key), bytes(value)), via),
@@ -220,7 +220,7 @@ impl Runner {
         }
     }
 
-    /// The other clients look for the leader now, and must be answered.
+    /// Lets the background clients retry on any store and waits for their requests to succeed.
     fn answer_waiting(&mut self) -> Outcome {
         let waiting = std::mem::take(&mut self.waiting);
         for (client, operation) in &waiting {

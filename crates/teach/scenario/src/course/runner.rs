@@ -1,4 +1,4 @@
-//! What a course test can do to a cluster, and what it can demand.
+//! Cluster operations and assertions for course tests.
 
 use bytes::Bytes;
 use cluster::{RuleRegistries, Server, rng::Rng, sim::Simulation};
@@ -18,55 +18,55 @@ use types::{
 use super::clients::Client;
 use crate::{Line, Run};
 
-/// What a line comes to: nothing, or why the test fails.
+/// The result of a script line. The error is the test's failure message.
 pub(super) type Outcome<T = ()> = Result<T, String>;
 
-/// How long a step takes at least, in virtual milliseconds.
+/// Minimum duration of a step, in virtual milliseconds.
 const STEP_MS: u64 = 2_000;
-/// How long a test waits for something before it fails, in virtual milliseconds.
+/// Default timeout, in virtual milliseconds.
 pub(super) const PATIENCE_MS: u64 = 10_000;
-/// How long an election may take, in virtual milliseconds.
+/// Time allowed for an election, in virtual milliseconds.
 pub(super) const ELECTION_MS: u64 = 1_000;
-/// How long a command that a leader took may stay uncommitted before it is given again.
+/// Time to wait for a proposal to commit before retrying it, in virtual milliseconds.
 const COMMIT_MS: u64 = 2_000;
-/// The length of a value where it does not matter.
+/// Default value size.
 pub(super) const VALUE_BYTES: usize = 4;
-/// The virtual time between two looks at a cluster that is not expected to change, in milliseconds.
+/// Interval between checks for stopped stores, in virtual milliseconds.
 const LOOK_MS: u64 = 250;
 
-/// A course test that is being carried out.
+/// The state of a running course test.
 pub(super) struct Runner {
     pub(super) run: Run,
-    /// The stores that have a name.
+    /// Store aliases defined by the script.
     pub(super) names: Vec<(String, StoreId)>,
     /// The stores that are disconnected.
     away: Vec<StoreId>,
     pub(super) rng: Rng,
-    /// How many commands were made up.
+    /// Number of commands generated so far.
     made_up: u64,
     pub(super) clients: Vec<Client>,
-    /// Operations of other clients that wait.
+    /// Pending operations of background clients.
     pub(super) waiting: Vec<(ClientId, OperationId)>,
     looked: VirtualTime,
-    /// How many entries arrived with all messages.
+    /// Total number of entries in delivered messages.
     entries: u64,
-    /// What was counted when the step began.
+    /// The counters at the start of the current step.
     step: Counts,
 }
 
-/// What is counted during a step.
+/// Counters for per-step assertions.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Counts {
     /// Virtual time in milliseconds.
     pub(super) ms: u64,
-    /// The messages that stores received.
+    /// Number of messages received by stores.
     pub(super) messages: u64,
-    /// The log entries in these messages.
+    /// Number of log entries in those messages.
     pub(super) entries: u64,
 }
 
 impl Runner {
-    /// Starts a cluster, with an injected bug in every store if one is named.
+    /// Starts a cluster and injects `bug`, if given, into every store.
     pub(super) fn new(settings: Settings, registries: RuleRegistries, bug: Option<&str>) -> Self {
         let mut runner = Self {
             run: Run::new(settings, registries),
@@ -80,26 +80,26 @@ impl Runner {
             entries: 0,
             step: Counts::default(),
         };
-        // The machines start.
+        // Let the stores boot.
         runner.sim().run_ms(50);
         if let Some(name) = bug {
             for store in runner.stores() {
                 let name = Some(name.to_owned());
-                // A name that nobody knows shows itself as a test that passes.
+                // An unknown bug name is ignored here and shows up as an unexpected pass.
                 drop(runner.sim().act(Action::Rule { store, name }));
             }
         }
         runner
     }
 
-    /// Begins the next step, and returns when.
+    /// Starts the next step and returns its start time.
     pub(super) fn begin_step(&mut self) -> VirtualTime {
         self.step = self.counts();
         self.now()
     }
 
     fn counts(&mut self) -> Counts {
-        // The entries since the last look are counted, too.
+        // Take a frame to count the entries delivered since the last one.
         drop(self.frame());
         Counts {
             ms: self.now().get() / US_PER_MS,
@@ -108,7 +108,7 @@ impl Runner {
         }
     }
 
-    /// What happened since the step began.
+    /// Returns the counters relative to the start of the step.
     pub(super) fn of_step(&mut self) -> Counts {
         let (now, before) = (self.counts(), self.step);
         Counts {
@@ -118,7 +118,7 @@ impl Runner {
         }
     }
 
-    /// What the page would show now.
+    /// Returns the current frame and counts the entries delivered since the last one.
     pub(super) fn frame(&mut self) -> Frame {
         let frame = self.run.frame();
         for message in &frame.arrived {
@@ -129,7 +129,7 @@ impl Runner {
         frame
     }
 
-    /// Lets so much time pass that somebody can see what the step did.
+    /// Pads the step to `STEP_MS` so that viewers can see its effect.
     pub(super) fn end_step(&mut self) -> Outcome {
         let took = self.of_step().ms;
         self.pass(STEP_MS.saturating_sub(took))
@@ -155,7 +155,7 @@ impl Runner {
         (1..=self.settings().stores).map(StoreId::new).collect()
     }
 
-    /// A random store.
+    /// Picks a random store.
     pub(super) fn any_store(&mut self) -> StoreId {
         let stores = self.settings().stores;
         StoreId::new(1 + self.rng.below(stores))
@@ -163,7 +163,8 @@ impl Runner {
 
     // Time.
 
-    /// Lets time pass. The test fails if a store ends by itself, as after a panic in the course.
+    /// Advances time by `ms`. Fails if a store has stopped, as a panic would fail the original
+    /// test.
     pub(super) fn pass(&mut self, ms: u64) -> Outcome {
         self.sim().run_ms(ms);
         let now = self.now();
@@ -183,7 +184,7 @@ impl Runner {
         }
     }
 
-    /// Lets time pass until `done`, or fails.
+    /// Advances time until `done` returns `true`, or fails after `PATIENCE_MS`.
     pub(super) fn wait(
         &mut self,
         what: &str,
@@ -205,7 +206,7 @@ impl Runner {
         self.sim().act(action).map_err(|misuse| misuse.to_string())
     }
 
-    /// Carries out a line of a scenario.
+    /// Parses and executes a scenario line.
     pub(super) fn scenario_line(&mut self, line: &str) -> Outcome {
         let line = Line::try_from(line.to_owned()).map_err(|error| error.to_string())?;
         self.run.carry_out(&line).map_err(|error| error.to_string())
@@ -216,7 +217,7 @@ impl Runner {
         self.act(Action::Set { name, value }).map(drop)
     }
 
-    /// Disconnects these stores from all others, and connects the rest with each other.
+    /// Isolates each store in `away` and reconnects all others.
     pub(super) fn disconnect(&mut self, away: Vec<StoreId>) -> Outcome {
         self.away = away;
         let stores = self.stores();
@@ -234,7 +235,7 @@ impl Runner {
         self.away.clone()
     }
 
-    /// Starts every store that is down, and connects all of them.
+    /// Heals the network and restarts all crashed stores.
     pub(super) fn raise_all(&mut self) -> Outcome {
         self.disconnect(Vec::new())?;
         for store in self.frame().stores {
@@ -247,7 +248,7 @@ impl Runner {
 
     // Leaders.
 
-    /// The connected stores that lead by their own word, in the order of their terms.
+    /// Returns the connected stores that are in the leader role, sorted by term.
     pub(super) fn leaders(&mut self) -> Vec<StoreFrame> {
         let Frame { stores, .. } = self.frame();
         let leads = |store: &StoreFrame| {
@@ -259,7 +260,8 @@ impl Runner {
         leaders
     }
 
-    /// Waits for a leader, as the course does: one in each term, within five seconds.
+    /// Waits up to five seconds for a leader, like the original test. Fails if two leaders have the
+    /// same term.
     pub(super) fn find_leader(&mut self) -> Outcome<StoreId> {
         for _ in 0..10 {
             self.pass(ELECTION_MS / 2)?;
@@ -276,7 +278,7 @@ impl Runner {
         Err("nobody leads".to_owned())
     }
 
-    /// A connected store that does not lead.
+    /// Returns a connected store other than `leader`.
     pub(super) fn follower_of(&mut self, leader: StoreId) -> Outcome<StoreId> {
         let mut stores = self.stores().into_iter();
         let follower = stores.find(|id| *id != leader && !self.away.contains(id));
@@ -285,7 +287,7 @@ impl Runner {
 
     // Commands.
 
-    /// Gives the page's client a command.
+    /// Submits a command through the page's client.
     pub(super) fn submit(
         &mut self,
         command: Command,
@@ -297,7 +299,7 @@ impl Runner {
         }
     }
 
-    /// What became of an operation; absent while it is open.
+    /// Returns the outcome of an operation, or `None` while it is pending.
     pub(super) fn outcome(
         &mut self,
         client: ClientId,
@@ -311,7 +313,7 @@ impl Runner {
         state.filter(|state| *state != OperationState::Open)
     }
 
-    /// Gives a command again and again until it is acknowledged, as TinyKV's `MustPut` does.
+    /// Retries a command until it succeeds or times out, like TinyKV's `MustPut`.
     pub(super) fn demand(&mut self, command: &Command) -> Outcome<CommandResult> {
         let end = self.after_ms(PATIENCE_MS);
         loop {
@@ -331,7 +333,7 @@ impl Runner {
         }
     }
 
-    /// A command that was never given before, with a value of so many bytes, and its key.
+    /// Generates a put with a unique key and a value of length `bytes`. Also returns the key.
     fn make_up(&mut self, bytes: usize) -> (Bytes, Command) {
         self.made_up += 1;
         let key = Bytes::from(format!("c{:04}", self.made_up));
@@ -339,7 +341,7 @@ impl Runner {
         (key.clone(), Command::put(key, value))
     }
 
-    /// Gives commands to a store, or to the leader, and waits for none of them.
+    /// Submits `count` commands to `via`, or else to the leader, without waiting for responses.
     pub(super) fn start(&mut self, count: u64, via: Option<StoreId>) -> Outcome {
         let leader = self.leaders().last().map(|leader| leader.id);
         for _ in 0..count {
@@ -349,7 +351,7 @@ impl Runner {
         Ok(())
     }
 
-    /// Demands that a new command is committed and applied by so many stores, whoever leads.
+    /// Submits a new command to the current leader, retrying until `wanted` stores have applied it.
     pub(super) fn agree(&mut self, wanted: u64, bytes: usize) -> Outcome {
         let end = self.after_ms(PATIENCE_MS);
         let (key, command) = self.make_up(bytes);
@@ -377,15 +379,15 @@ impl Runner {
         Err(format!("no agreement of {wanted} stores on a command"))
     }
 
-    // What stores hold.
+    // Store state.
 
-    /// The peers of a store; none while it is down.
+    /// Returns the store's peers, or an empty list if the store is down.
     pub(super) fn peers(&mut self, store: StoreId) -> Vec<PeerView> {
         let node = self.sim().node(store).and_then(Server::store);
         node.map(|store| store.view().peers).unwrap_or_default()
     }
 
-    /// What a store holds of a key in its memory.
+    /// Returns the store's in-memory value for `key`.
     pub(super) fn held(&mut self, store: StoreId, key: &[u8]) -> Option<Bytes> {
         let peers = self.peers(store).into_iter();
         let mut data = peers.flat_map(|peer| peer.data);
@@ -398,20 +400,20 @@ impl Runner {
         stores.filter(|id| self.held(*id, key).is_some()).count() as u64
     }
 
-    /// The rows on a store's disk.
+    /// Returns the rows on the store's disk.
     fn rows(&mut self, store: StoreId) -> Vec<Row> {
         let disk = self.sim().disk(store);
         disk.map_or_else(Vec::new, |disk| disk.image().rows)
     }
 
-    /// Whether neither the memory nor the disk of a store has a key.
+    /// Returns whether the store has the key neither in memory nor on disk.
     pub(super) fn lacks(&mut self, store: StoreId, wanted: &[u8]) -> bool {
         let is_it = |key: &RowKey| matches!(key, RowKey::Data { key, .. } if key == wanted);
         let is_on_disk = self.rows(store).iter().any(|row| is_it(&row.key));
         !is_on_disk && self.held(store, wanted).is_none()
     }
 
-    /// Demands that no log is longer than this, in entries or in bytes.
+    /// Checks that no log exceeds `most` entries or bytes, depending on `unit`.
     pub(super) fn check_logs(&mut self, most: u64, unit: &str) -> Outcome {
         for store in self.stores() {
             for peer in self.peers(store) {
@@ -427,7 +429,7 @@ impl Runner {
         Ok(())
     }
 
-    /// Demands that the data and the sessions of no store take more bytes than this.
+    /// Checks that no store uses more than `most` bytes for data and sessions.
     pub(super) fn check_states(&mut self, most: u64) -> Outcome {
         for store in self.stores() {
             let rows = self.rows(store).into_iter();
@@ -441,9 +443,9 @@ impl Runner {
         Ok(())
     }
 
-    // Members.
+    // Membership.
 
-    /// Whether the region has a peer on a store, as the scheduler knows it.
+    /// Returns whether the region has a peer on `store`, according to the scheduler.
     fn has_peer(&mut self, store: StoreId) -> bool {
         let node = self.sim().node(StoreId::SCHEDULER);
         let scheduler = node.and_then(Server::scheduler);
@@ -452,7 +454,7 @@ impl Runner {
         first.is_some_and(|known| known.region.peer_on(store).is_some())
     }
 
-    /// Demands that the region gets a peer on a store.
+    /// Adds a peer on `store`, retrying until the scheduler reports it.
     pub(super) fn add_peer(&mut self, store: StoreId) -> Outcome {
         let region = self.frame().region.id;
         let mut asked = None;
@@ -468,7 +470,7 @@ impl Runner {
         })
     }
 
-    /// Demands that the region loses its peer on a store, or that this peer leads.
+    /// Removes the peer on `store` or transfers leadership to it, retrying until that succeeds.
     pub(super) fn ask_leader(&mut self, what: &str, store: StoreId) -> Outcome {
         let mut asked = None;
         self.wait(&format!("{what} {store}"), |runner| {
@@ -485,7 +487,7 @@ impl Runner {
                     "remove" => format!("remove {store} via {leader}"),
                     _ => format!("transfer {store}"),
                 };
-                // Right after a change, the region may already lack the peer.
+                // The peer may already have been removed, so ignore errors.
                 drop(runner.scenario_line(&line));
             }
             Ok(is_done)
