@@ -1,5 +1,5 @@
-//! Names the build, so that workers of different builds notice each other: they must agree on
-//! their messages, and on what every store does.
+//! Computes a build ID so that workers can detect a version mismatch. They must agree on the
+//! message format and on store behavior.
 
 #[path = "../protocol/source_hash.rs"]
 mod source_hash;

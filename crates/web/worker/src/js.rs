@@ -1,4 +1,4 @@
-//! Browser functions that `web-sys` offers only with a compiler flag.
+//! Bindings for browser APIs that `web-sys` exposes only behind a compiler flag.
 
 use js_sys::{Array, Function, Object, Promise};
 use wasm_bindgen::prelude::*;
@@ -33,7 +33,7 @@ extern "C" {
         options: &Object,
     ) -> Result<IdbTransaction, JsValue>;
 
-    /// `indexedDB` with the function that `web-sys` lacks.
+    /// An `IDBFactory` with the `databases()` method, which `web-sys` lacks.
     #[derive(Debug, Clone)]
     pub type ListingFactory;
 
@@ -42,7 +42,7 @@ extern "C" {
     pub fn databases(this: &ListingFactory) -> Result<Promise, JsValue>;
 }
 
-/// A plain object with the given properties.
+/// Creates a plain object with the given properties.
 #[must_use]
 pub fn object(properties: &[(&str, JsValue)]) -> Object {
     let object = Object::new();
@@ -53,7 +53,7 @@ pub fn object(properties: &[(&str, JsValue)]) -> Object {
     object
 }
 
-/// The text of a thrown or rejected value, for logs and messages.
+/// Formats a thrown or rejected value for logs and error messages.
 #[must_use]
 pub fn reason(value: &JsValue) -> String {
     if let Some(exception) = value.dyn_ref::<web_sys::DomException>() {
@@ -65,7 +65,7 @@ pub fn reason(value: &JsValue) -> String {
     value.as_string().unwrap_or_else(|| format!("{value:?}"))
 }
 
-/// The `name` of an exception, such as `VersionError` or `AbortError`; absent for other values.
+/// Returns an exception's `name`, such as `AbortError`, or `None` if `value` is not an exception.
 #[must_use]
 pub fn error_name(value: &JsValue) -> Option<String> {
     if let Some(exception) = value.dyn_ref::<web_sys::DomException>() {

@@ -1,8 +1,8 @@
-//! Web Locks, which decide who may use a cluster and its disks.
+//! Web Locks that grant exclusive access to a cluster and its disks.
 //!
-//! A worker holds its locks until it has really ended. A worker that is terminated inside a long
-//! task may continue for a while, in Chromium up to 2 s. So a new worker that waits for the lock
-//! never runs at the same time as the old one.
+//! A worker terminated during a long task can keep running for a while (up to 2 s in Chromium), but
+//! it holds its locks until it actually exits. A new worker that waits for the lock therefore never
+//! overlaps with the old one.
 
 use std::{cell::Cell, rc::Rc};
 
@@ -14,19 +14,20 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use crate::js::{self, LockManager};
 
-/// How the names of all locks and databases of this engine begin. All versions of a site share one
-/// origin, and none may touch the clusters of another. `www/versions.js` reads these names, too.
+/// Returns the prefix of all lock and database names. It includes the engine version, because all
+/// versions of a site share one origin and must not touch each other's clusters. `www/versions.js`
+/// also relies on these names.
 pub(crate) fn prefix() -> String {
     format!("rp-e{}/", cluster::ENGINE_VERSION)
 }
 
-/// The name of a cluster's lock and of its database. The conductor holds the lock.
+/// Returns the name of a cluster's lock and database. The conductor holds this lock.
 #[must_use]
 pub fn cluster_name(cluster: &ClusterName) -> String {
     prefix() + cluster.as_str()
 }
 
-/// The name of a store's lock and of its database. The store's worker holds the lock.
+/// Returns the name of a store's lock and database. The store's worker holds this lock.
 #[must_use]
 pub fn store_name(cluster: &ClusterName, store: StoreId) -> String {
     format!("{}/{}", cluster_name(cluster), store.get())
@@ -35,17 +36,17 @@ pub fn store_name(cluster: &ClusterName, store: StoreId) -> String {
 /// How to request a lock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum How {
-    /// Wait until it is free.
+    /// Wait indefinitely.
     Wait,
-    /// Wait until it is free, but at most this many milliseconds.
+    /// Wait up to this many milliseconds.
     WaitFor(u32),
-    /// Only if it is free now.
+    /// Do not wait if the lock is held.
     IfFree,
-    /// Take it from its present holder.
+    /// Steal the lock from its current holder.
     Steal,
 }
 
-/// The browser offers no locks here.
+/// Web Locks are unavailable in this context.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("Web Locks: {reason}")]
 pub struct LockError {
@@ -73,7 +74,7 @@ impl Drop for Lock {
 ///
 /// # Errors
 ///
-/// [`LockError`] if the browser has no locks or refuses them (opaque origins).
+/// Returns [`LockError`] if Web Locks are unsupported or denied, as in an opaque origin.
 pub async fn hold(
     name: &str,
     how: How,
@@ -140,7 +141,7 @@ fn gave_up_waiting(how: How, error: &JsValue) -> bool {
     matches!(how, How::WaitFor(_)) && matches!(name.as_deref(), Some("TimeoutError" | "AbortError"))
 }
 
-/// A promise, and the functions that resolve and reject it.
+/// Creates a promise and returns it with its resolve and reject functions.
 fn pending() -> (Promise, Function, Function) {
     let mut ends = None;
     let promise = Promise::new(&mut |resolve, reject| ends = Some((resolve, reject)));
@@ -148,7 +149,7 @@ fn pending() -> (Promise, Function, Function) {
     (promise, resolve, reject)
 }
 
-/// Handles the end of the request: a refusal before the lock was granted, or a theft afterwards.
+/// Handles a rejected lock request: either it was never granted, or the lock was later stolen.
 fn watch(
     ended: Promise,
     deny: Function,

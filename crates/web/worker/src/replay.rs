@@ -1,5 +1,5 @@
-//! The role of the replay worker. It replays and seeks recordings, and checks histories, all
-//! in memory. The conductor may end it at any time without losing data.
+//! The replay worker. It replays recordings, seeks in them and checks histories, all in memory, so
+//! the conductor can terminate it at any time without losing data.
 
 use std::cell::Cell;
 
@@ -25,22 +25,22 @@ use crate::{
     wire::{FromReplay, JobRecording, ToReplay},
 };
 
-/// The most frames that show the whole of a recording.
+/// Maximum number of frames in the overview of a recording.
 const FILM_FRAMES: u64 = 400;
-/// The judge is saved after so many events, so that the conductor need not keep them.
+/// Number of events between saves of the checker state. The conductor can drop earlier events.
 const SAVED_AFTER: usize = 2_048;
-/// How often the page hears how far a job is, in real microseconds.
+/// Interval between progress reports, in real microseconds.
 const REPORT_US: u64 = 200_000;
 
 const CONDUCTOR: port::Server<ToReplay, FromReplay> = port::Server::NEW;
 
 thread_local! {
-    /// The events that the judge has taken since it was saved.
+    /// Number of events checked since the checker state was last saved.
     static UNSAVED: Cell<usize> = const { Cell::new(0) };
     static REPORTED_US: Cell<u64> = const { Cell::new(0) };
 }
 
-/// Tells the page how far a job is.
+/// Reports job progress to the page, at most once per `REPORT_US`.
 fn report(now: VirtualTime) {
     let real = port::real_us();
     if real >= REPORTED_US.get() + REPORT_US {
@@ -49,7 +49,7 @@ fn report(now: VirtualTime) {
     }
 }
 
-/// Starts the role.
+/// Starts the replay worker.
 pub(crate) fn run() {
     port::on_panic(port::fail);
     port::memory::collect_garbage_every(crate::MESSAGES_KEPT);
@@ -66,8 +66,8 @@ pub(crate) fn run() {
     });
 }
 
-/// Forgets half of the known moments if the program has more memory than `most`, and again when it
-/// has a quarter more. Memory that it has once is never given back, but used again.
+/// Evicts half of the keyframes if memory exceeds `most`, then raises the limit to 25% above the
+/// current size. WebAssembly memory never shrinks, but freed memory is reused.
 fn limit(most: &mut u32, playback: &mut Option<Playback<Server>>) {
     let memory: Memory = wasm_bindgen::memory().unchecked_into();
     let bytes = memory
@@ -136,7 +136,7 @@ fn judged(judge: &mut HistoryJudge, events: &[HistoryEvent]) -> FromReplay {
     }
 }
 
-/// The cluster that a job saves, or why it cannot; absent if the job saves none.
+/// Builds the cluster that a job should save, or returns `None` if the job does not save one.
 fn new_cluster(job: ReplayJob, run: &Playback<Server>) -> Option<Result<NewCluster, ReplayError>> {
     let new = match job {
         ReplayJob::OnRealDisks { stem, settings, .. } => run.saved().map(|(mut saved, disks)| {
@@ -171,20 +171,20 @@ async fn save(new: Result<NewCluster, ReplayError>) -> Result<ReplayResult, Repl
     })
 }
 
-/// What was found when a run was carried out.
+/// Results from running a scene, a bug demo or a course test.
 #[derive(Default)]
 struct Findings {
-    /// The demonstration of a bug that was opened.
+    /// The bug demo that was opened.
     demo: Option<Box<Demo>>,
     /// The first invariant violation.
     violation: Option<Box<Violation>>,
-    /// How a course test went.
+    /// The result of a course test.
     test: Option<Box<CourseRun>>,
-    /// The moment that a scene is about.
+    /// The key moment of a scene.
     moment: Option<Goal>,
 }
 
-/// Opens the recording that a job contains or names.
+/// Loads or generates the recording for a job.
 fn open(
     job: &ReplayJob,
     recording: &JobRecording,
@@ -291,7 +291,7 @@ fn work(
                 ..ReplayResult::default()
             })
         }
-        // A new cluster is saved after this.
+        // The caller saves the new cluster.
         ReplayJob::OnRealDisks { is_live, .. } => {
             catch_up(playback, is_live).map(|()| ReplayResult::default())
         }
@@ -314,7 +314,7 @@ fn work(
     }
 }
 
-/// The whole of a run: frames, and what users did. A scene goes back to its moment.
+/// Returns the frames and user actions of the whole run. For a scene, also seeks to its key moment.
 fn filmed(playback: &mut Playback<Server>, found: Findings) -> Result<ReplayResult, ReplayError> {
     let film = film(playback)?;
     let mut frame = None;
@@ -333,7 +333,7 @@ fn filmed(playback: &mut Playback<Server>, found: Findings) -> Result<ReplayResu
     })
 }
 
-/// A run as the user wants to share it: as a scenario, or in a link.
+/// Encodes a run for sharing, as a scenario file or as a link payload.
 fn shared(job: &ReplayJob, run: &Recording) -> Vec<u8> {
     match job {
         ReplayJob::Write { .. } => scenario::write(run, RULE_REGISTRIES).into_bytes(),
@@ -358,7 +358,7 @@ const fn exactly(ReplayMoment { event, now }: ReplayMoment) -> Goal {
     Goal::Event { event, now }
 }
 
-/// Goes to the end of the recording if the job is about the present.
+/// Seeks to the end of the recording if the job targets the live state.
 fn catch_up(playback: &mut Playback<Server>, is_live: bool) -> Result<(), ReplayError> {
     if is_live {
         go(playback, Goal::End)?;
@@ -392,7 +392,7 @@ fn nowhere() -> ReplayError {
     }
 }
 
-/// The shown moment, with `region` in front if it existed then.
+/// Returns the frame at the current position, focused on `region` if it existed at that time.
 fn shown(playback: &mut Playback<Server>, region: Option<RegionId>) -> ReplayResult {
     ReplayResult {
         frame: playback.frame(region).map(Box::new),
@@ -420,7 +420,7 @@ fn unsaved(error: &DiskError) -> ReplayError {
     }
 }
 
-/// One frame for each tenth of a virtual second, or fewer if those would be too many.
+/// Samples a frame every 100 virtual milliseconds, or less often to stay near `FILM_FRAMES`.
 fn film(playback: &mut Playback<Server>) -> Result<Vec<Frame>, ReplayError> {
     let (begin, end) = playback.span();
     let apart = (end.since(begin) / FILM_FRAMES).max(100_000);
@@ -441,7 +441,7 @@ fn film(playback: &mut Playback<Server>) -> Result<Vec<Frame>, ReplayError> {
     }
 }
 
-/// Carries out a demo with its bug and with the correct rules.
+/// Runs a demo with and without its bug and finds the first difference.
 fn compare(demo: &Demo) -> Result<Compared, ReplayError> {
     let film = |has_bug| {
         let run = scenario::bug::record(demo, has_bug, RULE_REGISTRIES);

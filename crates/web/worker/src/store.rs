@@ -1,8 +1,8 @@
-//! The role of a store's worker: one [`raftstore::Store`] behind a message port, and its disk. The
-//! scheduler runs in such a worker, too.
+//! The store worker: one [`raftstore::Store`] and its disk behind a message port. The scheduler
+//! runs in the same kind of worker.
 //!
-//! Calls are handled as they arrive, even while a transaction is open. The worker never talks to
-//! the page.
+//! Calls are handled as they arrive, even while a transaction is open. The worker never
+//! communicates with the page directly.
 
 use std::{
     cell::{Cell, RefCell},
@@ -29,14 +29,13 @@ use crate::{
     wire::{FromStore, Open, StoreDisk, ToStore},
 };
 
-/// How long to wait before a refused transaction is tried again, in milliseconds: the first time,
-/// and at most.
+/// Initial and maximum backoff for a failed transaction, in milliseconds.
 const RETRY_MS_FIRST: u32 = 50;
 const RETRY_MS_MAX: u32 = 2_000;
 
 const CONDUCTOR: port::Server<ToStore, FromStore> = port::Server::NEW;
 
-/// Starts the role.
+/// Starts the store worker.
 pub(crate) fn run() {
     port::on_panic(port::fail);
     port::memory::collect_garbage_every(crate::MESSAGES_KEPT);
@@ -46,13 +45,13 @@ pub(crate) fn run() {
 
 #[derive(Default)]
 struct StoreWorker {
-    /// The content of the disk, from loading it until the store boots.
+    /// The loaded disk image, kept until the store boots.
     image: Cell<Option<DiskImage>>,
     server: RefCell<Option<Server>>,
     disk: RefCell<Option<Rc<OpenDisk>>>,
     queue: RefCell<VecDeque<Arc<DiskWrite>>>,
     writing: Cell<bool>,
-    /// Whether the disk refuses writes because the *disk full* fault is on.
+    /// Whether the disk-full fault is active.
     is_full: Cell<bool>,
     marks: Cell<u32>,
 }
@@ -144,7 +143,7 @@ impl StoreWorker {
         if crashes {
             return port::scope().close();
         }
-        // If the disk is in memory, the conductor keeps the rows.
+        // In-memory disks are maintained by the conductor.
         if let Some(write) = write
             && self.disk.borrow().is_some()
         {
@@ -153,8 +152,8 @@ impl StoreWorker {
         }
     }
 
-    /// Carries out the queued writes in order, one transaction at a time. A refused write holds up
-    /// all later ones.
+    /// Applies the queued writes in order, one transaction at a time. A write that is being retried
+    /// blocks all later ones.
     fn write_out(self: &Rc<Self>) {
         let disk = self.disk.borrow().clone();
         let Some(disk) = disk else { return };
@@ -178,7 +177,7 @@ impl StoreWorker {
         });
     }
 
-    /// Refuses writes while the *disk full* fault is on, like a browser without free space.
+    /// Blocks while the disk-full fault is active, as if browser storage were exhausted.
     async fn wait_for_room(&self) {
         if self.is_full.get() {
             let reason = "this disk was filled on purpose".to_owned();
@@ -212,7 +211,7 @@ impl StoreWorker {
     }
 }
 
-/// Takes the lock before it reads the disk, so that the store's old worker has ended.
+/// Opens and loads the disk. Acquires the lock first to ensure that the previous worker has exited.
 async fn try_open(name: &str, may_create: bool) -> Result<(Disk, Lock, DiskImage), DiskError> {
     let lock = lock_disk(name).await?;
     let disk = if may_create {
@@ -231,11 +230,11 @@ async fn try_open(name: &str, may_create: bool) -> Result<(Disk, Lock, DiskImage
 }
 
 impl OpenDisk {
-    /// Carries out one write. It tries again until the browser accepts it.
+    /// Applies one write, retrying until it succeeds.
     ///
     /// # Errors
     ///
-    /// Why the store must stop, if the disk has changed without us.
+    /// Returns the stop reason if the disk was modified externally.
     async fn write(&self, write: &DiskWrite) -> Result<(), Stop> {
         let mut patience = Patience::default();
         loop {
@@ -253,8 +252,8 @@ impl OpenDisk {
         }
     }
 
-    /// Opens the disk again. Returns whether it already holds `cycle`. If not, its last cycle must
-    /// be the one before.
+    /// Reopens the disk and returns whether `cycle` is already durable. Fails unless the disk's
+    /// last cycle is `cycle` or its predecessor.
     async fn reopen(&self, cycle: Cycle) -> Result<bool, DiskError> {
         let disk = Disk::open(&self.name, Durability::Relaxed).await?;
         let found = last_cycle(&disk.load().await?)?;
@@ -276,7 +275,7 @@ fn last_cycle(image: &DiskImage) -> Result<Cycle, DiskError> {
     })
 }
 
-/// Waits longer after each failed try.
+/// Exponential backoff for disk errors.
 #[derive(Default)]
 struct Patience {
     ms: u32,
@@ -284,11 +283,11 @@ struct Patience {
 }
 
 impl Patience {
-    /// Reports the error to the conductor, and waits.
+    /// Reports the error to the conductor unless it is a repeat, then sleeps.
     ///
     /// # Errors
     ///
-    /// Why the store must stop, if another try cannot help.
+    /// Returns the stop reason if the error is not retryable.
     async fn after(&mut self, error: DiskError) -> Result<(), Stop> {
         let reason = error.to_string();
         let is_full = error == DiskError::Full;

@@ -1,8 +1,8 @@
-//! The clusters in this browser's storage: which databases belong to one, which names are free, and
-//! how to save, wipe and delete one.
+//! Manages the clusters in browser storage: finds their databases, allocates names, and saves,
+//! wipes and deletes clusters.
 //!
-//! Everything that writes here holds the lock of the cluster, and the lock of the store if the
-//! database is one of a store.
+//! Every write requires the cluster's lock. A write to a store's database also requires that
+//! store's lock.
 
 use cluster::SavedCluster;
 use js_sys::{Promise, Reflect};
@@ -21,19 +21,19 @@ use crate::{
     locks::{self, How, Lock},
 };
 
-/// Disks of stores without a saved cluster.
+/// The status of store disks that have no saved cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Leftovers {
-    /// There are none.
+    /// No such disks exist.
     None,
-    /// They may be wiped: the cluster was deleted on purpose or never completely saved, or the
-    /// browser cannot list its databases.
+    /// The disks may be wiped: the cluster was deleted intentionally or never fully saved, or the
+    /// browser cannot list databases.
     Forgotten,
-    /// The cluster was not deleted on purpose. The user must decide about its disks.
+    /// The cluster was lost unexpectedly. The user must decide what to do with its disks.
     Orphans,
 }
 
-/// Looks for disks of a cluster that is not saved.
+/// Looks for leftover disks of a cluster that has no saved state.
 pub(crate) async fn leftovers(
     cluster: &ClusterName,
     db: &ClusterDb,
@@ -46,7 +46,7 @@ pub(crate) async fn leftovers(
     })
 }
 
-/// The store of `cluster` that the database `name` belongs to; absent if it belongs to none.
+/// Returns the store of `cluster` that owns the database `name`, if any.
 fn store_of(cluster: &ClusterName, name: &str) -> Option<StoreId> {
     let id = name.strip_prefix(&locks::cluster_name(cluster))?;
     id.strip_prefix('/')?.parse().ok().map(StoreId::new)
@@ -56,7 +56,7 @@ fn has_disks(cluster: &ClusterName, names: &[String]) -> bool {
     names.iter().any(|name| store_of(cluster, name).is_some())
 }
 
-/// Whether something is saved under this name. Must be called with the cluster's lock.
+/// Returns whether any data is saved under this name. The caller must hold the cluster's lock.
 pub(crate) async fn is_taken(cluster: &ClusterName) -> Result<bool, DiskError> {
     let name = locks::cluster_name(cluster);
     if let Existing::Names(names) = Database::existing().await
@@ -72,8 +72,8 @@ pub(crate) async fn is_taken(cluster: &ClusterName) -> Result<bool, DiskError> {
     Ok(is_saved || leftovers(cluster, &db).await? == Leftovers::Orphans)
 }
 
-/// Takes the lock of the first cluster `stem-2`, `stem-3`, … that is free: no tab has it open, and
-/// nothing is saved under its name.
+/// Locks the first unused name among `stem-2`, `stem-3`, and so on. A name is unused if no tab has
+/// it open and no data is saved under it.
 pub(crate) async fn claim_new<F: FnOnce() + 'static>(
     stem: &str,
     on_stolen: impl Fn() -> F,
@@ -97,18 +97,18 @@ pub(crate) async fn claim_new<F: FnOnce() + 'static>(
 
 /// A cluster to save.
 pub(crate) struct NewCluster {
-    /// How its name begins.
+    /// Prefix for the cluster's name.
     pub(crate) stem: ClusterName,
     pub(crate) saved: SavedCluster,
     pub(crate) disks: Vec<(StoreId, DiskImage)>,
-    /// The run so far; present for a branch, which has no disks.
+    /// The recording so far. Set only for a branch, which has no disks.
     pub(crate) recording: Option<Vec<u8>>,
 }
 
 /// Saves a cluster and its disks under a new name, and returns the name.
 ///
-/// The cluster itself is written last. Until then, its database says that the disks may be wiped.
-/// So half a cluster never opens, and the next new cluster takes its place.
+/// The cluster row is written last, and until then a tombstone allows the disks to be wiped. A
+/// partially saved cluster is therefore never opened, and its name can be reused.
 pub(crate) async fn save_new(new: NewCluster) -> Result<ClusterName, DiskError> {
     let (cluster, _lock) = claim_new(new.stem.as_str(), || || {}).await?;
     let written = async {
@@ -127,14 +127,14 @@ pub(crate) async fn save_new(new: NewCluster) -> Result<ClusterName, DiskError> 
         db.create(&new.saved, &chunks).await
     };
     if let Err(error) = written.await {
-        // It would only use space. If this fails too, the next new cluster wipes it.
+        // Best-effort cleanup. If it fails, the next new cluster wipes the leftovers.
         let _ = delete_databases(&cluster).await;
         return Err(error);
     }
     Ok(cluster)
 }
 
-/// Waits until the last worker of a store has ended, and keeps others out.
+/// Acquires a store's lock, waiting for its previous worker to exit.
 pub(crate) async fn lock_disk(name: &str) -> Result<Lock, DiskError> {
     let lock = locks::hold(name, How::Wait, || {}).await?;
     Ok(lock.expect("who waits for a lock without end gets it"))
@@ -147,7 +147,7 @@ pub(crate) async fn wipe_all(cluster: &ClusterName) -> Result<(), DiskError> {
         let _lock = lock_disk(&name).await?;
         match Disk::create(&name).await {
             Ok(disk) => disk.wipe().await?,
-            // We must not wipe these. The store reports the error when it opens its disk.
+            // Leave these disks intact. The store reports the error when it opens its disk.
             Err(DiskError::Newer { .. } | DiskError::NoTable { .. }) => {}
             Err(error) => return Err(error),
         }
@@ -155,8 +155,8 @@ pub(crate) async fn wipe_all(cluster: &ClusterName) -> Result<(), DiskError> {
     Ok(())
 }
 
-/// The stores of the cluster that have a database. If the browser cannot list them, these are all
-/// possible stores.
+/// Returns the cluster's stores that have a database, or all possible store IDs if the browser
+/// cannot list databases.
 pub(crate) async fn stores_of(cluster: &ClusterName) -> Vec<StoreId> {
     match Database::existing().await {
         Existing::Names(names) => {
@@ -170,7 +170,7 @@ pub(crate) async fn stores_of(cluster: &ClusterName) -> Vec<StoreId> {
         Existing::Unknown => {
             let stores = settings::TABLE.iter().find(|spec| spec.name == "stores");
             let most = stores.map_or(0, settings::SettingSpec::max);
-            // The scheduler has id 0.
+            // The scheduler has ID 0.
             (0..=most).map(StoreId::new).collect()
         }
     }
@@ -184,11 +184,11 @@ pub(crate) async fn delete(cluster: &ClusterName) -> Result<(), DiskError> {
     }
 }
 
-/// Deletes the databases of a cluster. That of the cluster itself goes last. Until then it says
-/// that the disks may be wiped.
+/// Deletes a cluster's databases. The cluster's own database is deleted last, because it holds the
+/// tombstone that allows the disks to be wiped.
 async fn delete_databases(cluster: &ClusterName) -> Result<(), DiskError> {
     let name = locks::cluster_name(cluster);
-    // Without the mark, an interruption only leaves disks that the user must decide about.
+    // Best effort: without a tombstone, an interruption only leaves orphaned disks for the user.
     if let Ok(db) = ClusterDb::open(&name).await {
         let _ = db.forget().await;
     }
@@ -200,7 +200,7 @@ async fn delete_databases(cluster: &ClusterName) -> Result<(), DiskError> {
     Database::delete(&name).await
 }
 
-/// How much storage the browser says is used, and the clusters that no tab has open.
+/// Returns the browser's storage usage estimate and the clusters that are not open in any tab.
 pub(crate) async fn storage_use() -> StorageUse {
     let names = match Database::existing().await {
         Existing::Names(names) => names,

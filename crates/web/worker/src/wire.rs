@@ -15,7 +15,7 @@ use types::{
     view::StoreView,
 };
 
-/// The id of a question, to recognise its answer.
+/// A query ID that matches a response to its request.
 pub type Question = u32;
 
 /// A message from the conductor to a store.
@@ -23,39 +23,39 @@ pub type Question = u32;
 pub enum ToStore {
     /// The first message: the identity of the store and the location of its disk.
     Open(Open),
-    /// A call of [`raftstore::Store`]. The store answers it with one [`Report::Answer`].
+    /// Calls into [`raftstore::Store`]. The worker responds with one [`Report::Answer`].
     Call(StoreRequest),
-    /// Like [`ToStore::Call`]. But if the store votes in it, its worker ends before it writes.
+    /// Like [`ToStore::Call`], but if the store votes, the worker exits before persisting the vote.
     CallAndCrashAtVote(StoreRequest),
-    /// Asks for the store's whole state.
+    /// Requests the store's full state.
     View(Question),
-    /// Asks for the hash of the store's memory.
+    /// Requests a hash of the store's in-memory state.
     Hash(Question),
-    /// Turns the *disk full* fault on or off. While it is on, the disk refuses every write.
+    /// Enables or disables the disk-full fault, which blocks all writes.
     Fill(bool),
-    /// For tests: computes for a while, and may then write a marker row.
+    /// Test hook: spins, then optionally writes a marker row.
     BusyLoop {
-        /// For how long, in real milliseconds.
+        /// Duration, in real milliseconds.
         ms: u32,
         /// Whether to write the row.
         then_write: bool,
     },
-    /// For tests: panics.
+    /// Test hook: panics.
     Panic,
 }
 
-/// The recording that a job of the replay worker is about.
+/// The recording that a replay job operates on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum JobRecording {
-    /// The same as in the last job, or the job opens one itself.
+    /// The previous job's recording, or one that the job generates itself.
     Known,
-    /// Another one, as the page downloads it.
+    /// A different recording, in the download format.
     Other(Vec<u8>),
-    /// The one of the last job, with later chunks.
+    /// The previous job's recording, extended with new chunks.
     Continued {
-        /// The number of the first new chunk.
+        /// Sequence number of the first new chunk.
         next: u32,
-        /// The new chunks.
+        /// The new chunks, concatenated.
         chunks: Vec<u8>,
     },
 }
@@ -65,30 +65,28 @@ pub enum JobRecording {
 pub enum ToReplay {
     /// A job on a recording, answered by [`FromReplay::Done`].
     Job {
-        /// Returned with the result.
+        /// Request ID, echoed in the result.
         ask: AskId,
-        /// The job to do.
         job: ReplayJob,
-        /// The recording that it is about.
         recording: JobRecording,
     },
-    /// A clients' history begins.
+    /// Initializes the worker and starts a client history.
     Begin {
-        /// Whether the cluster is new, so that its history starts with empty stores.
+        /// Whether the cluster is new, so its history starts from empty stores.
         is_fresh: bool,
-        /// The judge that an earlier worker has saved. The history goes on after its last event.
+        /// Checker state saved by a previous worker. The history continues after its last event.
         judge: Option<Bytes>,
-        /// How much memory the program may have before it forgets known moments, in bytes.
+        /// Memory usage above which the worker evicts keyframes, in bytes.
         memory_max: u32,
     },
-    /// The next events of the clients' history, answered by [`FromReplay::Judged`].
+    /// The next client history events. The response is [`FromReplay::Judged`].
     History(Vec<HistoryEvent>),
-    /// For tests: computes for a while.
+    /// Test hook: spins.
     BusyLoop {
-        /// For how long, in real milliseconds.
+        /// Duration, in real milliseconds.
         ms: u32,
     },
-    /// For tests: panics.
+    /// Test hook: panics.
     Panic,
 }
 
@@ -96,38 +94,38 @@ pub enum ToReplay {
 #[allow(clippy::large_enum_variant, reason = "a message is encoded at once")]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromReplay {
-    /// The worker runs. This is always its first message.
+    /// The worker has started. This is always its first message.
     Announce {
         /// The worker's [`crate::BUILD`].
         build: String,
     },
     /// The result of a job.
     Done {
-        /// The id of the job.
+        /// The job's request ID.
         ask: AskId,
-        /// The encoded [`FromConductor::Replay`] for the page. The conductor passes it on unread,
-        /// so it needs no code that decodes frames.
+        /// The encoded [`FromConductor::Replay`] for the page. The conductor forwards it as is, so
+        /// it does not need the frame decoder.
         answer: Bytes,
         /// Whether the job failed because of its recording.
         is_unusable: bool,
-        /// The demonstration in the result, if it has one.
+        /// The bug demo in the result, if any.
         demo: Option<Box<Demo>>,
     },
-    /// How far the worker is with its job, in virtual time.
+    /// Progress of the current job, in virtual time.
     At(VirtualTime),
     /// The worker has checked more events of the history.
     Judged {
-        /// How many events it has checked since its last message.
+        /// Number of events checked since the previous `Judged` message.
         taken: u64,
         /// The result so far.
         check: HistoryCheck,
-        /// From time to time: the encoded judge, which replaces all events that it has checked.
+        /// A periodic snapshot of the checker state, which supersedes all events checked so far.
         judge: Option<Bytes>,
     },
 }
 
 impl FromReplay {
-    /// The message with the result of a job.
+    /// Builds the `Done` message for a job's result.
     #[must_use]
     pub fn done(ask: AskId, result: Result<ReplayResult, ReplayError>) -> Self {
         Self::Done {
@@ -142,15 +140,12 @@ impl FromReplay {
 /// The identity of a store and the location of its disk.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Open {
-    /// The cluster.
     pub cluster: ClusterName,
-    /// The store.
     pub store: StoreId,
-    /// The store's incarnation, which grows at each start.
+    /// The store's incarnation number, which increases on every start.
     pub incarnation: Incarnation,
     /// Whether the conductor wants the disk's image.
     pub wants_image: bool,
-    /// Its disk.
     pub disk: StoreDisk,
 }
 
@@ -159,32 +154,32 @@ pub struct Open {
 pub enum StoreDisk {
     /// In a database of its own.
     IndexedDb {
-        /// Whether to create a missing database. This is false for a store that has run before:
-        /// with an empty disk it could vote twice or lose acknowledged entries.
+        /// Whether to create a missing database. This is false for a store that has run before,
+        /// because with an empty disk it could vote twice or lose acknowledged entries.
         may_create: bool,
     },
-    /// In the conductor's memory. This is its content.
+    /// In the conductor's memory, with this initial content.
     Memory(DiskImage),
 }
 
 /// A message from a store to the conductor.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromStore {
-    /// The result of loading the disk, or of a call. The write of an answer has been queued.
+    /// The result of loading the disk or of a call. Any write in the output has been queued.
     Report(Report),
     /// The write of this cycle is durable.
     Durable(Cycle),
-    /// The browser has no storage left. The store tries again.
+    /// Browser storage is full. The store will retry.
     StorageFull,
-    /// The browser refused to read or write. The store tries again.
+    /// A read or write failed. The store will retry.
     DiskRefused {
         /// The browser's error.
         reason: String,
     },
-    /// The store cannot continue, because its disk has changed without it.
+    /// The store has stopped because its disk was modified externally.
     Ended(Stop),
-    /// The answer to [`ToStore::View`]; absent before the store has booted.
+    /// The response to [`ToStore::View`], or `None` if the store has not booted.
     View(Question, Option<Box<StoreView>>),
-    /// The answer to [`ToStore::Hash`]; absent before the store has booted.
+    /// The response to [`ToStore::Hash`], or `None` if the store has not booted.
     Hash(Question, Option<u64>),
 }

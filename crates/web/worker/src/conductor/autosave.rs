@@ -15,24 +15,24 @@ use super::{
 };
 use crate::disk::DiskError;
 
-/// The shortest real time between two saves, in microseconds.
+/// Minimum interval between saves, in real microseconds.
 const APART_US: u64 = 200_000;
-/// The same while only virtual time passes and the page is hidden.
+/// Save intervals when only the clock has changed, for a visible and a hidden page.
 const IDLE_APART_US: u64 = 1_000_000;
 const HIDDEN_APART_US: u64 = 10_000_000;
-/// How long to wait after a refused save, in real microseconds.
+/// Retry delay after a failed save, in real microseconds.
 const RETRY_US: u64 = 1_000_000;
 
-/// The parts of the cluster that are not saved yet.
+/// Tracks unsaved data and the save schedule.
 #[derive(Debug)]
 pub(super) struct Autosave {
     segment: u32,
     next_chunk: u32,
-    /// Chunks that may not be saved yet, oldest first. Without a database these are all chunks.
+    /// Chunks not yet known to be saved, oldest first. Without a database, this holds all chunks.
     pub(super) chunks: VecDeque<Chunk>,
     wanted: bool,
     busy: bool,
-    /// The earliest next save, in real microseconds.
+    /// Earliest time of the next save, in real microseconds.
     next_us: u64,
     /// The last saved state and when it was saved, in real microseconds.
     last: Option<(SavedCluster, u64)>,
@@ -64,8 +64,7 @@ impl Autosave {
         }
     }
 
-    /// When to check again, in real microseconds; absent if only a change can make a save
-    /// necessary.
+    /// Returns when to check again, in real microseconds, or `None` if no timer is needed.
     pub(super) fn deadline(&self, running: bool, seen: bool) -> Option<u64> {
         let last = self.last.as_ref().filter(|_| !self.wanted);
         let due = last.map_or(0, |(_, saved_us)| saved_us + idle_apart_us(seen));
@@ -85,12 +84,12 @@ impl Autosave {
         !self.wanted && real < saved_us + idle_apart_us(seen) && as_last == *last
     }
 
-    /// The number of the recording's next chunk.
+    /// Returns the sequence number of the next chunk.
     pub(super) const fn next_chunk(&self) -> u32 {
         self.next_chunk
     }
 
-    /// The recording begins with these chunks of earlier segments.
+    /// Starts the recording with the encoded chunks of earlier segments.
     pub(super) fn begin_after(&mut self, earlier: Vec<u8>) {
         self.chunks.push_back(Chunk::earlier(earlier));
     }
@@ -105,14 +104,14 @@ impl Autosave {
     }
 }
 
-/// The time between two saves while only virtual time passes, in real microseconds.
+/// Returns the save interval when only the clock has changed, in real microseconds.
 const fn idle_apart_us(seen: bool) -> u64 {
     if seen { IDLE_APART_US } else { HIDDEN_APART_US }
 }
 
 impl Live {
-    /// Saves if it is time. It never saves during a round, because the saved state must belong to
-    /// one moment.
+    /// Saves the cluster if a save is due. Must be called between rounds, so that the saved state
+    /// is consistent.
     pub(super) fn save(&mut self, real: u64) {
         let (running, seen) = (self.passes(), self.is_seen());
         let autosave = &mut self.autosave;
@@ -139,8 +138,7 @@ impl Live {
             let ended = db.save(&saved, &chunks).await;
             let Some(host) = host.upgrade() else { return };
             host.with_live(|live| {
-                // If the cluster was replaced meanwhile, this result does not belong to the new
-                // one.
+                // Ignore the result if the cluster was replaced during the save.
                 if token.ptr_eq(&Rc::downgrade(&live.autosave.token)) {
                     live.saved(&ended, chunks.len());
                 }
@@ -172,7 +170,7 @@ impl Live {
         self.drive();
     }
 
-    /// Adds the newest part of the recording to the chunks.
+    /// Moves newly recorded data into a pending chunk.
     pub(super) fn keep_chunk(&mut self) {
         let chunk = Bytes::from(self.conductor.take_chunk());
         if !chunk.is_empty() {
@@ -181,7 +179,7 @@ impl Live {
         }
     }
 
-    /// Saves once more before another tab takes the cluster over.
+    /// Performs a final save before another tab takes over the cluster.
     pub(super) async fn save_at_last(&mut self) {
         self.keep_chunk();
         if let Some(db) = self.handle.saves_to() {

@@ -1,26 +1,26 @@
-//! Relates virtual time to real time, with integers only.
+//! Maps real time to virtual time using integer arithmetic.
 
 use std::collections::VecDeque;
 
 use types::time::VirtualTime;
 
-/// The lowest and the highest speed, in thousandths of real time.
+/// Minimum speed, in permille of real time.
 pub(super) const PERMILLE_MIN: u32 = 10;
-/// See [`PERMILLE_MIN`].
+/// Maximum speed, in permille of real time.
 pub(super) const PERMILLE_MAX: u32 = 10_000;
-/// The same for a simulated cluster, whose stores answer at once.
+/// Maximum speed of a simulated cluster, whose stores respond synchronously.
 pub(super) const SIMULATED_PERMILLE_MAX: u32 = 1_000_000;
 
-/// Longer gaps between two readings of the clock are cut to this, in real microseconds. The machine
-/// was suspended, or the clock was held.
+/// Cap on the elapsed time between two clock readings, in real microseconds. A longer gap means
+/// that the machine was suspended or the clock was blocked.
 const GAP_US_MAX: u64 = 250_000;
-/// The same while the page is hidden and the clock is read once a second.
+/// Like `GAP_US_MAX`, for a hidden page, which reads the clock only once per second.
 const HIDDEN_GAP_US_MAX: u64 = 2_000_000;
-/// A cluster catches up with real time if it is at most so far behind, in real microseconds. Under
-/// load it falls behind whenever the page draws or the replay follows it.
+/// Maximum lag that a cluster catches up on, in real microseconds. Under load, it falls behind
+/// whenever the page renders or the replay worker catches up.
 const BEHIND_US_MAX: u64 = 1_000_000;
 
-/// Computes how far virtual time may go.
+/// Computes how far virtual time may advance.
 #[derive(Debug)]
 pub(super) struct Clock {
     running: bool,
@@ -28,12 +28,12 @@ pub(super) struct Clock {
     permille_max: u32,
     looked_us: u64,
     gap_us_max: u64,
-    /// In thousandths of a virtual microsecond, so that rounding loses nothing at any speed.
+    /// The target time, in virtual nanoseconds to avoid rounding errors at any speed.
     target: u64,
 }
 
 impl Clock {
-    /// A clock that runs at real speed, starting at `now`.
+    /// Creates a clock that starts at `now` and runs in real time.
     pub(super) fn new(now: VirtualTime, real_us: u64, is_simulated: bool) -> Self {
         Self {
             running: true,
@@ -80,7 +80,7 @@ impl Clock {
         };
     }
 
-    /// Reads the clock. Returns the instant up to which events are due. `now` is the time of the
+    /// Reads the clock and returns the time up to which events are due. `now` is the time of the
     /// last event.
     pub(super) fn read(&mut self, now: VirtualTime, real_us: u64) -> VirtualTime {
         let passed = real_us.saturating_sub(self.looked_us).min(self.gap_us_max);
@@ -92,27 +92,26 @@ impl Clock {
         self.target()
     }
 
-    /// Keeps the target between `now` and so many real microseconds after it.
+    /// Clamps the target to between `now` and `real_us` real microseconds after it.
     fn limit_lead(&mut self, now: VirtualTime, real_us: u64) {
         let stands = now.get() * 1_000;
         let most = stands + real_us * u64::from(self.permille);
         self.target = self.target.min(most).max(stands);
     }
 
-    /// The instant up to which events are due, from the last reading.
+    /// Returns the time up to which events are due, as of the last reading.
     pub(super) const fn target(&self) -> VirtualTime {
         VirtualTime::new(self.target / 1_000)
     }
 
-    /// When `at` will be due, in real microseconds, if the clock runs until then.
+    /// Returns when `at` becomes due, in real microseconds, assuming the clock keeps running.
     pub(super) fn due_us(&self, at: VirtualTime) -> u64 {
         let ahead = (at.get() * 1_000).saturating_sub(self.target);
         self.looked_us + ahead.div_ceil(u64::from(self.permille))
     }
 }
 
-/// The time over which the speed is measured, and the time between two samples, in real
-/// microseconds.
+/// The measurement window and the sampling interval, in real microseconds.
 const METER_US: u64 = 1_000_000;
 const METER_STEP_US: u64 = 50_000;
 
@@ -123,7 +122,7 @@ pub(super) struct Meter {
 }
 
 impl Meter {
-    /// Forgets all samples, because virtual time was paused.
+    /// Discards all samples. Called when virtual time is paused or resumed.
     pub(super) fn clear(&mut self) {
         self.samples.clear();
     }
@@ -139,7 +138,7 @@ impl Meter {
         }
     }
 
-    /// The measured speed, in thousandths of real time.
+    /// Returns the measured speed, in permille of real time.
     pub(super) fn permille(&self, now: VirtualTime, real_us: u64) -> u32 {
         let Some(&(real, virt)) = self.samples.front() else {
             return 0;
@@ -159,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn virtual_time_follows_real_time_at_the_speed_asked_and_loses_nothing() {
+    fn virtual_time_scales_without_rounding_error() {
         let mut clock = Clock::new(at(500), 0, false);
         assert_eq!(clock.read(at(500), 100), at(600));
         clock.set_speed(10, at(600), 100);
@@ -172,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stopped_clock_stands_still_and_goes_on_where_it_stood() {
+    fn paused_clock_resumes_from_same_time() {
         let mut clock = Clock::new(at(0), 0, false);
         clock.set_running(false, at(0), 1_000);
         assert_eq!(clock.read(at(0), 9_000_000), at(1_000));
@@ -181,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn a_machine_that_slept_and_a_clock_that_was_held_do_not_make_time_jump() {
+    fn long_gaps_and_lag_are_capped() {
         let mut clock = Clock::new(at(0), 0, false);
         assert_eq!(clock.read(at(0), 3_600_000_000), at(GAP_US_MAX));
         for second in 3_600..3_700 {
@@ -191,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cluster_that_fell_behind_catches_up_unless_the_user_pauses_it() {
+    fn lagging_cluster_catches_up_unless_paused() {
         let mut clock = Clock::new(at(0), 0, false);
         for tenth in 1..=8 {
             clock.read(at(0), tenth * 100_000);
@@ -202,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_nobody_sees_may_be_looked_at_once_a_second() {
+    fn hidden_clock_allows_one_second_gaps() {
         let mut clock = Clock::new(at(0), 0, false);
         clock.set_hidden(true);
         assert_eq!(clock.read(at(0), 1_100_000), at(1_100_000));
@@ -211,14 +210,14 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_a_step_took_ahead_is_followed() {
+    fn target_follows_single_stepping() {
         let mut clock = Clock::new(at(0), 0, false);
         clock.set_running(false, at(0), 0);
         assert_eq!(clock.read(at(70_000), 10), at(70_000));
     }
 
     #[test]
-    fn the_wait_for_an_instant_ends_when_it_is_due() {
+    fn due_us_returns_time_when_event_is_due() {
         let mut clock = Clock::new(at(0), 0, false);
         clock.set_speed(3_000, at(0), 0);
         let due = clock.due_us(at(100));
@@ -228,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn the_meter_tells_the_speed_of_the_last_second() {
+    fn meter_reports_speed_over_last_second() {
         let mut meter = Meter::default();
         assert_eq!(meter.permille(at(0), 0), 0);
         for step in 0..40_u64 {

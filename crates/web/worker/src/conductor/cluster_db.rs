@@ -20,13 +20,13 @@ const VERSION: u32 = 1;
 const CLUSTER: &str = "cluster";
 const RECORDING: &str = "recording";
 const TABLES: [&str; 2] = [CLUSTER, RECORDING];
-/// The key of the only row of [`CLUSTER`].
+/// Key of the saved cluster in [`CLUSTER`].
 const SAVED: &str = "saved";
-/// The key in [`CLUSTER`] of a mark that the cluster was deleted on purpose. The disks of its
-/// stores may be wiped.
+/// Key of a tombstone in [`CLUSTER`]. It indicates that the cluster was deleted intentionally, so
+/// its stores' disks may be wiped.
 const FORGOTTEN: &str = "forgotten";
 
-/// A part of the recording, with its key.
+/// A chunk of the recording, keyed by segment and sequence number.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Chunk {
     pub(super) segment: u32,
@@ -35,7 +35,7 @@ pub(crate) struct Chunk {
 }
 
 impl Chunk {
-    /// Whole segments, which come before all other chunks.
+    /// Wraps complete earlier segments in a chunk that sorts before all others.
     pub(crate) fn earlier(segments: Vec<u8>) -> Self {
         Self {
             segment: 0,
@@ -45,7 +45,7 @@ impl Chunk {
     }
 }
 
-/// The open database.
+/// A connection to the cluster's database.
 #[derive(Debug)]
 pub(crate) struct ClusterDb {
     name: String,
@@ -65,15 +65,15 @@ impl ClusterDb {
         Rc::clone(&self.database.borrow())
     }
 
-    /// Opens the database again. Browsers close connections by themselves, for example when the
-    /// user clears the site's data.
+    /// Reconnects to the database. Browsers can close a connection at any time, for example when
+    /// the user clears site data.
     async fn reopen(&self) -> Result<(), DiskError> {
         let database = Database::create(&self.name, VERSION, &TABLES).await?;
         self.database.replace(Rc::new(database));
         Ok(())
     }
 
-    /// The saved cluster; `None` if there is none.
+    /// Loads the saved cluster, or returns `None` if there is none.
     pub(crate) async fn load(&self) -> Result<Option<SavedCluster>, OpenError> {
         let row = self.row(SAVED).await.map_err(|error| OpenError::Browser {
             reason: error.to_string(),
@@ -99,7 +99,7 @@ impl ClusterDb {
         }
     }
 
-    /// Whether the cluster was deleted on purpose. Its disks may not be wiped yet.
+    /// Returns whether the cluster has a tombstone. Its disks may not have been wiped yet.
     pub(crate) async fn has_forgotten(&self) -> Result<bool, DiskError> {
         Ok(!self.row(FORGOTTEN).await?.is_undefined())
     }
@@ -114,8 +114,8 @@ impl ClusterDb {
         request.result().map_err(|error| refused(&error))
     }
 
-    /// Saves the cluster and adds chunks to the recording, in one transaction. Refuses if a later
-    /// segment is saved: another tab took the cluster over while this one hung.
+    /// Saves the cluster and appends chunks to the recording in one transaction. Fails if a later
+    /// segment is already saved, which means that another tab took over while this one was stalled.
     pub(crate) async fn save(
         &self,
         saved: &SavedCluster,
@@ -157,7 +157,7 @@ impl ClusterDb {
         transaction.end().await
     }
 
-    /// Saves a new cluster with its recording so far. What was left of an earlier one goes.
+    /// Saves a new cluster and its recording, replacing any existing data.
     pub(crate) async fn create(
         &self,
         saved: &SavedCluster,
@@ -172,13 +172,14 @@ impl ClusterDb {
             .replace_all(Some((FORGOTTEN, &JsValue::TRUE)), &[])
             .await
         {
-            // Deleting needs no space. If the disks are not wiped now, the user decides about them.
+            // No space for the tombstone, so only delete. If the disks are not wiped now, the user
+            // is asked about them later.
             Err(DiskError::Full) => self.replace_all(None, &[]).await,
             ended => ended,
         }
     }
 
-    /// Replaces everything by chunks and one row of [`CLUSTER`], or none.
+    /// Clears both tables, then writes `chunks` and an optional row of [`CLUSTER`].
     async fn replace_all(
         &self,
         row: Option<(&str, &JsValue)>,
@@ -214,7 +215,7 @@ impl ClusterDb {
         transaction.end().await
     }
 
-    /// The recording so far, with all segments. `newest` are chunks that may not be saved yet.
+    /// Reads all segments of the recording, merged with the possibly unsaved chunks in `newest`.
     pub(super) async fn recording(&self, newest: &[Chunk]) -> Result<Vec<u8>, DiskError> {
         let transaction = self.database().read(&[RECORDING])?;
         let table = transaction.table(RECORDING)?;

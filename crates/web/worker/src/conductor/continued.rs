@@ -1,8 +1,8 @@
-//! Opens a cluster that goes on with a recorded run: it replays the recording to its end and takes
-//! the run over there, with its leader, timers, logs, and messages in flight.
+//! Resumes a cluster from a recording. The recording is replayed to its end, and the live cluster
+//! inherits the leader, timers, logs and in-flight messages.
 //!
-//! Embeds with a recording do this, and branches each time that they are opened. It is in a module
-//! of its own, because few pages need it.
+//! This is used by embeds with a recording, and each time a branch is opened. It is a separate
+//! module because few pages need it.
 
 use std::rc::Rc;
 
@@ -19,15 +19,15 @@ use wasm_bindgen_futures::spawn_local;
 use super::{ConductorWorker, PAGE, Phase, live::Live, open::ClusterHandle};
 use crate::disk::DiskError;
 
-/// At most about this many frames show the run on the way to its end.
+/// Approximate maximum number of frames sent during the replay.
 const FRAMES: u64 = 200;
-/// The least virtual time between two of them, in microseconds.
+/// Minimum interval between those frames, in virtual microseconds.
 const FRAMES_APART_US: u64 = 100_000;
-/// The page is heard after this time, in real microseconds.
+/// Interval at which the replay yields to handle page messages, in real microseconds.
 const TURN_US: u64 = 30_000;
 
-/// Goes on with a recording in place of a new cluster. If that is impossible, a new one with these
-/// settings is created.
+/// Resumes a cluster from `recording`. If the replay fails and there is no saved cluster to
+/// preserve, falls back to a new cluster with `settings`.
 pub(super) fn open(
     host: Rc<ConductorWorker>,
     handle: Rc<ClusterHandle>,
@@ -50,7 +50,7 @@ pub(super) fn open(
                 host.with_live(|live| live.tell_scripted(Ok(true)));
             }
             Ok(_) => {}
-            // A new cluster would replace the saved one.
+            // Do not fall back: a new cluster would overwrite the saved one.
             Err(reason) if handle.db.is_some() => host.shut(handle, OpenError::Corrupt { reason }),
             Err(reason) => {
                 host.recording.take();
@@ -61,7 +61,7 @@ pub(super) fn open(
     });
 }
 
-/// Replays a recording to its end, and shows the run meanwhile. The page can end that.
+/// Replays a recording to its end, sending frames along the way. The page can cancel the replay.
 async fn replay(host: &ConductorWorker, recording: &[u8]) -> Result<Continued<Server>, String> {
     let recording = Recording::decode_any(recording).map_err(|error| error.to_string())?;
     let run = Continuation::new(recording, RULE_REGISTRIES);
@@ -71,7 +71,7 @@ async fn replay(host: &ConductorWorker, recording: &[u8]) -> Result<Continued<Se
     let mut turn_us = port::real_us();
     loop {
         let now = run.progress().0;
-        // Only frames tell the page when a store started or crashed.
+        // Send a frame at each action: the page learns of starts and crashes only from frames.
         let action = run.next_action().map(|at| at.max(now.plus(1)));
         let next = now.plus(apart);
         let next = action.map_or(next, |action| next.min(action));
@@ -91,7 +91,7 @@ async fn replay(host: &ConductorWorker, recording: &[u8]) -> Result<Continued<Se
 }
 
 impl ConductorWorker {
-    /// Whether the page has sent this since the cluster began to open.
+    /// Returns whether the page has sent `message` while the cluster was opening.
     fn has_heard(&self, message: &ToConductor) -> bool {
         match &*self.phase.borrow() {
             Phase::Opening(backlog) => backlog.contains(message),
@@ -101,7 +101,7 @@ impl ConductorWorker {
 }
 
 impl Live {
-    /// Takes a run over. Its stores run in this worker from now on.
+    /// Takes over a replayed run. Its stores continue to run in this worker.
     fn take_over(
         host: &Rc<ConductorWorker>,
         handle: Rc<ClusterHandle>,
@@ -114,7 +114,7 @@ impl Live {
         live
     }
 
-    /// Saves the recording of a branch anew, because the replay has cut it into other chunks.
+    /// Rewrites a branch's saved recording, because the replay changed its chunk boundaries.
     async fn replace_recording(&mut self) -> Result<(), DiskError> {
         let Some(db) = self.handle.saves_to().cloned() else {
             return Ok(());

@@ -1,5 +1,5 @@
-//! Faults on the disks of stores that are down: a flipped bit, or a wiped disk. A store can start
-//! only after the work on its disk is done.
+//! Injects faults into the disks of stopped stores: bit flips and wipes. A store cannot start until
+//! the pending faults on its disk have been applied.
 
 use gloo_timers::future::TimeoutFuture;
 use protocol::{ClusterName, DiskKind, Notice};
@@ -19,10 +19,10 @@ use crate::{
     stored_clusters::lock_disk,
 };
 
-/// How long to wait before a refused operation is tried again, in milliseconds.
+/// Retry delay after a failed operation, in milliseconds.
 const RETRY_MS: u32 = 500;
 
-/// A fault of a disk.
+/// A fault to inject into a disk.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum DiskFault {
     /// Flips one bit. The number selects the row and the bit.
@@ -31,26 +31,25 @@ pub(super) enum DiskFault {
     Wipe,
 }
 
-/// The faults that are being carried out, and the starts that wait for them.
+/// Faults in progress, and the store starts that are blocked on them.
 #[derive(Debug, Default)]
 pub(super) struct DiskFaults {
     work: SortedMap<StoreId, DiskWork>,
-    /// Why the disks of these stores could not be copied into memory. They start again only after
+    /// Stores whose disks could not be copied into memory, with the reason. They cannot start until
     /// their disk is wiped.
     pub(super) unreadable: SortedMap<StoreId, Stop>,
 }
 
-/// The store that starts on this disk afterwards.
+/// The number of pending faults on one disk, and any deferred start.
 #[derive(Debug, Default)]
 struct DiskWork {
     jobs: u32,
-    /// The incarnation that starts afterwards, and whether the conductor wants its disk image.
-    /// Absent if no start waits.
+    /// The deferred start, if any: the incarnation, and whether the conductor needs the disk image.
     load: Option<(Incarnation, bool)>,
 }
 
 impl DiskFaults {
-    /// Whether a store must wait for the work on its disk. If so, it starts after that.
+    /// Defers a store's start if its disk has pending faults. Returns whether it was deferred.
     pub(super) fn delays_start(
         &mut self,
         store: StoreId,
@@ -65,7 +64,7 @@ impl DiskFaults {
         is_open
     }
 
-    /// Cancels a start that waits for the store's disk, because the store has crashed again.
+    /// Cancels a deferred start after the store has crashed again.
     pub(super) fn cancel_start(&mut self, store: StoreId) {
         if let Some(work) = self.work.get_mut(&store) {
             work.load = None;
@@ -74,7 +73,7 @@ impl DiskFaults {
 }
 
 impl Live {
-    /// Takes copies of the saved disks, because the browser has no storage left.
+    /// Installs in-memory copies of the saved disks. Used when browser storage is full.
     pub(super) fn take_copies(&mut self, copies: SortedMap<StoreId, Result<MemoryDisk, Stop>>) {
         for (store, copy) in copies {
             match copy {
@@ -84,7 +83,7 @@ impl Live {
         }
     }
 
-    /// Carries out a fault on the disk of `store`. The machine restarts as `replacement`.
+    /// Injects a fault into the disk of `store`. The store restarts with the ID `replacement`.
     pub(super) fn inject_disk_fault(
         &mut self,
         store: StoreId,
@@ -92,7 +91,7 @@ impl Live {
         fault: DiskFault,
     ) {
         if self.handle.disks != DiskKind::IndexedDb {
-            // `self.memory` carries out the fault itself.
+            // `self.memory` applies faults to in-memory disks.
             if matches!(fault, DiskFault::Wipe) {
                 self.disk_faults.unreadable.remove(&store);
             }
@@ -103,7 +102,7 @@ impl Live {
         spawn_local(async move {
             while let Err(error) = carry_out(&cluster, store, replacement, fault).await {
                 let reason = error.to_string();
-                // A disk that cannot be read is corrupted enough.
+                // The disk is already unreadable, so there is no need to retry.
                 if error.into_stop().is_some() {
                     break;
                 }
@@ -131,8 +130,7 @@ impl Live {
     }
 }
 
-/// Carries out a fault while holding the store's lock, so that the old worker cannot write any
-/// more.
+/// Applies a fault while holding the store's lock, so that the old worker can no longer write.
 async fn carry_out(
     cluster: &ClusterName,
     store: StoreId,
@@ -143,7 +141,7 @@ async fn carry_out(
     let _lock = lock_disk(&name).await?;
     match fault {
         DiskFault::Spoil(nth) => {
-            // A missing disk stays missing: its store must not start on a new one.
+            // Do not create a missing disk: the store must not start from an empty one.
             let disk = Disk::upgrade(&name).await?;
             let Some(row) = with_flipped_bit(&disk.load().await?, nth) else {
                 return Ok(());

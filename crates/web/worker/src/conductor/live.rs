@@ -1,7 +1,7 @@
-//! An open cluster, driven in real time.
+//! Drives an open cluster in real time.
 //!
-//! Each call of [`Live::drive`] does what is possible now and sets one timer for what comes next.
-//! It is called after messages from the page, messages from stores, and that timer.
+//! [`Live::drive`] does all work that is ready and sets a single timer for the next wakeup. It runs
+//! after each message from the page or a store, and when that timer fires.
 
 use std::rc::{Rc, Weak};
 
@@ -36,35 +36,35 @@ use super::{
 };
 use crate::wire::{FromReplay, FromStore, Open, StoreDisk, ToReplay, ToStore};
 
-/// A store or disk that has not answered for this long is late, in real microseconds.
+/// Time after which an unresponsive store or disk is marked late, in real microseconds.
 const LATE_US: u64 = 100_000;
-/// A cluster that is opening waits longer for its stores' disks. There is nothing to hold up yet,
-/// and a late start would change the run of a seed.
+/// The longer timeout used while the cluster opens. Nothing else is running yet, and a late start
+/// would change the run for a given seed.
 const OPENING_LATE_US: u64 = 3_000_000;
-/// Real time between two beats, in microseconds. All events of a beat happen together at its end
-/// and share one frame. Waking the machine costs more than the events do.
+/// Length of a beat, in real microseconds. Events are batched at the end of each beat and share one
+/// frame, because a wakeup costs more than the events themselves.
 const BEAT_US: u64 = 30_000;
-/// How much longer a beat is while the page still plays the last frame, in real microseconds. The
-/// page asks for the next one after 145 ms, which is about the length of both together.
+/// Extra beat length while the page is still playing the last frame, in real microseconds. The page
+/// requests the next frame after 145 ms, roughly `BEAT_US + UNSEEN_US`.
 const UNSEEN_US: u64 = 120_000;
-/// Like [`BEAT_US`], while the page is hidden.
+/// Replaces [`BEAT_US`] while the page is hidden.
 const HIDDEN_BEAT_US: u64 = 1_000_000;
-/// After so much virtual time without news, an idle cluster rests while the page is hidden, in
+/// Inactivity period after which an idle cluster on a hidden page is suspended, in virtual
 /// microseconds.
 const QUIET_US: u64 = 10_000_000;
-/// The shortest real time between two frames, in microseconds.
+/// Minimum interval between frames, in real microseconds.
 const FRAMES_APART_US: u64 = 15_000;
-/// The same while rounds follow each other without a pause. A later frame then shows a quieter
-/// moment.
+/// Minimum interval between frames while rounds run back to back. Waiting longer lets the frame
+/// show a quieter state.
 const BUSY_FRAMES_APART_US: u64 = 2 * BEAT_US;
-/// The same while the page is hidden: normally, and while so much happens that a frame would soon
-/// be full.
+/// Minimum intervals between frames on a hidden page: normally, and when the next frame is close to
+/// its capacity.
 const HIDDEN_FRAMES_APART_US: u64 = 5_000_000;
 const HIDDEN_BUSY_FRAMES_APART_US: u64 = 1_000_000;
-/// The page shows what the clock waits for only after this time, in real microseconds.
+/// Delay before the page shows what is blocking the clock, in real microseconds.
 const HELD_SHOWN_US: u64 = 10_000;
-/// The stores of a simulated cluster answer at once. After this time, in real microseconds, the
-/// conductor handles what the page has sent meanwhile.
+/// How long a simulated cluster runs before yielding to handle page messages, in real microseconds.
+/// Its stores respond synchronously, so it would otherwise never yield.
 const SIMULATED_TURNS_US: u64 = 30_000;
 const OPENING_SHOWN_US: u64 = 1_000_000;
 
@@ -76,40 +76,40 @@ pub(super) struct Live {
     pub(super) queries: PendingQueries,
     pub(super) autosave: Autosave,
     pub(super) replay: ReplayWorker,
-    /// Whether the page was informed of a violation.
+    /// Whether a violation has been reported to the page.
     is_violated: bool,
-    /// The stores and disks of a simulated cluster. Otherwise only the disks that are not in
-    /// IndexedDB, because they must survive the workers of their stores.
+    /// The stores and disks of a simulated cluster. With store workers, it holds only the in-memory
+    /// disks, which must outlive those workers.
     pub(super) memory: MemoryHost<Server>,
     pub(super) disk_faults: DiskFaults,
-    /// The stores for which the browser has no storage left, and the cluster itself (`None`).
+    /// Writers that have run out of browser storage: stores, or the cluster itself (`None`).
     pub(super) starved: SortedSet<Option<StoreId>>,
     pub(super) clock: Clock,
     meter: Meter,
-    /// How many single events the page has asked for.
+    /// Number of pending single-step requests.
     steps: u32,
-    /// What the clock waits for, and since when, in real microseconds.
+    /// The responses that block the clock, and when each wait began, in real microseconds.
     waits: SortedMap<Owed, u64>,
     frames: Frames,
-    /// When somebody last did something, or a store last reported more than a heartbeat.
+    /// Time of the last action, or of the last store activity other than a heartbeat.
     news_at: VirtualTime,
-    /// When the next event is due; absent if unknown.
+    /// When the next event is due, if known.
     next_at: Option<VirtualTime>,
-    /// The earliest next beat, in real microseconds.
+    /// Earliest time of the next beat, in real microseconds.
     beat_us: u64,
     /// Whether the stores run in this worker.
     pub(super) is_simulated: bool,
     pub(super) scripts: Scripts,
-    /// What happened during a script, and the page does not know yet.
+    /// Facts collected during a script and not yet sent to the page.
     pub(super) facts: Vec<FactFrame>,
     pub(super) arrived: Vec<MessageFrame>,
-    /// Whether there is more to do at once.
+    /// Whether more work is ready immediately.
     is_busy: bool,
-    /// The next timer, with its time in real microseconds.
+    /// The pending timer and its deadline, in real microseconds.
     timer: Option<(u64, Timeout)>,
 }
 
-/// Which frames the page has received.
+/// Flow control state for frames sent to the page.
 #[derive(Debug)]
 struct Frames {
     /// Whether the page is visible.
@@ -172,7 +172,7 @@ impl Live {
         Rc::clone(&self.handle)
     }
 
-    /// Starts the stores that should be up. Nothing happens before [`Live::drive`].
+    /// Starts the stores that should be up. No events run until [`Live::drive`] is called.
     pub(super) fn begin(&mut self) {
         let effects = self.conductor.begin();
         self.carry_out(effects);
@@ -213,7 +213,6 @@ impl Live {
                     self.send(store, &message);
                 }
             }
-            // The page has opened the cluster already.
             ToConductor::Open { .. } => notice(Notice::Refused {
                 reason: "a cluster is open already".to_owned(),
             }),
@@ -223,7 +222,7 @@ impl Live {
     }
 
     fn act(&mut self, ask: protocol::AskId, action: Action) {
-        // From here on, it is the reader's run.
+        // A user action takes over from the script.
         self.leave_script();
         let result = self.carry_out_action(action);
         self.autosave.want();
@@ -236,26 +235,26 @@ impl Live {
     pub(super) fn carry_out_action(&mut self, action: Action) -> Result<Acted, Misuse> {
         let known = check_rules::<Server>(&RULE_REGISTRIES, &action);
         let result = known.and_then(|()| self.conductor.act(action));
-        // Its consequences may come later.
+        // Count the action as activity, because its effects may be delayed.
         self.news_at = self.conductor.now();
         let effects = self.conductor.take_effects();
         self.carry_out(effects);
         result
     }
 
-    /// Notes whether the page is visible.
+    /// Handles a change in page visibility.
     fn see(&mut self, seen: bool) {
         let real = port::real_us();
         self.frames.seen = seen;
         if self.clock.is_running() {
-            // Events that waited while the page was hidden happen now, and the page gets a frame of
-            // the result.
+            // Run the events deferred while the page was hidden, so that the next frame shows their
+            // result.
             self.begin_beat(real);
             self.frames.left_us = Some(real);
         }
         self.clock.set_hidden(!seen);
         if !seen {
-            // A hidden page may soon be closed.
+            // Save now, because a hidden page may be closed at any time.
             self.autosave.want();
         }
     }
@@ -275,7 +274,7 @@ impl Live {
             self.clock.set_running(running, now, real);
             self.meter.clear();
             self.steps = 0;
-            // While virtual time is paused, the clock waits for nothing.
+            // Nothing blocks a paused clock.
             self.waits.clear();
             self.autosave.want();
         }
@@ -287,7 +286,7 @@ impl Live {
         host.is_some_and(|host| host.pool.borrow().send(store, message))
     }
 
-    /// The incarnation of a store's worker; `None` if the store has no worker.
+    /// Returns the incarnation of the store's worker, or `None` if it has no worker.
     pub(super) fn incarnation(&self, store: StoreId) -> Option<Incarnation> {
         let host = self.host.upgrade()?;
         let pool = host.pool.borrow();
@@ -322,7 +321,7 @@ impl Live {
     }
 
     fn deliver(&mut self, store: StoreId, report: Report) {
-        // Each heartbeat resets timers.
+        // Timer resets do not count as activity, because every heartbeat causes one.
         let is_news = |fact: &Fact| !matches!(fact.body, FactBody::TimerReset { .. });
         if matches!(&report, Report::Answer(output) if output.facts.iter().any(is_news)) {
             self.news_at = self.conductor.now();
@@ -421,7 +420,7 @@ impl Live {
         }
     }
 
-    /// Does everything that is possible now, and sets the timer for what comes next.
+    /// Does all work that is ready, then sets the timer for the next wakeup.
     pub(super) fn drive(&mut self) {
         let real = port::real_us();
         self.queries.give_up(real);
@@ -439,7 +438,7 @@ impl Live {
         self.set_timer(real);
     }
 
-    /// Lets the messages come first that have arrived already.
+    /// Schedules a call to `drive` after already queued messages have been handled.
     pub(super) fn drive_soon(&mut self) {
         self.is_busy = true;
         self.set_timer(port::real_us());
@@ -458,7 +457,7 @@ impl Live {
         self.frames.stale = true;
     }
 
-    /// Does one thing. Returns whether there may be more to do at once.
+    /// Does one unit of work. Returns whether more may be ready immediately.
     fn turn(&mut self, real: u64) -> bool {
         if let Some((store, report)) = self.memory.next_report() {
             self.deliver(store, report);
@@ -473,10 +472,10 @@ impl Live {
             self.replay.follow(real);
         }
         self.serve_replay();
-        // Under load, there is almost no other moment without an open round.
+        // Save and send frames here, because under load a round is almost always open elsewhere.
         self.save(real);
         self.show(real, BUSY_FRAMES_APART_US);
-        // Hashes must belong to one moment, so nothing starts until all of them have arrived.
+        // Hashes must describe a single state, so start no round until all have arrived.
         if self.ask_for_hashes(real) {
             return false;
         }
@@ -490,7 +489,7 @@ impl Live {
                 .conductor
                 .next(self.conductor.next_at().unwrap_or_default()),
             Followed::None => {
-                // The last round before a pause may have left entries here.
+                // Clear waits left over from the last round before the pause.
                 self.waits.clear();
                 self.next_at = None;
                 return false;
@@ -521,8 +520,8 @@ impl Live {
         self.drive();
     }
 
-    /// Passes the clients' history to the replay worker. After an invariant violation, it pauses
-    /// virtual time and informs the page.
+    /// Forwards the client history to the replay worker. On an invariant violation, pauses virtual
+    /// time and notifies the page.
     fn judge(&mut self) {
         self.replay.watch(self.conductor.take_history());
         if self.conductor.take_reached() {
@@ -544,7 +543,7 @@ impl Live {
         let effects = self.conductor.take_effects();
         self.carry_out(effects);
         let boots = |request: &StoreRequest| matches!(request, StoreRequest::Boot { .. });
-        // The user waits for a booting store, so the page gets a frame as soon as it is up.
+        // The user is waiting for the store to boot, so send a frame as soon as it is up.
         self.frames.credit |= round.deliveries.iter().any(|it| boots(&it.request));
         if self.is_simulated {
             return self.memory.hand_out(&mut self.conductor, round);
@@ -564,8 +563,8 @@ impl Live {
         }
     }
 
-    /// Notes what the clock waits for, and marks as late whatever took too long. Returns whether
-    /// anything became late.
+    /// Records which responses block the clock and marks overdue ones as late. Returns whether any
+    /// were marked.
     fn wait_for(&mut self, owed: Vec<Owed>, real: u64) -> bool {
         let owed: SortedSet<Owed> = owed.into_iter().collect();
         self.waits.retain(|wait, _| owed.contains(wait));
@@ -586,10 +585,10 @@ impl Live {
         !late.is_empty()
     }
 
-    /// How long the clock waits for a store or a disk, in real microseconds.
+    /// Returns the timeout for a store or a disk, in real microseconds.
     const fn patience_us(&self) -> u64 {
         if self.is_simulated {
-            // All answers have been handled, so what is still missing will not come by itself.
+            // Simulated stores respond synchronously, so waiting longer cannot help.
             0
         } else if self.conductor.event().seq == 0 {
             OPENING_LATE_US
@@ -598,7 +597,7 @@ impl Live {
         }
     }
 
-    /// Sends a frame if there is something new and `apart_us` have passed since the last one.
+    /// Sends a frame if the state has changed and `apart_us` has elapsed since the last one.
     fn show(&mut self, real: u64, apart_us: u64) {
         if self.show_at(apart_us).is_none_or(|at| real < at) {
             return;
@@ -623,12 +622,13 @@ impl Live {
         self.show(port::real_us(), 0);
     }
 
-    /// When the next frame may be sent, in real microseconds. Absent if nothing changed or the page
-    /// has not processed the last frame. It waits for a round that is about to close.
+    /// Returns when the next frame may be sent, in real microseconds, or `None` if nothing has
+    /// changed or the page has not processed the last frame. An open round gets a short time to
+    /// close.
     fn show_at(&self, apart_us: u64) -> Option<u64> {
         let frames = &self.frames;
         let round = self.conductor.is_round_open();
-        // A round of simulated stores closes soon. During the first one they are still starting.
+        // Simulated rounds close quickly, and during the first one the stores are still starting.
         if !(frames.credit && frames.stale) || self.is_simulated && round {
             return None;
         }
@@ -665,8 +665,8 @@ impl Live {
         }
     }
 
-    /// Sets the timer for what comes next. An earlier timer stays: waking once for nothing costs
-    /// less than setting a new timer after each answer.
+    /// Sets the wakeup timer. An existing earlier timer is kept, because one spurious wakeup is
+    /// cheaper than resetting the timer after every response.
     fn set_timer(&mut self, real: u64) {
         let Some(wake) = self.next_wake() else {
             self.timer = None;
@@ -689,8 +689,8 @@ impl Live {
         self.timer = Some((wake, timeout));
     }
 
-    /// When there is something to do, in real microseconds. Absent while virtual time is paused and
-    /// everything is shown and saved.
+    /// Returns the next wakeup time, in real microseconds, or `None` if virtual time is paused and
+    /// there is nothing to send or save.
     fn next_wake(&self) -> Option<u64> {
         if self.is_busy {
             return Some(0);
@@ -717,8 +717,8 @@ impl Live {
         wakes.into_iter().flatten().min()
     }
 
-    /// Whether virtual time passes. It rests while nobody looks and only heartbeats have happened
-    /// for a while, so nobody misses anything.
+    /// Returns whether virtual time is advancing. It is suspended when the page is hidden and there
+    /// has been no activity other than heartbeats for `QUIET_US`.
     pub(super) fn passes(&self) -> bool {
         let is_quiet = self.conductor.now().since(self.news_at) >= QUIET_US;
         let rests = !self.frames.seen && is_quiet && self.conductor.is_idle();

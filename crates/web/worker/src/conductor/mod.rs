@@ -1,15 +1,17 @@
-//! The role of the conductor's worker.
+//! The conductor worker.
 //!
-//! * [`run`] greets the page and receives its messages.
-//! * `open` finds out where disks can be stored, takes the cluster's lock, and resumes or creates
-//!   the cluster.
-//! * `live` drives the open cluster in real time: rounds, answers, the clock and frames.
-//! * `worker_pool` holds the store workers. `cluster_db` holds what survives a reload.
-//! * `continued` opens a cluster that goes on with a recorded run.
-//! * `queries` answers queries. `clock` relates virtual to real time. `disk_faults` corrupts and
-//!   wipes disks.
+//! * [`run`] sends `Hello` to the page and handles its messages.
+//! * `open` selects the disk backend, acquires the cluster's lock, and resumes or creates the
+//!   cluster.
+//! * `live` drives the open cluster in real time: rounds, responses, the clock and frames.
+//! * `worker_pool` manages the store workers.
+//! * `cluster_db` persists the cluster across reloads.
+//! * `continued` resumes a cluster from a recording.
+//! * `queries` answers queries from the page.
+//! * `clock` maps real time to virtual time.
+//! * `disk_faults` corrupts and wipes disks.
 //!
-//! Deliberately absent: every rule of the run itself, which is in [`cluster::Conductor`].
+//! The simulation logic itself is in [`cluster::Conductor`].
 
 mod autosave;
 mod clock;
@@ -38,16 +40,16 @@ use worker_pool::{WorkerId, WorkerPool};
 
 const PAGE: port::Server<ToConductor, FromConductor> = port::Server::NEW;
 
-/// How many machines the page's default cluster has: five stores and a scheduler.
+/// Number of nodes in the default cluster: five stores and a scheduler.
 const USUAL_MACHINES: usize = 6;
 
-/// Starts the role. `is_simulated` says whether the stores run in this worker, with their disks in
-/// memory.
+/// Starts the conductor. If `is_simulated` is set, the stores run in this worker with in-memory
+/// disks.
 pub fn run(is_simulated: bool) {
     start(is_simulated, None);
 }
 
-/// Like [`run`] with simulated stores. It can also go on with a recorded run.
+/// Like [`run`] with simulated stores, and with support for resuming from a recording.
 pub fn run_continued() {
     start(true, Some(continued::open));
 }
@@ -64,12 +66,12 @@ fn start(is_simulated: bool, go_on: Option<GoOn>) {
         go_on,
         recording: RefCell::default(),
     });
-    // Starting workers takes the longest, so this does not wait until the page names a cluster.
+    // Worker startup dominates load time, so begin before the page opens a cluster.
     host.pool.borrow_mut().warm_up(USUAL_MACHINES);
     port::listen(move |data| {
         match PAGE.decode(data) {
             Ok(message) => host.on_page_message(message),
-            // An invalid request is no reason to stop the cluster.
+            // Reject an invalid request without stopping the cluster.
             Err(error) => notice(Notice::Refused {
                 reason: error.to_string(),
             }),
@@ -85,7 +87,8 @@ fn notice(notice: Notice) {
     PAGE.send(&FromConductor::Notice(notice));
 }
 
-/// Opens a cluster that goes on with a recording. The module of a live cluster has no such code.
+/// Resumes a cluster from a recording. A function pointer keeps this code out of the live cluster's
+/// WebAssembly module.
 type GoOn = fn(Rc<ConductorWorker>, Rc<ClusterHandle>, Rc<[u8]>, Settings);
 
 /// The state that all callbacks of this worker share.
@@ -93,25 +96,25 @@ struct ConductorWorker {
     pool: RefCell<WorkerPool>,
     phase: RefCell<Phase>,
     go_on: Option<GoOn>,
-    /// The run with which the cluster begins; absent if it begins empty.
+    /// The recording to resume from, or `None` to start a new cluster.
     recording: RefCell<Option<Rc<[u8]>>>,
 }
 
 enum Phase {
-    /// Waits until the page opens a cluster.
+    /// Waiting for the page to open a cluster.
     Waiting,
-    /// A cluster is being opened. Messages from the page are kept until then.
+    /// A cluster is being opened. Page messages are queued until it is ready.
     Opening(Vec<ToConductor>),
-    /// We hold the cluster's lock, but the cluster cannot be opened. The page can create a new one.
+    /// The lock is held, but the cluster failed to open. The page can create a new one.
     Shut(Rc<ClusterHandle>),
-    /// The cluster runs.
+    /// The cluster is running.
     Live(Box<Live>),
-    /// Another tab has the cluster.
+    /// Another tab has taken over the cluster.
     Over,
 }
 
 impl Phase {
-    /// A cluster that begins paused hears that before anything happens in it.
+    /// If `is_paused` is set, queues a `Pause` so that it is handled before the first event.
     fn opening(is_paused: bool) -> Self {
         Self::Opening(match is_paused {
             true => vec![ToConductor::Run(Run::Pause)],
@@ -190,7 +193,7 @@ impl ConductorWorker {
         spawn_local(async move { host.create_anew(handle, settings).await });
     }
 
-    /// The cluster is open. Handles the messages that the page sent meanwhile.
+    /// Enters the `Live` phase and handles the queued page messages.
     fn go_live(self: &Rc<Self>, live: Live) {
         let before = self.phase.replace(Phase::Live(Box::new(live)));
         self.with_live(Live::begin);
@@ -202,7 +205,7 @@ impl ConductorWorker {
         self.with_live(Live::drive_soon);
     }
 
-    /// We hold the cluster's lock, but the cluster cannot be opened.
+    /// Reports that the cluster failed to open, while keeping its lock.
     fn shut(&self, handle: Rc<ClusterHandle>, error: OpenError) {
         if self.is_over() {
             return;
@@ -247,8 +250,7 @@ impl ConductorWorker {
     }
 }
 
-/// The message for a store's worker that carries out a hook of a test; absent if the hook is not
-/// about a store.
+/// Converts a test hook to a store message, or returns `None` if it does not target a store.
 fn hook_of(hook: Hook) -> Option<(types::id::StoreId, ToStore)> {
     match hook {
         Hook::BusyLoop {
@@ -261,7 +263,7 @@ fn hook_of(hook: Hook) -> Option<(types::id::StoreId, ToStore)> {
     }
 }
 
-/// Whether virtual time passes after this; absent if it does not change that.
+/// Returns whether the clock runs after this command, or `None` if that is unchanged.
 const fn runs(run: Run) -> Option<bool> {
     match run {
         Run::Play | Run::Until(_) => Some(true),

@@ -1,4 +1,4 @@
-//! Opens a cluster: finds a place for its disks, takes its lock, and loads what was saved.
+//! Opens a cluster: selects the disk backend, acquires the lock, and loads the saved state.
 
 use std::{
     cell::{Cell, RefCell},
@@ -23,36 +23,36 @@ use crate::{
 
 /// How long another tab may take to release a cluster, in milliseconds.
 const HAND_OVER_MS: u32 = 2_000;
-/// How long to wait for the lock before checking whether another tab answered, in milliseconds, and
-/// how often. A conductor that has just ended, for example by a reload, does not answer. A busy
-/// browser needs up to two seconds to release its lock.
+/// Time to wait for the lock before checking for another tab's reply, in milliseconds, and the
+/// number of attempts. A conductor that has just exited, for example on reload, does not reply, and
+/// a busy browser can take up to two seconds to release its lock.
 const GRACE_MS: u32 = 250;
 const GRACE_TRIES: u32 = 12;
-/// A tab sends this to take the cluster over.
+/// Broadcast to request a takeover of the cluster.
 const TAKE_OVER: &str = "take over";
-/// A tab sends this before it opens the cluster.
+/// Broadcast before opening the cluster, to detect a current owner.
 const WHO_IS_THERE: &str = "who is there";
-/// The tab that has the cluster answers with this.
+/// The current owner's reply to `WHO_IS_THERE`.
 const HERE: &str = "here";
 
-/// A cluster that this conductor holds the lock of, whether it runs or not.
+/// A cluster locked by this conductor, whether or not it is running.
 pub(super) struct ClusterHandle {
     pub(super) cluster: ClusterName,
     pub(super) disks: DiskKind,
-    /// Absent if the browser refuses to keep disks, like every field below.
+    /// `None` if the browser denies persistent storage. The fields below are then `None` too.
     pub(super) db: Option<Rc<ClusterDb>>,
     lock: RefCell<Option<Lock>>,
     channel: RefCell<Option<Channel>>,
 }
 
 impl ClusterHandle {
-    /// The database to save the cluster in; absent if nothing of it outlives the page.
+    /// Returns the database to save to, or `None` if the cluster is not persisted.
     pub(super) fn saves_to(&self) -> Option<&Rc<ClusterDb>> {
         let db = self.db.as_ref();
         db.filter(|_| !matches!(self.disks, DiskKind::Memory { .. }))
     }
 
-    /// The same cluster with its disks elsewhere. The lock moves there.
+    /// Returns a handle with a different disk backend and moves the lock to it.
     fn with_disks(&self, disks: DiskKind) -> Rc<Self> {
         Rc::new(Self {
             cluster: self.cluster.clone(),
@@ -63,7 +63,7 @@ impl ClusterHandle {
         })
     }
 
-    /// Tells the page that the cluster is open. Frames follow.
+    /// Notifies the page that the cluster is open.
     pub(super) fn tell_opened(&self, resumed: bool) {
         PAGE.send(&FromConductor::Opened {
             cluster: self.cluster.clone(),
@@ -73,7 +73,7 @@ impl ClusterHandle {
     }
 }
 
-/// The broadcast channel on which other tabs ask for the cluster.
+/// The broadcast channel on which other tabs request the cluster.
 struct Channel {
     inner: BroadcastChannel,
     _on_message: Closure<dyn FnMut(MessageEvent)>,
@@ -85,7 +85,7 @@ impl Drop for Channel {
     }
 }
 
-/// A question to other tabs whether one of them has the cluster. It ends when this is dropped.
+/// Probes whether another tab has the cluster open. Dropping it stops listening for replies.
 struct TabProbe {
     answered: Rc<Cell<bool>>,
     _channel: Option<Channel>,
@@ -102,7 +102,7 @@ impl TabProbe {
                 }
             });
             inner.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-            // If this fails, we only wait longer than necessary.
+            // A failure only makes the wait longer.
             let _ = inner.post_message(&JsValue::from_str(WHO_IS_THERE));
             Channel {
                 inner,
@@ -168,13 +168,13 @@ impl ConductorWorker {
         }
     }
 
-    /// Goes on with the recording of a branch.
+    /// Resumes a branch from its recording.
     async fn open_branch(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
         let (Some(go_on), Some(db)) = (self.go_on, handle.db.clone()) else {
             unreachable!("only a worker that can go on with a recording claims a branch");
         };
         match db.recording(&[]).await {
-            // It was closed before its first moment.
+            // The branch was closed before anything was recorded.
             Ok(run) if run.is_empty() => self.create(handle, settings).await,
             Ok(run) => go_on(Rc::clone(self), handle, run.into(), settings),
             Err(error) => self.shut(handle, browser(&error)),
@@ -190,8 +190,8 @@ impl ConductorWorker {
         if let Err(error) = settings.validate() {
             return self.shut(handle, error.into());
         }
-        // The saved cluster is deleted first. If this is interrupted, the next start finds no
-        // cluster and wipes the disks.
+        // Delete the saved cluster first. If we are interrupted, the next start finds no cluster
+        // and wipes the disks.
         let Some(db) = handle.db.clone() else {
             return self.create(handle, settings).await;
         };
@@ -200,7 +200,7 @@ impl ConductorWorker {
             Err(error) => Err(error),
         };
         match wiped {
-            // There may be space for them now.
+            // Wiping may have freed enough space to use the default backend again.
             Ok(()) => {
                 let handle = handle.with_disks(self.usual_disks());
                 self.create(handle, settings).await;
@@ -209,8 +209,7 @@ impl ConductorWorker {
         }
     }
 
-    /// Creates a cluster, or goes on with a recorded run. There must be no saved cluster and no
-    /// disks.
+    /// Creates a cluster, or resumes from a recording. There must be no saved cluster or disks.
     pub(super) async fn create(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
         if let (Some(go_on), Some(recording)) = (self.go_on, &*self.recording.borrow()) {
             return go_on(Rc::clone(self), handle, Rc::clone(recording), settings);
@@ -234,8 +233,7 @@ impl ConductorWorker {
         conductor.record_page_client();
         let mut copies = SortedMap::new();
         if let Some(db) = handle.db.clone() {
-            // The cluster is saved before anything runs, because its segment must never be used
-            // twice.
+            // Save before running anything, so that a segment number is never reused.
             let saved = match resumed {
                 true => db.save(&conductor.saved(), &VecDeque::new()).await,
                 false => db.create(&conductor.saved(), &[]).await,
@@ -243,7 +241,7 @@ impl ConductorWorker {
             match saved {
                 Ok(()) => {}
                 Err(error @ DiskError::Full) => {
-                    // Everything can still be read, on copies.
+                    // Fall back to in-memory copies, so that the data remains readable.
                     for store in conductor.stores().filter(|_| resumed) {
                         copies.insert(store, copy_of(&handle.cluster, store).await);
                     }
@@ -252,7 +250,7 @@ impl ConductorWorker {
                 Err(error) => return self.shut(handle, browser(&error)),
             }
         }
-        // Another tab may have taken the cluster over meanwhile.
+        // Another tab may have taken over in the meantime.
         if self.is_over() {
             return;
         }
@@ -265,7 +263,7 @@ impl ConductorWorker {
         self.go_live(live);
     }
 
-    /// Where this worker has the disks, unless the browser refuses.
+    /// Returns the disk backend to use if the browser allows it.
     fn usual_disks(&self) -> DiskKind {
         match self.pool.borrow().is_simulated() {
             true => DiskKind::Simulated,
@@ -273,7 +271,7 @@ impl ConductorWorker {
         }
     }
 
-    /// Finds out where disks can be stored, and takes the cluster's lock.
+    /// Selects the disk backend and acquires the cluster's lock.
     async fn claim(
         self: &Rc<Self>,
         cluster: &ClusterName,
@@ -318,7 +316,7 @@ impl ConductorWorker {
         }
     }
 
-    /// Takes the lock of `cluster`. For [`NEW_CLUSTER`], takes that of a free name.
+    /// Acquires the lock of `cluster`. For [`NEW_CLUSTER`], picks and locks an unused name.
     async fn take(
         self: &Rc<Self>,
         cluster: &ClusterName,
@@ -328,7 +326,7 @@ impl ConductorWorker {
         let Some(lock) = self.take_lock(&name, take_over).await? else {
             return Ok(None);
         };
-        // An earlier version of the page could give this name to a cluster.
+        // Earlier versions of the page allowed a real cluster to have this name.
         if cluster.as_str() != NEW_CLUSTER || is_taken(cluster).await? {
             return Ok(Some((cluster.clone(), lock)));
         }
@@ -359,7 +357,7 @@ impl ConductorWorker {
             return Ok(None);
         }
         if let Ok(channel) = BroadcastChannel::new(name) {
-            // If the other tab does not receive this, its lock is stolen.
+            // If the other tab misses this message, we steal the lock below.
             let _ = channel.post_message(&JsValue::from_str(TAKE_OVER));
             channel.close();
         }
@@ -382,8 +380,7 @@ impl ConductorWorker {
         let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
             match (event.data().as_string().as_deref(), host.upgrade()) {
                 (Some(WHO_IS_THERE), Some(_)) => {
-                    // If the other tab does not receive this, it waits a little longer and has the
-                    // same result.
+                    // If the other tab misses this reply, it times out with the same result.
                     let _ = here.post_message(&JsValue::from_str(HERE));
                 }
                 (Some(TAKE_OVER), Some(host)) => host.lose(true),
@@ -398,8 +395,8 @@ impl ConductorWorker {
         handle.channel.replace(Some(channel));
     }
 
-    /// Gives the cluster to another tab: ends the stores first. If the other tab `asked`, it then
-    /// saves the rest and releases the lock.
+    /// Hands the cluster over to another tab: terminates the stores, saves the cluster if the
+    /// handover was requested (`asked`), and releases the lock.
     fn lose(self: &Rc<Self>, asked: bool) {
         self.pool.borrow_mut().terminate_all();
         let before = self.phase.replace(Phase::Over);
@@ -412,7 +409,7 @@ impl ConductorWorker {
                     Some(live.handle())
                 }
                 Phase::Shut(handle) => Some(handle),
-                // `open` will find this phase and release the cluster.
+                // `open` will see `Phase::Over` and release the cluster.
                 Phase::Waiting | Phase::Opening(_) => None,
                 Phase::Over => return,
             };
@@ -438,13 +435,13 @@ fn browser(error: &DiskError) -> OpenError {
     }
 }
 
-/// Disks in memory because of this error.
+/// Returns the in-memory backend, with `error` as the reason for the fallback.
 fn in_memory(error: &DiskError) -> DiskKind {
     let reason = error.to_string();
     DiskKind::Memory { reason }
 }
 
-/// A copy of a store's disk.
+/// Loads a store's disk into memory.
 async fn copy_of(cluster: &ClusterName, store: StoreId) -> Result<MemoryDisk, Stop> {
     let name = locks::store_name(cluster, store);
     let image = async {

@@ -1,5 +1,4 @@
-//! Answers queries of the page. Reading never changes the cluster, and works while virtual time is
-//! paused.
+//! Answers queries from the page. Queries are read-only and also work while the cluster is paused.
 
 use std::{collections::VecDeque, rc::Rc};
 
@@ -18,18 +17,17 @@ use crate::{
     wire::{Question, ToStore},
 };
 
-/// How long a store may take to answer with its state, in real microseconds.
+/// Timeout for a store's state, in real microseconds.
 const VIEW_US: u64 = 1_000_000;
-/// How long a store may take to answer with its hash, in real microseconds. Virtual time waits for
-/// it.
+/// Timeout for a store's hash, in real microseconds. Virtual time is blocked in the meantime.
 const HASH_US: u64 = 100_000;
 
-/// Queries that wait for the answer of a store.
+/// Queries awaiting a response from a store.
 #[derive(Debug, Default)]
 pub(super) struct PendingQueries {
     last: Question,
     views: SortedMap<Question, PendingView>,
-    /// Queries for hashes that have not started. Only one runs at a time.
+    /// Queued hash queries. Only one runs at a time.
     wanted: VecDeque<AskId>,
     hashes: Option<PendingHash>,
 }
@@ -59,7 +57,7 @@ impl PendingQueries {
         self.last
     }
 
-    /// Takes a store's state.
+    /// Handles a store's response to a state query.
     pub(super) fn view(&mut self, question: Question, view: Option<Box<StoreView>>) {
         if let Some(PendingView { ask, store, .. }) = self.views.remove(&question) {
             let view = view.map(Answer::Store);
@@ -67,7 +65,7 @@ impl PendingQueries {
         }
     }
 
-    /// Takes a store's hash.
+    /// Handles a store's response to a hash query.
     pub(super) fn hash(&mut self, question: Question, hash: Option<u64>) {
         let Some(hashes) = &mut self.hashes else {
             return;
@@ -77,7 +75,7 @@ impl PendingQueries {
         }
     }
 
-    /// Answers the queries to a store that is gone.
+    /// Fails the pending queries to a terminated store.
     pub(super) fn silence(&mut self, store: StoreId) {
         let gone = self.views.extract_if(|_, view| view.store == store);
         for (_, PendingView { ask, .. }) in gone {
@@ -88,7 +86,7 @@ impl PendingQueries {
         }
     }
 
-    /// Answers the queries that have waited too long.
+    /// Expires the queries that have timed out.
     pub(super) fn give_up(&mut self, real: u64) {
         let late = self.views.extract_if(|_, view| view.until_us <= real);
         for (_, PendingView { ask, store, .. }) in late {
@@ -101,7 +99,7 @@ impl PendingQueries {
         }
     }
 
-    /// When the next query has waited too long, in real microseconds.
+    /// Returns the earliest query deadline, in real microseconds.
     pub(super) fn deadline(&self) -> Option<u64> {
         let views = self.views.values().map(|view| view.until_us);
         let hashes = self.hashes.iter().map(|hashes| hashes.until_us);
@@ -144,8 +142,8 @@ impl Live {
         self.queries.views.insert(question, view);
     }
 
-    /// Reads the rows in the conductor and not in the store. So the rows of a store that is down or
-    /// busy are shown in the same way, as its database holds them.
+    /// Reads the rows directly instead of asking the store, so that the query also works when the
+    /// store is down or busy.
     fn ask_rows(&mut self, ask: AskId, store: StoreId) {
         let show = move |image: DiskImage| Answer::Rows(scheduler::rows_view(store, image));
         match self.handle.disks {
@@ -180,8 +178,8 @@ impl Live {
         }
     }
 
-    /// Notes whether the browser's storage is full for a store, or for the cluster itself. Tells
-    /// the page when this begins or ends.
+    /// Records whether a store, or the cluster itself (`None`), is out of browser storage. Notifies
+    /// the page when the first writer runs out and when the last one recovers.
     pub(super) fn note_storage(&mut self, writer: Option<StoreId>, is_full: bool) {
         let was_full = !self.starved.is_empty();
         match is_full {
@@ -193,7 +191,7 @@ impl Live {
         }
     }
 
-    /// Deletes a cluster if `delete` names one, and tells the page what uses the browser's storage.
+    /// Deletes the cluster `delete`, if given, and reports storage usage to the page.
     pub(super) fn show_storage(&self, delete: Option<ClusterName>) {
         let host = self.host.clone();
         spawn_local(async move {
@@ -219,7 +217,7 @@ impl Live {
         });
     }
 
-    /// The recording up to the last closed round.
+    /// Reads the recording up to the last completed round.
     fn read_recording(&mut self) -> impl Future<Output = Result<Vec<u8>, DiskError>> + use<> {
         self.keep_chunk();
         let mine: Vec<_> = self.autosave.chunks.iter().cloned().collect();
@@ -232,7 +230,7 @@ impl Live {
         }
     }
 
-    /// Gives the replay worker its next jobs. Must be called between two rounds.
+    /// Dispatches queued jobs to the replay worker. Must be called between rounds.
     pub(super) fn serve_replay(&mut self) {
         while let Some((ask, job)) = self.replay.next_job() {
             self.keep_chunk();
@@ -257,8 +255,8 @@ impl Live {
         }
     }
 
-    /// Continues to collect hashes. Must be called between two rounds. Returns whether hashes are
-    /// still missing.
+    /// Advances hash collection and returns whether any hashes are outstanding. Must be called
+    /// between rounds.
     pub(super) fn ask_for_hashes(&mut self, real: u64) -> bool {
         loop {
             if let Some(hashes) = &self.queries.hashes {
@@ -309,7 +307,7 @@ impl Live {
     }
 }
 
-/// Reads what is saved of a cluster that cannot be opened.
+/// Answers a query from the saved data of a cluster that failed to open.
 pub(super) async fn read_closed(handle: Rc<ClusterHandle>, ask: AskId, query: Query) {
     let result = match (query, &handle.db) {
         (Query::Recording, Some(db)) => db.recording(&[]).await.map(Answer::Recording),

@@ -1,5 +1,5 @@
-//! The conductor's side of the replay worker. The worker starts when there is a job for it, may end
-//! at any time, and never holds up the cluster.
+//! The conductor's handle to the replay worker. The worker is started on demand, can be terminated
+//! at any time, and never blocks the cluster.
 
 use std::{collections::VecDeque, rc::Weak};
 
@@ -14,20 +14,20 @@ use wasm_bindgen::JsValue;
 use super::{ConductorWorker, PAGE};
 use crate::wire::{FromReplay, JobRecording, ToReplay};
 
-/// At most this many events of the clients' history are kept for the next replay worker. If the
-/// check is further behind, it ends.
+/// Maximum number of client history events buffered for the replay worker. If the checker falls
+/// further behind, checking stops.
 const HISTORY_MAX: usize = 1 << 16;
-/// After this many failures, no replay worker is started to check the history.
+/// Number of worker failures after which history checking stops.
 const FAILURES_MAX: u32 = 3;
 
-/// The id of [`ReplayJob::Follow`]. The ids of the page begin above it.
+/// Request ID of [`ReplayJob::Follow`]. The page's IDs are greater.
 const FOLLOW: AskId = 0;
 /// How often the replay worker catches up with the run, in real microseconds.
 const FOLLOW_US: u64 = 5_000_000;
 
-/// How much memory the replay's program may have before it forgets known moments, in bytes.
+/// Memory usage above which the replay worker evicts keyframes, in bytes.
 const MEMORY_MAX: u32 = 150 << 20;
-/// The same for a simulated cluster: a page may have many. Without any moment it has 4 MB.
+/// Lower limit for simulated clusters, since a page can embed many. The baseline usage is 4 MB.
 const MEMORY_MAX_SIMULATED: u32 = 12 << 20;
 
 /// The replay worker and its jobs.
@@ -36,25 +36,24 @@ pub(super) struct ReplayWorker {
     is_simulated: bool,
     running: Option<Client<ToReplay, FromReplay>>,
     recording: Loaded,
-    /// The run that is shown instead of this cluster. If a worker ends, the next one opens it
-    /// again.
+    /// The run displayed instead of this cluster, if any. A restarted worker reopens it.
     file: Option<OtherRun>,
-    /// When it catches up with the run next, in real microseconds.
+    /// Time of the next catch-up, in real microseconds.
     follow_us: u64,
-    /// Jobs that wait for the recording. It can only be read between two rounds.
+    /// Jobs waiting for the recording, which can only be read between rounds.
     wanted: VecDeque<(AskId, ReplayJob)>,
     jobs: SortedSet<AskId>,
-    /// The judge that a worker saved last. The next worker goes on with it.
+    /// The last checker state saved by a worker. A restarted worker resumes from it.
     judge: Option<Bytes>,
-    /// The clients' history since then, or since the beginning of this segment.
+    /// The client history since that state was saved, or since the start of this segment.
     history: Vec<HistoryEvent>,
     is_fresh: bool,
-    /// Whether a part of the history is missing, so that it cannot be checked.
+    /// Whether the history has a gap and therefore cannot be checked.
     is_torn: bool,
     failures: u32,
-    /// How many events of the history the worker has checked.
+    /// Number of events in `history` that the worker has checked.
     judged: usize,
-    /// Whether it is checking more of them.
+    /// Whether a batch of events is being checked.
     is_judging: bool,
     check: HistoryCheck,
 }
@@ -63,24 +62,24 @@ pub(super) struct ReplayWorker {
 #[derive(Debug, PartialEq, Eq)]
 enum Loaded {
     None,
-    /// That of this cluster is being read. Jobs wait for it.
+    /// This cluster's recording is being read. Jobs wait until that completes.
     Reading(NewChunks),
-    /// That of this cluster, except for its newest chunks.
+    /// This cluster's recording, except for the newest chunks.
     Own(NewChunks),
     /// A file, a link or a prepared run.
     File,
 }
 
-/// The chunks of this cluster's recording that the worker does not have yet.
+/// Chunks of this cluster's recording not yet sent to the worker.
 #[derive(Debug, PartialEq, Eq)]
 struct NewChunks {
-    /// The number of the first one.
+    /// Sequence number of the first chunk.
     next: u32,
     chunks: Vec<Bytes>,
 }
 
 impl NewChunks {
-    /// What the worker needs to continue its recording.
+    /// Drains the chunks into an incremental update for the worker.
     fn take(&mut self) -> JobRecording {
         let next = self.next;
         let chunks = std::mem::take(&mut self.chunks);
@@ -96,8 +95,8 @@ impl NewChunks {
 }
 
 impl ReplayWorker {
-    /// Starts no worker yet. `is_fresh` says whether the cluster is new, so that its history starts
-    /// with empty stores.
+    /// Creates the handle without starting a worker. `is_fresh` means that the cluster is new, so
+    /// its history starts from empty stores.
     pub(super) fn new(host: Weak<ConductorWorker>, is_fresh: bool, is_simulated: bool) -> Self {
         Self {
             host,
@@ -119,7 +118,7 @@ impl ReplayWorker {
         }
     }
 
-    /// The result of the linearizability check so far.
+    /// Returns the current result of the linearizability check.
     pub(super) fn check(&self) -> HistoryCheck {
         let mut check = self.check.clone();
         check.behind = self.history.len().saturating_sub(self.judged) as u64;
@@ -130,14 +129,14 @@ impl ReplayWorker {
         check
     }
 
-    /// Adds a job.
+    /// Queues a job.
     pub(super) fn want(&mut self, ask: AskId, job: ReplayJob) {
         self.wanted.push_back((ask, job));
     }
 
-    /// Lets the worker catch up with the run from time to time. Looks back then start from a moment
-    /// close by. Before the first look back it does so only if it runs anyway, and never for a
-    /// simulated cluster, of which a page may have many.
+    /// Periodically has the worker catch up with the run, so that seeks start from a nearby
+    /// keyframe. Before the first seek, this happens only if the worker is already running and
+    /// the cluster is not simulated, since a page can embed many simulated clusters.
     pub(super) fn follow(&mut self, real: u64) {
         let can_follow = match self.recording {
             Loaded::Own(_) => true,
@@ -175,31 +174,31 @@ impl ReplayWorker {
         self.send_job(ask, job, recording);
     }
 
-    /// The replay worker's jobs are about this cluster again.
+    /// Switches the worker back to this cluster's recording.
     pub(super) fn end_watch(&mut self) {
         self.file = None;
         self.recording = Loaded::None;
     }
 
-    /// Keeps a new chunk of this cluster's recording for a worker that has the ones before.
+    /// Buffers a new chunk of this cluster's recording if the worker has the preceding ones.
     pub(super) fn continue_recording(&mut self, chunk: &Bytes) {
         if let Loaded::Reading(new) | Loaded::Own(new) = &mut self.recording {
             new.chunks.push(chunk.clone());
         }
     }
 
-    /// Whether jobs can begin without reading this cluster's recording.
+    /// Returns whether jobs can start without reading this cluster's recording.
     pub(super) const fn has_recording(&self) -> bool {
         matches!(self.recording, Loaded::Own(_) | Loaded::File) || self.file.is_some()
     }
 
-    /// This cluster's recording is being read, up to the chunk before `next`.
+    /// Marks this cluster's recording as being read, up to but excluding chunk `next`.
     pub(super) fn read_recording(&mut self, next: u32) {
         let chunks = Vec::new();
         self.recording = Loaded::Reading(NewChunks { next, chunks });
     }
 
-    /// The next job that can start now.
+    /// Dequeues the next job, if one can start now.
     pub(super) fn next_job(&mut self) -> Option<(AskId, ReplayJob)> {
         if matches!(self.recording, Loaded::Reading(_)) {
             return None;
@@ -209,7 +208,7 @@ impl ReplayWorker {
         Some(next)
     }
 
-    /// Starts a job on the recording that the worker has, and tells it what is new there.
+    /// Starts a job on the worker's loaded recording, sending any new chunks with it.
     pub(super) fn begin_job(&mut self, ask: AskId, job: ReplayJob) {
         if self.recording == Loaded::None
             && let Some(run) = self.file.clone()
@@ -223,9 +222,9 @@ impl ReplayWorker {
         self.send_job(ask, job, recording);
     }
 
-    /// Starts a job on this cluster's recording, which was read.
+    /// Starts a job after this cluster's recording has been read.
     pub(super) fn begin_own(&mut self, ask: AskId, job: ReplayJob, recording: Vec<u8>) {
-        // The job may have been cancelled meanwhile.
+        // The job may have been canceled in the meantime.
         let is_wanted = self.jobs.contains(&ask);
         match std::mem::replace(&mut self.recording, Loaded::None) {
             Loaded::Reading(new) if is_wanted => {
@@ -249,7 +248,7 @@ impl ReplayWorker {
         self.send(&say);
     }
 
-    /// Answers a job whose recording cannot be read.
+    /// Fails a job whose recording cannot be read.
     pub(super) fn refuse(&mut self, ask: AskId, reason: String) {
         if matches!(self.recording, Loaded::Reading(_)) {
             self.recording = Loaded::None;
@@ -259,10 +258,10 @@ impl ReplayWorker {
         }
     }
 
-    /// Adds events to the clients' history, and lets the worker check what is new.
+    /// Appends events to the client history and sends the unchecked ones to the worker.
     ///
-    /// It gets more only when it has answered. Each answer wakes the conductor, and a busy one
-    /// would make more messages in that time than it reads. The page's would wait behind them.
+    /// Only one batch is in flight at a time. Each response wakes the conductor, so a busy
+    /// conductor would otherwise produce messages faster than it handles them and delay the page's.
     pub(super) fn watch(&mut self, history: History) {
         self.is_torn |= history.skipped > 0 || self.history.len() > HISTORY_MAX;
         if self.is_torn {
@@ -278,7 +277,7 @@ impl ReplayWorker {
         self.send(&ToReplay::History(events));
     }
 
-    /// Ends the worker, and with it its jobs. A new one starts when there is work for it.
+    /// Terminates the worker and fails its jobs. A new worker is started on demand.
     pub(super) fn end(&mut self, reason: &str) {
         self.running = None;
         self.recording = Loaded::None;
@@ -301,7 +300,7 @@ impl ReplayWorker {
                 if is_unusable && matches!(self.recording, Loaded::Own(_)) {
                     self.recording = Loaded::None;
                 }
-                // Another schedule takes the place of the run that is shown.
+                // The new schedule replaces the displayed run.
                 if let (Some(OtherRun::Bug { demo, .. }), Some(found)) = (&mut self.file, found) {
                     *demo = found;
                 }

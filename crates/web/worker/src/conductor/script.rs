@@ -1,4 +1,4 @@
-//! Carries out the script of a scenario in a simulated cluster.
+//! Runs scenario scripts on a simulated cluster.
 
 use protocol::{FromConductor, Run};
 use scenario::{Script, Todo};
@@ -6,32 +6,32 @@ use types::time::VirtualTime;
 
 use super::{PAGE, live::Live};
 
-/// The scripts that are being carried out.
+/// The scripts in progress.
 #[derive(Debug, Default)]
 pub(super) struct Scripts {
-    /// What leads to the moment that the scenario is about; absent once it is done.
+    /// The script that leads to the scenario's key moment, or `None` once it has finished.
     before: Option<Script>,
-    /// What follows that moment.
+    /// The script that runs after the key moment.
     after: Option<Script>,
-    /// Whether they are carried out as fast as possible. Otherwise virtual time passes as usual.
+    /// Whether the scripts run at full speed instead of following the clock.
     pub(super) is_preparing: bool,
-    /// Where virtual time pauses; absent for the end of `before`.
+    /// The time to pause at, or `None` to pause at the end of `before`.
     at: Option<VirtualTime>,
 }
 
-/// What the script wants of the clock.
+/// The result of advancing a script.
 pub(super) enum Followed {
-    /// There is no script.
+    /// No script is running.
     None,
-    /// Something was done, and may have answers already.
+    /// The script made progress, and responses may be ready.
     Acted,
-    /// Time passes up to this instant.
+    /// Virtual time should advance to this point.
     Until(VirtualTime),
 }
 
 impl Live {
-    /// Begins a script. Virtual time is paused before and after it. Once time passes again, the
-    /// cluster carries out the rest, unless the reader does something.
+    /// Starts a script. Virtual time is paused before and after it. When the cluster resumes, it
+    /// runs the remaining lines unless the user intervenes.
     pub(super) fn begin_script(
         &mut self,
         lines: Vec<String>,
@@ -41,7 +41,7 @@ impl Live {
     ) {
         self.run(Run::Pause);
         let (first, later) = line_numbers.split_at(lines.len().min(line_numbers.len()));
-        // In a live cluster, actions would come too late.
+        // With store workers, actions would arrive too late.
         let scripts = match self.is_simulated {
             true => Script::read(lines).and_then(|script| Ok((script, Script::sequel(sequel)?))),
             false => Err("scenarios need simulated disks".to_owned()),
@@ -65,7 +65,7 @@ impl Live {
         }
     }
 
-    /// Does what the script says next.
+    /// Advances the current script.
     pub(super) fn follow_script(&mut self) -> Followed {
         let (is_preparing, at) = (self.scripts.is_preparing, self.scripts.at);
         let limit = match is_preparing {
@@ -79,7 +79,7 @@ impl Live {
             return Followed::None;
         };
         let mut frame = self.conductor.frame();
-        // The page gets them with the next frame.
+        // Keep these for the next frame sent to the page.
         self.facts.append(&mut frame.facts);
         self.arrived.append(&mut frame.arrived);
         let next_at = self.conductor.next_at();
@@ -96,12 +96,12 @@ impl Live {
             Ok(Todo::Act(actions)) => {
                 for action in actions {
                     if self.carry_out_action(action).is_err() {
-                        // The texts of all reasons are not worth their size in every first load.
+                        // Use a generic message to keep the error strings out of the download.
                         self.end_script(Err(format!("{place}this is impossible at that moment")));
                         break;
                     }
                 }
-                // Only frames tell the page when a store started or crashed.
+                // The page learns of starts and crashes only from frames.
                 self.show_at_once();
             }
             Ok(Todo::End) if is_after => match at {
@@ -121,7 +121,7 @@ impl Live {
         Followed::Acted
     }
 
-    /// An action of the reader ends what would go on by itself.
+    /// Cancels the remaining script after a user action, except for a preparation in progress.
     pub(super) fn leave_script(&mut self) {
         self.scripts.after = None;
         if !self.scripts.is_preparing {
@@ -129,7 +129,7 @@ impl Live {
         }
     }
 
-    /// Ends the fast part of the script, or what went on with the clock.
+    /// Ends the full-speed phase of the script, or the phase that follows the clock.
     fn end_script(&mut self, result: Result<bool, String>) {
         let was_preparing = std::mem::take(&mut self.scripts.is_preparing);
         if result.is_err() || !was_preparing {
@@ -142,10 +142,10 @@ impl Live {
         }
     }
 
-    /// Tells the page that the cluster is in its situation. The clock goes on from here.
+    /// Pauses the cluster and reports the script's result to the page.
     pub(super) fn tell_scripted(&mut self, result: Result<bool, String>) {
         self.run(Run::Pause);
-        // The page sees the cluster before it hears that it is ready.
+        // Send a frame first, so that the page has the final state when it gets the result.
         self.show_at_once();
         PAGE.send(&FromConductor::Scripted(result));
     }

@@ -1,4 +1,4 @@
-//! Starts the workers of stores, sends them messages, and ends them. A simulated cluster has none:
+//! Starts, messages and terminates store workers. A simulated cluster has no store workers, because
 //! its stores run in a [`cluster::MemoryHost`].
 
 use std::rc::Weak;
@@ -12,11 +12,11 @@ use types::{
 use super::ConductorWorker;
 use crate::wire::{FromStore, Open, ToStore};
 
-/// The id of a worker, unique in this conductor.
+/// A worker ID, unique within this conductor.
 pub(super) type WorkerId = u32;
 
-/// All store workers. Starting a worker takes the longest, so workers start before they have a
-/// store. [`WorkerPool::assign`] gives a worker its store, which never changes.
+/// The pool of store workers. Worker startup is slow, so spare workers are started in advance.
+/// [`WorkerPool::assign`] binds a worker to one store for its lifetime.
 pub(super) struct WorkerPool {
     host: Weak<ConductorWorker>,
     is_simulated: bool,
@@ -38,12 +38,12 @@ impl WorkerPool {
         }
     }
 
-    /// Whether the stores run in this worker.
+    /// Returns whether the stores run in the conductor's worker.
     pub(super) const fn is_simulated(&self) -> bool {
         self.is_simulated
     }
 
-    /// Starts workers until `count` have no store yet.
+    /// Starts workers until there are `count` spares.
     pub(super) fn warm_up(&mut self, count: usize) {
         while !self.is_simulated && self.spare.len() < count {
             if let Err(error) = self.start() {
@@ -67,11 +67,11 @@ impl WorkerPool {
         Ok(id)
     }
 
-    /// Starts the process of a store on its disk.
+    /// Assigns a worker to a store and has it open the store's disk.
     ///
     /// # Errors
     ///
-    /// The browser's error if it could not start a worker.
+    /// Returns the browser's error if a worker cannot be started.
     pub(super) fn assign(&mut self, open: Open) -> Result<(), port::Error> {
         let (store, incarnation) = (open.store, open.incarnation);
         self.terminate(store);
@@ -85,21 +85,21 @@ impl WorkerPool {
         Ok(())
     }
 
-    /// Ends a store's worker. Messages that have not been handled yet are lost.
+    /// Terminates a store's worker. Unhandled messages are lost.
     pub(super) fn terminate(&mut self, store: StoreId) {
         if self.assigned.remove(&store).is_some() {
-            // The store will probably start again and need a worker. Starting one earlier would
-            // only use memory.
+            // The store will probably restart and need a worker. Starting one any earlier would
+            // waste memory.
             self.warm_up(1);
         }
     }
 
-    /// Ends the workers without a store, because each uses memory.
+    /// Terminates the spare workers to free their memory.
     pub(super) fn terminate_spares(&mut self) {
         self.spare = SortedMap::new();
     }
 
-    /// Ends every worker.
+    /// Terminates all workers.
     pub(super) fn terminate_all(&mut self) {
         self.assigned = SortedMap::new();
         self.terminate_spares();
@@ -113,12 +113,12 @@ impl WorkerPool {
             .is_some()
     }
 
-    /// Removes a worker that never got a store.
+    /// Removes a spare worker.
     pub(super) fn drop_spare(&mut self, id: WorkerId) {
         self.spare.remove(&id);
     }
 
-    /// The store of this worker; `None` for a spare one.
+    /// Returns the store assigned to this worker, or `None` for a spare.
     pub(super) fn store_of(&self, id: WorkerId) -> Option<StoreId> {
         let found = self
             .assigned
@@ -127,7 +127,7 @@ impl WorkerPool {
         found.map(|(store, _)| *store)
     }
 
-    /// The incarnation of a store's process; `None` if the store has none.
+    /// Returns the incarnation of the store's worker, or `None` if it has no worker.
     pub(super) fn incarnation(&self, store: StoreId) -> Option<Incarnation> {
         let assigned = self.assigned.get(&store);
         assigned.map(|(incarnation, ..)| *incarnation)

@@ -1,4 +1,4 @@
-//! Opens databases and their transactions.
+//! IndexedDB connections and transactions, and the store disk built on them.
 
 use std::{cell::Cell, rc::Rc};
 
@@ -23,12 +23,12 @@ pub struct Database {
     inner: IdbDatabase,
 }
 
-/// The databases that exist.
+/// The result of listing the databases.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Existing {
-    /// Their names.
+    /// The names of all databases.
     Names(Vec<String>),
-    /// The browser cannot list them.
+    /// The browser cannot list databases.
     Unknown,
 }
 
@@ -39,12 +39,13 @@ impl Drop for Database {
 }
 
 impl Database {
-    /// Opens the database `name` with schema `version`. It creates the database and the object
-    /// stores of `tables` if they are missing.
+    /// Opens the database `name` at schema `version`, creating the database and the object stores
+    /// in `tables` if they are missing.
     ///
     /// # Errors
     ///
-    /// [`DiskError::Newer`], or [`DiskError::Refused`].
+    /// Returns [`DiskError::Newer`] if the database has a newer schema, or [`DiskError::Refused`]
+    /// if the request fails.
     pub async fn create(name: &str, version: u32, tables: &[&str]) -> Result<Self, DiskError> {
         Self::at_version(name, version, tables, Some(&[])).await
     }
@@ -53,12 +54,13 @@ impl Database {
     ///
     /// # Errors
     ///
-    /// [`DiskError::NoDatabase`], [`DiskError::Newer`], or [`DiskError::Refused`].
+    /// Returns [`DiskError::NoDatabase`] if it is missing, and otherwise the same errors as
+    /// `create`.
     pub async fn upgrade(name: &str, version: u32, tables: &[&str]) -> Result<Self, DiskError> {
         Self::at_version(name, version, tables, None).await
     }
 
-    /// Opens a database. If it is missing, creates it with the rows `first`, or not at all.
+    /// Opens a database. A missing one is created with the rows in `first`, unless that is `None`.
     async fn at_version(
         name: &str,
         version: u32,
@@ -79,7 +81,7 @@ impl Database {
                 abort(&event);
                 return;
             }
-            // An error here aborts the upgrade, and with it the request.
+            // An error here aborts the upgrade and fails the request.
             let Ok(database) = idb::DatabaseEvent::database(&event) else {
                 return;
             };
@@ -90,7 +92,7 @@ impl Database {
                 }
             }
             for row in first.iter().flatten().filter(|_| is_new) {
-                // Without its first row, a new disk counts as emptied.
+                // A disk without its initial row would be treated as emptied.
                 if put_first(&event, row).is_none() {
                     abort(&event);
                 }
@@ -109,11 +111,12 @@ impl Database {
         }
     }
 
-    /// Opens the database `name` with the schema that it has. It never creates a missing database.
+    /// Opens the database `name` at its current schema version. Never creates a missing database.
     ///
     /// # Errors
     ///
-    /// [`DiskError::NoDatabase`], or [`DiskError::Refused`].
+    /// Returns [`DiskError::NoDatabase`] if it is missing, or [`DiskError::Refused`] if the request
+    /// fails.
     pub async fn open(name: &str) -> Result<Self, DiskError> {
         let mut request = factory()?
             .open(name, None)
@@ -137,14 +140,14 @@ impl Database {
     ///
     /// # Errors
     ///
-    /// [`DiskError::Refused`].
+    /// Returns [`DiskError::Refused`] if the request fails.
     pub async fn delete(name: &str) -> Result<(), DiskError> {
         let request = factory()?.delete(name);
         let request = request.map_err(|error| refused("delete", &error))?;
         request.await.map_err(|error| refused("delete", &error))
     }
 
-    /// The databases that exist.
+    /// Lists the existing databases.
     pub async fn existing() -> Existing {
         let listing = async {
             let factory: JsValue = factory().ok()?.into();
@@ -180,7 +183,7 @@ impl Database {
     ///
     /// # Errors
     ///
-    /// [`DiskError::Refused`].
+    /// Returns [`DiskError::Refused`] if the transaction cannot be started.
     pub fn write(&self, tables: &[&str], durability: Durability) -> Result<Transaction, DiskError> {
         let options = js::object(&[("durability", JsValue::from_str(durability.name()))]);
         self.begin(tables, "readwrite", &options)
@@ -190,7 +193,7 @@ impl Database {
     ///
     /// # Errors
     ///
-    /// [`DiskError::Refused`].
+    /// Returns [`DiskError::Refused`] if the transaction cannot be started.
     pub fn read(&self, tables: &[&str]) -> Result<Transaction, DiskError> {
         self.begin(tables, "readonly", &js::object(&[]))
     }
@@ -217,19 +220,19 @@ impl Database {
     }
 }
 
-/// An open transaction. It commits as soon as no request is pending. So issue all requests first,
-/// and then await only [`Transaction::end`].
+/// An open transaction. It auto-commits as soon as no request is pending, so issue all requests
+/// first and then await only [`Transaction::end`].
 #[derive(Debug)]
 pub struct Transaction {
     inner: IdbTransaction,
 }
 
 impl Transaction {
-    /// One of the transaction's object stores.
+    /// Returns the object store `name`.
     ///
     /// # Errors
     ///
-    /// [`DiskError::Refused`].
+    /// Returns [`DiskError::Refused`] if it is not available in this transaction.
     pub fn table(&self, name: &str) -> Result<idb::ObjectStore, DiskError> {
         idb::Transaction::from(self.inner.clone())
             .object_store(name)
@@ -242,14 +245,14 @@ impl Transaction {
         requests: impl FnOnce() -> Result<(), DiskError>,
     ) -> Result<(), DiskError> {
         requests().inspect_err(|_| {
-            // This fails only if the transaction has ended already.
+            // This fails only if the transaction has already ended.
             let _ = self.inner.abort();
         })
     }
 
-    /// Says that no more requests follow. Otherwise the browser first reports the result of each.
+    /// Commits explicitly, so that the browser does not first deliver each request's result.
     fn commit(&self) {
-        // If this fails, the transaction has ended already, or commits by itself.
+        // On failure, the transaction has either ended already or will auto-commit.
         drop(idb::Transaction::from(self.inner.clone()).commit());
     }
 
@@ -262,10 +265,11 @@ impl Transaction {
     ///
     /// # Errors
     ///
-    /// [`DiskError::Refused`] if it was aborted. Nothing was changed then.
+    /// Returns [`DiskError::Full`] or [`DiskError::Refused`] if the transaction was aborted, in
+    /// which case nothing was changed.
     pub async fn end(self) -> Result<(), DiskError> {
-        // The promise's own functions are the handlers, so the browser can never call a dropped
-        // closure of ours.
+        // Use the promise's own functions as handlers, so that the browser can never call a dropped
+        // Rust closure.
         let ended = Promise::new(&mut |resolve, reject| {
             self.inner.set_oncomplete(Some(&resolve));
             self.inner.set_onabort(Some(&reject));
@@ -304,18 +308,19 @@ const TABLES: [&str; Table::ALL.len()] = {
     names
 };
 
-/// The row of a new disk. A disk without it was emptied by somebody else. Its store must not start
-/// anew, because it could vote twice.
+/// The initial row of a new disk. A disk without any rows was cleared externally, and its store
+/// must not start from scratch because it could vote twice.
 fn first_row() -> Row {
     rows::encode(RowKey::LastCycle, &Content::LastCycle(Cycle::ZERO))
 }
 
 impl Disk {
-    /// Creates the database, or upgrades it to the schema of this version.
+    /// Creates the database, or upgrades it to the current schema.
     ///
     /// # Errors
     ///
-    /// [`DiskError::Newer`], or [`DiskError::Refused`].
+    /// Returns [`DiskError::Newer`] if the database has a newer schema, or [`DiskError::Refused`]
+    /// if the request fails.
     pub async fn create(name: &str) -> Result<Self, DiskError> {
         let first = [first_row()];
         let database = Database::at_version(name, DISK_VERSION, &TABLES, Some(&first)).await?;
@@ -326,17 +331,19 @@ impl Disk {
     ///
     /// # Errors
     ///
-    /// Every kind of [`DiskError`] except [`DiskError::BadRow`].
+    /// Returns an error if the database is missing, has a newer schema, lacks a table or cannot be
+    /// opened.
     pub async fn upgrade(name: &str) -> Result<Self, DiskError> {
         let database = Database::upgrade(name, DISK_VERSION, &TABLES).await?;
         Self::over(database, Durability::default())
     }
 
-    /// Opens the database as it is.
+    /// Opens the database without creating or upgrading it.
     ///
     /// # Errors
     ///
-    /// Every kind of [`DiskError`] except [`DiskError::BadRow`].
+    /// Returns an error if the database is missing, has a newer schema, lacks a table or cannot be
+    /// opened.
     pub async fn open(name: &str, durability: Durability) -> Result<Self, DiskError> {
         Self::over(Database::open(name).await?, durability)
     }
@@ -358,12 +365,12 @@ impl Disk {
         })
     }
 
-    /// All rows, read in one transaction; none for a new disk.
+    /// Reads all rows in one transaction. A new disk yields an empty image.
     ///
     /// # Errors
     ///
-    /// [`DiskError::BadRow`] for an invalid row, [`DiskError::Emptied`], or
-    /// [`DiskError::Refused`].
+    /// Returns [`DiskError::BadRow`] for an invalid row, [`DiskError::Emptied`] if the database was
+    /// cleared externally, or [`DiskError::Refused`] if the read fails.
     pub async fn load(&self) -> Result<DiskImage, DiskError> {
         let transaction = self.database.read(&TABLES)?;
         let mut requests = Vec::new();
@@ -397,11 +404,11 @@ impl Disk {
         }
     }
 
-    /// Carries out a write atomically.
+    /// Applies a write atomically.
     ///
     /// # Errors
     ///
-    /// [`DiskError::Refused`]: nothing was written.
+    /// Returns [`DiskError::Full`] or [`DiskError::Refused`] if nothing was written.
     pub async fn write(&self, write: &DiskWrite) -> Result<(), DiskError> {
         let mut tables: Vec<&str> = write.ops.iter().map(|op| table_of(op).name()).collect();
         sort::ascending(&mut tables);
@@ -415,14 +422,14 @@ impl Disk {
         transaction.end().await
     }
 
-    /// Replaces every row by that of a new disk.
+    /// Resets the disk to its initial state.
     ///
     /// # Errors
     ///
-    /// [`DiskError::Refused`]: nothing was removed.
+    /// Returns [`DiskError::Refused`] if the transaction fails, in which case nothing is removed.
     pub async fn wipe(&self) -> Result<(), DiskError> {
         match self.replace_all(Some(&first_row())).await {
-            // Removing rows needs no space.
+            // No space for the initial row, so only clear the tables.
             Err(DiskError::Full) => self.replace_all(None).await,
             ended => ended,
         }
@@ -440,11 +447,11 @@ impl Disk {
         transaction.end().await
     }
 
-    /// For tests: writes `count` into the row of the hook.
+    /// Test hook: writes `count` to the marker row.
     ///
     /// # Errors
     ///
-    /// [`DiskError::Refused`].
+    /// Returns [`DiskError::Refused`] if the write fails.
     pub async fn mark(&self, count: u32) -> Result<(), DiskError> {
         let transaction = self
             .database
@@ -480,7 +487,7 @@ fn issue(transaction: &Transaction, op: &RowOp) -> Result<(), DiskError> {
             .delete(Query::Key(key_to_js(key)))
             .map(drop)
             .map_err(|error| refused("delete", &error)),
-        // IndexedDB has no empty ranges.
+        // IndexedDB rejects empty key ranges.
         RowOp::DeleteRange { from, to } if from >= to => Ok(()),
         RowOp::DeleteRange { from, to } => {
             let (from, to) = (key_to_js(from), key_to_js(to));
@@ -492,7 +499,7 @@ fn issue(transaction: &Transaction, op: &RowOp) -> Result<(), DiskError> {
     }
 }
 
-/// Puts a row into a database that is being created; `None` if the browser refuses.
+/// Writes a row while the database is being created. Returns `None` on failure.
 fn put_first(event: &idb::event::VersionChangeEvent, row: &Row) -> Option<()> {
     let transaction = idb::Event::target(event).ok()?.transaction()?;
     let table = transaction.object_store(row.key.table().name()).ok()?;
@@ -508,7 +515,7 @@ fn abort(event: &idb::event::VersionChangeEvent) {
     }
 }
 
-/// The result of a read, after its transaction has ended.
+/// Returns the result of a read request. Its transaction must have ended.
 fn results(request: &impl Request) -> Result<Array, DiskError> {
     let result = request.result().map_err(|error| refused("read", &error))?;
     result.dyn_into().map_err(|odd| DiskError::Refused {

@@ -19,18 +19,18 @@ use types::{
 
 use crate::locks::LockError;
 
-/// Which failures a write survives.
+/// The kinds of failure that a committed write survives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Durability {
-    /// A crash of the worker, the tab or the browser.
+    /// Survives a crash of the worker, the tab or the browser.
     #[default]
     Relaxed,
-    /// A power failure, too.
+    /// Also survives a power failure.
     Strict,
 }
 
 impl Durability {
-    /// Its name in IndexedDB.
+    /// Returns the value of IndexedDB's `durability` option.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -40,7 +40,7 @@ impl Durability {
     }
 }
 
-/// An error of a disk.
+/// An error from a disk operation.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DiskError {
     /// A newer version of the playground created the database.
@@ -51,7 +51,7 @@ pub enum DiskError {
     Newer {
         /// The schema version of the database.
         found: u32,
-        /// The newest schema version that we know.
+        /// The newest supported schema version.
         known: u32,
     },
     /// The database does not exist: the browser or the user removed it.
@@ -68,16 +68,16 @@ pub enum DiskError {
     BadRow {
         /// The table of the row.
         table: Table,
-        /// What is wrong with it.
+        /// Why the row is invalid.
         reason: String,
     },
-    /// The database has no rows, not even that of a new disk: somebody else emptied it.
+    /// The database was cleared externally: even the initial row is missing.
     #[error("the database is empty")]
     Emptied,
-    /// The browser has no storage left for this site. Another try may succeed later.
+    /// The site's storage quota is exhausted. A later retry may succeed.
     #[error("the browser's storage is full")]
     Full,
-    /// The browser refused. Another try may succeed.
+    /// The browser rejected the operation. A retry may succeed.
     #[error("{what}: {reason}")]
     Refused {
         /// The operation that failed.
@@ -88,7 +88,7 @@ pub enum DiskError {
 }
 
 impl DiskError {
-    /// Why the store must stop because of this error; `None` if it can try again.
+    /// Converts a fatal error to a stop reason. Returns `None` if the operation can be retried.
     #[must_use]
     pub fn into_stop(self) -> Option<Stop> {
         match self {

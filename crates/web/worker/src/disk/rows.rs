@@ -16,7 +16,7 @@ use types::{
 };
 use wasm_bindgen::{JsCast, JsValue};
 
-/// The key of the row that a test hook writes, in the meta table. It does not belong to the disk.
+/// Key of the test hook's marker row in the meta table. The row is not part of the disk image.
 pub const HOOK_KEY: &str = "hook";
 
 const IDENT_KEY: &str = "ident";
@@ -24,7 +24,7 @@ const LAST_CYCLE_KEY: &str = "last_cycle";
 const BYTES: &str = "bytes";
 const CRC: &str = "crc";
 
-/// The key of a row in IndexedDB.
+/// Encodes a row key as an IndexedDB key.
 #[must_use]
 pub fn key_to_js(key: &RowKey) -> JsValue {
     let region_key = |region: &RegionId| Array::of1(&number(region.get())).into();
@@ -58,11 +58,11 @@ pub fn key_to_js(key: &RowKey) -> JsValue {
     }
 }
 
-/// The row key for a key in IndexedDB; `None` for the row of a test hook.
+/// Decodes an IndexedDB key. Returns `None` for the test hook's marker row.
 ///
 /// # Errors
 ///
-/// Why the key is invalid.
+/// Returns a message if the key is invalid for `table`.
 pub fn key_from_js(table: Table, key: &JsValue) -> Result<Option<RowKey>, String> {
     let found = match table {
         Table::Meta => match key.as_string().as_deref() {
@@ -125,8 +125,7 @@ fn scheduler_key(key: &JsValue) -> Result<SchedulerKey, String> {
     found.map_err(|error| error.to_string())
 }
 
-/// The value of a row in IndexedDB. It has readable fields for people, then the bytes and their
-/// checksum.
+/// Encodes a row's value as an object with human-readable fields, the raw bytes and their checksum.
 #[must_use]
 pub fn value_to_js(row: &Row) -> JsValue {
     let serializer = serde_wasm_bindgen::Serializer::new().serialize_maps_as_objects(true);
@@ -135,7 +134,7 @@ pub fn value_to_js(row: &Row) -> JsValue {
         .expect("names, numbers, text and bytes have a JavaScript form")
 }
 
-/// The readable fields of a row, as a plain object.
+/// Serializes a row as a plain object.
 struct Readable<'a>(&'a Row);
 
 impl Serialize for Readable<'_> {
@@ -155,11 +154,11 @@ impl Serialize for Readable<'_> {
     }
 }
 
-/// The row for a key and a value in IndexedDB; `None` for the row of a test hook.
+/// Decodes a row from an IndexedDB key and value. Returns `None` for the test hook's marker row.
 ///
 /// # Errors
 ///
-/// Why the row is invalid.
+/// Returns a message if the key or the value is invalid.
 pub fn row_from_js(table: Table, key: &JsValue, value: &JsValue) -> Result<Option<Row>, String> {
     let Some(row_key) = key_from_js(table, key)? else {
         return Ok(None);
@@ -177,7 +176,7 @@ pub fn row_from_js(table: Table, key: &JsValue, value: &JsValue) -> Result<Optio
     }))
 }
 
-/// This is exact because all our numbers are below 2^53.
+/// The conversion is exact because all stored numbers are below 2^53.
 fn number(value: u64) -> JsValue {
     JsValue::from_f64(value as f64)
 }
