@@ -1,4 +1,4 @@
-//! Tests of the IndexedDB disk, in a dedicated worker of a real browser.
+//! Tests for the IndexedDB disk. They run in a dedicated worker in a real browser.
 
 use bytes::Bytes;
 use raftstore::{image::MemoryDisk, rows};
@@ -37,7 +37,7 @@ fn write(cycle: u64, mut ops: Vec<RowOp>) -> DiskWrite {
     DiskWrite { cycle, ops }
 }
 
-/// An empty database for each test.
+/// Opens the database `name` and wipes it.
 async fn fresh(name: &str) -> Disk {
     let disk = Disk::create(name).await.expect("a fresh database opens");
     disk.wipe().await.expect("a database can be wiped");
@@ -49,7 +49,7 @@ async fn reopened(name: &str) -> DiskImage {
     disk.expect("it opens").load().await.expect("it loads")
 }
 
-/// Writes a record that no version of ours has ever written.
+/// Writes a raw record, bypassing the row encoding.
 async fn put_hostile(name: &str, table: Table, key: &JsValue, value: &JsValue) {
     let database = Database::open(name).await.expect("it opens");
     let transaction = database
@@ -160,7 +160,7 @@ async fn an_aborted_write_is_carried_out_when_it_is_tried_again_as_it_was() {
     let name = "rp/test/again";
     let disk = fresh(name).await;
     let database = Database::open(name).await.expect("it opens");
-    // The key exists already, so `add` fails, and with it the transaction.
+    // The key already exists, so `add` fails and aborts the transaction.
     disk.write(&write(1, vec![put(b"a", b"1")]))
         .await
         .expect("written");
@@ -410,7 +410,7 @@ async fn keys_come_in_the_order_of_row_keys() {
         }
     }
     let any = rows::encode(data_key(b""), &rows::Content::Data(Bytes::new())).value;
-    // The rows are written backwards, to show that the order of writes does not matter.
+    // Write the rows in reverse to show that insertion order does not matter.
     let puts = keys.iter().rev().map(|key| {
         let (key, value) = (key.clone(), any.clone());
         RowOp::Put(Row { key, value })

@@ -1,4 +1,4 @@
-//! Runs the fresh seeds of this commit again. The hashes must equal those of the native run.
+//! Reruns this commit's fresh seeds and checks that the hashes match the native run.
 
 use simulator::fresh::{self, COUNT, Run};
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -1,10 +1,10 @@
-//! Repeats the runs of the golden file. They are split into several tests, to show which part is
+//! Reruns the seeds in the golden file. They are split across several tests to show which part is
 //! slow.
 
 use simulator::golden::{FILE, Golden, SEEDS};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-/// Compares the seeds of one part.
+/// Checks one batch of 25 seeds against the golden file.
 fn compare(part: usize) {
     let golden = Golden::parse(FILE).expect("the golden file can be read");
     assert_eq!(golden.version, cluster::ENGINE_VERSION);

@@ -1,7 +1,7 @@
-//! Tests of the engine as WebAssembly. Under Node it must end in the hashes of native runs. In a
-//! worker of a browser, its disk is IndexedDB.
+//! Tests of the engine compiled to WebAssembly. Under Node.js, they check that hashes match the
+//! native runs. In a browser worker, they test the IndexedDB disk.
 //!
-//! `cargo xtask test --only node,chromium` runs them, each part in its place.
+//! Run them with `cargo xtask test --only node,chromium`.
 
 #![cfg(target_arch = "wasm32")]
 

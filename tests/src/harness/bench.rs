@@ -1,4 +1,4 @@
-//! The environment of a test. It is created before the test, and always removed afterwards.
+//! The per-test fixture. It is set up before each test and always torn down afterward.
 
 use std::future::Future;
 use std::panic::AssertUnwindSafe;
@@ -16,38 +16,38 @@ use super::pool::{self, Waiting, lasting};
 use super::server::{Hosting, Server};
 use super::target;
 
-/// The settings of most tests: one region with a replica on every store.
+/// Query parameters used by most tests: a single region with a replica on every store.
 pub const ONE_REGION: &str = "&scheduler=off&replicas=9";
-/// Lets one worker run the whole cluster, with its disks in memory.
+/// Query parameter that runs the whole cluster in one worker, with in-memory disks.
 pub const SIMULATED: &str = "&disks=simulated";
 
-/// So many tests run at once, on two cores. More are slower, because each open page draws while it
-/// waits.
+/// Limits the number of concurrent tests on a two-core machine. Running more is slower, because
+/// every open page keeps rendering while it waits.
 static PLACES: Semaphore = Semaphore::const_new(2);
-/// Shared by most tests, and reserved by those that need all of the machine.
+/// Most tests take a read lock. Tests that need the whole machine take the write lock.
 static MACHINE: RwLock<()> = RwLock::const_new(());
-/// By this time, all tests are waiting.
+/// Time for all tests to start and queue up.
 const ALL_WAIT: Duration = Duration::from_secs(1);
 
-/// The environment of a test.
+/// The per-test fixture.
 #[derive(Debug)]
 pub struct Bench {
-    /// The browser that the suite uses.
+    /// The browser under test.
     pub kind: Kind,
     /// The test's name, which is also part of its cluster's name.
     pub name: String,
-    /// The server with the built page, without special headers.
+    /// A server for the built page, with the default configuration.
     pub server: Server,
-    /// Whether no other test runs at the same time.
+    /// Whether the test has exclusive use of the machine.
     is_alone: bool,
     sessions: Mutex<Vec<Arc<Session>>>,
 }
 
-/// Runs a test at the same time as others.
+/// Runs a test concurrently with other tests.
 ///
 /// # Errors
 ///
-/// The error of the test. Screenshots and logs are written to `target/e2e/` first.
+/// Returns the test's error, after saving screenshots and logs to `target/e2e/`.
 pub async fn beside<F, Fut>(body: F) -> Result<()>
 where
     F: FnOnce(Arc<Bench>) -> Fut,
@@ -60,11 +60,11 @@ where
     .await
 }
 
-/// Runs a test that needs the whole machine, because it depends on real time.
+/// Runs a timing-sensitive test with exclusive use of the machine.
 ///
 /// # Errors
 ///
-/// As [`beside`].
+/// See [`beside`].
 pub async fn alone<F, Fut>(body: F) -> Result<()>
 where
     F: FnOnce(Arc<Bench>) -> Fut,
@@ -77,13 +77,13 @@ where
     .await
 }
 
-/// A test without its type, so that the code around it is compiled once.
+/// A type-erased test body, so that the surrounding code is compiled only once.
 type Body<'a> = Box<dyn FnOnce(Arc<Bench>) -> LocalBoxFuture<'a, Result<()>> + 'a>;
 
 async fn run(alone: bool, body: Body<'_>) -> Result<()> {
     let waiting = Waiting::new();
-    // Tests that share the machine take the lock from their start. So the tests that reserve it run
-    // last, and wait only once until the machine is free.
+    // Concurrent tests take the lock immediately, so exclusive tests run last and wait only once
+    // for the machine to become free.
     let (_shared, _reserved) = if alone {
         tokio::time::sleep(ALL_WAIT).await;
         (None, Some(MACHINE.write().await))
@@ -95,7 +95,7 @@ async fn run(alone: bool, body: Body<'_>) -> Result<()> {
     lasting(carry_out(alone, body)).await
 }
 
-/// The full name of the running test.
+/// Returns the full name of the running test.
 fn test_path() -> String {
     std::thread::current().name().unwrap_or("main").to_owned()
 }
@@ -121,7 +121,7 @@ async fn carry_out(alone: bool, body: Body<'_>) -> Result<()> {
     outcome
 }
 
-/// Prints a line that stays in the log of the suite.
+/// Prints a line to the test log.
 #[expect(
     clippy::print_stdout,
     reason = "a test's own words belong to its output"
@@ -152,7 +152,7 @@ impl Bench {
         Ok(bench)
     }
 
-    /// Removes the files of an earlier run of this test.
+    /// Removes the artifacts of this test's previous run.
     fn forget(&self) -> Result<()> {
         let stem = self.file_stem();
         for entry in std::fs::read_dir(target("e2e")?)? {
@@ -168,16 +168,16 @@ impl Bench {
         Ok(())
     }
 
-    /// Starts another server with the same page.
+    /// Starts an additional server for the built page.
     ///
     /// # Errors
     ///
-    /// If it cannot start.
+    /// Fails if the server cannot start.
     pub async fn host(&self, hosting: Hosting) -> Result<Server> {
         Server::start(&dist(), hosting).await
     }
 
-    /// The name of a cluster for this test: its purpose and the test's name, shortened.
+    /// Builds a cluster name from `purpose` and the test's name, truncated to 60 bytes.
     #[must_use]
     pub fn cluster(&self, purpose: &str) -> String {
         let name: String = self
@@ -190,11 +190,11 @@ impl Bench {
         name.trim_end_matches('-').to_owned()
     }
 
-    /// A browser with an empty page. With the usual options it may have served other tests.
+    /// Returns a browser with a blank page. With default options, it may be reused from a pool.
     ///
     /// # Errors
     ///
-    /// If the browser or its driver is missing or does not start.
+    /// Fails if the browser or its driver is missing or does not start.
     pub async fn browser(&self, options: &Options) -> Result<Arc<Session>> {
         let usual = match self.kind {
             Kind::Chromium => Options {
@@ -203,7 +203,7 @@ impl Bench {
             },
             Kind::Firefox => Options::default(),
         };
-        // A test that disturbs its browser has its own.
+        // Tests with custom options get a dedicated browser.
         let shares = *options == usual;
         let idle = if shares {
             pool::take(!self.is_alone)
@@ -232,22 +232,22 @@ impl Bench {
         Ok(Arc::new(session))
     }
 
-    /// Opens the page with the test's cluster in a browser. The cluster is simulated in one worker,
-    /// so it needs no worker and no database for each store. `more` is added to its query.
+    /// Opens the page with a simulated cluster, which avoids starting a worker and a database per
+    /// store. `more` is appended to the query string.
     ///
     /// # Errors
     ///
-    /// If the page does not open.
+    /// Fails if the page does not open.
     pub async fn page(&self, more: &str) -> Result<Page> {
         self.live_page(&format!("{SIMULATED}{more}")).await
     }
 
-    /// Like [`Bench::page`], but each store has a worker and a database, as for visitors. Tests of
-    /// disks, workers, reloads and real time need that.
+    /// Like [`Bench::page`], but each store has its own worker and database, as in production. Use
+    /// this to test disks, workers, reloads and timing.
     ///
     /// # Errors
     ///
-    /// If the page does not open.
+    /// Fails if the page does not open.
     pub async fn live_page(&self, more: &str) -> Result<Page> {
         let session = self.browser(&Options::default()).await?;
         let page = Page::new(session, &self.address(more));
@@ -255,8 +255,8 @@ impl Bench {
         Ok(page)
     }
 
-    /// The address of the page with the test's cluster. It has one region on every store, unless
-    /// the additional parameters in `more` change that.
+    /// Returns the page URL for the test's cluster. The cluster has a single region replicated on
+    /// every store, unless the query parameters in `more` override that.
     #[must_use]
     pub fn address(&self, more: &str) -> String {
         self.server.url(&format!(
@@ -265,7 +265,7 @@ impl Bench {
         ))
     }
 
-    /// The start of the names of this test's files. It contains the browser's name.
+    /// Returns the file name prefix for this test's artifacts, which includes the browser name.
     #[must_use]
     pub fn file_stem(&self) -> String {
         format!("{}-{}", self.kind.name(), self.name)
@@ -289,7 +289,7 @@ impl Bench {
         }
     }
 
-    /// Saves what helps to understand a failure.
+    /// Saves a screenshot, the HTML, the console log and the last frame for debugging a failure.
     async fn keep(&self, session: &Session, number: usize) -> Result<()> {
         if session.is_gone() {
             return Ok(());
@@ -326,7 +326,7 @@ fn write(path: &Path, bytes: Result<Vec<u8>>) -> String {
     }
 }
 
-/// The folder with the built page.
+/// Returns the directory that contains the built page.
 fn dist() -> PathBuf {
     std::env::var_os("E2E_DIST").map_or_else(|| super::root().join("dist"), PathBuf::from)
 }

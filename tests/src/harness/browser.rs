@@ -17,13 +17,13 @@ use tokio::process::{Child, Command};
 use super::processes::{kill_below, load_below, page_memory_below};
 use super::wait::until;
 
-/// How long a driver or a browser may take to start or to end.
+/// Timeouts for starting and stopping a driver or a browser.
 const START: Duration = Duration::from_secs(60);
 const END: Duration = Duration::from_secs(5);
-/// How long a script in the page may run.
+/// Timeout for scripts that run in the page.
 const SCRIPT: Duration = Duration::from_secs(60);
 
-/// Chromium needs these flags to run as root, without a screen and without a network.
+/// Flags for running Chromium as root, headless and offline.
 const CHROMIUM_FLAGS: &[&str] = &[
     "--no-sandbox",
     "--headless=new",
@@ -36,69 +36,68 @@ const CHROMIUM_FLAGS: &[&str] = &[
     "--disable-dev-shm-usage",
     "--window-size=1440,900",
 ];
-/// Without these flags, Chromium slows background pages down. Only some tests want that.
+/// Flags that disable background throttling, which only a few tests need.
 const CHROMIUM_AWAKE: &[&str] = &[
     "--disable-background-timer-throttling",
     "--disable-backgrounding-occluded-windows",
     "--disable-renderer-backgrounding",
 ];
 
-/// With these flags, Chromium leaves the processors to other tests.
+/// Flags that reduce Chromium's CPU usage while other tests are running.
 const CHROMIUM_CALM: &[&str] = &[
     "--force-prefers-reduced-motion",
-    // A test is over before optimised WebAssembly is worth its compilation.
+    // Tests are too short to benefit from the optimizing WebAssembly compiler.
     "--js-flags=--liftoff-only",
-    // Each of these keeps a process that no test needs.
+    // Each of these features keeps an unneeded process alive.
     "--disable-features=BackForwardCache,SpareRendererForSitePerProcess,WebUIOmniboxAimPopup,\
      WebUIOmniboxPopup",
     "--enable-features=NetworkServiceInProcess2",
     "--in-process-gpu",
 ];
 
-/// Frames per second of a Firefox that draws less.
+/// Firefox's frame rate when `Options::calm` is set.
 const CALM_FRAMES: u32 = 15;
 
-/// The browsers in which tests run.
+/// A supported browser.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     /// Chromium or Chrome.
     Chromium,
-    /// Firefox, or its extended support release.
+    /// Firefox or Firefox ESR.
     Firefox,
 }
 
-/// The options for starting a browser.
+/// Browser launch options.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Options {
-    /// A profile that is kept after the browser ends; otherwise it gets a new one.
+    /// A profile directory that outlives the browser. `None` uses a temporary profile.
     pub profile: Option<PathBuf>,
-    /// Refuse storage, as if the user had blocked all site data.
+    /// Deny storage access, as if the user had blocked all site data.
     pub no_site_data: bool,
-    /// The folder for downloads.
+    /// The download directory.
     pub downloads: Option<PathBuf>,
     /// Use the dark theme instead of the light one.
     pub dark: bool,
-    /// Slow background pages down, like a normal Chromium.
+    /// Throttle background pages, as Chromium does by default.
     pub sleepy: bool,
-    /// Leave the processors to other tests: fewer frames in Firefox, and in Chromium, which has no
-    /// such setting, reduced motion, no optimised WebAssembly, and no processes in reserve.
+    /// Reduce CPU usage. Firefox lowers its frame rate. Chromium has no such setting, so it uses
+    /// reduced motion, unoptimized WebAssembly and no spare processes.
     pub calm: bool,
 }
 
-/// A folder with a browser's profile. It is removed when this is dropped.
+/// A temporary browser profile directory, removed on drop.
 #[derive(Debug)]
 pub struct Profile(TempDir);
 
-/// A running browser and its driver. Both end when this is dropped.
+/// A running browser and its driver. Both are killed on drop.
 #[derive(Debug)]
 pub struct Session {
-    /// The kind of browser.
     pub kind: Kind,
-    /// The connection to the driver.
+    /// The WebDriver connection.
     pub driver: WebDriver,
-    /// Whether other tests use it afterwards.
+    /// Whether the session is returned to the pool for other tests.
     pub(crate) is_shared: bool,
-    /// Whether it leaves the processors to other tests ([`Options::calm`]).
+    /// Whether the session was started with [`Options::calm`].
     pub(crate) is_calm: bool,
     log: PathBuf,
     process: Mutex<Child>,
@@ -108,11 +107,11 @@ pub struct Session {
 }
 
 impl Kind {
-    /// The browser named in the environment; Chromium by default.
+    /// Returns the browser selected by `E2E_BROWSER`, defaulting to Chromium.
     ///
     /// # Errors
     ///
-    /// If the name is unknown.
+    /// Fails if the name is unknown.
     pub fn chosen() -> Result<Self> {
         match std::env::var("E2E_BROWSER").as_deref() {
             Ok("chromium") | Err(_) => Ok(Self::Chromium),
@@ -121,7 +120,7 @@ impl Kind {
         }
     }
 
-    /// The name, as in `E2E_BROWSER`.
+    /// Returns the name used in `E2E_BROWSER`.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -145,7 +144,7 @@ impl Kind {
     }
 }
 
-/// The program named in the environment, or else the first of `names` on `PATH`.
+/// Returns the path in the environment variable `variable`, or else the first of `names` on `PATH`.
 fn program(variable: &str, names: &[&str]) -> Result<PathBuf> {
     if let Some(path) = std::env::var_os(variable) {
         let path = PathBuf::from(path);
@@ -177,13 +176,13 @@ impl Profile {
     ///
     /// # Errors
     ///
-    /// If the folder cannot be created.
+    /// Fails if the directory cannot be created.
     pub fn new() -> Result<Self> {
         let folder = tempfile::Builder::new().prefix("rp-e2e-").tempdir();
         Ok(Self(folder.context("no room for a profile")?))
     }
 
-    /// The folder of the profile.
+    /// Returns the profile directory.
     #[must_use]
     pub fn path(&self) -> PathBuf {
         self.0.path().to_owned()
@@ -195,7 +194,7 @@ impl Session {
     ///
     /// # Errors
     ///
-    /// If one of them is missing or does not start. The driver's output is in `log`.
+    /// Fails if either is missing or does not start. The driver's output is written to `log`.
     pub(crate) async fn start(
         kind: Kind,
         options: &Options,
@@ -209,7 +208,7 @@ impl Session {
                 (profile.path(), Some(profile))
             }
         };
-        // Chromium's driver picks a port that is free for IPv4, and ends if IPv6 has it in use.
+        // Retry once: ChromeDriver picks a free IPv4 port and exits if it is in use on IPv6.
         let (mut process, port) = match start_driver(kind, log).await {
             Ok(started) => started,
             Err(_) => start_driver(kind, log).await?,
@@ -247,11 +246,11 @@ impl Session {
         })
     }
 
-    /// Chooses the folder for downloads. Firefox has it from its profile.
+    /// Sets Chromium's download directory. Firefox reads it from its profile instead.
     ///
     /// # Errors
     ///
-    /// If the browser does not answer.
+    /// Fails if the browser does not respond.
     pub(crate) async fn download_to(&self, folder: &Path) -> Result<()> {
         if self.kind == Kind::Chromium {
             let behaviour = json!({ "behavior": "allow", "downloadPath": folder });
@@ -262,11 +261,12 @@ impl Session {
         Ok(())
     }
 
-    /// Closes all tabs but one, and empties that one. A new tab would be a new process.
+    /// Closes all tabs but one and navigates that to `about:blank`. Reusing a tab avoids starting a
+    /// new process.
     ///
     /// # Errors
     ///
-    /// If the browser is gone or does not answer.
+    /// Fails if the browser was killed or does not respond.
     pub(crate) async fn renew(&self) -> Result<()> {
         ensure!(!self.is_gone(), "the browser was killed");
         let mut windows = self.driver.windows().await?;
@@ -284,19 +284,18 @@ impl Session {
         Ok(())
     }
 
-    /// Actions of a pointer that jumps to its goal. The driver would take a quarter of a second for
-    /// each way.
+    /// Returns an action chain with instant pointer moves. By default, each move takes 250 ms.
     #[must_use]
     pub fn pointer(&self) -> ActionChain {
         self.driver
             .action_chain_with_delay(None, Some(Duration::ZERO))
     }
 
-    /// Kills all processes of the browser at once.
+    /// Kills all browser processes immediately.
     ///
     /// # Errors
     ///
-    /// If none is running.
+    /// Fails if no browser process is running.
     pub async fn kill_browser(&self) -> Result<()> {
         let killed = kill_below(self.pid);
         ensure!(killed > 0, "the driver has no browser to kill");
@@ -305,13 +304,13 @@ impl Session {
         Ok(())
     }
 
-    /// Whether the browser was killed.
+    /// Returns whether the browser has been killed or shut down.
     #[must_use]
     pub fn is_gone(&self) -> bool {
         self.gone.load(Ordering::SeqCst)
     }
 
-    /// Ends the browser and its driver. It asks them to quit before it kills them.
+    /// Shuts down the browser and its driver, attempting a graceful exit before killing them.
     pub async fn end(&self) {
         let quit = self.driver.clone().quit();
         drop(tokio::time::timeout(END, quit).await);
@@ -326,24 +325,23 @@ impl Session {
         }
     }
 
-    /// Measures for this time how much processor time all processes of the browser use, in percent
-    /// of one core.
+    /// Measures the CPU usage of all browser processes over `time`, in percent of one core.
     pub async fn load(&self, time: Duration) -> f64 {
         load_below(self.pid, time).await
     }
 
-    /// The memory of the shown page with all of its workers, in MB, without the browser itself.
-    /// Absent if the system does not report it.
+    /// Returns the memory used by the page and its workers, excluding the browser itself, in MB.
+    /// Returns `None` if the system does not report it.
     #[must_use]
     pub fn page_memory(&self) -> Option<f64> {
         page_memory_below(self.pid)
     }
 
-    /// Makes Chromium free the garbage of the page and its workers, as if memory were short.
+    /// Forces garbage collection in the page and its workers by simulating memory pressure.
     ///
     /// # Errors
     ///
-    /// If this is another browser, or it does not answer.
+    /// Fails if the browser is not Chromium or does not respond.
     pub async fn collect_garbage(&self) -> Result<()> {
         let (cdp, level) = (self.driver.cdp(), json!({ "level": "critical" }));
         cdp.send_raw("Memory.simulatePressureNotification", level)
@@ -353,11 +351,11 @@ impl Session {
         Ok(())
     }
 
-    /// Chromium's counters for the shown page since it was opened: layouts, seconds in tasks, ...
+    /// Returns Chromium's performance metrics for the page, such as layout count and task duration.
     ///
     /// # Errors
     ///
-    /// If this is another browser, or it does not answer.
+    /// Fails if the browser is not Chromium or does not respond.
     pub async fn metrics(&self) -> Result<BTreeMap<String, f64>> {
         let cdp = self.driver.cdp();
         cdp.send_raw("Performance.enable", json!({})).await?;
@@ -367,32 +365,32 @@ impl Session {
         Ok(metrics.iter().filter_map(metric).collect())
     }
 
-    /// A screenshot of the page, as PNG.
+    /// Takes a PNG screenshot of the page.
     ///
     /// # Errors
     ///
-    /// If the browser does not answer.
+    /// Fails if the browser does not respond.
     pub async fn screenshot(&self) -> Result<Vec<u8>> {
         let shot = tokio::time::timeout(END, self.driver.screenshot_as_png()).await;
         Ok(shot.context("no screenshot in time")??)
     }
 
-    /// The present HTML of the page.
+    /// Returns the page's current HTML.
     ///
     /// # Errors
     ///
-    /// If the browser does not answer.
+    /// Fails if the browser does not respond.
     pub async fn source(&self) -> Result<String> {
         let source = tokio::time::timeout(END, self.driver.source()).await;
         Ok(source.context("no document in time")??)
     }
 
-    /// The console messages since the last call. Firefox has no such list, and writes them to the
-    /// driver's log.
+    /// Returns the console messages since the last call. Firefox writes them to the driver's log
+    /// instead, so the result only points to that file.
     ///
     /// # Errors
     ///
-    /// If the browser does not answer.
+    /// Fails if the browser does not respond.
     pub async fn console(&self) -> Result<String> {
         if self.kind == Kind::Firefox {
             return Ok(format!("see {}\n", self.log.display()));
@@ -402,11 +400,11 @@ impl Session {
         Ok(entries.iter().map(|entry| format!("{entry:?}\n")).collect())
     }
 
-    /// The last frame that the page drew, as JSON text.
+    /// Returns the last rendered frame as JSON.
     ///
     /// # Errors
     ///
-    /// If the browser does not answer.
+    /// Fails if the browser does not respond.
     pub async fn last_frame(&self) -> Result<String> {
         let script = "return window.playground ? window.playground.frame() : null";
         let frame = tokio::time::timeout(END, self.driver.execute(script, Vec::new())).await;
@@ -461,7 +459,7 @@ async fn start_driver(kind: Kind, log: &Path) -> Result<(Child, u16)> {
     Ok((child, port))
 }
 
-/// The number directly after `announced`, as soon as the line is complete.
+/// Parses the port that follows `announced`. Returns `None` until it has been fully written.
 fn port_in(text: &str, announced: &str) -> Option<u16> {
     let rest = text.split_once(announced)?.1;
     let end = rest.find(|c: char| !c.is_ascii_digit())?;
@@ -487,8 +485,8 @@ fn chromium(options: &Options, profile: &Path) -> Result<Capabilities> {
             json!(2),
         );
     }
-    // The headless shell has the same engine, and draws no window around the page. But it has no
-    // preferences, and no tab of it is ever in the background.
+    // The headless shell uses the same engine without the browser UI, but it supports neither
+    // preferences nor background tabs.
     let shell = program("CHROMIUM_SHELL", &["chromium-headless-shell"]).ok();
     let (name, binary) = match shell {
         Some(shell) if options.calm && !options.no_site_data && !options.sleepy => {
@@ -508,7 +506,7 @@ fn chromium(options: &Options, profile: &Path) -> Result<Capabilities> {
 
 fn firefox(options: &Options, profile: &Path) -> Result<Capabilities> {
     let mut preferences = vec![
-        // The browser must not send requests of its own.
+        // Disable background network requests.
         ("app.normandy.enabled", json!(false)),
         ("app.update.enabled", json!(false)),
         ("browser.region.network.url", json!("")),
@@ -519,10 +517,10 @@ fn firefox(options: &Options, profile: &Path) -> Result<Capabilities> {
         ("captivedetect.canonicalURL", json!("")),
         ("network.captive-portal-service.enabled", json!(false)),
         ("network.connectivity-service.enabled", json!(false)),
-        // After a kill, the browser must start normally.
+        // Start normally after being killed.
         ("browser.sessionstore.resume_from_crash", json!(false)),
         ("toolkit.startup.max_resumed_crashes", json!(-1)),
-        // Writes the console to the driver's log.
+        // Write console output to the driver's log.
         ("devtools.console.stdout.content", json!(true)),
     ];
     if options.no_site_data {
@@ -565,7 +563,7 @@ fn firefox(options: &Options, profile: &Path) -> Result<Capabilities> {
     Ok(capabilities)
 }
 
-/// Reads the return value of a script.
+/// Deserializes a script's return value.
 pub(crate) fn read<T: serde::de::DeserializeOwned>(value: &Value) -> Result<T> {
     let text = value.to_string();
     serde_json::from_value(value.clone()).with_context(|| {

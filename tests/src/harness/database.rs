@@ -1,4 +1,5 @@
-//! Reads a store's IndexedDB with a script in the page, without using any code of the playground.
+//! Reads a store's IndexedDB database with an injected script, independently of the playground
+//! code.
 
 use anyhow::Result;
 use serde::Deserialize;
@@ -18,13 +19,13 @@ pub struct Database {
 pub struct StoredRow {
     /// The object store.
     pub table: String,
-    /// Its key, as JSON; binary keys are lists of bytes.
+    /// The key as JSON. Binary keys are arrays of bytes.
     pub key: Value,
-    /// The encoded row in the value; absent if the record is no row.
+    /// The encoded row, or `None` if the record is not a row.
     pub bytes: Option<Vec<u8>>,
-    /// The checksum in the value.
+    /// The row's checksum.
     pub crc: Option<u32>,
-    /// The readable fields in the value: names and values as text.
+    /// The human-readable fields, as name-value pairs.
     pub fields: Vec<(String, String)>,
 }
 
@@ -73,7 +74,7 @@ const READ_ALL: &str = r"
 ";
 
 impl Database {
-    /// The database of `store` in `cluster`.
+    /// Returns a handle to the database of `store` in `cluster`.
     #[must_use]
     pub fn of(cluster: &str, store: StoreId) -> Self {
         Self {
@@ -81,26 +82,26 @@ impl Database {
         }
     }
 
-    /// Its name.
+    /// Returns the database name.
     #[must_use]
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// All records, table by table, each in key order.
+    /// Reads all records, grouped by table and sorted by key.
     ///
     /// # Errors
     ///
-    /// If the database does not exist or cannot be read.
+    /// Fails if the database does not exist or cannot be read.
     pub async fn rows(&self, page: &Page) -> Result<Vec<StoredRow>> {
         page.task(READ_ALL, &[json!(self.name)]).await
     }
 
-    /// Whether the object store `meta` contains the row that a test hook writes.
+    /// Returns whether the `meta` object store contains the test hook's marker row.
     ///
     /// # Errors
     ///
-    /// If the database cannot be read.
+    /// Fails if the database cannot be read.
     pub async fn has_hook_row(&self, page: &Page) -> Result<bool> {
         let rows = self.rows(page).await?;
         Ok(rows
@@ -109,7 +110,7 @@ impl Database {
     }
 }
 
-/// The name of a cluster's database and Web Lock, and the prefix of those of its stores.
+/// Returns the name of a cluster's database and Web Lock. Its stores use this name as a prefix.
 #[must_use]
 pub fn storage_name(cluster: &str) -> String {
     format!("rp-e{}/{cluster}", cluster::ENGINE_VERSION)

@@ -1,8 +1,8 @@
-//! The test harness: a server with the built page, browsers, and the files that are saved after a
-//! failure.
+//! The end-to-end test harness: a server for the built page, browser sessions and failure
+//! artifacts.
 //!
-//! A test waits for conditions with a deadline. It waits for a fixed time only if that time is what
-//! it tests.
+//! Tests poll for conditions with a timeout. They sleep for a fixed time only when that duration is
+//! itself under test.
 
 mod bench;
 mod browser;
@@ -26,11 +26,11 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result};
 
-/// The root of the source tree.
+/// Returns the root of the source tree.
 ///
 /// # Panics
 ///
-/// If this package is not directly in the root.
+/// Panics if the package directory has no parent.
 #[must_use]
 pub fn root() -> PathBuf {
     let package = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
@@ -40,12 +40,12 @@ pub fn root() -> PathBuf {
         .to_owned()
 }
 
-/// A folder in `target/`, which is created if it is missing. `E2E_TARGET` selects another place,
-/// for two suites that run at once.
+/// Returns a subdirectory of `target/`, creating it if needed. Set `E2E_TARGET` to use a different
+/// parent when running two suites concurrently.
 ///
 /// # Errors
 ///
-/// If it cannot be created.
+/// Fails if the directory cannot be created.
 pub fn target(name: &str) -> Result<PathBuf> {
     let parent =
         std::env::var_os("E2E_TARGET").map_or_else(|| root().join("target"), PathBuf::from);

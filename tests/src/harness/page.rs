@@ -1,4 +1,4 @@
-//! The hooks of the page (`?hooks=1`), through which tests control and read the cluster.
+//! Controls and inspects the cluster through the page's test hooks (`?hooks=1`).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,17 +20,17 @@ use types::view::{RowsView, StoreView};
 use super::browser::{Session, read};
 use super::wait::{PATIENCE, until};
 
-/// A window with the page, opened with `?hooks=1`.
+/// A browser window that shows the page with `?hooks=1`.
 #[derive(Debug, Clone)]
 pub struct Page {
-    /// The browser of the window.
+    /// The browser that owns the window.
     pub session: Arc<Session>,
-    /// Its address.
+    /// The page's URL.
     pub url: String,
 }
 
 impl Page {
-    /// The page at `url` in `session`. It is not opened yet.
+    /// Creates a handle without navigating to `url` yet.
     #[must_use]
     pub fn new(session: Arc<Session>, url: &str) -> Self {
         Self {
@@ -39,21 +39,21 @@ impl Page {
         }
     }
 
-    /// Opens the address, and waits until the cluster is open and drawn.
+    /// Navigates to the page and waits until the cluster is open and rendered.
     ///
     /// # Errors
     ///
-    /// If it does not open.
+    /// Fails if navigation fails or the cluster does not open in time.
     pub async fn open(&self) -> Result<()> {
         self.session.driver.goto(self.url.as_str()).await?;
         self.opened().await
     }
 
-    /// Waits until the cluster is open and drawn.
+    /// Waits until the cluster is open and rendered.
     ///
     /// # Errors
     ///
-    /// If it does not open.
+    /// Fails on timeout.
     pub async fn opened(&self) -> Result<()> {
         self.phase("open").await?;
         let drawn = until("the first frame is there", PATIENCE, || async {
@@ -62,11 +62,11 @@ impl Page {
         drawn.await
     }
 
-    /// Waits until the page is in this phase.
+    /// Waits until the page's `data-phase` attribute equals `wanted`.
     ///
     /// # Errors
     ///
-    /// If it never is.
+    /// Fails on timeout.
     pub async fn phase(&self, wanted: &str) -> Result<()> {
         let what = format!("the page is in phase {wanted}");
         let script = "return document.documentElement.dataset.phase ?? ''";
@@ -81,7 +81,7 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// If it throws, or returns another type.
+    /// Fails if the script throws or its result cannot be deserialized as `T`.
     pub async fn script<T: DeserializeOwned>(&self, script: &str, with: &[Value]) -> Result<T> {
         let driver = &self.session.driver;
         let returned = driver.execute(script, with.to_vec()).await;
@@ -92,11 +92,11 @@ impl Page {
         )
     }
 
-    /// Runs the body of an async function with the parameters `a`, and returns its result.
+    /// Runs `body` as an async function and returns its result. The arguments are in the array `a`.
     ///
     /// # Errors
     ///
-    /// If it throws, or returns another type.
+    /// Fails if the script throws or its result cannot be deserialized as `T`.
     pub async fn task<T: DeserializeOwned>(&self, body: &str, with: &[Value]) -> Result<T> {
         let script = format!(
             "const done = arguments[arguments.length - 1];
@@ -136,7 +136,7 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// If it is refused, or there is no answer.
+    /// Fails if the action is rejected or the page does not respond.
     pub async fn act(&self, action: Action) -> Result<Acted> {
         let outcome: Result<Acted, Misuse> = self.ask("act", &action).await?;
         outcome.with_context(|| format!("refused: {action:?}"))
@@ -146,7 +146,7 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// If it is not running.
+    /// Fails if the store is not running.
     pub async fn crash(&self, store: StoreId) -> Result<()> {
         self.act(Action::Crash { store }).await.map(drop)
     }
@@ -155,7 +155,7 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// If it is running.
+    /// Fails if the store is already running.
     pub async fn start(&self, store: StoreId) -> Result<()> {
         self.act(Action::Start { store }).await.map(drop)
     }
@@ -164,7 +164,7 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// If the groups do not contain every store exactly once.
+    /// Fails unless the groups contain every store exactly once.
     pub async fn cut(&self, groups: &[Vec<StoreId>]) -> Result<()> {
         self.act(Action::Partition {
             groups: groups.to_vec(),
@@ -177,7 +177,7 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// If it is refused.
+    /// Fails if the command is rejected.
     pub async fn submit(&self, command: Command, via: Option<StoreId>) -> Result<OperationId> {
         match self.act(Action::Submit { command, via }).await? {
             Acted::Submitted(id) => Ok(id),
@@ -185,11 +185,11 @@ impl Page {
         }
     }
 
-    /// Waits until an operation is no longer open.
+    /// Waits until an operation is no longer pending.
     ///
     /// # Errors
     ///
-    /// If it stays open.
+    /// Fails on timeout.
     pub async fn settled(&self, id: OperationId) -> Result<OperationFrame> {
         until(format!("{id} is settled"), PATIENCE, || async {
             let frame = self.frame().await?;
@@ -202,11 +202,11 @@ impl Page {
         .await
     }
 
-    /// Carries out a command through the client, which finds the leader itself.
+    /// Executes a command and returns its result. The client routes it to the leader.
     ///
     /// # Errors
     ///
-    /// If it fails.
+    /// Fails if the command does not succeed.
     pub async fn done(&self, command: Command) -> Result<CommandResult> {
         self.done_via(command, None).await
     }
@@ -223,7 +223,7 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// If it is not acknowledged.
+    /// Fails if the write is not acknowledged.
     pub async fn put(&self, key: &str, value: &str) -> Result<()> {
         let result = self
             .done(Command::put(key.to_owned(), value.to_owned()))
@@ -232,12 +232,12 @@ impl Page {
         Ok(())
     }
 
-    /// Writes a key through one store only. The client might otherwise first ask an old leader that
-    /// hangs or is isolated.
+    /// Writes a key through the given store, so that the client does not first try a stalled or
+    /// partitioned former leader.
     ///
     /// # Errors
     ///
-    /// If it is not acknowledged.
+    /// Fails if the write is not acknowledged.
     pub async fn put_via(&self, key: &str, value: &str, via: StoreId) -> Result<()> {
         let result = self
             .done_via(Command::put(key.to_owned(), value.to_owned()), Some(via))
@@ -250,7 +250,7 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// If there is no answer.
+    /// Fails if the read does not succeed.
     pub async fn get(&self, key: &str) -> Result<Option<String>> {
         match self.done(Command::get(key.to_owned())).await? {
             CommandResult::Get { value } => {
@@ -260,20 +260,20 @@ impl Page {
         }
     }
 
-    /// Changes how virtual time passes.
+    /// Sends a playback command, such as play, pause or a speed change.
     ///
     /// # Errors
     ///
-    /// If the page refuses.
+    /// Fails if the page rejects the command.
     pub async fn run(&self, run: Run) -> Result<()> {
         self.tell("run", &run).await
     }
 
-    /// Pauses virtual time, waits until it has stopped, and returns the frame then.
+    /// Pauses virtual time and waits for a frame that confirms it. Returns that frame.
     ///
     /// # Errors
     ///
-    /// If it does not stop.
+    /// Fails on timeout.
     pub async fn pause(&self) -> Result<Frame> {
         self.run(Run::Pause).await?;
         self.frame_with("time stands", |frame| {
@@ -282,11 +282,11 @@ impl Page {
         .await
     }
 
-    /// Starts virtual time again.
+    /// Resumes virtual time and waits for a frame that confirms it.
     ///
     /// # Errors
     ///
-    /// If it does not start.
+    /// Fails on timeout.
     pub async fn play(&self) -> Result<()> {
         self.run(Run::Play).await?;
         self.frame_with("time passes", |frame| frame.pace.running.then_some(()))
@@ -297,7 +297,7 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// If the page refuses.
+    /// Fails if the page rejects the hook.
     pub async fn hook(&self, hook: Hook) -> Result<()> {
         self.tell("hook", &hook).await
     }
@@ -307,21 +307,21 @@ impl Page {
         answer.with_context(|| format!("asked for {query:?}"))
     }
 
-    /// Gives the replay worker a job, and waits for its result.
+    /// Submits a job to the replay worker and waits for its result.
     ///
     /// # Errors
     ///
-    /// If there is no answer.
+    /// Fails if the page does not respond.
     pub async fn replay(&self, job: ReplayJob) -> Result<Result<ReplayResult, ReplayError>> {
         self.ask("replay", &job).await
     }
 
-    /// Gives the replay worker a job without waiting. The returned name is for
+    /// Submits a job to the replay worker without waiting. Pass the returned handle to
     /// [`Page::replay_result`].
     ///
     /// # Errors
     ///
-    /// If the page refuses.
+    /// Fails if the page rejects the job.
     pub async fn begin_replay(&self, job: ReplayJob) -> Result<String> {
         let text = serde_json::to_string(&job).context("a job without JSON")?;
         let body = "const name = 'e2eJob' + performance.now();
@@ -330,11 +330,11 @@ impl Page {
         self.task(body, &[json!(text)]).await
     }
 
-    /// Waits for the result of a job that was started before.
+    /// Waits for the result of a job started with `begin_replay`.
     ///
     /// # Errors
     ///
-    /// If there is no answer.
+    /// Fails if the page does not respond.
     pub async fn replay_result(&self, begun: &str) -> Result<Result<ReplayResult, ReplayError>> {
         let answer: String = self
             .task("return await window[a[0]];", &[json!(begun)])
@@ -343,20 +343,20 @@ impl Page {
             .with_context(|| format!("the replay worker answered {answer}"))
     }
 
-    /// Ends the replay worker.
+    /// Terminates the replay worker.
     ///
     /// # Errors
     ///
-    /// If the page refuses.
+    /// Fails if the page rejects the request.
     pub async fn end_replay(&self) -> Result<()> {
         self.tell("endReplay", &()).await
     }
 
-    /// The hashes of all running stores and of the conductor.
+    /// Returns the state hashes of the conductor and all running stores.
     ///
     /// # Errors
     ///
-    /// If there is no answer.
+    /// Fails if the page does not respond.
     pub async fn hashes(&self) -> Result<Hashes> {
         match self.query(Query::Hashes).await? {
             Answer::Hashes(hashes) => Ok(hashes),
@@ -364,11 +364,11 @@ impl Page {
         }
     }
 
-    /// A store's whole state.
+    /// Returns a store's full state.
     ///
     /// # Errors
     ///
-    /// If the store is down or late.
+    /// Fails if the store is down or unresponsive.
     pub async fn store(&self, store: StoreId) -> Result<StoreView> {
         match self.query(Query::Store(store)).await? {
             Answer::Store(view) => Ok(*view),
@@ -376,11 +376,11 @@ impl Page {
         }
     }
 
-    /// The rows on a store's disk.
+    /// Returns the rows on a store's disk.
     ///
     /// # Errors
     ///
-    /// If the disk cannot be read.
+    /// Fails if the disk cannot be read.
     pub async fn rows(&self, store: StoreId) -> Result<RowsView> {
         match self.query(Query::Rows(store)).await? {
             Answer::Rows(rows) => Ok(rows),
@@ -388,11 +388,11 @@ impl Page {
         }
     }
 
-    /// The recording of the cluster since its start.
+    /// Returns the cluster's full recording.
     ///
     /// # Errors
     ///
-    /// If there is no answer.
+    /// Fails if the page does not respond.
     pub async fn recording(&self) -> Result<Vec<u8>> {
         match self.query(Query::Recording).await? {
             Answer::Recording(bytes) => Ok(bytes),
@@ -400,11 +400,11 @@ impl Page {
         }
     }
 
-    /// The disks of all stores.
+    /// Returns the disk images of all stores.
     ///
     /// # Errors
     ///
-    /// If one cannot be read.
+    /// Fails if a disk cannot be read.
     pub async fn disks(&self) -> Result<Vec<(StoreId, DiskImage)>> {
         match self.query(Query::Disks).await? {
             Answer::Disks(disks) => Ok(disks),
@@ -414,36 +414,36 @@ impl Page {
 
     async fn try_frame(&self) -> Result<Option<Frame>> {
         let script = "return window.playground ? window.playground.frame() : 'null'";
-        // Firefox does not answer while it navigates to another page.
+        // Firefox returns no value while it is navigating.
         let Some(text) = self.script::<Option<String>>(script, &[]).await? else {
             return Ok(None);
         };
         serde_json::from_str(&text).with_context(|| format!("not a frame: {text}"))
     }
 
-    /// The newest frame.
+    /// Returns the latest frame.
     ///
     /// # Errors
     ///
-    /// If there is none.
+    /// Fails if there is no frame yet.
     pub async fn frame(&self) -> Result<Frame> {
         self.try_frame().await?.context("no frame yet")
     }
 
-    /// Waits until `find` accepts a frame, and returns its result.
+    /// Polls frames until `find` returns `Some`, and returns that value.
     ///
     /// # Errors
     ///
-    /// If it accepts none.
+    /// Fails on timeout.
     pub async fn frame_with<T>(&self, what: &str, find: impl Fn(&Frame) -> Option<T>) -> Result<T> {
         self.frame_within(what, PATIENCE, find).await
     }
 
-    /// Like [`Page::frame_with`], with another deadline.
+    /// Like [`Page::frame_with`], with a custom timeout.
     ///
     /// # Errors
     ///
-    /// If it accepts none.
+    /// Fails on timeout.
     pub async fn frame_within<T>(
         &self,
         what: &str,
@@ -457,21 +457,21 @@ impl Page {
         .await
     }
 
-    /// Waits until there is a running leader that a majority of all stores follows.
+    /// Waits for a running leader that a majority of the stores follow.
     ///
     /// # Errors
     ///
-    /// If none is elected.
+    /// Fails on timeout.
     pub async fn leader(&self) -> Result<StoreFrame> {
         self.frame_with("a leader is followed by a majority", followed_leader)
             .await
     }
 
-    /// Waits until a store has this process state.
+    /// Waits until a store's process is in the state `wanted`.
     ///
     /// # Errors
     ///
-    /// If it never has.
+    /// Fails on timeout.
     pub async fn life(&self, store: StoreId, wanted: &Life) -> Result<StoreFrame> {
         let what = format!("{store} is {wanted:?}");
         self.frame_with(&what, |frame| {
@@ -484,11 +484,11 @@ impl Page {
         .await
     }
 
-    /// Waits until all stores run and have applied and flushed the same entries.
+    /// Waits until all stores are up and have applied and flushed the same entries.
     ///
     /// # Errors
     ///
-    /// If that never happens.
+    /// Fails on timeout.
     pub async fn level(&self) -> Result<Frame> {
         self.frame_with("all stores have flushed the same log", |frame| {
             let leader = followed_leader(frame)?;
@@ -505,7 +505,7 @@ impl Page {
     }
 }
 
-/// The running leader that a majority of all stores follows in its term.
+/// Returns the running leader with the highest term if a majority of the stores follow it.
 fn followed_leader(frame: &Frame) -> Option<StoreFrame> {
     let leads = |store: &&StoreFrame| store.role == Role::Leader && store.life == Life::Up;
     let newest = frame

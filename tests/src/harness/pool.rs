@@ -1,7 +1,7 @@
-//! Browsers that serve several tests, one after the other. To start Firefox takes more processor
-//! time than most tests do.
+//! A pool of browsers that are reused across tests, because starting Firefox takes more CPU time
+//! than most tests do.
 //!
-//! Each test has its own server, and so its own origin: it finds no storage of an earlier one.
+//! Each test has its own server and therefore its own origin, so storage is isolated between tests.
 
 use std::future::{Future, poll_fn};
 use std::pin::pin;
@@ -13,15 +13,15 @@ use tokio::runtime::Runtime;
 
 use super::browser::Session;
 
-/// Browsers that no test uses at the moment.
+/// Browsers that are not in use.
 static IDLE: Mutex<Vec<Arc<Session>>> = Mutex::new(Vec::new());
-/// Tests that did not begin yet.
+/// Number of tests that have not started yet.
 static WAITING: AtomicUsize = AtomicUsize::new(0);
-/// Has the connections to the browsers. The runtime of a test ends with it.
+/// Owns the browser connections, which must outlive each test's own runtime.
 static RUNTIME: LazyLock<Runtime> =
     LazyLock::new(|| Runtime::new().expect("a runtime needs only threads"));
 
-/// A test that waits for its turn.
+/// A guard that counts a test as waiting to start.
 #[derive(Debug)]
 pub(crate) struct Waiting;
 
@@ -38,7 +38,7 @@ impl Drop for Waiting {
     }
 }
 
-/// Runs a future whose connections and timers outlive the test.
+/// Polls `future` in the shared runtime's context, so its connections and timers outlive the test.
 pub(crate) async fn lasting<F: Future>(future: F) -> F::Output {
     let mut future = pin!(future);
     poll_fn(|context| {
@@ -48,28 +48,28 @@ pub(crate) async fn lasting<F: Future>(future: F) -> F::Output {
     .await
 }
 
-/// An idle browser with an empty tab.
+/// Takes an idle browser with a blank tab from the pool.
 pub(crate) fn take(is_calm: bool) -> Option<Arc<Session>> {
     let mut idle = idle();
     let found = idle.iter().position(|one| one.is_calm == is_calm)?;
     Some(idle.swap_remove(found))
 }
 
-/// Keeps a browser for the next test. The last test ends all browsers, because nobody else would.
+/// Resets a browser and returns it to the pool. The last test shuts down all pooled browsers.
 pub(crate) async fn give_back(session: &Arc<Session>) -> Result<()> {
     session.renew().await?;
     idle().push(Arc::clone(session));
     Ok(())
 }
 
-/// Ends all idle browsers if no test will use them.
+/// Shuts down all idle browsers if no tests are waiting.
 pub(crate) async fn end_unless_wanted() {
     if WAITING.load(Ordering::SeqCst) == 0 {
         end_all(|_| true).await;
     }
 }
 
-/// Ends these idle browsers.
+/// Shuts down the idle browsers that match `which`.
 pub(crate) async fn end_all(which: impl Fn(&Session) -> bool) {
     let all: Vec<Arc<Session>> = idle().extract_if(.., |one| which(one)).collect();
     for session in all {

@@ -1,11 +1,11 @@
-//! Measures the processes of a browser, and ends them.
+//! Measures and kills browser processes.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use sysinfo::{Pid, Process, ProcessRefreshKind, ProcessesToUpdate, System};
 
-/// Kills every process below `ancestor`. Returns their number.
+/// Kills all descendants of `ancestor` and returns how many were killed.
 pub(crate) fn kill_below(ancestor: u32) -> usize {
     below(ancestor, Process::kill)
         .into_values()
@@ -13,8 +13,7 @@ pub(crate) fn kill_below(ancestor: u32) -> usize {
         .count()
 }
 
-/// Measures for this time how much processor time the processes below `ancestor` use, in percent of
-/// one core.
+/// Measures the CPU usage of the descendants of `ancestor` over `time`, in percent of one core.
 pub(crate) async fn load_below(ancestor: u32, time: Duration) -> f64 {
     let before = below(ancestor, Process::accumulated_cpu_time);
     let began = Instant::now();
@@ -28,9 +27,9 @@ pub(crate) async fn load_below(ancestor: u32, time: Duration) -> f64 {
     spent.sum::<u64>() as f64 / passed * 100.0
 }
 
-/// The private memory of the page's own process, in MB. It is free again when the tab is closed. A
-/// browser has several processes for pages, and ours is the largest. Absent if the system does not
-/// report it.
+/// Returns the private memory of the page's renderer process in MB, which is the amount freed by
+/// closing the tab. The largest renderer is assumed to be ours. Returns `None` if the system does
+/// not report it.
 pub(crate) fn page_memory_below(ancestor: u32) -> Option<f64> {
     let own = below(ancestor, |process| {
         let read = |name| std::fs::read_to_string(format!("/proc/{}/{name}", process.pid())).ok();
@@ -43,7 +42,7 @@ pub(crate) fn page_memory_below(ancestor: u32) -> Option<f64> {
     own.into_values().flatten().max_by(f64::total_cmp)
 }
 
-/// Calls `ask` for each process below `ancestor`.
+/// Calls `ask` for each descendant of `ancestor`.
 fn below<T>(ancestor: u32, ask: impl Fn(&Process) -> T) -> BTreeMap<Pid, T> {
     let Ok(mut system) = System::new() else {
         return BTreeMap::new();

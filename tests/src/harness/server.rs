@@ -15,42 +15,41 @@ use hyper_util::rt::TokioIo;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinHandle;
 
-/// The second path at which every server serves the page.
+/// An additional path at which the page is served.
 pub const SUB_PATH: &str = "/course/unit-1/";
 
 /// The path to which browsers report violations of a content security policy.
 pub const REPORTS: &str = "/policy-report";
 
-/// How the page is hosted.
+/// Server configuration.
 #[derive(Debug, Clone, Default)]
 pub struct Hosting {
-    /// The content security policy in every answer. Browsers report violations to [`REPORTS`].
+    /// A content security policy for every response. Browsers report violations to [`REPORTS`].
     pub policy: Option<String>,
-    /// Allow pages of every origin to read every answer.
+    /// Send `Access-Control-Allow-Origin: *` with every response.
     pub cors: bool,
-    /// A script that runs before the page's own ones. It is served as a separate file.
+    /// A script that runs before the page's own scripts. It is served as a separate file.
     pub prelude: Option<String>,
-    /// Additional files, by path. They replace those of the page.
+    /// Additional files by path. They take precedence over the built files.
     pub pages: BTreeMap<String, Vec<u8>>,
-    /// Allow browsers to use each file again for ten minutes without asking, as static hosts do.
+    /// Send `Cache-Control: max-age=600`, as static hosts do.
     pub copies: bool,
-    /// Allow copies, but no use of them without asking. Only a service worker helps without a
-    /// network then.
+    /// Send `Cache-Control: no-cache`, so that only a service worker can serve the page offline.
     pub always_asks: bool,
-    /// Close all connections without an answer, as if there were no network.
+    /// Close all connections without responding, to simulate a network outage.
     pub is_down: bool,
 }
 
 /// A received request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Request {
-    /// The path without its query.
+    /// The path, without the query string.
     pub path: String,
-    /// The status of the answer.
+    /// The response status code.
     pub status: u16,
 }
 
-/// A running server, which ends when this is dropped.
+/// A running server. It stops on drop.
 #[derive(Debug)]
 pub struct Server {
     address: SocketAddr,
@@ -67,11 +66,11 @@ struct Site {
 }
 
 impl Server {
-    /// Serves the folder `dist` on a free port, at `/` and at `/course/unit-1/`.
+    /// Serves the directory `dist` on a free port, at `/` and at `/course/unit-1/`.
     ///
     /// # Errors
     ///
-    /// If there is no free port, or no page in `dist`.
+    /// Fails if no port is available or `dist` has no `index.html`.
     pub async fn start(dist: &Path, hosting: Hosting) -> Result<Self> {
         ensure!(
             dist.join("index.html").exists(),
@@ -98,32 +97,32 @@ impl Server {
         })
     }
 
-    /// Hosts the page in another way from now on.
+    /// Replaces the configuration for subsequent requests.
     pub fn change(&self, hosting: Hosting) {
         *lock(&self.site.hosting) = Arc::new(hosting);
     }
 
-    /// The address of `path`, which starts with a slash.
+    /// Returns the URL of `path`, which must start with a slash.
     #[must_use]
     pub fn url(&self, path: &str) -> String {
         format!("http://{}{path}", self.address)
     }
 
-    /// Host and port.
+    /// Returns the server's `host:port`.
     #[must_use]
     pub fn host(&self) -> String {
         self.address.to_string()
     }
 
-    /// All requests so far.
+    /// Returns all requests received so far.
     #[must_use]
     pub fn requests(&self) -> Vec<Request> {
         lock(&self.site.requests).clone()
     }
 }
 
-/// A free port that no earlier test had. A browser that serves several tests keeps the storage of
-/// their origins.
+/// Binds a port that no earlier test has used, because a pooled browser retains the storage of
+/// earlier origins.
 async fn fresh_origin() -> Result<(TcpListener, SocketAddr)> {
     static TAKEN: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
     loop {
@@ -149,7 +148,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 impl Site {
     async fn serve(self: Arc<Self>, stream: TcpStream) -> Result<()> {
-        // Otherwise a body waits until the browser has acknowledged the headers.
+        // Without `TCP_NODELAY`, the body is delayed until the browser acknowledges the headers.
         stream.set_nodelay(true)?;
         let service = service_fn(|request| std::future::ready(self.respond(&request)));
         let connection = http1::Builder::new().serve_connection(TokioIo::new(stream), service);
@@ -229,7 +228,7 @@ fn with_prelude(page: &[u8]) -> Vec<u8> {
     page.replacen("<head>", &tag, 1).into_bytes()
 }
 
-/// A path without an extension is an HTML page. All text is UTF-8.
+/// Returns the MIME type of `path`. Paths without an extension are HTML, and all text is UTF-8.
 fn content_type(path: &str) -> String {
     let name = path.rsplit('/').next().unwrap_or_default();
     let extension = name.rsplit_once('.').map_or("html", |(_, end)| end);

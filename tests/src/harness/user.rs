@@ -1,4 +1,4 @@
-//! Uses the page like a user: reads what is visible, and clicks.
+//! Interacts with the page as a user would: reads visible content, clicks and types.
 
 use std::cell::RefCell;
 use std::fmt;
@@ -13,32 +13,32 @@ use thirtyfour::{By, Key, WebElement};
 use super::page::Page;
 use super::wait::{PATIENCE, until};
 
-/// Identifies elements of the page.
+/// A CSS selector.
 #[derive(Debug, Clone)]
 pub struct Selector(String);
 
-/// The element with this test id.
+/// Selects the element with this test ID.
 #[must_use]
 pub fn by(id: &str) -> Selector {
     Selector(format!("[data-testid=\"{id}\"]"))
 }
 
 impl Selector {
-    /// The same element, which must also have this attribute.
+    /// Narrows the selector to elements with this data attribute value.
     #[must_use]
     pub fn with(mut self, attribute: &str, value: &str) -> Self {
         self.0.push_str(&format!("[data-{attribute}=\"{value}\"]"));
         self
     }
 
-    /// All elements inside it that have this data attribute.
+    /// Selects the descendants that have this data attribute.
     #[must_use]
     pub fn kids(mut self, attribute: &str) -> Self {
         self.0.push_str(&format!(" [data-{attribute}]"));
         self
     }
 
-    /// The element with this test id inside it.
+    /// Selects the descendant with this test ID.
     #[must_use]
     pub fn inside(mut self, id: &str) -> Self {
         self.0.push_str(&format!(" [data-testid=\"{id}\"]"));
@@ -52,21 +52,21 @@ impl fmt::Display for Selector {
     }
 }
 
-/// A drawn message.
+/// A message rendered on the stage.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Dot {
-    /// `segment.seq#nth`.
+    /// The message ID, formatted as `segment.seq#nth`.
     pub message_id: String,
-    /// The sender's number.
+    /// The sender's store ID.
     pub from: String,
-    /// The receiver's number.
+    /// The receiver's store ID.
     pub to: String,
-    /// The kind of message, with hyphens between its words.
+    /// The message kind, in kebab case.
     pub kind: String,
-    /// The term.
+    /// The message's Raft term.
     pub term: String,
-    /// Whether it is the second copy of a duplicated message.
+    /// Whether this is the second copy of a duplicated message.
     pub duplicate: String,
 }
 
@@ -75,16 +75,16 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// If it does not appear.
+    /// Fails on timeout.
     pub async fn find(&self, selector: &Selector) -> Result<WebElement> {
         self.find_within(selector, PATIENCE).await
     }
 
-    /// Like [`Page::find`], with another deadline.
+    /// Like [`Page::find`], with a custom timeout.
     ///
     /// # Errors
     ///
-    /// If it does not appear.
+    /// Fails on timeout.
     pub async fn find_within(&self, selector: &Selector, limit: Duration) -> Result<WebElement> {
         let Selector(css) = selector;
         let found = until(format!("{css} is there"), limit, || async {
@@ -94,19 +94,19 @@ impl Page {
         found.await
     }
 
-    /// Clicks an element, which must not be covered. If it is in a folded group, the group is
-    /// opened first.
+    /// Clicks an element, first expanding its `<details>` ancestor if that is collapsed. The
+    /// element must not be obscured.
     ///
     /// # Errors
     ///
-    /// If it cannot be clicked.
+    /// Fails if the element does not become clickable in time.
     pub async fn click(&self, selector: &Selector) -> Result<()> {
         let refusal = RefCell::new(String::from("not there"));
         let clicked = until(format!("{selector} can be clicked"), PATIENCE, || async {
             let Some((element, _)) = self.open_fold(selector).await? else {
                 return Ok(None);
             };
-            // A driver does not scroll to what is under a bar at the edge of its panel.
+            // The driver does not scroll to an element hidden under a bar at the edge of a panel.
             if refusal.borrow().contains("intercepted") {
                 element.scroll_into_view().await.ok();
             }
@@ -122,12 +122,12 @@ impl Page {
             .with_context(|| format!("last refusal: {}", refusal.borrow()))
     }
 
-    /// Presses the pointer in the middle of an element on the stage, as soon as it stands still.
-    /// Firefox's driver cannot click an SVG group directly, because a group has no boxes.
+    /// Clicks the center of an element on the stage once it has stopped moving. Firefox's driver
+    /// cannot click an SVG group directly, because a group has no layout box.
     ///
     /// # Errors
     ///
-    /// If the element is not there, or does not stand still.
+    /// Fails if the element does not appear or does not stop moving in time.
     pub async fn press_on(&self, selector: &Selector) -> Result<()> {
         let place = "const middle = () => {
                 const box = document.querySelector(a[0])?.getBoundingClientRect();
@@ -144,11 +144,11 @@ impl Page {
         Ok(())
     }
 
-    /// Opens the folded group that contains an element, if there is one.
+    /// Expands the collapsed `<details>` ancestors of an element, if any.
     ///
     /// # Errors
     ///
-    /// If it stays closed.
+    /// Fails on timeout.
     pub async fn unfold(&self, selector: &Selector) -> Result<()> {
         until(format!("{selector} is unfolded"), PATIENCE, || async {
             let found = self.open_fold(selector).await?;
@@ -158,8 +158,8 @@ impl Page {
         .await
     }
 
-    /// Opens the folded group that contains an element. Returns the element, and whether the group
-    /// was closed; nothing if there is no such element.
+    /// Expands a collapsed `<details>` ancestor of an element. Returns the element and whether
+    /// there was such an ancestor, or `None` if the element does not exist.
     async fn open_fold(&self, selector: &Selector) -> Result<Option<(WebElement, bool)>> {
         let script = "const found = document.querySelector(arguments[0]);
             const fold = 'ancestor::details[not(@open)]/summary';
@@ -171,18 +171,17 @@ impl Page {
         let mut found = found.elements().unwrap_or_default().into_iter();
         let (element, summary) = (found.next(), found.next());
         if let Some(summary) = &summary {
-            // If the page replaces the element meanwhile, the next try finds the new one.
+            // If the page has replaced the element, the next attempt finds the new one.
             let _ = summary.click().await;
         }
         Ok(element.map(|element| (element, summary.is_some())))
     }
 
-    /// Opens the menu of an element with the right mouse button. A store may be moving, so that the
-    /// click misses it. Then this tries again.
+    /// Opens an element's context menu. Retries, because the click can miss a moving store.
     ///
     /// # Errors
     ///
-    /// If no menu with this `name` opens.
+    /// Fails if no menu labeled `name` opens in time.
     pub async fn open_menu(&self, selector: &Selector, name: &str) -> Result<()> {
         let opened = format!("[data-testid=\"menu\"][aria-label=\"{name}\"]");
         let driver = &self.session.driver;
@@ -200,25 +199,25 @@ impl Page {
         open.await
     }
 
-    /// Replaces the text in an input. If it is in a folded group, the group is opened first.
+    /// Replaces the text of an input, first expanding any collapsed `<details>` ancestors.
     ///
     /// # Errors
     ///
-    /// If there is no such input.
+    /// Fails if the input does not exist.
     pub async fn fill(&self, selector: &Selector, text: &str) -> Result<()> {
         let input = self.find(selector).await?;
         self.unfold(selector).await?;
-        // As a person does it. Firefox clears a field for a driver without telling the page.
+        // Use the keyboard, because Firefox's WebDriver `clear` does not notify the page.
         input.send_keys(Key::Control + "a").await?;
         input.send_keys(Key::Delete + text).await?;
         Ok(())
     }
 
-    /// The data attributes of all matching elements, in document order.
+    /// Returns the data attributes of all matching elements, in document order.
     ///
     /// # Errors
     ///
-    /// If an element lacks an attribute that `T` needs.
+    /// Fails if an element lacks an attribute that `T` requires.
     pub async fn data<T: DeserializeOwned>(&self, selector: &Selector) -> Result<Vec<T>> {
         let script = "return Array.from(document.querySelectorAll(arguments[0]), \
             (element) => Object.assign({}, element.dataset))";
@@ -229,7 +228,7 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// If it never has.
+    /// Fails on timeout.
     pub async fn data_is(&self, selector: &Selector, name: &str, wanted: &str) -> Result<()> {
         let seen = RefCell::new(None);
         let script = "return document.querySelector(arguments[0])?.dataset[arguments[1]] ?? null";
@@ -247,11 +246,11 @@ impl Page {
             .with_context(|| format!("last seen: {:?}", seen.borrow()))
     }
 
-    /// Whether an element is visible.
+    /// Returns whether an element is visible.
     ///
     /// # Errors
     ///
-    /// If the browser does not answer.
+    /// Fails if the browser does not respond.
     pub async fn shows(&self, selector: &Selector) -> Result<bool> {
         match self
             .session
@@ -265,11 +264,12 @@ impl Page {
         }
     }
 
-    /// The visible text of an element. An element that fades in has none at first.
+    /// Waits for an element to have visible text and returns it. The text is empty during a
+    /// fade-in.
     ///
     /// # Errors
     ///
-    /// If the element does not appear, or without a text.
+    /// Fails if the element does not appear or its text stays empty.
     pub async fn text(&self, selector: &Selector) -> Result<String> {
         until(format!("{selector} shows a text"), PATIENCE, || async {
             let text = self.find(selector).await?.text().await?;
@@ -278,11 +278,11 @@ impl Page {
         .await
     }
 
-    /// The drawn messages.
+    /// Returns the messages rendered on the stage.
     ///
     /// # Errors
     ///
-    /// If one lacks an attribute.
+    /// Fails if a message element lacks an attribute.
     pub async fn dots(&self) -> Result<Vec<Dot>> {
         self.data(&by("message")).await
     }

@@ -1,4 +1,4 @@
-//! Waiting for a condition.
+//! Polling with a timeout.
 
 use std::fmt::Display;
 use std::future::Future;
@@ -6,18 +6,19 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 
-/// How long a test waits for something that normally takes a second or two. It is long because two
+/// Default timeout for operations that normally take a second or two. It is generous because two
 /// browsers share two cores.
 pub const PATIENCE: Duration = Duration::from_secs(20);
 
-/// The first and the longest pause between two calls of the probe. Most conditions hold soon.
+/// Initial and maximum poll intervals. The initial one is short because most conditions hold
+/// quickly.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(10), Duration::from_millis(100));
 
 /// Calls `probe` until it returns a value.
 ///
 /// # Errors
 ///
-/// If `limit` has passed, or if the probe itself fails. Both errors contain `what`.
+/// Fails if `limit` elapses or the probe fails. In both cases, the error includes `what`.
 pub async fn until<T, F, Fut>(what: impl Display, limit: Duration, mut probe: F) -> Result<T>
 where
     F: FnMut() -> Fut,
