@@ -1,24 +1,24 @@
-//! The cases to measure. `xtask` has a list of the same names.
+//! The benchmark cases. Keep the names in sync with the list in `xtask`.
 
-/// A case: a number of passes with the same work.
+/// A benchmark case: a number of passes of the same workload.
 #[derive(Debug, Clone, Copy)]
 pub struct Case {
     /// The name that `xtask` uses.
     pub name: &'static str,
-    /// How many raft groups share the loop.
+    /// Number of Raft groups that share the event loop.
     pub groups: usize,
-    /// How many voters each group has.
+    /// Number of voters per group.
     pub voters: usize,
-    /// The work of every group in a pass.
+    /// The work that each group does per pass.
     pub work: Work,
-    /// The number of passes. They take the slower core about a fifth of a second.
+    /// Number of passes, chosen so that the slower implementation takes about 200 ms.
     pub passes: usize,
 }
 
-/// The work of a group in a pass. A pass ends when all peers have nothing left to do.
+/// The work that a group does per pass. A pass ends when all peers are idle.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Work {
-    /// The leader gets this many proposals at once.
+    /// The leader receives a batch of this many proposals.
     Propose(usize),
     /// Every peer ticks once, so the leader sends heartbeats.
     Tick,
@@ -64,13 +64,13 @@ pub const CASES: [Case; 5] = [
 ];
 
 impl Case {
-    /// The case with this name.
+    /// Looks up a case by name.
     #[must_use]
     pub fn named(name: &str) -> Option<&'static Self> {
         CASES.iter().find(|case| case.name == name)
     }
 
-    /// The number of operations in a pass: committed proposals, or ticks of a group.
+    /// Returns the number of operations per pass: committed proposals or group ticks.
     #[must_use]
     pub fn operations_in_a_pass(&self) -> usize {
         match self.work {

@@ -1,4 +1,4 @@
-//! The loop: groups of peers in one thread. A peer runs when it has received something.
+//! A single-threaded event loop for Raft groups. A peer is scheduled when it receives input.
 
 use std::collections::VecDeque;
 
@@ -7,9 +7,9 @@ use crate::core::{Applied, Core};
 
 /// The size of a command in bytes.
 const COMMAND_BYTES: usize = 128;
-/// A group's logs are compacted after this many entries …
+/// Number of entries between log compactions.
 const COMPACT_EVERY: usize = 1_024;
-/// … and keep this many of the newest entries.
+/// Number of entries retained after a compaction.
 const COMPACT_TO: u64 = 64;
 
 /// All peers of a case, group by group. The first peer of a group is its leader.
@@ -17,10 +17,10 @@ pub struct Cluster<C: Core> {
     case: &'static Case,
     peers: Vec<C>,
     applied: Vec<Applied>,
-    /// The peers that run next. Each is in the queue at most once.
+    /// The run queue. Each peer appears at most once.
     awake: VecDeque<usize>,
     is_awake: Vec<bool>,
-    /// A buffer that is reused, to save an allocation for each peer.
+    /// Outgoing message buffer, reused to avoid an allocation per peer.
     out: Vec<C::Message>,
     host: C::Host,
     proposed: u64,
@@ -33,7 +33,7 @@ impl<C: Core> Cluster<C> {
     ///
     /// # Panics
     ///
-    /// If another peer was elected.
+    /// Panics if the first peer of a group does not become its leader.
     #[must_use]
     pub fn new(case: &'static Case) -> Self {
         let count = case.groups * case.voters;
@@ -68,7 +68,7 @@ impl<C: Core> Cluster<C> {
         (0..self.peers.len()).step_by(self.case.voters)
     }
 
-    /// Runs one pass: every group does its work until no peer has anything left to do.
+    /// Runs one pass: submits each group's work and runs until all peers are idle.
     pub fn pass(&mut self) {
         match self.case.work {
             Work::Propose(batch) => {
@@ -121,12 +121,11 @@ impl<C: Core> Cluster<C> {
         self.out = out;
     }
 
-    /// What was applied in all groups: the number of commands, counted once for each group, and a
-    /// hash.
+    /// Returns the total number of applied commands, counted once per group, and their hash.
     ///
     /// # Panics
     ///
-    /// If two peers of a group applied different commands.
+    /// Panics if two peers of a group applied different commands.
     #[must_use]
     pub fn applied(&self) -> Applied {
         let mut total = Applied::default();
@@ -141,7 +140,7 @@ impl<C: Core> Cluster<C> {
     }
 }
 
-/// A series of commands that all differ.
+/// An iterator of distinct commands.
 struct Commands {
     next: u64,
     left: usize,

@@ -1,26 +1,26 @@
-//! The interface that the loop needs from a raft core.
+//! The interface between the benchmark loop and a Raft implementation.
 
-/// Ticks until an election, for both cores.
+/// Election timeout for both implementations, in ticks.
 pub const ELECTION_TICKS: u32 = 10;
-/// Ticks between heartbeats, for both cores.
+/// Heartbeat interval for both implementations, in ticks.
 pub const HEARTBEAT_TICKS: u32 = 1;
-/// The most appends in flight to one follower, for both cores.
+/// Maximum number of in-flight appends per follower, for both implementations.
 pub const APPENDS_IN_FLIGHT: usize = 64;
-/// The most bytes of entries in one append, for both cores.
+/// Maximum size of the entries in one append for both implementations, in bytes.
 pub const APPEND_BYTES: u64 = 1 << 20;
 
-/// One peer with its disk.
+/// A Raft peer and its storage.
 pub trait Core {
-    /// The messages between peers.
+    /// The type of the messages exchanged between peers.
     type Message;
-    /// Buffers that a host of many peers reuses.
+    /// Scratch buffers shared by all peers on a host.
     type Host: Default;
 
-    /// A peer with an empty disk. The voters are `1..=voters`.
+    /// Creates a peer with empty storage. The voter IDs are `1..=voters`.
     fn new(id: u64, voters: u64, seed: u64) -> Self;
     /// Starts an election.
     fn campaign(&mut self);
-    /// Whether it is the leader.
+    /// Returns whether this peer is the leader.
     fn leads(&self) -> bool;
     /// Proposes commands on a leader, in order.
     fn propose(&mut self, batch: impl ExactSizeIterator<Item = Vec<u8>>);
@@ -28,12 +28,12 @@ pub trait Core {
     fn tick(&mut self);
     /// Handles a message.
     fn step(&mut self, message: Self::Message);
-    /// Does everything that is pending: writes to the disk, sends messages, and applies entries.
+    /// Processes all pending work: persists state, sends messages and applies committed entries.
     fn drain(&mut self, host: &mut Self::Host, out: &mut Vec<Self::Message>, applied: &mut Applied);
-    /// The receiver of a message.
+    /// Returns the ID of the message's recipient.
     fn receiver(message: &Self::Message) -> u64;
-    /// Removes all except the last `keep` entries from the log and the disk. All of them must be
-    /// applied.
+    /// Compacts the log and the storage down to the last `keep` entries. The removed entries must
+    /// have been applied.
     fn compact(&mut self, keep: u64);
 }
 
@@ -56,8 +56,8 @@ pub struct Applied {
 }
 
 impl Applied {
-    /// Applies one command. The hash is cheap, natively and in wasm. It costs both cores the same,
-    /// and a slower hash would hide their difference.
+    /// Applies one command. The hash is cheap both natively and in WebAssembly, because a slower
+    /// one would mask the difference between the implementations.
     pub fn apply(&mut self, index: u64, data: &[u8]) {
         self.count += 1;
         let mut lanes = [self.hash, index, data.len() as u64, 0];

@@ -1,24 +1,22 @@
-//! Compares our raft core with raft-rs (the crate `raft` on crates.io). Both do the same work
-//! through one trait and one loop, and the program prints what each needed.
+//! Benchmarks our Raft core against raft-rs (the `raft` crate on crates.io). Both run the same
+//! workloads through the same trait and event loop.
 //!
-//! `cargo xtask bench` builds this natively and for Node, runs every case in both, and makes
-//! the table. Both cores have these in common:
+//! `cargo xtask bench` builds this crate natively and for Node.js, runs every case on both, and
+//! computes the ratios and the table. Both implementations share:
 //!
-//! - the cases with their numbers of passes, the settings ([`core`]), the allocator and the
-//!   profile;
-//! - the loop and the order in which peers run ([`cluster`]);
-//! - messages are moved and never encoded, and nothing is logged as text;
-//! - a disk in memory, which is written before a peer sends what depends on it;
-//! - when logs are compacted, and how applied entries are hashed.
+//! - the cases and their pass counts, the settings ([`core`]), the allocator and the build profile;
+//! - the event loop and its scheduling order ([`cluster`]);
+//! - message passing by move, with no encoding and no logging;
+//! - in-memory storage, which is written before any dependent message is sent;
+//! - the compaction schedule and the hash of applied entries.
 //!
-//! Both get the same bytes, so both must end with the same hash.
+//! Both receive the same commands, so they must end with the same hash.
 //!
-//! The reference is raft-rs as its documentation shows it ([`raft_rs::documented`]): its own
-//! `MemStorage`, its loop, and one `propose` for each command. `raft_rs_lean` is the fastest setup
-//! that we found ([`raft_rs::lean`]). Both use the codec `prost`, because its
-//! messages are plain structs.
+//! The baseline is raft-rs used as documented ([`raft_rs::documented`]): `MemStorage`, the
+//! documented `Ready` loop, and one `propose` call per command. `raft_rs_lean` is the fastest setup
+//! that we found ([`raft_rs::lean`]). Both use the `prost` codec, whose messages are plain structs.
 //!
-//! Deliberately absent: its own clock (the caller provides one), ratios and tables (`xtask`).
+//! The caller provides the clock.
 
 pub mod cases;
 pub mod cluster;
@@ -32,7 +30,7 @@ pub mod node;
 
 #[cfg(feature = "count")]
 mod count {
-    /// Counts the allocations of both cores; see [`crate::sample`].
+    /// Counts the allocations of both implementations. See [`crate::sample`].
     #[global_allocator]
     static COUNTING: &stats_alloc::StatsAlloc<std::alloc::System> =
         &stats_alloc::INSTRUMENTED_SYSTEM;

@@ -1,19 +1,19 @@
-//! The same program under Node.
+//! The entry point for Node.js.
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
 #[wasm_bindgen]
 extern "C" {
-    /// Milliseconds, with microseconds as decimals.
+    /// Returns the time in milliseconds, with microsecond precision.
     #[wasm_bindgen(js_namespace = performance, js_name = now)]
     fn milliseconds() -> f64;
 }
 
-/// See [`crate::sample::run`]. The samples are returned as a JSON list.
+/// Calls [`crate::sample::run`] and returns the samples as a JSON array.
 ///
 /// # Errors
 ///
-/// See there.
+/// Returns a message if the case or the reference is unknown.
 #[wasm_bindgen]
 pub fn run(name: &str, reference: &str, rounds: usize) -> Result<String, String> {
     let now = || milliseconds() / 1_000.0;

@@ -1,4 +1,4 @@
-//! Implements the trait for our core.
+//! Implements `Core` for our Raft crate.
 
 use std::collections::VecDeque;
 
@@ -11,7 +11,7 @@ use crate::core::{
     APPEND_BYTES, APPENDS_IN_FLIGHT, Applied, Core, ELECTION_TICKS, HEARTBEAT_TICKS, send,
 };
 
-/// The log in runs, as the core returns it, and the other state that a peer must keep.
+/// In-memory storage: the log, in the batches (runs) that `Ready` provides, and the hard state.
 #[derive(Debug, Default)]
 struct Disk {
     runs: VecDeque<Entries>,
@@ -22,7 +22,7 @@ struct Disk {
 }
 
 impl Disk {
-    /// Writes a run. It replaces everything from its first entry on.
+    /// Appends a run, first truncating any entries at or after its first index.
     fn write(&mut self, run: Entries) {
         let first = run[0].index;
         while let Some(last) = self
@@ -60,7 +60,8 @@ impl Disk {
     }
 }
 
-/// A peer of our core. All measurements use unwatched peers, except that of the cost of oversight.
+/// A peer of our Raft core. It is uninstrumented, except when measuring the instrumentation
+/// overhead.
 #[derive(Debug)]
 pub struct Ours<O: Instrumentation = Uninstrumented> {
     node: RawNode<O>,

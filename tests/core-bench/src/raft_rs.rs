@@ -1,13 +1,12 @@
-//! Implements the trait for raft-rs, in two setups. They differ in the host, not in the core.
+//! Implements `Core` for raft-rs in two setups, which differ only in the host code.
 //!
-//! - [`documented`] is the reference: raft-rs's own storage, the loop in its documentation, and one
-//!   `propose` for each command. This is what its documentation shows to users, so it is what they
-//!   compare.
-//! - [`lean`] is the fastest setup that we found. It needs its own storage and a message that is
-//!   built by hand. Our own host also has no lock and moves entries. So this setup compares mostly
-//!   the cores.
+//! - [`documented`] is the baseline. It follows the raft-rs documentation, as a typical user would:
+//!   `MemStorage`, the documented `Ready` loop, and one `propose` call per command.
+//! - [`lean`] is the fastest setup that we found. It uses custom storage and hand-built proposal
+//!   messages. Like our own host, it takes no locks and moves entries, so it is the more direct
+//!   comparison of the two cores.
 //!
-//! This module has what both share: the settings, no log output, and how entries are applied.
+//! This module contains the shared code: configuration, a no-op logger and entry application.
 
 pub mod documented;
 pub mod lean;
@@ -19,8 +18,8 @@ use raft_rs::{Config, INVALID_INDEX, RawNode, Storage};
 
 use crate::core::{APPEND_BYTES, APPENDS_IN_FLIGHT, Applied, ELECTION_TICKS, HEARTBEAT_TICKS};
 
-/// A peer with a storage. It takes its election timeouts from the system's random numbers, and has
-/// no seed.
+/// Creates a node on `storage`. There is no seed, because raft-rs draws its election timeouts from
+/// the system RNG.
 fn node<S: Storage>(id: u64, storage: S) -> RawNode<S> {
     let config = Config {
         id,
@@ -34,7 +33,7 @@ fn node<S: Storage>(id: u64, storage: S) -> RawNode<S> {
     RawNode::new(&config, storage, &logger).expect("a good configuration")
 }
 
-/// Applies the entries that are commands. A leader's first entry is empty.
+/// Applies the command entries, skipping each leader's initial empty entry.
 fn apply(entries: &[Entry], applied: &mut Applied) {
     for entry in entries {
         assert!(entry.index > INVALID_INDEX, "entries are numbered from 1");

@@ -1,4 +1,4 @@
-//! Measures one run of one case with one core.
+//! Runs benchmark cases and collects samples.
 
 use raft::Instrumented;
 use serde::Serialize;
@@ -10,26 +10,26 @@ use crate::ours::Ours;
 use crate::raft_rs::documented::RaftRs;
 use crate::raft_rs::lean::RaftRsLean;
 
-/// The unmeasured warm-up has the number of passes divided by this.
+/// The warm-up runs `1 / WARM_UP` as many passes as the measurement.
 const WARM_UP: usize = 8;
 
-/// A core, and for raft-rs also its setup.
+/// The implementation and setup being measured.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Who {
-    /// `crates/core/raft`, unwatched.
+    /// `crates/core/raft` without instrumentation.
     Ours,
-    /// `crates/core/raft`, overseen: while it runs, it checks which rules are replaced and which
-    /// facts are wanted.
+    /// `crates/core/raft` with instrumentation, which checks at run time for replaced rules and
+    /// requested facts.
     Instrumented,
-    /// The crate `raft` on crates.io, as its documentation shows it.
+    /// raft-rs, used as documented.
     RaftRs,
-    /// The same crate with the fastest host that we found.
+    /// raft-rs with the fastest host that we found.
     RaftRsLean,
 }
 
 impl Who {
-    /// The references for ours, by their names in the samples.
+    /// The setups that ours can be compared with, by their serialized names.
     const REFERENCES: [(&str, Self); 3] = [
         ("overseen", Self::Instrumented),
         ("raft_rs", Self::RaftRs),
@@ -48,29 +48,28 @@ impl Who {
 /// One measured run.
 #[derive(Debug, Clone, Serialize)]
 pub struct Sample {
-    /// The core of this run.
+    /// The implementation that was measured.
     pub who: Who,
     /// The number of measured operations.
     pub operations: u64,
     /// The duration of the measured part.
     pub seconds: f64,
-    /// The number of allocations and reallocations in the measured part; absent if they are not
-    /// counted.
+    /// The number of allocations and reallocations in the measured part, or `None` without the
+    /// `count` feature.
     pub allocations: Option<u64>,
-    /// The number of applied commands, counted once for each group. It includes the passes that are
-    /// not measured.
+    /// The number of applied commands, counted once per group and including the warm-up passes.
     pub applied: u64,
     /// The hash of these commands, in hexadecimal.
     pub hash: String,
 }
 
-/// Runs `rounds` rounds of a case, after one that is not measured. A round is ours, the reference,
-/// the reference, ours, so that slow changes of the machine affect both equally. `now` returns
-/// seconds.
+/// Runs a warm-up round and then `rounds` measured rounds of a case. Each round runs ours, the
+/// reference, the reference and ours again, so that gradual changes in machine speed affect both
+/// equally. `now` returns the time in seconds.
 ///
 /// # Errors
 ///
-/// The names of all cases or references, if there is none with this name.
+/// Returns a message that lists the valid names if the case or the reference is unknown.
 pub fn run(
     name: &str,
     reference: &str,
@@ -83,7 +82,7 @@ pub fn run(
     })?;
     let reference = Who::reference(reference)?;
     let round = [Who::Ours, reference, reference, Who::Ours];
-    // The first round fills caches. It also lets compilers optimise code that runs long.
+    // The first round warms up the caches and gives the JIT time to optimize hot code.
     let order = std::iter::repeat_n(round, rounds + 1).flatten();
     let all = order.map(|who| match who {
         Who::Ours => sample::<Ours>(who, case, now),
@@ -140,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn both_cores_apply_the_same_in_every_case_and_setup() {
+    fn all_setups_apply_identical_commands() {
         for case in &CASES {
             let ours = applied::<Ours>(case);
             assert_eq!(ours, applied::<Ours<Instrumented>>(case), "{}", case.name);
@@ -155,13 +154,13 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_case_is_an_error_that_lists_the_known_ones() {
+    fn unknown_case_error_lists_valid_names() {
         let error = run("singles4", "raft_rs", 1, || 0.0).expect_err("there is none");
         assert!(error.contains("singles3, batch3"), "{error}");
     }
 
     #[test]
-    fn an_unknown_reference_is_an_error_that_lists_the_known_ones() {
+    fn unknown_reference_error_lists_valid_names() {
         let error = run("singles3", "etcd", 1, || 0.0).expect_err("there is none");
         assert!(
             error.ends_with("only overseen, raft_rs, raft_rs_lean"),
@@ -170,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reference_goes_by_the_name_that_its_samples_have() {
+    fn reference_names_match_serialized_names() {
         for (name, who) in Who::REFERENCES {
             let written = serde_json::to_value(who).expect("a name");
             assert_eq!(written, name);

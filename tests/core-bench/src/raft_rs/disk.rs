@@ -1,12 +1,11 @@
-//! The disk of a peer in the lean setup: a log in memory without a lock. Writes take effect at
-//! once.
+//! Storage for the lean setup: an in-memory log with synchronous writes and no locking.
 
 use std::collections::VecDeque;
 
-/// A log, and the other state that a peer must keep.
+/// A peer's log and hard state.
 #[derive(Debug)]
 pub(super) struct Disk<E, S> {
-    /// The index of the last removed entry.
+    /// The index of the last compacted entry.
     truncated: u64,
     entries: VecDeque<E>,
     /// The hard state.
@@ -24,24 +23,24 @@ impl<E, S: Default> Default for Disk<E, S> {
 }
 
 impl<E, S> Disk<E, S> {
-    /// Writes entries from the index `first` on. They replace everything from there on.
+    /// Writes `entries` starting at index `first`, replacing any existing entries from there on.
     pub(super) fn write(&mut self, first: u64, entries: impl IntoIterator<Item = E>) {
         let kept = usize::try_from(first - self.truncated - 1).expect("it fits in memory");
         self.entries.truncate(kept);
         self.entries.extend(entries);
     }
 
-    /// The index of the last removed entry.
+    /// Returns the index of the last compacted entry.
     pub(super) fn truncated(&self) -> u64 {
         self.truncated
     }
 
-    /// The index of the last entry.
+    /// Returns the index of the last entry.
     pub(super) fn last(&self) -> u64 {
         self.truncated + self.entries.len() as u64
     }
 
-    /// The entries in `[from, to)`. The disk must have all of them.
+    /// Returns the entries in `[from, to)`, which must all be present.
     pub(super) fn entries(&self, from: u64, to: u64) -> impl ExactSizeIterator<Item = &E> {
         let offset = |index: u64| (index - self.truncated - 1) as usize;
         self.entries.range(offset(from)..offset(to))

@@ -1,14 +1,13 @@
-//! raft-rs as its documentation shows it: the reference of the comparison.
+//! The baseline: raft-rs used as its documentation describes.
 //!
-//! - The storage is its own `MemStorage`: a log behind a lock, which clones its entries.
-//! - The loop is the one in "Processing the `Ready` State" in its crate documentation, with all
-//!   steps in their order. Its example `five_mem_node` has the same steps.
-//! - Every command is one `propose`, as with our core. By default, each `propose` makes its own
-//!   append for each follower. The option `batch_append` is off by default, and stays off here.
+//! - The storage is `MemStorage`, which keeps the log behind a lock and clones entries.
+//! - The loop follows "Processing the `Ready` State" in the crate documentation step by step, as
+//!   does the `five_mem_node` example.
+//! - Each command is one `propose` call, as with our core. Each call generates one append per
+//!   follower, because `batch_append` is left at its default (off).
 //!
-//! This is the reference because raft-rs documents this use, and we add nothing that slows it down.
-//! Its documentation recommends `MemStorage` mainly for tests. A real storage would do more work,
-//! but our disk does not do that work either.
+//! We add no overhead of our own. The documentation recommends `MemStorage` mainly for tests, and
+//! real storage would do more work, but our core's in-memory storage skips that work too.
 
 use raft_rs::eraftpb::Message;
 use raft_rs::storage::MemStorage;
@@ -17,7 +16,7 @@ use raft_rs::{RawNode, StateRole, Storage};
 use super::apply;
 use crate::core::{Applied, Core, send};
 
-/// A peer of raft-rs.
+/// A raft-rs peer in the documented setup.
 pub struct RaftRs {
     node: RawNode<MemStorage>,
 }
@@ -92,7 +91,7 @@ impl Core for RaftRs {
     fn compact(&mut self, keep: u64) {
         let store = self.node.mut_store();
         let last = store.last_index().expect("it is in memory");
-        // The index of the first entry that stays.
+        // The index of the first entry to keep.
         let first = (last + 1).saturating_sub(keep);
         store.wl().compact(first).expect("it is in the log");
     }

@@ -1,13 +1,13 @@
-//! raft-rs with the fastest host that we found: the second comparison.
+//! raft-rs with the fastest host that we found.
 //!
-//! - The `RawNode` has a storage of ours, without the lock of `MemStorage`.
-//! - Entries are moved from a `Ready` to that storage. `MemStorage` clones them.
-//! - A batch is one `MsgPropose` with all its entries, built by hand. It makes one append for each
-//!   follower. `propose` makes one for each command, or with `batch_append` searches its messages
-//!   for each command.
+//! - The `RawNode` uses custom storage without the lock of `MemStorage`.
+//! - Entries are moved from the `Ready` into storage, whereas `MemStorage` clones them.
+//! - A batch is a single hand-built `MsgPropose`, which generates one append per follower. In
+//!   contrast, `propose` generates one per command or, with `batch_append`, scans the pending
+//!   messages for each command.
 //!
-//! raft-rs's interface allows all of this, but its documentation does not show it. So it is not the
-//! reference. It shows how much of the difference is due to the host, and how much to the core.
+//! The raft-rs API allows this, but its documentation does not describe it, so this is not the
+//! baseline. It shows how much of the difference comes from the host and how much from the core.
 
 use raft_rs::eraftpb::{ConfState, Entry, HardState, Message, MessageType, Snapshot};
 use raft_rs::{
@@ -18,7 +18,7 @@ use super::apply;
 use super::disk::Disk;
 use crate::core::{Applied, Core, send};
 
-/// A peer of raft-rs.
+/// A raft-rs peer in the lean setup.
 pub struct RaftRsLean {
     node: RawNode<Rows>,
 }
@@ -128,7 +128,7 @@ impl Core for RaftRsLean {
         self.node.step(message).expect("an honest message");
     }
 
-    // The order of the steps is that of raft-rs's documentation.
+    // The steps follow the order given in the raft-rs documentation.
     fn drain(&mut self, (): &mut (), out: &mut Vec<Message>, applied: &mut Applied) {
         while self.node.has_ready() {
             let mut ready = self.node.ready();
