@@ -70,7 +70,7 @@ fn values(image: &DiskImage) -> Vec<(&RowKey, &[u8])> {
 }
 
 #[wasm_bindgen_test]
-async fn what_was_written_is_there_after_reopening_with_fields_and_checksum() {
+async fn writes_survive_reopen() {
     let disk = fresh("rp/test/reopen").await;
     let mut model = MemoryDisk::new();
     let writes = [
@@ -94,7 +94,7 @@ async fn what_was_written_is_there_after_reopening_with_fields_and_checksum() {
 }
 
 #[wasm_bindgen_test]
-async fn a_strict_write_is_carried_out_as_well() {
+async fn write_with_strict_durability_succeeds() {
     drop(fresh("rp/test/strict").await);
     let disk = Disk::open("rp/test/strict", Durability::Strict).await;
     let disk = disk.expect("it opens");
@@ -105,7 +105,7 @@ async fn a_strict_write_is_carried_out_as_well() {
 }
 
 #[wasm_bindgen_test]
-async fn a_transaction_is_there_whole_or_not_at_all() {
+async fn aborted_transaction_changes_nothing() {
     let name = "rp/test/atomic";
     let disk = fresh(name).await;
     disk.write(&write(1, vec![put(b"a", b"old")]))
@@ -133,7 +133,7 @@ async fn a_transaction_is_there_whole_or_not_at_all() {
 }
 
 #[wasm_bindgen_test]
-async fn a_write_of_many_rows_is_seen_whole_by_a_reader_that_comes_in_between() {
+async fn concurrent_reader_never_sees_partial_write() {
     let name = "rp/test/between";
     let disk = fresh(name).await;
     let other = Disk::open(name, Durability::Relaxed)
@@ -156,7 +156,7 @@ async fn a_write_of_many_rows_is_seen_whole_by_a_reader_that_comes_in_between() 
 }
 
 #[wasm_bindgen_test]
-async fn an_aborted_write_is_carried_out_when_it_is_tried_again_as_it_was() {
+async fn write_succeeds_after_aborted_transaction() {
     let name = "rp/test/again";
     let disk = fresh(name).await;
     let database = Database::open(name).await.expect("it opens");
@@ -182,7 +182,7 @@ async fn an_aborted_write_is_carried_out_when_it_is_tried_again_as_it_was() {
 }
 
 #[wasm_bindgen_test]
-async fn a_layout_newer_than_ours_is_refused_and_left_alone() {
+async fn newer_schema_is_rejected() {
     let name = "rp/test/newer";
     // The browser's profile may have a database from an earlier run.
     let newer = DISK_VERSION + 1;
@@ -206,7 +206,7 @@ async fn a_layout_newer_than_ours_is_refused_and_left_alone() {
 }
 
 #[wasm_bindgen_test]
-async fn a_database_that_is_not_there_is_told_and_not_made() {
+async fn open_does_not_create_missing_database() {
     let name = "rp/test/absent";
     for _ in 0..2 {
         let opened = Disk::open(name, Durability::Relaxed).await;
@@ -218,7 +218,7 @@ async fn a_database_that_is_not_there_is_told_and_not_made() {
 }
 
 #[wasm_bindgen_test]
-async fn a_database_without_our_tables_is_no_disk() {
+async fn database_with_missing_table_is_rejected() {
     let name = "rp/test/foreign";
     drop(
         Database::create(name, DISK_VERSION, &["meta", "something"])
@@ -231,7 +231,7 @@ async fn a_database_without_our_tables_is_no_disk() {
 }
 
 #[wasm_bindgen_test]
-async fn hostile_rows_are_told_and_never_a_panic() {
+async fn malformed_rows_return_errors() {
     let name = "rp/test/hostile";
     let good = value(&[("bytes", bytes(b"x")), ("crc", JsValue::from(1))]);
     let region = js_sys::Array::of1(&JsValue::from(1)).into();
@@ -309,7 +309,7 @@ fn bytes(bytes: &[u8]) -> JsValue {
 }
 
 #[wasm_bindgen_test]
-async fn the_row_of_a_test_hook_is_no_part_of_the_disk() {
+async fn hook_row_is_excluded_from_disk_image() {
     let name = "rp/test/hook";
     let disk = fresh(name).await;
     disk.write(&write(1, Vec::new())).await.expect("written");
@@ -327,7 +327,7 @@ async fn the_row_of_a_test_hook_is_no_part_of_the_disk() {
 }
 
 #[wasm_bindgen_test]
-async fn a_range_goes_from_its_first_key_up_to_the_key_that_stays() {
+async fn delete_range_is_half_open() {
     let name = "rp/test/range";
     let disk = fresh(name).await;
     let mut model = MemoryDisk::new();
@@ -373,7 +373,7 @@ async fn a_range_goes_from_its_first_key_up_to_the_key_that_stays() {
 }
 
 #[wasm_bindgen_test]
-async fn keys_come_in_the_order_of_row_keys() {
+async fn rows_load_in_row_key_order() {
     let name = "rp/test/order";
     let disk = fresh(name).await;
     let region = RegionId::new;
@@ -427,7 +427,7 @@ async fn keys_come_in_the_order_of_row_keys() {
 }
 
 #[wasm_bindgen_test]
-async fn a_disk_that_somebody_else_emptied_is_not_a_new_one() {
+async fn externally_cleared_disk_is_not_treated_as_new() {
     let name = "rp/test/emptied";
     let disk = fresh(name).await;
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
@@ -450,7 +450,7 @@ async fn a_disk_that_somebody_else_emptied_is_not_a_new_one() {
 }
 
 #[wasm_bindgen_test]
-async fn a_deleted_database_is_made_again_as_a_new_disk() {
+async fn deleted_database_is_recreated_empty() {
     let name = "rp/test/deleted";
     let disk = fresh(name).await;
     disk.write(&write(1, vec![put(b"a", b"1")]))
@@ -464,7 +464,7 @@ async fn a_deleted_database_is_made_again_as_a_new_disk() {
 }
 
 #[wasm_bindgen_test]
-async fn a_wiped_disk_is_empty_and_takes_writes_again() {
+async fn wiped_disk_is_empty_and_writable() {
     let name = "rp/test/wipe";
     let disk = fresh(name).await;
     disk.write(&write(1, vec![put(b"a", b"1")]))
@@ -479,7 +479,7 @@ async fn a_wiped_disk_is_empty_and_takes_writes_again() {
 }
 
 #[wasm_bindgen_test]
-async fn a_lock_is_held_by_one_and_comes_free_when_it_is_dropped() {
+async fn lock_is_exclusive_and_released_on_drop() {
     let name = "rp/test/lock";
     let first = locks::hold(name, How::Wait, || {}).await;
     let first = first.expect("there are locks").expect("it is free");
@@ -496,7 +496,7 @@ async fn a_lock_is_held_by_one_and_comes_free_when_it_is_dropped() {
 }
 
 #[wasm_bindgen_test]
-async fn who_loses_a_lock_by_theft_is_told() {
+async fn stolen_lock_notifies_holder() {
     let name = "rp/test/theft";
     let stolen = std::rc::Rc::new(std::cell::Cell::new(false));
     let told = std::rc::Rc::clone(&stolen);

@@ -4,7 +4,7 @@ use simulator::fresh::{self, COUNT, Run};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen_test]
-fn fresh_seeds_end_as_they_did_natively() {
+fn fresh_seeds_match_native_hashes() {
     let file = include_str!(concat!(env!("OUT_DIR"), "/fresh-seeds.txt"));
     let runs = fresh::parse(file).expect("the file can be read");
     assert_eq!(

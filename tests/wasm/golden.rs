@@ -15,21 +15,21 @@ fn compare(part: usize) {
 }
 
 #[wasm_bindgen_test]
-fn seeds_1_to_25_end_in_the_hashes_of_the_golden_file() {
+fn seeds_1_to_25_match_golden_hashes() {
     compare(0);
 }
 
 #[wasm_bindgen_test]
-fn seeds_26_to_50_end_in_the_hashes_of_the_golden_file() {
+fn seeds_26_to_50_match_golden_hashes() {
     compare(1);
 }
 
 #[wasm_bindgen_test]
-fn seeds_51_to_75_end_in_the_hashes_of_the_golden_file() {
+fn seeds_51_to_75_match_golden_hashes() {
     compare(2);
 }
 
 #[wasm_bindgen_test]
-fn seeds_76_to_100_end_in_the_hashes_of_the_golden_file() {
+fn seeds_76_to_100_match_golden_hashes() {
     compare(3);
 }
