@@ -6,38 +6,39 @@ import (
 	"unsafe"
 )
 
-// An Assignment is a statement in the student's code that can change a server.
+// An Assignment is a statement in the student's code that can change a server's state.
 type Assignment struct {
 	Line string // raft.go:202
-	// Fields are the fields that it can change, each with the name of its type: " Raft.votedFor ".
-	// A part that is replaced whole is " Log. ". GetState stands there if that function reads the
-	// field.
+	// Fields lists the fields that the statement can change, each qualified by its type and
+	// delimited by spaces: " Raft.votedFor ". Replacing a whole struct is written " Log. ". The
+	// list includes GetState if that method reads one of the fields.
 	Fields string
-	// IsFirst is true if it happens only in Make, where nobody else knows the server.
+	// IsFirst is true if the statement runs only in Make, before the server is shared.
 	IsFirst bool
 }
 
 var (
-	// Assignments has all of them. The builder fills it.
+	// Assignments lists all instrumented assignments. It is populated by the builder.
 	Assignments []Assignment
-	// VoteField is the field that gets the candidate's id where votes are handled: " Raft.choice ".
+	// VoteField is the field in which the vote handler stores the candidate's ID, for example "
+	// Raft.choice ".
 	VoteField string
-	// partsOf has for each of them what it can change: a bit for each part.
+	// partsOf holds, for each assignment, a bitmask of the state parts that it can change.
 	partsOf []uint8
 )
 
-// changed remembers which assignments changed a server since its last state line.
+// changed tracks which assignments have changed a server since its last state line.
 type changed struct {
 	numbers numbers // after the last assignment
 	log     shapeOfLog
 	by      [partCount]cause
-	// certainty of the assignment that is named for the log
+	// certainty is the confidence that the assignment in by[logPart] changed the log.
 	certainty int
 }
 
 // A cause is an assignment that changed a part.
 type cause struct {
-	assignment int // plus one; 0 if there is none
+	assignment int // index into Assignments plus one, or 0 for none
 	stack      *callStack
 }
 
@@ -49,10 +50,10 @@ func (c *changed) forget() {
 }
 
 func (c *cause) set(assignment int) {
-	*c = cause{assignment + 1, stackAbove(3)} // the first callers are functions of the kit
+	*c = cause{assignment + 1, stackAbove(3)} // skip the kit's own frames
 }
 
-// markAssignments finds out which assignments can change which parts of this type of server.
+// markAssignments computes partsOf for this server type.
 func (l *layout) markAssignments() {
 	partsOf = make([]uint8, len(Assignments))
 	mark := func(which part, names ...string) {
@@ -79,8 +80,8 @@ func (l *layout) markAssignments() {
 	mark(leadsPart, " GetState ")
 }
 
-// ownersOf names the fields on a path as Assignment.Fields does. It gives nil if one of them is in
-// another package, where assignments have no hooks.
+// ownersOf returns the fields along path in the format of Assignment.Fields. It returns nil if any
+// of them belongs to another package, where assignments are not instrumented.
 func ownersOf(goType reflect.Type, path string) (all []string) {
 	home := goType.PkgPath()
 	for _, name := range strings.Split(path, ".") {
@@ -99,8 +100,9 @@ func ownersOf(goType reflect.Type, path string) (all []string) {
 	return all
 }
 
-// Assigned is called after an assignment, with a pointer to the server or into it. No goroutine may
-// come between the two. So this function has no check for more stack, where Go changes goroutines.
+// Assigned is called after an assignment, with a pointer to the server or into it. No other
+// goroutine may run in between, so this function omits the stack check, which is a preemption
+// point.
 //
 //go:nosplit
 func Assigned(to any, assignment int) {
@@ -111,7 +113,7 @@ func Assigned(to any, assignment int) {
 	compare((*[2]unsafe.Pointer)(unsafe.Pointer(&to))[1], assignment)
 }
 
-// AssignedIn is Assigned for an assignment in a condition.
+// AssignedIn is like Assigned, for an assignment in a condition. It returns condition.
 //
 //go:nosplit
 func AssignedIn(condition bool, to any, assignment int) bool {
@@ -132,13 +134,13 @@ func compare(to unsafe.Pointer, assignment int) {
 			return
 		}
 	}
-	// A pointer to an entry, or none, belongs to nobody.
+	// The pointer is nil or has no known owner (a log entry, say), so check every server.
 	for _, s := range running {
 		s.compare(assignment)
 	}
 }
 
-// contains tells whether a pointer leads into the student's struct, or to the part with the log.
+// contains reports whether to points into the student's struct or at the struct holding the log.
 func (s *Server) contains(to unsafe.Pointer) bool {
 	if s.isKilled || to == nil {
 		return false
@@ -155,8 +157,8 @@ func (s *Server) contains(to unsafe.Pointer) bool {
 	return len(way) > 1 && address != nil && *(*unsafe.Pointer)(address) == to
 }
 
-// compare finds out what an assignment has changed. The call itself does not say it: nothing is
-// evaluated twice, and no address is taken.
+// compare detects what an assignment changed by rereading the state. The hook does not pass the
+// target, which avoids evaluating an expression twice or taking its address.
 func (s *Server) compare(assignment int) {
 	if s.isKilled {
 		return
@@ -179,7 +181,7 @@ func (s *Server) compare(assignment int) {
 	s.compareLog(assignment)
 }
 
-// readNumbers reads these parts again. The others have their old values.
+// readNumbers rereads the parts in the bitmask. The other parts keep their previous values.
 func (s *Server) readNumbers(parts uint8) numbers {
 	l, now := s.layout, s.changed.numbers
 	can := func(which part) bool { return parts&(1<<which) != 0 }
@@ -199,11 +201,11 @@ func (s *Server) readNumbers(parts uint8) numbers {
 	return now
 }
 
-// How certain it is that an assignment changed the log. In
+// Confidence levels that an assignment changed the log, in ascending order. In
 //
 //	log.entries = append(log.entries, entry); log.last++
 //
-// the first one counts more than the number beside the log.
+// the append ranks higher than the update of the last index.
 const (
 	canChangeLog = iota + 1
 	changedLogOrNumber
@@ -232,7 +234,8 @@ func (s *Server) compareLog(assignment int) {
 	s.changed.log = shape
 }
 
-// assignments names the assignment behind each part that changed since the last state line.
+// assignments appends the assignment responsible for each part that has changed since the last
+// state line.
 func (s *Server) assignments(l line, now numbers, isLogNew bool) line {
 	causes := s.changed.by
 	for i := range causes {
@@ -243,7 +246,7 @@ func (s *Server) assignments(l line, now numbers, isLogNew bool) line {
 		case part(i) == cutPart:
 			isNew = isLogNew && causes[i].assignment != causes[logPart].assignment
 		case part(i) == clearPart:
-			// The vote comes earlier, so its assignment is gone unless it changed.
+			// votePart was handled earlier, so its assignment is 0 unless the vote changed.
 			vote := causes[votePart].assignment
 			isSameTerm := now[termPart] == s.reported.numbers[termPart]
 			isNew = isSameTerm && vote != 0 && causes[i].assignment != vote
@@ -257,7 +260,7 @@ func (s *Server) assignments(l line, now numbers, isLogNew bool) line {
 	return l.causes(s.home(), &causes)
 }
 
-// causes adds assignments, and who called their functions.
+// causes appends the source line of each assignment ("by") and its callers ("via").
 func (l line) causes(home string, all *[partCount]cause) line {
 	by, via := make(line, 0, 256), make(line, 0, 256)
 	for i := range all {

@@ -2,35 +2,35 @@ package raftkit
 
 import "time"
 
-// A Callback follows one request to a TinyKV until the store responds. The course's struct of this
-// name has it in a field.
+// A Callback tracks a TinyKV request until the store responds. The builder adds it as a field to
+// the course's struct of the same name.
 type Callback struct {
-	replica *replica // nil unless a client has sent one command with it
+	replica *replica // nil unless a client sent a single-command request
 	command int
-	// responded and stack are those of the first response.
+	// responded and stack record the time and call stack of the first response.
 	responded time.Time
 	stack     *callStack
 }
 
-// A Response is what a store gives to Callback.Done.
+// A Response summarizes the response that a store passes to Callback.Done.
 type Response struct {
-	// IsSuccess is false for an error, and for no response at all.
+	// IsSuccess is false if the response is an error or is missing.
 	IsSuccess, HasHeader, HasTxn bool
 	Results                      int
-	Command                      int // of the last result
+	Command                      int // command type of the last result
 }
 
-// snapCommand is the number of CmdType_Snap in the course's protocol.
+// snapCommand is the value of CmdType_Snap in TinyKV's protocol.
 const snapCommand = 5
 
-// Sent is called when a client sends a request with one command.
+// Sent is called when a client sends a request with a single command.
 func (c *Callback) Sent(store, region uint64, command int) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	*c = Callback{replica: replicaOn(int(store), int(region)), command: command}
 }
 
-// Done is called for each response. The trace has only those that cannot be right.
+// Done is called for each response. Only duplicate and malformed responses are traced.
 func (c *Callback) Done(response Response) {
 	if c.replica == nil {
 		return
@@ -50,7 +50,7 @@ func (c *Callback) Done(response Response) {
 	}
 }
 
-// flaw tells why the course's tester cannot use a response. It is empty for a good one.
+// flaw returns the reason why the TinyKV tester cannot use a response, or "" if it is valid.
 func (r Response) flaw(command int) string {
 	switch {
 	case !r.IsSuccess:

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestOnlyWrongResponsesAreTold(t *testing.T) {
+func TestOnlyInvalidResponsesAreTraced(t *testing.T) {
 	good := Response{IsSuccess: true, HasHeader: true, HasTxn: true, Results: 1, Command: snapCommand}
 	headless, other, empty, closed := good, good, good, good
 	headless.HasHeader, other.Command, empty.Results, closed.HasTxn = false, 3, 0, false

@@ -5,26 +5,27 @@ import (
 	"time"
 )
 
-// askTimes are what a request of a client takes, in microseconds, one after the other. Each run has
-// one of them. Otherwise a client without a leader would ask a million times a second, and a test
-// with many clients would never end. Some bugs need a crowd, so some runs are quicker.
+// askTimes lists the possible intervals between client requests, in microseconds. Each run picks
+// one. Without this throttle, a client that finds no leader would retry a million times a second,
+// and a test with many clients would never finish. Some runs use a shorter interval because some
+// bugs only appear under load.
 var askTimes = []int{10_000, 10_000, 10_000, 1_000}
 
-// shortPause is how many microseconds a goroutine waits at some locks in half of the runs, also on
-// the lab's own network. Otherwise no message could arrive between two locks of a server.
+// shortPause is the maximum pause at a lock, in microseconds. Half of the runs use it, even on the
+// lab's own network. Without it, no message could arrive between two critical sections.
 const shortPause = 500
 
-// saveTime is how many times longer a server of a service saves. Many tests have no snapshots, so
-// each save encodes the log of a whole run.
+// saveTime is the factor by which persisting is slower in the service tests. Many of them take no
+// snapshots, so each save encodes the entire log.
 const saveTime = 2
 
-// ask is 0 if the tests have no clients.
+// ask is the interval between client requests in microseconds, or 0 if the tests have no clients.
 var (
 	ask     int
 	nextAsk time.Time
 )
 
-// BeginClients is called at the start of a program with the tests of a service.
+// BeginClients is called at the start of a program that runs the service tests.
 func BeginClients() {
 	ask = setting("RAFTKIT_ASK", askTimes[randomBelow(len(askTimes))])
 	if shuffle == 0 && randomBelow(2) == 0 {
@@ -32,12 +33,12 @@ func BeginClients() {
 	}
 }
 
-// queueTime is how long a request waits at most. Some clients ask all servers at once, or ask again
-// after a timeout. Their queue would grow until no answer came in time.
+// queueTime is the maximum time that a request is queued. Some clients send to all servers at once
+// or retry after a timeout. Their queue would otherwise grow until every request timed out.
 const queueTime = 250 * time.Millisecond
 
-// waitForTurn lets a client wait until the requests before his have left. The servers go on
-// meanwhile.
+// waitForTurn blocks a client until the requests queued before it have been sent. The servers keep
+// running in the meantime.
 func waitForTurn() {
 	if ask <= 0 {
 		return
@@ -54,20 +55,20 @@ func waitForTurn() {
 	time.Sleep(nextAsk.Sub(now))
 }
 
-// A question is what a client asked and has no answer to.
+// A question is a pending client request.
 type question struct {
 	isGet bool
 	key   string
 }
 
-// A toldValue is the newest value of a key in the trace. The next one often begins like it.
+// A toldValue is the last value traced for a key. The next value often shares a prefix with it.
 type toldValue struct {
 	ask  int
 	text []byte
 }
 
-// freshMax is how many bytes of a value the trace has beyond those that it had before. A longer
-// value is null.
+// freshMax is the maximum number of bytes traced for a value, excluding the prefix shared with the
+// previous value. A longer value is traced as null.
 const freshMax = 4_096
 
 var (
@@ -77,8 +78,8 @@ var (
 	told      = map[string]toldValue{}
 )
 
-// Asked is called when a client asks. After the key follow the value and the version, if there are
-// any. It gives the question a number.
+// Asked is called when a client starts a request, and returns the request's ID. The optional values
+// are the value and the version.
 func Asked(client any, call, key string, values ...any) int {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -90,14 +91,14 @@ func Asked(client any, call, key string, values ...any) int {
 	l := newLine().number("ask", lastAsk).number("client", clients[client]).text("call", call)
 	l = append(plain(append(l.key("key"), '"'), key), '"', ',')
 	if call == "Append" {
-		key = "" // this value is only a part of the key's
+		key = "" // the value is only a suffix of the key's value
 	}
 	l.values(lastAsk, key, true, values).testLine().write()
 	return lastAsk
 }
 
-// Answered is called when a client has its answer: a value, a version and an error, in this order.
-// Some editions have only one of them, or none.
+// Answered is called when a client request returns. The values are a value, a version and an error,
+// in that order. Some editions of the lab return only one of them, or none.
 func Answered(ask int, values ...any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -106,7 +107,7 @@ func Answered(ask int, values ...any) {
 	newLine().number("answer", ask).values(ask, q.key, q.isGet, values).write()
 }
 
-// values adds a value, a version and an error.
+// values appends a value, a version and an error.
 func (l line) values(ask int, key string, hasValue bool, values []any) line {
 	for _, value := range values {
 		switch v := reflect.ValueOf(value); {
@@ -122,7 +123,7 @@ func (l line) values(ask int, key string, hasValue bool, values []any) line {
 	return l
 }
 
-// valueOf adds a value. If it begins like the newest one of its key, only the rest is written.
+// valueOf appends a value, omitting a long prefix that it shares with the key's previous value.
 func (l line) valueOf(ask int, key, value string) line {
 	text := plain(nil, value)
 	last, same := told[key], 0
@@ -144,8 +145,8 @@ func (l line) valueOf(ask int, key, value string) line {
 	return append(append(append(l.key("value"), '"'), text[same:]...), '"', ',')
 }
 
-// plain writes a text in letters that JSON does not change. Different texts stay different, and a
-// text that begins with another one still does.
+// plain appends text, percent-encoding the bytes that JSON would have to escape. The encoding is
+// injective and preserves prefixes.
 func plain(l line, text string) line {
 	const digits = "0123456789abcdef"
 	for i := 0; i < len(text); i++ {

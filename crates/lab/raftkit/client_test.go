@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Since 2025, each answer has an error, and each value a version.
-func TestClientsOfNewEditionsAreTold(t *testing.T) {
+// Since 2025, each result includes an error, and each value has a version.
+func TestClientVersionsAndErrorsAreTraced(t *testing.T) {
 	type problem string
 	hostLines = nil
 	client, value := new(int), strings.Repeat("a", textMax+1)
@@ -36,7 +36,7 @@ func TestClientsOfNewEditionsAreTold(t *testing.T) {
 	}
 }
 
-func TestARequestSkipsALongQueue(t *testing.T) {
+func TestRequestSkipsLongQueue(t *testing.T) {
 	end := time.Now().Add(10 * queueTime)
 	ask, nextAsk = 1, end
 	defer func() { ask, nextAsk = 0, time.Time{} }()

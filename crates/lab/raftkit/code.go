@@ -6,25 +6,25 @@ import (
 	"strings"
 )
 
-// A codeLine is a line of the student's code. It is empty for all other code.
+// A codeLine is a source location in the student's code. It is the zero value for any other code.
 type codeLine struct {
 	line     string // raft.go:123
 	function string
-	// isEntry is true for functions that the tests call.
+	// isEntry is true for the tests and the functions that they call directly.
 	isEntry bool
 }
 
-// codeLines has the line of each program counter that was asked for.
+// codeLines caches the result of codeOf by program counter.
 var codeLines = map[uintptr]codeLine{}
 
-// callersMax is how many bytes the lines of callers have at most.
+// callersMax is the maximum length of a list of callers, in bytes.
 const callersMax = 40
 
-// LockFunctions are the helpers that only lock or unlock, each between spaces. They are no place to
-// name. The builder fills it.
+// LockFunctions lists the helpers that only lock or unlock, delimited by spaces. They are never
+// reported as a source location. It is set by the builder.
 var LockFunctions string
 
-// home is the path of the student's package, and a dot.
+// home returns the path of the student's package, followed by a dot.
 func (s *Server) home() string { return s.layout.goType.PkgPath() + "." }
 
 func codeOf(home string, pc uintptr) codeLine {
@@ -42,7 +42,7 @@ func codeOf(home string, pc uintptr) codeLine {
 			code = codeLine{place(frame), original, strings.HasSuffix(frame.File, "_test.go")}
 			switch function {
 			case "Make", "Start", "Kill", "GetState", "Snapshot":
-				code.isEntry = true // the kit's function around the student's
+				code.isEntry = true // the kit's wrapper around the student's function
 			}
 		}
 	}
@@ -50,29 +50,29 @@ func codeOf(home string, pc uintptr) codeLine {
 	return code
 }
 
-// place gives "raft.go:123".
+// place formats the location of a frame, for example "raft.go:123".
 func place(frame runtime.Frame) string {
 	file := frame.File[strings.LastIndexAny(frame.File, "/\\")+1:]
 	return file + ":" + strconv.Itoa(frame.Line)
 }
 
-// afterSlash removes the folders from the name of a function.
+// afterSlash strips the directories from a function name or file path.
 func afterSlash(name string) string { return name[strings.LastIndexByte(name, '/')+1:] }
 
-// functionName gives the name of a function or method without its type, and for a function inside
-// another one the name of the outer one: "(*Raft).startElection.func1" is "startElection".
+// functionName returns the name of a function or method without its receiver type. For a closure,
+// it returns the enclosing function: "(*Raft).startElection.func1" becomes "startElection".
 func functionName(name string) string {
 	if _, method, ok := strings.Cut(name, ")."); ok {
 		name = method
 	}
 	parts := strings.Split(name, ".")
 	if len(parts) > 1 && !isInner(parts[1]) {
-		return parts[1] // Log.last: a method of a value
+		return parts[1] // Log.last: a method with a value receiver
 	}
 	return parts[0]
 }
 
-// isInner knows the names that Go gives to functions without a name.
+// isInner reports whether name is one that the compiler generates for anonymous functions.
 func isInner(name string) bool {
 	for _, start := range []string{"func", "gowrap", "deferwrap"} {
 		if rest, ok := strings.CutPrefix(name, start); ok && rest != "" && rest[0] <= '9' {
@@ -82,7 +82,7 @@ func isInner(name string) bool {
 	return false
 }
 
-// codeLine adds the line of the student's own code that runs now, and its function.
+// codeLine appends the line and function currently executing in the student's code.
 func (s *Server) codeLine(l line) line {
 	if s.layout == nil {
 		return l
@@ -95,8 +95,8 @@ func (s *Server) codeLine(l line) line {
 	return l
 }
 
-// sendingLines adds the line that sends a request, and those that called its function. One of them
-// has usually made the request.
+// sendingLines appends the line that sends a request, and its callers. One of them usually built
+// the request.
 func (s *Server) sendingLines(l line) line {
 	if s.layout == nil {
 		return l
@@ -108,7 +108,7 @@ func (s *Server) sendingLines(l line) line {
 	return s.codeLine(l).object("via", via)
 }
 
-// callers names the lines from which the function of an assignment was called, the nearest first.
+// callers returns the call sites that led to the innermost student function, nearest first.
 func callers(home string, stack []uintptr) string {
 	all, isCaller := "", false
 	for _, pc := range stack {
@@ -127,7 +127,7 @@ func callers(home string, stack []uintptr) string {
 	return strings.TrimPrefix(all, " ")
 }
 
-// testLine adds the line of the test that acts now.
+// testLine appends the line currently executing in the test.
 func (l line) testLine() line {
 	var stack [24]uintptr
 	frames := runtime.CallersFrames(stack[:runtime.Callers(3, stack[:])])

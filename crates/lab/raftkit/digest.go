@@ -1,16 +1,17 @@
 package raftkit
 
-// A Digest stands for some rows. Digests add up, so a tree finds that of any range in a few steps.
+// A Digest is a checksum of a set of rows. Digests are additive, so a tree can compute the digest
+// of any key range in logarithmic time.
 type Digest struct{ Keys, Sum uint32 }
 
 func (d Digest) Plus(other Digest) Digest { return Digest{d.Keys + other.Keys, d.Sum + other.Sum} }
 
 func (d Digest) Minus(other Digest) Digest { return Digest{d.Keys - other.Keys, d.Sum - other.Sum} }
 
-// families are the column families of the course, as keys begin with them.
+// families lists the key prefixes of TinyKV's column families.
 var families = []string{"default_", "lock_", "write_"}
 
-// digest adds what a database holds in a region, so that the judge can compare stores.
+// digest appends the digest of a region's data, so that the checker can compare stores.
 func (l line) digest(database any, peer *savedPeer) line {
 	rows, ok := database.(interface{ RaftkitDigest(from, to []byte) Digest })
 	if !ok || len(peer.region) == 0 {

@@ -9,16 +9,16 @@ import (
 )
 
 var (
-	// stores has the store of each database.
+	// stores maps each database to its store.
 	stores = map[any]int{}
-	// logs has the databases without data of clients.
+	// logs is the set of Raft databases, which hold no client data.
 	logs = map[any]bool{}
-	// regionsWithoutPeer has the regions that a store has saved before it made their peers, by store
-	// and region.
+	// regionsWithoutPeer holds the regions that a store persisted before creating their peers,
+	// keyed by store and region.
 	regionsWithoutPeer = map[[2]int][]byte{}
 )
 
-// DisksOf is called when a store makes a peer with these databases.
+// DisksOf is called when a store creates a peer with these databases.
 func DisksOf(store uint64, data, log any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -30,29 +30,30 @@ func DisksOf(store uint64, data, log any) {
 	}
 }
 
-// A savedPeer is what a store has on its disk about a peer.
+// A savedPeer is the state that a store has persisted for a peer.
 type savedPeer struct {
 	hasRaft          bool
 	term, vote, last uint64
 	applied          uint64
-	region           []byte // its newest state, as it was written
-	start, end       []byte // of this region
-	// hasNewRegion is true from a write of the region until the next one of an applied index. Data
-	// of earlier entries may still follow.
+	region           []byte // the latest region metadata, still encoded
+	start, end       []byte // the region's key range
+	// hasNewRegion is true from a write of the region until the next write of the applied index.
+	// Data from earlier entries may still be written during that time.
 	hasNewRegion bool
 }
 
-// The second byte and the last one of the course's keys. Between them stands the region.
+// The layout of TinyKV's local keys. The prefix is the second byte and the suffix is the last. The
+// region ID lies between them.
 const (
 	raftPrefix, regionPrefix = 2, 3
 	raftState, applyState    = 2, 3
 	stateKeyLength           = 11
 )
 
-// A Row is a change of a database. A deleted row has no value.
+// A Row is a change to one key of a database. A deletion has a nil Value.
 type Row struct{ Key, Value []byte }
 
-// Commits is called when one write of a store changes all these rows.
+// Commits is called when a store writes these rows atomically.
 func Commits(database any, rows []Row) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -60,7 +61,7 @@ func Commits(database any, rows []Row) {
 	if !isKnown {
 		return
 	}
-	// A split makes one region smaller, and adds another one.
+	// A split shrinks one region and adds another. Process the existing region first.
 	slices.SortStableFunc(rows, func(a, b Row) int { return isNew(store, a) - isNew(store, b) })
 	applied := map[*replica]uint64{}
 	data := map[*replica]int{}
@@ -81,7 +82,7 @@ func Commits(database any, rows []Row) {
 			continue
 		}
 		region := int(binary.BigEndian.Uint64(key[2:]))
-		// The course reads regions and applied indexes only from the database with the data.
+		// TinyKV reads regions and applied indexes only from the KV database.
 		isRegion := key[1] == regionPrefix && hasData
 		switch r, value := replicaOn(store, region), messageOf(row.Value); {
 		case r == nil && isRegion && value.number(1) != tombstone:
@@ -103,7 +104,7 @@ func Commits(database any, rows []Row) {
 	tellApplied(database, applied, data, removed)
 }
 
-// tellApplied writes which peers have saved an applied index, or how many keys, in one write.
+// tellApplied traces the applied index and the number of keys that each peer persisted in a write.
 func tellApplied(database any, applied map[*replica]uint64, data map[*replica]int,
 	removed []*replica) {
 	if len(applied)+len(data) == 0 {
@@ -112,7 +113,7 @@ func tellApplied(database any, applied map[*replica]uint64, data map[*replica]in
 	strays := takeStrays(applied, data)
 	for _, r := range made {
 		index, hasIndex := applied[r]
-		// The entry that removes a peer may count as applied in the same write.
+		// The entry that removes a peer may be marked as applied in the same write.
 		isLast := slices.Contains(removed, r)
 		if isLast || data[r] == 0 && (!hasIndex || index == r.disk.applied) {
 			continue
@@ -124,7 +125,7 @@ func tellApplied(database any, applied map[*replica]uint64, data map[*replica]in
 				l = l.number("strays", strays)
 			}
 			r.disk.applied, r.disk.hasNewRegion = index, false
-			// A store that catches up has no time to tick, and does not stand still.
+			// A store that is catching up has no time to tick, but it is not stalled.
 			if w := workers[r.store]; w != nil {
 				w.steps++
 			}
@@ -132,7 +133,7 @@ func tellApplied(database any, applied map[*replica]uint64, data map[*replica]in
 		if r.peer != nil && !r.peer.awaitsSnapshot {
 			commit := r.peer.Commit()
 			l = l.number("commit", int(commit))
-			// Before that, a store may have saved data of later entries already.
+			// Until then, the store may already have persisted data from later entries.
 			if hasIndex && index == commit {
 				l = l.digest(database, &r.disk)
 			}
@@ -141,8 +142,8 @@ func tellApplied(database any, applied map[*replica]uint64, data map[*replica]in
 	}
 }
 
-// tellShortLog is called after a snapshot is saved. It tells if the saved log ends before the
-// applied index: the course refuses to start such a peer.
+// tellShortLog is called after a snapshot is persisted. It traces a persisted log that ends before
+// the applied index, because TinyKV refuses to start such a peer.
 func (r *replica) tellShortLog() {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -152,8 +153,8 @@ func (r *replica) tellShortLog() {
 	}
 }
 
-// takeStrays counts the keys of other regions in a write with the applied index of one peer. Their
-// owners have not written them.
+// takeStrays handles a write that contains the applied index of exactly one peer. It removes the
+// keys of other regions from data, since their owners did not write them, and returns their count.
 func takeStrays(applied map[*replica]uint64, data map[*replica]int) (strays int) {
 	for owner, keys := range data {
 		if _, hasIndex := applied[owner]; !hasIndex && len(applied) == 1 {
@@ -164,7 +165,7 @@ func takeStrays(applied map[*replica]uint64, data map[*replica]int) (strays int)
 	return strays
 }
 
-// isNew is 1 for rows about a region that the store does not have yet.
+// isNew returns 1 if row describes a region that the store does not have yet, and 0 otherwise.
 func isNew(store int, row Row) int {
 	if len(row.Key) == stateKeyLength && row.Key[0] == 1 && row.Key[1] == regionPrefix {
 		r := replicaOn(store, int(binary.BigEndian.Uint64(row.Key[2:])))
@@ -173,11 +174,11 @@ func isNew(store int, row Row) int {
 	return 0
 }
 
-// replicaOn gives the newest peer that a store has made for a region.
+// replicaOn returns the latest peer that a store has created for a region, or nil.
 func replicaOn(store, region int) *replica { return newest[[2]int{store, region}] }
 
-// ownerOf gives the peer on a store with this key, or nil if none or several have it. The key
-// begins with the name of a column family.
+// ownerOf returns the peer on a store whose range contains key, or nil unless there is exactly one.
+// The key includes its column family prefix.
 func ownerOf(store int, key []byte) (owner *replica) {
 	_, key, _ = bytes.Cut(key, []byte("_"))
 	for _, r := range made {
@@ -195,10 +196,10 @@ func ownerOf(store int, key []byte) (owner *replica) {
 	return owner
 }
 
-// tombstone is the state of a peer that was removed.
+// tombstone is the state of a removed peer.
 const tombstone = 2
 
-// saveRegion tells the region of a peer, if it differs from what was saved before.
+// saveRegion records and traces a peer's region if it differs from the one persisted before.
 func (r *replica) saveRegion(region []byte, state uint64) {
 	if state != tombstone && bytes.Equal(region, r.disk.region) {
 		return
@@ -217,7 +218,7 @@ func (r *replica) saveRegion(region []byte, state uint64) {
 	l.peersOf(fields).boolean("removed", state == tombstone).storeLine().write()
 }
 
-// peersOf adds the ids of a region's peers in their order, and the store of each.
+// peersOf appends the sorted IDs of a region's peers, and the store of each.
 func (l line) peersOf(region protoFields) line {
 	var ids, stores []int
 	for _, field := range region {
@@ -231,10 +232,10 @@ func (l line) peersOf(region protoFields) line {
 	return l.numbers("members", ids).numbers("stores", stores)
 }
 
-// storeLine adds the line of the student's store that runs now.
+// storeLine appends the line currently executing in the student's raftstore.
 func (l line) storeLine() line { return l.storeCode(stackAbove(2)) }
 
-// storeCode adds the newest line of the student's store in a stack.
+// storeCode appends the innermost line of stack that is in the student's raftstore.
 func (l line) storeCode(stack *callStack) line {
 	for _, pc := range stack.pcs {
 		if code := storeCodeOf(pc); code.line != "" {
@@ -244,10 +245,10 @@ func (l line) storeCode(stack *callStack) line {
 	return l
 }
 
-// storeLines has the line of each program counter that storeCodeOf was asked for.
+// storeLines caches the result of storeCodeOf by program counter.
 var storeLines = map[uintptr]codeLine{}
 
-// storeCodeOf is empty outside of the student's store.
+// storeCodeOf returns the location of pc, or the zero value if it is outside the raftstore package.
 func storeCodeOf(pc uintptr) codeLine {
 	code, isKnown := storeLines[pc]
 	if !isKnown {
@@ -260,7 +261,7 @@ func storeCodeOf(pc uintptr) codeLine {
 	return code
 }
 
-// A protoField is a field of a message as protocol buffers write it.
+// A protoField is a field in the protobuf wire format.
 type protoField struct {
 	number int
 	value  uint64
@@ -269,12 +270,12 @@ type protoField struct {
 
 type protoFields []protoField
 
-// messageOf reads a message. It stops at what it does not know.
+// messageOf decodes a protobuf message. It stops at the first malformed or unsupported field.
 func messageOf(data []byte) protoFields {
 	return appendFields(make(protoFields, 0, 4), data)
 }
 
-// appendFields lets its caller keep a few fields on the stack.
+// appendFields decodes data into all, so that the caller can allocate the slice on the stack.
 func appendFields(all protoFields, data []byte) protoFields {
 	for len(data) > 0 {
 		key, used := binary.Uvarint(data)

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// proto writes fields as protocol buffers do: numbers and bytes in turn with the fields' numbers.
+// proto encodes a protobuf message from alternating field numbers and values.
 func proto(fields ...any) (data []byte) {
 	for i := 0; i < len(fields); i += 2 {
 		key := uint64(fields[i].(int)) << 3
@@ -32,9 +32,9 @@ func regionOf(id int, from, to string, version int) []byte {
 		5, proto(1, id+1, 2, 1))
 }
 
-// TestDisksTellWhatIsSavedTogether splits a region. The smaller one must be told first, or both
-// seem to own the same keys.
-func TestDisksTellWhatIsSavedTogether(t *testing.T) {
+// TestCommitsTracesAtomicWrites splits a region. The shrunken region must be traced first, or both
+// would appear to own the same keys.
+func TestCommitsTracesAtomicWrites(t *testing.T) {
 	hostLines = nil
 	disk := new(int)
 	DisksOf(1, disk, new(string))
@@ -74,7 +74,7 @@ func TestDisksTellWhatIsSavedTogether(t *testing.T) {
 	}
 }
 
-func TestDamagedMessagesAreReadAsFarAsPossible(t *testing.T) {
+func TestTruncatedProtobufDecodesPrefix(t *testing.T) {
 	message := regionOf(1, "a", "m", 300)
 	whole := messageOf(message)
 	for length := range message {
@@ -88,8 +88,8 @@ func TestDamagedMessagesAreReadAsFarAsPossible(t *testing.T) {
 	}
 }
 
-// A peer that was removed can come back with its old id, and then knows nothing.
-func TestARemovedPeerComesBackAsAnotherOne(t *testing.T) {
+// A removed peer can be re-added with its old ID, but it starts with no state.
+func TestReaddedPeerIsNewReplica(t *testing.T) {
 	PeerMade(20, 3, 21, 1, regionOf(20, "", "", 1))
 	first := replicas[21]
 	first.saveRegion(regionOf(20, "", "", 1), tombstone)
@@ -103,8 +103,8 @@ func TestARemovedPeerComesBackAsAnotherOne(t *testing.T) {
 	}
 }
 
-// Some save the new region of a split first, and make its peer afterwards.
-func TestARegionThatWasSavedBeforeItsPeerIsTold(t *testing.T) {
+// Some solutions persist the new region of a split before they create its peer.
+func TestRegionSavedBeforePeerIsTraced(t *testing.T) {
 	data, log := new(int), new(int)
 	DisksOf(4, data, log)
 	PeerMade(30, 4, 31, 1, regionOf(30, "", "m", 2))
@@ -121,7 +121,7 @@ func TestARegionThatWasSavedBeforeItsPeerIsTold(t *testing.T) {
 	}
 }
 
-func TestKeysOfAnotherRegionAreStraysOnceTheSplitIsSaved(t *testing.T) {
+func TestStrayKeysAreCountedAfterSplit(t *testing.T) {
 	data := new(int)
 	DisksOf(5, data, new(int))
 	PeerMade(40, 5, 41, 1, regionOf(40, "", "m", 2))
@@ -145,7 +145,7 @@ func TestKeysOfAnotherRegionAreStraysOnceTheSplitIsSaved(t *testing.T) {
 	}
 }
 
-func TestAVoteThatWasClearedBeforeItsWriteIsNotUnsaved(t *testing.T) {
+func TestVoteClearedBeforeWriteCountsAsSaved(t *testing.T) {
 	yes := Message{Kind: voteAnswer, To: 3, Term: 7}
 	voter := &replica{disk: savedPeer{hasRaft: true, term: 7}}
 	for vote, want := range map[uint64]bool{0: true, 3: false} {
@@ -155,7 +155,7 @@ func TestAVoteThatWasClearedBeforeItsWriteIsNotUnsaved(t *testing.T) {
 	}
 }
 
-func TestPeersAreToldWithTheirStores(t *testing.T) {
+func TestPeersAreTracedWithStores(t *testing.T) {
 	peer := func(id, store byte) protoField {
 		return protoField{number: 5, bytes: []byte{1 << 3, id, 2 << 3, store}}
 	}
@@ -165,7 +165,7 @@ func TestPeersAreToldWithTheirStores(t *testing.T) {
 	}
 }
 
-func TestAStoreThatAppliesEntriesDoesNotStandStill(t *testing.T) {
+func TestApplyingStoreIsNotStalled(t *testing.T) {
 	data := new(int)
 	DisksOf(13, data, new(int))
 	PeerMade(130, 13, 131, 1, regionOf(130, "", "", 1))
@@ -177,7 +177,7 @@ func TestAStoreThatAppliesEntriesDoesNotStandStill(t *testing.T) {
 	}
 }
 
-func TestALogThatEndsBeforeItsSnapshotIsTold(t *testing.T) {
+func TestLogEndingBeforeSnapshotIsTraced(t *testing.T) {
 	for last, lines := range map[uint64]int{8: 1, 9: 0} {
 		hostLines = nil
 		r := &replica{disk: savedPeer{hasRaft: true, last: last, applied: 9}}

@@ -1,5 +1,5 @@
-// Package raftkit watches the servers of a lab and writes the trace.
+// Package raftkit observes the servers of a lab and writes the trace.
 //
-// The builder puts calls of this package into copies of the lab's files. They never change what a
-// server does. The format of the trace is described in docs/own-raft.md.
+// The builder inserts calls to this package into copies of the lab's files. The calls never change
+// a server's logic. The trace format is described in docs/own-raft.md.
 package raftkit

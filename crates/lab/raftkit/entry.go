@@ -6,28 +6,29 @@ import (
 	"unsafe"
 )
 
-// The names in an entry.
+// Patterns for the field names of a log entry.
 var (
 	entryTermName  = pattern("^(log|entry)?(cur|current)?term(id|num)?$|term$|epoch", "snap")
 	entryIndexName = pattern("^(log|entry|command|cmd|cur(rent)?)?(ind(ex)?|idx|id|pos)$", "")
 	commandName    = pattern("com+and|cmd", "")
-	// An entry can have both, if the service does not get all entries.
+	// An entry can have both indexes if some entries are not delivered to the service.
 	logIndexName     = pattern("^(log|entry)?(ind(ex)?|idx)$", "")
 	serviceIndexName = pattern("^(command|cmd)(ind(ex)?|idx)$", "")
 )
 
-// An entryType tells how to read the entries of a log.
+// An entryType describes how to read the entries of a log.
 type entryType struct {
 	isPointer bool
 	size      uintptr
 	term      *field
-	index     *field // nil if entries do not have one
-	command   *field // nil if it is no interface
-	// serviceIndex is what Start answers. It is nil unless an entry has it beside its index.
+	index     *field // nil if entries do not store their index
+	command   *field // nil if the command is not an interface
+	// serviceIndex is the index that Start returns. It is nil unless entries store it in addition
+	// to the log index.
 	serviceIndex *field
 }
 
-// at gives the entry with this number in a slice, or nil.
+// at returns a pointer to entry i of a slice. It is nil if the element is a nil pointer.
 func (e *entryType) at(slice unsafe.Pointer, i int) unsafe.Pointer {
 	entry := unsafe.Add(slice, uintptr(i)*e.size)
 	if e.isPointer {
@@ -36,8 +37,9 @@ func (e *entryType) at(slice unsafe.Pointer, i int) unsafe.Pointer {
 	return entry
 }
 
-// lastOfTerm gives the last of the entries that have the same term as entry i. A long log is read
-// after each change, so this must be quick. It gives i if the terms are in an unusual place.
+// lastOfTerm returns the position of the last consecutive entry with the same term as entry i. It
+// must be fast, because the log is read after every change. It returns i unless the term is an int
+// or int64 stored inline in the entry.
 func (e *entryType) lastOfTerm(slice unsafe.Pointer, i, length int) int {
 	isWide := e.term.kind == reflect.Int || e.term.kind == reflect.Int64
 	if !isWide || len(e.term.offsets) != 1 {
@@ -59,7 +61,7 @@ func (e *entryType) lastOfTerm(slice unsafe.Pointer, i, length int) int {
 
 var entryTypes = map[reflect.Type]*entryType{}
 
-// entryTypeOf gives nil if a type is no entry: it has no term.
+// entryTypeOf returns the layout of a log entry type, or nil if goType is not one.
 func entryTypeOf(goType reflect.Type) *entryType {
 	entry, isKnown := entryTypes[goType]
 	if isKnown {
@@ -88,7 +90,8 @@ func entryTypeOf(goType reflect.Type) *entryType {
 	return entry
 }
 
-// isOfConnection tells a struct about another server from an entry. Both can lead to a term.
+// isOfConnection reports whether f is an RPC endpoint. This distinguishes a per-peer struct from a
+// log entry, since both can contain a term.
 func isOfConnection(f *field) bool {
 	inner, _ := pointedTo(f.goType)
 	return inner.Name() == "ClientEnd"
@@ -101,7 +104,8 @@ func (e *entryType) findIndexes(all []*field) {
 	}
 }
 
-// onlyNumberBesideCommand finds the term of an entry that has a name of its own.
+// onlyNumberBesideCommand finds a term field with an unconventional name: the only integer, other
+// than the index, in a struct that has a command.
 func onlyNumberBesideCommand(all []*field) (term *field) {
 	hasCommand := false
 	for _, f := range all {
@@ -121,11 +125,12 @@ func onlyNumberBesideCommand(all []*field) (term *field) {
 	return term
 }
 
-// EntryElements names the elements of an entry that is no struct. The builder takes them from the
-// student's literal: "[2]any{command, rf.currentTerm}", or the keys of a map.
+// EntryElements names the elements of an entry that is not a struct. The builder takes them from
+// the student's literal, such as "[2]any{command, rf.currentTerm}", or from the keys of a map.
 var EntryElements []string
 
-// tupleTypeOf reads entries that are arrays, slices or maps of interfaces. It gives nil for others.
+// tupleTypeOf returns the layout of an entry that is an array, slice or map of interfaces. It
+// returns nil for other types.
 func tupleTypeOf(goType reflect.Type) *entryType {
 	kind := goType.Kind()
 	isMap := kind == reflect.Map && goType.Key().Kind() == reflect.String

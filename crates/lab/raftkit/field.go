@@ -8,15 +8,15 @@ import (
 	"unsafe"
 )
 
-// A field is a number, a text, a slice or a map somewhere in a server.
+// A field locates a value, such as an integer, string, slice or map, inside a server.
 type field struct {
 	name string // commitIndex
 	path string // state.commitIndex
-	// offsets lead to the field. Between two of them lies a pointer.
+	// offsets is the path to the field. A pointer is dereferenced between consecutive offsets.
 	offsets []uintptr
 	kind    reflect.Kind
 	goType  reflect.Type
-	// pick leads on from the address to an element of an array or a map. It is nil for others.
+	// pick selects an element of the array or map at the address. It is nil for plain fields.
 	pick func(reflect.Value) reflect.Value
 }
 
@@ -33,7 +33,8 @@ func (f *field) address(of unsafe.Pointer) unsafe.Pointer {
 	return of
 }
 
-// int reads a number, or -1 if a pointer to it is nil, or if an interface holds none.
+// int reads an integer. It returns -1 if a pointer on the path is nil or the value is not an
+// integer.
 func (f *field) int(of unsafe.Pointer) int {
 	at := f.address(of)
 	if at == nil {
@@ -64,7 +65,7 @@ func (f *field) int(of unsafe.Pointer) int {
 	return -1
 }
 
-// value gives maps and texts. It is invalid if a pointer to them is nil.
+// value returns the field's value, or the zero Value if a pointer on the path is nil.
 func (f *field) value(of unsafe.Pointer) reflect.Value {
 	at := f.address(of)
 	if at == nil {
@@ -79,10 +80,10 @@ func (f *field) value(of unsafe.Pointer) reflect.Value {
 
 func isInteger(kind reflect.Kind) bool { return kind >= reflect.Int && kind <= reflect.Uint64 }
 
-// structsMax is how many structs may lie between a server and a field.
+// structsMax is the maximum nesting depth of a field within a server.
 const structsMax = 3
 
-// fieldsOf lists the fields of a struct, and then of all structs in it.
+// fieldsOf lists the fields of a struct and of its nested structs, shallowest first.
 func fieldsOf(goType reflect.Type) []*field {
 	var all []*field
 	var visit func(way []uintptr, path string, outer ...reflect.Type)
@@ -93,7 +94,7 @@ func fieldsOf(goType reflect.Type) []*field {
 			offsets := append([]uintptr{}, way...)
 			offsets[len(offsets)-1] += part.Offset
 			if implementations[part.Type] != nil {
-				offsets[len(offsets)-1] += unsafe.Sizeof(uintptr(0)) // the type comes first
+				offsets[len(offsets)-1] += unsafe.Sizeof(uintptr(0)) // skip the type word
 			}
 			f := &field{name: part.Name, path: path + part.Name, offsets: offsets,
 				kind: part.Type.Kind(), goType: part.Type}
@@ -122,17 +123,18 @@ func fieldsOf(goType reflect.Type) []*field {
 	return all
 }
 
-// longName also has the name of the struct: "snapshot.Index" is "snapshotIndex".
+// longName returns the name prefixed with that of the parent field: "snapshot.Index" becomes
+// "snapshotIndex".
 func (f *field) longName() string {
 	parts := strings.Split(f.path, ".")
 	return strings.Join(parts[max(0, len(parts)-2):], "")
 }
 
-// implementations has the type of the pointer in an interface that holds a server's log.
+// implementations maps an interface type that holds a server's log to its concrete pointer type.
 var implementations = map[reflect.Type]reflect.Type{}
 
-// findImplementations looks into the interfaces of the first server, if its log is nowhere else.
-// A log keeps its type, unlike for example a role.
+// findImplementations inspects the interface fields of the first server if no other field holds its
+// log. This is safe because a log, unlike a role, keeps its concrete type.
 func findImplementations(server reflect.Value) {
 	goType := server.Type().Elem()
 	if layouts[goType] != nil || findLog(fieldsOf(goType)) != nil {
@@ -161,7 +163,8 @@ func pointedTo(goType reflect.Type) (inner reflect.Type, isPointer bool) {
 	return goType, false
 }
 
-// openAtomic reads the number in an atomic.Int32 or its likes.
+// openAtomic redirects f to the value inside an atomic.Int32 or a similar type, and reports whether
+// it succeeded.
 func (f *field) openAtomic() bool {
 	inner, ok := f.goType.FieldByName("v")
 	if !ok || !isInteger(inner.Type.Kind()) && inner.Type.Kind() != reflect.Interface {
@@ -174,7 +177,8 @@ func (f *field) openAtomic() bool {
 
 func isMutex(goType reflect.Type) bool { return goType.PkgPath() == "raftkit/sync" }
 
-// isOfStudent tells whether a type belongs neither to the lab nor to Go.
+// isOfStudent reports whether a type is defined by the student rather than by the lab or the
+// standard library. The kit's sync types also count.
 func isOfStudent(goType reflect.Type) bool {
 	path := goType.PkgPath()
 	if goType.Name() == "Persister" || strings.HasSuffix(path, "labrpc") {
@@ -188,7 +192,7 @@ func isOfStudent(goType reflect.Type) bool {
 	return true
 }
 
-// A namePattern finds a field by the name that students give it.
+// A namePattern matches the names that students commonly give to a field.
 type namePattern struct{ is, isNot *regexp.Regexp }
 
 func pattern(is, isNot string) namePattern {
@@ -208,8 +212,8 @@ func (p namePattern) excludes(name string) bool {
 	return p.isNot != nil && p.isNot.MatchString(name)
 }
 
-// number finds the number with the best name. The struct around it counts, too: lastLog.Term is not
-// the term of a server, and snapshot.Index tells where the log begins.
+// number returns the integer field whose name matches best, or nil. The parent's name also counts:
+// lastLog.Term is not the server's term, and snapshot.Index is where the log starts.
 func (p namePattern) number(all []*field) *field {
 	for _, isGood := range []func(f *field) bool{
 		func(f *field) bool { return p.matches(f.name) && !p.excludes(f.longName()) },
@@ -225,8 +229,9 @@ func (p namePattern) number(all []*field) *field {
 	return nil
 }
 
-// state finds a number of the server. The name in the paper is the best one: leaderCommitIndex can
-// stand before commitIndex. The number may be in an interface, such as an atomic.Value.
+// state finds a state variable of the server. It prefers the name used in the Raft paper, because
+// leaderCommitIndex may be declared before commitIndex. The value may be held in an interface, such
+// as an atomic.Value.
 func (p namePattern) state(all []*field, inPaper string) *field {
 	for _, f := range all {
 		if isInteger(f.kind) && strings.EqualFold(f.path, inPaper) {
@@ -246,11 +251,11 @@ func (p namePattern) state(all []*field, inPaper string) *field {
 
 const notOfServer = "last|log|snap|incl|prev|time|count|num|chan|grant|recv|receiv|got"
 
-// The names in a server, without underscores.
+// Patterns for the field names of a server, matched after removing underscores.
 var (
 	termName = pattern("^(cur|current|my|now)?term(id|num)?$|cur.*term", notOfServer)
 	voteName = pattern("^vot(e|ed)?(for|to|id|ee|who|candidate.*)?$|vot.*(for|to)$", notOfServer)
-	// These tell whether there is a vote, where no number means nobody.
+	// Fields that indicate whether the server has voted, if the vote has no sentinel value.
 	hasVotedName = pattern("^(is|has|have|already)?vot(e|ed)(state|status|flag|yet)?$", "")
 	voteTermName = pattern("vot.*term$|term.*vot(e|ed)$", "")
 	roleName     = pattern("^(.*state|.*role|.*status|identity|.*leader|kind|type|character|position|"+
@@ -259,7 +264,7 @@ var (
 		"(last|max|highest|high).*com+it|^com+it(t?ed)?(to)?$", "term|time|count|chan|old|prev")
 	appliedName = pattern("last.*appl|appl.*(ind|idx|id$|pos|point|ptr|cursor|upto)|^applied(to)?$",
 		"term|time|count|chan")
-	// The index at which the log begins after a snapshot.
+	// The index at which the log starts after a snapshot.
 	baseName = pattern("last.*incl.*(ind|idx)|incl.*(ind|idx)|snap.*(ind|idx|end|last|pos|id$)|"+
 		"(ind|idx).*snap|(last|latest).*snap.*|.*base.*|.*offset.*|.*trunc.*|.*compact.*|"+
 		"first.*(ind|idx|log)|start.*(ind|idx|log)|begin.*(ind|idx|log)|"+
@@ -270,10 +275,10 @@ var (
 	logName = pattern("log|entr", "apply|applied|pending|queue|buf|cache|tmp|temp")
 	// An interface that can hold the log.
 	storageName = pattern("log|entr|stor", "logger")
-	// A text by which other servers know this one.
+	// A string that identifies this server to its peers.
 	ownName = pattern("^(my|own|self|server|node|peer)?(me|id|uuid|name)$", "")
-	// The last entry that a leader knows of each follower.
+	// The leader's match index for each follower.
 	matchName = pattern("match|replicated|acked", "")
-	// The terms of all entries, if the commands have a slice of their own.
+	// The terms of all entries, if they are stored separately from the commands.
 	logTermsName = pattern("(log|entr).*term|term.*(log|entr)|^terms$", "last|prev|incl|snap")
 )

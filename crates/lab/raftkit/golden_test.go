@@ -26,7 +26,7 @@ var unstable = map[*regexp.Regexp]string{
 
 func TestGoldenTrace(t *testing.T) {
 	if os.Getenv("RAFTKIT_GOLDEN") == "" {
-		// The kit's state is global, so this test needs a process of its own.
+		// The kit's state is global, so this test needs its own process.
 		child := exec.Command(os.Args[0], "-test.run=^TestGoldenTrace$")
 		child.Args = append(child.Args, fmt.Sprint("-update=", *update))
 		child.Env = append(os.Environ(), "RAFTKIT_GOLDEN=1")

@@ -9,18 +9,18 @@ import (
 	"time"
 )
 
-// A Lab does what needs the types of a lab. The builder adds it to the tests.
+// A Lab provides the operations that depend on the lab's types. The builder adds it to the tests.
 type Lab struct {
 	MakeNetwork func() any
-	// StartServer calls Make, and puts the server into the network. All ends lead to the servers with
-	// these names. Without a disk, the server gets an empty one.
+	// StartServer calls Make and adds the server to the network. Each of ends connects to the
+	// corresponding name in servers. If disk is nil, the server gets an empty persister.
 	StartServer func(network any, me int, ends, servers []any, disk any) (raft any)
 }
 
-// OfLab is set before the tests begin.
+// OfLab is set before the tests start.
 var OfLab Lab
 
-// A network has the same methods in all labs.
+// A network is the subset of labrpc.Network that all editions of the lab share.
 type network interface {
 	Enable(end any, isUp bool)
 	DeleteServer(server any)
@@ -28,44 +28,44 @@ type network interface {
 }
 
 const (
-	// serversMax is how many servers a person can start.
+	// serversMax is the maximum number of servers in interactive mode.
 	serversMax = 9
-	// giveUpMax is how many microseconds a server waits at most for a lost reply.
+	// giveUpMax is the maximum time that a server waits for a lost reply, in microseconds.
 	giveUpMax = 100_000
-	// leaderWait is how long a command waits for a leader, and leaderStep how often it looks.
+	// leaderWait is how long a command waits for a leader, and leaderStep is the polling interval.
 	leaderWait, leaderStep = 10 * time.Second, 20 * time.Millisecond
 )
 
-// byHand is what a person has changed. Each way is a direction between two servers.
+// byHand is the state of interactive mode. Links are directed and keyed by sender and receiver.
 type byHand struct {
 	network network
 	servers []*handServer
 	isCut   map[[2]int]bool
-	shown   map[[2]int]bool // the ways that are open, as the trace says
+	shown   map[[2]int]bool // the links that are up according to the trace
 	messageOrders
 }
 
-// A handServer is one of the servers in all of its lives.
+// A handServer is the state of a server that survives restarts.
 type handServer struct {
-	name any // in the network
+	name any // its name in the network
 	isUp bool
-	disk any // what the last life has saved
+	disk any // the state persisted by the previous incarnation
 }
 
-// hand is nil while the tester acts.
+// hand is nil while the tester is in control.
 var hand *byHand
 
-// handFile is the file with the test for a person. It is none of the student's.
+// handFile is the generated file with the interactive test. It is not student code.
 const handFile = "raftkit_hand_test.go"
 
 func handOver(servers int) *byHand {
-	// A person decides what is late.
+	// In interactive mode, the user decides what is delayed.
 	late, pause = 0, 0
 	return &byHand{servers: make([]*handServer, servers), isCut: map[[2]int]bool{},
 		shown: map[[2]int]bool{}, messageOrders: newMessageOrders()}
 }
 
-// ByHand starts servers that a person drives.
+// ByHand starts a cluster in interactive mode. It never returns.
 func ByHand() {
 	h := handOver(min(max(setting("RAFTKIT_SERVERS", 5), 1), serversMax))
 	h.network, _ = OfLab.MakeNetwork().(network)
@@ -80,14 +80,14 @@ func ByHand() {
 	select {}
 }
 
-// TesterWakes is called when a tester has slept. If a person has taken over, it never acts again.
+// TesterWakes is called after the tester sleeps. It blocks forever if the user has taken over.
 func TesterWakes() {
 	if hand != nil || storeHand != nil {
 		select {}
 	}
 }
 
-// takeOver gives the servers of a tester to a person, with all links as they are.
+// takeOver hands the tester's servers over to the user, preserving the state of all links.
 func takeOver() {
 	kitLock.Lock()
 	var ends []*link
@@ -95,7 +95,7 @@ func takeOver() {
 	for _, s := range running {
 		if s.id >= len(h.servers) {
 			kitLock.Unlock()
-			return // the tester has not started all of them
+			return // the tester has not started all servers yet
 		}
 		h.servers[s.id] = &handServer{isUp: !s.isKilled, disk: s.persister}
 		ends = append(ends, s.links...)
@@ -108,7 +108,7 @@ func takeOver() {
 		h.network, _ = l.network.(network)
 		h.servers[l.to].name = l.server
 		h.shown[way] = l.isUp
-		// The tester cuts the links of a server that is down, too.
+		// The tester also cuts the links of a crashed server. That is not a partition.
 		h.isCut[way] = !l.isUp && h.servers[l.from].isUp && h.servers[l.to].isUp
 	}
 	hand = h
@@ -119,7 +119,7 @@ func takeOver() {
 	h.showLinks()
 }
 
-// executeOrders carries out orders of a person, each in a line.
+// executeOrders runs the user's commands, one per line.
 func executeOrders(orders string) {
 	for _, order := range strings.Split(orders, "\n") {
 		name, rest, _ := strings.Cut(order, " ")
@@ -154,7 +154,8 @@ func executeOrders(orders string) {
 	}
 }
 
-// start gives a server a new life. What it returns may wait for long: it calls Make.
+// start prepares a new incarnation of a server. The returned function calls Make and may block for
+// a long time.
 func (h *byHand) start(id int) func() {
 	s := h.servers[id]
 	s.isUp = true
@@ -171,7 +172,8 @@ func (h *byHand) start(id int) func() {
 	}
 }
 
-// crash ends a server as the labs do: it is cut off, and gets a copy of its disk for the next life.
+// crash stops a server the way the labs do: it disconnects the server and copies its persister for
+// the next incarnation.
 func (h *byHand) crash(id int) {
 	at := slices.IndexFunc(running, func(s *Server) bool { return s.id == id && !s.isKilled })
 	if at < 0 || !h.servers[id].isUp {
@@ -205,7 +207,7 @@ func copyOf(persister any) any {
 	return persister
 }
 
-// showLinks tells which ways have changed.
+// showLinks traces the links whose state has changed.
 func (h *byHand) showLinks() {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -220,11 +222,11 @@ func (h *byHand) showLinks() {
 	}
 }
 
-// propose gives a command to a server, or to the newest leader if the number is negative.
+// propose submits a command to a server, or to the latest leader if id is negative.
 func (h *byHand) propose(id int, text string) {
 	var command any = text
 	if number, err := strconv.Atoi(text); err == nil {
-		command = number // as the tests have them
+		command = number // the lab's tests use integer commands
 	}
 	for end := time.Now().Add(leaderWait); ; time.Sleep(leaderStep) {
 		if s := serverFor(id); s != nil {
@@ -239,7 +241,8 @@ func (h *byHand) propose(id int, text string) {
 	}
 }
 
-// serverFor gives the server with this number, or the newest leader. It gives nil if it is down.
+// serverFor returns the server with this ID, or the latest leader if id is negative. It returns nil
+// if no such server is running.
 func serverFor(id int) (found *Server) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -254,7 +257,7 @@ func serverFor(id int) (found *Server) {
 	return found
 }
 
-// arrives waits until a message is there. It tells whether that ever happens.
+// arrives blocks while a message is held or postponed, and reports whether it is delivered.
 func (h *byHand) arrives(call int, isReply bool) bool {
 	if h == nil {
 		return true
@@ -276,10 +279,10 @@ func (h *byHand) arrives(call int, isReply bool) bool {
 	return false
 }
 
-// Serve does the work of a service that only listens.
+// Serve handles an apply message on behalf of a minimal service that keeps no state.
 func Serve(raft, applyCh, message any) {
 	Applied(applyCh, message)
-	// In 2021 and 2022, a server takes a snapshot only if the service wants it.
+	// In the 2021 and 2022 labs, a server installs a snapshot only when the service tells it to.
 	with, ok := raft.(interface {
 		CondInstallSnapshot(term, index int, snapshot []byte) bool
 	})

@@ -2,8 +2,8 @@ package raftkit
 
 import "time"
 
-// messageOrders has what a person has ordered for messages on their way, by the number of their
-// request. A reply has the same number.
+// messageOrders holds the user's commands for in-flight messages, keyed by request ID. A reply has
+// the same ID as its request.
 type messageOrders struct {
 	postponed map[int]time.Duration
 	held      map[int]chan struct{}
@@ -18,7 +18,7 @@ func isMessageOrder(name string) bool {
 	return name == "hold" || name == "release" || name == "drop" || name == "postpone"
 }
 
-// handle changes the fate of a message. The trace tells it, so that the stage can show it.
+// handle holds, postpones, drops or releases a message, and traces the change for the UI.
 func (o messageOrders) handle(order string, call, longerUs int) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -42,12 +42,12 @@ func (o messageOrders) handle(order string, call, longerUs int) {
 	}
 }
 
-// detains tells whether a message is held or postponed.
+// detains reports whether a message is held or postponed.
 func (o messageOrders) detains(call int) bool {
 	return o.held[call] != nil || o.postponed[call] > 0
 }
 
-// await returns when a message is neither held nor postponed.
+// await blocks while a message is held or postponed.
 func (o messageOrders) await(call int) {
 	for o.detains(call) {
 		if wait := o.held[call]; wait != nil {

@@ -2,20 +2,20 @@ package raftkit
 
 import "time"
 
-// If a test does not end, Go lists the goroutines that wait for a lock. It does not tell who has
-// that lock. After a return without Unlock, this goroutine does not even exist any more.
+// When a test times out, Go lists the goroutines that are waiting for a lock, but not the one that
+// holds it. If the holder returned without calling Unlock, it may no longer exist.
 
-// A holder has locked a mutex.
+// A holder identifies the goroutine that locked a mutex.
 type holder struct {
 	goroutine      uint64
-	line, function string // of the student's call; empty if it has no hook
-	wasSeen        bool   // it had the mutex at the last look, too
+	line, function string // the student's call site; empty if it has no hook
+	wasSeen        bool   // it also held the mutex at the previous check
 }
 
-// lockedLast is the mutex that was locked last, until LockedAt is called.
+// lockedLast is the most recently locked mutex. LockedAt resets it.
 var lockedLast *MutexHook
 
-// Locked is called after a mutex has closed.
+// Locked is called after a mutex is locked.
 func (m *MutexHook) Locked() {
 	m.IsHeld = true
 	if goroutine != nil {
@@ -23,17 +23,18 @@ func (m *MutexHook) Locked() {
 	}
 }
 
-// LockedAt is called after a statement that locks. A look at the stack would be too slow.
+// LockedAt is called after a locking statement with its location. Walking the stack would be too
+// slow.
 func LockedAt(line, function string) {
 	if m := lockedLast; m != nil && m.holder.goroutine == goroutine() {
 		m.holder.line, m.holder.function, lockedLast = line, function, nil
 	}
 }
 
-// lookPause is the time between two looks at the mutexes. No correct server holds one for so long.
+// lookPause is the interval between checks of the mutexes. No correct server holds one that long.
 const lookPause = 20 * time.Second
 
-// watchHolders tells who holds a mutex at two looks in a row, from now on.
+// watchHolders periodically traces the goroutines that hold a mutex across two consecutive checks.
 func watchHolders() {
 	time.AfterFunc(lookPause, func() {
 		kitLock.Lock()

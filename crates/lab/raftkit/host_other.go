@@ -4,7 +4,7 @@ package raftkit
 
 import "unsafe"
 
-// hostLines are the lines of the trace, for tests on this machine.
+// hostLines collects the trace lines in native tests.
 var hostLines []string
 
 func hostTrace(text unsafe.Pointer, length int32) {

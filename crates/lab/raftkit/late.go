@@ -6,21 +6,21 @@ import (
 	"time"
 )
 
-// On a busy machine, goroutines go on late. That does harm only at certain moments: a reply comes
-// when its server leads again, a request leaves when its entries have changed, or a snapshot
-// reaches the service after newer entries. By chance alone such moments are rare, so the kit waits
-// for them.
+// On a busy machine, goroutines are scheduled late. This only exposes bugs at specific moments: a
+// reply arrives after its server is reelected, a request is sent after its entries have changed, or
+// a snapshot reaches the service after newer entries. Random delays rarely hit these moments, so
+// the kit waits for them.
 
-// A request of a server that has no reply yet.
+// A request is a server's RPC that is awaiting its reply.
 type request struct {
 	sender     *Server
 	to         int
-	term, vote int // of the sender when the request left
+	term, vote int // the sender's state when it sent the request
 	isForVote  bool
-	match      int // the receiver's last entry, as the sender believes, see MatchSet
+	match      int // the sender's match index for the receiver; see MatchSet
 }
 
-// isOutdated tells whether the sender is a candidate or a leader again, in a newer term.
+// isOutdated reports whether the sender is a candidate or leader again, in a later term.
 func (r *request) isOutdated() bool {
 	now := &r.sender.reported.numbers
 	if now[termPart] <= r.term {
@@ -32,11 +32,12 @@ func (r *request) isOutdated() bool {
 	return now[leadsPart] == 1
 }
 
-// againMax is how long a reply waits at most until its sender leads again.
+// againMax is the maximum time that a message is held while waiting for its sender's reelection.
 const againMax = time.Minute
 
-// returnLate holds one reply of eight until it is outdated, or until its time is over. One other
-// reply of each server waits longer if the server no longer leads: until it leads again.
+// returnLate holds one in eight replies until it is outdated or a random delay expires. In
+// addition, one successful reply per server is held until the server is reelected, if it loses
+// leadership in the meantime.
 func (r *request) returnLate(reply any) {
 	if late <= 0 {
 		return
@@ -65,7 +66,7 @@ func (r *request) returnLate(reply any) {
 	}
 }
 
-// saysYes tells whether a reply has a flag that is set, or none at all.
+// saysYes reports whether a reply has a bool field that is true, or has no bool fields.
 func saysYes(reply reflect.Value) bool {
 	for reply.Kind() == reflect.Pointer || reply.Kind() == reflect.Interface {
 		reply = reply.Elem()
@@ -82,7 +83,7 @@ func saysYes(reply reflect.Value) bool {
 	return !hasFlag
 }
 
-// nextRole gives a channel that closes when the term or the role of a server changes.
+// nextRole returns a channel that is closed when the server's term or role changes.
 func (s *Server) nextRole() <-chan struct{} {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -92,7 +93,7 @@ func (s *Server) nextRole() <-chan struct{} {
 	return s.roleChanges
 }
 
-// roleChanged wakes those who wait for the next role.
+// roleChanged wakes the goroutines that are waiting on nextRole.
 func (s *Server) roleChanged() {
 	if s.roleChanges != nil {
 		close(s.roleChanges)
@@ -100,12 +101,11 @@ func (s *Server) roleChanged() {
 	}
 }
 
-// changeStep is how often a request looks at its entries.
+// changeStep is the interval at which a held message polls for changes.
 const changeStep = 10 * time.Millisecond
 
-// leaveLate holds some requests if their entries are a part of the log, not a copy, until somebody
-// has changed them there. At most one request of each server waits. It waits longer if the server
-// no longer leads.
+// leaveLate holds some requests whose entries alias the log until those entries are overwritten. At
+// most one request per server is held. It is held longer if the server loses leadership.
 func (s *Server) leaveLate(args any) {
 	if s.hasLateRequest {
 		return
@@ -128,8 +128,8 @@ func (s *Server) leaveLate(args any) {
 	}
 }
 
-// termsOfShared gives a function that reads the terms of a request's entries, as one number. It
-// gives nil unless the entries lie in the log of their sender.
+// termsOfShared returns a function that hashes the terms of a request's entries. It returns nil
+// unless the entries alias the sender's log.
 func (s *Server) termsOfShared(args reflect.Value) func() int {
 	if s.layout == nil || !s.layout.log.isKnown() || s.layout.log.isMap {
 		return nil
@@ -162,9 +162,9 @@ func (s *Server) termsOfShared(args reflect.Value) func() int {
 	return nil
 }
 
-// ApplyBegins is called before a server sends to a channel that may be its apply channel. If the
-// service lacks the server's snapshot, one of two senders waits until another one overtakes it.
-// Where one goroutine sends everything, nobody does.
+// ApplyBegins is called before a server sends on a channel that may be its apply channel. If the
+// service has not received the server's snapshot yet, half of the senders wait to be overtaken by
+// another. This cannot reorder messages if a single goroutine sends all of them.
 func ApplyBegins(applyCh any) {
 	if late <= 0 {
 		return
@@ -183,8 +183,8 @@ func ApplyBegins(applyCh any) {
 	}
 }
 
-// lateApplier gives the server of an apply channel if its sender is to wait, or nil. Under the
-// server's lock, nobody could overtake the sender.
+// lateApplier returns the server that owns an apply channel if the sender should wait, or nil. A
+// sender that holds the server's lock cannot be overtaken, so it does not wait.
 func lateApplier(applyCh any) *Server {
 	kitLock.Lock()
 	defer kitLock.Unlock()

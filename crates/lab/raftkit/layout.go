@@ -7,28 +7,30 @@ import (
 	"unsafe"
 )
 
-// A layout tells where a type of server keeps its state. Names and types lead to the fields, and
-// what Start answers shows whether the log is read correctly.
+// A layout describes where a server type keeps its state. Fields are found by name and type, and
+// the results of Start are used to verify that the log is read correctly.
 type layout struct {
 	goType                      reflect.Type
 	term, vote, commit, applied *field
-	votes                       *field // a map from terms to votes, instead of vote
-	// Where no number means nobody, one of these tells whether there is a vote. Else they are nil.
+	votes                       *field // a map from term to vote, used instead of vote
+	// If the vote has no sentinel value, one of these indicates whether the server has voted.
+	// Otherwise they are nil.
 	hasVoted, voteTerm *field
-	notVoted           int // what hasVoted is without a vote
-	// mayClearVote is true if a number means nobody. Then voteTerm counts only while the votes agree.
+	notVoted           int // the value of hasVoted before voting
+	// mayClearVote is true if the vote has a sentinel value. In that case, voteTerm is used only as
+	// long as it is consistent with the vote.
 	mayClearVote bool
-	// Where a vote is a text, ownName is that of a server, and ids has the servers by it.
+	// If votes are strings, ownName is the server's own name, and ids maps names to server IDs.
 	ownName     *field
 	ids         map[string]int
 	role        *field
-	leaders     map[int]bool // for each role that is known: whether it means leader
-	knowsLeader bool         // one of them does
-	log         *logLayout   // nil if there is none
-	match       *field       // the last entry that a leader knows of each follower, or nil
-	// What a new server has. Some count from 0, and have -1 if nothing is committed.
+	leaders     map[int]bool // whether each known role value means leader
+	knowsLeader bool         // the value for leader is known
+	log         *logLayout   // nil if no log was found
+	match       *field       // the leader's match indexes, or nil
+	// The initial values. Solutions with zero-based indexes start at -1.
 	commitStart, appliedStart int
-	// By how much both fell at the first snapshot, and its index.
+	// How much each index dropped at the first snapshot, and the index of that snapshot.
 	commitFalls, appliedFalls, firstSnapshot int
 	isShown                                  bool
 }
@@ -61,7 +63,8 @@ func layoutOf(goType reflect.Type) *layout {
 	return l
 }
 
-// findRole finds a number, a text or a flag. Without one, each role may be a type in an interface.
+// findRole finds an integer, string or bool field that holds the role. It falls back to an
+// interface, since each role may be its own type.
 func findRole(all []*field) (role *field) {
 	for _, f := range all {
 		switch {
@@ -75,7 +78,8 @@ func findRole(all []*field) (role *field) {
 	return role
 }
 
-// begin looks at the first server of all. Its log is empty.
+// begin records the initial values of the very first server, whose log is empty, and traces the
+// layout.
 func (l *layout) begin(server unsafe.Pointer) {
 	if l.isShown {
 		return
@@ -103,8 +107,8 @@ func (l *layout) begin(server unsafe.Pointer) {
 	append(line, ',').write()
 }
 
-// countFrom learns that the first entry has another index. With an empty first entry at index 0, a
-// commit index of -1 is before that one, and not before entry 1.
+// countFrom adjusts the initial values after the log's indexes are shifted. With a dummy entry at
+// index 0, a commit index of -1 precedes the dummy rather than entry 1.
 func (l *layout) countFrom(shift int) {
 	for _, start := range []*int{&l.commitStart, &l.appliedStart} {
 		if shift == -1 && *start == -1 {
@@ -120,8 +124,8 @@ func startOf(f *field, server unsafe.Pointer) int {
 	return min(0, f.int(server))
 }
 
-// changesIn tells whether any assignment can change a field after Make. The course's skeleton has
-// some that many students never use.
+// changesIn reports whether any assignment can change a field after Make. The course's skeleton
+// declares fields that many students never use.
 func (f *field) changesIn(server reflect.Type) bool {
 	names := ownersOf(server, f.path)
 	if names == nil || len(Assignments) == 0 {
@@ -143,7 +147,7 @@ type namedField struct {
 	part  part
 }
 
-// named gives all fields that the kit reads, and the part of the state that changes with each.
+// named returns all fields that the kit reads, each with the state part that it affects.
 func (l *layout) named() []namedField {
 	all := []namedField{
 		{"term", l.term, termPart},
@@ -171,7 +175,7 @@ func toInt(v reflect.Value) int {
 	return int(v.Int())
 }
 
-// roleIn gives a number for the role, which may be a text or a type.
+// roleIn returns the server's role as an integer. Strings and types are hashed.
 func (l *layout) roleIn(server unsafe.Pointer) int {
 	if l.role.kind != reflect.String && l.role.kind != reflect.Interface {
 		return l.role.int(server)

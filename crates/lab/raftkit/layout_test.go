@@ -16,7 +16,7 @@ type testEntry struct {
 	Command any
 }
 
-// testRaft has a state with unusual types.
+// testRaft stores its state in unusual types.
 type testRaft struct {
 	status struct {
 		role  string
@@ -61,7 +61,7 @@ func TestFieldsAreFoundByNamesAndTypes(t *testing.T) {
 	}
 }
 
-func TestTheTermOfAnEntryMayHaveAnyName(t *testing.T) {
+func TestEntryTermMayHaveAnyName(t *testing.T) {
 	type entry struct {
 		Team    int
 		Command any
@@ -83,7 +83,7 @@ func TestTheTermOfAnEntryMayHaveAnyName(t *testing.T) {
 	}
 }
 
-// A voteRaft has no number for nobody, and fields of which no assignment changes some.
+// A voteRaft has no sentinel value for its vote, and a field that is never assigned after Make.
 type voteRaft struct {
 	lastApplied int
 	commit_id_  int
@@ -91,7 +91,7 @@ type voteRaft struct {
 	has_voted   bool
 }
 
-func TestAVoteCountsOnlyIfThereIsOne(t *testing.T) {
+func TestVoteRequiresHasVotedFlag(t *testing.T) {
 	defer func() { Assignments, VoteField = nil, "" }()
 	VoteField = " voteRaft.choice "
 	Assignments = []Assignment{{"", " voteRaft.lastApplied ", true}, {"", " voteRaft. ", true},
@@ -106,14 +106,14 @@ func TestAVoteCountsOnlyIfThereIsOne(t *testing.T) {
 	if vote := s.layout.voteIn(1, s.raft); vote != 0 {
 		t.Errorf("it votes for %d", vote)
 	}
-	// Nobody counts what is applied. The service has got entry 3.
+	// The server does not track the applied index. The service has received entry 3.
 	s.delivered = indexOf(struct{ CommandIndex, SnapshotIndex int }{3, 0})
 	if commit, applied := s.readCommit(), s.readApplied(); commit != 4 || applied != 3 {
 		t.Errorf("commit %d, applied %d", commit, applied)
 	}
 }
 
-func TestAnyValueBecomesJSON(t *testing.T) {
+func TestArbitraryValueEncodesAsJSON(t *testing.T) {
 	type inner struct{ Term, Index int }
 	value := struct {
 		Text    string
@@ -132,7 +132,7 @@ func TestAnyValueBecomesJSON(t *testing.T) {
 	}
 }
 
-func TestFunctionsAreNamedWithoutTheirType(t *testing.T) {
+func TestFunctionNameOmitsReceiver(t *testing.T) {
 	for name, want := range map[string]string{
 		"startElection":                "startElection",
 		"(*Raft).startElection.func1":  "startElection",
@@ -148,7 +148,7 @@ func TestFunctionsAreNamedWithoutTheirType(t *testing.T) {
 	}
 }
 
-func TestAnIndexMayBeCalledAPointer(t *testing.T) {
+func TestIndexNamesMatchPtrAndCursor(t *testing.T) {
 	for _, names := range [][2]string{{"commit_ptr", "apply_ptr"}, {"commitCursor", "applyCursor"}} {
 		if !commitName.matches(names[0]) || !appliedName.matches(names[1]) {
 			t.Errorf("%v are not found", names)

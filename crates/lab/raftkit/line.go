@@ -8,16 +8,17 @@ import (
 )
 
 const (
-	// textMax is how many bytes of a text the trace has.
+	// textMax is the maximum number of bytes traced per string.
 	textMax = 40
-	// depthMax is how many structs may lie inside each other.
+	// depthMax is the maximum nesting depth of traced structs.
 	depthMax = 4
 )
 
-// A line is a line of the trace: a JSON object, in ASCII only. Each field ends with a comma.
+// A line is a trace line under construction: an ASCII-only JSON object. Each field ends with a
+// comma.
 type line []byte
 
-// spareLine is the memory of the line that was written last, until the next one takes it.
+// spareLine is the buffer of the last line written, kept for reuse by newLine.
 var spareLine line
 
 func newLine() line {
@@ -53,12 +54,12 @@ func (l line) numbers(name string, all []int) line {
 	return append(l, ']', ',')
 }
 
-// value adds any value of the student, in short.
+// value appends an abbreviated form of an arbitrary value from the student's code.
 func (l line) value(name string, value any) line {
 	return append(short(l.key(name), reflect.ValueOf(value), 0), ',')
 }
 
-// object adds fields that are ready, if there are any.
+// object appends already encoded fields as a nested object, unless there are none.
 func (l line) object(name string, fields line) line {
 	if len(fields) == 0 {
 		return l
@@ -67,7 +68,7 @@ func (l line) object(name string, fields line) line {
 	return append(l, '}', ',')
 }
 
-// write ends a line. Nobody may use it afterwards.
+// write terminates a line and sends it to the host. The line must not be used afterward.
 func (l line) write() {
 	l[len(l)-1] = '}'
 	hostTrace(unsafe.Pointer(&l[0]), int32(len(l)))
@@ -137,7 +138,7 @@ func size(l line, n int) line {
 	return append(strconv.AppendInt(append(l, "{\"size\":"...), int64(n), 10), '}')
 }
 
-// shortEntries writes runs: how many entries have which term.
+// shortEntries appends entries in run-length encoding, as pairs of count and term.
 func shortEntries(l line, entries reflect.Value, entry *entryType) line {
 	var runs [][2]int
 	for i := range entries.Len() {
@@ -146,7 +147,7 @@ func shortEntries(l line, entries reflect.Value, entry *entryType) line {
 	return pairs(l, runs)
 }
 
-// addToRuns counts one more entry with this term.
+// addToRuns adds one entry with this term to a run-length encoding.
 func addToRuns(runs [][2]int, term int) [][2]int {
 	if n := len(runs); n > 0 && runs[n-1][1] == term {
 		runs[n-1][0]++

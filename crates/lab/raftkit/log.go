@@ -7,44 +7,44 @@ import (
 	"unsafe"
 )
 
-// A logLayout tells how to read a log.
+// A logLayout describes how to read a log.
 type logLayout struct {
-	field *field // a slice, or a map from indexes to entries
+	field *field // a slice, or a map from index to entry
 	entry *entryType
 	isMap bool
-	// hasDummy is true if the first place of an empty log is no entry.
+	// hasDummy is true if an empty log starts with a dummy entry.
 	hasDummy bool
-	// base is a number that tells where the log begins after a snapshot, or nil.
+	// base is the field that records where the log starts after a snapshot, or nil.
 	base      *field
-	baseStart int // before any snapshot
-	// baseAhead is 1 if the base is the index after the snapshot, and 0 if it is that of the snapshot.
+	baseStart int // its value before any snapshot
+	// baseAhead is 0 if base is the snapshot index, and 1 if it is the index after it.
 	baseAhead int
-	// candidates are all numbers that could be the base. They are needed if no name tells it.
+	// candidates lists the integer fields that could be the base, in case no name matches.
 	candidates []baseCandidate
-	isLearned  bool // a snapshot has shown what it does to the log
-	// keepsPlaces is true if a snapshot removes no places from the slice. It may empty them.
+	isLearned  bool // the effect of a snapshot on the log has been observed
+	// keepsPlaces is true if a snapshot does not shorten the slice. It may clear the elements.
 	keepsPlaces bool
-	// end is a number beside the log that may be its last index, or nil. Some keep old entries
-	// after it.
+	// end is a field next to the log that may hold its last index, or nil. Some solutions keep
+	// stale entries beyond it.
 	end            *field
-	isEnd, isNoEnd int // how often it was the last index, and was not
-	// fromZero is 1 if the indexes in the entries begin at 0.
+	isEnd, isNoEnd int // how often it did and did not match the last index
+	// fromZero is 1 if the indexes stored in entries are zero-based.
 	fromZero int
-	// hidesEntries is true if the service does not count the empty entries of new leaders.
+	// hidesEntries is true if the service's indexes skip the no-op entries of new leaders.
 	hidesEntries bool
-	// shift corrects the indexes that the kit reads: without a snapshot, and with one.
+	// shift holds the index corrections for a log without and with a snapshot.
 	shift [2]int
-	// errors is how often they were wrong.
+	// errors counts the corrections so far.
 	errors int
 }
 
-// A baseCandidate is a number of the server with its first value.
+// A baseCandidate is an integer field of the server, with its initial value.
 type baseCandidate struct {
 	*field
 	start int
 }
 
-// errorsMax is how often the indexes are corrected. After that, the log is not shown.
+// errorsMax is the maximum number of index corrections. Beyond it, the log is no longer traced.
 const errorsMax = 3
 
 func (l *logLayout) isKnown() bool { return l != nil && l.errors <= errorsMax }
@@ -96,7 +96,7 @@ func (l *logLayout) begin(server unsafe.Pointer) {
 	if l.base != nil {
 		l.baseStart = l.base.int(server)
 		if l.hasDummy && l.baseStart < 0 {
-			l.baseAhead = 1 // the first place was entry 0, and is gone after a snapshot
+			l.baseAhead = 1 // the dummy was entry 0, and a snapshot removes it
 		}
 	}
 	for i := range l.candidates {
@@ -104,15 +104,16 @@ func (l *logLayout) begin(server unsafe.Pointer) {
 	}
 }
 
-// dropMovedCandidates looks at a server without a snapshot. Its base has not moved yet. A counter
-// that has, such as that of requests, could equal the index of the first snapshot by chance.
+// dropMovedCandidates discards the candidates that changed before the first snapshot, which the
+// base never does. Otherwise a request counter, say, could match the snapshot index by coincidence.
 func (l *logLayout) dropMovedCandidates(server unsafe.Pointer) {
 	l.candidates = slices.DeleteFunc(l.candidates, func(c baseCandidate) bool {
 		return c.int(server) != c.start
 	})
 }
 
-// learnSnapshot looks at the first log that begins after a snapshot of this index.
+// learnSnapshot infers how snapshots affect the log from the first log that is compacted to index.
+// It reports whether this call succeeded in doing so.
 func (l *logLayout) learnSnapshot(server unsafe.Pointer, index int, before *logView) bool {
 	if l.isLearned || l.isMap {
 		return false
@@ -128,7 +129,7 @@ func (l *logLayout) learnSnapshot(server unsafe.Pointer, index int, before *logV
 	}
 	l.isLearned, l.keepsPlaces = true, !isCut
 	if l.end != nil && l.end.int(server) < before.last {
-		l.isNoEnd++ // it counts from the snapshot
+		l.isNoEnd++ // it is relative to the snapshot
 	}
 	if isCut && length > 0 && l.entry.index == nil && !l.keepsOldEntries() {
 		// The last entry keeps its index.
@@ -140,8 +141,8 @@ func (l *logLayout) learnSnapshot(server unsafe.Pointer, index int, before *logV
 	return true
 }
 
-// beginsAtOwnIndex tells whether the first place of a log tells the index of its snapshot. Then no
-// base is needed, or the service counts other indexes than the base.
+// beginsAtOwnIndex reports whether the log's dummy entry stores the snapshot index. This applies
+// only if there is no base field, or if the service's indexes differ from the log's.
 func (l *logLayout) beginsAtOwnIndex(server unsafe.Pointer) bool {
 	entries, length := l.slice(server)
 	if !l.hasDummy || length == 0 || l.base != nil && !l.hidesEntries {
@@ -150,7 +151,7 @@ func (l *logLayout) beginsAtOwnIndex(server unsafe.Pointer) bool {
 	return l.ownIndex(l.entry.at(entries, 0)) > l.fromZero
 }
 
-// findBase looks for a number that has grown by the index of the first snapshot, or by one more.
+// findBase looks for a field that has grown by the index of the first snapshot, or by one more.
 func (l *logLayout) findBase(server unsafe.Pointer, index int, isCut bool) bool {
 	isBase := func(f *field, start, ahead int) bool {
 		if f == nil || f.int(server)-start != index+ahead {
@@ -163,7 +164,7 @@ func (l *logLayout) findBase(server unsafe.Pointer, index int, isCut bool) bool 
 		return true
 	}
 	if !isCut {
-		return false // without a good name, it may be any number
+		return false // without a matching name, it could be any field
 	}
 	for ahead := range 2 {
 		for _, c := range l.candidates {
@@ -183,11 +184,11 @@ func (l *logLayout) slice(server unsafe.Pointer) (entries unsafe.Pointer, length
 	return *(*unsafe.Pointer)(unsafe.Pointer(header)), header[1]
 }
 
-// keepsOldEntries tells whether entries after the index "end" are old ones.
+// keepsOldEntries reports whether the slice keeps stale entries beyond the index in l.end.
 func (l *logLayout) keepsOldEntries() bool { return l.isEnd > 0 && l.isNoEnd == 0 }
 
-// checkLog looks for the command of a Start in the log. If it has another index than Start
-// answered, the kit has read the indexes wrong, and corrects them.
+// checkLog searches the log for a command passed to Start. If its index differs from the one that
+// Start returned, the kit has misread the indexes and corrects them.
 func (s *Server) checkLog(command any, index, term int) {
 	l := s.layout.log
 	isHeld := s.main != nil && s.main.IsHeld
@@ -224,7 +225,7 @@ func (s *Server) checkLog(command any, index, term int) {
 				if own == index-1 {
 					l.fromZero = 1
 				} else {
-					l.entry.index = nil // it is the number of a request, or of something else
+					l.entry.index = nil // it is a request ID or similar, not a log index
 				}
 				s.report()
 				return
@@ -241,11 +242,12 @@ func (s *Server) checkLog(command any, index, term int) {
 			return
 		}
 	}
-	// Some append later. Then there is nothing to compare.
+	// Some solutions append asynchronously, so there may be nothing to compare.
 }
 
-// isIndexOfService tells whether the entry in a place has a lower index for the service. Some
-// hide the entries that leaders make themselves, which have no command like those of the test.
+// isIndexOfService reports whether the service sees the entry at position place under the given,
+// lower index. Some solutions hide the leader's no-op entries, which are recognized by a command
+// type that differs from the test's.
 func (s *Server) isIndexOfService(place, index int) bool {
 	l := s.layout.log
 	entries, _ := l.slice(s.raft)
@@ -253,7 +255,7 @@ func (s *Server) isIndexOfService(place, index int) bool {
 		return f.int(l.entry.at(entries, place)) == index
 	}
 	if l.hidesEntries || !l.hasDummy {
-		return l.hidesEntries // without a dummy, the first entry may only stand in for one
+		return l.hidesEntries // without a dummy, the first entry may be acting as one
 	}
 	typeAt := func(i int) reflect.Type {
 		if command := l.entry.command.value(l.entry.at(entries, i)); command.IsValid() {
@@ -268,8 +270,8 @@ func (s *Server) isIndexOfService(place, index int) bool {
 	return s.log.start+place-hidden == index
 }
 
-// learnPlacesCount looks at a log whose empty entries repeat the index of the entry before them. If
-// the commit index is beyond the last index, it counts the places, and so do the messages.
+// learnPlacesCount handles logs whose no-op entries repeat the index of the previous entry. If the
+// commit index exceeds the last index, it counts slice positions, and so do the messages.
 func (s *Server) learnPlacesCount() {
 	l := s.layout.log
 	places := s.log.length - toNumber(l.hasDummy)
@@ -283,7 +285,7 @@ func (s *Server) learnPlacesCount() {
 	}
 }
 
-// ownIndex gives the index that an entry has itself, or 0.
+// ownIndex returns the index stored in an entry, or 0.
 func (l *logLayout) ownIndex(entry unsafe.Pointer) int {
 	if l.entry.index == nil || entry == nil {
 		return 0
@@ -291,7 +293,7 @@ func (l *logLayout) ownIndex(entry unsafe.Pointer) int {
 	return l.entry.index.int(entry) + l.fromZero
 }
 
-// snapshots is 1 if the log begins after a snapshot.
+// snapshots returns 1 if the log starts after a snapshot, and 0 otherwise.
 func (l *logLayout) snapshots(server unsafe.Pointer) int {
 	if l.base != nil && l.base.int(server) != l.baseStart {
 		return 1
@@ -299,13 +301,13 @@ func (l *logLayout) snapshots(server unsafe.Pointer) int {
 	return 0
 }
 
-// A logView is what the kit reads of a log.
+// A logView is a summary of a log.
 type logView struct {
-	runs     [][2]int // where each term begins: its first index, and the term
+	runs     [][2]int // the first index of each term, and the term
 	last     int
 	snapshot int // the index before the first entry
-	start    int // the index of the first place of a slice
-	length   int // of the slice
+	start    int // the log index of slice element 0
+	length   int // the length of the slice
 }
 
 func (v *logView) add(index, term int) {
@@ -342,7 +344,7 @@ func (v *logView) readMap(l *logLayout, server unsafe.Pointer) {
 			return
 		}
 		if index > 0 {
-			// Only a copy of an entry in a map has an address.
+			// Map elements are not addressable, so read a copy.
 			copied := reflect.New(goType.Elem())
 			copied.Elem().Set(entry)
 			v.add(index, l.entry.term.int(l.entry.at(copied.UnsafePointer(), 0)))
@@ -350,13 +352,13 @@ func (v *logView) readMap(l *logLayout, server unsafe.Pointer) {
 	}
 }
 
-// begins gives the index of the first place of a slice, and how many places at the beginning are no
+// begins returns the log index of slice element 0, and the number of leading elements that are not
 // entries.
 func (l *logLayout) begins(server unsafe.Pointer) (start, first int) {
 	entries, length := l.slice(server)
 	snapshots := l.snapshots(server)
 	if length > 0 && snapshots == 0 && !l.hasDummy {
-		// Some add the dummy with the first entry. No leader has the term 0.
+		// Some solutions add the dummy along with the first entry. No real entry has term 0.
 		first := l.entry.at(entries, 0)
 		l.hasDummy = first != nil && l.entry.term.int(first) == 0
 	}
@@ -381,7 +383,7 @@ func (l *logLayout) begins(server unsafe.Pointer) (start, first int) {
 		}
 	}
 	start += l.shift[snapshots]
-	// The base may be an index of the service.
+	// The base may use the service's indexes rather than the log's.
 	if snapshots == 1 && !(l.hidesEntries && l.entry.index != nil) {
 		first = max(0, snapshot+1-start)
 	}
@@ -402,13 +404,13 @@ func (v *logView) readSlice(l *logLayout, server unsafe.Pointer) {
 		if entry == nil {
 			continue
 		}
-		// A leader's first entry may be empty, and not count.
+		// A leader's no-op entry may not have an index of its own.
 		if own := l.ownIndex(entry); own > 0 {
 			index = own + shift
 		}
 		if index > v.last || i == first {
 			v.add(index, l.entry.term.int(entry))
-			// Between the first and the last entry of a term, there is nothing to learn.
+			// Skip ahead to the last entry of this term.
 			i = max(i, l.entry.lastOfTerm(entries, i, length)-1)
 		}
 	}

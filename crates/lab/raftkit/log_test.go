@@ -20,15 +20,15 @@ type nestedRaft struct {
 	snapshot struct{ Index, Term int }
 }
 
-// A splitRaft keeps commands and terms apart.
+// A splitRaft stores commands and terms separately.
 type splitRaft struct {
 	log      []any
 	logTerms []int
 	begin    int
 }
 
-// A server makes a snapshot of entry 5 of 7, and then of all. Solutions differ in what they count.
-func TestLogsAreReadAfterASnapshot(t *testing.T) {
+// A server takes a snapshot at entry 5 of 7, then at entry 7. Solutions represent this differently.
+func TestReadsLogAfterSnapshot(t *testing.T) {
 	entry := func(term int) testEntry { return testEntry{Epoch: testTerm(term)} }
 	plain := func(offset int, terms ...int) *plainRaft {
 		raft := &plainRaft{offset: offset, lastApplied: 5}
@@ -83,8 +83,8 @@ func TestLogsAreReadAfterASnapshot(t *testing.T) {
 	}
 }
 
-// The first number of an entry is its index in one solution, and a request's number in another.
-func TestANumberThatIsNoIndexDoesNotCount(t *testing.T) {
+// An entry's ID field is its index in some solutions, and a request ID in others.
+func TestNonIndexEntryFieldIsIgnored(t *testing.T) {
 	type numbered struct {
 		ID, Term int
 		Command  any
@@ -125,8 +125,8 @@ func TestANumberThatIsNoIndexDoesNotCount(t *testing.T) {
 	}
 }
 
-// A new leader begins with an empty entry. Here the first one is at index 0.
-func TestTheFirstEntryMayHaveTheIndex0(t *testing.T) {
+// A new leader appends a no-op entry. Here the first one has index 0.
+func TestFirstEntryMayHaveIndexZero(t *testing.T) {
 	type entry struct {
 		Index, Term int
 		Command     any
@@ -153,8 +153,8 @@ func TestTheFirstEntryMayHaveTheIndex0(t *testing.T) {
 	}
 }
 
-// Some count the commit index from the beginning of the log, also after a snapshot.
-func TestIndexesThatFallAtASnapshotAreCorrected(t *testing.T) {
+// Some solutions store the commit index relative to the start of the compacted log.
+func TestSnapshotRelativeIndexesAreCorrected(t *testing.T) {
 	type fallingRaft struct {
 		log                                []testEntry
 		commitIndex, lastApplied, snapshot int
@@ -175,8 +175,8 @@ func TestIndexesThatFallAtASnapshotAreCorrected(t *testing.T) {
 	}
 }
 
-// A new leader appends an entry that the service never gets. So the service counts other indexes.
-func TestTheIndexOfTheServiceIsNotThatOfTheLog(t *testing.T) {
+// A new leader appends an entry that the service never receives, so their indexes differ.
+func TestServiceIndexMayDifferFromLogIndex(t *testing.T) {
 	type entry struct {
 		Command                      any
 		CommandIndex, LogIndex, Term int

@@ -7,11 +7,11 @@ import (
 
 var errNoPower = errors.New("a store has no power")
 
-// A Message of TinyKV goes one way. The trace shows a request and its answer, as in the labs. So
-// the kit finds out which message answers which: the one that a peer adds while it handles the
-// request.
+// A Message is a one-way TinyKV message. The trace shows requests and responses, as in the MIT
+// labs, so the kit pairs them up: the response is the message that a peer queues while it handles
+// the request.
 type Message struct {
-	// Kind is the number of the message's type in the course's protocol.
+	// Kind is the message type in TinyKV's protocol.
 	Kind, Entries                          int
 	From, To, Term, LogTerm, Index, Commit uint64
 	Reject                                 bool
@@ -27,13 +27,13 @@ const (
 	heartbeatAnswer
 )
 
-// proposeKind is a command of a client.
+// proposeKind is the message type of a proposal.
 const proposeKind = 2
 
-// A requestKind is a kind of message that others answer.
+// A requestKind describes a message type that is traced as a request.
 type requestKind struct {
 	call   string
-	answer int // the kind of the answer
+	answer int // the message type of the response, or 0
 }
 
 var requests = map[int]requestKind{
@@ -45,27 +45,29 @@ var requests = map[int]requestKind{
 	12:            {"MsgTimeoutNow", 0},
 }
 
-// A sentMessage is what the trace needs of a message when it arrives.
+// A sentMessage holds the data needed to trace a message when it arrives.
 type sentMessage struct {
-	call      int // the number of the request, or 0 if it was not told
-	life      int // of the sender
+	call      int // the request ID, or 0 if the request was not traced
+	life      int // the sender's incarnation
 	endsBurst bool
-	// Only by hand: since when it is shown, and whether its request brought no entries.
+	// In interactive mode only: when the message was traced, and whether the request had no
+	// entries.
 	since       time.Time
 	isHeartbeat bool
 }
 
-// A peer needs burstTime microseconds for each burstSize messages between two ticks. Otherwise a
-// flood would stop the clock. After the first burst, the trace has its heartbeats, too.
+// A peer sleeps for burstTime microseconds after every burstSize messages between two ticks.
+// Otherwise a message flood would stop the clock. After the first burst, heartbeats are also
+// traced.
 const burstSize, burstTime = 500, 2_000
 
-// inFlightMax is how many messages are remembered. Some never arrive.
+// inFlightMax bounds the number of tracked messages, since some never arrive.
 const inFlightMax = 10_000
 
 var (
-	// inFlight has the messages that have left. Equal messages can be exchanged.
+	// inFlight holds the messages that have been sent. Equal messages are interchangeable.
 	inFlight = map[Message][]sentMessage{}
-	// answers has the messages that a peer has made as answers, until they leave.
+	// answers holds the responses that peers have queued but not yet sent.
 	answers = map[Message][]sentMessage{}
 )
 
@@ -120,18 +122,18 @@ func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 	return nil
 }
 
-// A delayedMessage arrives at a certain time, but not before those that left earlier: stores have
-// one connection to each other.
+// A delayedMessage arrives at a given time, but never before earlier messages, because each pair of
+// stores shares one connection.
 type delayedMessage struct {
 	arrival time.Time
 	deliver func() error
 }
 
-// delayed has the messages from one peer to another that have not arrived. Each pair of peers has a
-// goroutine that delivers them, as long as there are any.
+// delayed holds the undelivered messages for each sender and receiver. A goroutine per pair
+// delivers them until the queue is empty.
 var delayed = map[[2]uint64][]delayedMessage{}
 
-// lastArrival has the time at which the newest message from one peer to another arrives.
+// lastArrival holds the arrival time of the latest message for each sender and receiver.
 var lastArrival = map[[2]uint64]time.Time{}
 
 func deliverLater(m Message, one sentMessage, deliver func() error) {
@@ -148,7 +150,7 @@ func deliverLater(m Message, one sentMessage, deliver func() error) {
 		go func() {
 			for next := nextDelayed(ends); next != nil; next = nextDelayed(ends) {
 				time.Sleep(time.Until(next.arrival))
-				_ = next.deliver() // as with a real network, the sender does not learn the result
+				_ = next.deliver() // as on a real network, the sender gets no result
 			}
 		}()
 	}
@@ -166,7 +168,7 @@ func nextDelayed(ends [2]uint64) *delayedMessage {
 	return &all[0]
 }
 
-// HasDelays tells whether messages arrive late. Then their sender must not change them.
+// HasDelays reports whether delivery may be delayed. If so, a message must not change once sent.
 func HasDelays() bool { return delay > 0 || storeHand != nil }
 
 func leaves(m Message, termOf func(nth int) uint64) (one sentMessage) {
@@ -194,20 +196,20 @@ func leaves(m Message, termOf func(nth int) uint64) (one sentMessage) {
 	return one
 }
 
-// isEmpty tells whether a message brings no entries. The trace leaves it out if it changes nothing,
-// unless a person watches.
+// isEmpty reports whether m is a heartbeat or an append without entries. Outside interactive mode,
+// such a message is traced only if it changes the receiver.
 func (m Message) isEmpty() bool {
 	return m.Kind == heartbeatKind || m.Kind == appendKind && m.Entries == 0
 }
 
-// isSaved tells whether a peer has on its disk what it says yes to.
+// isSaved reports whether a peer has persisted the vote or entries that m acknowledges.
 func (m Message) isSaved(by *replica) bool {
 	disk := &by.disk
 	switch {
 	case !disk.hasRaft || m.Reject:
 	case m.Kind == voteAnswer:
-		// The winner's append may have cleared the vote before both were saved. That breaks nothing
-		// until the peer votes for another.
+		// The winner's append may have cleared the vote before either was persisted. This is
+		// harmless unless the peer votes for another candidate.
 		isCleared := by.peer != nil && by.peer.told.Vote != m.To && by.peer.told.Vote == disk.vote
 		return disk.term > m.Term || disk.term == m.Term && (disk.vote == m.To || isCleared)
 	case m.Kind == appendAnswer && by.peer != nil && !by.peer.awaitsSnapshot:
@@ -216,7 +218,7 @@ func (m Message) isSaved(by *replica) bool {
 	return true
 }
 
-// tell writes that a request leaves.
+// tell traces an outgoing request and returns its ID.
 func (m Message) tell(sender *replica, termOf func(nth int) uint64) int {
 	lastCall++
 	l := newLine().number("group", sender.region).number("rpc", lastCall)
@@ -237,7 +239,7 @@ func (m Message) tell(sender *replica, termOf func(nth int) uint64) int {
 	return lastCall
 }
 
-// runs tells how many entries have which term.
+// runs returns the message's entries as pairs of count and term.
 func (m Message) runs(termOf func(nth int) uint64) (all [][2]int) {
 	for i := range m.Entries {
 		all = addToRuns(all, int(termOf(i)))
@@ -253,21 +255,21 @@ func isLost(m Message) {
 	}
 }
 
-// is writes how far a request came.
+// is traces the delivery status of a request.
 func (m Message) is(call int, where string) {
 	if sender := replicas[m.From]; call > 0 && sender != nil {
 		newLine().number("group", sender.region).number("rpc", call).text("is", where).write()
 	}
 }
 
-// A handledMessage is one that a peer is handling.
+// A handledMessage is the message that a peer is currently handling.
 type handledMessage struct {
 	Message
 	sentMessage
-	before int // how many messages waited before
+	before int // the number of outgoing messages already queued
 }
 
-// Handles is called when a peer begins to handle a message.
+// Handles is called when a peer starts handling a message.
 func (p *Peer) Handles(m Message, messages int) {
 	if p.depth > 1 {
 		return
@@ -296,7 +298,7 @@ func (p *Peer) Handles(m Message, messages int) {
 	}
 }
 
-// tellHeartbeat writes the empty message that changes this peer.
+// tellHeartbeat traces the heartbeat being handled, now that it has changed this peer.
 func (p *Peer) tellHeartbeat() {
 	h := &p.handled
 	sender := replicas[h.From]
@@ -306,7 +308,7 @@ func (p *Peer) tellHeartbeat() {
 	}
 }
 
-// answer finds the answer to the handled message among those that a peer has added.
+// answer finds the response to the handled message among those that the peer has queued.
 func (p *Peer) answer(messages int) {
 	h := p.handled
 	p.handled = handledMessage{}
@@ -336,7 +338,7 @@ func (p *Peer) answer(messages int) {
 	h.is(h.call, "lost")
 }
 
-// accepts tells that a leader has taken a command.
+// accepts traces a proposal that a leader has accepted.
 func (p *Peer) accepts(h handledMessage) {
 	if p.replica == nil || !p.told.Leads || p.told.LastTerm != p.told.Term {
 		return

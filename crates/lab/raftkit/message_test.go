@@ -2,7 +2,7 @@ package raftkit
 
 import "testing"
 
-func TestHeartbeatsAreToldAndTakeTimeOnlyInAFlood(t *testing.T) {
+func TestHeartbeatFloodIsTracedAndThrottled(t *testing.T) {
 	hostLines, replicas[900] = nil, &replica{}
 	defer delete(replicas, 900)
 	bursts := 0

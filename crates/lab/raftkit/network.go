@@ -5,27 +5,27 @@ import (
 	"strings"
 )
 
-// A link is one direction of a connection between two servers. The tester makes all ends before it
-// starts the server that uses them.
+// A link is one direction of a connection between two servers. The tester creates all endpoints
+// before it starts the server that uses them.
 type link struct {
 	from, to     int
-	owner        *Server // the server that sends, or nil for a client
+	owner        *Server // the sending server, or nil for a client
 	isUp         bool
-	name, server any // of its end, and of the server to which it leads
+	name, server any // the names of the endpoint and of the receiving server
 	network      any
 }
 
 var (
-	// links has each link by its end, and by the name of the end.
+	// links indexes each link both by its endpoint and by the endpoint's name.
 	links = map[any]*link{}
-	// calls has the requests of servers that are under way.
+	// calls holds the servers' in-flight requests by ID.
 	calls    = map[int]*request{}
 	lastCall int
 
 	forVote = regexp.MustCompile("(?i)vote|election")
 )
 
-// EndMade is called for each new end of a connection.
+// EndMade is called for each new endpoint.
 func EndMade(network, end, name any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -35,7 +35,7 @@ func EndMade(network, end, name any) {
 	links[end] = links[name]
 }
 
-// EndConnected is called when an end gets its server.
+// EndConnected is called when an endpoint is connected to a server.
 func EndConnected(name, server any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -44,7 +44,7 @@ func EndConnected(name, server any) {
 	}
 }
 
-// LinkEnabled is called when a link is cut or mended.
+// LinkEnabled is called when a link is enabled or disabled.
 func LinkEnabled(name any, isUp bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -62,15 +62,15 @@ func showLink(from, to int, isUp bool) {
 	line.boolean("up", isUp).testLine().write()
 }
 
-// NetworkSet is called when the network becomes reliable or not, or slow.
+// NetworkSet is called when a network setting, such as Reliable or LongDelays, changes.
 func NetworkSet(setting string, isOn bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	newLine().text("net", setting).boolean("on", isOn).testLine().write()
 }
 
-// RequestLeaves is called before a request is read. On a busy machine, its sender can have other
-// entries by then.
+// RequestLeaves is called before a request is encoded. On a busy machine, the sender's log may have
+// changed by then.
 func RequestLeaves(end, args any) {
 	sender := senderAt(end)
 	if sender == nil {
@@ -87,7 +87,7 @@ func RequestLeaves(end, args any) {
 	}
 }
 
-// senderAt gives the server that has this end of a connection, or nil for a client.
+// senderAt returns the server that owns an endpoint, or nil for a client.
 func senderAt(end any) *Server {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -97,8 +97,8 @@ func senderAt(end any) *Server {
 	return nil
 }
 
-// CallBegins is called when a server sends a request. It gives the request a number, or 0 if a
-// client sends it.
+// CallBegins is called when a request is sent. It returns the request's ID, or 0 if the sender is
+// not a running server.
 func CallBegins(end any, method string, args any) int {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -119,8 +119,8 @@ func CallBegins(end any, method string, args any) int {
 	return lastCall
 }
 
-// RequestArrives is called when a request reaches its server. It tells whether a person has let it
-// through.
+// RequestArrives is called when a request reaches its server. It returns false if the user has
+// dropped the request or cut the link.
 func RequestArrives(call int) bool {
 	if call == 0 {
 		return true
@@ -138,8 +138,8 @@ func RequestArrives(call int) bool {
 	return true
 }
 
-// ReplyLeaves is called when a server has answered. It tells whether a person lets the reply
-// through. The network may still lose it.
+// ReplyLeaves is called when a server has replied. It returns false if the user has dropped the
+// reply or cut the link. The network may still lose the reply.
 func ReplyLeaves(call int) bool {
 	if call == 0 {
 		return true
@@ -158,7 +158,7 @@ func callIs(call int, where string) {
 	}
 }
 
-// CallEnds is called when the sender has the reply, or gives up.
+// CallEnds is called when the sender receives the reply or the call fails.
 func CallEnds(call int, hasReply bool, reply any) {
 	kitLock.Lock()
 	r := calls[call]
@@ -167,7 +167,7 @@ func CallEnds(call int, hasReply bool, reply any) {
 		return
 	}
 	if hasReply {
-		// The network has already dropped the replies of links that were cut meanwhile.
+		// The network has already dropped replies on links that were cut in the meantime.
 		r.returnLate(reply)
 	}
 	kitLock.Lock()

@@ -2,11 +2,11 @@ package raftkit
 
 import "reflect"
 
-// outdated has requests whose answers came when their sender led again in a newer term, by the
-// goroutine that has the answer. Such an answer must not count.
+// outdated holds the requests whose replies arrived after the sender was reelected in a later term,
+// keyed by the goroutine that handles the reply. The sender must ignore such a reply.
 var outdated = map[uint64]*request{}
 
-// handlesOutdated remembers that this goroutine has an outdated answer.
+// handlesOutdated records the current goroutine if it is handling a stale reply.
 func (r *request) handlesOutdated() {
 	l := r.sender.layout
 	if goroutine != nil && !r.isForVote && l != nil && l.match != nil && r.isOutdated() {
@@ -15,14 +15,14 @@ func (r *request) handlesOutdated() {
 	}
 }
 
-// forgetOutdated is called when a goroutine sends the next request.
+// forgetOutdated is called when a goroutine sends its next request.
 func forgetOutdated() {
 	if len(outdated) > 0 {
 		delete(outdated, goroutine())
 	}
 }
 
-// MatchSet is called after a leader has written down which entries a follower has.
+// MatchSet is called after a leader updates a follower's match index.
 func MatchSet() {
 	if len(outdated) == 0 || isAsking {
 		return
@@ -45,7 +45,7 @@ func MatchSet() {
 	}
 }
 
-// matchOf gives the last entry that a leader believes a follower to have.
+// matchOf returns the leader's match index for a follower, or -1 if there is none.
 func (s *Server) matchOf(follower int) int {
 	match := s.layout.match.value(s.raft)
 	if !match.IsValid() || follower >= match.Len() {
@@ -54,7 +54,7 @@ func (s *Server) matchOf(follower int) int {
 	return toInt(match.Index(follower))
 }
 
-// matchField finds the slice with the last entry of each follower.
+// matchField finds the slice of match indexes.
 func matchField(all []*field) *field {
 	for _, f := range all {
 		if f.kind == reflect.Slice && isInteger(f.goType.Elem().Kind()) && matchName.matches(f.name) {

@@ -7,48 +7,50 @@ import (
 	"strings"
 )
 
-// A Peer is a Raft of TinyKV, which belongs to a region. The student's struct has it in a field.
-// The functions are set when the first hooked function begins. They can ask for entries as the
-// course's tests do, because some keep them elsewhere.
+// A Peer observes a TinyKV Raft instance, which belongs to a region. The builder adds it as a field
+// to the student's struct. The functions are set on entry to the first hooked function. They can
+// look up entries the way the course's tests do, because some solutions store them elsewhere.
 type Peer struct {
 	Read    func() PeerNumbers
-	First   func() uint64 // asks the student's storage, which may wait for a lock or read its disk
-	Commit  func() uint64 // runs no code of the student
+	First   func() uint64 // calls the student's storage, which may block or read from disk
+	Commit  func() uint64 // runs no student code
 	TermOf  func(index uint64) (uint64, error)
-	Members func() []uint64 // of its configuration
+	Members func() []uint64 // the peer IDs in its configuration
 	Sends   func(nth int) Message
 
 	replica *replica
 	life    int
-	depth   int // how many hooked functions run
+	depth   int // the nesting depth of hooked functions
 	told    PeerNumbers
-	line    line // what was told last, without the line of code
+	line    line // the last state traced, without the source location
 	handled handledMessage
-	// awaitsSnapshot is true until a snapshot is saved. Meanwhile, a log can show old entries.
+	// awaitsSnapshot is true until a received snapshot is persisted. Until then, the log may
+	// contain stale entries.
 	awaitsSnapshot bool
-	changes        int // of its members
+	changes        int // the number of membership changes
 	changed        peerChanges
 }
 
-// PeerNumbers are what the course's own tests know of a peer.
+// PeerNumbers holds the peer state that the course's own tests rely on.
 type PeerNumbers struct {
 	ID, Term, Vote, Commit, Applied uint64
 	Leads                           bool
-	// First is the first entry that its storage has, and Last the last one of all.
+	// First is the first index in storage, and Last is the last index of the log.
 	First, Last uint64
 	LastTerm    uint64
-	// Changes is how often its members have changed, and Messages how many messages wait.
+	// Changes counts membership changes, and Messages is the number of queued messages.
 	Changes, Messages int
 }
 
-// Enter is called at the begin of each function that can change a peer.
+// Enter is called on entry to each function that can change a peer.
 func (p *Peer) Enter() {
 	if p.depth++; p.depth == 1 {
 		entered = append(entered, p)
 	}
 }
 
-// Leave is called at its end. The state is whole when the outermost function ends.
+// Leave is called on exit from such a function. The state is consistent only when the outermost one
+// returns.
 func (p *Peer) Leave() {
 	if p.depth--; p.depth > 0 {
 		return
@@ -59,8 +61,8 @@ func (p *Peer) Leave() {
 			break
 		}
 	}
-	// While a snapshot waits to be applied, some logs have no answer, and others end before the commit
-	// index. That breaks nothing.
+	// While a snapshot is pending, some logs panic and others end before the commit index. Neither
+	// is a bug.
 	defer func() { _ = recover() }()
 	now := p.Read()
 	now.First = p.First()
@@ -74,10 +76,10 @@ func (p *Peer) Leave() {
 	p.changed = peerChanges{}
 }
 
-// ChangesMembers is called when a change of the members is applied.
+// ChangesMembers is called when a membership change is applied.
 func (p *Peer) ChangesMembers() { p.changes++ }
 
-// Ticks is called when time goes on for a peer.
+// Ticks is called on each tick of a peer.
 func (p *Peer) Ticks() {
 	if p.replica != nil && p.life == p.replica.life {
 		p.replica.sent = 0
@@ -85,7 +87,7 @@ func (p *Peer) Ticks() {
 	}
 }
 
-// Advances is called when everything is saved and sent.
+// Advances is called after a Ready has been persisted and its messages sent.
 func (p *Peer) Advances() {
 	if p.awaitsSnapshot && p.replica != nil {
 		p.replica.tellShortLog()
@@ -118,7 +120,7 @@ func (p *Peer) tell(now PeerNumbers) {
 	p.tellHeartbeat()
 	full := p.replica.begin("id").number("life", p.life)
 	full = append(full, l...)
-	// This function was called by Leave, the hook, and the student's function.
+	// Skip Leave and the hook to reach the student's function.
 	if pcs := stackAbove(3).pcs; len(pcs) > 0 {
 		code := callerOf(pcs[0])
 		peerHome = code.home
@@ -127,10 +129,10 @@ func (p *Peer) tell(now PeerNumbers) {
 	full.causes(peerHome, &p.changed.by).write()
 }
 
-// A caller is a line that has changed a peer, with the path of its package and a dot.
+// A caller is a source line that changed a peer. home is its package path, followed by a dot.
 type caller struct{ line, function, home string }
 
-// knownCallers has that of each program counter that was asked for.
+// knownCallers caches the result of callerOf by program counter.
 var knownCallers = map[uintptr]caller{}
 
 func callerOf(pc uintptr) caller {
@@ -145,7 +147,7 @@ func callerOf(pc uintptr) caller {
 	return code
 }
 
-// members writes the numbers of peers. One that nobody has named yet has none.
+// members appends the replica numbers of the given peers. An unknown peer is written as 0.
 func (l line) members(ids []uint64) line {
 	all := make([]int, 0, storesMax)
 	for _, id := range ids {
@@ -155,8 +157,9 @@ func (l line) members(ids []uint64) line {
 	return l.numbers("peers", all)
 }
 
-// terms gives where each term begins, and first the last entry of the snapshot, whose term is not
-// compared. Terms only rise, so a search finds the places.
+// terms returns the first index of each term, paired with the term. If there is a snapshot, its
+// last index comes first, with term 0 so that it is not compared. Terms never decrease, so a binary
+// search finds the boundaries.
 func (p *Peer) terms(now PeerNumbers) (all [][2]int) {
 	at := now.First
 	if at == 0 {

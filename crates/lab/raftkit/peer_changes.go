@@ -2,21 +2,21 @@ package raftkit
 
 import "strings"
 
-// entered has the peers that a function is changing now. Each store has a goroutine of its own, so
-// there is hardly ever more than one.
+// entered holds the peers that are currently inside a hooked function. Each store drives its peers
+// from one goroutine, so there is rarely more than one.
 var entered []*Peer
 
-// peerHome is the path of the package with the student's Raft, and a dot.
+// peerHome is the path of the student's Raft package, followed by a dot.
 var peerHome string
 
-// peerFields are the fields behind each part of a peer. The course gives their names.
+// peerFields maps field names, which the course fixes, to state parts.
 var peerFields = map[string]part{
 	"Raft.Term": termPart, "Raft.Vote": votePart, "Raft.State": leadsPart,
 	"RaftLog.committed": commitPart, "RaftLog.applied": appliedPart,
 }
 
-// markPeerAssignments finds out which assignments can change which parts of a peer. A student may
-// keep his entries in any field of his log.
+// markPeerAssignments computes partsOf for TinyKV. Students may store entries in any field of
+// RaftLog.
 func markPeerAssignments() {
 	partsOf = make([]uint8, len(Assignments))
 	for i, assignment := range Assignments {
@@ -33,18 +33,18 @@ func markPeerAssignments() {
 	}
 }
 
-// peerChanges remembers which assignments changed a peer in this function.
+// peerChanges tracks which assignments have changed a peer during the current hooked call.
 type peerChanges struct {
 	isKnown bool
 	now     PeerNumbers
 	by      [partCount]cause
 }
 
-// compare finds out what an assignment has changed.
+// compare detects what an assignment changed.
 func (p *Peer) compare(assignment int) {
-	// In the middle of a change, a log may have no answer.
+	// Reading the log in the middle of an update may panic.
 	defer func() { isAsking, _ = false, recover() }()
-	isAsking = true // the student's LastIndex may assign, too
+	isAsking = true // the student's LastIndex may contain assignments too
 	c := &p.changed
 	old, now := c.now, p.Read()
 	if !c.isKnown {

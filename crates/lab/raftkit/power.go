@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// writesMax is how many writes a store makes at most before its power fails.
+// writesMax is the maximum number of writes that a store completes before its power fails.
 const writesMax = 6
 
-// writesLeft has the stores whose power fails, and how many writes each may still make.
+// writesLeft holds the number of remaining writes for each store whose power is failing.
 var writesLeft = map[int]int{}
 
-// isDown has the stores that clients cannot ask. The course ends the program if one does.
+// isDown is the set of stores that clients must not contact. TinyKV's tester would abort.
 var isDown = map[int]bool{}
 
-// PowerFails cuts the power of a store between two writes. If it writes nothing, this is soon.
+// PowerFails cuts the power of a store between two writes, or after 100 ms if the store is idle.
 func PowerFails(store uint64) {
 	isDown[int(store)] = true
 	writesLeft[int(store)] = 1 + randomBelow(writesMax)
@@ -28,13 +28,13 @@ func PowerFails(store uint64) {
 	writesLeft[int(store)] = 0
 }
 
-// PowerReturns is called before the store starts again.
+// PowerReturns is called before a store restarts.
 func PowerReturns(store uint64) { delete(writesLeft, int(store)) }
 
-// StoreAnswers is called when it has started.
+// StoreAnswers is called after a store has restarted.
 func StoreAnswers(store uint64) { delete(isDown, int(store)) }
 
-// IsDown tells whether a client asks in vain. This takes a while.
+// IsDown reports whether a store is down. If it is, the call first sleeps briefly.
 func IsDown(store uint64) bool {
 	if isDown[int(store)] {
 		time.Sleep(20 * time.Millisecond)
@@ -42,7 +42,7 @@ func IsDown(store uint64) bool {
 	return isDown[int(store)]
 }
 
-// NeedsPower is called before each write. Without power, the goroutine ends here.
+// NeedsPower is called before each write. It exits the goroutine if the store has lost power.
 func NeedsPower(database any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -57,16 +57,16 @@ func NeedsPower(database any) {
 	}
 }
 
-// awaitsSnapshot tells whether a store replaces a region by a snapshot. In the course's design, no
-// store can restart from a part of that. Also, its worker waits until another goroutine has written
-// the data, so the store could never stop if that one ended.
+// awaitsSnapshot reports whether a store is applying a snapshot. In TinyKV's design, a store cannot
+// recover from a partially applied snapshot. Its worker also waits for another goroutine to write
+// the data, so the store could never stop if that goroutine exited.
 func awaitsSnapshot(store int) bool {
 	return slices.ContainsFunc(made, func(r *replica) bool {
 		return r.store == store && r.peer != nil && r.peer.awaitsSnapshot
 	})
 }
 
-// hasPower tells whether the store of a peer can send and receive.
+// hasPower reports whether a peer's store can send and receive messages.
 func hasPower(peer uint64) bool {
 	kitLock.Lock()
 	defer kitLock.Unlock()

@@ -2,7 +2,7 @@ package raftkit
 
 import "testing"
 
-func TestPowerFailsBetweenWritesButNotInASnapshot(t *testing.T) {
+func TestPowerFailureWaitsForSnapshot(t *testing.T) {
 	disk := new(int)
 	DisksOf(5, disk, new(string))
 	PeerMade(50, 5, 51, 1, regionOf(50, "", "", 1))

@@ -1,12 +1,12 @@
 package raftkit
 
-// Since 2026, the tester starts each server as a process. Here it is a goroutine.
+// Since 2026, the tester runs each server in its own process. The kit uses goroutines instead.
 
-// Programs are the servers' programs by their names. The builder fills it.
+// Programs maps the name of each server program to its entry point. It is populated by the builder.
 var Programs = map[string]func(args []string){}
 
-// HaltProcess ends the process of the server that has this end of a connection. From now on, its
-// goroutines wait forever at the next lock.
+// HaltProcess kills the process of the server that owns an endpoint. The server's goroutines block
+// forever at their next lock.
 func HaltProcess(end string) {
 	kitLock.Lock()
 	defer kitLock.Unlock()

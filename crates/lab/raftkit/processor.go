@@ -5,10 +5,10 @@ import (
 	_ "unsafe" // for linkname
 )
 
-// The builder changes Go's scheduler in two places, which use these variables. With the scheduler
-// as it is, nobody reads them, and there is no function goroutine.
+// The builder patches Go's scheduler in two places to use these variables. With an unpatched
+// scheduler, they have no effect and goroutine is nil.
 
-// wake is how many of 100 times whoever wakes a goroutine lets it run before he goes on.
+// wake is the probability, in percent, that a goroutine yields after waking another.
 //
 //go:linkname wake runtime.raftkitWake
 var wake uint32
@@ -18,13 +18,13 @@ var wake uint32
 //go:linkname isKept runtime.raftkitKept
 var isKept uint32
 
-// goroutine gives the number of the goroutine that runs.
+// goroutine returns the ID of the current goroutine.
 //
 //go:linkname goroutine runtime.raftkitGoroutine
 var goroutine func() uint64
 
-// kitLock protects the variables of this package, and keeps the processor. Otherwise another
-// goroutine could run while the kit reads a server, and find the server's mutex open.
+// kitLock guards this package's variables and disables preemption. Otherwise another goroutine
+// could run while the kit reads a server, and find the server's mutex unlocked.
 var kitLock processorLock
 
 type processorLock struct{ mutex sync.Mutex }

@@ -1,38 +1,38 @@
 package raftkit
 
-// storesMax is how many stores the trace can tell apart, see replica.number. The page takes the
-// rest of a division by it.
+// storesMax is the number of stores that the trace can distinguish. The page recovers the store as
+// replica.number modulo storesMax.
 const storesMax = 16
 
-// A replica is a peer as the trace names it. A store that is started again has new Rafts for the
+// A replica is a peer's identity in the trace. A restarted store creates new Raft instances for the
 // same replicas.
 type replica struct {
 	region, store int
-	// number is that of the store. If the region had peers there before, 16 is added for each one: it
-	// has another id, and knows nothing of its promises.
+	// number is the store ID, plus storesMax for each earlier peer of the region on this store. A
+	// new peer has a different ID and inherits none of its predecessor's votes or entries.
 	number  int
 	life    int
 	isAlive bool
-	// isRemoved is true once it has left its region.
+	// isRemoved is true once the peer has been removed from its region.
 	isRemoved bool
-	peer      *Peer // its newest Raft, once that has told a state
+	peer      *Peer // its latest Raft instance, once that has reported a state
 	disk      savedPeer
-	sent      int // messages since its last tick
+	sent      int // messages sent since its last tick
 }
 
 var (
-	// replicas has each one by the id of its peer.
+	// replicas indexes the replicas by peer ID.
 	replicas = map[uint64]*replica{}
-	// made has all of them, in the order of their first starts.
+	// made lists all replicas in order of creation.
 	made []*replica
-	// newest has the one that started last, by store and region.
+	// newest holds the most recently started replica for each store and region.
 	newest = map[[2]int]*replica{}
 )
 
-// hasStarted has the stores that made a peer.
+// hasStarted is the set of stores that have created a peer.
 var hasStarted = map[int]bool{}
 
-// PeerKnown is called for each peer that a region names, before the peer is made.
+// PeerKnown is called for each peer listed in a region, before the peer is created.
 func PeerKnown(region, store, peer uint64) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -52,17 +52,18 @@ func addReplica(region, store, peer uint64) {
 	made = append(made, r)
 }
 
-// PeerMade is called when a store makes a peer. "saved" is its region. One that the store only
-// knows by name has no members yet.
+// PeerMade is called when a store creates a peer. saved is the encoded region. members is 0 for an
+// uninitialized peer.
 func PeerMade(region, store, peer uint64, members int, saved []byte) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if r := replicas[peer]; r == nil || r.isRemoved {
-		// Some tests add a peer again with its old id.
+		// Some tests re-add a peer with its old ID.
 		addReplica(region, store, peer)
 	} else if r.store != int(store) {
-		// TestBasicConfChange3B even does so on another store, while the old peer may still run.
-		// A peer with members comes from a split. Then the stores disagree, which the judge must see.
+		// TestBasicConfChange3B even reuses the ID on another store while the old peer may still be
+		// running. A peer with members comes from a split instead. In that case the stores
+		// disagree, and the checker must see that.
 		if members == 0 {
 			newLine().number("group", int(region)).number("shared", int(peer)).write()
 		}
@@ -75,7 +76,7 @@ func PeerMade(region, store, peer uint64, members int, saved []byte) {
 	r.peer, newest[place] = nil, r
 	r.begin("start").number("life", r.life).number("of", members).testLine().write()
 	if members > 0 && !hasStarted[r.store] {
-		// It was there before the first start. Later ones are told when they are saved.
+		// The region predates the store's first start. Later ones are traced when persisted.
 		r.saveRegion(saved, 0)
 	} else if region, ok := regionsWithoutPeer[place]; ok {
 		r.saveRegion(region, 0)
@@ -84,7 +85,7 @@ func PeerMade(region, store, peer uint64, members int, saved []byte) {
 	hasStarted[r.store] = true
 }
 
-// StoreStopped is called when a store has ended its work.
+// StoreStopped is called after a store has stopped.
 func StoreStopped(store uint64) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -99,7 +100,7 @@ func StoreStopped(store uint64) {
 	tellStore(int(store), false)
 }
 
-// tellDisk writes what a peer finds after a restart.
+// tellDisk traces the persisted state that a peer will find after a restart.
 func (r *replica) tellDisk() {
 	if disk := &r.disk; disk.hasRaft {
 		l := r.begin("saved").number("life", r.life).number("term", int(disk.term))
@@ -107,12 +108,12 @@ func (r *replica) tellDisk() {
 	}
 }
 
-// begin begins a line about a replica.
+// begin starts a trace line about a replica.
 func (r *replica) begin(what string) line {
 	return newLine().number("group", r.region).number(what, r.number)
 }
 
-// numberOf gives the number of a peer, or -1 for nobody.
+// numberOf returns the replica number of a peer, or -1 if the peer is unknown.
 func numberOf(peer uint64) int {
 	if r := replicas[peer]; r != nil {
 		return r.number

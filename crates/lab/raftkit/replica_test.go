@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestAnIDOnTwoStoresIsTold(t *testing.T) {
+func TestPeerIDOnTwoStoresIsTraced(t *testing.T) {
 	for _, store := range []uint64{13, 13, 14} {
 		hostLines = nil
 		PeerMade(90, store, 901, 0, nil)
@@ -16,7 +16,7 @@ func TestAnIDOnTwoStoresIsTold(t *testing.T) {
 	}
 }
 
-func TestASplitThatMixesUpIDsIsStillJudged(t *testing.T) {
+func TestSplitWithDuplicateIDsIsStillChecked(t *testing.T) {
 	hostLines = nil
 	PeerMade(91, 13, 911, 2, nil)
 	PeerMade(91, 14, 911, 2, nil)

@@ -7,7 +7,7 @@ import (
 	"strconv"
 )
 
-// valueMax is how many bytes of a row's value the trace has.
+// valueMax is the maximum number of bytes traced per row value.
 const valueMax = 320
 
 // RowsChange is called when a write has changed these rows of a database.
@@ -20,7 +20,7 @@ func RowsChange(database any, rows []Row) {
 	}
 }
 
-// tellDatabase writes all rows. The tests fill a database before any store owns it.
+// tellDatabase traces all rows, because the tests populate a database before any store owns it.
 func tellDatabase(database any) {
 	if whole, ok := database.(interface{ RaftkitRows() []Row }); ok {
 		rowsLine(database, whole.RaftkitRows()).boolean("whole", true).write()
@@ -31,8 +31,7 @@ func rowsLine(database any, rows []Row) line {
 	return newLine().number("disk", stores[database]).boolean("raft", logs[database]).rows(rows)
 }
 
-// rows lists each row as its key, its value and the size of the value. A deleted row has null as
-// its value.
+// rows appends each row as its key, value and value size. The value of a deleted row is null.
 func (l line) rows(rows []Row) line {
 	l = append(l.key("rows"), '[')
 	for i, row := range rows {

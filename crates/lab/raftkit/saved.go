@@ -1,7 +1,7 @@
 package raftkit
 
-// Saved is called when a server saves its state. This takes time. Otherwise a test that sends as
-// many commands as it can in some seconds would send far too many.
+// Saved is called when a server persists its state. Persisting consumes virtual time. Otherwise a
+// test that submits as many commands as it can for a few seconds would submit far too many.
 func Saved(persister any, parts ...[]byte) {
 	size := 0
 	for _, part := range parts {
@@ -18,8 +18,8 @@ func Saved(persister any, parts ...[]byte) {
 	}
 }
 
-// reportSaved writes what a server saves, if it differs from what it saved last. The server holds
-// its lock, so this is its state now.
+// reportSaved traces the persisted state if it has changed. The server holds its lock while it
+// persists, so its current state is the persisted state.
 func (s *Server) reportSaved() {
 	l := s.layout
 	if l == nil {

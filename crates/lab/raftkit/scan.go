@@ -5,15 +5,15 @@ import (
 	"strings"
 )
 
-// Most reads of TinyKV's tests are scans, and each one returns hundreds of values without their
-// keys. So the trace tells only of a scan that lacks a value, as a read of this key.
+// Most reads in TinyKV's tests are scans, each of which returns hundreds of values without their
+// keys. A scan is therefore traced only if it misses a value, and then as a read of that key.
 
-// A writtenKey is a key that clients have written, in the column family that the tests scan.
+// A writtenKey is a key that clients have written in the column family that the tests scan.
 type writtenKey struct {
-	key, value string // a deleted key has no value
-	open       int    // how many writes have no answer yet
-	isCertain  bool   // false if the newest writes overlapped
-	answered   int    // how many writes of all keys had an answer after the newest one
+	key, value string // value is empty for a deleted key
+	open       int    // the number of pending writes
+	isCertain  bool   // false if the latest writes overlapped
+	answered   int    // answeredWrites when the latest write completed
 }
 
 var (
@@ -44,7 +44,7 @@ func (w *writtenKey) writeEnds() {
 	w.open, w.answered = w.open-1, answeredWrites
 }
 
-// ScanBegins is called before a client scans, and what it returns with the values.
+// ScanBegins is called before a client scans. The returned function must be called with the result.
 func ScanBegins(start, end []byte) (ends func(values [][]byte)) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -56,16 +56,16 @@ func ScanBegins(start, end []byte) (ends func(values [][]byte)) {
 	}
 }
 
-// missingKey finds a key in a range with a value that is not among those of a scan. Only keys count
-// that nobody has written since the scan began.
+// missingKey finds a key in the range whose value is missing from a scan's result. It ignores keys
+// that have been written since the scan started.
 func missingKey(from, to string, before int, values [][]byte) (key string, isMissing bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	first, _ := placeOfKey(from)
-	next := 0 // values come in the order of their keys
+	next := 0 // values are sorted by key
 	for _, w := range writtenKeys[first:] {
 		if w.key >= to {
-			break // also without an end: the course's tester then reads only a part
+			break // even if to is empty: the tester then reads only part of the range
 		}
 		if w.value == "" || !w.isCertain || w.open > 0 || w.answered > before {
 			continue

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestAScanIsToldOnlyIfItLacksAValue(t *testing.T) {
+func TestScanIsTracedOnlyIfValueIsMissing(t *testing.T) {
 	put := func(key, value string) Question {
 		return StoreAsked("Put", "default", []byte(key), []byte(value))
 	}

@@ -8,20 +8,20 @@ import (
 	"time"
 )
 
-// What a schedule can change. The host sets it in the environment.
+// Schedule parameters, which the host passes as environment variables.
 var (
-	// delay is how many microseconds a message travels at most. One message of eight takes up to 12
-	// times as long, so others overtake it. Without a delay, the lab's reliable network takes no
-	// time.
+	// delay is the maximum normal message latency, in microseconds. One in eight messages takes 12
+	// times as long, which reorders messages. With a delay of 0, the lab's reliable network
+	// delivers instantly.
 	delay = setting("RAFTKIT_DELAY", 0)
-	// late is how many microseconds a reply can be late: one of eight is. One request of eight leaves
-	// late, too, by an eighth of this time. Both happen on a busy machine.
+	// late is the maximum extra delay of one in eight replies, in microseconds. One in eight
+	// requests is also delayed, by up to an eighth of this time. Both simulate a busy machine.
 	late = setting("RAFTKIT_LATE", 0)
-	// shuffle is at how many of 100 locks and requests another goroutine goes first. Without it,
-	// goroutines run in nearly the same order each time.
+	// shuffle is the probability, in percent, of yielding at a lock or request. Without it,
+	// goroutines run in nearly the same order every time.
 	shuffle = setting("RAFTKIT_SHUFFLE", 0)
-	// pause is how many microseconds a goroutine waits at most when another one goes first. Without
-	// it, everything between two locks happens at one moment.
+	// pause is the maximum time that a goroutine sleeps when it yields, in microseconds. Without
+	// it, no time passes between two critical sections.
 	pause = setting("RAFTKIT_PAUSE", 0)
 
 	random = rand.Uint64()
@@ -36,14 +36,15 @@ func setting(name string, otherwise int) int {
 	return otherwise
 }
 
-// randomBelow does not share its numbers with the student's code.
+// randomBelow returns a random number in [0, limit), from a generator that the student's code does
+// not share.
 func randomBelow(limit int) int {
 	random = random*6364136223846793005 + 1442695040888963407
 	return int(random>>33) % limit
 }
 
-// travel takes as long as a message of this request. A person sees it on its way, so he must know
-// when it will arrive.
+// travel sleeps for the latency of one message of this call. In interactive mode, it also traces
+// the latency so that the UI can animate the message.
 func travel(call int) {
 	if delay <= 0 {
 		return
@@ -57,7 +58,7 @@ func travel(call int) {
 	time.Sleep(way)
 }
 
-// delayNow is how long the next message travels.
+// delayNow returns a random latency for the next message.
 func delayNow() time.Duration {
 	way := delay/4 + randomBelow(delay*3/4+1)
 	if randomBelow(8) == 0 {
@@ -66,7 +67,7 @@ func delayNow() time.Duration {
 	return time.Duration(way) * time.Microsecond
 }
 
-// delaySome waits for one message of eight.
+// delaySome sleeps for up to the given time in one out of eight calls.
 func delaySome(microseconds int) {
 	if microseconds > 0 && randomBelow(8) == 0 {
 		sleep(randomBelow(microseconds))
@@ -75,8 +76,8 @@ func delaySome(microseconds int) {
 
 func sleep(microseconds int) { time.Sleep(time.Duration(microseconds) * time.Microsecond) }
 
-// Shuffle is called before a lock or a request, and when a service has taken a message. Sometimes
-// it lets others go first.
+// Shuffle randomly yields to other goroutines. It is called before a lock or a request, and after a
+// service receives an apply message.
 func Shuffle() {
 	switch {
 	case shuffle <= 0 || randomBelow(100) >= shuffle:
@@ -87,19 +88,20 @@ func Shuffle() {
 	}
 }
 
-// A test makes a text of at least longCommand bytes at so many bytes a microsecond.
+// Building a command of at least longCommand bytes takes virtual time, at this rate.
 const longCommand, commandBytesPerMicrosecond = 1000, 100
 
-// StartCalled is called before Start. A test needs time to make a long command, and servers whose
-// timers ended with its sleep go on meanwhile. Otherwise each such timer would find the new entry,
-// and send it once more.
+// StartCalled is called before Start. It simulates the time that a test needs to build a long
+// command, so that servers whose timers expired along with the test's sleep run first. Otherwise
+// each of those timers would find the new entry and send it again.
 func StartCalled(command any) {
 	if text, ok := command.(string); ok && len(text) >= longCommand {
 		sleep(len(text) / commandBytesPerMicrosecond)
 	}
 }
 
-// GoroutineBegins is called when a goroutine begins. On a busy machine, it can wait for long.
+// GoroutineBegins is called when a goroutine starts. It simulates the scheduling delay of a busy
+// machine.
 func GoroutineBegins() {
 	if pause > 0 && randomBelow(800) < shuffle {
 		sleep(randomBelow(pause * 12))
@@ -108,9 +110,9 @@ func GoroutineBegins() {
 }
 
 const (
-	// turnsPerLook is how many turns of loops pass between two looks at the clock.
+	// turnsPerLook is the number of loop iterations between clock checks.
 	turnsPerLook = 256
-	// spinTime is how much time these turns take at least if one of them sleeps.
+	// spinTime is the minimum duration of those iterations if any of them sleeps.
 	spinTime = 200 * time.Microsecond
 )
 
@@ -119,8 +121,8 @@ var (
 	lastTurn time.Time
 )
 
-// LoopTurned is called in each turn of a loop that may wait for others without sleeping. On a real
-// machine, another processor works meanwhile. Here the host must let time pass.
+// LoopTurned is called in each iteration of a loop that may busy-wait. On a real machine, other
+// CPUs would make progress in the meantime. Here the host has to advance the clock.
 func LoopTurned() {
 	if turns++; turns%turnsPerLook != 0 {
 		return
@@ -130,8 +132,8 @@ func LoopTurned() {
 		hostSpin()
 	}
 	lastTurn = now
-	runtime.Gosched() // also if looks at the clock have taken the time
+	runtime.Gosched() // yield even if reading the clock used up the time
 }
 
-// Nothing stands where GetState prints.
+// Nothing is a no-op that replaces the print calls in GetState.
 func Nothing(...any) {}

@@ -6,62 +6,63 @@ import (
 	"unsafe"
 )
 
-// A Server is one life of a server, from Make to Kill.
+// A Server is one incarnation of a server, from Make to Kill.
 type Server struct {
 	id, life int
 	layout   *layout        // nil until Make returns
 	raft     unsafe.Pointer // the student's struct
-	// getState is a copy of GetState which the kit may call under the server's lock. It is nil if
-	// there is no lock, or if GetState waits for others.
+	// getState is a copy of GetState that the kit may call while the server's lock is held. It is
+	// nil if there is no lock, or if GetState waits for other goroutines.
 	getState func() (int, bool)
-	// getLockedState is another copy, which does not lock.
+	// getLockedState is another copy, with the locking removed.
 	getLockedState func() (int, bool)
 	mutexes        []*MutexHook
-	// main is the mutex that GetState locks. If it locks none, it is the one under which most
-	// assignments happen. It is nil if the server does not lock.
+	// main is the mutex that GetState locks or, failing that, the one held during the most
+	// assignments. It is nil if the server never locks.
 	main      *MutexHook
-	isMain    bool // GetState has told it
+	isMain    bool // main was identified through GetState
 	isKilled  bool
-	isHalted  bool // its process was killed, see HaltProcess
+	isHalted  bool // its process was killed; see HaltProcess
 	applyCh   unsafe.Pointer
 	disk      unsafe.Pointer // the persister
 	persister any
 	api       any     // the student's server
-	links     []*link // to each server
-	snapshot  int     // the index of the last snapshot that the service made, or 0
-	delivered int     // the last index that the service took from the apply channel
-	isTouched bool    // an assignment came after the last look at the state
-	hasTaught bool    // its snapshot was the first of all
+	links     []*link // one per server
+	snapshot  int     // the index of the service's last snapshot, or 0
+	delivered int     // the last index that the service received from the apply channel
+	isTouched bool    // an assignment has run since the state was last read
+	hasTaught bool    // it took the first snapshot of the run
 
 	log        logView
 	savedLog   logView
-	savedLine  line // what it saved last
+	savedLine  line // the last persisted state that was traced
 	reported   reported
-	voteFields voteFields // at the last look
+	voteFields voteFields // as of the last read
 	changed    changed
-	// roleChanges closes when the term or the role changes. It is nil if nobody waits for it.
+	// roleChanges is closed when the term or role changes. It is nil if there are no waiters.
 	roleChanges    chan struct{}
-	hasLateReply   bool // one of its replies waits until it leads again
-	hasLateRequest bool // one of its requests waits until its entries change in the log
-	hasLateApply   bool // one of its messages to the service waits until another one overtakes it
+	hasLateReply   bool // a reply is held until the server is reelected
+	hasLateRequest bool // a request is held until its entries change in the log
+	hasLateApply   bool // an apply message is held until another overtakes it
 }
 
 var (
-	// servers has each server by the address of the student's struct.
+	// servers indexes the servers by the address of the student's struct.
 	servers = map[unsafe.Pointer]*Server{}
-	// appliers has each server by the address of its apply channel.
+	// appliers indexes the servers by the address of their apply channel.
 	appliers = map[unsafe.Pointer]*Server{}
-	// savers has each server by the address of its persister.
+	// savers indexes the servers by the address of their persister.
 	savers = map[unsafe.Pointer]*Server{}
-	// running has the newest life of each server.
+	// running holds the latest incarnation of each server.
 	running []*Server
 	lives   int
-	// unused is never written, so it takes no real memory. But Go collects garbage when the memory
-	// has doubled. Without it, the few megabytes of the servers double all the time.
+	// unused is a GC ballast. Go collects garbage whenever the heap doubles, which would happen
+	// constantly with the few megabytes that the servers use. The ballast is never written, so it
+	// takes no physical memory.
 	unused []byte
 )
 
-// unusedSize is how much memory the tests may fill, at least, before garbage is collected.
+// unusedSize is the size of the ballast, and so the minimum allocation between collections.
 const unusedSize = 16 << 20
 
 // MakeCalled is called before Make.
@@ -72,7 +73,7 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 		unused = make([]byte, unusedSize)
 		watchHolders()
 	}
-	// Kill has no hook if it is the method of an embedded struct.
+	// Kill is not hooked if it is promoted from an embedded struct.
 	for _, earlier := range running {
 		if earlier.id == me {
 			earlier.kill()
@@ -95,8 +96,8 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	return s
 }
 
-// endsIn finds the ends of a server's connections. Some give Make a transport that holds them. The
-// slice is empty if there are none within so many structs.
+// endsIn finds the slice of a server's RPC endpoints. Some solutions pass Make a transport that
+// wraps them. It returns an empty slice if there are none within depth levels of nesting.
 func endsIn(peers reflect.Value, depth int) reflect.Value {
 	for peers.Kind() == reflect.Pointer || peers.Kind() == reflect.Interface {
 		peers = peers.Elem()
@@ -106,7 +107,7 @@ func endsIn(peers reflect.Value, depth int) reflect.Value {
 	}
 	hasFields := depth > 0 && peers.Kind() == reflect.Struct && peers.CanAddr()
 	for i := 0; hasFields && i < peers.NumField(); i++ {
-		// Through its address, a field that is not exported can be read, too.
+		// Going through the address makes unexported fields readable.
 		part := reflect.NewAt(peers.Field(i).Type(), peers.Field(i).Addr().UnsafePointer())
 		ends := endsIn(part, depth-1)
 		if end, _ := pointedTo(ends.Type().Elem()); end.Name() == "ClientEnd" {
@@ -116,7 +117,7 @@ func endsIn(peers reflect.Value, depth int) reflect.Value {
 	return reflect.ValueOf([]any{})
 }
 
-// addressOf gives nil for everything but pointers and channels.
+// addressOf returns the address of a pointer or channel, and nil for any other value.
 func addressOf(value any) unsafe.Pointer {
 	v := reflect.ValueOf(value)
 	if v.Kind() == reflect.Pointer || v.Kind() == reflect.Chan {
@@ -157,10 +158,10 @@ func (s *Server) MakeReturned(raft any) {
 	running = append(running, s)
 }
 
-// depthOfMutexes is how many structs and pointers may lie between a server and a mutex.
+// depthOfMutexes is the maximum nesting depth of a mutex within a server.
 const depthOfMutexes = 6
 
-// hookMutexes tells all mutexes of a server whose they are.
+// hookMutexes associates every mutex reachable from value with the server.
 func (s *Server) hookMutexes(value reflect.Value, depth int, seen map[unsafe.Pointer]bool) {
 	if value.Kind() == reflect.Interface && value.Elem().Kind() == reflect.Pointer {
 		value = value.Elem() // such as a sync.Locker
@@ -187,15 +188,15 @@ func (s *Server) hookMutexes(value reflect.Value, depth int, seen map[unsafe.Poi
 	}
 }
 
-// A MutexHook is the part of a mutex that knows its server.
+// A MutexHook is the part of a mutex that links it to its server.
 type MutexHook struct {
 	server      *Server
 	IsHeld      bool
 	holder      holder
-	assignments int // how many of the server's happened under it
+	assignments int // the number of the server's assignments made while it was held
 }
 
-// findMain is called after an assignment.
+// findMain updates the guess for the server's main mutex after an assignment.
 func (s *Server) findMain() {
 	if s.isMain {
 		return
@@ -210,10 +211,11 @@ func (s *Server) findMain() {
 	}
 }
 
-// isAsking is true while the kit calls a server's GetState, or reads a peer.
+// isAsking is true while the kit calls a server's GetState or reads a peer.
 var isAsking bool
 
-// Skips tells whether the kit itself locks. Then the server's mutex is locked already, or free.
+// Skips reports whether to skip a lock operation because the kit itself is the caller. In that case
+// the server's mutex is either already held or free.
 func (m *MutexHook) Skips() bool {
 	if m.server != nil && m.server.isHalted {
 		select {}
@@ -224,7 +226,7 @@ func (m *MutexHook) Skips() bool {
 	return isAsking
 }
 
-// Unlocks is called before a mutex opens. Then others can see what changed.
+// Unlocks is called before a mutex is unlocked, which is when changes become visible.
 func (m *MutexHook) Unlocks() {
 	s := m.server
 	if s == nil || s.isKilled || s.main != nil && s.main != m && s.main.IsHeld {
@@ -247,7 +249,7 @@ func (s *Server) ask() (term int, leads bool) {
 	return term, leads
 }
 
-// KillReturned is called after Kill. A killed server is not shown.
+// KillReturned is called after Kill. A killed server is no longer traced.
 func KillReturned(raft any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -263,7 +265,7 @@ func (s *Server) kill() {
 	s.isKilled = true
 	s.roleChanged()
 	newLine().number("kill", s.id).number("life", s.life).testLine().write()
-	// The kit must not keep the memory of a server that nobody uses.
+	// Drop all references so that the server can be garbage collected.
 	delete(servers, s.raft)
 	delete(appliers, s.applyCh)
 	if savers[s.disk] == s {
@@ -297,7 +299,8 @@ func GetStateReturned(raft any, leads bool) {
 	}
 }
 
-// learnRole remembers what a role means, for servers that the kit cannot ask.
+// learnRole records whether the current role value means leader, for servers whose GetState the kit
+// cannot call.
 func (s *Server) learnRole(leads bool) {
 	if s.getState == nil && s.layout.role != nil {
 		s.layout.leaders[s.layout.roleIn(s.raft)] = leads
@@ -323,10 +326,10 @@ func SnapshotReturned(raft any, index int) {
 	}
 }
 
-// Applied is called when somebody takes a message from a channel that may be an apply channel.
+// Applied is called when a message is received from a channel that may be an apply channel.
 func Applied(applyCh, message any) {
 	if isApplied(applyCh, message) {
-		Shuffle() // a service needs time
+		Shuffle() // simulate the service's processing time
 	}
 }
 
@@ -343,8 +346,8 @@ func isApplied(applyCh, message any) bool {
 	return true
 }
 
-// indexOf gives the index in a message of the apply channel. It has several numbers, of which only
-// one is set: CommandIndex or SnapshotIndex, and Index before 2018.
+// indexOf returns the index in an apply message. Only one of its index fields is set: CommandIndex
+// or SnapshotIndex, or Index before 2018.
 func indexOf(message any) (index int) {
 	v := reflect.ValueOf(message)
 	if v.Kind() == reflect.Pointer {
@@ -358,8 +361,8 @@ func indexOf(message any) (index int) {
 	return index
 }
 
-// LoopWaits is called in each turn of a loop that waits for events. Where such a loop owns the
-// state of a server, and no mutex does, the state is whole now.
+// LoopWaits is called in each iteration of an event loop. If the loop, rather than a mutex, owns a
+// server's state, that state is consistent at this point.
 func LoopWaits() {
 	for _, s := range running {
 		if s.isTouched && s.main == nil && !s.isKilled {

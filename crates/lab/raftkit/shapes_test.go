@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// started gives the kit's view of a new server.
+// started returns the kit's view of a new server.
 func started(id int, raft any) *Server {
 	s := &Server{id: id}
 	s.MakeReturned(raft)
@@ -27,7 +27,7 @@ func expectState(t *testing.T, s *Server, want string) {
 	}
 }
 
-func TestEntriesNeedNoNamedFields(t *testing.T) {
+func TestEntriesMayBeTuplesOrMaps(t *testing.T) {
 	defer func() { EntryElements = nil }()
 	EntryElements = []string{"command", "rf.currentTerm"}
 	arrays := &struct{ log [][2]any }{}
@@ -45,7 +45,7 @@ func TestEntriesNeedNoNamedFields(t *testing.T) {
 	}
 }
 
-func TestTheTermOfASnapshotIsNotThatOfAnEntry(t *testing.T) {
+func TestSnapshotTermIsNotEntryTerm(t *testing.T) {
 	type message struct {
 		Command                   any
 		SnapshotTerm, CommandTerm int
@@ -56,7 +56,7 @@ func TestTheTermOfASnapshotIsNotThatOfAnEntry(t *testing.T) {
 	expectState(t, s, `"last":1,"log":[[1,2]]`)
 }
 
-func TestTheLogMayBeInAnInterface(t *testing.T) {
+func TestLogMayBeInInterface(t *testing.T) {
 	type ClientEnd struct{}
 	type peer struct {
 		end  *ClientEnd
@@ -86,14 +86,14 @@ func TestNumbersMayBeInInterfaces(t *testing.T) {
 	expectState(t, s, `"vote":2,"commit":5`)
 }
 
-func TestTheNameInThePaperIsTheBestOne(t *testing.T) {
+func TestPrefersFieldNameFromPaper(t *testing.T) {
 	raft := &struct{ leaderCommitIndex, commitIndex int }{}
 	s := started(0, raft)
 	raft.leaderCommitIndex, raft.commitIndex = 9, 5
 	expectState(t, s, `"commit":5`)
 }
 
-func TestAVoteMayBeANameOrAnOption(t *testing.T) {
+func TestVoteMayBeStringOrOption(t *testing.T) {
 	type namedRaft struct{ id, votedFor string }
 	voter := &namedRaft{id: "A"}
 	s := started(0, voter)
@@ -113,7 +113,7 @@ func TestAVoteMayBeANameOrAnOption(t *testing.T) {
 	expectState(t, s, `"vote":0`)
 }
 
-func TestAVoteOfAnOlderTermIsNone(t *testing.T) {
+func TestVoteFromEarlierTermIsIgnored(t *testing.T) {
 	type termRaft struct{ currentTerm, votedFor, votedForTerm int }
 	raft := &termRaft{votedFor: -1}
 	s := started(0, raft)
@@ -131,14 +131,14 @@ func TestAVoteOfAnOlderTermIsNone(t *testing.T) {
 	*raft = termRaft{2, 2, 1}
 	expectState(t, s, `"term":2,"vote":2`)
 
-	// Here the field is not saved.
+	// Here the field is not persisted.
 	delete(layouts, reflect.TypeFor[termRaft]())
 	started(0, &termRaft{votedFor: -1})
 	expectState(t, started(0, &termRaft{1, 2, 0}), `"term":1,"vote":2`)
 }
 
-// The service does not get the empty entries, and the commit index counts from the first place.
-func TestASnapshotNeedsNoBaseIfEntriesHaveAnIndex(t *testing.T) {
+// The service does not receive no-op entries, and the commit index is relative to the slice.
+func TestIndexedEntriesNeedNoSnapshotBase(t *testing.T) {
 	type entry struct{ CommandIndex, LogIndex, Term int }
 	raft := &struct {
 		log                      []entry
@@ -158,8 +158,8 @@ func TestASnapshotNeedsNoBaseIfEntriesHaveAnIndex(t *testing.T) {
 	}
 }
 
-// Only what Start answers tells that the service does not count the first entry of each term.
-func TestHiddenEntriesShiftNothing(t *testing.T) {
+// Only the results of Start reveal that the service skips the first entry of each term.
+func TestHiddenEntriesDoNotShiftIndexes(t *testing.T) {
 	type entry struct {
 		Index, Term int
 		Command     any
@@ -179,7 +179,7 @@ func TestHiddenEntriesShiftNothing(t *testing.T) {
 	expectState(t, s, `"last":6,"log":[[5,3]]`)
 }
 
-func TestOthersGoOnWhileATestMakesALongCommand(t *testing.T) {
+func TestLongCommandTakesTime(t *testing.T) {
 	began := time.Now()
 	StartCalled(strings.Repeat("x", 100*longCommand))
 	if took := time.Since(began); took < time.Millisecond {
@@ -187,7 +187,7 @@ func TestOthersGoOnWhileATestMakesALongCommand(t *testing.T) {
 	}
 }
 
-func TestATimerMayBeAPartOfItsServer(t *testing.T) {
+func TestFindsServerThatOwnsTimer(t *testing.T) {
 	type timer struct{ ticks int }
 	raft := &struct {
 		heartbeat timer
@@ -206,7 +206,7 @@ func TestATimerMayBeAPartOfItsServer(t *testing.T) {
 	}
 }
 
-func TestATransportMayHoldTheEnds(t *testing.T) {
+func TestFindsEndpointsInTransport(t *testing.T) {
 	type ClientEnd struct{}
 	type transport struct {
 		counts []int
@@ -220,8 +220,8 @@ func TestATransportMayHoldTheEnds(t *testing.T) {
 	}
 }
 
-// The counter of requests happens to be 5 at the snapshot of entry 5.
-func TestTheBaseDoesNotMoveBeforeTheFirstSnapshot(t *testing.T) {
+// The request counter happens to be 5 when the snapshot at index 5 is taken.
+func TestFieldChangedBeforeSnapshotIsNotBase(t *testing.T) {
 	raft := &struct {
 		log                         []testEntry
 		requestID, lastAppliedIndex int
@@ -237,8 +237,8 @@ func TestTheBaseDoesNotMoveBeforeTheFirstSnapshot(t *testing.T) {
 	expectState(t, s, `"commit":7,"applied":6,"last":7,"log":[[6,0]]`)
 }
 
-// Empty entries repeat the index of the entry before them, and the commit index counts them, too.
-func TestTheCommitIndexTellsWhetherEmptyEntriesCount(t *testing.T) {
+// No-op entries repeat the index of the previous entry, but the commit index counts them.
+func TestInfersNoOpIndexingFromCommitIndex(t *testing.T) {
 	type entry struct{ Index, Term int }
 	raft := &struct {
 		log         []entry
@@ -251,7 +251,7 @@ func TestTheCommitIndexTellsWhetherEmptyEntriesCount(t *testing.T) {
 	expectState(t, s, `"commit":3,"applied":0,"last":3,"log":[[1,1],[2,2]]`)
 }
 
-func TestARoleMayBeAType(t *testing.T) {
+func TestRoleMayBeType(t *testing.T) {
 	type follower struct{ ticks int }
 	type leader struct{ ticks int }
 	raft := &struct{ role any }{&follower{}}
@@ -264,7 +264,7 @@ func TestARoleMayBeAType(t *testing.T) {
 	expectState(t, s, `"leads":false`)
 }
 
-func TestAStartEndsTheEarlierLife(t *testing.T) {
+func TestRestartKillsPreviousIncarnation(t *testing.T) {
 	earlier, other := started(1, &plainRaft{}), started(2, &plainRaft{})
 	running = []*Server{earlier, other}
 	defer func() { running = nil }()
@@ -274,7 +274,7 @@ func TestAStartEndsTheEarlierLife(t *testing.T) {
 	}
 }
 
-func TestTheLastIndexMayCountFromTheSnapshot(t *testing.T) {
+func TestLastIndexMayBeRelativeToSnapshot(t *testing.T) {
 	raft := &struct {
 		log                         []testEntry
 		lastLogIndex, snapshotIndex int

@@ -5,29 +5,29 @@ import (
 	_ "unsafe" // for linkname
 )
 
-// A callStack has the calls that led to a line, the newest first. Equal stacks share one value, so
-// what follows from them is computed once.
+// A callStack holds the program counters of a stack, innermost first. Equal stacks share one value,
+// so derived data is computed only once.
 type callStack struct {
 	pcs []uintptr
-	// callers is what the function of this name gives, once somebody has asked.
+	// callers caches the result of via.
 	callers *string
 }
 
-// framesMax is how many calls a callStack has at most.
+// framesMax is the maximum number of frames in a callStack.
 const framesMax = 16
 
-// stackHash is equal for equal stacks. The builder adds it to Go's runtime.
-// If that fails, it is nil.
+// stackHash returns a hash of the current stack. The builder adds it to Go's runtime. It is nil if
+// that patch fails.
 //
 //go:linkname stackHash runtime.raftkitStackHash
 var stackHash func() uint64
 
-// knownStacks has each one by its hash. Go needs an eighth of a run to read the same few hundred
-// stacks again and again.
+// knownStacks caches stacks by hash. Without it, an eighth of the run time is spent unwinding the
+// same few hundred stacks.
 var knownStacks = map[uint64]*callStack{}
 
-// stackAbove gives the stack without its newest calls: with 1, it begins at the caller's caller.
-// The caller holds kitLock.
+// stackAbove returns the current stack without its innermost frames. If skip is 1, it starts at the
+// caller's caller. The caller must hold kitLock.
 func stackAbove(skip int) *callStack {
 	var hash uint64
 	if stackHash != nil {
@@ -42,7 +42,8 @@ func stackAbove(skip int) *callStack {
 	return stack
 }
 
-// via names the lines that called the student's newest function. A program has only one "home".
+// via returns the call sites that led to the innermost student function. The result can be cached
+// because home is constant within a program.
 func (s *callStack) via(home string) string {
 	if s.callers == nil {
 		lines := callers(home, s.pcs)

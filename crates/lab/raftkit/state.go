@@ -2,7 +2,7 @@ package raftkit
 
 import "unsafe"
 
-// A part of the state of a server.
+// A part identifies one component of a server's state, or one kind of change to it.
 type part int
 
 const (
@@ -12,33 +12,33 @@ const (
 	commitPart
 	appliedPart
 	logPart
-	// cutPart is a log that became shorter.
+	// cutPart is a truncation of the log.
 	cutPart
-	// clearPart is a vote that went away within its term, before another one came.
+	// clearPart is a vote that was cleared within its term before another vote was cast.
 	clearPart
-	// backPart is an applied index that fell, before it rose again.
+	// backPart is a decrease of the applied index before it increased again.
 	backPart
 	partCount
 )
 
-// numberParts are the parts that are one number. They come first.
+// numberParts is the number of parts that are a single integer. They come first.
 const numberParts = int(logPart)
 
 var partNames = [partCount]string{
 	"term", "vote", "leads", "commit", "applied", "log", "cut", "clear", "back",
 }
 
-// numbers are the values of the first parts.
+// numbers holds the values of the integer parts.
 type numbers [numberParts]int
 
-// reported is what the last state line said.
+// reported holds the contents of the last state line.
 type reported struct {
-	line    line // without the line of code
-	log     int  // where the log begins in this line
+	line    line // without the source location
+	log     int  // the offset of the log fields in line
 	numbers numbers
 }
 
-// stateLine is used again and again: a state is read at each unlock, and changes seldom.
+// stateLine is a reusable buffer. The state is read at every unlock but rarely changes.
 var stateLine line
 
 // report writes a state line if the state has changed.
@@ -92,7 +92,7 @@ func (s *Server) report() {
 	s.changed = changed{numbers: now, log: s.layout.shapeOfLog(s.raft)}
 }
 
-// readRole gives the term, and whether the server leads, if this is known.
+// readRole returns the term and, if known, whether the server is the leader.
 func (s *Server) readRole() (term int, leads, isKnown bool) {
 	if s.getState != nil {
 		term, leads = s.ask()
@@ -108,7 +108,7 @@ func (s *Server) readRole() (term int, leads, isKnown bool) {
 	return term, leads, isKnown
 }
 
-// readCommit gives the commit index. Some solutions have none, and apply at once.
+// readCommit returns the commit index. Some solutions have no such field and apply immediately.
 func (s *Server) readCommit() int {
 	if s.layout.commit == nil {
 		return s.received()
@@ -117,7 +117,8 @@ func (s *Server) readCommit() int {
 	return max(0, commit) + s.fallen(s.layout.commitFalls)
 }
 
-// readApplied gives the applied index. If the server does not count, it is what the service has.
+// readApplied returns the applied index. If the server does not track it, the last index that the
+// service received is used.
 func (s *Server) readApplied() int {
 	if s.layout.applied == nil {
 		return min(s.received(), s.readCommit())
@@ -126,7 +127,7 @@ func (s *Server) readApplied() int {
 	return max(0, applied) + s.fallen(s.layout.appliedFalls)
 }
 
-// learnSnapshot looks at the first snapshot that any server makes.
+// learnSnapshot infers the log layout from the first snapshot that any server takes.
 func (s *Server) learnSnapshot() {
 	l := s.layout
 	if !l.log.learnSnapshot(s.raft, s.snapshot, &s.log) {
@@ -134,12 +135,12 @@ func (s *Server) learnSnapshot() {
 	}
 	s.hasTaught = true
 	if l.applied == l.log.base {
-		l.applied = nil // lastAppliedIndex can be the last one in the snapshot
+		l.applied = nil // lastAppliedIndex can mean the snapshot's last index
 	}
 }
 
-// learnFalls finds out whether the commit index and the applied index fell at the first snapshot by
-// its index, or by one more or less. Some solutions count both from the beginning of the log.
+// learnFalls detects whether the commit and applied indexes dropped by the index of the first
+// snapshot, give or take one. Some solutions store both relative to the start of the log.
 func (s *Server) learnFalls() {
 	s.hasTaught = false
 	l, old := s.layout, &s.reported.numbers
@@ -154,7 +155,7 @@ func (s *Server) learnFalls() {
 	l.appliedFalls = fall(old[appliedPart], s.readApplied())
 }
 
-// fallen is what such an index has lost by snapshots.
+// fallen returns the offset that makes such a relative index absolute.
 func (s *Server) fallen(atFirst int) int {
 	if atFirst <= 0 || s.log.snapshot == 0 {
 		return 0
@@ -162,7 +163,7 @@ func (s *Server) fallen(atFirst int) int {
 	return s.log.snapshot + atFirst - s.layout.firstSnapshot
 }
 
-// received gives the last index that the service got, also in a snapshot.
+// received returns the last index that the service received, as an entry or in a snapshot.
 func (s *Server) received() int { return max(s.delivered, s.log.snapshot) }
 
 func toNumber(yes bool) int {
@@ -172,15 +173,15 @@ func toNumber(yes bool) int {
 	return 0
 }
 
-// reportUnlocked finds changes of those who do not lock. While a mutex is held, the state may be
-// half changed.
+// reportUnlocked reports changes that were made without locking. It does nothing while the main
+// mutex is held, because the state may be inconsistent.
 func (s *Server) reportUnlocked() {
 	if s.main == nil || !s.main.IsHeld {
 		s.report()
 	}
 }
 
-// shapeOfLog is quick to compare, and differs after almost every change of the log.
+// shapeOfLog is a fingerprint that is cheap to compare and differs after almost any log change.
 type shapeOfLog struct {
 	length, address, lastTerm, base, end int
 }
@@ -209,8 +210,8 @@ func (l *layout) shapeOfLog(server unsafe.Pointer) (shape shapeOfLog) {
 	return shape
 }
 
-// isShorterThan tells whether somebody cut the end off. A snapshot cuts off the beginning, which
-// also makes the log shorter: then the entries have another place.
+// isShorterThan reports whether the log is shorter than old. Without an end field, this includes
+// compaction by a snapshot as well as truncation.
 func (s shapeOfLog) isShorterThan(old shapeOfLog, keepsOldEntries bool) bool {
 	if keepsOldEntries {
 		return s.end < old.end

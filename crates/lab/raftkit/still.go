@@ -8,22 +8,22 @@ import (
 	"time"
 )
 
-// A worker is the goroutine of a store that changes its peers. It stands still if it does nothing
-// for some time although it has to tick.
+// A worker is the goroutine of a store that drives its peers. It counts as stalled if it makes no
+// progress for stillTime, since it should at least be ticking.
 type worker struct {
 	goroutine int
-	steps     int // how often it has changed a peer
-	seen      int // the same at the last look
+	steps     int // a progress counter
+	seen      int // steps at the last check
 	since     time.Time
 	isStill   bool
 }
 
 const stillTime = 2 * time.Second
 
-// workers has that of each store.
+// workers holds the worker of each store.
 var workers = map[int]*worker{}
 
-// works is called when a worker changes a peer.
+// works records that the replica's worker has made progress.
 func (r *replica) works() {
 	w := workers[r.store]
 	if w == nil {
@@ -40,7 +40,7 @@ func (r *replica) works() {
 	}
 }
 
-// goroutineIn reads "goroutine 7 [chan send, 2 minutes]:".
+// goroutineIn parses a stack header such as "goroutine 7 [chan send, 2 minutes]:".
 func goroutineIn(stack []byte) (id int, state string) {
 	text, _ := strings.CutPrefix(string(stack), "goroutine ")
 	number, rest, _ := strings.Cut(text, " ")
@@ -50,7 +50,7 @@ func goroutineIn(stack []byte) (id int, state string) {
 	return id, state
 }
 
-// lookAtWorkers is called when a client asks. It tells which workers stand still, and where.
+// lookAtWorkers traces which workers are stalled, and where. It is called on each client request.
 func lookAtWorkers() {
 	now := time.Now()
 	for store := range storesMax {
@@ -68,7 +68,8 @@ func lookAtWorkers() {
 	}
 }
 
-// StoreStops is called when a store should end its work. It waits for its worker.
+// StoreStops is called when a store is asked to stop. It traces the worker as stalled if the store
+// does not stop within stillTime.
 func StoreStops(store uint64) {
 	isChanging[int(store)] = true
 	w := workers[int(store)]
@@ -84,7 +85,8 @@ func StoreStops(store uint64) {
 	}()
 }
 
-// tell names the line of the student at which the worker waits, and what he calls there.
+// tell traces the line of the student's code where the worker is blocked, and the function called
+// there.
 func (w *worker) tell(store int, still time.Duration) {
 	stacks := make([]byte, 1<<20)
 	stacks = stacks[:runtime.Stack(stacks, true)]
@@ -105,7 +107,7 @@ func (w *worker) tell(store int, still time.Duration) {
 			}
 			if isOfStore || isOfRaft {
 				if strings.HasPrefix(file, "raft_worker.go") {
-					return // it waits for messages
+					return // it is idle, waiting for messages
 				}
 				kitLock.Lock()
 				defer kitLock.Unlock()

@@ -7,31 +7,31 @@ import (
 	"runtime/debug"
 )
 
-// Work of a store takes time, in microseconds.
+// Simulated durations, in microseconds.
 const (
-	// requestTime is what a client needs for a request. Without it, a client that is sent away asks
-	// a thousand times in a millisecond.
+	// requestTime is the duration of a client request. Without it, a rejected client would retry a
+	// thousand times per millisecond.
 	requestTime = 1_000
-	// staleEpochTime is what a client needs after EpochNotMatch. The course's client then repeats the
+	// staleEpochTime is a client's backoff after EpochNotMatch. The course's client retries the
 	// same request for five seconds, although it cannot succeed.
 	staleEpochTime = 100_000
-	// startTime is what the start of a store takes at most. Stores that start at the same moment
-	// would tick in the same order forever.
+	// startTime is the maximum startup time of a store. Stores that started simultaneously would
+	// tick in the same order forever.
 	startTime = 50_000
 )
 
-// writeTime is what a write to a database takes, unless the schedule makes it quicker.
+// writeTime is the default duration of a database write. A schedule can shorten it.
 const writeTime = 10_000
 
-// write is 0 if there are no stores.
+// write is the duration of a database write in microseconds, or 0 if there are no stores.
 var write int
 
-// garbage is how many percent the heap may grow before Go collects its garbage. With the usual 100,
-// this takes a third of all time. With 200, crowded runs need more than 100 MB.
+// garbage is the GOGC percentage. With the default of 100, garbage collection takes a third of the
+// run time. With 200, heavy runs need more than 100 MB.
 const garbage = 130
 
-// BeginStores is called at the start of a program with the tests of a TinyKV. In modules of an old
-// Go, chance has a fixed start.
+// BeginStores is called at the start of a program that runs the TinyKV tests. It seeds math/rand,
+// which has a fixed seed in modules that declare an old Go version.
 func BeginStores() {
 	rand.Seed(int64(random))
 	debug.SetGCPercent(garbage)
@@ -39,11 +39,11 @@ func BeginStores() {
 	markPeerAssignments()
 }
 
-// repeatTime is what a write takes that changes nothing. Some stores save all states again and
-// again, and with many regions they would do nothing else.
+// repeatTime is the duration of a write that changes nothing. Some solutions persist all state
+// repeatedly, and with many regions they would have no time for anything else.
 const repeatTime = 100
 
-// WriteToDisk waits as long as a write to a disk. Others run meanwhile.
+// WriteToDisk sleeps for the duration of a disk write. isNew is false if the write changes nothing.
 func WriteToDisk(isNew bool) {
 	switch {
 	case write == 0:
@@ -61,10 +61,10 @@ func ClientAsks() {
 	TesterWakes()
 }
 
-// Random is a number below a limit, for tests of the kit.
+// Random returns a random number in [0, limit), for the kit's own tests.
 func Random(limit int) int { return randomBelow(limit) }
 
-// StoreStarts is called before a store starts, and what it returns afterwards.
+// StoreStarts is called before a store starts. The returned function must be called afterward.
 func StoreStarts(store uint64) (started func()) {
 	isOfTester := storeHand == nil
 	isChanging[int(store)] = true
@@ -79,10 +79,10 @@ func StoreStarts(store uint64) (started func()) {
 	}
 }
 
-// cutLinks are those between two stores that a filter cuts.
+// cutLinks lists the links between stores that a partition filter has cut.
 var cutLinks [][2]int
 
-// Partition is called when a filter drops all messages between stores of these two groups.
+// Partition is called when a filter starts dropping all messages between two groups of stores.
 func Partition(one, other []uint64) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -96,7 +96,7 @@ func Partition(one, other []uint64) {
 	tellLinks(false)
 }
 
-// FilterAdded is called for each other filter.
+// FilterAdded is called when any filter other than a partition is added.
 func FilterAdded(filter any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -104,7 +104,7 @@ func FilterAdded(filter any) {
 	newLine().text("net", of.Name()).boolean("on", true).testLine().write()
 }
 
-// FiltersCleared is called when all messages pass again.
+// FiltersCleared is called when all filters are removed.
 func FiltersCleared() {
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -119,20 +119,20 @@ func tellLinks(isUp bool) {
 	}
 }
 
-// asking has the numbers of the clients that wait for an answer. In the tests of a TinyKV, each
-// goroutine is a client.
+// asking is the set of client IDs with a pending request. In the TinyKV tests, each goroutine is a
+// client.
 var asking = map[int]bool{}
 
-// A Question is what a client has asked.
+// A Question is a pending client request.
 type Question struct {
 	ask, client int
-	written     *writtenKey // nil unless it changes what scans return
+	written     *writtenKey // nil unless the request affects scan results
 }
 
 // scannedFamily is the column family that the tests use most, and the only one that they scan.
 const scannedFamily = "default"
 
-// StoreAsked is called when a client asks the stores.
+// StoreAsked is called when a client starts a request to the cluster.
 func StoreAsked(call, family string, key []byte, values ...[]byte) Question {
 	kitLock.Lock()
 	client := 1
@@ -152,7 +152,7 @@ func StoreAsked(call, family string, key []byte, values ...[]byte) Question {
 	return Question{Asked(client, call, judgedKey(family, key), all...), client, written}
 }
 
-// judgedKey is the name of a key in the history of requests.
+// judgedKey returns the name of a key in the client history.
 func judgedKey(family string, key []byte) string {
 	if family != scannedFamily {
 		return family + ":" + string(key)
@@ -160,7 +160,7 @@ func judgedKey(family string, key []byte) string {
 	return string(key)
 }
 
-// StoreAnswered is called when the client has its answer.
+// StoreAnswered is called when the client receives its response.
 func StoreAnswered(q Question, values ...[]byte) {
 	kitLock.Lock()
 	delete(asking, q.client)

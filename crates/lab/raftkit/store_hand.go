@@ -7,67 +7,71 @@ import (
 	"time"
 )
 
-// A Cluster does what needs the types of a TinyKV. The builder adds it to the tests.
+// A Cluster provides the operations that depend on TinyKV's types. The builder adds an
+// implementation to the tests.
 type Cluster interface {
 	// Start starts a store from its databases.
 	Start(store uint64)
-	// Disconnect takes a store out of the network. The result ends the store, and may block.
+	// Disconnect removes a store from the network. The returned function stops the store and may
+	// block.
 	Disconnect(store uint64) (stop func())
-	// ReplaceFilters removes the tester's filters. From then on, the network asks Passes.
+	// ReplaceFilters replaces the tester's filters with one that calls Passes.
 	ReplaceFilters()
-	// RegionWith and RegionByID ask the scheduler. They give nil if it knows no such region.
+	// RegionWith and RegionByID query the scheduler. They return nil if the region is unknown.
 	RegionWith(key []byte) *Region
 	RegionByID(id uint64) *Region
 	AllocID() uint64
-	// Schedule gives the scheduler an operator for a peer: "add", "remove" or "transfer".
+	// Schedule adds an operator for a peer to the scheduler: "add", "remove" or "transfer".
 	Schedule(verb string, region, store, peer uint64)
 	Send(request StoreRequest) StoreReply
 }
 
-// ClusterOf is set before the tests of a TinyKV begin. It gets the tester's own cluster.
+// ClusterOf wraps the tester's own cluster. It is set before the TinyKV tests start.
 var ClusterOf func(cluster any) Cluster
 
 const (
-	// stopWait is how long a crash waits for the goroutines of a store. One may stand still.
+	// stopWait is how long a crash waits for a store's goroutines, which may be stalled.
 	stopWait = 500 * time.Millisecond
-	// snapshotTime is how long a snapshot travels by hand, so that a person can see it.
+	// snapshotTime is the latency of a snapshot in interactive mode, long enough to be visible.
 	snapshotTime = 200 * time.Millisecond
-	// lossPercent is how many of 100 messages an unreliable network loses, as in the course.
+	// lossPercent is the message loss rate of an unreliable network, as in the course.
 	lossPercent = 10
 )
 
-// storesByHand is what a person has changed in a TinyKV.
+// storesByHand is the state of interactive mode for TinyKV.
 type storesByHand struct {
 	cluster      Cluster
-	isCut        map[[2]int]bool // by the stores that send and receive
+	isCut        map[[2]int]bool // keyed by sending and receiving store
 	isUnreliable bool
 	isAfterTest  bool
-	operations   int // how many there were
+	operations   int // the number of operations started
 	messageOrders
 }
 
 var (
-	// storeHand is nil while the tester acts.
+	// storeHand is nil while the tester is in control.
 	storeHand *storesByHand
-	// testCluster is the cluster that was started last.
+	// testCluster is the most recently started cluster.
 	testCluster any
-	// isRunning has the stores that have started, and isChanging those that start or stop now.
+	// isRunning is the set of running stores, and isChanging of those that are starting or
+	// stopping.
 	isRunning, isChanging = map[int]bool{}, map[int]bool{}
 )
 
 // ClusterStarts is called before a cluster starts its stores.
 func ClusterStarts(cluster any) { testCluster = cluster }
 
-// StoresWanted is how many stores a person has asked for.
+// StoresWanted returns the number of stores that the user requested.
 func StoresWanted() int { return min(max(setting("RAFTKIT_SERVERS", 5), 1), serversMax) }
 
-// StoresByHand lets a person drive a cluster that has started.
+// StoresByHand puts a running cluster into interactive mode.
 func StoresByHand(cluster any) {
 	testCluster = cluster
 	takeOverStores(false)
 }
 
-// takeOverStores gives the stores of a tester to a person. Partitions stay, and random losses end.
+// takeOverStores hands the tester's stores over to the user. Partitions remain, but random message
+// loss stops.
 func takeOverStores(isAfterTest bool) {
 	h := &storesByHand{cluster: ClusterOf(testCluster), isCut: map[[2]int]bool{},
 		messageOrders: newMessageOrders(), isAfterTest: isAfterTest}
@@ -77,7 +81,7 @@ func takeOverStores(isAfterTest bool) {
 	h.cluster.ReplaceFilters()
 	storeHand = h
 	for store := range storesMax {
-		// The tester does not finish a power failure that he has begun.
+		// The tester will not complete a power failure that is in progress.
 		if left, fails := writesLeft[store]; fails && left == 0 {
 			h.crash(store)
 		} else {
@@ -86,7 +90,7 @@ func takeOverStores(isAfterTest bool) {
 	}
 }
 
-// executeInStores carries out an order of a person.
+// executeInStores runs one user command against the TinyKV cluster.
 func executeInStores(order string) {
 	name, rest, _ := strings.Cut(order, " ")
 	first, second, _ := strings.Cut(rest, " ")
@@ -122,7 +126,7 @@ func (h *storesByHand) setLink(from, to int, isUp bool) {
 	}
 }
 
-// crash cuts the power of a store: it writes and sends nothing more.
+// crash cuts the power of a store, so that it can no longer write or send.
 func (h *storesByHand) crash(store int) {
 	if !isRunning[store] || isChanging[store] {
 		return
@@ -150,20 +154,21 @@ func (h *storesByHand) start(store int) {
 	}
 }
 
-// tellStore writes that a store has started or stopped. It may have no peers that tell it.
+// tellStore traces that a store has started or stopped. Peer events are not enough, because a store
+// may have no peers.
 func tellStore(store int, isUp bool) {
 	isRunning[store], isChanging[store] = isUp, false
 	newLine().number("store", store).boolean("up", isUp).testLine().write()
 }
 
-// Passes tells whether a person lets a message go from one store to another.
+// Passes reports whether a message between two stores gets through in interactive mode.
 func Passes(from, to uint64) bool {
 	h := storeHand
 	isLost := h.isUnreliable && randomBelow(100) < lossPercent
 	return !h.isCut[[2]int{int(from), int(to)}] && !isLost
 }
 
-// drops tells whether a person has dropped this message.
+// drops reports whether the user has dropped this message.
 func (h *storesByHand) drops(call int) bool {
 	if h == nil || !h.isDropped[call] {
 		return false
@@ -172,13 +177,13 @@ func (h *storesByHand) drops(call int) bool {
 	return true
 }
 
-// setAside delivers a held or postponed message later, and tells whether it is one. Those behind it
-// overtake it.
+// setAside reports whether a message is held or postponed and, if so, delivers it later. Subsequent
+// messages overtake it.
 func (h *storesByHand) setAside(m Message, one sentMessage, deliver func() error) bool {
 	if h == nil || !h.detains(one.call) {
 		return false
 	}
-	// Meanwhile an equal message must not be taken for this one.
+	// In the meantime, an equal message must not be mistaken for this one.
 	inFlight[m] = slices.DeleteFunc(inFlight[m], func(other sentMessage) bool { return other == one })
 	go func() {
 		h.await(one.call)
@@ -188,7 +193,7 @@ func (h *storesByHand) setAside(m Message, one sentMessage, deliver func() error
 	return true
 }
 
-// tellArrival writes when a message will arrive. A person sees it on its way.
+// tellArrival traces when a message will arrive, so that the UI can animate it.
 func (one sentMessage) tellArrival(m Message, arrival time.Time) {
 	if sender := replicas[m.From]; one.call > 0 && !one.since.IsZero() && sender != nil {
 		l := newLine().number("group", sender.region).number("rpc", one.call)
@@ -196,7 +201,7 @@ func (one sentMessage) tellArrival(m Message, arrival time.Time) {
 	}
 }
 
-// deliverSnapshot sends a snapshot over a connection of its own, as real stores do.
+// deliverSnapshot sends a snapshot over a separate connection, as real stores do.
 func deliverSnapshot(m Message, one sentMessage, deliver func() error) {
 	kitLock.Lock()
 	defer kitLock.Unlock()

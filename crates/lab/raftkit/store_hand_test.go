@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestASnapshotIsSeenOnItsWay(t *testing.T) {
+func TestSnapshotHasLatencyInInteractiveMode(t *testing.T) {
 	PeerMade(60, 1, 61, 2, regionOf(60, "", "", 1))
 	PeerKnown(60, 2, 62)
 	hostLines, storeHand = nil, &storesByHand{}

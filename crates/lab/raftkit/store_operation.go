@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// A Region is what the scheduler knows of one.
+// A Region is the scheduler's view of a region.
 type Region struct {
 	ID, Version, ConfVer uint64
 	Start, End           []byte
-	Peers                map[uint64]uint64 // their ids, by their stores
+	Peers                map[uint64]uint64 // peer IDs by store ID
 }
 
 // A StoreRequest is a command for the peer of a region on a store.
@@ -20,51 +20,52 @@ type StoreRequest struct {
 	Verb   string // "put", "get", "delete", "scan", "split" or "compact"
 	Region *Region
 	Store  uint64
-	Wait   time.Duration // for the reply
+	Wait   time.Duration // how long to wait for the reply
 
 	Family     string
-	Key, Value []byte   // a scan goes from the key up to the value
-	Limit      int      // of a scan
-	IDs        []uint64 // of a split: the new region, then its peers
-	Index      uint64   // of a compaction, with its term
+	Key, Value []byte   // for a scan: the start and end keys
+	Limit      int      // for a scan: the maximum number of rows
+	IDs        []uint64 // for a split: the new region's ID, then its peer IDs
+	Index      uint64   // for a compaction, together with Term
 	Term       uint64
 }
 
-// A StoreReply is what came back.
+// A StoreReply is the result of a StoreRequest.
 type StoreReply struct {
 	Outcome string
-	Error   string // in the words of the store
-	Rows    []Row  // what was read
-	End     []byte // of the region that was scanned
+	Error   string // the store's error message
+	Rows    []Row  // the rows that were read
+	End     []byte // the end key of the scanned region
 }
 
-// How a request or an operation can end. The page has a text for each one.
+// The outcomes of a request or operation. The page has a message for each.
 const (
 	Done      = "done"
 	Refused   = "refused"
 	Unknown   = "unknown"
-	Malformed = "malformed" // the reply does not have what was asked for
+	Malformed = "malformed" // the reply lacks the requested result
 	NoPeer    = "no-peer"
 	StoreDown = "down"
 	noLeader  = "no-leader"
-	noKeys    = "no-keys"    // to find the middle of a region
-	noEntries = "no-entries" // to compact
+	noKeys    = "no-keys"    // too few keys to split the region
+	noEntries = "no-entries" // no entries to compact
 )
 
 const (
-	// operationWait is how long an operation takes at most, as in the course's tests.
+	// operationWait is the timeout of an operation, as in the course's tests.
 	operationWait = 5 * time.Second
-	// readWait is how long a read waits before it asks again. A write waits until the end.
+	// readWait is how long a read waits before retrying. A write waits for the full timeout.
 	readWait = time.Second
-	// adminWait is how long an admin request waits for a refusal. Many stores send no response.
+	// adminWait is how long an admin request waits for a rejection. Many solutions never respond.
 	adminWait = 200 * time.Millisecond
-	// retryPause is the time between two requests, and pollPause that between two looks.
+	// retryPause is the interval between retries, and pollPause is the polling interval.
 	retryPause, pollPause = 100 * time.Millisecond, 10 * time.Millisecond
-	// scanMax is how many rows a scan reads at most, and errorMax the longest error in bytes.
+	// scanMax is the maximum number of rows per scan, and errorMax the maximum error length in
+	// bytes.
 	scanMax, errorMax = 1_000, 200
 )
 
-// An operation is what a person asks of the stores or of the scheduler.
+// An operation is a user's request to the stores or the scheduler.
 type operation struct {
 	*storesByHand
 	number int
@@ -72,13 +73,13 @@ type operation struct {
 
 	verb, family string
 	region       uint64
-	store        uint64 // for a client: the only store to ask, or 0
-	other        uint64 // the limit of a scan, or the store to which a peer moves
+	store        uint64 // for a client request: the only store to contact, or 0
+	other        uint64 // the limit of a scan, or the destination store of a move
 	key, value   []byte
 }
 
-// begin starts an operation: "VERB REGION STORE OTHER FAMILY KEY VALUE". Key and value are
-// hexadecimal.
+// begin starts an operation of the form "VERB REGION STORE OTHER FAMILY KEY VALUE". KEY and VALUE
+// are hex-encoded.
 func (h *storesByHand) begin(order string) {
 	words := strings.Split(order, " ")
 	if len(words) != 7 {
@@ -129,7 +130,8 @@ func (o *operation) carryOut() StoreReply {
 	return o.schedule(o.verb, o.store)
 }
 
-// request asks the leader of the key's region until it gets an answer that is no refusal.
+// request sends r to the leader of the key's region, retrying until it is no longer rejected or the
+// operation times out.
 func (o *operation) request(r StoreRequest) StoreReply {
 	reply := StoreReply{Outcome: noLeader}
 	for r.Family = o.family; time.Now().Before(o.until); time.Sleep(retryPause) {
@@ -151,11 +153,11 @@ func (o *operation) request(r StoreRequest) StoreReply {
 	return reply
 }
 
-// judgedCalls are the names of requests in the history that the judge reads.
+// judgedCalls maps verbs to their names in the client history that the checker reads.
 var judgedCalls = map[string]string{"put": "Put", "delete": "Delete", "get": "Get"}
 
-// send asks one store once. For the judge, each time is a request of its own: a store may carry out
-// a write that it has refused.
+// send makes one attempt on one store. The checker sees each attempt as a separate request, because
+// a store may apply a write that it has rejected.
 func (o *operation) send(r StoreRequest) StoreReply {
 	switch {
 	case !isRunning[int(r.Store)] || isChanging[int(r.Store)]:
@@ -169,7 +171,7 @@ func (o *operation) send(r StoreRequest) StoreReply {
 		}
 	}
 	o.tell(line{}.number("sent", int(r.Store)))
-	// A test may have written this key in a way that the trace does not show.
+	// A test may have written this key without the write being traced.
 	_, isTold := told[judgedKey(r.Family, r.Key)]
 	call := judgedCalls[r.Verb]
 	if call == "" || call == "Get" && o.isAfterTest && !isTold {
@@ -193,7 +195,7 @@ func (o *operation) send(r StoreRequest) StoreReply {
 	return reply
 }
 
-// leaderOf gives the leader of a region with the highest term, or nil.
+// leaderOf returns the region's leader with the highest term, or nil.
 func leaderOf(region uint64) (leader *replica) {
 	for _, r := range made {
 		leads := r.region == int(region) && r.isAlive && !r.isRemoved && r.peer != nil &&
@@ -205,7 +207,7 @@ func leaderOf(region uint64) (leader *replica) {
 	return leader
 }
 
-// scan reads one region after the other. Without an end, it goes on to the last one.
+// scan reads region by region. If end is empty, it continues through the last region.
 func (o *operation) scan(start, end []byte, limit int) StoreReply {
 	all := StoreReply{Outcome: Done}
 	for len(all.Rows) < limit && (len(end) == 0 || bytes.Compare(start, end) < 0) {
@@ -226,7 +228,7 @@ func (o *operation) scan(start, end []byte, limit int) StoreReply {
 	return all
 }
 
-// split splits a region at the key, or else at its middle one.
+// split splits a region at o.key, or at its median key if o.key is empty.
 func (o *operation) split() StoreReply {
 	key := o.key
 	if region := o.cluster.RegionByID(o.region); len(key) == 0 {
@@ -248,7 +250,7 @@ func (o *operation) split() StoreReply {
 	})
 }
 
-// compact removes the applied entries except the last one, as the course's own timer does.
+// compact discards all applied entries except the last, like TinyKV's own log GC.
 func (o *operation) compact() StoreReply {
 	leader, region := leaderOf(o.region), o.cluster.RegionByID(o.region)
 	if leader == nil || region == nil {
@@ -268,7 +270,7 @@ func (o *operation) compact() StoreReply {
 	return o.await(reply, func() bool { return peer.told.First > index })
 }
 
-// schedule gives an operator to the scheduler, which repeats it at each heartbeat of the leader.
+// schedule adds an operator to the scheduler, which resends it on each heartbeat from the leader.
 func (o *operation) schedule(verb string, store uint64) StoreReply {
 	region := o.cluster.RegionByID(o.region)
 	if region == nil {
@@ -295,7 +297,7 @@ func (o *operation) schedule(verb string, store uint64) StoreReply {
 	})
 }
 
-// await waits for the effect of a request that nobody has refused.
+// await polls until a request that was not rejected takes effect, or the operation times out.
 func (o *operation) await(reply StoreReply, hasEffect func() bool) StoreReply {
 	if reply.Outcome != Done && reply.Outcome != Unknown {
 		return reply

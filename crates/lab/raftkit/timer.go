@@ -6,19 +6,20 @@ import (
 )
 
 var (
-	// handlers are the functions that handle requests, and whether these ask for votes.
+	// handlers maps the name of each RPC handler to whether it handles vote requests.
 	handlers = map[string]bool{}
-	// openVotes are the requests for votes that somebody handles now.
+	// openVotes is the set of vote requests currently being handled.
 	openVotes = map[int]bool{}
-	// electionTimers are those that the messages of a leader restart.
+	// electionTimers is the set of timers that are reset by messages from a leader.
 	electionTimers = map[string]bool{}
 )
 
-// framesBelowHandler is how many callers a handler has at least: labrpc calls it by reflection.
+// framesBelowHandler is the minimum number of frames below a handler, which labrpc calls through
+// reflection.
 const framesBelowHandler = 3
 
-// TimerRestarted is called after a server has restarted a timer, or has written down the time. A
-// refused request for a vote must not restart the election timer, so these moments are shown.
+// TimerRestarted is called after a server resets a timer or records the current time. Resets in the
+// vote handler are traced, because a rejected vote request must not reset the election timer.
 func TimerRestarted(to any, timer string) {
 	if isAsking {
 		return
@@ -39,8 +40,8 @@ func TimerRestarted(to any, timer string) {
 		return
 	}
 	var stack [16 + framesBelowHandler]uintptr
-	// The last frames begin a goroutine. One that a handler has started has its name, too, and can
-	// run while another request is handled.
+	// Skip the outermost frames. A goroutine started by a handler is named after it, and can run
+	// while another request is being handled.
 	for _, pc := range stack[:max(0, runtime.Callers(2, stack[:])-framesBelowHandler)] {
 		code := codeOf(s.home(), pc)
 		isForVote, isHandler := handlers[code.function]
@@ -57,7 +58,7 @@ func TimerRestarted(to any, timer string) {
 	}
 }
 
-// serverWith finds the server with a field that holds this part, or points to it.
+// serverWith returns the server with a field that holds or points to part, and the field's name.
 func serverWith(part any) (owner *Server, name string) {
 	goType, address := reflect.TypeOf(part), addressOf(part)
 	for _, s := range running {

@@ -6,33 +6,33 @@ import (
 )
 
 const (
-	// unservedTime is how long no request to a region must succeed before the trace tells it.
+	// unservedTime is how long all requests to a region must fail before this is traced.
 	unservedTime = 3 * time.Second
-	// unservedInterval is how often it is told again.
+	// unservedInterval is the interval between repeated reports.
 	unservedInterval = time.Second
 )
 
-// A failure is a way in which requests to a store fail.
+// A failure aggregates the requests to one store that failed with the same error.
 type failure struct {
 	store int
-	error string // empty without an answer
+	error string // empty if there was no response
 	times int
-	// cost is the time that clients have lost by it. A hundred quick redirections say less than one
-	// request without an answer.
+	// cost is the time that clients have lost to this failure. A hundred quick redirects matter
+	// less than one timeout.
 	cost time.Duration
 }
 
-// An outage of a region lasts until a request succeeds.
+// An outage is a period during which no request to a region succeeds.
 type outage struct {
 	since, last, told time.Time
 	failures          []*failure
 }
 
-// outages has that of each region.
+// outages holds the current outage of each region.
 var outages = map[uint64]*outage{}
 
-// StoreReplied is called when a request to a store has ended. "problem" points to the error of the
-// course's protocol, or is nil.
+// StoreReplied is called when a request to a store completes. problem is a pointer to TinyKV's
+// error message, or nil.
 func StoreReplied(store, region uint64, hasAnswer bool, problem any) {
 	name := errorName(problem)
 	trackOutage(store, region, hasAnswer, name)
@@ -68,7 +68,7 @@ func trackOutage(store, region uint64, hasAnswer bool, name string) {
 	}
 }
 
-// add counts a request, and gives the failure with the highest cost.
+// add records a failed request and returns the failure with the highest cost.
 func (o *outage) add(store int, name string, now time.Time) (worst *failure) {
 	var same *failure
 	for _, f := range o.failures {
@@ -91,7 +91,8 @@ func (o *outage) add(store int, name string, now time.Time) (worst *failure) {
 	return worst
 }
 
-// errorName gives the field of an error that is set, such as "NotLeader", or else its message.
+// errorName returns the name of the error's populated field, such as "NotLeader", or else its
+// message.
 func errorName(problem any) string {
 	v := reflect.Indirect(reflect.ValueOf(problem))
 	if v.Kind() != reflect.Struct {

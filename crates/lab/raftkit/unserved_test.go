@@ -11,7 +11,7 @@ type protocolError struct {
 	NotLeader, EpochNotMatch *struct{}
 }
 
-func TestAnOutageNamesTheFailureThatTookMostTime(t *testing.T) {
+func TestOutageReportsCostliestFailure(t *testing.T) {
 	hostLines = nil
 	for range 5 {
 		StoreReplied(1, 6, true, &protocolError{NotLeader: &struct{}{}})

@@ -7,7 +7,8 @@ import (
 	"unsafe"
 )
 
-// findVote looks for the fields of the vote among those that change. A server's name never does.
+// findVote finds the vote fields among the mutable fields. The server's name is immutable, so it is
+// looked up among all fields.
 func (l *layout) findVote(changing, every []*field) {
 	l.vote, l.voteTerm = voteName.state(changing, "votedFor"), voteTermName.number(changing)
 	for _, f := range every {
@@ -37,7 +38,7 @@ func (l *layout) findVote(changing, every []*field) {
 	}
 }
 
-// beginVote looks at the first server of all, which has not voted.
+// beginVote records the initial values of the very first server, which has not voted yet.
 func (l *layout) beginVote(server unsafe.Pointer) {
 	if l.vote == nil {
 		l.hasVoted, l.voteTerm = nil, nil
@@ -49,7 +50,7 @@ func (l *layout) beginVote(server unsafe.Pointer) {
 	}
 }
 
-// learnName remembers the text that stands in the vote of a server that votes for this one.
+// learnName records the string that identifies this server in other servers' votes.
 func (s *Server) learnName() {
 	if l := s.layout; l.ownName != nil {
 		if name := l.ownName.value(s.raft); name.IsValid() && name.Len() > 0 {
@@ -58,7 +59,7 @@ func (s *Server) learnName() {
 	}
 }
 
-// readVote gives the server in the field of the vote, also if that is of an older term.
+// readVote returns the server ID in the vote field, even if the vote is from an earlier term.
 func (l *layout) readVote(server unsafe.Pointer) int {
 	if l.vote.kind != reflect.String {
 		return l.vote.int(server)
@@ -71,14 +72,15 @@ func (l *layout) readVote(server unsafe.Pointer) int {
 	return -1
 }
 
-// voteFields are the values of the vote and of its term.
+// voteFields holds the values of the vote and vote term fields.
 type voteFields struct {
 	vote, term int
 	isRead     bool
 }
 
-// checkVoteTerm gives up the term of the vote if the field means something else, such as the term
-// of a candidate's own election. Then a vote changes, and the field stays in an older term.
+// checkVoteTerm stops using the vote term field if it turns out to mean something else, such as the
+// term of the server's own candidacy. The sign is a vote that changes while the field stays at an
+// earlier term.
 func (s *Server) checkVoteTerm(term int) {
 	l, old := s.layout, s.voteFields
 	if l.voteTerm == nil || !l.mayClearVote {
@@ -86,14 +88,14 @@ func (s *Server) checkVoteTerm(term int) {
 	}
 	now := voteFields{l.readVote(s.raft), l.voteTerm.int(s.raft), true}
 	staysBehind := old.isRead && now.vote != old.vote && now.term == old.term && now.term != term
-	// Nobody votes in term 0. So the vote is restored after a restart, and the field is not.
+	// No votes are cast in term 0, so in that case a restart restored the vote but not the field.
 	if staysBehind || now.vote >= 0 && now.term <= 0 {
 		l.voteTerm = nil
 	}
 	s.voteFields = now
 }
 
-// voteIn gives the server that has the vote of this term, or -1.
+// voteIn returns the server that this one voted for in term, or -1.
 func (l *layout) voteIn(term int, server unsafe.Pointer) int {
 	if l.vote != nil {
 		if l.hasVoted != nil && l.hasVoted.int(server) == l.notVoted ||

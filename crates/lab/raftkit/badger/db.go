@@ -1,7 +1,7 @@
-// Package badger has the calls that TinyKV makes to its database, on a sorted map in memory.
+// Package badger implements the subset of the Badger API that TinyKV uses, on an in-memory sorted
+// map.
 //
-// A database lives as long as the program: who closes it and opens its folder again finds what was
-// committed.
+// A database lasts as long as the program. Reopening its directory restores all committed data.
 package badger
 
 import (
@@ -22,7 +22,7 @@ var (
 	ErrEmptyKey     = errors.New("Key cannot be empty")
 )
 
-// Options has the settings that make no difference in memory, so that code which sets them builds.
+// Options mirrors Badger's options so that code that sets them compiles. Only Dir has an effect.
 type Options struct {
 	Dir, ValueDir                                string
 	SyncWrites, DoNotCompact, ReadOnly, Truncate bool
@@ -43,8 +43,8 @@ type DB struct {
 	rows  *row
 	// version counts commits.
 	version uint64
-	// commits has the version in which each key was last written, as long as somebody may conflict
-	// with it.
+	// commits holds the version at which each key was last written, for as long as an open
+	// transaction may conflict with it.
 	commits  map[string]uint64
 	updaters int
 }
@@ -58,7 +58,7 @@ func Open(options Options) (*DB, error) {
 	opening.Lock()
 	defer opening.Unlock()
 	if _, err := os.Stat(options.Dir); err != nil {
-		// Who removes the folder removes the database.
+		// Removing the directory deletes the database.
 		delete(folders, options.Dir)
 		if err := os.MkdirAll(options.Dir, os.ModePerm); err != nil {
 			return nil, err
@@ -72,7 +72,7 @@ func Open(options Options) (*DB, error) {
 
 func (db *DB) Close() error { return nil }
 
-// Size gives the sizes of the tables and of the log of values. The map has one of them.
+// Size returns the sizes of the tables and of the value log, in bytes. The latter is always 0.
 func (db *DB) Size() (tables, values int64) {
 	db.mutex.Lock()
 	all := cursor{}
@@ -99,7 +99,7 @@ func (db *DB) Update(change func(*Txn) error) error {
 	return txn.Commit()
 }
 
-// IngestExternalFiles adds the rows that a table.Builder wrote, and gives the number of files.
+// IngestExternalFiles adds the rows written by a table.Builder, and returns the number of files.
 func (db *DB) IngestExternalFiles(files []*os.File) (int, error) {
 	var rows []*row
 	for _, file := range files {
@@ -134,7 +134,7 @@ func (db *DB) IngestExternalFiles(files []*os.File) (int, error) {
 	return len(files), nil
 }
 
-// RaftkitRows gives all rows, for the trace.
+// RaftkitRows returns all rows, for the trace.
 func (db *DB) RaftkitRows() (rows []raftkit.Row) {
 	all := cursor{}
 	all.seek(db.rows, nil)
@@ -144,7 +144,7 @@ func (db *DB) RaftkitRows() (rows []raftkit.Row) {
 	return rows
 }
 
-// RaftkitDigest covers the rows from one key up to another, for the trace.
+// RaftkitDigest returns the digest of the rows in [from, to), for the trace.
 func (db *DB) RaftkitDigest(from, to []byte) raftkit.Digest {
 	return db.rows.digestBefore(to).Minus(db.rows.digestBefore(from))
 }

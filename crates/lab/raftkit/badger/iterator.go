@@ -7,13 +7,13 @@ import (
 
 type IteratorOptions struct {
 	Reverse          bool
-	AllVersions      bool // The map has only the newest ones.
+	AllVersions      bool // ignored: only the latest version is kept
 	StartKey, EndKey []byte
 }
 
 var DefaultIteratorOptions IteratorOptions
 
-// An Iterator shows the rows that the transaction saw when the iterator was made.
+// An Iterator iterates over the transaction's view at the time the iterator was created.
 type Iterator struct {
 	txn    *Txn
 	rows   *row
@@ -37,7 +37,7 @@ func (it *Iterator) Seek(key []byte) {
 
 func (it *Iterator) Next() {
 	it.item.row = it.cursor.next()
-	// Badger's own keys begin like this, so its iterators skip them.
+	// Badger's internal keys have this prefix, and its iterators skip them.
 	for it.Valid() && it.item.row.key[0] == '!' {
 		it.item.row = it.cursor.next()
 	}
@@ -49,7 +49,8 @@ func (it *Iterator) ValidForPrefix(prefix []byte) bool {
 	return it.Valid() && bytes.HasPrefix(it.item.row.key, prefix)
 }
 
-// Item is the same for each row, and nil at the end. So code that keeps it is wrong here, too.
+// Item returns the current item, or nil at the end. As in Badger, the item is reused, so callers
+// must not retain it across calls to Next.
 func (it *Iterator) Item() *Item {
 	if it.txn.canUpdate {
 		it.txn.reads = append(it.txn.reads, string(it.item.row.key))

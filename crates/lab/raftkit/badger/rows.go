@@ -6,23 +6,23 @@ import (
 	"raftkit"
 )
 
-// A row is also a tree: the keys of "before" are lower, and those of "after" are higher. Chance
-// keeps it flat, because nobody has a lower priority than those below him (a treap).
+// A row is a node of a treap: keys in before are smaller, keys in after are larger, and no node has
+// a lower priority than its descendants. Pseudorandom priorities keep the tree balanced.
 //
-// A row in a tree never changes. A change makes new rows on the way to it. So a pointer is a
-// snapshot of the whole database.
+// Rows are immutable once they are in a tree. An update copies the path to the row, so a root
+// pointer is a snapshot of the whole database.
 type row struct {
 	*content
 	before, after *row
-	digest        raftkit.Digest // of the whole tree
+	digest        raftkit.Digest // covers the whole subtree
 }
 
-// content is what all copies of a row share.
+// content is the data shared by all copies of a row.
 type content struct {
 	key, value, userMeta []byte
 	version              uint64
 	priority             uint32
-	checksum             uint32 // of the key and the value
+	checksum             uint32 // covers the key and the value
 }
 
 func newRow(key, value, userMeta []byte, version uint64) *row {
@@ -32,7 +32,7 @@ func newRow(key, value, userMeta []byte, version uint64) *row {
 	return &row{content: &content{key, value, userMeta, version, priority, checksum}}
 }
 
-// summed brings the digest of a new row up to date.
+// summed recomputes the digest of a new row and returns the row.
 func (r *row) summed() *row {
 	r.digest = r.before.total().Plus(r.own()).Plus(r.after.total())
 	return r
@@ -47,7 +47,7 @@ func (r *row) total() raftkit.Digest {
 	return r.digest
 }
 
-// digestBefore covers the rows with lower keys.
+// digestBefore returns the digest of the rows with keys less than key.
 func (r *row) digestBefore(key []byte) (digest raftkit.Digest) {
 	for r != nil {
 		if bytes.Compare(key, r.key) <= 0 {
@@ -59,7 +59,7 @@ func (r *row) digestBefore(key []byte) (digest raftkit.Digest) {
 	return digest
 }
 
-// priorityOf follows from the key, so that equal databases are equal trees.
+// priorityOf derives a priority from the key, so that equal databases have identical trees.
 func priorityOf(key []byte) uint32 {
 	hash := uint32(2166136261) // FNV-1a
 	for _, b := range key {
@@ -87,7 +87,7 @@ func (r *row) get(key []byte) *row {
 	return nil
 }
 
-// with gives a tree that has this row, and no other with its key.
+// with returns a tree that contains added, replacing any row with the same key.
 func (r *row) with(added *row) *row {
 	if r == nil {
 		return added.summed()
@@ -110,7 +110,7 @@ func (r *row) with(added *row) *row {
 	return changed.summed()
 }
 
-// split gives two trees: the rows before a key that no row has, and those after it.
+// split returns the trees of the rows before and after key, which must not be present.
 func (r *row) split(key []byte) (before, after *row) {
 	if r == nil {
 		return nil, nil
@@ -131,7 +131,7 @@ func (r *row) without(key []byte) *row {
 	return r.remove(key)
 }
 
-// remove gives a tree without a key that it has.
+// remove returns a tree without key, which must be present.
 func (r *row) remove(key []byte) *row {
 	changed := *r
 	switch order := bytes.Compare(key, r.key); {
@@ -145,7 +145,7 @@ func (r *row) remove(key []byte) *row {
 	return changed.summed()
 }
 
-// join makes one tree of two, if all keys of the first one are lower.
+// join merges two trees. All keys in before must be less than those in after.
 func join(before, after *row) *row {
 	if before == nil {
 		return after
@@ -163,14 +163,14 @@ func join(before, after *row) *row {
 	return changed.summed()
 }
 
-// A cursor goes through a tree.
+// A cursor iterates over a tree in key order.
 type cursor struct {
-	// waiting has the rows that come next, the first one last. Each comes before its other side.
+	// waiting is the stack of rows to visit. Each row is visited before its later subtree.
 	waiting   []*row
 	isReverse bool
 }
 
-// seek begins at a key, or at the first one after it. Without a key it begins at the first of all.
+// seek positions the cursor at key, or at the next key in iteration order. An empty key rewinds it.
 func (c *cursor) seek(r *row, key []byte) {
 	c.waiting = c.waiting[:0]
 	for r != nil {
@@ -187,7 +187,7 @@ func (c *cursor) seek(r *row, key []byte) {
 	}
 }
 
-// next gives the next row, or nil.
+// next returns the next row, or nil at the end.
 func (c *cursor) next() *row {
 	if len(c.waiting) == 0 {
 		return nil

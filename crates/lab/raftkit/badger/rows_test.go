@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// keysOf reads a tree from a key on.
+// keysOf returns the keys of a tree in iteration order, starting at from.
 func keysOf(r *row, from string, isReverse bool) []string {
 	all := cursor{isReverse: isReverse}
 	all.seek(r, []byte(from))
@@ -20,9 +20,9 @@ func keysOf(r *row, from string, isReverse bool) []string {
 	return keys
 }
 
-// TestRowsAreSortedAndOldOnesStay compares a tree with a map. The package in tests/badger compares
-// transactions with the real database.
-func TestRowsAreSortedAndOldOnesStay(t *testing.T) {
+// TestRowsMatchSortedMap compares a tree and its snapshots with a map. The package in tests/badger
+// compares transactions with the real Badger.
+func TestRowsMatchSortedMap(t *testing.T) {
 	random := rand.New(rand.NewSource(1))
 	var rows, snapshot *row
 	known, old := map[string]bool{}, []string(nil)
@@ -71,7 +71,7 @@ func TestRowsAreSortedAndOldOnesStay(t *testing.T) {
 	}
 }
 
-func TestWritesThatMeetConflict(t *testing.T) {
+func TestConcurrentWritesConflict(t *testing.T) {
 	options := DefaultOptions
 	options.Dir = t.TempDir()
 	db, err := Open(options)
@@ -93,7 +93,7 @@ func TestWritesThatMeetConflict(t *testing.T) {
 	if err := second.Commit(); err != ErrConflict {
 		t.Error(err)
 	}
-	// Who opens the folder again finds what was committed.
+	// Reopening the directory restores the committed data.
 	again, _ := Open(options)
 	txn := again.NewTransaction(false)
 	defer txn.Discard()

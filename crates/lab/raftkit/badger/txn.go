@@ -13,7 +13,7 @@ type Entry struct {
 	isDeleted            bool
 }
 
-// A Txn reads the database as it was at its start, and its own writes.
+// A Txn reads a snapshot of the database taken at its start, plus its own writes.
 type Txn struct {
 	db        *DB
 	rows      *row
@@ -21,9 +21,10 @@ type Txn struct {
 	canUpdate bool
 	isDone    bool
 	iterators int
-	reads     []string // the keys that must not change until it commits
-	writes    []*Entry // the oldest first
-	// merged is how many writes are in its rows. Most transactions never read what they write.
+	reads     []string // the keys to check for conflicts on commit
+	writes    []*Entry // oldest first
+	// merged is the number of writes applied to rows. They are applied lazily, because most
+	// transactions never read their own writes.
 	merged int
 }
 
@@ -54,7 +55,7 @@ func (txn *Txn) Get(key []byte) (*Item, error) {
 	return nil, ErrKeyNotFound
 }
 
-// view gives the rows that it reads now.
+// view returns the transaction's snapshot with its pending writes applied.
 func (txn *Txn) view() *row {
 	for ; txn.merged < len(txn.writes); txn.merged++ {
 		txn.rows = txn.writes[txn.merged].write(txn.rows, txn.version)
@@ -91,7 +92,8 @@ func (txn *Txn) SetEntry(entry *Entry) error {
 	return nil
 }
 
-// write gives a tree with this entry. The entry may change later.
+// write returns a tree with the entry applied. It copies the data, because the entry may change
+// later.
 func (e *Entry) write(rows *row, version uint64) *row {
 	if e.isDeleted {
 		return rows.without(e.Key)
@@ -99,8 +101,8 @@ func (e *Entry) write(rows *row, version uint64) *row {
 	return rows.with(newRow(copyOf(e.Key), copyOf(e.Value), copyOf(e.UserMeta), version))
 }
 
-// Commit also changes the keys of the entries, as badger does: who writes the same entries again
-// writes other keys.
+// Commit applies the transaction's writes. Like Badger, it appends a version to each entry's key,
+// so reusing the entries writes different keys.
 func (txn *Txn) Commit() error {
 	if txn.isDone {
 		return ErrDiscardedTxn
@@ -137,7 +139,7 @@ func (txn *Txn) Commit() error {
 	return nil
 }
 
-// newestOfEachKey drops the writes that later ones override, and sorts the others.
+// newestOfEachKey keeps only the last write to each key, sorted by key.
 func newestOfEachKey(writes []*Entry) []*Entry {
 	slices.Reverse(writes)
 	slices.SortStableFunc(writes, func(a, b *Entry) int { return bytes.Compare(a.Key, b.Key) })
@@ -149,7 +151,7 @@ func (db *DB) isChangedBy(e *Entry) bool {
 	return e.isDeleted != (old == nil) || old != nil && !bytes.Equal(old.value, e.Value)
 }
 
-// value is nil only for a deleted row.
+// value returns the entry's value, which is nil only for a deletion.
 func (e *Entry) value() []byte {
 	if e.Value == nil && !e.isDeleted {
 		return []byte{}

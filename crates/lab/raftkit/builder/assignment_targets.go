@@ -6,7 +6,7 @@ import (
 	"go/types"
 )
 
-// addOwners finds the fields of a server, also in nested types.
+// addOwners records the fields reachable from a type, including those of nested types.
 func (h *assignmentHooks) addOwners(of types.Type) {
 	if h.seen[of] {
 		return
@@ -37,7 +37,7 @@ func (h *assignmentHooks) addOwners(of types.Type) {
 	}
 }
 
-// addImplementations adds the student's types that an interface with methods can hold.
+// addImplementations adds the student's types that implement a non-empty interface.
 func (h *assignmentHooks) addImplementations(of *types.Interface) {
 	scope := h.types.home.Scope()
 	for _, name := range scope.Names() {
@@ -57,8 +57,7 @@ func (h *assignmentHooks) addFields(of *types.Struct, owner string) {
 	}
 }
 
-// unalias follows `type A = B`. Go 1.16, with which this file must compile, has no name for this
-// type.
+// unalias resolves type aliases. This file must compile with Go 1.16, which has no types.Alias.
 func unalias(of types.Type) types.Type {
 	for {
 		alias, ok := of.(interface{ Rhs() types.Type })
@@ -69,7 +68,7 @@ func unalias(of types.Type) types.Type {
 	}
 }
 
-// origin gives the field of a generic type, also for Log[Entry].
+// origin maps a field of an instantiated type, such as Log[Entry], to its generic declaration.
 func origin(field *types.Var) types.Object {
 	if generic, ok := interface{}(field).(interface{ Origin() *types.Var }); ok {
 		return generic.Origin()
@@ -77,7 +76,7 @@ func origin(field *types.Var) types.Object {
 	return field
 }
 
-// field gives what a name means, if it is a field of a server.
+// field returns the server field that name refers to, or nil.
 func (h *assignmentHooks) field(name *ast.Ident) types.Object {
 	if used, ok := h.types.Uses[name].(*types.Var); ok && h.owners[origin(used)] != "" {
 		return origin(used)
@@ -85,8 +84,8 @@ func (h *assignmentHooks) field(name *ast.Ident) types.Object {
 	return nil
 }
 
-// readByGetState finds the fields that GetState reads, also through other methods. They say who
-// leads.
+// readByGetState returns the fields that GetState reads, directly or through other methods. These
+// fields determine the term and the role.
 func (h *assignmentHooks) readByGetState(syntax []*ast.File, server string) map[types.Object]bool {
 	bodies := map[types.Object]*ast.BlockStmt{}
 	var todo []types.Object
@@ -121,7 +120,7 @@ func (h *assignmentHooks) readByGetState(syntax []*ast.File, server string) map[
 	return read
 }
 
-// addTarget adds the field that an expression on the left side means.
+// addTarget adds the field that an assignment target refers to.
 func (h *assignmentHooks) addTarget(target ast.Expr, found *assignment) {
 	name, isElement := "", false
 	for at := target; at != nil; {
@@ -173,7 +172,7 @@ func (h *assignmentHooks) addTarget(target ast.Expr, found *assignment) {
 	}
 }
 
-// findPointers finds variables as in `role := (*uint32)(&rf.role)`.
+// findPointers finds variables that point to a basic value, as in "role := (*uint32)(&rf.role)".
 func (h *assignmentHooks) findPointers(syntax []*ast.File) map[types.Object]ast.Expr {
 	found := map[types.Object]ast.Expr{}
 	for _, file := range syntax {
@@ -203,8 +202,8 @@ func (h *assignmentHooks) isBasic(value ast.Expr) bool {
 	return ok
 }
 
-// pointedTo gives `rf.role` for `&rf.role`, also if it is converted or in a variable. It is nil for
-// all other expressions.
+// pointedTo returns rf.role for &rf.role, looking through conversions and pointer variables. It
+// returns nil for any other expression.
 func (h *assignmentHooks) pointedTo(pointer ast.Expr) ast.Expr {
 	switch pointer := pointer.(type) {
 	case *ast.UnaryExpr:
@@ -225,7 +224,7 @@ func (h *assignmentHooks) isConversion(call *ast.CallExpr) bool {
 	return len(call.Args) == 1 && h.types.Types[call.Fun].IsType()
 }
 
-// wholePart names a part of a server that is replaced whole: `*l = Log{}` gives "Log.".
+// wholePart names a nested struct that is replaced as a whole: "Log." for "*l = Log{}".
 func (h *assignmentHooks) wholePart(star *ast.StarExpr) string {
 	named, ok := h.types.TypeOf(star).(*types.Named)
 	if !ok {
@@ -248,7 +247,7 @@ func (h *assignmentHooks) isPointer(name *ast.Ident) bool {
 	return ok
 }
 
-// isCopy tells whether a target lies in a local variable that holds a struct itself.
+// isCopy reports whether target is part of a local variable that holds a struct by value.
 func (h *assignmentHooks) isCopy(name *ast.Ident, target ast.Expr) bool {
 	used, ok := h.types.Uses[name].(*types.Var)
 	if !ok || target == ast.Expr(name) || used.Parent() == used.Pkg().Scope() {
@@ -258,7 +257,7 @@ func (h *assignmentHooks) isCopy(name *ast.Ident, target ast.Expr) bool {
 	return ok && !h.followsPointer(target)
 }
 
-// followsPointer tells whether an expression has a pointer or an element on its way.
+// followsPointer reports whether an expression involves a dereference, an index or a slice.
 func (h *assignmentHooks) followsPointer(target ast.Expr) bool {
 	for {
 		switch at := target.(type) {
@@ -279,7 +278,7 @@ func (h *assignmentHooks) followsPointer(target ast.Expr) bool {
 	}
 }
 
-// canHoldEntries tells whether elements of this type can be entries, or votes by terms.
+// canHoldEntries reports whether the elements of a type could be log entries or per-term votes.
 func canHoldEntries(of types.Type) bool {
 	var element types.Type
 	switch of := of.Underlying().(type) {

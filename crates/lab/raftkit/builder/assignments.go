@@ -14,18 +14,18 @@ type assignment struct {
 	line   string   // raft.go:202
 	fields []string // Raft.votedFor
 	to     string   // a variable that points to the server or into it, or "nil"
-	// isFirst is true if it happens only in Make.
+	// isFirst is true if the statement runs only in Make.
 	isFirst bool
 }
 
-// assignments are all of a student's package.
+// assignments holds all assignments in the student's package.
 type assignments struct {
 	all      []assignment
-	vote     string   // the field that keeps the vote, or ""
-	elements []string // of an entry that is no struct
+	vote     string   // the field that stores the vote, or ""
+	elements []string // the element names of an entry that is not a struct
 }
 
-// table is a file of the package raftkit.
+// table generates a source file for package raftkit that lists the assignments.
 func (a assignments) table() string {
 	text := fmt.Sprintf("package raftkit\n\nfunc init() {\n\tVoteField = %q\n", " "+a.vote+" ")
 	text += fmt.Sprintf("\tEntryElements = %#v\n", a.elements)
@@ -37,8 +37,9 @@ func (a assignments) table() string {
 	return text + "\t}\n}\n"
 }
 
-// hookAssignments puts a call after each statement that can change a server. The call does not say
-// what changed: the kit compares. So nothing is evaluated twice, and no address is taken.
+// hookAssignments inserts a call after each statement that can change a server. The call does not
+// pass the target; the kit compares the state instead. This avoids evaluating an expression twice
+// or taking its address.
 func hookAssignments(files []*sourceFile, server string) assignments {
 	var syntax []*ast.File
 	for _, f := range files {
@@ -67,26 +68,26 @@ func hookAssignments(files []*sourceFile, server string) assignments {
 
 type assignmentHooks struct {
 	types  *typeInfo
-	owners map[types.Object]string // for each field of a server, also nested: its type's name
+	owners map[types.Object]string // the declaring type of each server field, including nested ones
 	seen   map[types.Type]bool
-	isRead map[types.Object]bool // by GetState
-	// isAwaited has the timers and times for which somebody waits.
+	isRead map[types.Object]bool // the fields that GetState reads
+	// isAwaited is the set of timer and time fields that the code waits on.
 	isAwaited map[types.Object]bool
 	signals   *timerSignals
 	first     *onlyInMake
-	// pointers has each variable that points to a number, a flag or a text, with its target.
+	// pointers maps each variable that points to a basic value to its target.
 	pointers map[types.Object]ast.Expr
 	all      []assignment
 }
 
-// typeInfo is what Go's type checker says about the student's package.
+// typeInfo holds the type checker's results for the student's package.
 type typeInfo struct {
 	types.Info
 	home *types.Package
 }
 
-// checkTypes does not read other packages. What they declare has no type, but all fields of the
-// student's own types have theirs.
+// checkTypes type-checks a package without loading its imports. Imported declarations remain
+// untyped, but all fields of the student's own types are resolved.
 func checkTypes(set *token.FileSet, syntax []*ast.File) *typeInfo {
 	if len(syntax) == 0 {
 		return nil
@@ -104,7 +105,7 @@ func checkTypes(set *token.FileSet, syntax []*ast.File) *typeInfo {
 	return checked
 }
 
-// onlyAtomic imports the types of sync/atomic, and nothing else.
+// onlyAtomic is an importer that provides only the types of sync/atomic.
 type onlyAtomic struct{}
 
 func (onlyAtomic) Import(path string) (*types.Package, error) {
@@ -122,7 +123,7 @@ func (onlyAtomic) Import(path string) (*types.Package, error) {
 	return atomic, nil
 }
 
-// hookFile puts calls after the statements of a file.
+// hookFile instruments the statements of a file.
 func (h *assignmentHooks) hookFile(f *sourceFile) {
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		switch node := node.(type) {
@@ -158,7 +159,7 @@ func (h *assignmentHooks) hookStatements(f *sourceFile, all []ast.Stmt) {
 	}
 }
 
-// hookHead looks at statements in the head of an `if` or a `for`, and at a condition that decodes
+// hookHead instruments the header of an if or for statement, including a condition that decodes
 // into a field.
 func (h *assignmentHooks) hookHead(f *sourceFile, at ast.Node, condition ast.Expr,
 	body *ast.BlockStmt, parts ...ast.Stmt) {
@@ -182,7 +183,7 @@ func (h *assignmentHooks) hookHead(f *sourceFile, at ast.Node, condition ast.Exp
 	}
 }
 
-// add gives an assignment its number. It returns the arguments of the call.
+// add registers an assignment and returns the arguments for its hook call.
 func (h *assignmentHooks) add(f *sourceFile, at ast.Node, found *assignment) string {
 	found.line = fmt.Sprintf("%s:%d", f.name(), f.line(at.Pos()))
 	found.isFirst = h.first.contains(at.Pos())
@@ -190,7 +191,7 @@ func (h *assignmentHooks) add(f *sourceFile, at ast.Node, found *assignment) str
 	return fmt.Sprintf("%s, %d", found.to, len(h.all)-1)
 }
 
-// inStatement tells which fields a simple statement can change. It is nil if there are none.
+// inStatement returns the fields that a simple statement can change, or nil if there are none.
 func (h *assignmentHooks) inStatement(statement ast.Stmt) *assignment {
 	found := &assignment{to: "nil"}
 	switch statement := statement.(type) {
@@ -208,7 +209,7 @@ func (h *assignmentHooks) inStatement(statement ast.Stmt) *assignment {
 	case *ast.ExprStmt:
 		if call, ok := statement.X.(*ast.CallExpr); ok {
 			if name, ok := call.Fun.(*ast.Ident); ok && name.Name == "panic" {
-				return nil // nothing may follow it
+				return nil // a panic must remain the terminating statement
 			}
 		}
 		h.inCalls(statement.X, found)
@@ -219,12 +220,12 @@ func (h *assignmentHooks) inStatement(statement ast.Stmt) *assignment {
 	return found
 }
 
-// inCalls finds what calls change: `copy(rf.log, …)`, `atomic.AddInt32(&rf.term, 1)`,
-// `rf.term.Store(3)`.
+// inCalls finds the fields changed by calls such as copy(rf.log, entries),
+// atomic.AddInt32(&rf.term, 1) and rf.term.Store(3).
 func (h *assignmentHooks) inCalls(value ast.Expr, found *assignment) {
 	ast.Inspect(value, func(node ast.Node) bool {
 		if _, ok := node.(*ast.FuncLit); ok {
-			return false // it has statements of its own
+			return false // its statements are instrumented separately
 		}
 		call, ok := node.(*ast.CallExpr)
 		if !ok || h.isConversion(call) {

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// build writes the tests of a lab as WebAssembly.
+// build compiles the tests of a lab to WebAssembly.
 func build(named, output string) error {
 	if module := findTinyKV(named); module != "" {
 		return buildTinyKV(module, named, output)
@@ -22,7 +22,7 @@ func build(named, output string) error {
 	return buildFolder(folder, output)
 }
 
-// buildFolder builds the tests in one folder.
+// buildFolder builds the tests in one directory.
 func buildFolder(folder, output string) error {
 	tools, err := findToolchain(folder)
 	if err != nil {
@@ -64,8 +64,8 @@ func buildFolder(folder, output string) error {
 	return nil
 }
 
-// compileWithHooks builds the tests with all hooks. If a hook does not compile, the kit does
-// without it, and says so.
+// compileWithHooks builds the tests with all hooks. If a hook does not compile, it retries without
+// that hook and prints a note.
 func (l *lab) compileWithHooks(output string) error {
 	for without := (missing{}); ; {
 		hooks := &hooks{lab: l, missing: without, copies: map[string]string{}}
@@ -111,7 +111,7 @@ func (l *lab) compileWithHooks(output string) error {
 	}
 }
 
-// compile runs `go test -c` with some files replaced by their copies.
+// compile runs "go test -c" with an overlay that replaces files with their instrumented copies.
 func (l *lab) compile(copies map[string]string, output string) (problem string, err error) {
 	overlay := filepath.Join(l.temp, "overlay.json")
 	text, err := json.Marshal(map[string]interface{}{"Replace": copies})
@@ -133,17 +133,17 @@ func (l *lab) compile(copies map[string]string, output string) (problem string, 
 	return problem, err
 }
 
-// explain says what to do after the go command failed.
+// explain returns an actionable error for a failed go command.
 //
-// The student's own errors are those of a build for this machine without the kit: they have his
-// paths and the right columns.
+// Errors in the student's code are taken from a native build without the kit, so that they have the
+// original paths and columns.
 func (l *lab) explain(problem string) error {
 	command := exec.Command("go", "test", "-c", "-vet=off", "-o", os.DevNull, ".")
 	command.Dir, command.Env = l.folder, append(os.Environ(), l.mode...)
 	if said, err := command.CombinedOutput(); err != nil {
 		list := exec.Command("go", "list", "-m")
 		list.Dir, list.Env = command.Dir, command.Env
-		module, _ := list.Output() // empty with GOPATH
+		module, _ := list.Output() // empty in GOPATH mode
 		return errors.New(explain(shown(l.folder), strings.TrimSpace(string(module)), string(said)))
 	}
 	if module := l.foreign(problem); module != "" {

@@ -24,7 +24,7 @@ func labIn(t *testing.T, folder string) *lab {
 	return lab
 }
 
-// packedFiles gives the names of the files that the page can show.
+// packedFiles returns the names of the files that the page can display.
 func packedFiles(t *testing.T, folder string) string {
 	t.Helper()
 	lab := labIn(t, folder)
@@ -39,7 +39,7 @@ func packedFiles(t *testing.T, folder string) string {
 	return strings.Join(names, " ")
 }
 
-// hooked gives the text of all changed files of a lab, by their paths.
+// hooked returns the contents of a lab's instrumented files, keyed by path.
 func hooked(t *testing.T, folder string, without missing) map[string]string {
 	t.Helper()
 	hooks := &hooks{lab: labIn(t, folder), missing: without, copies: map[string]string{}}
@@ -59,7 +59,7 @@ func hooked(t *testing.T, folder string, without missing) map[string]string {
 	return texts
 }
 
-func TestNoEditMovesALine(t *testing.T) {
+func TestEditsPreserveLineNumbers(t *testing.T) {
 	for _, solution := range solutions {
 		texts := hooked(t, labFolder(t, solution), missing{})
 		if len(texts) < 4 {
@@ -78,8 +78,9 @@ func TestNoEditMovesALine(t *testing.T) {
 	}
 }
 
-// A package of somebody else may want Go's own locks. Then nobody may ask a server that is locked.
-func TestLocksCanStayAsTheyAre(t *testing.T) {
+// A third-party package may require the standard mutex types. The kit must then not call GetState,
+// because the server may be locked.
+func TestLockHooksCanBeDisabled(t *testing.T) {
 	folder := labFolder(t, "mutex")
 	for _, without := range []bool{false, true} {
 		text := hooked(t, folder, missing{locks: without})[filepath.Join(folder, "raft.go")]
@@ -91,7 +92,7 @@ func TestLocksCanStayAsTheyAre(t *testing.T) {
 	}
 }
 
-// functionLines gives the first and the last line of each function. Those of the kit come last.
+// functionLines returns the first and last line of each function. The kit's functions come last.
 func functionLines(t *testing.T, text string) [][2]int {
 	t.Helper()
 	set := token.NewFileSet()
@@ -107,7 +108,7 @@ func functionLines(t *testing.T, text string) [][2]int {
 	return lines
 }
 
-func TestTheSectionDescribesTheProgram(t *testing.T) {
+func TestSectionDescribesProgram(t *testing.T) {
 	lab := labIn(t, labFolder(t, "modules"))
 	section, tests, err := lab.section()
 	if err != nil {
@@ -130,15 +131,15 @@ func TestTheSectionDescribesTheProgram(t *testing.T) {
 	}
 }
 
-func TestASectionHasItsLength(t *testing.T) {
+func TestSectionEncodesLength(t *testing.T) {
 	section := customSection("ab", make([]byte, 200))
-	// 203 bytes follow, written as 0x4b + 0x80 and 1.
+	// The length 203 is encoded as 0x4b|0x80, 1.
 	if want := []byte{0, 0xcb, 1, 2, 'a', 'b', 0}; !reflect.DeepEqual(section[:7], want) {
 		t.Errorf("%v", section[:7])
 	}
 }
 
-func TestAWrongFolderIsNamed(t *testing.T) {
+func TestWrongDirectorySuggestsAlternative(t *testing.T) {
 	one, two := t.TempDir(), t.TempDir()
 	for _, folder := range []string{one, two, filepath.Join(two, "b")} {
 		copyLab(t, "mutex", filepath.Join(folder, "src"), unchanged)
@@ -172,7 +173,7 @@ func resolved(t *testing.T, path string) string {
 	return path
 }
 
-func TestCodeThatDoesNotCompileIsShown(t *testing.T) {
+func TestCompileErrorsAreReported(t *testing.T) {
 	folder := t.TempDir()
 	copyLab(t, "mutex", folder, func(path, text string) string {
 		if filepath.Base(path) == "raft.go" {

@@ -9,16 +9,16 @@ import (
 	"strings"
 )
 
-// A clue is a statement that shows a mistake at certain moments: it writes down which entries a
-// follower has, or restarts a timer. The kit knows when it matters.
+// A clue is a statement that is a bug only at certain moments: it updates a follower's match index
+// or resets a timer. The kit decides at run time whether it matters.
 
 var (
 	matchName = regexp.MustCompile("(?i)match|replicated|acked")
-	// Where one of these is assigned, a timer restarts.
+	// Assigning one of these resets a timer.
 	timeSources = []string{"time.Now()", "time.NewTimer(", "time.After("}
 )
 
-// hookClue puts a call after a statement that is a clue.
+// hookClue inserts a call after statement if it is a clue.
 func (h *assignmentHooks) hookClue(f *sourceFile, statement ast.Stmt) {
 	switch statement := statement.(type) {
 	case *ast.AssignStmt:
@@ -51,7 +51,7 @@ func (h *assignmentHooks) hookClue(f *sourceFile, statement ast.Stmt) {
 	}
 }
 
-// isMatch tells whether an expression is an element of a server's matchIndex.
+// isMatch reports whether an expression is an element of the server's matchIndex.
 func (h *assignmentHooks) isMatch(target ast.Expr) bool {
 	element, ok := target.(*ast.IndexExpr)
 	if !ok {
@@ -61,11 +61,11 @@ func (h *assignmentHooks) isMatch(target ast.Expr) bool {
 	return ok && matchName.MatchString(all.Sel.Name) && h.field(all.Sel) != nil
 }
 
-// hookTimer shows when a field restarts that holds a timer or a time, and for which somebody waits.
+// hookTimer instruments the reset of a timer or time field that the code waits on.
 func (h *assignmentHooks) hookTimer(f *sourceFile, statement ast.Stmt, timer ast.Expr) {
 	field, ok := timer.(*ast.SelectorExpr)
 	if !ok || !h.isAwaited[h.field(field.Sel)] || h.isRead[h.field(field.Sel)] {
-		return // GetState also reaches helpers that note how long a lock is held
+		return // GetState may also reach helpers that measure how long a lock is held
 	}
 	found := &assignment{to: "nil"}
 	h.addTarget(timer, found)
@@ -75,11 +75,11 @@ func (h *assignmentHooks) hookTimer(f *sourceFile, statement ast.Stmt, timer ast
 	}
 }
 
-// compares matches the functions of the package time that compare two times.
+// compares matches the functions of package time that compare two times.
 var compares = regexp.MustCompile("^(Since|Until|Sub|After|Before|Compare)$")
 
-// findAwaited finds the fields of a server that somebody compares with a time, and the timers for
-// which somebody waits. Others only tell when something happened.
+// findAwaited returns the server fields that are used in a comparison or a channel receive. Other
+// time fields merely record when something happened.
 func (h *assignmentHooks) findAwaited(syntax []*ast.File) map[types.Object]bool {
 	found := map[types.Object]bool{}
 	addFields := func(in ast.Node) {

@@ -10,10 +10,10 @@ import (
 	"strings"
 )
 
-// A sourceFile is a file of the lab. Its copy has edits in it.
+// A sourceFile is a file of the lab, together with the edits for its copy.
 //
-// No edit adds a line, so every panic and every failed test names the student's own lines. New
-// functions stand after the last line.
+// Edits never add lines, so panics and test failures report the student's own line numbers. New
+// functions are appended after the last line.
 type sourceFile struct {
 	path   string
 	text   string
@@ -58,14 +58,14 @@ func (f *sourceFile) replace(node ast.Node, text string) {
 	f.edits = append(f.edits, edit{f.offset(node.Pos()), f.offset(node.End()), text})
 }
 
-// after adds a function that stands for another one. It gets that function's line.
+// after appends a wrapper for function, attributed to that function's line.
 func (f *sourceFile) after(function *ast.FuncDecl, text string) {
 	f.footer += "\n" + lineDirective(f.path, f.line(function.Pos())) + "\n" + text + "\n"
 }
 
 func (f *sourceFile) isEdited() bool { return len(f.edits) > 0 || f.footer != "" }
 
-// edited gives the text with all edits, and the import that they need.
+// edited returns the text with all edits applied and the required import added.
 func (f *sourceFile) edited() string {
 	text := f.footer
 	for _, edit := range f.edits {
@@ -77,8 +77,8 @@ func (f *sourceFile) edited() string {
 	return applyEdits(f.text, f.edits) + "\n" + f.footer
 }
 
-// applyEdits keeps the order of edits at the same place. Edits inside replaced text are lost with
-// it.
+// applyEdits applies edits, preserving the order of those at the same offset. Edits inside replaced
+// text are discarded.
 func applyEdits(text string, edits []edit) string {
 	edits = append([]edit{}, edits...)
 	sort.SliceStable(edits, func(i, j int) bool { return edits[i].from < edits[j].from })
@@ -96,7 +96,7 @@ func applyEdits(text string, edits []edit) string {
 	return result.String()
 }
 
-// receiver gives the type of a method, or "" for a function.
+// receiver returns the name of a method's receiver type, or "" for a function.
 func receiver(function *ast.FuncDecl) string {
 	if function.Recv == nil || len(function.Recv.List) != 1 {
 		return ""
@@ -111,7 +111,7 @@ func receiver(function *ast.FuncDecl) string {
 	return ""
 }
 
-// functions gives all functions and methods that have a body.
+// functions returns all functions and methods that have a body.
 func (f *sourceFile) functions() []*ast.FuncDecl { return functionsOf(f.syntax) }
 
 func functionsOf(syntax *ast.File) []*ast.FuncDecl {
@@ -124,7 +124,7 @@ func functionsOf(syntax *ast.File) []*ast.FuncDecl {
 	return all
 }
 
-// statementsOf gives the statements of a block or a case. Another one can follow each of them.
+// statementsOf returns the statements of a block or case. It is safe to insert after each of them.
 func statementsOf(node ast.Node) []ast.Stmt {
 	switch node := node.(type) {
 	case *ast.BlockStmt:
@@ -137,7 +137,7 @@ func statementsOf(node ast.Node) []ast.Stmt {
 	return nil
 }
 
-// A signature is that of a function, with names that the kit gives to the parameters.
+// A signature is a function signature with generated parameter names.
 type signature struct {
 	types      []string
 	parameters string // p0 []*labrpc.ClientEnd, p1 int
@@ -173,7 +173,7 @@ func (f *sourceFile) signature(function *ast.FuncDecl) signature {
 	return s
 }
 
-// addField adds a field to the struct with this name, and tells whether the file has one.
+// addField adds a field to the named struct, and reports whether the file declares that struct.
 func (f *sourceFile) addField(name, field string) (isThere bool) {
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		if spec, ok := node.(*ast.TypeSpec); ok && spec.Name.Name == name {

@@ -9,8 +9,8 @@ import (
 
 var endsWithTerm = regexp.MustCompile(`(?i)term$`)
 
-// findEntryElements names the elements of an entry that is an array, a slice or a map of
-// interfaces. The names are those in the literal that makes one: `[2]any{command, rf.currentTerm}`.
+// findEntryElements names the elements of an entry that is an array, slice or map of interfaces.
+// The names come from a literal that constructs one, such as "[2]any{command, rf.currentTerm}".
 func (h *assignmentHooks) findEntryElements(syntax []*ast.File) (found []string) {
 	for _, file := range syntax {
 		ast.Inspect(file, func(node ast.Node) bool {
@@ -36,7 +36,8 @@ func (h *assignmentHooks) findEntryElements(syntax []*ast.File) (found []string)
 	return found
 }
 
-// isTupleInServer tells whether a type holds interfaces, and a server has a list of such values.
+// isTupleInServer reports whether a type is a collection of interfaces, and a server field is a
+// collection of that type.
 func (h *assignmentHooks) isTupleInServer(of types.Type) bool {
 	if of == nil || elementOf(of) == nil || !types.IsInterface(elementOf(of)) {
 		return false
@@ -49,7 +50,7 @@ func (h *assignmentHooks) isTupleInServer(of types.Type) bool {
 	return false
 }
 
-// elementOf gives nil unless a type is an array, a slice or a map.
+// elementOf returns the element type of an array, slice or map, and nil for other types.
 func elementOf(of types.Type) types.Type {
 	switch of := of.Underlying().(type) {
 	case *types.Array:

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// What the go command says if it cannot fetch a module, and the name of the module.
+// Patterns for the go command's errors about modules that it cannot fetch or find.
 var (
 	offline = regexp.MustCompile(`dial tcp|no such host|i/o timeout|connection refused|` +
 		`network is unreachable|proxyconnect|module lookup disabled|TLS handshake`)
@@ -16,11 +16,11 @@ var (
 	unknown = regexp.MustCompile(`missing go\.sum entry[^\n]*?package (\S+)`)
 )
 
-// linesMax is how many lines of the compiler are shown.
+// linesMax is the maximum number of compiler output lines shown.
 const linesMax = 20
 
-// explain turns the output of a failed `go test -c` into a sentence that says what to do.
-// "module" is the name of the student's module, or empty.
+// explain turns the output of a failed "go test -c" into an actionable message. module is the name
+// of the student's module, or empty.
 func explain(folder, module, said string) string {
 	said = strings.TrimSpace(plainLines(said))
 	if offline.MatchString(said) {
@@ -45,8 +45,8 @@ func explain(folder, module, said string) string {
 		folder, compilerLines(folder, said))
 }
 
-// compilerLines shows the errors with paths that can be clicked: `./raft.go:12` becomes
-// `./raft/raft.go:12`.
+// compilerLines formats compiler errors with clickable paths: ./raft.go:12 becomes
+// ./raft/raft.go:12.
 func compilerLines(folder, said string) string {
 	var lines []string
 	for _, line := range strings.Split(said, "\n") {

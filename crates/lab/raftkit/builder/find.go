@@ -13,21 +13,21 @@ import (
 
 const example = "go run raftkit.go"
 
-// levelsMax is how deep a Raft may lie below the folder that the student named.
+// levelsMax is the maximum depth at which to search for a Raft package below the given directory.
 const levelsMax = 5
 
-// findTests gives the full path of the folder with the student's Raft, or with a service above it.
-// If he named another folder, the error says which one it is.
+// findTests returns the absolute path of the directory with the student's Raft or a service built
+// on it. If named is the wrong directory, the error suggests the right one.
 func findTests(named string) (string, error) {
 	folder, err := filepath.Abs(named)
 	if err != nil {
 		return "", err
 	}
-	// The go command names files by their real path.
+	// The go command resolves symlinks in file names.
 	above := filepath.Dir(folder)
 	folder, err = filepath.EvalSymlinks(folder)
 	if err != nil {
-		// Since 2025, the folder is raft1.
+		// Since 2025, the directory is called raft1.
 		if found := raftsBelow(above, 2); len(found) == 1 {
 			return "", fmt.Errorf("there is no folder %s, but %s has a Raft: run `%s %s`",
 				named, shown(found[0]), example, shown(found[0]))
@@ -50,7 +50,7 @@ func findTests(named string) (string, error) {
 	}
 	found := raftsBelow(folder, levelsMax)
 	if len(found) == 0 {
-		found = raftsBelow(filepath.Dir(folder), 1) // as beside the folder kvraft
+		found = raftsBelow(filepath.Dir(folder), 1) // try siblings, as for kvraft
 	}
 	if len(found) == 1 {
 		return "", fmt.Errorf("%s has no Raft, but %s has one: run `%s %s`",
@@ -61,7 +61,8 @@ func findTests(named string) (string, error) {
 		named, example, filepath.FromSlash("./src/raft"))
 }
 
-// parseFolder reads what can be read. The compiler will name the errors.
+// parseFolder parses a directory's non-test files. It ignores errors, which the compiler will
+// report.
 func parseFolder(folder string) []*ast.File {
 	entries, _ := os.ReadDir(folder)
 	var files []*ast.File
@@ -78,8 +79,8 @@ func parseFolder(folder string) []*ast.File {
 	return files
 }
 
-// raftType finds the name of the student's server. It has the method Start, and the function Make
-// is in the same package. If there are several such types, the one in the file of Make is meant.
+// raftType returns the name of the student's server type: the one with a Start method, in a package
+// with a Make function. If there are several, it prefers the one in the same file as Make.
 func raftType(files []*ast.File) string {
 	found, hasMake := "", false
 	for _, file := range files {
@@ -106,7 +107,8 @@ func raftType(files []*ast.File) string {
 
 var errEnough = errors.New("two are enough")
 
-// raftsBelow finds folders with a Raft, at most two, and at most so many levels below.
+// raftsBelow returns up to two directories with a Raft package, searching at most the given number
+// of levels deep.
 func raftsBelow(folder string, most int) []string {
 	var found []string
 	_ = filepath.Walk(folder, func(path string, info os.FileInfo, err error) error {

@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// The lab encodes each message on its own. So Go's decoder would compile the types of each message
-// again, which takes a quarter of all time. Here all servers are one process, in which the number
-// of a type always means the same, so one decoder can use what another one has compiled.
+// The lab encodes each message separately, so gob would recompile the decoder for every message,
+// which takes a quarter of the run time. Here all servers share one process, in which type IDs are
+// stable, so decoders can share their compiled engines.
 
-// The places in encoding/gob/decode.go.
+// The patch for encoding/gob/decode.go.
 const (
 	compiles     = "*enginePtr, err = dec.compileDec(remoteId, ut)\n"
 	usesDecoder  = "\t\t\t\tdec.decodeStruct(*enginePtr, value)\n"
@@ -41,12 +41,12 @@ func (dec *Decoder) raftkitCompile(id typeId, ut *userTypeInfo) (*decEngine, err
 `
 )
 
-// Many solutions save their whole log after each entry. Its commands are interfaces, and for each
-// of them Go's encoder looks up the type several times, which takes half of the time of some tests.
-// The commands of the tests are numbers and short texts, so their bytes are written at once.
+// Many solutions persist their whole log after each entry. Commands are interfaces, and gob looks
+// up the type of each several times, which takes half the run time of some tests. The tests'
+// commands are integers and short strings, so the patch adds a fast path for them.
 
-// The begin of the function in encoding/gob/encode.go, and what comes before it. In the bytes, the
-// name of the type comes first, then its number, the length of the rest, and the number of a field.
+// The patch for encoding/gob/encode.go: a function header, and the fast path called at its start.
+// The encoding is the type name, the type ID, the length of the rest, and a field number.
 const (
 	encodesInterface = "func (enc *Encoder) encodeInterface(b *encBuffer, iv reflect.Value) {\n"
 	encodesCommand   = `
@@ -78,8 +78,8 @@ func (enc *Encoder) raftkitCommand(b *encBuffer, iv reflect.Value) bool {
 `
 )
 
-// gobChanges has the files of Go's package gob that change. Another version of Go may have other
-// ones. Then the program is slower, and works.
+// gobChanges lists the patched files of encoding/gob. If a patch does not apply to this version of
+// Go, the program is slower but still correct.
 var gobChanges = map[string]func(text string) (changed string, ok bool){
 	"decode.go": changeDecoder,
 	"encode.go": changeEncoder,

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// encodes prints commands as Go's package gob writes them.
+// encodes is a program that prints the gob encoding of various commands.
 const encodes = `package main
 
 import (
@@ -39,8 +39,8 @@ func main() {
 }
 `
 
-// With other files, all programs work, but are slower.
-func TestTheChangedGobWritesTheSameBytes(t *testing.T) {
+// This also detects a patch that no longer applies, which would otherwise only slow programs down.
+func TestPatchedGobEncodesIdentically(t *testing.T) {
 	tools, err := findToolchain(".")
 	if err != nil {
 		t.Fatal(err)

@@ -7,10 +7,11 @@ import (
 	"strings"
 )
 
-// handFile is where Go believes the test to be in which a person drives the servers.
+// handFile is the overlay file name of the interactive test.
 const handFile = "raftkit_hand_test.go"
 
-// addHandTest adds this test to those of a Raft. It needs only Make and labrpc, as in all editions.
+// addHandTest adds the interactive test to a Raft package. It depends only on Make and labrpc,
+// which all editions of the lab have.
 func (h *hooks) addHandTest(files []*sourceFile) error {
 	h.hasHand = false
 	if h.raft != h.folder || h.missing.hand || h.missing.network {
@@ -27,7 +28,7 @@ func (h *hooks) addHandTest(files []*sourceFile) error {
 	return nil
 }
 
-// handTest gives the text of the test, if this function is Make.
+// handTest returns the source of the interactive test if function is Make, and "" otherwise.
 func (h *hooks) handTest(f *sourceFile, function *ast.FuncDecl) string {
 	persister, channel := "", ""
 	types := f.signature(function).types
@@ -49,16 +50,16 @@ func (h *hooks) handTest(f *sourceFile, function *ast.FuncDecl) string {
 	text := strings.NewReplacer("PACKAGE", f.syntax.Name.Name, `"IMPORTS"`, imports,
 		"PERSISTER", persister, "NEW", name[:at]+"Make"+name[at:]+"()",
 		"CHANNEL", channel).Replace(kitFiles["hand/hand.go"])
-	// The lab's go.mod may name an old Go.
+	// The lab's go.mod may declare an old Go version.
 	return strings.Replace(text, "//go:build ignore", "//go:build go1."+strconv.Itoa(goMin), 1)
 }
 
-// importsOf gives the imports of a file that some types need.
+// importsOf returns the imports of f that the given types need.
 func (h *hooks) importsOf(f *sourceFile, types string) string {
 	var imports []string
 	for _, spec := range f.syntax.Imports {
 		path, _ := strconv.Unquote(spec.Path.Value)
-		// The package in the folder tester1 is called tester.
+		// The package in directory tester1 is called tester.
 		name := strings.TrimRight(path[strings.LastIndexByte(path, '/')+1:], "0123456789")
 		if spec.Name != nil {
 			name = spec.Name.Name
@@ -70,8 +71,8 @@ func (h *hooks) importsOf(f *sourceFile, types string) string {
 	return strings.Join(imports, "\n\t")
 }
 
-// hookTesterSleeps lets a tester fall silent when a person takes his servers over. The files of the
-// course import testing, and those of students do not.
+// hookTesterSleeps makes the tester block after a sleep once the user has taken over. The course's
+// files are recognized by their import of testing, which students' files lack.
 func hookTesterSleeps(f *sourceFile) {
 	isOfTester := false
 	for _, spec := range f.syntax.Imports {

@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-// handTest is the pattern of the test in which a person drives the servers.
+// handTest is the pattern that selects the interactive test.
 const handTest = "^TestByHand$"
 
-// until gives the lines before a virtual millisecond.
+// until returns the lines before the given virtual time.
 func (tr trace) until(t *testing.T, ms int) []map[string]interface{} {
 	for i, line := range tr.lines {
 		if number(t, line, "us") >= ms*1000 {
@@ -20,7 +20,7 @@ func (tr trace) until(t *testing.T, ms int) []map[string]interface{} {
 	return tr.lines
 }
 
-// leaderAt gives the newest leader before a virtual millisecond.
+// leaderAt returns the latest leader before the given virtual time.
 func (tr trace) leaderAt(t *testing.T, ms int) int {
 	t.Helper()
 	leader, newest := -1, 0
@@ -35,7 +35,7 @@ func (tr trace) leaderAt(t *testing.T, ms int) int {
 	return leader
 }
 
-// applied gives the servers that have applied a command.
+// applied returns the servers that have applied a command.
 func (tr trace) applied(t *testing.T, command int) map[int]bool {
 	servers := map[int]bool{}
 	for _, line := range tr.with("apply") {
@@ -46,7 +46,7 @@ func (tr trace) applied(t *testing.T, command int) map[int]bool {
 	return servers
 }
 
-// cutOff are the orders that cut or mend all ways from and to a server.
+// cutOff returns the commands that cut or restore all links to and from a server.
 func cutOff(order string, server int) string {
 	text := ""
 	for other := 0; other < 5; other++ {
@@ -55,7 +55,7 @@ func cutOff(order string, server int) string {
 	return text
 }
 
-func TestAPersonDrivesTheServers(t *testing.T) {
+func TestInteractiveServerCommands(t *testing.T) {
 	file := buildOnce(t, labFolder(t, "mutex"))
 	const delay = "RAFTKIT_DELAY=8000"
 	first := run(t, file, handTest, 1, delay, "@1500=end")
@@ -83,10 +83,10 @@ func TestAPersonDrivesTheServers(t *testing.T) {
 	checkMessages(t, trace)
 }
 
-func TestAPersonHandlesMessages(t *testing.T) {
+func TestInteractiveMessageCommands(t *testing.T) {
 	file := buildOnce(t, labFolder(t, "mutex"))
 	const delay = "RAFTKIT_DELAY=8000"
-	// A candidate asks all others at once.
+	// A candidate sends all its vote requests at once.
 	asked := run(t, file, handTest, 1, delay, "@800=end").with("rpc")[0]
 	ms, first := number(t, asked, "us")/1000+1, number(t, asked, "rpc")
 	trace := run(t, file, handTest, 1, delay,
@@ -107,8 +107,8 @@ func TestAPersonHandlesMessages(t *testing.T) {
 	}
 }
 
-// From any moment of a test, a person can go on. Here the tester has cut off a server.
-func TestATesterFallsSilent(t *testing.T) {
+// The user can take over at any point in a test. Here the tester has disconnected a server.
+func TestTakeoverStopsTester(t *testing.T) {
 	file := buildOnce(t, labFolder(t, "mutex"))
 	const name, ms = "TestFailAgree3B", 1234
 	whole := run(t, file, name, 1)

@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// addStoresByHand adds the test in which a person drives the stores of a TinyKV. It finds leaders by
-// the states of peers.
+// addStoresByHand adds the interactive test for TinyKV. It needs the peer hooks to find leaders.
 func (h *hooks) addStoresByHand() error {
 	h.hasHand = h.hasStores() && !h.missing.hand && !h.missing.peers
 	if !h.hasHand {
@@ -18,7 +17,7 @@ func (h *hooks) addStoresByHand() error {
 	return h.copyAs(filepath.Join(h.folder, handFile), text)
 }
 
-// tinykvModule is the path with which the packages of a TinyKV are imported.
+// tinykvModule returns the module path of the student's TinyKV.
 func (h *hooks) tinykvModule() string {
 	for _, one := range h.packages {
 		if h.pathIn(one) == "kv/config" {
@@ -28,8 +27,8 @@ func (h *hooks) tinykvModule() string {
 	return ""
 }
 
-// hookTakeOver lets the tester of a TinyKV fall silent wherever it has waited, and before it
-// changes the cluster.
+// hookTakeOver makes the TinyKV tester block once the user has taken over: after each wait, and
+// before each change to the cluster.
 func (f *sourceFile) hookTakeOver() {
 	hookTesterSleeps(f)
 	for _, function := range f.functions() {

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// ask is the order for an operation at a virtual millisecond.
+// ask returns the command that starts an operation at the given virtual time.
 func ask(ms int, verb string, store int, key, value string) string {
 	return fmt.Sprintf("@%d=operation %s 1 %d 100 default %x %x", ms, verb, store, key, value)
 }
@@ -19,7 +19,7 @@ func fromHex(text interface{}) string {
 	return string(data)
 }
 
-// outcomes tells how the operations have ended, each with its error and its rows.
+// outcomes returns the outcome of each operation, including its error and rows.
 func (tr trace) outcomes(t *testing.T) map[int]string {
 	all := map[int]string{}
 	for _, line := range tr.with("outcome") {
@@ -33,7 +33,7 @@ func (tr trace) outcomes(t *testing.T) map[int]string {
 	return all
 }
 
-// data gives the values of clients on the disk of a store before a virtual millisecond.
+// data returns the client data on a store's disk before the given virtual time.
 func (tr trace) data(t *testing.T, store, ms int) map[string]string {
 	data := map[string]string{}
 	for _, line := range tr.until(t, ms) {
@@ -73,13 +73,13 @@ func checkStoresByHand(t *testing.T, file string) {
 	if tr.leaderAt(t, 1500) != 2 || tr.leaderAt(t, 9000) == 2 {
 		t.Errorf("%d leads, then %d", tr.leaderAt(t, 1500), tr.leaderAt(t, 9000))
 	}
-	// The crashed store has its old rows until it has caught up.
+	// The crashed store keeps its old rows until it catches up.
 	if got := fmt.Sprint(tr.data(t, 3, 2500), tr.data(t, 3, 3600)); got != "map[a:1] map[b:2 c:3]" {
 		t.Error(got)
 	}
 }
 
-// Store 3 loses its peer and gets a new one. Then the region splits, and the store starts again.
+// Store 3's peer is removed and a new one is added. Then the region splits and the store restarts.
 func checkRegionsByHand(t *testing.T, file string) {
 	tr := run(t, file, handTest, 1, "RAFTKIT_SERVERS=3", "RAFTKIT_DELAY=2000",
 		ask(500, "put", 0, "a", "1"), ask(900, "remove", 3, "", ""), ask(1800, "put", 0, "b", "2"),
@@ -92,7 +92,7 @@ func checkRegionsByHand(t *testing.T, file string) {
 	}
 	var saved []string
 	for _, line := range tr.with("members") {
-		// The second peer of a region on store 3 has the number 19.
+		// The second peer of a region on store 3 is number 19.
 		if number(t, line, "region")%16 == 3 {
 			saved = append(saved, fmt.Sprintf("%v: %s..%s %v", line["region"], fromHex(line["from"]),
 				fromHex(line["to"]), line["members"]))
@@ -127,7 +127,7 @@ func checkStoreMessagesByHand(t *testing.T, file string) {
 	}
 }
 
-// At this moment the tester has cut off store 1, and waits for its first put.
+// At the takeover, the tester has disconnected store 1 and is waiting for its first put.
 func checkStoreTesterFallsSilent(t *testing.T, file string) {
 	const name, ms = "TestPersistPartition2B", 140
 	whole := run(t, file, name, 1)

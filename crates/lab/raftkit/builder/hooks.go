@@ -11,23 +11,23 @@ import (
 	"strings"
 )
 
-// missing says which hooks do not compile with this Go or this code.
+// missing records which hooks do not compile with this version of Go or the student's code.
 type missing struct {
 	scheduler, stackHash, gob                                           bool
 	assignments, network, locks, peers, callbacks, clients, power, hand bool
 }
 
-// hooks makes the changed copies of the lab's files.
+// hooks creates the instrumented copies of the lab's files.
 type hooks struct {
 	*lab
 	missing
-	copies        map[string]string // from the path of a file to that of its copy
+	copies        map[string]string // maps the path of a file to the path of its copy
 	assignments   assignments
 	lockFunctions lockFunctions
 	notes         []string
 }
 
-// write makes all copies, and writes the packages of the kit.
+// write creates all copies and writes the kit's packages.
 func (h *hooks) write() error {
 	if err := h.writeScheduler(); err != nil {
 		return err
@@ -82,11 +82,11 @@ func (h *hooks) write() error {
 	return h.writeKit()
 }
 
-// notOfStudent are the packages of the course.
+// notOfStudent matches the packages provided by the course.
 var notOfStudent = regexp.MustCompile(
 	`(^|/)(labrpc|labgob|raftapi|tester\d*|sockrpc|porcupine|models\d*|kvtest\d*)$`)
 
-// ownPackages are those that the student wrote himself, beside the one with the tests.
+// ownPackages returns the student's own packages, other than the one under test.
 func (l *lab) ownPackages() map[string]bool {
 	imports, own := map[string][]string{}, map[string]bool{}
 	var todo []string
@@ -110,7 +110,7 @@ func (l *lab) ownPackages() map[string]bool {
 	return own
 }
 
-// hookStudent changes the files of the student's Raft.
+// hookStudent instruments the student's Raft package.
 func (h *hooks) hookStudent(own goPackage) error {
 	files, err := h.parse(own, own.Dir == h.folder)
 	if err != nil {
@@ -153,7 +153,7 @@ func (h *hooks) hookStudent(own goPackage) error {
 	return h.copy(files)
 }
 
-// parse reads what the go command builds of a package.
+// parse parses the files of a package that the go command builds.
 func (h *hooks) parse(one goPackage, withTests bool) ([]*sourceFile, error) {
 	names := one.GoFiles
 	if withTests {
@@ -201,7 +201,7 @@ func (h *hooks) writeKit() error {
 		files[path] = text
 	}
 	for path, text := range files {
-		// Their go.mod names an old Go.
+		// Override the old Go version in the kit's go.mod.
 		if !strings.HasPrefix(text, "//go:build") {
 			text = "//go:build go1." + strconv.Itoa(goMin) + "\n\n" + text
 		}

@@ -2,13 +2,14 @@ package main
 
 import "strings"
 
-// A store of a TinyKV gets each request with a Callback, and responds by its method Done.
+// A TinyKV store receives each request with a Callback, and responds by calling its Done method.
 
-// requestSent begins SendRaftCommand.
+// requestSent is inserted at the start of SendRaftCommand.
 const requestSent = " if CALLBACK != nil && len(REQUEST.Requests) == 1 { CALLBACK.Raftkit.Sent(" +
 	"REQUEST.Header.Peer.GetStoreId(), REQUEST.Header.RegionId, int(REQUEST.Requests[0].CmdType)) }; "
 
-// describeResponse also finds a response that a store has put into the callback before Done(nil).
+// describeResponse summarizes a response, including one that was stored in the callback before
+// Done(nil).
 const describeResponse = `
 func (cb *Callback) raftkitResponse(given *raft_cmdpb.RaftCmdResponse) (r raftkit.Response) {
 	if given == nil {
@@ -25,7 +26,7 @@ func (cb *Callback) raftkitResponse(given *raft_cmdpb.RaftCmdResponse) (r raftki
 }
 `
 
-// hookCallbacks shows responses that do not fit their requests.
+// hookCallbacks instruments Callback to detect responses that do not match their requests.
 func (f *sourceFile) hookCallbacks() {
 	if f.addField("Callback", "Raftkit raftkit.Callback") {
 		f.footer += describeResponse

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// hookNetwork changes a file of the package labrpc: who sends what to whom, when it arrives, and
-// which links are up. Each request gets a number.
+// hookNetwork instruments a file of package labrpc to trace requests, their delivery and the state
+// of links. Each request is assigned an ID.
 func hookNetwork(f *sourceFile) {
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		if spec, ok := node.(*ast.TypeSpec); ok && spec.Name.Name == "reqMsg" {
@@ -44,8 +44,8 @@ func hookNetwork(f *sourceFile) {
 	}
 }
 
-// wrapCall hooks a method that makes a request: Call, or a student's copy of it with more
-// parameters. The last three are the name of the handler, the arguments and the reply.
+// wrapCall wraps a method that sends a request: Call, or a student's variant with extra parameters.
+// The last three parameters are the handler name, the arguments and the reply.
 func (f *sourceFile) wrapCall(function *ast.FuncDecl) {
 	s, request := f.signature(function), f.newRequest(function)
 	handler := len(s.types) - 3
@@ -66,7 +66,7 @@ func (f *sourceFile) wrapCall(function *ast.FuncDecl) {
 		parameter(handler), parameter(handler+1), parameter(handler+2)))
 }
 
-// newRequest finds the statement `req := reqMsg{}`, or gives nil.
+// newRequest returns the statement "req := reqMsg{}", or nil.
 func (f *sourceFile) newRequest(function *ast.FuncDecl) *ast.AssignStmt {
 	for _, statement := range function.Body.List {
 		set, ok := statement.(*ast.AssignStmt)
@@ -97,7 +97,7 @@ func (f *sourceFile) wrapDispatch(function *ast.FuncDecl) {
 		s.arguments, request))
 }
 
-// nameOf gives the name of a parameter.
+// nameOf returns the name of the parameter at the given position, or "nil" if there is none.
 func nameOf(function *ast.FuncDecl, number int) string {
 	for _, field := range function.Type.Params.List {
 		for _, name := range field.Names {

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestAStudentMayAddParametersToTheNetwork(t *testing.T) {
+func TestNetworkHooksAllowExtraParameters(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "labrpc.go")
 	code := `package labrpc
 func (e *ClientEnd) CallAs(me int, handler string, args, reply interface{}) bool {

@@ -11,7 +11,8 @@ import (
 	"strings"
 )
 
-// hookImports gives the package mutexes that show their server before they open.
+// hookImports replaces package sync with the kit's version, whose mutexes trace their server's
+// state on unlock.
 func (h *hooks) hookImports(f *sourceFile) {
 	for _, spec := range f.syntax.Imports {
 		path, _ := strconv.Unquote(spec.Path.Value)
@@ -32,8 +33,8 @@ func (h *hooks) hookImports(f *sourceFile) {
 	}
 }
 
-// relative gives the path of an import. Some mix "labrpc" and "../labrpc", which would be two
-// packages.
+// relative normalizes an import path. Some solutions mix "labrpc" and "../labrpc", which would be
+// two distinct packages.
 func (l *lab) relative(path string) string {
 	if l.isRelative && !strings.ContainsAny(path, "./") {
 		if _, err := os.Stat(filepath.Join(l.folder, "..", path)); err == nil {
@@ -43,7 +44,7 @@ func (l *lab) relative(path string) string {
 	return path
 }
 
-// hookFunctions puts functions of the kit around those that the tests call.
+// hookFunctions wraps the functions that the tests call.
 func (h *hooks) hookFunctions(f *sourceFile, server string, all map[string]*ast.FuncDecl) {
 	for _, function := range f.functions() {
 		name := function.Name.Name
@@ -82,8 +83,8 @@ func (f *sourceFile) wrapMake(function *ast.FuncDecl) {
 }`, s.parameters, s.results, persister, applyCh, s.arguments))
 }
 
-// wrappers are the bodies of the methods that the tests call. CALL is the student's own method.
-// Some give Kill and Snapshot a result.
+// wrappers holds the wrapper bodies for the methods that the tests call. CALL stands for the
+// student's method. In some solutions, Kill and Snapshot return a value.
 var wrappers = map[string]string{
 	"Start": `raftkit.StartCalled(p0)
 	index, term, leads := CALL
@@ -115,9 +116,9 @@ func (f *sourceFile) wrapMethod(function *ast.FuncDecl, body string) {
 
 var prints = regexp.MustCompile(`(?i)print|debug|log|trace|dump|info`)
 
-// copyGetState adds copies of GetState that print nothing. The kit calls them: so every solution
-// says itself who leads. The first one shows which mutex protects the state. The second one does
-// not lock. It is called while the server holds its mutex, which may remember who holds it.
+// copyGetState adds two copies of GetState with logging removed, so that the kit can ask any
+// solution whether it is the leader. The first copy reveals which mutex guards the state. The
+// second does not lock. It is called while the server holds its mutex, which may track its owner.
 func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 	from := f.offset(function.Recv.Pos())
 	replaced := func(node ast.Node, text string) edit {
@@ -145,14 +146,14 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 			quiet = append(quiet, replaced(call.Fun, "raftkit.Nothing"))
 			locked = append(locked, replaced(call.Fun, "raftkit.Nothing"))
 		} else if locks.has(methodOf(call)) {
-			// The mutex and the arguments may have variables, which must be used.
+			// Keep the call in a closure, so that the variables in it are still used.
 			locked = append(locked, replaced(node, "_ = func() { "+f.source(call)+" }"))
 			return false
 		}
 		return true
 	})
 	if hasTicket {
-		// A call with a result must stay, and so must the one that unlocks.
+		// A lock call whose result is used must stay, and so must the matching unlock.
 		locked = append(locked[:1], quiet[1:]...)
 	}
 	text := f.text[from:f.offset(function.Body.End())]
@@ -160,9 +161,9 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 	f.after(function, "func "+applyEdits(text, locked))
 }
 
-// waits tells whether a function waits for other goroutines, except for a mutex. It also looks at
-// the functions that it calls. A server that guards its state by a channel cannot be asked at any
-// time.
+// waits reports whether a function, or any that it calls, waits for other goroutines other than
+// through a mutex. A server that guards its state with a channel cannot be queried at arbitrary
+// times.
 func waits(function *ast.FuncDecl, all map[string]*ast.FuncDecl, seen map[*ast.FuncDecl]bool) bool {
 	seen[function] = true
 	found := false
@@ -191,8 +192,8 @@ func waits(function *ast.FuncDecl, all map[string]*ast.FuncDecl, seen map[*ast.F
 
 var apply = regexp.MustCompile(`(?i)apply`)
 
-// hookApplyChannels shows what the tester takes from an apply channel, and lets a server send to it
-// late.
+// hookApplyChannels traces what the tester receives from an apply channel, and lets the kit delay
+// sends on it.
 func hookApplyChannels(f *sourceFile) {
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		switch node := node.(type) {
@@ -218,7 +219,7 @@ func hookApplyChannels(f *sourceFile) {
 	})
 }
 
-// received gives the parts of `message := <-channel`.
+// received returns the operands of "message := <-channel", or nil for other statements.
 func received(statement ast.Stmt) (from, message ast.Expr) {
 	if set, ok := statement.(*ast.AssignStmt); ok && len(set.Rhs) == 1 {
 		if arrow, ok := set.Rhs[0].(*ast.UnaryExpr); ok && arrow.Op == token.ARROW {
@@ -228,7 +229,7 @@ func received(statement ast.Stmt) (from, message ast.Expr) {
 	return nil, nil
 }
 
-// isApplyChannel tells whether a variable or a field has the name of an apply channel.
+// isApplyChannel reports whether a variable or field is named like an apply channel.
 func isApplyChannel(channel ast.Expr) bool {
 	name, ok := channel.(*ast.Ident)
 	if field, isField := channel.(*ast.SelectorExpr); isField {
@@ -245,8 +246,8 @@ func (f *sourceFile) showApplied(from, message ast.Expr, at token.Pos, before, a
 	}
 }
 
-// hookTurns counts the turns of loops that may wait without sleeping, and lets goroutines begin
-// late.
+// hookTurns counts the iterations of loops that may busy-wait, and lets the kit delay the start of
+// goroutines.
 func hookTurns(f *sourceFile) {
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		switch node := node.(type) {
@@ -266,7 +267,7 @@ func hookTurns(f *sourceFile) {
 	})
 }
 
-// receives tells whether a loop waits for channels itself.
+// receives reports whether a loop body directly receives from a channel.
 func receives(body *ast.BlockStmt) bool {
 	for _, statement := range body.List {
 		if from, _ := received(statement); from != nil {
@@ -279,7 +280,7 @@ func receives(body *ast.BlockStmt) bool {
 	return false
 }
 
-// hookPersister shows what a server saves, and how much.
+// hookPersister traces what a server persists, and its size.
 func hookPersister(f *sourceFile) {
 	for _, function := range f.functions() {
 		if receiver(function) != "Persister" || !strings.HasPrefix(function.Name.Name, "Save") {
@@ -300,5 +301,5 @@ func hookPersister(f *sourceFile) {
 	}
 }
 
-// parameter gives the kit's name for a parameter.
+// parameter returns the generated name of parameter i.
 func parameter(i int) string { return "p" + strconv.Itoa(i) }

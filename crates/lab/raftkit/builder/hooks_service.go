@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// asked are the methods of a client that the tests call, in all editions.
+// asked is the set of Clerk methods that the tests call in all editions.
 var asked = map[string]bool{"Get": true, "Put": true, "Append": true}
 
-// hookService changes the files in the folder of a service. Its Raft is in another one.
+// hookService instruments a service package. Its Raft is in a different package.
 func (h *hooks) hookService(own goPackage) error {
 	files, err := h.parse(own, true)
 	if err != nil {
@@ -31,22 +31,22 @@ func (h *hooks) hookService(own goPackage) error {
 	return h.copy(files)
 }
 
-// hookLayer changes a file of a package that the student wrote beside his Raft. It may lock the
-// Raft's mutexes, or take what the Raft applies.
+// hookLayer instruments a file in one of the student's other packages, which may lock Raft's
+// mutexes or receive from its apply channel.
 func (h *hooks) hookLayer(f *sourceFile) {
 	h.hookImports(f)
 	hookApplyChannels(f)
 	hookTurns(f)
 }
 
-// hookClerk shows what clients ask, and what they get.
+// hookClerk traces client requests and their results.
 func (f *sourceFile) hookClerk() {
 	for _, function := range f.functions() {
 		if receiver(function) != "Clerk" {
 			continue
 		}
 		if _, isPointer := function.Recv.List[0].Type.(*ast.StarExpr); !isPointer {
-			continue // only a pointer tells which client it is
+			continue // clients are identified by their address
 		}
 		f.keepOwnCalls(function)
 		if asked[function.Name.Name] && function.Type.Params.NumFields() > 0 {
@@ -74,7 +74,8 @@ func (f *sourceFile) wrapAsked(function *ast.FuncDecl) {
 		set, name, s.arguments, all, back))
 }
 
-// keepOwnCalls lets a client that calls itself call the student's method. Its tests ask only once.
+// keepOwnCalls makes a Clerk's calls to itself bypass the wrappers, so that each request from the
+// tests is traced only once.
 func (f *sourceFile) keepOwnCalls(function *ast.FuncDecl) {
 	names := receiverNames(function)
 	if len(names) == 0 {

@@ -9,11 +9,11 @@ import (
 	"strings"
 )
 
-// Since 2026, the tester runs each server in a process of its own, and they talk over sockets. Here
-// the processes are goroutines, and the sockets are pipes. The functions are known by their names,
-// so a new edition may need a new line.
+// Since 2026, the tester runs each server in its own process and communicates with it over sockets.
+// The kit uses goroutines and pipes instead. Functions are matched by name, so a new edition of the
+// lab may require changes here.
 
-// hookTester changes a file of the tester or of its sockets.
+// hookTester instruments a file of the tester or its socket package.
 func hookTester(f *sourceFile) {
 	hookPersister(f)
 	for _, spec := range f.syntax.Imports {
@@ -34,7 +34,7 @@ func hookTester(f *sourceFile) {
 	}
 }
 
-// hookRunDaemon remembers the tester's network, and gives the tester a working folder.
+// hookRunDaemon captures the tester's network and gives the tester a fixed working directory.
 func (f *sourceFile) hookRunDaemon(function *ast.FuncDecl) {
 	f.insert(function.Body.Lbrace+1, " raftkitNet = "+nameOf(function, 0)+"; ")
 	f.footer += "\nvar raftkitNet *labrpc.Network\n\n" +
@@ -47,7 +47,8 @@ func (f *sourceFile) hookRunDaemon(function *ast.FuncDecl) {
 	})
 }
 
-// hookInitDaemon starts a server with its own arguments, and straight in the tester's network.
+// hookInitDaemon makes a server use its own arguments instead of os.Args, and connects it directly
+// to the tester's network.
 func (f *sourceFile) hookInitDaemon(function *ast.FuncDecl) {
 	arguments := nameOf(function, 0)
 	ast.Inspect(function.Body, func(node ast.Node) bool {
@@ -70,7 +71,8 @@ func (f *sourceFile) hookInitDaemon(function *ast.FuncDecl) {
 	})
 }
 
-// hookProgram finds the function behind a server's program. The programs are in a folder main.
+// hookProgram registers the entry point of each server program. The programs are in a directory
+// named main.
 func (h *hooks) hookProgram(f *sourceFile) {
 	for _, function := range f.functions() {
 		if function.Recv != nil || !strings.Contains(f.source(function.Type), "tester.TesterClnt") {
@@ -91,7 +93,7 @@ func init() {
 	}
 }
 
-// programsAbove lists the files in all folders main beside the folder and beside those above it.
+// programsAbove lists the Go files in every directory named main in folder or one of its ancestors.
 func programsAbove(folder string) []string {
 	var all []string
 	for ; folder != filepath.Dir(folder); folder = filepath.Dir(folder) {

@@ -9,10 +9,10 @@ import (
 	"strings"
 )
 
-// The course fixes names, and one goroutine of each store changes its peers. So a few functions
-// show the whole state, and no lock needs a hook.
+// TinyKV fixes the names of types and fields, and each store drives its peers from one goroutine.
+// Hooking a few functions therefore reveals the whole state, and locks need no hooks.
 
-// databases are the packages that the kit replaces: what a store uses of its disk.
+// databases maps the storage packages that TinyKV imports to the kit's replacements.
 var databases = map[string]string{
 	"github.com/Connor1996/badger":         "raftkit/badger",
 	"github.com/Connor1996/badger/options": "raftkit/badger/options",
@@ -22,7 +22,7 @@ var databases = map[string]string{
 	"github.com/shirou/gopsutil/v3/disk":   "raftkit/gopsutil/disk",
 }
 
-// writeTinyKV changes copies of the files of a TinyKV.
+// writeTinyKV creates the instrumented copies of TinyKV's files.
 func (h *hooks) writeTinyKV() error {
 	if h.missing.peers {
 		h.notes = append(h.notes, "the state of peers is not shown: a hook does not compile here.")
@@ -67,13 +67,13 @@ func (h *hooks) writeTinyKV() error {
 }
 
 const (
-	// powerTest is a test that the kit adds to those of the stores.
+	// powerTest is the test that the kit adds to the store tests.
 	powerTest = "TestPowerFails"
-	// powerFile is where Go believes it to be.
+	// powerFile is its overlay file name.
 	powerFile = "raftkit_power_test.go"
 )
 
-// addPowerTest lets clients write while the power of stores fails.
+// addPowerTest adds a test in which clients write while stores lose power.
 func (h *hooks) addPowerTest() error {
 	h.added = nil
 	if !h.hasStores() || h.missing.power {
@@ -96,8 +96,8 @@ func (f *sourceFile) hookDatabases() {
 
 func (h *hooks) hasStores() bool { return h.pathIn(goPackage{Dir: h.folder}) == storeTests }
 
-// hookTinyKV changes a file of the package with this path. In the tests of 2A and 3A, each Raft is
-// alone, so nothing follows from their states.
+// hookTinyKV instruments a file of the package at path. The 2A and 3A tests run each Raft in
+// isolation, so peer states are not traced there.
 func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 	switch path {
 	case raftTests:
@@ -117,13 +117,13 @@ func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 	}
 }
 
-// changing are the functions that can change a peer, with the way from their receiver to the Raft.
+// changing maps each method that can change a peer to the selector from its receiver to the Raft.
 var changing = map[string]string{
 	"Raft.Step": "", "Raft.tick": "", "Raft.addNode": "", "Raft.removeNode": "",
 	"RawNode.Ready": ".Raft", "RawNode.Advance": ".Raft",
 }
 
-// hookRaft shows the state of a peer whenever one of these functions ends.
+// hookRaft traces a peer's state whenever one of the methods in changing returns.
 func (f *sourceFile) hookRaft(hasEntries bool) {
 	for _, function := range f.functions() {
 		name := receiver(function) + "." + function.Name.Name
@@ -157,17 +157,17 @@ func (f *sourceFile) hookRaft(hasEntries bool) {
 	}
 }
 
-// messageIn copies what the trace tells of a message.
+// messageIn returns an expression that converts the named message to a raftkit.Message.
 func messageIn(name string) string {
 	return strings.Replace("raftkit.Message{Kind: int(M.MsgType), Entries: len(M.Entries), "+
 		"From: M.From, To: M.To, Term: M.Term, LogTerm: M.LogTerm, Index: M.Index, "+
 		"Commit: M.Commit, Reject: M.Reject}", "M.", name+".", -1)
 }
 
-// entriesField is how the course declares the entries of a RaftLog.
+// entriesField matches the course's declaration of RaftLog.entries.
 var entriesField = regexp.MustCompile(`(?s)type RaftLog struct \{[^}]*\n\s*entries\s+\[\]pb\.Entry`)
 
-// keepsEntries tells whether the log has its entries where the course puts them.
+// keepsEntries reports whether RaftLog still has the course's entries field.
 func keepsEntries(files []*sourceFile) bool {
 	for _, f := range files {
 		if entriesField.MatchString(f.text) {
@@ -177,8 +177,8 @@ func keepsEntries(files []*sourceFile) bool {
 	return false
 }
 
-// termInMemory comes before the student's Term. Some ask their storage first, which has replaced
-// entries until the next Ready is saved.
+// termInMemory is tried before the student's Term method. Some solutions query storage first, which
+// holds overwritten entries until the next Ready is persisted.
 const termInMemory = `if all := r.RaftLog.entries; len(all) > 0 {
 				at := index - all[0].Index
 				if at < uint64(len(all)) && all[at].Index == index && all[at].Term > 0 {
@@ -220,7 +220,7 @@ func receiverNames(function *ast.FuncDecl) []*ast.Ident {
 	return function.Recv.List[0].Names
 }
 
-// hookLog switches the log off. Some print each message, which costs more than all the rest.
+// hookLog disables logging. Some solutions log every message, which dominates the run time.
 func (f *sourceFile) hookLog() {
 	for _, function := range f.functions() {
 		level := ""
@@ -236,7 +236,7 @@ func (f *sourceFile) hookLog() {
 	}
 }
 
-// hookNewPeer tells the region and the store of each peer. Its Raft does not know them.
+// hookNewPeer reports each peer's region and store, which its Raft instance does not know.
 func (f *sourceFile) hookNewPeer() {
 	for _, function := range f.functions() {
 		if function.Recv != nil || function.Name.Name != "NewPeer" {
@@ -265,8 +265,8 @@ func (f *sourceFile) hookNewPeer() {
 	}
 }
 
-// hookStores gives requests, starts and messages their time, and shows what the tests do to stores
-// and to their network.
+// hookStores adds latency to requests, store starts and messages, and traces what the tests do to
+// the stores and the network.
 func (f *sourceFile) hookStores() {
 	for _, function := range f.functions() {
 		begin := function.Body.Lbrace + 1
@@ -295,7 +295,7 @@ func (f *sourceFile) hookStores() {
 	}
 }
 
-// clientCalls are the bodies of the methods with which the tests ask the stores.
+// clientCalls holds the wrapper bodies for the tests' client methods, keyed by signature.
 var clientCalls = map[string]string{
 	"string, []byte, []byte": `q := raftkit.StoreAsked("Put", p0, p1, p2)
 	CALL
@@ -313,7 +313,8 @@ var clientCalls = map[string]string{
 	return values`,
 }
 
-// hookClient shows what clients ask and get. Some students have changed these methods.
+// hookClient traces a client method's request and result, unless the student has changed its
+// signature.
 func (f *sourceFile) hookClient(function *ast.FuncDecl) {
 	s := f.signature(function)
 	of := strings.TrimSpace(strings.Join(s.types, ", ") + " " + s.results)
@@ -322,7 +323,7 @@ func (f *sourceFile) hookClient(function *ast.FuncDecl) {
 	}
 }
 
-// hookReplies shows what a store answers when clients get nowhere.
+// hookReplies tracks store responses in order to report regions that are unavailable.
 func (f *sourceFile) hookReplies(function *ast.FuncDecl) {
 	s := f.signature(function)
 	if len(s.types) < 2 || s.types[1] != "*raft_cmdpb.RaftCmdRequest" ||
@@ -335,8 +336,8 @@ func (f *sourceFile) hookReplies(function *ast.FuncDecl) {
 	return response, txn`)
 }
 
-// omitMessageTexts keeps the transport from printing each message that it drops into an error.
-// Behind a partition, that can take a third of a run.
+// omitMessageTexts stops the transport from formatting each dropped message into an error. During a
+// partition, that can take a third of the run time.
 func (f *sourceFile) omitMessageTexts(function *ast.FuncDecl) {
 	ast.Inspect(function.Body, func(node ast.Node) bool {
 		call, ok := node.(*ast.CallExpr)
@@ -351,8 +352,8 @@ func (f *sourceFile) omitMessageTexts(function *ast.FuncDecl) {
 	})
 }
 
-// hookSend shows each message. If it travels for some time, a copy of it does: real stores send
-// bytes, too.
+// hookSend traces each message. A delayed message is copied first, just as real stores serialize
+// it.
 func (f *sourceFile) hookSend(function *ast.FuncDecl) {
 	f.omitMessageTexts(function)
 	of := f.signature(function).types[0]

@@ -1,4 +1,5 @@
 package main
 
-// kitFiles are the packages that the hooks call, by their paths in the module raftkit.
+// kitFiles holds the sources of the packages that the hooks call, keyed by path within the raftkit
+// module.
 var kitFiles = map[string]string{}

@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// In raftkit.go, the files are texts. From source, they are those beside the builder.
+// The bundled raftkit.go embeds these files as strings. When run from source, the builder reads
+// them from its parent directory.
 func init() {
 	_, here, _, _ := runtime.Caller(0)
 	module := filepath.Dir(filepath.Dir(here))

@@ -10,29 +10,29 @@ import (
 	"strings"
 )
 
-// A lab is the student's folder, with all that the go command needs to build it.
+// A lab is the student's directory and everything that the go command needs to build it.
 type lab struct {
-	folder string // with the tests
-	raft   string // the folder with the student's Raft, see findRaft
-	tinykv string // the module, if it is a TinyKV
-	temp   string // holds the kit's packages and the changed copies
+	folder string // the directory with the tests
+	raft   string // the directory with the student's Raft; see findRaft
+	tinykv string // the module root, if this is TinyKV
+	temp   string // holds the kit's packages and the instrumented copies
 	toolchain
 	environment []string
-	// mode says whether packages are found by go.mod or by GOPATH.
+	// mode holds the environment variables that select module mode or GOPATH mode.
 	mode      []string
-	arguments []string // of `go test`
-	modfile   string   // the copy of go.mod, or "" without one
-	// isRelative is true if packages are imported as `../labrpc`.
+	arguments []string // extra arguments for "go test"
+	modfile   string   // the copy of go.mod, or "" in GOPATH mode
+	// isRelative is true if the lab uses relative imports such as "../labrpc".
 	isRelative bool
 	packages   []goPackage
 	added      []string // tests that the kit adds
-	hasHand    bool     // whether a person can have servers, see addHandTest
-	// How modules of other people are built, see adapt.
+	hasHand    bool     // whether interactive mode is available; see addHandTest
+	// How third-party modules are built; see adapt.
 	isWithoutSystem bool
 	isNewest        map[string]bool
 }
 
-// A goPackage is what `go list` says about a package.
+// A goPackage is a package as reported by "go list".
 type goPackage struct {
 	Dir, ImportPath, ForTest           string
 	Standard, Incomplete               bool
@@ -41,15 +41,15 @@ type goPackage struct {
 	Module                             *goModule
 }
 
-// openLab finds out how the lab is built: as a module, or as before 2021 with GOPATH.
+// openLab determines whether the lab builds as a module or, as before 2021, in GOPATH mode.
 func openLab(folder, temp string, tools toolchain) (*lab, error) {
 	l := &lab{folder: folder, tinykv: findTinyKV(folder), temp: temp, toolchain: tools,
 		isNewest: map[string]bool{}}
 	l.isRelative = importsRelative(folder)
-	// Some folders have a go.mod, and were built without it.
+	// Some labs have a go.mod but were built without it.
 	module, root := moduleOf(folder), l.toolchain
 	if module != "" && !l.isRelative {
-		// The kit brings packages that a TinyKV may miss.
+		// TinyKV may lack packages that the kit replaces anyway.
 		if err := l.open(module); err != nil || l.isComplete() || l.tinykv != "" {
 			return l, err
 		}
@@ -62,7 +62,7 @@ func openLab(folder, temp string, tools toolchain) (*lab, error) {
 	return l, l.open(module)
 }
 
-// open finds the packages with a go.mod in this folder, or by GOPATH.
+// open loads the packages using the go.mod in directory module, or GOPATH if module is empty.
 func (l *lab) open(module string) error {
 	l.modfile, l.arguments = "", nil
 	use := l.useGOPATH
@@ -72,14 +72,14 @@ func (l *lab) open(module string) error {
 	if err := use(); err != nil {
 		return err
 	}
-	// The compiler and the linker are quicker if they collect garbage less often.
+	// A higher GOGC speeds up the compiler and the linker.
 	l.environment = append(append(os.Environ(), l.mode...), "GOGC=400",
 		"GOOS=wasip1", "GOARCH=wasm", "GOWORK=off", "GOFLAGS="+usableFlags(l.flags))
 	l.environment = append(l.environment, l.leaveModules(l.temp)...)
 	return l.list()
 }
 
-// isComplete tells whether Go finds all packages that the tests need.
+// isComplete reports whether Go finds all packages that the tests need.
 func (l *lab) isComplete() bool {
 	for _, one := range l.packages {
 		if one.Incomplete {
@@ -89,10 +89,10 @@ func (l *lab) isComplete() bool {
 	return true
 }
 
-// kitFolder is where the packages of the kit are written.
+// kitFolder returns the directory to which the kit's packages are written.
 func (l *lab) kitFolder() string { return filepath.Join(l.temp, "src", "raftkit") }
 
-// moduleOf gives the folder with the go.mod, or "".
+// moduleOf returns the nearest enclosing directory with a go.mod, or "".
 func moduleOf(folder string) string {
 	for {
 		if _, err := os.Stat(filepath.Join(folder, "go.mod")); err == nil {
@@ -105,10 +105,10 @@ func moduleOf(folder string) string {
 	}
 }
 
-// kitModule must not name a newer Go than the student's go.mod.
+// kitModule is the kit's go.mod. It must not require a newer Go than the student's go.mod.
 const kitModule = "module raftkit\n\ngo 1.18\n"
 
-// useModule writes a copy of go.mod that knows the kit's packages.
+// useModule writes a copy of go.mod that also requires the kit's module.
 func (l *lab) useModule(module string) error {
 	if err := os.MkdirAll(l.kitFolder(), 0777); err != nil {
 		return err
@@ -141,7 +141,7 @@ func (l *lab) useModule(module string) error {
 	l.mode = []string{"GO111MODULE=on"}
 	l.modfile, l.arguments = copied, []string{"-modfile=" + copied}
 	if _, missing := os.Stat(filepath.Join(module, "vendor")); missing == nil {
-		// The folder vendor does not have the kit.
+		// The vendor directory does not contain the kit.
 		l.arguments = append(l.arguments, "-mod=mod")
 	}
 	return nil
@@ -149,7 +149,7 @@ func (l *lab) useModule(module string) error {
 
 func (l *lab) useGOPATH() error {
 	folders := []string{l.temp}
-	// Go allows `import "../labrpc"` only outside of GOPATH.
+	// Go allows relative imports only outside GOPATH.
 	if !l.isRelative {
 		if parent := filepath.Dir(l.folder); filepath.Base(parent) == "src" {
 			folders = append(folders, filepath.Dir(parent))
@@ -181,7 +181,7 @@ func importsRelative(folder string) bool {
 	return false
 }
 
-// list finds the packages of the lab, without those of Go.
+// list loads the lab's packages, excluding the standard library.
 func (l *lab) list() error {
 	l.packages = nil
 	arguments := append([]string{"list", "-e", "-deps", "-test", "-json=Dir,ImportPath,ForTest," +

@@ -11,16 +11,16 @@ import (
 	"testing"
 )
 
-// solutions are the folders of our own lab, and the lock that each has.
+// solutions lists the solution directories in the project's test lab.
 var solutions = []string{"mutex", "modules", "condition"}
 
-// ourLab is the folder with our own lab.
+// ourLab is the directory of the project's test lab.
 var ourLab = filepath.Join("..", "..", "..", "..", "tests", "lab")
 
-// filesOfCourse are the same for all students. Only the solution mutex has them.
+// filesOfCourse lists the files that all solutions share. They are checked in only under mutex.
 var filesOfCourse = []string{"config.go", "persister.go", "test_test.go"}
 
-// labFolder gives the folder of a solution, or of a copy that has the files of the course.
+// labFolder returns the directory of a solution, copying it if the shared files must be added.
 func labFolder(t *testing.T, name string) string {
 	t.Helper()
 	folder, err := filepath.Abs(filepath.Join(ourLab, name))
@@ -39,7 +39,7 @@ func labFolder(t *testing.T, name string) string {
 	return copied
 }
 
-// built has the raft.wasm of each folder. Several tests use them.
+// built caches the raft.wasm of each directory across tests.
 var built = struct {
 	sync.Mutex
 	folder string
@@ -75,14 +75,14 @@ func buildOnce(t *testing.T, folder string) string {
 	return file
 }
 
-// A trace has the lines of a run that are JSON, and the output of the test.
+// A trace holds the JSON events and the test output of a run.
 type trace struct {
 	lines  []map[string]interface{}
 	output string
 	passed bool
 }
 
-// run runs all tests with this pattern in virtual time.
+// run runs the tests that match pattern in virtual time.
 func run(t *testing.T, file, pattern string, seed int, settings ...string) trace {
 	t.Helper()
 	arguments := []string{"testdata/host.mjs", file, pattern, strconv.Itoa(seed)}
@@ -107,7 +107,7 @@ func run(t *testing.T, file, pattern string, seed int, settings ...string) trace
 	return result
 }
 
-// with gives the lines that have a field.
+// with returns the lines that have the named field.
 func (tr trace) with(name string) []map[string]interface{} {
 	var all []map[string]interface{}
 	for _, line := range tr.lines {
@@ -127,7 +127,7 @@ func number(t *testing.T, line map[string]interface{}, name string) int {
 	return int(n)
 }
 
-// copyLab copies a solution with its network. `change` can give each file another text.
+// copyLab copies a solution and labrpc, passing the contents of each file through change.
 func copyLab(t *testing.T, name string, into string, change func(path, text string) string) {
 	t.Helper()
 	for _, folder := range []string{name, "labrpc"} {

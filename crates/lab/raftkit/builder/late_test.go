@@ -6,14 +6,14 @@ import (
 	"testing"
 )
 
-// ownGoroutine sends a snapshot to the service beside the applier, as many students do.
+// ownGoroutine delivers a snapshot from a goroutine other than the applier, as many students do.
 const ownGoroutine = `rf.persist(args.Data)
 	rf.lastApplied = index
 	go func() {
 		rf.applyCh <- ApplyMsg{SnapshotValid: true, Snapshot: args.Data, SnapshotIndex: index}
 	}()`
 
-func TestEntriesOvertakeASnapshotOnlyIfItHasItsOwnGoroutine(t *testing.T) {
+func TestEntriesOvertakeOnlyAsyncSnapshots(t *testing.T) {
 	const test, late = "TestSnapshotInstall3D", "RAFTKIT_LATE=2000000"
 	into := t.TempDir()
 	copyLab(t, "mutex", into, func(_, text string) string {
@@ -21,7 +21,8 @@ func TestEntriesOvertakeASnapshotOnlyIfItHasItsOwnGoroutine(t *testing.T) {
 	})
 	module := filepath.Join(into, "go.mod")
 	copyFile(t, filepath.Join(ourLab, "go.mod"), module, func(_, text string) string { return text })
-	// Only one of two snapshots waits, and each change of the kit gives a seed another run.
+	// Only half of the snapshots are delayed, and any change to the kit changes a seed's run, so
+	// try several seeds.
 	wrong := buildOnce(t, filepath.Join(into, "mutex"))
 	for seed := 1; !strings.Contains(run(t, wrong, test, seed, late).output, " applies "); seed++ {
 		if seed == 6 {

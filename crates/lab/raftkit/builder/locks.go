@@ -8,19 +8,20 @@ import (
 	"strings"
 )
 
-// lockFunctions are the methods of a mutex, and the student's helpers that only lock or unlock. The
-// value tells whether a function locks for writing.
+// lockFunctions holds the mutex methods and the student's helpers that only lock or unlock. The
+// value is true if the function acquires a write lock.
 type lockFunctions map[string]bool
 
 var (
-	// locks matches names that say nothing else.
+	// locks matches names that can only mean locking or unlocking.
 	locks           = regexp.MustCompile("(?i)^(r?w?_?un)?r?w?_?lock$")
 	locksForWriting = regexp.MustCompile("(?i)^w?_?lock$")
-	// mayLock matches names such as doLock. The body decides.
+	// mayLock matches names such as doLock, whose body must be inspected.
 	mayLock = regexp.MustCompile("(?i)lock|acquire|release")
 )
 
-// helperStatementsMax is how long a helper is at most. Some log, or note who has the lock.
+// helperStatementsMax is the maximum number of statements in a lock helper. Some helpers also log
+// or record the lock's owner.
 const helperStatementsMax = 8
 
 func findLockFunctions(all map[string]*ast.FuncDecl) lockFunctions {
@@ -35,8 +36,8 @@ func findLockFunctions(all map[string]*ast.FuncDecl) lockFunctions {
 	return found
 }
 
-// onlyLockIn gives the method with which a short function always locks or unlocks. It gives "" if
-// the function does both, or neither.
+// onlyLockIn returns the lock or unlock method that a short function calls unconditionally. It
+// returns "" unless there is exactly one such call.
 func onlyLockIn(body *ast.BlockStmt) (method string) {
 	count := 0
 	ast.Inspect(body, func(node ast.Node) bool {
@@ -56,13 +57,13 @@ func onlyLockIn(body *ast.BlockStmt) (method string) {
 	return method
 }
 
-// has also knows helpers in other packages, if their names say it.
+// has reports whether name is a lock function. Helpers in other packages are recognized by name.
 func (l lockFunctions) has(name string) bool {
 	_, isKnown := l[name]
 	return isKnown || locks.MatchString(name)
 }
 
-// table is a file of the package raftkit.
+// table generates a source file for package raftkit that lists the lock functions.
 func (l lockFunctions) table() string {
 	var names []string
 	for name := range l {
@@ -73,8 +74,8 @@ func (l lockFunctions) table() string {
 	return fmt.Sprintf("package raftkit\n\nfunc init() { LockFunctions = %q }\n", text)
 }
 
-// hookLocks tells the line of each statement that locks. A helper's caller says more than the
-// helper.
+// hookLocks records the location of each locking statement. Helpers are skipped, because their call
+// sites are more informative.
 func (h *hooks) hookLocks(f *sourceFile) {
 	for _, function := range f.functions() {
 		if f.isTest() || h.lockFunctions.has(function.Name.Name) {
@@ -93,7 +94,7 @@ func (h *hooks) hookLocks(f *sourceFile) {
 	}
 }
 
-// calledMethod gives the name of the method that a statement calls, or "".
+// calledMethod returns the name of the method that a statement calls, or "".
 func calledMethod(statement ast.Stmt) string {
 	if expression, ok := statement.(*ast.ExprStmt); ok {
 		if call, ok := expression.X.(*ast.CallExpr); ok {

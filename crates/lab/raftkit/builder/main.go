@@ -1,11 +1,11 @@
-// Raftkit builds the tests of your own Raft (MIT 6.824 or 6.5840) for the page Raft Playground.
-// Save this file beside the folder with your raft.go, and run it with Go 1.24 or newer:
+// Raftkit builds the tests of your own Raft (MIT 6.824 or 6.5840) for Raft Playground. Save this
+// file next to the directory with your raft.go, and run it with Go 1.24 or later:
 //
 //	go run raftkit.go ./raft
 //
-// It writes raft.wasm, which has your code and the lab's tests in it. Drop that file on the page.
-// In the folder of a TinyKV, it also writes store.wasm, with the tests of 2B, 2C and 3B.
-// Nothing in your folder changes, and this program sends nothing anywhere.
+// It writes raft.wasm, which contains your code and the lab's tests. Drop that file on the page.
+// For TinyKV, it also writes store.wasm, which contains the tests of 2B, 2C and 3B.
+// Nothing in your directory is modified, and nothing is uploaded.
 package main
 
 import (
@@ -14,8 +14,8 @@ import (
 	"os"
 )
 
-// The builder itself must compile with Go 1.16 and for modules of `go 1.13`. Otherwise students
-// with an old Go would see the compiler's errors, and not that they need a newer one.
+// The builder itself must compile with Go 1.16 and in modules that declare go 1.13. Otherwise
+// students with an old Go would see compiler errors instead of a request to upgrade.
 
 func main() {
 	output := flag.String("o", raftOutput, "the `file` to write")

@@ -5,16 +5,17 @@ import (
 	"go/token"
 )
 
-// A span is a part of the code.
+// A span is a half-open range of source positions.
 type span struct{ from, to token.Pos }
 
 func (s span) contains(at token.Pos) bool { return s.from <= at && at < s.to }
 
-// onlyInMake tells what runs only before Make returns, also in functions that only Make calls.
+// onlyInMake identifies the code that runs only before Make returns, including functions that only
+// Make calls.
 type onlyInMake struct {
 	functions []span
-	later     []span             // goroutines, and functions without a name
-	isCall    map[token.Pos]bool // for each use of a function; all others may call it later
+	later     []span             // go statements and function literals
+	isCall    map[token.Pos]bool // the uses of a function that are calls; others may call it later
 }
 
 func findOnlyInMake(syntax []*ast.File) *onlyInMake {
@@ -52,7 +53,7 @@ func findOnlyInMake(syntax []*ast.File) *onlyInMake {
 	return only
 }
 
-// calls tells whether all uses of a function are there, and at least one.
+// calls reports whether function is used, and every use is a call from code that runs only in Make.
 func (o *onlyInMake) calls(function *ast.FuncDecl, uses []token.Pos) bool {
 	count := 0
 	for _, at := range uses {

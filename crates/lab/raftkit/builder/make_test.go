@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// parseText reads a package of one file.
+// parseText parses a single-file package.
 func parseText(t *testing.T, text string) *sourceFile {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "raft.go")
@@ -25,8 +25,8 @@ func parseText(t *testing.T, text string) *sourceFile {
 	return file
 }
 
-// The skeleton of the course has fields that many students set in Make, and nowhere else.
-func TestAssignmentsOfMakeAreKnown(t *testing.T) {
+// The course's skeleton has fields that many students set only in Make.
+func TestDetectsAssignmentsOnlyInMake(t *testing.T) {
 	const text = `package raft
 
 type Raft struct{ a, b, c, d, e, f int }
@@ -64,7 +64,7 @@ func (rf *Raft) Call()   { rf.f = 1 }
 	}
 }
 
-func TestTheVoteIsFoundByItsUse(t *testing.T) {
+func TestFindsVoteFieldByUsage(t *testing.T) {
 	file := parseText(t, `package raft
 
 type Raft struct{ me, choice, leader int }
@@ -78,8 +78,8 @@ func (rf *Raft) campaign()                 { rf.choice = rf.me }
 	}
 }
 
-// The kit calls GetState while a server holds its lock. It must not wait for another goroutine.
-func TestAGetStateThatWaitsIsNotCalled(t *testing.T) {
+// The kit calls GetState while a server holds its lock, so it must not wait for another goroutine.
+func TestDetectsBlockingGetState(t *testing.T) {
 	file := parseText(t, `package raft
 
 type Raft struct{ events chan func() }
@@ -100,8 +100,8 @@ func (rf *Raft) Term() int             { rf.log("!"); return 1 }
 	}
 }
 
-// Some helpers that lock take a name, or give a ticket for the one that unlocks.
-func TestTheCopiesOfGetStateUseAllVariables(t *testing.T) {
+// Some lock helpers take a name, or return a ticket that must be passed to unlock.
+func TestGetStateCopiesUseAllVariables(t *testing.T) {
 	for _, locking := range []string{
 		"ticket := rf.lock(0); defer rf.unlock(ticket)",
 		"name := 1; rf.lock(name); defer rf.unlock(name)",
@@ -123,8 +123,9 @@ func (rf *Raft) unlock(ticket int)     {}
 	}
 }
 
-// The kit calls a copy of GetState under the server's lock. A helper would note that it is open.
-func TestHelpersThatLockAreKnownByTheirBodies(t *testing.T) {
+// The kit calls a copy of GetState under the server's lock. Calling the helpers would wrongly
+// record the lock as released.
+func TestDetectsLockHelpersByBody(t *testing.T) {
 	file := parseText(t, `package raft
 
 func (rf *Raft) GetState() (int, bool) { rf.doLock(); defer rf.release(); return rf.termLocked() }
@@ -147,7 +148,7 @@ func (rf *Raft) forgets()              { rf.mu.Lock() }
 	}
 }
 
-// Many note when something happened, for example how long a lock is held.
+// Many solutions record times for other purposes, such as measuring how long a lock is held.
 func TestOnlyAwaitedTimesAreElectionTimers(t *testing.T) {
 	file := parseText(t, `package raft
 

@@ -5,20 +5,21 @@ import (
 	"strings"
 )
 
-// Modules of other people may not compile for WebAssembly, because it has no system. Two things
-// help with most of them: tags that leave out what needs a system, and the newest version.
+// Third-party modules may fail to compile for WebAssembly because they depend on the operating
+// system. Two workarounds fix most of them: build tags that exclude such code, and upgrading to the
+// latest version.
 
-// withoutSystem are the tags that such modules know.
+// withoutSystem lists the conventional build tags that exclude OS-specific code.
 const withoutSystem = "appengine,purego"
 
-// A goModule is what `go list` says about the module of a package.
+// A goModule is a package's module as reported by "go list".
 type goModule struct {
 	Path string
 	Main bool
 }
 
-// foreign finds the module of somebody else that the compiler complains about. Without go.mod it is
-// the package.
+// foreign returns the third-party module that failed to compile, or "". In GOPATH mode, it returns
+// the package instead.
 func (l *lab) foreign(problem string) string {
 	for _, one := range l.packages {
 		isNamed := strings.Contains(problem, "# "+one.ImportPath+"\n") ||
@@ -35,8 +36,8 @@ func (l *lab) foreign(problem string) string {
 	return ""
 }
 
-// adapt changes how a module of somebody else is built. It tells whether there is a way that was
-// not tried yet.
+// adapt applies the next workaround for a third-party module, and reports whether the build should
+// be retried.
 func (l *lab) adapt(module string) bool {
 	switch {
 	case module == "":
@@ -57,7 +58,7 @@ func (l *lab) adapt(module string) bool {
 	return l.list() == nil
 }
 
-// tagsIn gives the student's own tags, each after a comma.
+// tagsIn returns the student's own build tags, each preceded by a comma.
 func tagsIn(flags string) (tags string) {
 	for _, flag := range strings.Fields(flags) {
 		if name := strings.TrimLeft(flag, "-"); strings.HasPrefix(name, "tags=") {

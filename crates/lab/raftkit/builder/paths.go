@@ -8,20 +8,21 @@ import (
 	"strings"
 )
 
-// Paths of all systems. These functions get what differs as a parameter, so that one system can
-// test all of them.
+// Portable path handling. Platform differences are passed as parameters, so that all platforms can
+// be tested on one.
 
-// lineDirective says that the next line has this place. A path of Windows has a colon, too, but
-// only the last one counts.
+// lineDirective returns a directive that sets the position of the next line. Windows paths contain
+// a colon too, but only the last one is significant.
 func lineDirective(path string, line int) string { return fmt.Sprintf("//line %s:%d", path, line) }
 
-// replacement is a line of go.mod. The quotes allow spaces, and need two backslashes for one.
+// replacement returns a replace directive for go.mod. The path is quoted to allow spaces, so
+// backslashes are escaped.
 func replacement(module, folder string) string {
 	return fmt.Sprintf("replace %s => %s", module, strconv.Quote(folder))
 }
 
-// joinGOPATH joins folders. On Windows, quotes protect a folder with the separator in its name;
-// elsewhere nothing does.
+// joinGOPATH joins directories into a GOPATH. A directory that contains the separator is quoted on
+// Windows, and is an error elsewhere.
 func joinGOPATH(separator rune, folders ...string) (string, error) {
 	var all []string
 	for _, folder := range folders {
@@ -37,8 +38,8 @@ func joinGOPATH(separator rune, folders ...string) (string, error) {
 	return strings.Join(all, string(separator)), nil
 }
 
-// shown gives a folder as the student would type it. It is relative to where he is, if it lies
-// below.
+// shown formats a directory as the student would type it: relative to the working directory if it
+// is inside it.
 func shown(folder string) string {
 	here, err := os.Getwd()
 	if err != nil {
@@ -57,5 +58,5 @@ func shown(folder string) string {
 	return "." + string(filepath.Separator) + relative
 }
 
-// plainLines replaces the line ends of Windows.
+// plainLines converts CRLF line endings to LF.
 func plainLines(text string) string { return strings.Replace(text, "\r\n", "\n", -1) }

@@ -6,18 +6,17 @@ import (
 	"strings"
 )
 
-// On a real machine, another processor takes a goroutine within microseconds after it was woken.
-// WebAssembly has one processor, where whoever wakes somebody runs on until he waits himself. Some
-// solutions never elect a leader like this. So the kit changes two places in Go's scheduler, in a
-// copy.
+// On a real machine, another CPU picks up a woken goroutine within microseconds. WebAssembly is
+// single-threaded, so the waker keeps running until it blocks, and some solutions never elect a
+// leader as a result. The kit therefore patches a copy of Go's scheduler in two places.
 
-// The place in runtime/proc.go where a goroutine becomes ready.
+// The code in runtime/proc.go that marks a goroutine runnable.
 const (
 	readyBegins = "\nfunc ready(gp *g, traceskip int, next bool) {\n"
 	readyEnds   = "\twakep()\n\treleasem(mp)\n"
 )
 
-// The place in runtime/preempt.go that says whether a goroutine may be interrupted.
+// The code in runtime/preempt.go that decides whether a goroutine may be preempted.
 const canPreempt = "\nfunc canPreemptM(mp *m) bool {\n\treturn "
 
 const schedulerVariables = `
@@ -48,7 +47,7 @@ const letOthersRun = `	wakep()
 	releasem(mp)
 `
 
-// writeScheduler copies both files of Go's runtime.
+// writeScheduler writes the patched copies of both runtime files.
 func (h *hooks) writeScheduler() error {
 	folder := filepath.Join(h.root, "src", "runtime")
 	ready, preempt := filepath.Join(folder, "proc.go"), filepath.Join(folder, "preempt.go")
@@ -67,7 +66,7 @@ func (h *hooks) writeScheduler() error {
 		canPreempt+"raftkitKept == 0 && ", 1))
 }
 
-// changeReady changes proc.go, if it has the known function.
+// changeReady patches proc.go if it contains the expected ready function.
 func changeReady(text string) (changed string, ok bool) {
 	begin := strings.Index(text, readyBegins)
 	if begin < 0 {

@@ -14,21 +14,22 @@ import (
 // sectionName is the name of the custom section that the page reads.
 const sectionName = "raftkit"
 
-// kitVersion changes with the format of the section or of the trace.
+// kitVersion must be incremented when the format of the section or the trace changes.
 const kitVersion = 1
 
-// A description is what the page knows about a program before it runs.
+// A description is the metadata that the page reads before it runs a program.
 type description struct {
 	Kit    int               `json:"kit"`
 	Go     string            `json:"go"`
 	Folder string            `json:"folder"`
-	Course string            `json:"course,omitempty"` // "tinykv", or nothing for the labs
+	Course string            `json:"course,omitempty"` // "tinykv", or empty for the MIT labs
 	Tests  []string          `json:"tests"`
-	Hand   bool              `json:"hand,omitempty"` // whether a person can have the servers
+	Hand   bool              `json:"hand,omitempty"` // whether interactive mode is available
 	Files  map[string]string `json:"files"`
 }
 
-// section describes the program, in a custom section of WebAssembly. It also counts the tests.
+// section returns the WebAssembly custom section that describes the program, and the number of
+// tests.
 func (l *lab) section() (section []byte, tests int, err error) {
 	d := description{Kit: kitVersion, Go: l.version, Folder: filepath.Base(l.folder),
 		Tests: []string{}, Hand: l.hasHand, Files: map[string]string{}}
@@ -63,7 +64,7 @@ func (l *lab) section() (section []byte, tests int, err error) {
 	return customSection(sectionName, text), len(d.Tests), err
 }
 
-// tests lists the tests of a file as `go test` finds them.
+// tests lists the tests in a file, using the same rules as "go test".
 func (f *sourceFile) tests() []string {
 	var all []string
 	for _, function := range f.functions() {
@@ -82,14 +83,14 @@ func (f *sourceFile) hasOneT(function *ast.FuncDecl) bool {
 	return len(all) == 1 && len(all[0].Names) < 2 && strings.HasSuffix(f.source(all[0].Type), "T")
 }
 
-// customSection is what WebAssembly calls a section with the number 0.
+// customSection encodes a WebAssembly custom section (section ID 0).
 func customSection(name string, content []byte) []byte {
 	body := append(lengthOf(len(name)), name...)
 	body = append(body, content...)
 	return append(append([]byte{0}, lengthOf(len(body))...), body...)
 }
 
-// lengthOf writes a number with seven bits in each byte (LEB128).
+// lengthOf encodes n as unsigned LEB128.
 func lengthOf(n int) []byte {
 	var all []byte
 	for ; n >= 0x80; n >>= 7 {

@@ -8,20 +8,21 @@ import (
 	"strings"
 )
 
-// The labs above Raft test a key/value service: kvraft until 2024, kvraft1 and kvraft1/rsm since.
-// Their tests are in the service's folder, and the student's Raft is in another one.
+// The labs that build on Raft test a key/value service: kvraft until 2024, then kvraft1 and
+// kvraft1/rsm. Their tests are in the service's directory, and the student's Raft is in another.
 
 var errShards = errors.New("tests with shards are not supported: " +
 	"name the folder with your raft.go, or kvraft")
 
-// isService tells whether a folder has a service with its tests. The lab fixes the names of its
-// client and, since 2025, of the layer between service and Raft.
+// isService reports whether a directory contains a service and its tests. The lab fixes the name of
+// the client type and, since 2025, of the layer between the service and Raft.
 func isService(folder string, files []*ast.File) bool {
 	tests, _ := filepath.Glob(filepath.Join(folder, "*_test.go"))
 	return len(tests) > 0 && (declaresType(files, "Clerk") || declaresType(files, "RSM"))
 }
 
-// hasShards knows the folders of the course: shardmaster, shardctrler, shardkv, shardgrp and so on.
+// hasShards reports whether a directory is one of the sharding labs: shardmaster, shardctrler,
+// shardkv, shardgrp and so on.
 func hasShards(folder string) bool { return strings.HasPrefix(filepath.Base(folder), "shard") }
 
 func declaresType(files []*ast.File, name string) bool {
@@ -38,7 +39,8 @@ func declaresType(files []*ast.File, name string) bool {
 	return false
 }
 
-// findRaft gives the folder with the student's Raft among the packages that the tests use, or "".
+// findRaft returns the directory of the student's Raft among the packages that the tests use, or
+// "".
 func (l *lab) findRaft() string {
 	if l.tinykv != "" || raftType(parseFolder(l.folder)) != "" {
 		return l.folder
@@ -51,10 +53,10 @@ func (l *lab) findRaft() string {
 	return ""
 }
 
-// isOfService tells whether these are tests of a service above Raft.
+// isOfService reports whether the tests are for a service built on Raft.
 func (l *lab) isOfService() bool { return l.raft != l.folder }
 
-// firstFolders are those whose files keep their names on the page.
+// firstFolders returns the directories whose files keep their names on the page.
 func (l *lab) firstFolders() []string {
 	if l.tinykv == "" {
 		return []string{l.folder, l.raft}
@@ -63,13 +65,13 @@ func (l *lab) firstFolders() []string {
 		filepath.Join(l.tinykv, filepath.FromSlash("kv/raftstore"))}
 }
 
-// sources lists the files that the page can show. The student can write code in several packages.
+// sources lists the files that the page can display. The student's code can span several packages.
 func (l *lab) sources() ([]string, error) {
 	files, err := filepath.Glob(filepath.Join(l.folder, "*.go"))
 	isOwn := l.isOfStudent
 	switch {
 	case l.tinykv != "":
-		// The package with the tests is the course's.
+		// The test package belongs to the course.
 		files, err = filepath.Glob(filepath.Join(l.folder, "*_test.go"))
 	case l.isOfService():
 		own := l.ownPackages()
@@ -85,8 +87,8 @@ func (l *lab) sources() ([]string, error) {
 	return files, err
 }
 
-// shownName is the name of a file in the trace, in panics, and on the page. They have no folders,
-// so the second file with a name gets another one.
+// shownName returns the name of a file in the trace, in panics and on the page. These names omit
+// the directory, so a duplicate is prefixed with the name of its directory.
 func (l *lab) shownName(path string) string {
 	folder, name := filepath.Split(path)
 	for _, first := range l.firstFolders() {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// serviceFolder is our own key/value service. It stands above the Raft in the folder mutex.
+// serviceFolder returns the test lab's key/value service, which is built on the mutex solution.
 func serviceFolder(t *testing.T) string {
 	folder, err := filepath.Abs(filepath.Join(ourLab, "kvraft"))
 	if err != nil {
@@ -16,8 +16,8 @@ func serviceFolder(t *testing.T) string {
 	return resolved(t, folder)
 }
 
-// What clients ask and get is in the trace, beside all that the Raft below does.
-func TestAServiceTellsItsClientsAndItsRaft(t *testing.T) {
+// The trace contains client requests and results as well as the events of the underlying Raft.
+func TestServiceTracesClientsAndRaft(t *testing.T) {
 	file := buildOnce(t, serviceFolder(t))
 	trace := run(t, file, "TestUnreliable3A", 1, "RAFTKIT_ASK=20000", "RAFTKIT_SHUFFLE=10")
 	if !trace.passed {
@@ -52,14 +52,14 @@ func TestAServiceTellsItsClientsAndItsRaft(t *testing.T) {
 	}
 }
 
-func TestTheSectionHasTheServiceAndItsRaft(t *testing.T) {
+func TestSectionIncludesServiceAndRaft(t *testing.T) {
 	want := "client.go config.go server.go test_test.go mutex_config.go persister.go raft.go"
 	if got := packedFiles(t, serviceFolder(t)); got != want {
 		t.Error(got)
 	}
 }
 
-func TestFoldersOfServicesAreKnown(t *testing.T) {
+func TestDetectsServiceDirectories(t *testing.T) {
 	parent := resolved(t, t.TempDir())
 	write := func(path, text string) string {
 		path = filepath.Join(parent, filepath.FromSlash(path))

@@ -9,28 +9,28 @@ import (
 	"strings"
 )
 
-// Many solutions restart the election timer by a signal to the goroutine that waits: they send to a
-// channel, set a flag, or clear a counter of ticks.
+// Many solutions reset the election timer by signaling the ticker goroutine: they send on a
+// channel, set a flag, or clear a tick counter.
 
 var (
-	// Code that begins an election.
+	// Code that starts an election.
 	elects = regexp.MustCompile(`(?i)elect|candidat|campaign`)
-	// Code that waits for some time.
+	// Code that sleeps or waits on a timer.
 	sleeps = regexp.MustCompile(`time\.(Sleep|After)\(|<-\s*[\w.]+\.C\b`)
-	// A flag or a counter that stands for a timer.
+	// The name of a flag or counter that acts as a timer.
 	timerName = regexp.MustCompile(
 		`(?i)heart|beat|hb|heard|recei|recv|contact|rpc|reset|time|tick|elaps|idle`)
 )
 
-// timerSignals are the fields of a server that restart its election timer.
+// timerSignals holds the server fields that reset the election timer.
 type timerSignals struct {
 	channels map[types.Object]bool
-	// expired has the flags, each with the value that the waiting goroutine gives it.
+	// expired maps each flag to the value that the ticker assigns to it.
 	expired  map[types.Object]string
 	counters map[types.Object]bool
-	// senders are the functions that send to a channel among their parameters.
+	// senders is the set of functions that send on a channel passed as a parameter.
 	senders map[types.Object]bool
-	// goroutines are the go statements. Their code can run while another request is handled.
+	// goroutines lists the go statements, whose code can run while another request is handled.
 	goroutines []span
 }
 
@@ -38,7 +38,7 @@ func (h *assignmentHooks) findSignals(files []*sourceFile) *timerSignals {
 	s := &timerSignals{channels: map[types.Object]bool{}, expired: map[types.Object]string{},
 		counters: map[types.Object]bool{}, senders: map[types.Object]bool{}}
 	if h.types.home.Scope().Lookup("Make") == nil {
-		return s // a TinyKV has no handlers, in which a restart would show
+		return s // TinyKV has no RPC handlers in which to observe a reset
 	}
 	others := map[types.Object]bool{}
 	for _, f := range files {
@@ -74,7 +74,8 @@ func (h *assignmentHooks) findSignals(files []*sourceFile) *timerSignals {
 	return s
 }
 
-// addFlag notes a value that the waiting goroutine gives to a flag. With both, none means expired.
+// addFlag records a value that the ticker assigns to a flag. If it assigns both values, neither
+// means expired.
 func (s *timerSignals) addFlag(flag types.Object, value string) {
 	if old, isKnown := s.expired[flag]; isKnown && old != value {
 		value = ""
@@ -82,8 +83,8 @@ func (s *timerSignals) addFlag(flag types.Object, value string) {
 	s.expired[flag] = value
 }
 
-// findChannels notes the channels that end the wait for an election in a select. It adds those to
-// others for which somebody waits while a timer goes on.
+// findChannels adds to channels those that reset the election timeout in a select statement.
+// Channels that leave the timer running are added to others.
 func (h *assignmentHooks) findChannels(f *sourceFile, in *ast.FuncDecl, wait *ast.SelectStmt,
 	channels, others map[types.Object]bool) {
 	isNew, isElection, hasTimer := false, elects.MatchString(in.Name.Name), false
@@ -108,7 +109,7 @@ func (h *assignmentHooks) findChannels(f *sourceFile, in *ast.FuncDecl, wait *as
 	}
 }
 
-// awaited gives the channel from which a case of a select receives, or nil.
+// awaited returns the channel that a select case receives from, or nil.
 func awaited(clause ast.Stmt) ast.Expr {
 	comm := clause.(*ast.CommClause).Comm
 	if plain, ok := comm.(*ast.ExprStmt); ok {
@@ -120,8 +121,8 @@ func awaited(clause ast.Stmt) ast.Expr {
 	return from
 }
 
-// isNewTimer tells whether a select has a new timer each time: `time.After(…)`, or `timer.C` of a
-// variable that is declared in the same loop.
+// isNewTimer reports whether a select uses a fresh timer each time: time.After, or the channel of a
+// timer declared in the same loop.
 func (h *assignmentHooks) isNewTimer(from ast.Expr, in *ast.FuncDecl, wait *ast.SelectStmt) bool {
 	channel, ok := from.(*ast.SelectorExpr)
 	if !ok {
@@ -142,7 +143,7 @@ func (h *assignmentHooks) isNewTimer(from ast.Expr, in *ast.FuncDecl, wait *ast.
 
 var resets = regexp.MustCompile(`(?i)^[\w.]*reset\w*\(`)
 
-// resetsTimer tells whether a case of a select restarts a timer without a condition.
+// resetsTimer reports whether a select case resets a timer unconditionally.
 func resetsTimer(f *sourceFile, clause *ast.CommClause) bool {
 	for _, statement := range clause.Body {
 		if resets.MatchString(f.source(statement)) {
@@ -152,7 +153,8 @@ func resetsTimer(f *sourceFile, clause *ast.CommClause) bool {
 	return false
 }
 
-// timerField gives the field of a server that an expression means, if it is named like a timer.
+// timerField returns the server field that an expression refers to if it is named like a timer, and
+// nil otherwise.
 func (h *assignmentHooks) timerField(target ast.Expr) types.Object {
 	field, ok := target.(*ast.SelectorExpr)
 	if !ok || !timerName.MatchString(field.Sel.Name) || h.isRead[h.field(field.Sel)] {
@@ -163,8 +165,8 @@ func (h *assignmentHooks) timerField(target ast.Expr) types.Object {
 
 var flagValues = map[string]string{"false": "0", "0": "0", "true": "1", "1": "1"}
 
-// storedConstant gives the parts of `rf.heard = true`, also of an atomic store. The value is "0" or
-// "1". The target is nil for all other statements.
+// storedConstant returns the operands of "rf.heard = true" or an equivalent atomic store. value is
+// "0" or "1". target is nil for any other statement.
 func storedConstant(statement ast.Stmt) (target ast.Expr, value string) {
 	var stored ast.Expr
 	switch statement := statement.(type) {
@@ -195,7 +197,7 @@ func storedConstant(statement ast.Stmt) (target ast.Expr, value string) {
 	return target, value
 }
 
-// signalled gives the field by which a statement restarts the election timer, or nil.
+// signalled returns the field through which a statement resets the election timer, or nil.
 func (h *assignmentHooks) signalled(statement ast.Stmt) ast.Expr {
 	s := h.signals
 	if target, value := storedConstant(statement); target != nil {
@@ -229,7 +231,7 @@ func (h *assignmentHooks) signalled(statement ast.Stmt) ast.Expr {
 	return nil
 }
 
-// called gives the student's function or method that a call means, or nil.
+// called returns the student's function or method that a call refers to, or nil.
 func (h *assignmentHooks) called(call *ast.CallExpr) types.Object {
 	name, _ := call.Fun.(*ast.Ident)
 	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
@@ -238,7 +240,8 @@ func (h *assignmentHooks) called(call *ast.CallExpr) types.Object {
 	return h.types.Uses[name]
 }
 
-// hookSignal inserts a call if a statement restarts the election timer. The format has a %s for it.
+// hookSignal inserts a hook call if a statement resets the election timer. format must contain a %s
+// for the call.
 func (h *assignmentHooks) hookSignal(f *sourceFile, statement ast.Stmt, at token.Pos,
 	format string) {
 	signal := h.signalled(statement)
@@ -256,7 +259,7 @@ func (h *assignmentHooks) hookSignal(f *sourceFile, statement ast.Stmt, at token
 	}
 	timer := found.fields[0]
 	if h.signals.channels[h.field(signal.(*ast.SelectorExpr).Sel)] {
-		timer = "select" // a leader and a candidate often have a channel each
+		timer = "select" // leaders and candidates often use separate channels
 	}
 	f.insert(at, fmt.Sprintf(format, fmt.Sprintf("raftkit.TimerRestarted(%s, %q)", found.to, timer)))
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// Each line with "// restarts" restarts the election timer, and no other one does.
+// In signalsText, exactly the lines marked "// restarts" reset the election timer.
 const signalsText = `package raft
 
 type Raft struct {
@@ -88,7 +88,7 @@ func (rf *Raft) RequestVote() {
 }
 `
 
-func TestChannelsFlagsAndCountersRestartTheElectionTimer(t *testing.T) {
+func TestDetectsElectionTimerSignals(t *testing.T) {
 	file := parseText(t, signalsText)
 	hookAssignments([]*sourceFile{file}, "Raft")
 	edited := parseText(t, file.edited())
@@ -100,7 +100,7 @@ func TestChannelsFlagsAndCountersRestartTheElectionTimer(t *testing.T) {
 	}
 }
 
-func TestALiteralNamesTheElementsOfAnEntry(t *testing.T) {
+func TestInfersEntryElementsFromLiteral(t *testing.T) {
 	for entry, want := range map[string]string{
 		`[2]interface{}{command, rf.term}`:                        "[command rf.term]",
 		`map[string]interface{}{"Term": rf.term, "Cmd": command}`: "[Term Cmd]",

@@ -2,11 +2,12 @@ package main
 
 import "path/filepath"
 
-// stackFile is a new file of Go's runtime.
+// stackFile is the file that the kit adds to Go's runtime.
 const stackFile = "raftkit_stack.go"
 
-// stackHash mixes the return addresses of all frames. In WebAssembly each one lies right above its
-// frame, and the size of a frame follows from the program counter.
+// stackHash is the source of a function that hashes the return addresses of all frames. In
+// WebAssembly, each one is stored directly above its frame, whose size is determined by the program
+// counter.
 const stackHash = `package runtime
 
 import (
@@ -42,7 +43,7 @@ var raftkitStackHash = func() (hash uint64) {
 }
 `
 
-// writeStackHash lets the kit recognise a stack without reading it. Without it, runs are slower.
+// writeStackHash lets the kit recognize a stack without unwinding it. This is only an optimization.
 func (h *hooks) writeStackHash() error {
 	if h.missing.stackHash {
 		return nil

@@ -6,20 +6,18 @@ import (
 	"strings"
 )
 
-// TinyKV is a course whose module has a whole store. Its tests are in two packages, so it becomes
-// two programs.
+// TinyKV's tests are in two packages, so the kit builds two programs.
 const (
-	// raftTests has the tests of 2A and 3A, and a part of 2B and 2C.
+	// raftTests is the package with the tests of 2A and 3A, and some of 2B and 2C.
 	raftTests = "raft"
-	// storeTests has those of 2B, 2C and 3B.
+	// storeTests is the package with the tests of 2B, 2C and 3B.
 	storeTests = "kv/test_raftstore"
-	// raftOutput is the file that the kit writes if the student names none, and storeOutput the one
-	// with the tests of the store.
+	// raftOutput is the default output file, and storeOutput is the one for the store tests.
 	raftOutput  = "raft.wasm"
 	storeOutput = "store.wasm"
 )
 
-// findTinyKV gives the folder of the TinyKV that has this folder, or "".
+// findTinyKV returns the root of the TinyKV module that contains a directory, or "".
 func findTinyKV(named string) string {
 	folder, err := filepath.Abs(named)
 	if err != nil {
@@ -44,7 +42,7 @@ func isFolder(parent, path string) bool {
 	return err == nil && info.IsDir()
 }
 
-// buildTinyKV builds both programs, or one of them if the student named a folder below.
+// buildTinyKV builds both programs, or only one if named is inside the raft or kv directory.
 func buildTinyKV(module, named, output string) error {
 	below, err := filepath.EvalSymlinks(named)
 	if err == nil {
@@ -67,13 +65,13 @@ func buildTinyKV(module, named, output string) error {
 	return buildFolder(filepath.Join(module, filepath.FromSlash(storeTests)), output)
 }
 
-// isOfStudent tells whether the student writes this package of a TinyKV.
+// isOfStudent reports whether a TinyKV package is one that the student implements.
 func (l *lab) isOfStudent(one goPackage) bool {
 	path := l.pathIn(one)
 	return path == raftTests || path == "kv/raftstore" || strings.HasPrefix(path, "kv/raftstore/")
 }
 
-// pathIn gives the path of a package in the module of a TinyKV, or "" if it is another module's.
+// pathIn returns a package's path within the TinyKV module, or "" if it is outside.
 func (l *lab) pathIn(one goPackage) string {
 	path, err := filepath.Rel(l.tinykv, one.Dir)
 	if err != nil || strings.HasPrefix(path, "..") {

@@ -16,8 +16,8 @@ func tinykvFolder(t *testing.T) string {
 	return resolved(t, folder)
 }
 
-// A TinyKV becomes two programs, because its tests are in two packages.
-func TestATinyKVRunsItsTests(t *testing.T) {
+// TinyKV builds into two programs, because its tests are in two packages.
+func TestTinyKVRunsItsTests(t *testing.T) {
 	module, output := tinykvFolder(t), t.TempDir()
 	raft := filepath.Join(output, "raft.wasm")
 	if err := build(module, raft); err != nil {
@@ -47,7 +47,7 @@ func TestATinyKVRunsItsTests(t *testing.T) {
 	})
 }
 
-func TestASecondResponseIsToldWithBothLines(t *testing.T) {
+func TestDuplicateResponseTracesBothLines(t *testing.T) {
 	module := resolved(t, t.TempDir())
 	if err := os.CopyFS(module, os.DirFS(tinykvFolder(t))); err != nil {
 		t.Fatal(err)
@@ -69,7 +69,8 @@ func TestASecondResponseIsToldWithBothLines(t *testing.T) {
 	}
 }
 
-// checkPeers looks for complete states: three stores that lead in turn, and start again.
+// checkPeers verifies that the states are complete and show three stores that take turns as leader
+// and restart.
 func checkPeers(t *testing.T, tr trace) {
 	t.Helper()
 	terms := map[int]int{}
@@ -115,7 +116,7 @@ func checkPeers(t *testing.T, tr trace) {
 	checkPeerMessages(t, tr)
 }
 
-// checkDigests looks for equal data at equal indexes, and for other data at others.
+// checkDigests verifies that digests are equal at the same index and vary across indexes.
 func checkDigests(t *testing.T, tr trace) {
 	t.Helper()
 	sums, different := map[int]int{}, map[int]bool{}
@@ -131,8 +132,8 @@ func checkDigests(t *testing.T, tr trace) {
 	}
 }
 
-// Some solutions ask their storage for a term first, and get that of a replaced entry.
-func TestTermsAreReadInTheEntries(t *testing.T) {
+// Some solutions query storage first, and get the term of an overwritten entry.
+func TestTermsAreReadFromEntries(t *testing.T) {
 	module := tinykvFolder(t)
 	files := hooked(t, filepath.Join(module, "kv", "test_raftstore"), missing{})
 	if !strings.Contains(files[filepath.Join(module, "raft", "raft.go")], termInMemory) {
@@ -143,7 +144,7 @@ func TestTermsAreReadInTheEntries(t *testing.T) {
 	}
 }
 
-func TestTheTesterOfATinyKVIsHooked(t *testing.T) {
+func TestTinyKVTesterIsHooked(t *testing.T) {
 	folder := filepath.Join(tinykvFolder(t), "kv", "test_raftstore")
 	files := hooked(t, folder, missing{})
 	for name, hook := range map[string]string{
@@ -155,7 +156,7 @@ func TestTheTesterOfATinyKVIsHooked(t *testing.T) {
 	}
 }
 
-// checkPeerMessages looks for requests that were answered, as in the labs.
+// checkPeerMessages verifies that requests are paired with responses, as in the MIT labs.
 func checkPeerMessages(t *testing.T, tr trace) {
 	t.Helper()
 	calls := map[int]string{}
@@ -180,7 +181,7 @@ func checkPeerMessages(t *testing.T, tr trace) {
 	}
 }
 
-func TestAFolderOfATinyKVIsFound(t *testing.T) {
+func TestFindsTinyKVRoot(t *testing.T) {
 	module := tinykvFolder(t)
 	for _, below := range []string{".", "raft", "kv/raftstore", "kv/raftstore/peer.go"} {
 		if found := findTinyKV(filepath.Join(module, filepath.FromSlash(below))); found != module {
@@ -192,8 +193,8 @@ func TestAFolderOfATinyKVIsFound(t *testing.T) {
 	}
 }
 
-// What the page shows must be the student's code, and not the course's.
-func TestOnlyTheStudentsFilesArePacked(t *testing.T) {
+// The page must show the student's code, not the course's.
+func TestOnlyStudentFilesArePacked(t *testing.T) {
 	got := packedFiles(t, filepath.Join(tinykvFolder(t), "kv", "test_raftstore"))
 	want := "test_test.go callback.go keys.go log.go raft.go rawnode.go " +
 		"peer.go region.go router.go store.go"
@@ -202,8 +203,8 @@ func TestOnlyTheStudentsFilesArePacked(t *testing.T) {
 	}
 }
 
-// A panic in the course's log must not name the student's log.
-func TestFilesWithTheSameNameDiffer(t *testing.T) {
+// A panic in the course's log.go must not be attributed to the student's log.go.
+func TestDuplicateFileNamesAreDisambiguated(t *testing.T) {
 	tinykv, lab := tinykvFolder(t), filepath.Dir(serviceFolder(t))
 	for _, test := range []struct{ tests, file, begin string }{
 		{filepath.Join(tinykv, "kv", "test_raftstore"), filepath.Join(tinykv, "log", "log.go"),

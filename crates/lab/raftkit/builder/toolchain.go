@@ -10,14 +10,14 @@ import (
 	"strings"
 )
 
-// goMin is the first version whose programs a page can run step by step: go1.24.
+// goMin is the oldest minor version of Go whose programs the page can run step by step.
 const goMin = 24
 
-// A toolchain is the Go that builds the student's folder. A go.mod there can choose it.
+// A toolchain is the Go installation that builds the lab. The lab's go.mod can select it.
 type toolchain struct {
 	version string // go1.26.8
-	command string // the program, such as go
-	root    string // with Go's own packages
+	command string // the go executable
+	root    string // GOROOT
 	path    string // GOPATH
 	flags   string // GOFLAGS
 	modules string // GOMODCACHE
@@ -47,8 +47,8 @@ func findToolchain(folder string) (toolchain, error) {
 	return found, nil
 }
 
-// leaveModules gives Go another path if it lies among the modules, because a go.mod has chosen it.
-// There, Go refuses copies of its own files.
+// leaveModules points GOROOT at a symlink if the toolchain is in the module cache, as it is when
+// go.mod selects it. Go does not allow overlays for files in the module cache.
 func (t *toolchain) leaveModules(temp string) (environment []string) {
 	modules, err := filepath.EvalSymlinks(t.modules)
 	if err != nil || !strings.HasPrefix(t.root, modules+string(filepath.Separator)) {
@@ -56,13 +56,13 @@ func (t *toolchain) leaveModules(temp string) (environment []string) {
 	}
 	link := filepath.Join(temp, "go")
 	if err := os.Symlink(t.root, link); err != nil && !os.IsExist(err) {
-		return nil // on Windows, not everybody may do this
+		return nil // on Windows, creating symlinks requires privileges
 	}
 	t.command, t.root = filepath.Join(t.root, "bin", "go"), link
 	return []string{"GOROOT=" + link, "GOTOOLCHAIN=local"}
 }
 
-// minorVersion gives 26 for go1.26.8. A version that it does not know is newer than all others.
+// minorVersion returns 26 for go1.26.8. An unrecognized version is treated as newer than any other.
 func minorVersion(version string) int {
 	at := strings.Index(version, "go1.")
 	if at < 0 {
@@ -79,8 +79,8 @@ func minorVersion(version string) int {
 	return minor
 }
 
-// usableFlags keeps those of GOFLAGS that say where packages are. Others, such as -race, do not
-// exist for WebAssembly.
+// usableFlags keeps the GOFLAGS that affect package resolution. Others, such as -race, are not
+// supported for WebAssembly.
 func usableFlags(flags string) string {
 	var kept []string
 	for _, flag := range strings.Fields(flags) {

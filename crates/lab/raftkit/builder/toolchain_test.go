@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestGoAmongTheModulesGetsAnotherPath(t *testing.T) {
+func TestToolchainInModuleCacheIsSymlinked(t *testing.T) {
 	modules, temp := resolved(t, t.TempDir()), t.TempDir()
 	root := filepath.Join(modules, "golang.org", "toolchain")
 	if err := os.MkdirAll(filepath.Join(root, "src"), 0777); err != nil {

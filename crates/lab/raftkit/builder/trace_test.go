@@ -15,7 +15,7 @@ var allTests = []string{"TestInitialElection3A", "TestReElection3A", "TestManyEl
 	"TestFigure8Unreliable3C", "TestSnapshotBasic3D", "TestSnapshotInstall3D",
 	"TestSnapshotInstallUnreliable3D", "TestSnapshotInstallCrash3D"}
 
-func TestSolutionsPassAndTellTheirWholeState(t *testing.T) {
+func TestSolutionsPassAndTraceFullState(t *testing.T) {
 	for _, solution := range solutions {
 		file := buildOnce(t, labFolder(t, solution))
 		t.Run(solution, func(t *testing.T) {
@@ -50,12 +50,12 @@ func checkStates(t *testing.T, trace trace) {
 	}
 }
 
-// checkLog compares what Start and the apply channel say with the log that the kit reads.
+// checkLog compares the results of Start and the apply messages with the log that the kit reads.
 func checkLog(t *testing.T, trace trace) {
 	if shifts := trace.with("shift"); len(shifts) > 0 {
 		t.Fatalf("the kit read wrong indexes: %v", shifts)
 	}
-	logs := map[int]map[string]interface{}{} // by life
+	logs := map[int]map[string]interface{}{} // by incarnation
 	lives := map[int]int{}
 	commands := 0
 	for _, line := range trace.lines {
@@ -114,7 +114,7 @@ func checkMessages(t *testing.T, trace trace) {
 	}
 }
 
-func TestARequestNamesTheLineThatCalledItsSender(t *testing.T) {
+func TestRequestTracesCallerOfSender(t *testing.T) {
 	folder := labFolder(t, "modules")
 	for _, line := range run(t, buildOnce(t, folder), "TestBasicAgree3B", 1).with("call") {
 		if line["in"] != "askForVote" {
@@ -129,7 +129,7 @@ func TestARequestNamesTheLineThatCalledItsSender(t *testing.T) {
 	t.Fatal("nobody asks for a vote")
 }
 
-func TestTheSameSeedIsTheSameRun(t *testing.T) {
+func TestRunsAreDeterministicPerSeed(t *testing.T) {
 	file := buildOnce(t, labFolder(t, "mutex"))
 	settings := []string{"RAFTKIT_DELAY=20000", "RAFTKIT_SHUFFLE=10"}
 	lines := func(seed int) string {
@@ -144,8 +144,8 @@ func TestTheSameSeedIsTheSameRun(t *testing.T) {
 	}
 }
 
-// TestAssignmentsAreNamed compares the trace with the comments in testdata/ways/raft.go.
-func TestAssignmentsAreNamed(t *testing.T) {
+// TestAssignmentsAreTraced compares the trace with the comments in testdata/ways/raft.go.
+func TestAssignmentsAreTraced(t *testing.T) {
 	file := buildOnce(t, filepath.Join("testdata", "ways"))
 	got, want := map[string]bool{}, map[string]bool{}
 	for _, line := range run(t, file, "TestWays", 1).with("by") {
@@ -190,7 +190,8 @@ func TestAssignmentsAreNamed(t *testing.T) {
 	}
 }
 
-// otherPackages are of the student, who locks there, and of somebody else, who needs a system.
+// otherPackages holds a student's package that takes locks, and a third-party package that depends
+// on the OS.
 var otherPackages = map[string]string{
 	"locks/locks.go": "package locks\n\nimport \"sync\"\n\n" +
 		"func Lock(m *sync.Mutex) { m.Lock() }\n",
@@ -203,8 +204,8 @@ var otherPackages = map[string]string{
 		"func width() int { return 0 }\n",
 }
 
-// Before 2021 there was no go.mod, and packages were imported by GOPATH or by relative paths.
-func TestOldEditionsAndOddPathsBuild(t *testing.T) {
+// Before 2021, labs had no go.mod and imported packages through GOPATH or relative paths.
+func TestOldEditionsAndUnusualPathsBuild(t *testing.T) {
 	for _, edition := range []struct{ name, folder, labrpc, others string }{
 		{"GOPATH", "go 2018/src", `"labrpc"`, `"locks"; _ "example.org/terminal"`},
 		{"relative", "2020 (my copy)/src", `"../labrpc"`, `"../locks"`},

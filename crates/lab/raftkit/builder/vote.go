@@ -8,14 +8,15 @@ import (
 )
 
 var (
-	// Functions that handle votes.
+	// Names of functions that handle votes.
 	voting = regexp.MustCompile(`(?i)vot|ballot|elect|candidate`)
-	// The sender of a request.
+	// Names of fields that identify the sender of a request.
 	sender = regexp.MustCompile(`(?i)candidate|^(me|my|from|who|id|sender|server|node|peer)(id)?$`)
 )
 
-// findVote names the field that keeps a vote. It gets the id of a candidate where votes are
-// handled, and that of the server itself. The kit needs it if the name of the field does not tell.
+// findVote returns the field that stores the vote, for solutions where its name is not recognized.
+// It is the field that is assigned both a candidate's ID, in a vote handler, and the server's own
+// ID.
 func (h *assignmentHooks) findVote(syntax []*ast.File) string {
 	var ofOthers []types.Object
 	ofItself := map[types.Object]bool{}

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestPathsOfWindows(t *testing.T) {
+func TestWindowsPaths(t *testing.T) {
 	if got := lineDirective(`C:\my lab\raft.go`, 12); got != `//line C:\my lab\raft.go:12` {
 		t.Error(got)
 	}
@@ -40,7 +40,7 @@ func TestVersionsAndFlags(t *testing.T) {
 	}
 }
 
-func TestEachProblemSaysWhatToDo(t *testing.T) {
+func TestBuildErrorsAreActionable(t *testing.T) {
 	for _, test := range []struct{ said, want string }{
 		{`raft1/test.go:9:2: github.com/anishathalye/porcupine@v1.0.3: ` +
 			`Get "https://proxy.golang.org/x.zip": dial tcp: no such host`,
@@ -59,7 +59,7 @@ func TestEachProblemSaysWhatToDo(t *testing.T) {
 	}
 }
 
-func TestAnUnknownSchedulerIsLeftAlone(t *testing.T) {
+func TestUnknownSchedulerIsNotPatched(t *testing.T) {
 	text := "package runtime\n" + readyBegins + "\tx()\n" + readyEnds + "}\n"
 	if changed, ok := changeReady(text); !ok || !strings.Contains(changed, "\tx()\n"+letOthersRun) {
 		t.Error(changed)

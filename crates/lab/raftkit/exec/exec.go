@@ -15,12 +15,12 @@ type Cmd struct {
 	args           []string
 }
 
-// A Process is known by the ends of the connections that its server has. Its sockets have the name
-// of one of them.
+// A Process is identified by its server's endpoint names. Each of its sockets is named after one of
+// them.
 type Process struct{ ends []string }
 
-// endArgument is the place of the server's first own end. Before it stand the group, the server,
-// how many there are, and the tester's end.
+// endArgument is the position of the server's first endpoint in the arguments. It follows the
+// group, the server ID, the number of servers and the tester's endpoint.
 const endArgument = 4
 
 func Command(path string, args ...string) *Cmd {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-func TestACallToAKilledProcessEnds(t *testing.T) {
+func TestKillClosesProcessConnections(t *testing.T) {
 	raftkit.Programs["server"] = func([]string) {}
 	command := Command("/src/main/server", "--flag", "0", "1", "2", "tester", "first", "own")
 	if err := command.Start(); err != nil {

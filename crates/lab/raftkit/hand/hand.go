@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestByHand is not of the course. A person drives its servers.
+// TestByHand is the kit's interactive test, in which the user controls the servers.
 func TestByHand(*testing.T) { raftkit.ByHand() }
 
 func init() {

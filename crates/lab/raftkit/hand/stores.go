@@ -17,7 +17,7 @@ import (
 	"MODULE/proto/pkg/raft_serverpb"
 )
 
-// TestByHand is not of the course. A person drives its stores.
+// TestByHand is the kit's interactive test, in which the user controls the stores.
 func TestByHand(*testing.T) {
 	c := NewTestCluster(raftkit.StoresWanted(), config.NewTestConfig())
 	c.Start()
@@ -25,11 +25,11 @@ func TestByHand(*testing.T) {
 	select {}
 }
 
-// A raftkitCluster talks to the routers of the stores and to the scheduler. It uses none of the
-// helpers with which the tests ask: students change them, and they panic after a timeout.
+// A raftkitCluster calls the stores' routers and the scheduler directly. It avoids the tests'
+// client helpers, because students modify them and they panic on a timeout.
 //
-// It takes no lock of the simulator. A store that cannot stop would hold it for ever, and only one
-// goroutine runs at a time.
+// It does not take the simulator's locks, which a store that fails to stop would hold forever. This
+// is safe because only one goroutine runs at a time.
 type raftkitCluster struct {
 	cluster   *Cluster
 	simulator *NodeSimulator
@@ -69,7 +69,7 @@ func (c raftkitCluster) RegionWith(key []byte) *raftkit.Region {
 func (c raftkitCluster) RegionByID(id uint64) *raftkit.Region {
 	region, _, _ := c.cluster.schedulerClient.GetRegionByID(context.TODO(), id)
 	if region == nil || region.Id != id {
-		return nil // for an unknown id, the scheduler gives its first region
+		return nil // the scheduler returns its first region for an unknown ID
 	}
 	return raftkitRegion(region)
 }
@@ -156,7 +156,7 @@ func raftkitRequest(r raftkit.StoreRequest) *raft_cmdpb.RaftCmdRequest {
 	return request
 }
 
-// raftkitRead takes the rows out of a response. As in the course, an empty value is none.
+// raftkitRead extracts the rows from a response. As in the course, an empty value means not found.
 func raftkitRead(r raftkit.StoreRequest, response *raft_cmdpb.Response,
 	txn *badger.Txn) raftkit.StoreReply {
 	reply := raftkit.StoreReply{Outcome: raftkit.Done}

@@ -1,4 +1,5 @@
-// Package net has the sockets between the tester and its servers since 2026, without a system.
+// Package net provides in-memory sockets between the tester and its servers, for the labs since
+// 2026.
 package net
 
 import (
@@ -19,10 +20,10 @@ var errNoListener = errors.New("nobody listens")
 var (
 	mutex     sync.Mutex
 	listeners = map[string]*listener{}
-	dialed    []connection // a slice, because a map has no order
+	dialed    []connection // a slice, to keep the order deterministic
 )
 
-// A connection is the side of whoever has dialed.
+// A connection is the dialing side of a pipe.
 type connection struct {
 	Conn
 	address string
@@ -62,8 +63,8 @@ func Dial(_, address string) (Conn, error) {
 	}
 }
 
-// Hangup closes all connections to addresses with this name in them, as the system does when their
-// process dies. Otherwise a call that has no answer yet would wait forever.
+// Hangup closes all connections to addresses that contain name, as the OS does when a process
+// exits. Otherwise pending calls would block forever.
 func Hangup(name string) {
 	mutex.Lock()
 	defer mutex.Unlock()

@@ -11,14 +11,14 @@ import (
 	"MODULE/kv/config"
 )
 
-// TestPowerFails is not of the course. There, a store ends its work before it stops. Here clients
-// write while the power of one store after the other fails, between any two writes. At the end,
-// every acknowledged value must still be there.
+// TestPowerFails is added by the kit. The course's tests only stop stores gracefully. Here, clients
+// write while one store after another loses power between two arbitrary writes. Every acknowledged
+// value must survive.
 func TestPowerFails(t *testing.T) {
 	settings := config.NewTestConfig()
 	settings.RaftLogGcCountLimit = 50
 	c := NewTestCluster(3, settings)
-	c.Start() // and no Shutdown: if a store panics, clients would still ask stores that are gone
+	c.Start() // no Shutdown: after a store panics, clients would still contact stopped stores
 	key := func(client, nth int) []byte { return []byte(fmt.Sprintf("%d %06d", client, nth)) }
 	acknowledged, isOver, ended := make([]int, 3), false, make(chan bool)
 	for client := range acknowledged {

@@ -1,5 +1,5 @@
-// Package signal has no signals. With Go's own, the program would never be idle, and the host could
-// not see that everybody sleeps.
+// Package signal is a no-op replacement for os/signal. With the real package, the program would
+// never be idle, so the host could not detect that all goroutines are asleep.
 package signal
 
 import "os"

@@ -1,4 +1,5 @@
-// Package sync is Go's own, with mutexes that show their server before they open.
+// Package sync wraps the standard sync package with mutexes that trace their server's state on
+// unlock.
 package sync
 
 import (
@@ -88,7 +89,7 @@ func unlock(hook *raftkit.MutexHook, mutex Locker) {
 	}
 }
 
-// Opts are the settings of github.com/sasha-s/go-deadlock, which this package replaces, too.
+// Opts mirrors the options of github.com/sasha-s/go-deadlock, which this package also replaces.
 var Opts struct {
 	Disable                   bool
 	DisableLockOrderDetection bool

@@ -1,4 +1,4 @@
-// Package options has the settings of a table.
+// Package options is a stub for Badger's table options.
 package options
 
 type TableBuilderOptions struct{}

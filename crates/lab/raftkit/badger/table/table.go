@@ -8,7 +8,7 @@ import (
 	"raftkit/badger/y"
 )
 
-// A Builder writes the length of each key and value, and then itself.
+// A Builder writes length-prefixed keys and values.
 type Builder struct {
 	file *os.File
 	data []byte

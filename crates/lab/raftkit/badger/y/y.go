@@ -1,4 +1,4 @@
-// Package y has badger's helpers that TinyKV uses.
+// Package y provides the Badger helpers that TinyKV uses.
 package y
 
 import (

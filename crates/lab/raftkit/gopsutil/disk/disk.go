@@ -1,4 +1,4 @@
-// Package disk tells TinyKV of a disk that is nearly empty.
+// Package disk is a stub for gopsutil that reports a nearly empty disk.
 package disk
 
 type UsageStat struct {
@@ -11,7 +11,7 @@ type UsageStat struct {
 
 const gigabyte = 1 << 30
 
-// Usage is the same for every path.
+// Usage returns the same statistics for every path.
 func Usage(path string) (*UsageStat, error) {
 	return &UsageStat{Path: path, Total: 100 * gigabyte, Free: 99 * gigabyte, Used: gigabyte,
 		UsedPercent: 1}, nil
