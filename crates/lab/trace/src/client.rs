@@ -1,21 +1,21 @@
-//! Requests of the test's clients and of the user, and their results.
+//! Requests from test clients and from the user, and their results.
 
 use serde::{Deserialize, Serialize};
 
 use crate::Causes;
 
-/// What a client calls.
+/// The operation that a client requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Call {
     /// Reads a key.
     Get,
     /// Sets the value of a key.
     Put,
-    /// Adds text at the end of a value.
+    /// Appends to the value of a key.
     Append,
     /// Removes a key.
     Delete,
-    /// Reads a range, and the value of this key is not among the results.
+    /// A range scan whose results are missing the value of this key.
     Scan,
 }
 
@@ -27,72 +27,71 @@ impl Call {
     }
 }
 
-/// A client asks.
+/// The invocation of a client request.
 #[derive(Debug, Clone, Copy)]
 pub struct Ask<'a> {
-    /// The number of the request.
+    /// The request ID.
     pub ask: u64,
-    /// The client.
+    /// The client ID.
     pub client: u32,
-    /// What it calls.
     pub call: Call,
-    /// The key.
+    /// The key, percent-encoded.
     pub key: &'a [u8],
-    /// What it writes.
+    /// The value to write, if any.
     pub text: Text<'a>,
-    /// Since 2025: the version that the key must have; 0 if it must be absent.
+    /// The expected version of the key, where 0 means that it must not exist. Only in the labs
+    /// since 2025.
     pub version: Option<u64>,
-    /// The test's line.
+    /// The line of the test that made the request.
     pub causes: Causes<'a>,
 }
 
-/// A client has its answer.
+/// The result of a client request.
 #[derive(Debug, Clone, Copy)]
 pub struct Answer<'a> {
-    /// The number of the request.
+    /// The ID of the request.
     pub ask: u64,
-    /// What it reads.
+    /// The value that was read, if any.
     pub text: Text<'a>,
-    /// Since 2025: the version of the key.
+    /// The version of the key. Only in the labs since 2025.
     pub version: Option<u64>,
-    /// In the lab's words: `OK`, `ErrVersion`, `ErrNoKey`, `ErrMaybe`. Empty in older editions.
+    /// The lab's error code: `OK`, `ErrVersion`, `ErrNoKey` or `ErrMaybe`. Empty in older editions.
     pub error: &'a str,
 }
 
-/// A value of a key. All of its letters stand for themselves in JSON.
+/// The value of a key, percent-encoded so that it needs no JSON escapes.
 #[derive(Debug, Clone, Copy)]
 pub enum Text<'a> {
-    /// There is none.
+    /// The event has no value.
     Absent,
-    /// It is too long for the trace.
+    /// The value is too long to be traced.
     Unknown,
-    /// It begins with so many bytes of the value in another request, and goes on like this.
+    /// A traced value, which may share a prefix with the value of an earlier request.
     Told {
-        /// The other request, and the number of bytes.
+        /// The ID of the earlier request and the length of the shared prefix in bytes.
         after: Option<(u64, u64)>,
-        /// The rest.
+        /// The bytes after the shared prefix.
         rest: &'a [u8],
     },
 }
 
-/// A row of a TinyKV database: its key and value in hexadecimal, and the size of the value in
-/// bytes. A long value is truncated, and a deleted row has none.
+/// A row of a TinyKV database: its hex-encoded key and value, and the size of the value in bytes. A
+/// long value is truncated, and the value of a deleted row is `None`.
 pub type Row<'a> = (&'a str, Option<&'a str>, u64);
 
-/// The progress of an operation that the user submitted to a TinyKV.
+/// The progress of an operation that the user submitted to a TinyKV cluster.
 #[derive(Debug, Clone)]
 pub enum OperationStep<'a> {
-    /// The kit has received this order.
+    /// The kit has received this command.
     Begin(&'a str),
     /// A request was sent to this store.
     Sent(u32),
     /// The operation has finished.
     End {
-        /// How it ended.
         outcome: Outcome,
-        /// The error in the store's last response, in hexadecimal; empty if there was none.
+        /// The hex-encoded error in the store's last response, or empty if there was none.
         error: &'a str,
-        /// The keys and values that it read.
+        /// The keys and values that were read.
         rows: Vec<Row<'a>>,
     },
 }
@@ -101,22 +100,22 @@ pub enum OperationStep<'a> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
-    /// A store has answered, or the change has happened.
+    /// A store responded successfully, or the change took effect.
     Done,
-    /// The store that was asked last has answered with an error.
+    /// The last store contacted responded with an error.
     Refused,
-    /// Nothing was seen in time. It may still take effect.
+    /// The operation timed out. It may still take effect.
     Unknown,
-    /// The response does not have what was asked for.
+    /// The response lacks the requested result.
     Malformed,
     /// The store has no peer of the region.
     NoPeer,
-    /// The store does not run.
+    /// The store is not running.
     Down,
     /// No leader was known.
     NoLeader,
-    /// The region has too few keys for a split in its middle.
+    /// The region has too few keys to be split at its median.
     NoKeys,
-    /// The log has no applied entries to remove.
+    /// The log has no applied entries to compact.
     NoEntries,
 }

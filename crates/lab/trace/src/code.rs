@@ -9,11 +9,11 @@ use crate::{Field, json::Raw};
 pub struct Code {
     /// The file name without directories: "raft.go". Empty if only the function is known.
     pub file: String,
-    /// The line number, from 1; 0 if only the function is known.
+    /// The 1-based line number, or 0 if only the function is known.
     pub line: u32,
-    /// The function; empty if it is unknown.
+    /// The function name, or empty if it is unknown.
     pub function: String,
-    /// The lines that called the function, the nearest first: "raft.go:593".
+    /// The function's call sites, such as "raft.go:593", innermost first.
     pub callers: Vec<String>,
 }
 
@@ -30,7 +30,7 @@ impl Code {
         })
     }
 
-    /// A whole function, or `None` if the name is empty.
+    /// Returns the location of a whole function, or `None` if the name is empty.
     #[must_use]
     pub fn of_function(name: &str) -> Option<Self> {
         (!name.is_empty()).then(|| Self {
@@ -56,14 +56,14 @@ impl Code {
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Causes<'a> {
     pub(crate) at: &'a str,
-    /// The function that was running; empty if it is unknown.
+    /// The function that was running, or empty if it is unknown.
     pub function: &'a str,
     pub(crate) by: Option<Raw<'a>>,
     pub(crate) via: Option<Raw<'a>>,
 }
 
 impl Causes<'_> {
-    /// The assignment that changed a field, if the event names it.
+    /// The assignment that changed a field, if the event records it.
     #[must_use]
     pub fn assignment(&self, field: Field) -> Option<Code> {
         let mut code = Code::parse(self.by?.object()?.text(field.name()))?;
@@ -75,7 +75,7 @@ impl Causes<'_> {
         Some(code)
     }
 
-    /// The line that was running, if the event names it.
+    /// The line that was running, if the event records it.
     #[must_use]
     pub fn place(&self) -> Option<Code> {
         let mut code = Code::parse(self.at)?;

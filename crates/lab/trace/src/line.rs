@@ -4,159 +4,150 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Answer, Ask, Causes, Code, Disk, FieldNames, Fields, OperationStep, Row, State};
 
-/// A line with its time.
+/// An event with its timestamp.
 #[derive(Debug, Clone)]
 pub struct Timed<'a> {
     /// Virtual microseconds since the run began.
     pub us: u64,
-    /// The Raft group, from 0.
+    /// The Raft group: the region ID in TinyKV, and 0 in the MIT labs.
     pub group: u32,
-    /// What happened.
     pub line: Line<'a>,
 }
 
 /// An event: the content of one line of the trace.
 #[derive(Debug, Clone)]
 pub enum Line<'a> {
-    /// The state of a server, after something changed.
+    /// The state of a server after a change.
     State(State<'a>),
-    /// A request leaves.
+    /// A server sends a request.
     Request(Request<'a>),
-    /// The way of a request and of its answer.
+    /// A request or its response makes progress.
     Progress {
-        /// The number of the request.
+        /// The request ID.
         rpc: u64,
-        /// How far it came.
         step: Step<'a>,
     },
-    /// One direction of a link is cut or mended.
+    /// One direction of a link is cut or restored.
     Link {
-        /// Who sends.
+        /// The sending server.
         from: u32,
-        /// Who receives.
+        /// The receiving server.
         to: u32,
-        /// Whether messages pass now.
+        /// Whether the link now delivers messages.
         is_up: bool,
-        /// The line of the test.
+        /// The line of the test that changed the link.
         causes: Causes<'a>,
     },
     /// A server starts.
     Start {
-        /// The server.
         server: u32,
-        /// Differs for each start.
+        /// The incarnation, which is unique to each start.
         life: u64,
-        /// How many servers the group has.
+        /// The number of servers in the group.
         size: u32,
-        /// The line of the test.
+        /// The line of the test that started the server.
         causes: Causes<'a>,
     },
-    /// A server is stopped.
+    /// A server is killed.
     Crash {
-        /// The server.
         server: u32,
-        /// The life that ends.
+        /// The incarnation that ends.
         life: u64,
-        /// The line of the test.
+        /// The line of the test that killed the server.
         causes: Causes<'a>,
     },
     /// A leader accepted a command.
     Command {
-        /// The server.
+        /// The leader.
         server: u32,
-        /// The index that it gave to the command.
+        /// The log index assigned to the command.
         index: u64,
-        /// The term that it named.
+        /// The term that the leader reported.
         term: u64,
-        /// The argument of `Start`. A TinyKV does not report it.
+        /// The argument of `Start`, or `None` for TinyKV.
         command: Option<&'a str>,
     },
-    /// A server sent something to its service.
+    /// A service received a message from its server's apply channel.
     Applied {
-        /// The server.
         server: u32,
-        /// Its life.
+        /// The server's incarnation.
         life: u64,
-        /// What it sent.
         message: Applied,
     },
-    /// A server saves its state.
+    /// A server persists its state.
     Saved {
-        /// The server.
         server: u32,
-        /// Its life.
+        /// The server's incarnation.
         life: u64,
-        /// What it saves.
+        /// The persisted state.
         disk: Disk,
     },
-    /// A store of a TinyKV writes to its disk.
+    /// A TinyKV store persists region metadata or applied entries.
     Store(StoreLine<'a>),
-    /// A store of a TinyKV responds to a client.
+    /// A TinyKV store responds to a client.
     Response(Response<'a>),
-    /// The worker of a store does nothing since a while.
+    /// A store's Raft worker has stalled.
     WaitingWorker(WaitingWorker<'a>),
-    /// The worker of a store goes on.
+    /// The stalled worker of this store has resumed.
     Moves(u32),
     /// No request to a region has succeeded for a while.
     Unserved(Unserved<'a>),
-    /// A request to the region succeeds again.
+    /// Requests to the region succeed again.
     Served,
-    /// Two peers of a region have the same id, so the trace cannot tell their messages apart.
+    /// Two peers of a region have the same ID, so the trace cannot distinguish their messages.
     SharedId,
-    /// The service of a server asks for a snapshot up to this index.
+    /// A service asks its server to take a snapshot.
     Snapshot {
-        /// The server.
         server: u32,
         /// The last index in the snapshot.
         index: u64,
     },
-    /// A leader writes down what a follower has, because of an answer to an older term's request.
+    /// A leader updates a follower's match index based on the response to a request from an earlier
+    /// term.
     Counted {
         /// The leader.
         server: u32,
-        /// Its life.
+        /// The leader's incarnation.
         life: u64,
-        /// Its term.
+        /// The leader's current term.
         term: u64,
-        /// The follower.
         follower: u32,
         /// The term of the request.
         of: u64,
-        /// The last entry that the leader believes the follower to have.
+        /// The new match index.
         index: u64,
-        /// The code that writes it down.
+        /// The code that updated the match index.
         causes: Causes<'a>,
     },
-    /// A server restarts its election timer while it handles a request for a vote.
+    /// A server resets its election timer while handling a vote request.
     Timer {
-        /// The server.
         server: u32,
-        /// Its life.
+        /// The server's incarnation.
         life: u64,
-        /// The line in the function that handles the request.
+        /// The line in the request handler.
         causes: Causes<'a>,
     },
-    /// All indexes so far were wrong.
+    /// The kit has misread the log indexes so far, and corrects them from here on.
     Shift {
-        /// What was missing.
+        /// The offset to add to the earlier indexes.
         by: i64,
-        /// Whether this is about logs that begin with a snapshot.
+        /// Whether the correction applies to logs that start with a snapshot.
         has_snapshot: bool,
     },
-    /// The network becomes better or worse.
+    /// A network setting changes.
     Network {
-        /// In the tester's words: `Reliable`, `LongDelays`, `LongReordering`.
+        /// The tester's name for the setting: `Reliable`, `LongDelays` or `LongReordering`.
         setting: &'a str,
-        /// Whether it holds now.
+        /// Whether the setting is now enabled.
         is_on: bool,
-        /// The line of the test.
+        /// The line of the test that changed the setting.
         causes: Causes<'a>,
     },
-    /// Where the kit found the state: the names of the student's fields.
+    /// The names of the student's fields in which the kit found the state.
     Kit(FieldNames),
-    /// A client asks.
+    /// A client starts a request.
     Ask(Ask<'a>),
-    /// A client has its answer.
+    /// A client receives the result of a request.
     Answer(Answer<'a>),
     /// A TinyKV peer sends a request to a peer that does not exist.
     Undeliverable {
@@ -172,27 +163,24 @@ pub enum Line<'a> {
     },
     /// A TinyKV store has started or stopped.
     StoreStatus {
-        /// The store.
         store: u32,
-        /// Whether it runs from now on.
+        /// Whether the store is now running.
         is_up: bool,
     },
     /// A TinyKV store writes to one of its two databases.
     DiskWrite {
-        /// The store.
         store: u32,
         /// Whether this is the Raft log database rather than the key/value database.
         is_raft: bool,
         /// The changed rows.
         rows: Vec<Row<'a>>,
-        /// Whether the database has no other rows.
+        /// Whether `rows` is the entire content of the database.
         is_whole: bool,
     },
-    /// An operation that the user submitted to a TinyKV makes progress.
+    /// An operation that the user submitted to a TinyKV cluster makes progress.
     Operation {
-        /// Counts from 1.
+        /// The operation's sequence number, starting at 1.
         number: usize,
-        /// What happened.
         step: OperationStep<'a>,
     },
     /// An event of an unknown kind, or one that lacks a required field.
@@ -227,103 +215,102 @@ impl Line<'_> {
     }
 }
 
-/// Where a worker of a TinyKV waits.
+/// The location at which a TinyKV store's Raft worker is blocked.
 #[derive(Debug, Clone)]
 pub struct WaitingWorker<'a> {
-    /// The store.
     pub store: u32,
-    /// Since how many microseconds.
+    /// How long the worker has been stalled, in microseconds.
     pub since: u64,
-    /// What Go says of it, for example `chan send`.
+    /// The goroutine state reported by Go, for example `chan send`.
     pub state: &'a str,
-    /// The function of the course that it has called; empty if it waits itself.
+    /// The course's function in which it is blocked, or empty if it is blocked in the student's
+    /// code.
     pub calls: &'a str,
-    /// The student's line.
+    /// The innermost line of the student's code.
     pub causes: Causes<'a>,
 }
 
-/// A call of `Callback.Done` in a TinyKV. The trace has only those that prove a mistake.
+/// A call to `Callback.Done` in TinyKV. Only calls that indicate a bug are traced.
 #[derive(Debug, Clone)]
 pub struct Response<'a> {
-    /// The number of the peer.
+    /// The peer number; see [`crate::store_of`].
     pub server: u32,
-    /// Absent for the first of two responses.
+    /// `None` for the first of two responses to the same request.
     pub flaw: Option<ResponseFlaw>,
-    /// How many microseconds before its line it happened.
+    /// How long before this event the response was sent, in microseconds.
     pub ago: u64,
-    /// The student's line.
+    /// The line of the student's code that responded.
     pub causes: Causes<'a>,
 }
 
-/// Why a response cannot be right.
+/// The reason why a response is invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ResponseFlaw {
-    /// The request has had one before.
+    /// The request has already received a response.
     Second,
-    /// The client cannot look for an error.
+    /// The response has no header, so the client cannot check it for an error.
     NoHeader,
-    /// It has not exactly one result of the command's type.
+    /// The response does not contain exactly one result of the command's type.
     OtherResults,
-    /// The client of a scan has nothing to read from.
+    /// The response to a scan has no transaction to read from.
     NoTxn,
 }
 
-/// How most requests to a region of a TinyKV fail.
+/// The dominant failure in a TinyKV region that is not serving requests.
 #[derive(Debug, Clone)]
 pub struct Unserved<'a> {
-    /// The store that clients ask.
+    /// The store that the failed requests were sent to.
     pub store: u32,
-    /// Since how many microseconds no request has succeeded.
+    /// The time since requests started failing, in microseconds.
     pub since: u64,
-    /// How many requests have failed like this.
+    /// The number of requests that failed this way.
     pub times: u64,
-    /// The store's error; empty if it does not answer.
+    /// The store's error, or empty if it did not respond.
     pub error: &'a str,
 }
 
-/// What a store of a TinyKV saves about a region.
+/// A write by a TinyKV store that concerns one region.
 #[derive(Debug, Clone)]
 pub struct StoreLine<'a> {
-    /// The number of the peer.
+    /// The peer number; see [`crate::store_of`].
     pub server: u32,
-    /// What it saves.
     pub saved: Saved<'a>,
-    /// The code that saves it.
+    /// The code that performed the write.
     pub causes: Causes<'a>,
 }
 
-/// See [`StoreLine`].
+/// The data persisted in a [`StoreLine`].
 #[derive(Debug, Clone)]
 pub enum Saved<'a> {
-    /// The region.
+    /// The region's metadata.
     Region {
-        /// Rises with each split.
+        /// The epoch's version, which increases with each split.
         version: u64,
-        /// Rises with each change of the members.
+        /// The epoch's configuration version, which increases with each membership change.
         conf: u64,
-        /// The first key, and the one after the last, in hexadecimal digits.
+        /// The hex-encoded start key (inclusive) and end key (exclusive).
         keys: (&'a str, &'a str),
-        /// The ids of its peers.
+        /// The IDs of the region's peers.
         members: Vec<u64>,
         /// The store of each peer, or `None` in traces of older kits.
         stores: Option<Vec<u64>>,
-        /// Whether the peer does not belong to it any more.
+        /// Whether this peer has been removed from the region.
         is_removed: bool,
     },
-    /// An applied index, or data, or both.
+    /// An applied index, client data, or both.
     Applied {
-        /// The applied index; absent if only data are saved.
+        /// The applied index, or `None` if only data was written.
         index: Option<u64>,
-        /// The commit index in memory.
+        /// The in-memory commit index.
         commit: Option<u64>,
-        /// How many keys get a value.
+        /// The number of keys set.
         rows: u64,
-        /// How many keys the region holds then, and their checksum. Absent unless all committed
+        /// The key count and checksum of the region after the write. `None` unless all committed
         /// entries are applied.
         digest: Option<(u64, u64)>,
-        /// Whether keys of another region on this store get a value, too.
+        /// Whether the write also sets keys of another region on this store.
         has_strays: bool,
-        /// The saved last index. Absent unless it lies before a snapshot that was just saved.
+        /// The persisted last index. `None` unless it precedes a snapshot that was just persisted.
         last: Option<u64>,
     },
 }
@@ -331,55 +318,55 @@ pub enum Saved<'a> {
 /// A request from one server to another.
 #[derive(Debug, Clone)]
 pub struct Request<'a> {
-    /// The number of the request.
+    /// The request ID.
     pub rpc: u64,
-    /// Who sends.
+    /// The sending server.
     pub from: u32,
-    /// Who receives.
+    /// The receiving server.
     pub to: u32,
-    /// The name of the function that it calls.
+    /// The name of the RPC method.
     pub call: &'a str,
-    /// Its fields.
+    /// The request's arguments.
     pub fields: Fields<'a>,
-    /// The code that sends it.
+    /// The code that sent the request.
     pub causes: Causes<'a>,
 }
 
-/// How far a request came.
+/// A stage in the life cycle of a request.
 #[derive(Debug, Clone)]
 pub enum Step<'a> {
-    /// The receiver begins to handle it.
+    /// The receiver starts handling the request.
     There,
-    /// The answer leaves before the receiver has saved what it says yes to.
+    /// The response is sent before the receiver has persisted what it acknowledges.
     Unsaved,
-    /// The receiver has answered.
+    /// The receiver has responded.
     Answered,
-    /// It leaves for the other side, which it will reach after so many microseconds. Only told to
-    /// somebody who watches.
+    /// The message is in flight and will arrive after this many microseconds. Only traced in
+    /// interactive mode.
     Takes(u64),
-    /// A person delays it by so many microseconds.
+    /// The user delays the message by this many microseconds.
     Later(u64),
-    /// A person holds it, or releases it.
+    /// The user holds (`true`) or releases (`false`) the message.
     Held(bool),
-    /// The sender has the answer.
+    /// The sender has received the response.
     Back(Fields<'a>),
-    /// The request or its answer is lost.
+    /// The request or its response is lost.
     Lost,
 }
 
-/// What a server sends to its service.
+/// A message on a server's apply channel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Applied {
-    /// A command at an index.
+    /// A committed command.
     Command {
-        /// The index.
+        /// The command's log index.
         index: u64,
         /// A hash of the command.
         hash: u64,
     },
-    /// A snapshot up to an index.
+    /// A snapshot to install.
     Snapshot {
-        /// The last index in the snapshot; absent in editions that do not tell it.
+        /// The last index in the snapshot, or `None` in editions of the lab that do not report it.
         index: Option<u64>,
     },
     /// Anything else.

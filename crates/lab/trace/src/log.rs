@@ -1,38 +1,40 @@
 //! A Raft log, summarized by its terms.
 
-/// A log by its terms: where each one begins, and where the log ends.
+/// A log, represented by the first index of each term and the last index.
 ///
-/// The first entry is compared with nothing. After a snapshot many keep a placeholder there, with
-/// any term. No real entry has the term 0. The `reported_` methods ignore this and are for display.
+/// The first entry is excluded from comparisons, because many solutions keep a placeholder with an
+/// arbitrary term there after a snapshot. So are entries with term 0, which no real entry has. The
+/// `reported_` methods include both and are meant for display.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Log {
-    /// From which index on each term holds, in order. Empty if the line does not tell the log.
+    /// The first index of each term, paired with the term, in index order. Empty if the log is
+    /// unknown.
     pub terms: Vec<(u64, u64)>,
     /// The index of the last entry.
     pub last: u64,
 }
 
-/// Entries that follow each other and have one term.
+/// A run of consecutive entries with the same term.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TermSpan {
     /// The first index.
     pub from: u64,
-    /// The last index.
+    /// The last index, inclusive.
     pub to: u64,
-    /// Their term.
     pub term: u64,
-    /// Whether the entry before it is known, and has another term.
+    /// Whether the term is known to start at `from`, because the previous entry has a different
+    /// term.
     pub is_whole: bool,
 }
 
 impl Log {
-    /// Whether the line told the log, and the numbers make sense.
+    /// Whether the event included a valid log.
     #[must_use]
     pub fn is_told(&self) -> bool {
         !self.terms.is_empty()
     }
 
-    /// Forgets a log that cannot be one.
+    /// Clears `terms` if the indexes are out of order or out of range.
     pub fn check(&mut self) {
         let is_ordered = self.terms.windows(2).all(|pair| pair[0].0 < pair[1].0);
         let has_next = self.last < u64::MAX;
@@ -42,13 +44,13 @@ impl Log {
         }
     }
 
-    /// The index of the first entry, which is compared with nothing.
+    /// The index of the first entry, which is excluded from comparisons.
     #[must_use]
     pub fn first(&self) -> u64 {
         self.terms.first().map_or(0, |(index, _)| *index)
     }
 
-    /// The entries that can be compared, up to `to`.
+    /// The spans of comparable entries up to and including index `to`.
     pub fn runs(&self, to: u64) -> impl DoubleEndedIterator<Item = TermSpan> + '_ {
         let (first, to) = (self.first(), to.min(self.last));
         let run = move |(nth, (from, term)): (usize, &(u64, u64))| {
@@ -84,14 +86,14 @@ impl Log {
         (index <= self.last).then_some(*term)
     }
 
-    /// The term of an entry, if it can be compared.
+    /// The term of an entry, or `None` if it is outside the log or excluded from comparisons.
     #[must_use]
     pub fn term(&self, index: u64) -> Option<u64> {
         self.reported_term(index)
             .filter(|term| index > self.first() && *term > 0)
     }
 
-    /// The first index at which both logs have an entry, of different terms.
+    /// The first index at which the two logs have entries with different terms.
     #[must_use]
     pub fn conflict(&self, other: &Self) -> Option<u64> {
         let first = self.first().max(other.first()) + 1;
@@ -99,7 +101,7 @@ impl Log {
             let terms = (self.term(*index), other.term(*index));
             *index >= first && matches!(terms, (Some(own), Some(others)) if own != others)
         };
-        // Terms can only begin to differ where one of the logs has a new one.
+        // The logs can only start to differ where one of them starts a new term.
         let begins = |log: &Self| log.terms.iter().map(|(from, _)| *from).find(&differs);
         let places = [Some(first).filter(&differs), begins(self), begins(other)];
         places.into_iter().flatten().min()
@@ -118,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_entry_is_never_compared() {
+    fn first_entry_is_never_compared() {
         let log = log(&[(100, 0), (101, 5), (104, 7)], 104);
         assert_eq!(log.term(100), None);
         assert_eq!(log.term(101), Some(5));
@@ -145,14 +147,14 @@ mod tests {
     }
 
     #[test]
-    fn a_placeholder_of_the_same_term_hides_where_the_term_begins() {
+    fn same_term_placeholder_hides_term_start() {
         let log = log(&[(10, 5), (14, 7)], 20);
         let first = log.runs(u64::MAX).next().expect("a run");
         assert_eq!((first.from, first.to, first.is_whole), (11, 13, false));
     }
 
     #[test]
-    fn logs_differ_at_the_first_entry_that_both_have() {
+    fn conflict_returns_first_index_with_different_terms() {
         let one = log(&[(0, 0), (1, 1), (4, 2)], 6);
         assert_eq!(one.conflict(&log(&[(0, 0), (1, 1), (5, 3)], 5)), Some(4));
         assert_eq!(one.conflict(&log(&[(0, 0), (1, 1)], 3)), None);
@@ -161,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn impossible_logs_are_forgotten() {
+    fn check_clears_invalid_logs() {
         assert!(!log(&[(0, 0), (7, 1)], 3).is_told());
         assert!(!log(&[(0, 0), (7, 1), (7, 2)], 9).is_told());
         assert!(!log(&[(u64::MAX, 1)], u64::MAX).is_told());

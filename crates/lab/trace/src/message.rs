@@ -1,13 +1,14 @@
-//! What the fields of a student's messages mean. Names differ, so only what is certain is used.
+//! Interprets the fields of a student's RPC messages. Names vary between solutions, so only
+//! unambiguous matches are used.
 
 use serde::{Deserialize, Serialize};
 
 use crate::json::Raw;
 
-/// So deep are objects within each other.
+/// Maximum nesting depth of the structs that are flattened.
 const DEPTH_MAX: u8 = 3;
 
-/// The fields of a request or an answer, with the student's names.
+/// The fields of a request or response, under the student's names.
 #[derive(Debug, Clone, Default)]
 pub struct Fields<'a>(Vec<Leaf<'a>>);
 
@@ -15,7 +16,7 @@ pub struct Fields<'a>(Vec<Leaf<'a>>);
 #[derive(Debug, Clone)]
 struct Leaf<'a> {
     name: &'a str,
-    /// How many structs of the message enclose it.
+    /// The number of nested structs that enclose the field.
     depth: u8,
     value: Value,
 }
@@ -23,39 +24,39 @@ struct Leaf<'a> {
 /// The value of a field.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Value {
-    /// A whole number.
+    /// An integer.
     Number(i64),
     /// `true` or `false`.
     Flag(bool),
-    /// Entries: how many follow each other, and their term.
+    /// Log entries, run-length encoded as pairs of count and term.
     Entries(Vec<(u64, u64)>),
     /// Anything else.
     Other,
 }
 
-/// What a request is for.
+/// The type of a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Kind {
-    /// It asks for a vote.
+    /// A vote request.
     Vote,
-    /// It brings entries, or none as a heartbeat.
+    /// An append request or a heartbeat.
     Append,
-    /// It brings a snapshot.
+    /// A request to install a snapshot.
     Snapshot,
     /// Anything else.
     Other,
 }
 
 impl Kind {
-    /// By the name of the function that the request calls.
+    /// Infers the type from the name of the RPC method.
     #[must_use]
     pub fn of(call: &str) -> Self {
-        // Nearly all requests of nearly all runs have this name, and the search is slow.
+        // Fast path: nearly all requests have this name, and the substring search is slow.
         if call == "AppendEntries" {
             return Self::Append;
         }
         let has = |word| contains(call, word);
-        // Some answer by a request of their own.
+        // Some solutions send the response as a separate request.
         let is_answer = ["reply", "resp", "ack", "result"].into_iter().any(has);
         match () {
             () if is_answer || has("pre") && has("vote") => Self::Other,
@@ -67,13 +68,13 @@ impl Kind {
     }
 }
 
-/// Whether a name has a word in it, in any case.
+/// Whether `name` contains `word`, ignoring ASCII case.
 fn contains(name: &str, word: &str) -> bool {
     let is_word = |part: &[u8]| part.eq_ignore_ascii_case(word.as_bytes());
     name.as_bytes().windows(word.len()).any(is_word)
 }
 
-/// Whether a number with this name is a server, as in `VotedFor`, `VotedTo` or `VoterId`.
+/// Whether an integer field with this name holds a server ID, like `VotedFor` or `VoterId`.
 fn names_server(name: &str) -> bool {
     let words = ["for", "to", "id", "voter", "from"];
     words.iter().any(|word| contains(name, word))
@@ -121,8 +122,8 @@ impl<'a> Fields<'a> {
         numbers.next().filter(|_| numbers.next().is_none())
     }
 
-    /// The term of the sender. Absent unless exactly one field can be it. A structure within the
-    /// message counts only if the message has none itself: it may be the sender's last entry.
+    /// The sender's term, or `None` unless exactly one field matches. Top-level fields take
+    /// precedence, because a nested struct may describe the sender's last entry.
     #[must_use]
     pub fn term(&self) -> Option<u64> {
         self.term_within(0).or_else(|| self.term_within(DEPTH_MAX))
@@ -139,24 +140,24 @@ impl<'a> Fields<'a> {
         term?.try_into().ok()
     }
 
-    /// The index before the entries of a request. Absent unless exactly one field can be it.
+    /// The index that precedes the request's entries, or `None` unless exactly one field matches.
     #[must_use]
     pub fn previous(&self) -> Option<i64> {
         self.index("prev")
     }
 
-    /// The last index of a candidate's log. Absent unless exactly one field can be it.
+    /// The candidate's last log index, or `None` unless exactly one field matches.
     #[must_use]
     pub fn last(&self) -> Option<u64> {
         u64::try_from(self.index("last")?).ok()
     }
 
-    /// The only index with this in its name.
+    /// The only non-term integer field whose name contains `word`.
     fn index(&self, word: &str) -> Option<i64> {
         self.only_number(|leaf| contains(leaf.name, word) && !contains(leaf.name, "term"))
     }
 
-    /// The entries of a request, by their terms.
+    /// The request's entries, as pairs of count and term.
     #[must_use]
     pub fn entries(&self) -> &[(u64, u64)] {
         let entries = self.iter().find_map(|(_, value)| match value {
@@ -166,22 +167,21 @@ impl<'a> Fields<'a> {
         entries.unwrap_or_default()
     }
 
-    /// Whether there is any flag, as in a request that only asks whether a vote would be given.
+    /// Whether the message has any boolean field. In a vote request, it may mark a pre-vote.
     #[must_use]
     pub fn has_flag(&self) -> bool {
         self.iter()
             .any(|(_, value)| matches!(value, Value::Flag(_)))
     }
 
-    /// Whether a flag such as `PreVote` says that the request only asks whether a vote would be
-    /// given.
+    /// Whether a flag such as `PreVote` marks the request as a pre-vote.
     #[must_use]
     pub fn is_pre_vote(&self) -> bool {
         self.iter()
             .any(|(name, value)| *value == Value::Flag(true) && contains(name, "pre"))
     }
 
-    /// Whether an answer says yes. Absent if no flag says so for certain.
+    /// Whether a response grants the vote or reports success, or `None` if that is ambiguous.
     #[must_use]
     pub fn says_yes(&self, kind: Kind) -> Option<bool> {
         const NO: [&str; 5] = ["reject", "refuse", "denied", "fail", "conflict"];
@@ -193,13 +193,13 @@ impl<'a> Fields<'a> {
         for (name, value) in self.iter() {
             let is_named = words.iter().any(|word| contains(name, word));
             match *value {
-                // One of these is true for a no.
+                // These flags have inverted meaning.
                 Value::Flag(_) if NO.iter().any(|word| contains(name, word)) => is_clear = false,
                 Value::Flag(flag) => {
                     all.push(flag);
                     named.extend(is_named.then_some(flag));
                 }
-                // Some write 1 for yes.
+                // Some solutions use 1 for true.
                 Value::Number(number @ 0..=1) if is_named && !names_server(name) => {
                     named.push(number == 1);
                 }
@@ -223,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn the_term_of_a_message_is_no_other_term() {
+    fn term_ignores_log_term_fields() {
         let append = r#"{"Term":3,"LeaderId":0,"PrevLogIndex":7,"PrevLogTerm":2,
             "Entries":[[2,3]],"LeaderCommit":6}"#
             .replace("\n            ", "");
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_says_yes_only_if_one_flag_says_so() {
+    fn says_yes_requires_unambiguous_flag() {
         let yes = |text, kind| fields(text).says_yes(kind);
         let vote = r#"{"Term":3,"VoteGranted":true}"#;
         assert_eq!(yes(vote, Kind::Vote), Some(true));
@@ -254,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn requests_are_known_by_name() {
+    fn kind_is_inferred_from_method_name() {
         assert_eq!(Kind::of("RequestVote"), Kind::Vote);
         assert_eq!(Kind::of("PreVote"), Kind::Other);
         assert_eq!(Kind::of("RequestVoteReply"), Kind::Other);

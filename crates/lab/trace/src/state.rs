@@ -5,13 +5,12 @@ use crate::{Causes, Log};
 /// The state of a server. Fields that the kit did not find in the student's code are `None`.
 #[derive(Debug, Clone, Default)]
 pub struct State<'a> {
-    /// The server.
     pub server: u32,
-    /// The incarnation. It differs for each start.
+    /// The incarnation, which is unique to each start.
     pub life: u64,
     /// The current term.
     pub term: u64,
-    /// The number in the student's field. Any number that is not a server means "no vote".
+    /// The raw value of the student's vote field. A value that is not a server ID means no vote.
     pub vote: Option<i64>,
     /// Whether the server is the leader.
     pub leads: Option<bool>,
@@ -19,7 +18,6 @@ pub struct State<'a> {
     pub commit: Option<u64>,
     /// The last applied index.
     pub applied: Option<u64>,
-    /// The log.
     pub log: Option<Log>,
     /// The server's configuration, if membership can change.
     pub members: Option<Members>,
@@ -66,9 +64,8 @@ impl VoteEncoding {
 /// The state that a server has persisted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Disk {
-    /// The term.
     pub term: u64,
-    /// The number in the student's field, as in [`State`].
+    /// The raw value of the student's vote field, as in [`State`].
     pub vote: Option<i64>,
     /// The index and the term of the last entry.
     pub last: Option<(u64, u64)>,
@@ -77,9 +74,9 @@ pub struct Disk {
 /// The members of a group, according to one of them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Members {
-    /// How many there are.
+    /// The total number of members.
     pub count: usize,
-    /// Their numbers, one bit each. Omits members that never started, and numbers above 63.
+    /// A bitmask of member numbers. Omits members that never started, and numbers above 63.
     pub known: u64,
 }
 
@@ -114,13 +111,12 @@ pub enum Field {
     Commit,
     /// The applied index.
     Applied,
-    /// The log.
     Log,
-    /// The log, when it was truncated.
+    /// A truncation of the log.
     Cut,
-    /// The vote, when it was cleared within its term before the next vote.
+    /// A vote that was cleared within its term before the next vote was cast.
     Clear,
-    /// The applied index, when it decreased before it increased again.
+    /// A decrease of the applied index before it increased again.
     Back,
 }
 
@@ -140,7 +136,7 @@ impl Field {
     }
 }
 
-/// The fields that the kit found in the student's code with their names there, in display order.
+/// The fields that the kit found, with their names in the student's code, in display order.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct FieldNames(pub Vec<(Field, String)>);
 

@@ -28,7 +28,7 @@ fn every_event_is_known() {
 }
 
 #[test]
-fn key_order_has_no_meaning() {
+fn key_order_is_ignored() {
     for text in GOLDEN.lines() {
         let (object, _) = Object::parse_prefix(text).expect(text);
         let field =
@@ -43,7 +43,7 @@ fn key_order_has_no_meaning() {
 }
 
 #[test]
-fn server_events_have_their_values() {
+fn parses_server_events() {
     assert_events! {
         Line::Start { server: 0, life: 1, size: 2, .. },
         Line::Kit(names) if names.label(Field::Term) == "currentTerm",
@@ -60,7 +60,7 @@ fn server_events_have_their_values() {
 }
 
 #[test]
-fn network_and_client_events_have_their_values() {
+fn parses_network_and_client_events() {
     assert_events! {
         Line::Network { setting: "Reliable", is_on: false, .. },
         Line::Link { from: 0, to: 1, is_up: true, .. },
@@ -77,7 +77,7 @@ fn network_and_client_events_have_their_values() {
 }
 
 #[test]
-fn tinykv_events_have_their_values() {
+fn parses_tinykv_events() {
     assert_events! {
         Line::State(State { log: None, members: Some(Members { count: 1, known: 2 }), .. }),
         Line::Store(StoreLine { saved: Saved::Region { version: 2, keys: ("61", "6d"), .. }, .. }),
