@@ -1,41 +1,41 @@
-//! Virtual time. It jumps while everybody sleeps, and work has fixed prices: with free work, a loop
-//! that watches the clock would never end.
+//! Virtual time. The clock jumps ahead when all goroutines sleep, and work has fixed costs. If work
+//! were free, a loop that polls the clock would never end.
 
 use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
-/// The price of one look at the clock, in nanoseconds. Go looks at it whenever it changes
-/// goroutines, so this is also the price of that.
+/// Cost of reading the clock, in nanoseconds. Go reads it on every goroutine switch, so this is
+/// also the cost of a switch.
 const LOOK_NS: u64 = 500;
-/// The shortest sleep. No machine sleeps for a few nanoseconds.
+/// Minimum sleep duration. No real machine can sleep for just a few nanoseconds.
 const SLEEP_NS_MIN: u64 = 1_000;
-/// A sleeper wakes up late by less than this, by chance, as on a real machine. So two timers of the
-/// same length do not always end in the same order.
+/// Exclusive upper bound of the random jitter added to each sleep. As on a real machine, two timers
+/// of the same duration do not always fire in the same order.
 const LATE_NS: u64 = 50_000;
-/// Go waits for a signal in a loop that never sleeps. While nothing else runs, each turn takes less
-/// than this.
+/// Maximum time that an idle `sched_yield` takes. Go waits for signals in a loop that yields but
+/// never sleeps.
 const YIELD_NS: u64 = 100_000;
-/// The price of 256 turns of a loop that waits without a sleep. It grows as long as nobody sleeps,
-/// up to [`SPIN_FACTOR_MAX`] times: such a loop waits for somebody's timer.
+/// Base cost of 256 iterations of a busy-wait loop. Such a loop is waiting for a timer, so the cost
+/// grows by up to a factor of [`SPIN_FACTOR_MAX`] until the next sleep.
 const SPIN_NS: u64 = 20_000;
 const SPIN_FACTOR_MAX: u64 = 100;
-/// The price of a byte that a server saves. With free disks, a test that sends as many commands as
-/// it can in five seconds would not end.
+/// Cost of persisting one byte. If disk writes were free, a test that submits as many commands as
+/// it can in five seconds would never finish.
 const SAVE_NS: u64 = 40;
 
-/// The clock of one run.
+/// The virtual clock of one run.
 #[derive(Debug, Clone)]
 pub struct Clock {
     now_ns: u64,
     noise: Xoshiro256PlusPlus,
     looks: u64,
     looks_at_yield: u64,
-    /// Grows with each loop that spins, and ends with the next sleep.
+    /// Multiplier for the cost of spinning. Incremented by each spin and reset by a sleep.
     spin_factor: u64,
 }
 
 impl Clock {
-    /// A clock at zero. `seed` decides how late sleepers wake up.
+    /// Creates a clock at time zero. `seed` determines the timer jitter.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         Self {
@@ -47,28 +47,28 @@ impl Clock {
         }
     }
 
-    /// Nanoseconds since the start. This look is free: the program does not know of it.
+    /// Nanoseconds since the start. Unlike [`Clock::look`], this does not advance the clock.
     #[must_use]
     pub const fn now_ns(&self) -> u64 {
         self.now_ns
     }
 
-    /// The program looks at the clock.
+    /// Reads the clock on behalf of the program, which advances it. Returns nanoseconds since the
+    /// start.
     pub fn look(&mut self) -> u64 {
         self.looks += 1;
         self.pass(LOOK_NS);
         self.now_ns
     }
 
-    /// All goroutines sleep for `ns`.
+    /// Advances the clock by at least `ns`, plus jitter, while all goroutines sleep.
     pub fn sleep(&mut self, ns: u64) {
         self.spin_factor = 0;
         let late = self.noise.next_u64() % LATE_NS;
         self.pass(ns.max(SLEEP_NS_MIN).saturating_add(late));
     }
 
-    /// The program offers the processor to others. Time passes only if it did nothing else since
-    /// the last offer.
+    /// Handles a yield. Time advances only if the program has been idle since the previous yield.
     pub fn offer(&mut self) {
         let looks = self.looks - self.looks_at_yield;
         self.looks_at_yield = self.looks;
@@ -78,13 +78,13 @@ impl Clock {
         }
     }
 
-    /// A loop has made 256 turns without a sleep.
+    /// Charges for 256 iterations of a busy-wait loop.
     pub fn spin(&mut self) {
         self.spin_factor = SPIN_FACTOR_MAX.min(self.spin_factor + 1);
         self.pass(SPIN_NS * self.spin_factor);
     }
 
-    /// A server saves so many bytes.
+    /// Charges for persisting `bytes` bytes.
     pub fn save(&mut self, bytes: u32) {
         self.pass(SAVE_NS * u64::from(bytes));
     }
@@ -99,7 +99,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sleepers_wake_up_late_by_chance_and_equally_for_one_seed() {
+    fn sleep_jitter_is_deterministic_per_seed() {
         let wakes = |seed| {
             let mut clock = Clock::new(seed);
             let sleep = |_| {
@@ -116,14 +116,14 @@ mod tests {
     }
 
     #[test]
-    fn a_loop_that_watches_the_clock_ends() {
+    fn clock_polling_loop_terminates() {
         let mut clock = Clock::new(1);
         let looks = (1..).find(|_| clock.look() >= 1_000_000);
         assert_eq!(looks, Some(2_000));
     }
 
     #[test]
-    fn time_passes_while_only_the_wait_for_signals_runs() {
+    fn yield_advances_time_only_when_idle() {
         let mut clock = Clock::new(1);
         clock.offer();
         let idle = clock.now_ns();
@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn a_spinning_loop_takes_longer_and_longer_until_somebody_sleeps() {
+    fn spin_cost_grows_until_next_sleep() {
         let mut clock = Clock::new(1);
         let spin = |clock: &mut Clock| {
             let before = clock.now_ns();

@@ -1,81 +1,81 @@
-//! Files in memory. They begin as a few empty folders, and end with the run.
+//! An in-memory file system. It starts with a few empty directories and lasts for one run.
 
 use std::collections::BTreeMap;
 
-/// Why a call failed, with WASI's numbers.
+/// A file system error. The discriminants are WASI `errno` values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u32)]
 pub enum FileError {
-    /// No file is open under this number.
+    /// `EBADF`: the file descriptor is not open.
     NotOpen = 8,
-    /// Something has this name already.
+    /// `EEXIST`: the path already exists.
     Exists = 20,
-    /// The call makes no sense.
+    /// `EINVAL`: an argument is invalid.
     Invalid = 28,
-    /// It needs a file, and this is a folder.
+    /// `EISDIR`: expected a file, but found a directory.
     IsFolder = 31,
-    /// Too many files are open.
+    /// `EMFILE`: too many files are open.
     TooManyOpen = 33,
-    /// Nothing has this name.
+    /// `ENOENT`: the path does not exist.
     Missing = 44,
-    /// All files together would be too large.
+    /// `ENOSPC`: the file system is full.
     NoSpace = 51,
-    /// It needs a folder, and this is a file.
+    /// `ENOTDIR`: expected a directory, but found a file.
     IsFile = 54,
-    /// The folder has something in it.
+    /// `ENOTEMPTY`: the directory is not empty.
     NotEmpty = 55,
 }
 
 type Result<T> = std::result::Result<T, FileError>;
 
-/// The root is open from the start.
+/// File descriptor of the preopened root directory.
 const ROOT: u32 = 3;
-/// Folders that exist at the start. The labs' testers look for the place of their files.
+/// Directories that exist initially. The labs' testers expect to find their source directory.
 const FOLDERS: [&[u8]; 3] = [b"", b"tmp", b"src/raft"];
-/// All files and names together take at most so many bytes.
+/// Capacity of the file system in bytes, including directory entries.
 const SPACE: usize = 64 << 20;
-/// What a name takes besides its own bytes.
+/// Bytes charged per directory entry, in addition to its path.
 const NAME_SIZE: usize = 128;
-/// The longest path, in bytes.
+/// Maximum path length in bytes.
 const PATH_MAX: usize = 4_096;
-/// So many files can be open at once.
+/// Maximum number of open files.
 const OPEN_MAX: usize = 4_096;
 
-/// WASI's flags for opening a file.
+/// WASI `oflags` and, for `APPEND`, `fdflags`.
 const CREATE: u32 = 1;
 const MUST_BE_FOLDER: u32 = 2;
 const MUST_BE_NEW: u32 = 4;
 const TRUNCATE: u32 = 8;
 const APPEND: u32 = 1;
 
-/// All files and folders, and what is open.
+/// The file system and its open file descriptors.
 #[derive(Debug)]
 pub(crate) struct Files {
-    /// Everything that has a name, by its whole path. The root has the empty one.
+    /// All files and directories, keyed by full path. The root's path is empty.
     names: BTreeMap<Vec<u8>, Node>,
-    /// A removed file stays until it is closed.
+    /// File contents by inode number. A removed file remains until it is closed.
     files: BTreeMap<u32, File>,
     open: BTreeMap<u32, Open>,
-    /// The number of the newest file or folder.
+    /// The most recently allocated inode number.
     newest: u32,
-    /// What all files and names take, in bytes.
+    /// Space used by all files and directory entries, in bytes.
     size: usize,
 }
 
-/// A file or a folder.
+/// A file or directory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Node {
-    /// Newer ones have higher numbers.
+    /// The inode number. Numbers increase in creation order.
     pub(crate) number: u32,
     pub(crate) is_folder: bool,
 }
 
-/// What `stat` says about a file.
+/// File metadata, as returned by `stat`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Stat {
     pub(crate) node: Node,
     pub(crate) size: u64,
-    /// The time of the last write, in nanoseconds since 1970; 0 for folders.
+    /// Modification time in nanoseconds since the Unix epoch, or 0 for directories.
     pub(crate) modified_ns: u64,
 }
 
@@ -89,9 +89,9 @@ struct File {
 #[derive(Debug)]
 struct Open {
     node: Node,
-    /// The path when it was opened, to find what is in a folder.
+    /// The path at the time of opening, used to resolve and list a directory's entries.
     path: Vec<u8>,
-    /// Where the next byte is read or written.
+    /// The file offset of the next read or write.
     at: u64,
     appends: bool,
 }
@@ -106,7 +106,7 @@ impl Files {
             size: 0,
         };
         for path in FOLDERS {
-            // There is room for them.
+            // Cannot fail: the file system is empty.
             let _ = files.make(path.to_vec(), true);
         }
         if let Some(node) = files.names.get([].as_slice()) {
@@ -116,7 +116,7 @@ impl Files {
         files
     }
 
-    /// The whole path of a name in an open folder.
+    /// Resolves `name` relative to an open directory and returns the normalized full path.
     pub(crate) fn path(&self, folder: u32, name: &[u8]) -> Result<Vec<u8>> {
         let open = self.opened(folder)?;
         if !open.node.is_folder {
@@ -154,7 +154,7 @@ impl Files {
         }
     }
 
-    /// Opens a file or folder, and returns its number for other calls.
+    /// Opens a file or directory and returns its file descriptor.
     pub(crate) fn open(&mut self, path: Vec<u8>, flags: u32, mode: u32) -> Result<u32> {
         if self.open.len() >= OPEN_MAX {
             return Err(FileError::TooManyOpen);
@@ -184,7 +184,7 @@ impl Files {
         Ok(())
     }
 
-    /// Reads up to `size` bytes from `at`, or from where the last call ended.
+    /// Reads up to `size` bytes at offset `at`, or at the file offset if `at` is `None`.
     pub(crate) fn read(&mut self, file: u32, at: Option<u64>, size: usize) -> Result<&[u8]> {
         let open = self.open.get_mut(&file).ok_or(FileError::NotOpen)?;
         let file = self.files.get(&open.node.number);
@@ -198,7 +198,7 @@ impl Files {
         Ok(read)
     }
 
-    /// Writes to `at`, or to where the last call ended.
+    /// Writes at offset `at`, or at the file offset if `at` is `None`.
     pub(crate) fn write(
         &mut self,
         file: u32,
@@ -226,14 +226,14 @@ impl Files {
         }
         let file = self.files.get_mut(&node.number);
         let file = file.ok_or(FileError::IsFolder)?;
-        // The file is that long now, so the places fit into its length.
+        // The file now extends at least to `end`, so the range is in bounds.
         let begin = usize::try_from(begin).map_err(|_| FileError::NoSpace)?;
         file.bytes[begin..begin + bytes.len()].copy_from_slice(bytes);
         file.modified_ns = now_ns;
         Ok(())
     }
 
-    /// Makes a file longer or shorter.
+    /// Truncates a file or extends it with zeros.
     pub(crate) fn set_size(&mut self, file: u32, size: u64) -> Result<()> {
         self.resize(self.opened(file)?.node, size)
     }
@@ -251,8 +251,8 @@ impl Files {
         Ok(())
     }
 
-    /// Moves the place of the next read or write: by `offset` from the start (0), from the current
-    /// place (1) or from the end (2). Returns the new one.
+    /// Sets the file offset and returns it. `offset` is relative to the start (`from` is 0), the
+    /// current offset (1) or the end (2).
     pub(crate) fn seek(&mut self, file: u32, offset: i64, from: u32) -> Result<u64> {
         let size = self.stat_open(file)?.size;
         let open = self.open.get_mut(&file).ok_or(FileError::NotOpen)?;
@@ -273,7 +273,7 @@ impl Files {
         self.make(path, true).map(drop)
     }
 
-    /// Removes a file, or an empty folder.
+    /// Removes a file or an empty directory.
     pub(crate) fn remove(&mut self, path: &[u8], is_folder: bool) -> Result<()> {
         let node = self.stat(path)?.node;
         match (node.is_folder, is_folder) {
@@ -292,8 +292,7 @@ impl Files {
         Ok(())
     }
 
-    /// Gives a file, or a folder with all that is in it, another name. A file or an empty folder of
-    /// that name is replaced.
+    /// Renames a file or a directory tree, replacing an existing file or empty directory at `to`.
     pub(crate) fn rename(&mut self, from: &[u8], to: &[u8]) -> Result<()> {
         let node = self.stat(from)?.node;
         let is_inside = to
@@ -321,7 +320,7 @@ impl Files {
         Ok(())
     }
 
-    /// What is directly in an open folder, the oldest first, after the one with the number `after`.
+    /// Lists the entries of an open directory whose inode numbers exceed `after`, oldest first.
     pub(crate) fn list(&self, folder: u32, after: u64) -> Result<Vec<(&[u8], Node)>> {
         let open = self.opened(folder)?;
         if !open.node.is_folder {
@@ -344,7 +343,7 @@ impl Files {
         self.open.get(&file).ok_or(FileError::NotOpen)
     }
 
-    /// All that is in a folder, and in its folders.
+    /// Iterates over all descendants of a directory.
     fn below(&self, folder: &[u8]) -> impl Iterator<Item = (&Vec<u8>, &Node)> {
         let mut prefix = folder.to_vec();
         if !folder.is_empty() {
@@ -355,8 +354,8 @@ impl Files {
         names.filter(|(path, _)| !path.is_empty())
     }
 
-    /// Adds a file or a folder, and the folders on the way. Some programs name a folder that their
-    /// author's machine has.
+    /// Creates a file or directory along with any missing parents. Some programs hard-code a
+    /// directory that exists only on their author's machine.
     fn make(&mut self, path: Vec<u8>, is_folder: bool) -> Result<Node> {
         self.make_parents(&path)?;
         self.add(path, is_folder)
@@ -397,7 +396,7 @@ impl Files {
         Ok(node)
     }
 
-    /// Frees a file that has no name and is not open.
+    /// Frees a file if it is unlinked and no longer open.
     fn forget(&mut self, node: Node) {
         let file = self.files.get(&node.number);
         if let Some(file) = file.filter(|file| !file.has_name)
@@ -428,7 +427,7 @@ const fn is_slash(byte: &u8) -> bool {
 mod tests {
     use super::*;
 
-    /// Opens a path, as the program names it.
+    /// Opens a path relative to the root.
     fn open(files: &mut Files, name: &str, flags: u32) -> Result<u32> {
         let path = files.path(ROOT, name.as_bytes())?;
         files.open(path, flags, 0)
@@ -459,7 +458,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_can_be_read() {
+    fn read_returns_written_data() {
         let mut files = Files::new();
         save(&mut files, "tmp/a/snap", "hello").expect("a file");
         assert_eq!(
@@ -481,7 +480,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_grows_at_its_end() {
+    fn append_mode_writes_at_end() {
         let mut files = Files::new();
         for text in ["one ", "two"] {
             let file = files.open(b"log".to_vec(), CREATE, APPEND).expect("a file");
@@ -491,7 +490,7 @@ mod tests {
     }
 
     #[test]
-    fn a_renamed_folder_keeps_what_is_in_it() {
+    fn rename_moves_directory_contents() {
         let mut files = Files::new();
         save(&mut files, "a/b/c", "1").expect("a file");
         save(&mut files, "ab", "2").expect("a file");
@@ -506,7 +505,7 @@ mod tests {
     }
 
     #[test]
-    fn only_empty_folders_can_be_removed() {
+    fn only_empty_directories_can_be_removed() {
         let mut files = Files::new();
         save(&mut files, "a/b", "1").expect("a file");
         assert_eq!(files.create_folder(b"a".to_vec()), Err(FileError::Exists));
@@ -524,7 +523,7 @@ mod tests {
     }
 
     #[test]
-    fn a_removed_file_stays_until_it_is_closed() {
+    fn removed_file_is_readable_until_closed() {
         let mut files = Files::new();
         let before = files.size;
         let file = open(&mut files, "a", CREATE).expect("a file");
@@ -537,7 +536,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_cannot_fill_the_machine() {
+    fn resource_limits_are_enforced() {
         let mut files = Files::new();
         let file = open(&mut files, "a", CREATE).expect("a file");
         assert_eq!(

@@ -1,16 +1,15 @@
-//! What a program may ask of its host. Anything else is refused before the program runs.
+//! The allowlist of host functions. A module that imports anything else is rejected before it runs.
 
-/// The module of all WASI functions.
+/// The import module of the WASI functions.
 pub const WASI: &str = "wasi_snapshot_preview1";
-/// The module of the functions that the kit in the program calls.
+/// The import module of the kit's host functions.
 pub const KIT: &str = "raftkit";
 
-/// The functions of the kit: a line of the trace, a loop without a sleep, and bytes that a server
-/// saves.
+/// The kit's host functions, which report a trace event, a busy-wait loop and persisted bytes.
 const OF_KIT: [&str; 3] = ["trace", "spin", "save"];
 
-/// The WASI functions that programs of Go import. There are no sockets, and not all that real files
-/// have, so some of them only return an error.
+/// The WASI functions that Go programs import. Sockets and some file operations are unsupported, so
+/// those functions only return an error.
 const OF_WASI: [&str; 46] = [
     "args_get",
     "args_sizes_get",
@@ -63,33 +62,34 @@ const OF_WASI: [&str; 46] = [
 /// A function that a module imports.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Import {
-    /// The module that offers it.
+    /// The import module, such as [`WASI`].
     pub module: String,
-    /// Its name there.
+    /// The function name within that module.
     pub name: String,
 }
 
-/// Why a module is not run.
+/// The reason why a module is rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
-    /// It wants something that it must not have.
+    /// The module imports a function that is not allowed.
     #[error("the program asks for `{module}.{name}`, which it may not use")]
     Forbidden {
-        /// The module of the function.
+        /// The import module.
         module: String,
-        /// The function.
+        /// The function name.
         name: String,
     },
-    /// It was not built by the kit.
+    /// The module was not built by the kit.
     #[error("the program was not built by raftkit.go")]
     NoKit,
 }
 
-/// Checks what a module asks of its host.
+/// Validates the imports of a module.
 ///
 /// # Errors
 ///
-/// The first import that is not allowed, or that the kit is missing.
+/// Returns [`Refused::Forbidden`] for the first import that is not allowed, or [`Refused::NoKit`]
+/// if the module imports none of the kit's functions.
 pub fn check_imports(imports: &[Import]) -> Result<(), Refused> {
     let is_allowed = |import: &&Import| match import.module.as_str() {
         WASI => OF_WASI.contains(&import.name.as_str()),
@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_without_the_kit_is_refused() {
+    fn program_without_kit_is_rejected() {
         assert_eq!(check(&[(WASI, "clock_time_get")]), Err(Refused::NoKit));
         assert_eq!(check(&[]), Err(Refused::NoKit));
     }

@@ -1,26 +1,26 @@
-//! The memory of the program, as its host sees it.
+//! Host access to the program's memory.
 
-/// The linear memory of a WebAssembly program. Beyond its end there is nothing to read, and writes
-/// have no effect: a wrong address harms only the program itself.
+/// The linear memory of a WebAssembly program. Out-of-bounds reads return nothing and out-of-bounds
+/// writes are ignored, so a bad address cannot affect the host.
 pub trait Memory {
-    /// Its size in bytes.
+    /// The size in bytes.
     fn size(&self) -> u64;
 
-    /// Appends `length` bytes from `at` to `bytes`, or as many as there are.
+    /// Appends up to `length` bytes starting at address `at` to `bytes`.
     fn read(&self, at: u32, length: u32, bytes: &mut Vec<u8>);
 
-    /// Writes `bytes` to `at`.
+    /// Writes `bytes` at address `at`.
     fn write(&mut self, at: u32, bytes: &[u8]);
 
-    /// The little-endian number at `at`; 0 beyond the end.
+    /// Reads a little-endian `u32`, or returns 0 if it is out of bounds.
     fn read_u32(&self, at: u32) -> u32;
 
-    /// Writes a little-endian number.
+    /// Writes a little-endian `u32`.
     fn write_u32(&mut self, at: u32, value: u32) {
         self.write(at, &value.to_le_bytes());
     }
 
-    /// Writes a little-endian number.
+    /// Writes a little-endian `u64`.
     fn write_u64(&mut self, at: u32, value: u64) {
         self.write(at, &value.to_le_bytes());
     }

@@ -12,10 +12,10 @@ use crate::imports::{Import, KIT, Refused, WASI, check_imports};
 use crate::memory::Memory;
 use crate::system::{End, List, NOT_SUPPORTED, Settings, System};
 
-/// The limits are checked after so many calls of the host.
+/// Number of host calls between checks of the resource limits.
 const CALLS: u32 = 256;
 
-/// A program that is compiled. It runs once at a time, as often as one wants.
+/// A compiled program. It can be run any number of times, one run at a time.
 #[derive(Debug)]
 pub struct Program {
     module: Module,
@@ -24,15 +24,15 @@ pub struct Program {
     exports: Option<Exports>,
 }
 
-/// What the program of the current run offers.
+/// The functions exported by the current instance.
 #[derive(Debug)]
 struct Exports {
     step: Function,
-    /// Absent if the program's servers cannot be driven by hand.
+    /// `None` if the program does not support interactive mode.
     take_orders: Option<Function>,
 }
 
-/// The system of the current run, and the program's memory.
+/// The host state of the current run.
 #[derive(Debug)]
 struct Host {
     system: System,
@@ -40,7 +40,7 @@ struct Host {
     calls: u32,
 }
 
-/// The memory of the program. When it grows, it gets a new buffer.
+/// The program's memory, with cached views of its buffer. Growing the memory replaces the buffer.
 #[derive(Debug, Default)]
 struct Guest {
     memory: Option<JsMemory>,
@@ -50,11 +50,11 @@ struct Guest {
 }
 
 impl Program {
-    /// Checks what the module asks of its host.
+    /// Validates the module's imports and prepares it to run.
     ///
     /// # Errors
     ///
-    /// Why it must not run.
+    /// Returns [`Refused`] if the module has a forbidden import or was not built by the kit.
     pub fn new(module: Module) -> Result<Self, Refused> {
         let text = |of: &JsValue, name: &str| {
             let value = Reflect::get(of, &JsValue::from_str(name)).ok();
@@ -86,7 +86,7 @@ impl Program {
         })
     }
 
-    /// Begins a new run. An earlier one is forgotten.
+    /// Starts a new run, discarding the previous one.
     pub fn start(&mut self, settings: &Settings) {
         *self.host.borrow_mut() = Host::new(settings);
         self.exports = None;
@@ -104,21 +104,21 @@ impl Program {
             let function: Function = get(name)?.dyn_into()?;
             function.call0(&JsValue::NULL)?;
         }
-        // Files of older kits have the second name.
+        // Programs built by older kits export the second name.
         let names = ["raftkit_take_orders", "raftkit_obey"].into_iter();
         let take_orders = names.flat_map(get).find_map(|it| it.dyn_into().ok());
         self.exports = Some(Exports { step, take_orders });
         Ok(())
     }
 
-    /// Lets the program run for so many virtual microseconds, or a little longer. Returns how it
-    /// ended; absent if it can go on.
+    /// Runs the program for at least `us` microseconds of virtual time. Returns how it ended, or
+    /// `None` if it is still running.
     pub fn step(&mut self, us: u32) -> Option<End> {
         self.call(|exports| exports.step.call1(&JsValue::NULL, &JsValue::from(us)))
     }
 
-    /// Gives orders to the kit in the program, which carries them out as the next step begins.
-    /// Returns how the program ended; absent if it can go on.
+    /// Sends commands to the kit, which executes them at the start of the next step. Returns how
+    /// the program ended, or `None` if it is still running.
     pub fn order(&mut self, lines: &str) -> Option<End> {
         self.system().give(lines.as_bytes());
         self.call(|exports| match &exports.take_orders {
@@ -133,7 +133,7 @@ impl Program {
             .as_ref()
             .filter(|_| self.system().end().is_none());
         if let Some(exports) = exports {
-            // The program calls the host meanwhile, so nothing of it may be borrowed here.
+            // The program calls back into the host, so `self.host` must not be borrowed here.
             let result = function(exports);
             let host = &mut *self.host.borrow_mut();
             if let Err(error) = result {
@@ -161,7 +161,8 @@ impl Program {
     }
 }
 
-/// What a thrown value says. The host's own errors come after the end is known.
+/// Converts an exception to a trap. The host throws only after it has recorded the end, so its own
+/// exceptions are never reported.
 fn end_of(error: &JsValue) -> End {
     let Some(known) = error.dyn_ref::<js_sys::Error>() else {
         return End::Trap(format!("{error:?}"));
@@ -171,7 +172,7 @@ fn end_of(error: &JsValue) -> End {
     End::Trap(format!("{message}\n{}", stack.unwrap_or_default()))
 }
 
-/// The object with all functions that the module imports.
+/// Builds the import object for a module.
 fn functions(host: &Rc<RefCell<Host>>, imports: &[Import]) -> Object {
     let all = Object::new();
     let set = |of: &Object, name: &str, value: &JsValue| {
@@ -209,7 +210,7 @@ impl Host {
 }
 
 impl Guest {
-    /// Notices that the memory has grown. Its old buffer is empty then.
+    /// Recreates the views if the memory has grown, which detaches the old buffer.
     fn refresh(&mut self) {
         if let Some(memory) = &self.memory
             && self.bytes.length() == 0
@@ -221,7 +222,7 @@ impl Guest {
         }
     }
 
-    /// The view, if `length` bytes from `at` are there.
+    /// Returns the view if `length` bytes starting at `at` are in bounds.
     fn view(&self, at: u32, length: u32) -> Option<&DataView> {
         let is_inside = at.checked_add(length).is_some_and(|end| end <= self.size);
         self.view.as_ref().filter(|_| is_inside)
@@ -261,14 +262,15 @@ impl Memory for Guest {
     }
 
     fn write_u64(&mut self, at: u32, value: u64) {
-        // A number of 64 bits would be an object in JavaScript.
+        // Write two halves, because a 64-bit value would allocate a `BigInt` in JavaScript.
         let half = |shift: u32| u32::try_from(value >> shift & 0xffff_ffff).unwrap_or(0);
         self.write_u32(at, half(0));
         self.write_u32(at.wrapping_add(4), half(32));
     }
 }
 
-/// What a function returns to the program. Functions without a result return any number.
+/// Converts the result of a host function to a return code. The program ignores the code of a
+/// function that has no result.
 trait Code {
     fn code(self) -> u32;
 }
@@ -291,7 +293,8 @@ impl Code for Result<(), FileError> {
     }
 }
 
-/// Answers a call of the program. An error ends the program: it is thrown through all its frames.
+/// Handles a host call. Once the run has ended, returns an error, which is thrown to unwind the
+/// program's stack.
 fn answer<T: Code>(
     host: &RefCell<Host>,
     act: impl FnOnce(&mut System, &mut Guest) -> T,
@@ -313,8 +316,7 @@ fn answer<T: Code>(
     }
 }
 
-/// A JavaScript function with these parameters that answers a call of the program. They have 32
-/// bits if there is no type.
+/// Creates a JavaScript function that handles a host call. Parameters without a type are `u32`.
 macro_rules! function {
     ($host:ident, [$($name:ident $(: $type:ty)?),*], |$system:tt, $memory:tt| $act:expr) => {{
         let host = Rc::clone($host);
@@ -326,7 +328,8 @@ macro_rules! function {
     (@ $type:ty) => { $type };
 }
 
-/// It has nine parameters, which is more than a closure can have. So it gets them as a list.
+/// Creates `path_open`. Its nine parameters exceed the limit of `Closure`, so a proxy passes them
+/// as an array.
 fn path_open(host: &Rc<RefCell<Host>>) -> JsValue {
     let host = Rc::clone(host);
     let open = move |_target: JsValue, _this: JsValue, all: Array| {
@@ -344,12 +347,12 @@ fn path_open(host: &Rc<RefCell<Host>>) -> JsValue {
     let handler = Object::new();
     // This fails only for frozen objects.
     let _ = Reflect::set(&handler, &JsValue::from_str("apply"), &open.into_js_value());
-    // Only around a function is this one, too.
+    // A proxy is callable only if its target is a function.
     let function = Closure::<dyn Fn()>::new(|| ()).into_js_value();
     Proxy::new(&function, &handler).into()
 }
 
-/// The functions that do more than return an error.
+/// The implemented host functions. All others return `NOT_SUPPORTED`.
 fn known(host: &Rc<RefCell<Host>>) -> Vec<(&'static str, JsValue)> {
     let mut all = known_of_kit(host).to_vec();
     all.extend(known_files(host));

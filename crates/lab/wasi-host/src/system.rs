@@ -1,7 +1,6 @@
-//! The answers to what a program asks of its host.
+//! The implementation of the host calls.
 //!
-//! The names of the functions are those of WASI preview 1. The numbers of its structures are from
-//! its specification.
+//! Function names and struct layouts follow the WASI preview 1 specification.
 
 use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
@@ -12,78 +11,78 @@ use crate::memory::Memory;
 
 mod file_calls;
 
-/// WASI's numbers for results.
+/// WASI `errno` values.
 const SUCCESS: u32 = 0;
 const INVALID: u32 = 28;
-/// The result of every function that is not listed here.
+/// `ENOSYS`, returned by every function that is not implemented.
 #[cfg(target_arch = "wasm32")]
 pub(crate) const NOT_SUPPORTED: u32 = 52;
 
-/// The time of day at which each run begins: the start of 2024, in nanoseconds since 1970.
+/// The base wall-clock time of a run: 2024-01-01, in nanoseconds since the Unix epoch.
 const BEGIN_NS: u64 = 1_704_067_200_000_000_000;
-/// Longer lists in one call are refused.
+/// Maximum number of buffers or subscriptions in one call.
 const LIST_MAX: u32 = 1_024;
-/// So much output may wait to be taken, in bytes.
+/// Maximum size of buffered output, in bytes.
 const OUTPUT_MAX: usize = 64 << 20;
 
-/// What a run depends on, besides the program.
+/// The inputs that, together with the program, determine a run.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Settings {
-    /// Decides all random numbers, and how late sleepers wake up.
+    /// Seeds the random numbers and the timer jitter.
     pub seed: u64,
-    /// The arguments, beginning with the name of the program.
+    /// The command-line arguments, starting with the program name.
     pub arguments: Vec<String>,
     /// The names and values of environment variables.
     pub environment: Vec<(String, String)>,
-    /// The run ends after so much virtual time, in nanoseconds.
+    /// The virtual time limit, in nanoseconds.
     pub time_max_ns: u64,
-    /// The run ends if the program takes more memory, in bytes.
+    /// The memory limit, in bytes.
     pub memory_max: u64,
 }
 
 /// How a run ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum End {
-    /// The program ended with this code.
+    /// The program exited with this code.
     Exit(u32),
-    /// Its virtual time was over.
+    /// The program exceeded the virtual time limit.
     TimeOver,
-    /// It took too much memory.
+    /// The program exceeded the memory limit.
     MemoryFull,
-    /// It printed too much at once.
+    /// The program exceeded the limit on buffered output.
     OutputFull,
-    /// It broke a rule of WebAssembly, for example with a recursion without an end. This is the
-    /// engine's message, and in the next lines the functions that were called.
+    /// The program trapped, for example because of infinite recursion. Holds the engine's message,
+    /// followed by the stack trace on subsequent lines.
     Trap(String),
 }
 
-/// The world of one program.
+/// The simulated operating system of one run.
 #[derive(Debug)]
 pub struct System {
     clock: Clock,
     random: Xoshiro256PlusPlus,
-    /// Added to virtual time for the time of day.
+    /// The wall-clock time at virtual time zero.
     begin_ns: u64,
     arguments: Vec<Vec<u8>>,
     environment: Vec<Vec<u8>>,
     time_max_ns: u64,
     memory_max: u64,
-    /// The beginnings of lines that the program has not ended.
+    /// Unterminated lines of standard output and standard error.
     partial: [Vec<u8>; 2],
     files: Files,
-    /// What the program has not read of its standard input.
+    /// Unread standard input.
     input: Vec<u8>,
-    /// Whole lines: of the trace, and of standard output and errors.
+    /// Complete lines from the trace, standard output and standard error.
     output: Vec<u8>,
     end: Option<End>,
 }
 
 impl System {
-    /// The world at the start of a run.
+    /// Creates the system for a new run.
     #[must_use]
     pub fn new(settings: &Settings) -> Self {
         let mut random = Xoshiro256PlusPlus::seed_from_u64(settings.seed);
-        // Many programs seed their random numbers with the time of day.
+        // Many programs seed their RNG with the current time, so vary it with the seed.
         let begin_ns = BEGIN_NS + random.next_u64() % 1_000_000_000;
         let variable = |(name, value): &(String, String)| ended(&format!("{name}={value}"));
         Self {
@@ -108,13 +107,14 @@ impl System {
         self.clock.now_ns()
     }
 
-    /// How the run ended; absent while it may go on.
+    /// How the run ended, or `None` if it is still running.
     #[must_use]
     pub const fn end(&self) -> Option<&End> {
         self.end.as_ref()
     }
 
-    /// Ends the run, unless it has ended already.
+    /// Ends the run and flushes unterminated output. If the run has already ended, the first reason
+    /// is kept.
     pub fn finish(&mut self, end: End) {
         self.end.get_or_insert(end);
         for mut partial in std::mem::take(&mut self.partial) {
@@ -136,7 +136,7 @@ impl System {
         }
     }
 
-    /// Gives bytes to the program. It reads them from its standard input, which is empty otherwise.
+    /// Appends bytes to the program's standard input.
     pub fn give(&mut self, bytes: &[u8]) {
         self.input.extend_from_slice(bytes);
     }
@@ -146,7 +146,7 @@ impl System {
         std::mem::take(&mut self.output)
     }
 
-    /// Ends the run if it went too far.
+    /// Ends the run if it has exceeded the memory, output or time limit.
     pub fn check_limits(&mut self, memory: &impl Memory) {
         if memory.size() > self.memory_max {
             self.finish(End::MemoryFull);
@@ -157,11 +157,11 @@ impl System {
         }
     }
 
-    /// `raftkit.trace`: a line of the trace, a JSON object. It gets the time.
+    /// `raftkit.trace`: appends a JSON object to the trace, adding the timestamp.
     pub fn trace(&mut self, memory: &impl Memory, at: u32, length: u32) {
         let us = self.clock.now_ns() / 1_000;
         self.output.extend(format!("{{\"us\":{us},").bytes());
-        // The object's own bracket is there already.
+        // Skip the opening brace, which was written above.
         memory.read(
             at.wrapping_add(1),
             length.saturating_sub(1),
@@ -182,7 +182,7 @@ impl System {
         self.clock.save(bytes);
     }
 
-    /// `args_sizes_get` and `environ_sizes_get`.
+    /// Implements `args_sizes_get` and `environ_sizes_get`.
     pub fn list_sizes(&self, of: List, memory: &mut impl Memory, count: u32, size: u32) -> u32 {
         let list = self.list(of);
         memory.write_u32(count, length(list.len()));
@@ -190,7 +190,7 @@ impl System {
         SUCCESS
     }
 
-    /// `args_get` and `environ_get`.
+    /// Implements `args_get` and `environ_get`.
     pub fn list_get(&self, of: List, memory: &mut impl Memory, places: u32, texts: u32) -> u32 {
         let mut at = texts;
         for (nth, text) in (0..).zip(self.list(of)) {
@@ -208,7 +208,7 @@ impl System {
         }
     }
 
-    /// `clock_time_get`. Clock 0 is the time of day, all others count from the start.
+    /// Reads a clock. Clock 0 is the wall clock, and all others count from the start of the run.
     pub fn clock_time_get(&mut self, memory: &mut impl Memory, clock: u32, at: u32) -> u32 {
         let now = self.clock.look();
         let begin = if clock == 0 { self.begin_ns } else { 0 };
@@ -216,18 +216,18 @@ impl System {
         SUCCESS
     }
 
-    /// `clock_res_get`.
+    /// Reports a resolution of one nanosecond for every clock.
     pub fn clock_res_get(&self, memory: &mut impl Memory, at: u32) -> u32 {
         memory.write_u64(at, 1);
         SUCCESS
     }
 
-    /// Nanoseconds since 1970.
+    /// The wall-clock time in nanoseconds since the Unix epoch.
     const fn time_of_day(&self) -> u64 {
         self.begin_ns.saturating_add(self.clock.now_ns())
     }
 
-    /// `random_get`.
+    /// Fills a buffer from the seeded RNG.
     pub fn random_get(&mut self, memory: &mut impl Memory, at: u32, size: u32) -> u32 {
         if u64::from(size) > memory.size() {
             return INVALID;
@@ -238,8 +238,8 @@ impl System {
         SUCCESS
     }
 
-    /// `poll_oneoff`: Go calls it when all goroutines wait, with the time of the next timer. Files
-    /// are always ready.
+    /// Sleeps until the earliest timeout. Go calls this when all goroutines are blocked. Files are
+    /// always ready.
     pub fn poll_oneoff(&mut self, memory: &mut impl Memory, ask: [u32; 3], told: u32) -> u32 {
         let [subscriptions, events, count] = ask;
         if count > LIST_MAX {
@@ -275,16 +275,16 @@ impl System {
     }
 }
 
-/// A list of texts that the program gets at its start.
+/// A list of strings that the program receives at startup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum List {
-    /// Its arguments.
+    /// The command-line arguments.
     Arguments,
-    /// Its environment variables.
+    /// The environment variables.
     Environment,
 }
 
-/// A text as C writes it.
+/// Encodes a NUL-terminated string, dropping any interior NUL bytes.
 fn ended(text: &str) -> Vec<u8> {
     let bytes = text.bytes().filter(|byte| *byte != 0);
     bytes.chain([0]).collect()
@@ -298,7 +298,7 @@ fn length(bytes: usize) -> u32 {
 mod tests {
     use super::*;
 
-    /// A world, and the memory of its program.
+    /// Creates a system and a small program memory.
     pub(super) fn system() -> (System, Vec<u8>) {
         let settings = Settings {
             seed: 7,
@@ -316,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_gets_its_arguments_and_environment() {
+    fn program_receives_arguments_and_environment() {
         let (system, mut memory) = system();
         system.list_sizes(List::Arguments, &mut memory, 0, 4);
         assert_eq!((memory.read_u32(0), memory.read_u32(4)), (2, 18));
@@ -327,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_of_output_and_trace_stay_whole_and_in_order() {
+    fn output_and_trace_lines_do_not_interleave() {
         let (mut system, mut memory) = system();
         let mut print = |system: &mut System, text: &[u8]| {
             memory.write(100, text);
@@ -348,14 +348,14 @@ mod tests {
     }
 
     #[test]
-    fn printed_json_cannot_pass_for_a_trace_event() {
+    fn printed_json_is_not_mistaken_for_trace_event() {
         let (mut system, _) = system();
         system.print(b"{\"id\":3,\"us\":7}\n{1 2}\n");
         assert_eq!(system.take_output(), b" {\"id\":3,\"us\":7}\n{1 2}\n");
     }
 
     #[test]
-    fn who_sleeps_longest_wakes_last() {
+    fn poll_sleeps_until_earliest_timeout() {
         let (mut system, mut memory) = system();
         for (nth, ns) in [(0, 5_000_000), (1, 2_000_000)] {
             memory.write_u64(48 * nth, u64::from(nth) + 70);
@@ -368,7 +368,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_ends_at_its_limits() {
+    fn run_ends_when_limit_is_exceeded() {
         let (mut system, mut memory) = system();
         system.check_limits(&memory);
         assert_eq!(system.end(), None);
@@ -386,7 +386,7 @@ mod tests {
     }
 
     #[test]
-    fn wrong_addresses_and_sizes_harm_nobody() {
+    fn invalid_addresses_and_sizes_do_not_panic() {
         let (mut system, mut memory) = system();
         for at in [500, u32::MAX] {
             system.trace(&memory, at, 40);
@@ -403,7 +403,7 @@ mod tests {
     }
 
     #[test]
-    fn chance_follows_from_the_seed() {
+    fn random_bytes_are_deterministic_per_seed() {
         let bytes = |seed| {
             let (mut system, mut memory) = system();
             if seed != 7 {

@@ -1,4 +1,4 @@
-//! Calls about files: standard output, and files in memory.
+//! WASI calls for the standard streams and the in-memory file system.
 
 use super::{LIST_MAX, System, length};
 use crate::files::{FileError, Stat};
@@ -6,23 +6,23 @@ use crate::memory::Memory;
 
 type Result = std::result::Result<(), FileError>;
 
-/// Standard output and errors.
+/// File descriptors of standard output and standard error.
 const OUTPUTS: [u32; 2] = [1, 2];
-/// Standard input, see [`System::give`].
+/// File descriptor of standard input; see [`System::give`].
 const INPUT: u32 = 0;
-/// The only folder that is open at the start. Its name is `/`.
+/// File descriptor of `/`, the only preopened directory.
 const ROOT: u32 = 3;
 
-/// WASI's kinds of files.
+/// WASI `filetype` values.
 const DEVICE: u8 = 2;
 const FOLDER: u8 = 3;
 const FILE: u8 = 4;
 
-/// The size of an entry of a folder, without its name.
+/// Size of a `dirent`, excluding the name that follows it.
 const ENTRY_SIZE: usize = 24;
 
 impl System {
-    /// `fd_write`: output becomes lines.
+    /// Writes to a file. Standard output and standard error are line-buffered.
     pub fn fd_write(
         &mut self,
         memory: &mut impl Memory,
@@ -44,7 +44,7 @@ impl System {
         gathered
     }
 
-    /// `fd_pwrite`.
+    /// Writes at offset `at` without changing the file offset.
     pub fn fd_pwrite(
         &mut self,
         memory: &mut impl Memory,
@@ -71,7 +71,7 @@ impl System {
         Ok(())
     }
 
-    /// `fd_read`.
+    /// Reads from a file or from standard input. Never blocks.
     pub fn fd_read(
         &mut self,
         memory: &mut impl Memory,
@@ -89,7 +89,7 @@ impl System {
         self.read_file(memory, file, list, None, told)
     }
 
-    /// `fd_pread`.
+    /// Reads at offset `at` without changing the file offset.
     pub fn fd_pread(
         &mut self,
         memory: &mut impl Memory,
@@ -115,7 +115,7 @@ impl System {
         Ok(())
     }
 
-    /// `fd_seek`.
+    /// Sets the file offset and stores the new offset at address `told`.
     pub fn fd_seek(
         &mut self,
         memory: &mut impl Memory,
@@ -128,7 +128,7 @@ impl System {
         Ok(())
     }
 
-    /// `fd_close`. Standard output stays open.
+    /// Closes a file descriptor. The standard streams stay open.
     pub fn fd_close(&mut self, file: u32) -> Result {
         match file {
             0..ROOT => Ok(()),
@@ -136,12 +136,12 @@ impl System {
         }
     }
 
-    /// `fd_sync` and `fd_datasync`.
+    /// Implements `fd_sync` and `fd_datasync`, which only validate the file descriptor.
     pub fn fd_sync(&self, file: u32) -> Result {
         self.files.stat_open(file).map(drop)
     }
 
-    /// `fd_fdstat_get`: input and output are devices.
+    /// Reports the file type. The standard streams are character devices.
     pub fn fd_fdstat_get(&self, memory: &mut impl Memory, file: u32, at: u32) -> Result {
         let kind = match file {
             0..ROOT => DEVICE,
@@ -152,7 +152,7 @@ impl System {
         Ok(())
     }
 
-    /// `fd_filestat_get`.
+    /// Stores the `filestat` of an open file at address `at`.
     pub fn fd_filestat_get(&self, memory: &mut impl Memory, file: u32, at: u32) -> Result {
         memory.write(at, &[0; 64]);
         match file {
@@ -162,13 +162,13 @@ impl System {
         Ok(())
     }
 
-    /// `fd_filestat_set_size`.
+    /// Truncates a file or extends it with zeros.
     pub fn fd_filestat_set_size(&mut self, file: u32, size: u64) -> Result {
         self.files.set_size(file, size)
     }
 
-    /// `fd_readdir`: the number of an entry is its cookie, so that a program can remove entries
-    /// while it reads on.
+    /// Lists a directory. Cookies are inode numbers, so a program can remove entries while it
+    /// iterates.
     pub fn fd_readdir(
         &self,
         memory: &mut impl Memory,
@@ -192,14 +192,14 @@ impl System {
             bytes.extend(entry);
             bytes.extend(name);
         }
-        // The last entry may be cut off. Then the program asks for it again.
+        // The last entry may be truncated, in which case the program requests it again.
         bytes.truncate(size);
         memory.write(at, &bytes);
         memory.write_u32(told, length(bytes.len()));
         Ok(())
     }
 
-    /// `fd_prestat_get`: there is one folder.
+    /// Describes the only preopened directory.
     pub fn fd_prestat_get(&self, memory: &mut impl Memory, file: u32, at: u32) -> Result {
         if file != ROOT {
             return Err(FileError::NotOpen);
@@ -209,12 +209,12 @@ impl System {
         Ok(())
     }
 
-    /// `fd_prestat_dir_name`.
+    /// Stores the name of the preopened directory at address `at`.
     pub fn fd_prestat_dir_name(&self, memory: &mut impl Memory, at: u32) {
         memory.write(at, b"/");
     }
 
-    /// `path_filestat_get`.
+    /// Stores the `filestat` of a path at address `at`.
     pub fn path_filestat_get(
         &self,
         memory: &mut impl Memory,
@@ -228,7 +228,8 @@ impl System {
         Ok(())
     }
 
-    /// `path_open`.
+    /// Opens a path and stores the file descriptor at address `told`. `flags` holds the WASI
+    /// `oflags` and `fdflags`.
     pub fn path_open(
         &mut self,
         memory: &mut impl Memory,
@@ -242,7 +243,7 @@ impl System {
         Ok(())
     }
 
-    /// `path_create_directory`.
+    /// Creates a directory and any missing parents.
     pub fn path_create_directory(
         &mut self,
         memory: &impl Memory,
@@ -253,7 +254,7 @@ impl System {
         self.files.create_folder(path)
     }
 
-    /// `path_unlink_file`, and `path_remove_directory` for a folder.
+    /// Implements `path_unlink_file`, or `path_remove_directory` if `is_folder` is set.
     pub fn path_remove(
         &mut self,
         memory: &impl Memory,
@@ -265,7 +266,7 @@ impl System {
         self.files.remove(&path, is_folder)
     }
 
-    /// `path_rename`: each name is in a folder of its own.
+    /// Renames a file or directory. Each name is relative to its own directory descriptor.
     pub fn path_rename(
         &mut self,
         memory: &impl Memory,
@@ -277,7 +278,7 @@ impl System {
         self.files.rename(&from, &to)
     }
 
-    /// The whole path of a name in the program's memory.
+    /// Reads a name from the program's memory and resolves it to a full path.
     fn path(
         &self,
         memory: &impl Memory,
@@ -305,7 +306,8 @@ fn write_stat(memory: &mut impl Memory, at: u32, stat: &Stat) {
     }
 }
 
-/// Where the parts of a text are, and their sizes. Together they are not larger than the memory.
+/// Reads an `iovec` array as pairs of address and length. Fails if their total length exceeds the
+/// memory size.
 fn parts(memory: &impl Memory, list: [u32; 2]) -> std::result::Result<Vec<[u32; 2]>, FileError> {
     let [at, count] = list;
     if count > LIST_MAX {
@@ -330,7 +332,7 @@ fn size_of(parts: &[[u32; 2]]) -> usize {
     parts.iter().map(|[_, size]| *size as usize).sum()
 }
 
-/// Writes what was read to several parts, and how much it was.
+/// Copies `bytes` into the buffers and stores the byte count at address `told`.
 fn scatter(memory: &mut impl Memory, parts: Vec<[u32; 2]>, mut bytes: &[u8], told: u32) {
     memory.write_u32(told, length(bytes.len()));
     for [to, size] in parts {
@@ -340,7 +342,7 @@ fn scatter(memory: &mut impl Memory, parts: Vec<[u32; 2]>, mut bytes: &[u8], tol
     }
 }
 
-/// Appends a text that the program has in several parts.
+/// Appends the contents of the buffers in an `iovec` array to `bytes`.
 fn gather(memory: &impl Memory, list: [u32; 2], bytes: &mut Vec<u8>) -> Result {
     for [at, size] in parts(memory, list)? {
         memory.read(at, size, bytes);
@@ -355,7 +357,7 @@ mod tests {
 
     const NAME: u32 = 400;
 
-    /// Writes a name to the memory, and says where it is.
+    /// Writes a name to memory and returns its address and length.
     fn name(memory: &mut Vec<u8>, name: &str) -> [u32; 2] {
         memory.write(NAME, name.as_bytes());
         [NAME, length(name.len())]
@@ -368,7 +370,7 @@ mod tests {
         memory.read_u32(0)
     }
 
-    /// Puts the list of one part into the memory.
+    /// Writes a one-element `iovec` array to memory.
     fn part(memory: &mut Vec<u8>, at: u32, size: u32) -> [u32; 2] {
         memory.write_u32(16, at);
         memory.write_u32(20, size);
@@ -376,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_given_is_read_once() {
+    fn stdin_is_consumed_by_reads() {
         let (mut system, mut memory) = system();
         system.give(b"crash 1\n");
         let mut read = |size| {
@@ -392,7 +394,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_writes_files_and_reads_them() {
+    fn file_write_and_read_round_trip() {
         let (mut system, mut memory) = system();
         let file = open(&mut system, &mut memory, "tmp/log", 1);
         memory.write(100, b"hello");
@@ -421,7 +423,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_learns_what_is_in_a_folder() {
+    fn readdir_lists_directory_entries() {
         let (mut system, mut memory) = system();
         for path in ["a/one", "a/three"] {
             open(&mut system, &mut memory, path, 1);
@@ -441,7 +443,7 @@ mod tests {
         );
         assert_eq!((memory.read_u32(116), memory[120]), (3, FILE));
         let first = memory.read_u32(100).into();
-        // What is cut off has another chance.
+        // A truncated entry is returned again by the next call.
         assert_eq!(list(&system, &mut memory, 30, 0), 30);
         assert_eq!(list(&system, &mut memory, 200, first), 24 + 5);
         let path = name(&mut memory, "a/three");
@@ -455,7 +457,7 @@ mod tests {
     }
 
     #[test]
-    fn wrong_addresses_and_sizes_harm_nobody() {
+    fn invalid_addresses_and_sizes_do_not_panic() {
         let (mut system, mut memory) = system();
         let file = open(&mut system, &mut memory, "a", 1);
         for at in [500, u32::MAX] {
