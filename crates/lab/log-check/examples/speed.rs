@@ -1,4 +1,4 @@
-//! How quickly logs are read: `cargo run --release -p log-check --example speed`.
+//! Measures log parsing throughput: `cargo run --release -p log-check --example speed`.
 
 #![allow(clippy::print_stdout, reason = "printing is what this is for")]
 
@@ -10,7 +10,7 @@ use log_check::LogCheck;
 /// The size of each log in bytes.
 const SIZE: usize = 100_000_000;
 
-/// Three servers that only ever agree, as state lines.
+/// Generates state lines for three servers that never disagree.
 fn state_line(nth: usize) -> String {
     let (id, entry) = (nth % 3, nth / 30 + 1);
     format!(
@@ -21,7 +21,7 @@ fn state_line(nth: usize) -> String {
     )
 }
 
-/// Lines of a student, which are not read.
+/// Generates free-form debug output, which the checker ignores.
 fn words(nth: usize) -> String {
     let (id, term) = (nth % 3, nth / 1_000 + 1);
     format!("{nth:06} LOG1 S{id} appended entries {nth} up to {nth} from S{id}, term {term}\n")

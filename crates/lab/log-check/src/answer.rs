@@ -4,11 +4,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::Report;
 
-/// What the worker knows of a log so far.
+/// The worker's current result for a log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answer {
-    /// How much is read, in percent. The verdict is final at 100.
+    /// Percentage of the log read so far. The verdict is final at 100.
     pub percent: u8,
-    /// What was found.
+    /// The report for the part that has been read.
     pub report: Report,
 }

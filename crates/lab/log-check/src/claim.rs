@@ -1,42 +1,41 @@
-//! What one line says about one server.
+//! The server state reported by a single log line.
 
 use trace::Log;
 
-/// Who wrote the line. It decides how much the line proves.
+/// The origin of a line, which determines how much can be inferred from it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) enum Source {
-    /// A state line: the whole state of a server, written while it could not change.
+    /// A state line: an atomic snapshot of a server's state.
     #[default]
     State,
-    /// The core of etcd or raft-rs, which writes its own lines.
+    /// A log message from etcd/raft or raft-rs.
     Core,
 }
 
-/// What one line says about one server. What it does not say is absent.
+/// The server state reported by a single log line. Fields that the line omits are `None`.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Claim<'a> {
     pub(crate) source: Source,
-    /// The server's name, as it is written.
+    /// The server name as it appears in the log.
     pub(crate) server: &'a [u8],
     /// The Raft group; empty if the line does not name one.
     pub(crate) group: &'a [u8],
-    /// Differs after each start of the server.
+    /// The incarnation ID, which changes on every restart.
     pub(crate) life: Option<&'a [u8]>,
-    /// Whether the server starts with this line.
+    /// Whether this line marks a server start.
     pub(crate) starts: bool,
     pub(crate) term: Option<u64>,
-    /// The name of the server that it voted for in this term, or a name that no server has.
+    /// The candidate voted for in this term, or a placeholder such as `-1` for no vote.
     pub(crate) vote: Option<&'a [u8]>,
     pub(crate) leads: Option<bool>,
     pub(crate) commit: Option<u64>,
     pub(crate) last: Option<u64>,
     pub(crate) applied: Option<u64>,
     pub(crate) log: Log,
-    /// The hash of a text that stands for the data at `applied`.
+    /// Hash of the state machine digest at index `applied`.
     pub(crate) sum: Option<u64>,
-    /// Microseconds from any instant.
+    /// Timestamp in microseconds, relative to an arbitrary origin.
     pub(crate) us: Option<u64>,
-    /// How the log of a voter ended, and that of the candidate which got its vote: terms and
-    /// indexes.
+    /// The last `(term, index)` of the voter's log and of the candidate's log, in that order.
     pub(crate) compared: Option<[(u64, u64); 2]>,
 }

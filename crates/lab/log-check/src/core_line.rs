@@ -1,11 +1,11 @@
-//! Lines that the cores of etcd and raft-rs write: etcd, TiKV, and what else is built on them. In
-//! TinyKV, a line with the tag of a peer (`[region 1] 2 became leader at term 6`) says the same.
+//! Parses log messages from etcd/raft and raft-rs, as emitted by etcd, TiKV and similar systems.
+//! Also accepts TinyKV lines with a peer tag (`[region 1] 2 became leader at term 6`).
 //!
-//! The patterns are literal texts with holes. They may stand anywhere in a line.
+//! Patterns are matched as substrings, so they may appear anywhere in a line.
 
 use crate::claim::{Claim, Source};
 
-/// Reads a line of a core. Absent if it is none, or tells nothing that can be judged.
+/// Parses a Raft library message. Returns `None` if the line has nothing to check.
 pub(crate) fn read(text: &[u8]) -> Option<Claim<'_>> {
     let line = Line::new(text)?;
     if let Some((before, after)) = line.text.split_once("became ") {
@@ -39,10 +39,10 @@ pub(crate) fn read(text: &[u8]) -> Option<Claim<'_>> {
     line.vote()
 }
 
-/// A line, and what a logger added about the peer.
+/// A log line and the peer context added by the logger.
 struct Line<'a> {
     text: &'a str,
-    /// The peer, if the logger names it.
+    /// The peer ID, if the logger includes it.
     peer: Option<&'a str>,
     group: &'a str,
 }
@@ -50,7 +50,7 @@ struct Line<'a> {
 impl<'a> Line<'a> {
     fn new(text: &'a [u8]) -> Option<Self> {
         let text = std::str::from_utf8(text).ok()?;
-        // Most lines are of others, so look for few words first.
+        // Most lines are unrelated, so reject them with a cheap check first.
         if !text.contains(" at term ") && !text.contains("newRaft") {
             return None;
         }
@@ -68,8 +68,8 @@ impl<'a> Line<'a> {
         })
     }
 
-    /// A claim about `server`, or about the peer that the logger names. Short names without a
-    /// group are those of students, who print such words too.
+    /// Attributes `claim` to the peer named by the logger, or else to `server`. Rejects short names
+    /// without a group, because students' debug output uses similar wording.
     fn claim(&self, server: &'a str, claim: Claim<'a>) -> Option<Claim<'a>> {
         let server = self.peer.unwrap_or(server);
         let is_core = self.peer.is_some() || !self.group.is_empty() || server.len() >= 8;
@@ -82,8 +82,8 @@ impl<'a> Line<'a> {
         })
     }
 
-    /// `A [logterm: 1, index: 3, vote: 0] cast MsgVote for B [logterm: 1, index: 3] at term 2`. A
-    /// pre-vote promises nothing.
+    /// Parses a vote. Pre-votes are ignored because they are not binding. Example:
+    /// `A [logterm: 1, index: 3, vote: 0] cast MsgVote for B [logterm: 1, index: 3] at term 2`
     fn vote(&self) -> Option<Claim<'a>> {
         let (before, own) = self.text.split_once("[logterm: ")?;
         let (own, after) = own.split_once("] ")?;
@@ -135,7 +135,7 @@ fn first_number(text: &str) -> Option<u64> {
 mod tests {
     use super::*;
 
-    /// Server, group, term, whether it leads, and its vote.
+    /// Server, group, term, leader flag and vote.
     type Told = (String, String, Option<u64>, Option<bool>, Option<String>);
 
     fn told(text: &str) -> Option<Told> {
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_of_etcd_and_of_tikv_say_the_same() {
+    fn parses_etcd_and_tikv_role_changes() {
         let etcd = told("2026-01-05 raft: 8a1f00000000000c became leader at term 6");
         let own = (
             "8a1f00000000000c".to_owned(),
@@ -168,14 +168,14 @@ mod tests {
     }
 
     #[test]
-    fn the_tag_of_tinykv_names_the_region_and_the_peer() {
+    fn parses_region_and_peer_from_tinykv_tag() {
         let line = "2026/01/05 peer.go:90: [info] [region 1] 2 became leader at term 6";
         let own = ("2".to_owned(), "1".to_owned(), Some(6), Some(true), None);
         assert_eq!(told(line), Some(own));
     }
 
     #[test]
-    fn a_vote_tells_both_logs_and_a_pre_vote_tells_nothing() {
+    fn parses_votes_and_ignores_pre_votes() {
         let line = "8a1f00000000000c [logterm: 3, index: 90, vote: 0] cast MsgVote for \
             9b2e00000000000d [logterm: 3, index: 89] at term 4";
         let claim = read(line.as_bytes()).expect("a vote");
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn words_of_students_are_left_to_others() {
+    fn ignores_unrelated_lines() {
         assert!(read(b"s1 became leader at term 3").is_none());
         assert!(read(b"raft.node: 8a1f00000000000c elected leader 9b at term 3").is_none());
     }

@@ -14,7 +14,7 @@ macro_rules! message {
 }
 pub(crate) use message;
 
-/// The texts of all checker messages, for native programs. The page fetches the files instead.
+/// Returns the embedded checker messages for native programs. The page fetches them instead.
 #[must_use]
 pub fn locale(lang: Lang) -> Locale {
     let en = include_str!("../../../../www/locales/checker.en.ftl");
@@ -23,7 +23,7 @@ pub fn locale(lang: Lang) -> Locale {
 }
 
 impl Broken {
-    /// What happened in this run. The caller adds the two servers as `$server` and `$other`.
+    /// Describes this violation. The caller adds the two servers as `$server` and `$other`.
     #[rustfmt::skip]
     pub(crate) fn title(self, name: impl Fn(usize) -> String) -> Message {
         match self {
@@ -92,7 +92,7 @@ impl Broken {
         }
     }
 
-    /// The keys of the summary, which all runs of one bug share, and of the advice.
+    /// Returns the message keys of the run-independent summary and of the advice.
     pub(crate) const fn kind(self) -> (&'static str, &'static str) {
         match self {
             Self::TwoLeaders { .. } => ("summary-two-leaders", "advice-count-votes"),
@@ -161,7 +161,7 @@ impl Broken {
         }
     }
 
-    /// The key of the likely cause, for a log that names no line of code.
+    /// Returns the message key of the likely cause, for logs without source locations.
     pub(crate) const fn hint(self) -> &'static str {
         match self {
             Self::TwoLeaders { .. } => "hint-leaders",

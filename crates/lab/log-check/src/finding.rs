@@ -1,4 +1,4 @@
-//! What a log can prove: two lines that cannot both be true, or one that cannot be true alone.
+//! Violations that a log can prove, by two contradictory lines or by a single invalid one.
 
 use serde::{Deserialize, Serialize};
 use trace::ResponseFlaw;
@@ -7,34 +7,35 @@ use types::verdict::Invariant;
 use crate::place::Place;
 use crate::trace::StoreViolation;
 
-/// How sure a finding is.
+/// The confidence of a finding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Grade {
-    /// The lines cannot both be true, whatever else happened.
+    /// A definite violation: the lines contradict each other regardless of what else happened.
     Broken,
-    /// A line may print a wrong number, or the fault does harm only later.
+    /// A possible violation: a logged value may be wrong, or the bug is not harmful yet.
     LooksBroken,
 }
 
-/// What was broken. Servers are numbers of their group.
+/// The kind of violation. Servers are identified by their index in the group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Broken {
-    /// Two servers lead one term.
+    /// Two servers are leader in the same term.
     TwoLeaders { term: u64 },
-    /// A server voted for two others in one term.
+    /// A server voted for two different candidates in one term.
     VotedTwice { term: u64, to: usize, then: usize },
-    /// A server voted, and later in the same term it had not.
+    /// A server cleared its vote within a term.
     VoteForgotten { term: u64, to: usize },
-    /// A server leads a term in which it voted for another.
+    /// A server is leader in a term in which it voted for another server.
     LeadsOnOthersVotes { term: u64, to: usize },
-    /// A voter gave its vote to a log that ends before its own: term and index of both ends.
+    /// A server voted for a candidate with a less up-to-date log. Both fields are the `(term,
+    /// index)` of the last entry.
     VotedForOlderLog {
         own: (u64, u64),
         candidate: (u64, u64),
     },
-    /// A leader lost or changed an entry of its own log.
+    /// A leader deleted or overwrote an entry in its own log.
     LeaderChangedLog { term: u64, index: u64 },
-    /// The entries of one term begin at two places.
+    /// The entries of one term start at two different indexes.
     TermBeginsTwice { term: u64, at: (u64, u64) },
     /// A leader lacks an entry that was committed before its term.
     LeaderLacksCommitted {
@@ -43,85 +44,85 @@ pub(crate) enum Broken {
         leader: usize,
         before: usize,
     },
-    /// One index is committed with two terms.
+    /// Entries with different terms are committed at the same index.
     CommittedTwice { index: u64, terms: (u64, u64) },
-    /// A server has another entry in the place of one that it had committed.
+    /// A server overwrote an entry that it had committed.
     CommittedReplaced { index: u64, terms: (u64, u64) },
     /// A server lost an entry that it had committed.
     CommittedLost { index: u64 },
-    /// A leader committed by counting an entry of an older term.
+    /// A leader committed an entry from an earlier term by counting replicas.
     OldTermCommitted { term: u64, index: u64, of: u64 },
-    /// A term fell while the server lived.
+    /// The term decreased without a restart.
     TermFell { from: u64, to: u64 },
-    /// A commit index fell while the server lived.
+    /// The commit index decreased without a restart.
     CommitFell { from: u64, to: u64 },
     /// The commit index is beyond the end of the log.
     CommitBeyondLog { commit: u64, last: u64 },
-    /// More is applied than committed.
+    /// The applied index exceeds the commit index.
     AppliedBeyondCommit { applied: u64, commit: u64 },
-    /// Two servers applied the same entries, and their data differ.
+    /// Two servers applied the same entries but have different state.
     DataDiffer { applied: u64 },
 
-    // Only a trace of the kit proves these, because its lines are in the order of time.
-    /// A server leads a term with too few votes.
-    /// `votes` counts its own, and each that it may have.
+    // The remaining violations need a raftkit trace, whose lines are in chronological order.
+    /// A server became leader without a majority. `votes` counts its own vote and every vote that
+    /// it may have received.
     LeadsWithoutVotes { term: u64, votes: u64, size: u64 },
-    /// A leader enters a new term and goes on to lead.
+    /// A leader enters a new term without stepping down.
     StaysLeader { from: u64, term: u64 },
-    /// A server sends entries or a heartbeat as the leader of a term that it does not lead.
+    /// A server sends entries or a heartbeat in a term in which it is not the leader.
     SendsWithoutLeading { term: u64 },
-    /// A leader sends an entry that is newer than its term.
+    /// A leader sends an entry whose term is higher than its own.
     SentNewerEntry { term: u64, of: u64 },
-    /// A leader commits an entry that too few servers have.
+    /// A leader commits an entry that is not on a majority.
     CommittedByFew { index: u64, holders: u64, size: u64 },
-    /// A leader gets an answer to a request of term `of`, and then commits an entry that too few
-    /// servers have.
+    /// A leader receives a stale response to a request from term `of`, then commits an entry that
+    /// is not on a majority.
     CommittedAfterOldAnswer {
         index: u64,
         holders: u64,
         size: u64,
         of: u64,
     },
-    /// A leader writes down what a follower has, because of an answer to a request of term `of`.
+    /// A leader updates a follower's match index from a stale response to a request from term `of`.
     OutdatedAnswer { term: u64, of: u64 },
-    /// A server refuses a candidate and restarts its election timer, although the term is not new.
+    /// A server rejects a candidate but resets its election timer, although the term is unchanged.
     TimerRestarted { term: u64 },
-    /// A server loses an entry that another one had committed.
+    /// A server loses an entry that another server had committed.
     OthersCommittedLost { index: u64, by: usize },
-    /// A server says yes to a candidate, and has not saved its vote.
+    /// A server grants a vote before persisting it.
     VoteUnsaved { term: u64, to: usize },
-    /// A server says yes to an entry, and has not saved it.
+    /// A server acknowledges an entry before persisting it.
     EntryUnsaved { index: u64, term: u64 },
-    /// A server forgets its term in a restart.
+    /// A server loses its term across a restart.
     TermNotSaved { from: u64, to: u64 },
-    /// A server forgets in a restart for whom it voted.
+    /// A server loses its vote across a restart.
     VoteNotSaved { term: u64, to: usize },
-    /// A server saved its state after it voted, and starts without the vote.
+    /// A server persisted its state after voting but restarts without the vote.
     VoteNotRestored { term: u64, to: usize },
-    /// A server forgets an entry in a restart that it had accepted.
+    /// A server loses an acknowledged entry across a restart.
     EntryNotSaved { index: u64, term: u64 },
-    /// A server applies an entry again.
+    /// A server applies an entry twice.
     AppliedAgain { index: u64, last: u64 },
-    /// A server leaves out an entry and applies a later one.
+    /// A server skips an entry and applies a later one.
     AppliedGap { index: u64, next: u64 },
-    /// A server applies an entry that its snapshot has already.
+    /// A server applies an entry that its snapshot already covers.
     AppliedAfterSnapshot { index: u64, snapshot: u64 },
-    /// A server applies an entry, and the snapshot before it has not come.
+    /// An entry and a snapshot are delivered to the service out of order.
     AppliedBeforeSnapshot { index: u64, snapshot: u64 },
-    /// A server goes back to a snapshot that is older than what it has committed.
+    /// A server installs a snapshot that is older than its commit index.
     OldSnapshot { index: u64, commit: u64 },
-    /// Two commands are applied at one index.
+    /// Different commands are applied at the same index.
     CommandsDiffer { index: u64 },
-    /// A rule of TinyKV's stores.
+    /// A violation of a TinyKV store invariant.
     Store(StoreViolation),
-    /// A server saved its state in a term, and starts in an older one.
+    /// A server persisted its term but restarts in an earlier one.
     TermNotRestored { from: u64, to: u64 },
-    /// A new peer of a TinyKV leads before a snapshot has told it its region.
+    /// A new TinyKV peer becomes leader before a snapshot has initialized its region.
     LeadsWithoutRegion { term: u64 },
 }
 
 impl Broken {
-    /// The invariant, as the live checker names it.
+    /// Returns the corresponding invariant of the live checker.
     pub(crate) const fn invariant(self) -> Invariant {
         match self {
             Self::TwoLeaders { .. } | Self::LeadsWithoutRegion { .. } => Invariant::ElectionSafety,
@@ -167,7 +168,7 @@ impl Broken {
         }
     }
 
-    /// An injected bug that breaks the same, by its name in the crate `mutants`.
+    /// Returns the name of an injected bug in the `mutants` crate that causes this violation.
     pub(crate) const fn bug(self) -> Option<&'static str> {
         match self {
             Self::TwoLeaders { .. } | Self::LeadsOnOthersVotes { .. } => Some("old_votes_count"),
@@ -189,20 +190,20 @@ impl Broken {
         }
     }
 
-    /// Whether it does no harm by itself. The larger, the milder.
+    /// Returns 0 for a violation that is harmful by itself. Higher values are less severe.
     pub(crate) const fn mildness(self) -> u8 {
         match self {
-            // The index is wrong for a moment.
+            // The index is only temporarily wrong.
             Self::CommitFell { .. } | Self::CommitBeyondLog { .. } => 1,
-            // A client that still waits takes the first response, so the second one blocks nobody.
+            // A waiting client consumes the first response, so the second one does not block.
             Self::Store(StoreViolation::Responds(ResponseFlaw::Second)) => 1,
             Self::TimerRestarted { .. } => 2,
             _ => 0,
         }
     }
 
-    /// Whether it rests on the numbers of entries, which are wrong if they begin anew after a
-    /// snapshot.
+    /// Whether the violation depends on log indexes, which are unreliable if the implementation
+    /// renumbers entries after a snapshot.
     pub(crate) const fn rests_on_indexes(self) -> bool {
         matches!(
             self,
@@ -224,7 +225,7 @@ impl Broken {
     }
 }
 
-/// A contradiction. The lines are in the order in which they were read.
+/// A contradiction between two lines, listed in input order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Finding {
     pub(crate) broken: Broken,

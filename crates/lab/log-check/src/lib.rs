@@ -1,15 +1,15 @@
-//! Reads the log of anybody's Raft and finds the first place where it breaks a rule.
+//! Checks the log output of a Raft implementation and finds the first invariant violation.
 //!
-//! [`LogCheck`] takes the slices of a file and gives a [`Report`] at any time. A line becomes a
-//! claim: what one server says about itself. The judge compares claims. Its findings are two lines
-//! that cannot both be true, whatever else is missing from the file. What a log does not tell is
-//! not judged, and the report says so.
+//! [`LogCheck`] consumes files in chunks and can produce a [`Report`] at any time. Each line is
+//! parsed into a claim about one server's state, and the claims are checked against each other. A
+//! finding is a pair of lines that contradict each other, even if other lines are missing. The
+//! report also lists what could not be checked.
 //!
-//! It reads *state lines* (`docs/logs.md`), the state trace of etcd's core, and the lines of etcd,
-//! TiKV and TinyKV. [`trace`] judges what the kit tells of a student's own Raft. Free text is not
-//! read, except the lines of tests.
+//! Supported formats are *state lines* (`docs/logs.md`), the etcd/raft state trace, and the logs of
+//! etcd, TiKV and TinyKV. [`trace`] checks raftkit traces of student implementations. Free text is
+//! ignored, except for test output.
 //!
-//! Deliberately absent: files, threads, regular expressions.
+//! This crate deliberately avoids file I/O, threads and regular expressions.
 
 #![deny(clippy::float_arithmetic)]
 
@@ -40,54 +40,55 @@ pub use self::logged_run::{LoggedMoment, LoggedRun};
 pub use self::place::Place;
 pub use self::report::{Proof, Quote, Report, Section, Verdict};
 
-/// So many bytes of a file are read.
+/// Maximum bytes read per file.
 pub const FILE_MAX: u64 = 256 << 20;
-/// So many files are read.
+/// Maximum number of files read.
 pub const FILES_MAX: usize = 16;
-/// So many names of unknown fields are remembered.
+/// Maximum number of unknown field names recorded.
 const UNKNOWN_MAX: usize = 16;
 
-/// What was read of a file.
+/// Metadata of an input file.
 #[derive(Debug, Default)]
 struct File {
     name: String,
-    /// Whether it was longer than what is read.
+    /// Whether the file was truncated at `FILE_MAX`.
     is_cut: bool,
 }
 
-/// How many lines were of which kind.
+/// Line counts by kind.
 #[derive(Debug, Default)]
 struct LineCounts {
     all: u64,
-    /// Lines of the kit's trace.
+    /// Lines of a raftkit trace.
     traced: u64,
-    /// State lines without the life of the server.
+    /// State lines without an incarnation ID.
     lifeless: u64,
 }
 
-/// Reads logs and judges them.
+/// An incremental log parser and checker.
 #[derive(Debug, Default)]
 pub struct LogCheck {
     files: Vec<File>,
-    /// How many files came after [`FILES_MAX`].
+    /// Number of files skipped because of [`FILES_MAX`].
     left_out: usize,
     lines: LineSplitter,
     runs: Runs,
     counts: LineCounts,
-    /// Fields of state lines that have no meaning here: perhaps misspelt.
+    /// Occurrence counts of unknown state line fields, which may be typos.
     unknown: SortedMap<Box<[u8]>, u64>,
-    /// Judges the trace of the kit; absent if there is none in the log.
+    /// The trace checker, or `None` if the log contains no raftkit trace.
     trace: Option<Box<trace::Judge>>,
 }
 
 impl LogCheck {
-    /// Nothing is read yet.
+    /// Creates a checker with no input.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Begins the next file. Returns `false` if there are too many; then nothing may be read of it.
+    /// Starts the next file. Returns `false` if the file limit is reached, in which case the caller
+    /// must skip the file.
     pub fn start_file(&mut self, name: &str) -> bool {
         self.finish_file();
         let Some(number) = u16::try_from(self.files.len()).ok() else {
@@ -105,7 +106,7 @@ impl LogCheck {
         true
     }
 
-    /// Reads the next slice of the file. Returns `false` once no more of it is read.
+    /// Reads the next chunk of the current file. Returns `false` once the size limit is exceeded.
     pub fn read(&mut self, slice: &[u8]) -> bool {
         let mut lines = std::mem::take(&mut self.lines);
         let room = usize::try_from(FILE_MAX - lines.bytes().min(FILE_MAX)).unwrap_or(usize::MAX);
@@ -120,7 +121,7 @@ impl LogCheck {
         !is_cut
     }
 
-    /// Ends the file. A last line may have no end.
+    /// Finishes the current file, processing any unterminated last line.
     pub fn finish_file(&mut self) {
         let mut lines = std::mem::take(&mut self.lines);
         lines.finish(|place, text| self.line(place, text));
@@ -155,7 +156,7 @@ impl LogCheck {
         }
     }
 
-    /// Reads the JSON objects of a line. Returns whether there was one that is used.
+    /// Parses the JSON objects in a line. Returns whether any of them was recognized.
     fn objects(&mut self, place: Place, text: &[u8]) -> bool {
         let text = String::from_utf8_lossy(text);
         let (mut left, mut is_used) = (&*text, false);
@@ -205,7 +206,7 @@ impl LogCheck {
     }
 }
 
-/// The text without the codes that set colours.
+/// Strips ANSI color codes.
 fn without_colours(text: &[u8]) -> Vec<u8> {
     let mut plain = Vec::with_capacity(text.len());
     let mut bytes = text.iter().copied().peekable();

@@ -1,4 +1,4 @@
-//! The run in a log, written as a trace, so that the stage plays it like any other.
+//! Converts a logged run to a trace so that the stage can play it back.
 
 use std::fmt::Write as _;
 
@@ -9,51 +9,54 @@ use crate::finding::Finding;
 use crate::judge::{Axis, Group, StateChange};
 use crate::report::{Proof, Quote};
 
-/// The stage has room for so many servers.
+/// Maximum number of servers that the stage can display.
 const SERVERS_MAX: usize = 9;
-/// Later times are those of a calendar, and count from the first line instead. In microseconds.
+/// One hour in microseconds. A larger first timestamp is assumed to be wall-clock time, and
+/// timestamps are then made relative to the first line.
 const HOUR_US: u64 = 3_600_000_000;
-/// The names of the fields, as a trace tells them.
+/// The field name mapping for the trace header.
 const FIELDS: &str = concat!(
     r#""kit":{"term":"term","vote":"vote","role":"leads","#,
     r#""commit":"commit","applied":"applied","log":"log"}"#
 );
 
-/// The run around the lines of a proof, or the end of a run without one.
+/// The part of a run around a violation, or the end of the run if there is none.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedRun {
-    /// What is wrong, or the verdict on a log without a proof.
+    /// The description of the violation, or the verdict if there is none.
     pub title: Message,
-    /// What is often behind it; `None` without a proof.
+    /// The likely cause, or `None` if there is no violation.
     pub advice: Option<Message>,
-    /// The states as a trace. A log has no messages.
+    /// The states in trace format. Logs contain no Raft messages.
     pub lines: Vec<u8>,
-    /// The time of its last line, in microseconds.
+    /// Timestamp of the last line, in microseconds.
     pub end_us: u64,
-    /// The lines of the proof.
+    /// The lines that prove the violation.
     pub moments: Vec<LoggedMoment>,
-    /// Whether the log tells times. Otherwise each of its lines counts as a millisecond.
+    /// Whether the log has timestamps. If not, each line counts as 1 ms.
     pub has_times: bool,
-    /// The names in the log of the servers S1, S2 and so on; empty if it has small numbers.
+    /// The original names of servers S1, S2 and so on. Empty if the log uses single-digit IDs.
     pub names: Vec<String>,
 }
 
-/// A line of a proof.
+/// A line that proves a violation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedMoment {
-    /// The line as it stands in the log.
+    /// The original log line.
     pub quote: Quote,
-    /// Its server, by its number on the stage.
+    /// The server's number on the stage.
     pub server: u32,
-    /// When the server got into this state; absent if that is too long before the other line.
+    /// When the server entered this state, in microseconds, or `None` if the timeline no longer
+    /// includes that change.
     pub us: Option<u64>,
 }
 
-/// The numbers of the servers on the stage, by their places in the group.
+/// Maps server indexes in the group to server numbers on the stage.
 struct Numbering(Vec<(usize, u32)>);
 
 impl Numbering {
-    /// Small numbers stay. Other names are numbered from 1, and returned in that order.
+    /// Keeps single-digit IDs. Otherwise numbers the servers from 1 and returns their names in that
+    /// order.
     fn new(group: &Group) -> Option<(Self, Vec<String>)> {
         let name = |id: usize| String::from_utf8_lossy(group.server(id)).into_owned();
         let mut ids: Vec<usize> = group.known_servers().collect();
@@ -81,7 +84,7 @@ impl Numbering {
 }
 
 impl LoggedRun {
-    /// Absent if the lines of the group have no order, or if the stage has no room for it.
+    /// Returns `None` if the group's lines cannot be ordered or it has too many servers to display.
     pub(crate) fn new(
         group: &Group,
         found: Option<(&Finding, &Proof)>,
@@ -140,11 +143,11 @@ impl LoggedRun {
     }
 }
 
-/// The fields of a state that the log has told, each after a comma.
+/// Serializes the known fields of a state, each preceded by a comma.
 fn state(change: &StateChange, numbers: &Numbering) -> String {
     let state = &change.state;
     let mut text = format!(r#","term":{},"leads":{}"#, state.term, state.leads);
-    // Writing to a text cannot fail.
+    // Writing to a `String` cannot fail.
     if let Some(vote) = state.vote {
         let _ = write!(
             text,

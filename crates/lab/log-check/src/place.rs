@@ -1,27 +1,27 @@
-//! Where a line stands, and how the slices of a file become lines.
+//! Line positions, and splitting of file chunks into lines.
 
-/// So many bytes of a line are read at most.
+/// Maximum bytes read per line.
 const LINE_MAX: usize = 1 << 20;
 
-/// Where a line stands. The text itself is not kept: to quote a line, it is read again.
+/// The position of a line. The text is not stored, so quoting a line requires reading it again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub struct Place {
-    /// The file, counted from 0 in the order in which the files were read.
+    /// Zero-based index of the file, in input order.
     pub file: u16,
-    /// The number of the line, counted from 1.
+    /// One-based line number.
     pub line: u32,
-    /// How many bytes of the file stand before the line.
+    /// Byte offset of the line in the file.
     pub at: u64,
-    /// The length of the line in bytes, without its end.
+    /// Length in bytes, excluding the newline.
     pub length: u32,
 }
 
-/// Cuts the slices of a file into lines.
+/// Splits file chunks into lines.
 #[derive(Debug, Default)]
 pub(crate) struct LineSplitter {
-    /// The line that is not finished. Its length counts the bytes that came so far.
+    /// Position of the incomplete line. Its length is the number of bytes received so far.
     place: Place,
-    /// The beginning of that line.
+    /// The buffered prefix of that line.
     rest: Vec<u8>,
 }
 
@@ -36,12 +36,12 @@ impl LineSplitter {
         Self { place, rest }
     }
 
-    /// How many bytes came so far.
+    /// Returns the number of bytes received so far.
     pub(crate) fn bytes(&self) -> u64 {
         self.place.at + u64::from(self.place.length)
     }
 
-    /// Gives each line that ends in `slice` to `each`.
+    /// Calls `each` for every line that ends in `slice`.
     pub(crate) fn read(&mut self, slice: &[u8], mut each: impl FnMut(Place, &[u8])) {
         let mut left = slice;
         while let Some(end) = memchr::memchr(b'\n', left) {
@@ -59,7 +59,7 @@ impl LineSplitter {
         self.keep(left);
     }
 
-    /// Gives a last line that has no end to `each`.
+    /// Calls `each` for the unterminated last line, if any.
     pub(crate) fn finish(&mut self, mut each: impl FnMut(Place, &[u8])) {
         if !self.rest.is_empty() {
             each(self.place, begin(&self.rest));
@@ -85,7 +85,7 @@ fn length(part: &[u8]) -> u32 {
     u32::try_from(part.len()).unwrap_or(u32::MAX)
 }
 
-/// What is read of a line: without the end that Windows gives it, and no more than the limit.
+/// Strips a trailing carriage return and truncates the line to `LINE_MAX`.
 fn begin(line: &[u8]) -> &[u8] {
     let line = line.strip_suffix(b"\r").unwrap_or(line);
     &line[..line.len().min(LINE_MAX)]
@@ -96,7 +96,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_same_lines_come_out_of_any_slices() {
+    fn lines_are_independent_of_chunk_size() {
         let text = b"one\r\n\ntwo three\nfour";
         let lines = |size: usize| {
             let (mut lines, mut found) = (LineSplitter::of(0), Vec::new());

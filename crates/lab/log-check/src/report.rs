@@ -1,4 +1,4 @@
-//! What was found, ready to be shown: on the page and in a terminal.
+//! Builds the report that the page and the CLI display.
 
 use i18n::{Arg, Lang, Message};
 use serde::{Deserialize, Serialize};
@@ -13,91 +13,90 @@ use crate::place::Place;
 use crate::run::Run;
 use crate::{FILES_MAX, LogCheck, trace};
 
-/// So many characters of a line are quoted.
+/// Maximum characters quoted per line.
 const QUOTE_MAX: usize = 400;
-/// So many lines of a section are shown.
+/// Maximum lines shown per section.
 const SECTION_MAX: usize = 40;
-/// So many later findings.
+/// Maximum items in short lists, such as additional findings.
 const FEW: usize = 8;
 
 /// The verdict on a log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Verdict {
-    /// A rule is broken, or it looks so.
+    /// A definite or possible violation was found.
     Broken(Grade),
-    /// No line breaks a rule, and no test failed.
+    /// No violation was found and no test failed.
     Sound,
-    /// No line certainly breaks a rule. But a test failed, part of the log was not checked, or two
-    /// servers disagree that may belong to two groups.
+    /// No violation was proved, but a test failed, part of the log was not checked, or two servers
+    /// that may belong to different groups contradict each other.
     Unclear,
-    /// There is nothing to judge.
+    /// The log contains nothing that can be checked.
     Nothing,
 }
 
-/// A line that proves something.
+/// A log line quoted as evidence.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Quote {
-    /// The name of the file; empty if there is only one.
+    /// The file name, or empty if there is only one file.
     pub file: String,
-    /// The number of the line, from 1.
+    /// One-based line number.
     pub line: u32,
-    /// The line as it stands, shortened.
+    /// The text of the line, possibly truncated.
     pub text: String,
 }
 
-/// The first contradiction.
+/// The first violation and its evidence.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Proof {
-    /// What is wrong, as a sentence without its end.
+    /// A description of the violation, without final punctuation.
     pub what: Message,
-    /// The rule that it breaks.
+    /// The violated invariant.
     pub invariant: Invariant,
-    /// One line, or two that cannot both be true.
+    /// One invalid line or two contradictory lines.
     pub quotes: Vec<Quote>,
-    /// What is often behind it.
+    /// The likely cause.
     pub cause: Message,
-    /// A run with such a bug, once per language of [`Lang::ALL`]. Empty if there is none.
+    /// A demo of a similar bug for each language in [`Lang::ALL`]. Empty if there is none.
     pub demos: Vec<Demo>,
 }
 
-/// A list with a title.
+/// A titled section of the report.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Section {
-    /// The title.
     pub title: Message,
-    /// The lines; never empty.
+    /// Never empty.
     pub lines: Vec<Message>,
 }
 
-/// What was found in a log.
+/// The result of checking a log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
-    /// The verdict.
     pub verdict: Verdict,
-    /// The verdict as a sentence without its end. If no rule is broken, it says what was judged.
+    /// The verdict as a sentence without final punctuation. For a clean log, it summarizes what was
+    /// checked.
     pub headline: Message,
-    /// Leads to *Run your own Raft*; absent if the log tells enough.
+    /// A suggestion to use *Run your own Raft*, or `None` if the log was conclusive.
     pub kit: Option<Message>,
-    /// The names of the files.
+    /// The names of the input files.
     pub files: Vec<String>,
-    /// How large the log is, and the test that the report is about.
+    /// The size of the log and the test that the report covers.
     pub facts: Vec<Message>,
-    /// The first contradiction; absent if there is none.
+    /// The first violation, if any.
     pub proof: Option<Proof>,
-    /// The [`LoggedRun`] for the stage; absent if there is none. It is encoded, because the page
-    /// only passes it on to a program that it fetches later.
+    /// The encoded [`LoggedRun`] for the stage, if any. The page does not decode it, but passes it
+    /// to a program that is loaded on demand.
     pub run: Option<Vec<u8>>,
-    /// The line that says why the test failed; absent if there is none.
+    /// The log line with the reason for the test failure, if any.
     pub reason: Option<String>,
-    /// What else is known.
+    /// Additional details.
     pub sections: Vec<Section>,
 }
 
-/// Reads a line again.
+/// Callback that reads the line at a given position again.
 type Reread<'a> = &'a mut dyn FnMut(Place) -> Vec<u8>;
 
 impl LogCheck {
-    /// What is known so far. `reread` gives the bytes of a line, from `at` on.
+    /// Builds a report on the input so far. `reread` must return the bytes of the given line.
     pub fn report(&self, reread: &mut dyn FnMut(Place) -> Vec<u8>) -> Report {
         if let Some(judge) = &self.trace {
             return self.report_on_trace(judge);
@@ -183,7 +182,7 @@ impl LogCheck {
     }
 }
 
-/// "No rule is broken in what was judged: 3 servers, 12 terms". Zeros are left out.
+/// Builds the headline for a clean log, with counts such as "3 servers, 12 terms". Omits zeros.
 fn sound(values: &[(&'static str, u64)]) -> Message {
     let values = values.iter().filter(|(_, count)| *count > 0);
     let counts = values.map(|&(key, count)| message!(key, count = Arg::Count(count)));
@@ -193,7 +192,7 @@ fn sound(values: &[(&'static str, u64)]) -> Message {
     )
 }
 
-/// Of many groups, only one in which something was found can be shown.
+/// Builds the playback of a run. With several groups, only one that has a finding can be shown.
 fn logged_run(
     run: &Run,
     found: Option<(&Found<'_>, &Proof)>,
@@ -209,7 +208,7 @@ fn logged_run(
     LoggedRun::new(group, found, title).filter(|_| run.doubt(group).is_none())
 }
 
-/// What is proved in a run, the first contradiction first.
+/// Returns the violations in a run, sorted by confidence and then by position.
 fn findings(run: &Run) -> Vec<Found<'_>> {
     let groups = run.groups().filter(|group| run.doubt(group).is_none());
     let found = groups.flat_map(|group| {
@@ -217,12 +216,12 @@ fn findings(run: &Run) -> Vec<Found<'_>> {
         findings.map(move |finding| Found { group, finding })
     });
     let mut found: Vec<Found<'_>> = found.collect();
-    // What is certain comes before what only looks so.
+    // Definite violations sort before possible ones.
     found.sort_by_key(|found| (found.finding.grade, found.finding.places.1));
     found
 }
 
-/// The first contradiction of a group whose servers may belong to two groups.
+/// Returns the first contradiction between servers that may belong to different groups.
 fn open_finding<'a>(run: &Run, group: &'a Group) -> Option<Found<'a>> {
     let is_clear = run.doubt(group).is_none();
     let finding = group
@@ -231,7 +230,7 @@ fn open_finding<'a>(run: &Run, group: &'a Group) -> Option<Found<'a>> {
     Some(Found { group, finding })
 }
 
-/// Whether a run has such a contradiction.
+/// Whether any group in the run has an `open_finding`.
 fn is_open(run: &Run) -> bool {
     run.groups().any(|group| open_finding(run, group).is_some())
 }
@@ -247,12 +246,12 @@ fn is_judged(run: &Run, group: &Group) -> bool {
     run.doubt(group).is_none() && counts.votes + counts.wins + counts.logs + counts.sums > 0
 }
 
-/// What was judged in a run.
+/// Returns the groups in a run that were actually checked.
 fn judged_groups(run: &Run) -> impl Iterator<Item = &Group> {
     run.groups().filter(|group| is_judged(run, group))
 }
 
-/// The first characters of a line, without what cannot be seen.
+/// Truncates a line to `most` characters and replaces control characters with spaces.
 fn shortened(text: &[u8], most: usize) -> String {
     let text = String::from_utf8_lossy(text);
     let seen = |sign: char| if sign.is_control() { ' ' } else { sign };
@@ -263,7 +262,7 @@ fn shortened(text: &[u8], most: usize) -> String {
     short
 }
 
-/// "S2" for a number, and any other name as it is.
+/// Formats a server name: "S2" for a short numeric ID, otherwise unchanged.
 fn server(group: &Group, id: usize) -> String {
     let name = String::from_utf8_lossy(group.server(id));
     let is_number = name.len() <= 3 && name.bytes().all(|byte| byte.is_ascii_digit());
@@ -369,7 +368,7 @@ impl Writer<'_> {
         }
     }
 
-    /// The later findings of the same run, and why the test failed.
+    /// Adds the run's remaining findings and the reason for the test failure.
     fn after(&mut self, run: &Run, found: &[Found<'_>]) {
         let mut kinds = Vec::new();
         let mut lines = Vec::new();
@@ -391,7 +390,8 @@ impl Writer<'_> {
         self.section("report-other-findings", lines);
     }
 
-    /// Where a run stopped. With many groups, this would be too long to read.
+    /// Adds a summary of the run's progress. Skipped for several groups, where it would be too
+    /// long.
     fn stopped(&mut self, run: &Run) {
         let mut groups = run.groups();
         let (Some(group), None) = (groups.next(), groups.next()) else {
@@ -418,7 +418,7 @@ impl Writer<'_> {
                 lost = none
             ));
         }
-        // Leaders write often, so a short pause means nothing.
+        // Leaders log frequently, so ignore short gaps.
         if let Some(us) = led
             .and_then(|led| end.since(led))
             .filter(|us| *us > 1_000_000)
@@ -435,7 +435,7 @@ impl Writer<'_> {
         self.section("report-stopped", lines);
     }
 
-    /// What was judged in a run, and what was not.
+    /// Adds sections that list what was and was not checked in a run.
     fn judged(&mut self, run: &Run) {
         let (mut judged, mut not) = (Vec::new(), Vec::new());
         let groups: Vec<&Group> = run.groups().collect();
@@ -476,7 +476,7 @@ impl Writer<'_> {
                 (sum(|it| it.commits), "report-checked-commits", None),
             ];
             let is_renumbered = clear.iter().any(|(_, is_renumbered)| *is_renumbered);
-            // The last two rest on the indexes of entries.
+            // The last two rows depend on log indexes.
             let rows = rows.into_iter().take(if is_renumbered { 3 } else { 5 });
             for (number, text, missing) in rows {
                 if number > 0 {
@@ -513,7 +513,7 @@ impl Writer<'_> {
         }
     }
 
-    /// The tests of the log, with the tester's result and ours.
+    /// Lists each test with its own result and the checker's verdict.
     fn tests(&mut self, runs: &[&Run], findings: &[Vec<Found<'_>>]) {
         if runs.len() < 2 {
             return;

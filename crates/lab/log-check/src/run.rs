@@ -1,5 +1,5 @@
-//! Runs: what one test wrote. The servers of the next test have the same names and begin with the
-//! same terms, so nothing may be compared across the end of a run.
+//! Splits a log into runs, one per test. Tests reuse server names and terms, so lines from
+//! different runs must never be compared.
 
 use trace::hash;
 use types::sorted::SortedMap;
@@ -9,19 +9,19 @@ use crate::judge::{Doubt, Group, OldLife};
 use crate::place::Place;
 use crate::tester::TestLine;
 
-/// So many finished runs are remembered.
+/// Maximum number of finished runs kept.
 const RUNS_MAX: usize = 500;
-/// So many groups of a run are judged.
+/// Maximum number of groups checked per run.
 const GROUPS_MAX: usize = 20_000;
 
 /// The lines of one test, or of a file without tests.
 #[derive(Debug, Default)]
 pub(crate) struct Run {
-    /// The tester's name for it; empty if it printed none.
+    /// The test name, or empty if none was printed.
     pub(crate) name: Box<str>,
-    /// The tester's own result.
+    /// The result reported by the tester.
     has_passed: Option<bool>,
-    /// The line that says why the test failed.
+    /// The line with the reason for the test failure.
     pub(crate) reason: Option<Place>,
     groups: SortedMap<u64, Group>,
     /// Whether another test ran at the same time.
@@ -29,18 +29,18 @@ pub(crate) struct Run {
 }
 
 impl Run {
-    /// Whether a server wrote anything.
+    /// Whether any server has logged a line.
     fn has_servers(&self) -> bool {
         !self.groups.is_empty()
     }
 
-    /// Whether no line belongs to it yet.
+    /// Whether the run is still empty.
     fn is_new(&self) -> bool {
         let is_silent = self.has_passed.is_none() && self.reason.is_none();
         is_silent && self.name.is_empty() && !self.has_servers()
     }
 
-    /// The result of the test; absent if no line tells it.
+    /// Returns the test result, or `None` if the log does not include it.
     pub(crate) fn has_passed(&self) -> Option<bool> {
         self.has_passed.or(self.reason.map(|_| false))
     }
@@ -49,7 +49,7 @@ impl Run {
         self.groups.values()
     }
 
-    /// Why nothing of a group is judged.
+    /// Returns the reason why a group cannot be checked, if any.
     pub(crate) fn doubt(&self, group: &Group) -> Option<Doubt> {
         let has_several = group.name.is_empty() && has_several_groups(&self.name);
         let doubt = match (self.is_mixed, has_several) {
@@ -60,37 +60,37 @@ impl Run {
         doubt.or(group.doubt)
     }
 
-    /// Whether all servers of the test belong to one Raft group, as in most tests of the labs.
+    /// Whether all servers in the test belong to one Raft group, as in most lab tests.
     pub(crate) fn has_one_group(&self) -> bool {
         self.name.starts_with("Test (") && !has_several_groups(&self.name)
     }
 }
 
-/// Whether a test of the courses runs several groups, whose servers have the same names.
+/// Whether a course test runs several groups that share server names.
 fn has_several_groups(name: &str) -> bool {
     let is_old = name.starts_with("Test: ") && !name.contains('(');
     is_old || name.contains("(5") || name.to_ascii_lowercase().contains("shard")
 }
 
-/// All runs of what was read.
+/// All runs in the input.
 #[derive(Debug, Default)]
 pub(crate) struct Runs {
     done: Vec<Run>,
     now: Run,
-    /// Tests that have begun and not ended: by the lines of Go, and by those of the tester.
+    /// Number of unfinished tests, according to `go test` and to the course tester.
     open: [u32; 2],
-    /// Whether all tests of a package failed together, perhaps without the name of one.
+    /// Whether the package failed, possibly without naming a test.
     has_package_failed: bool,
-    /// Servers that belong to a finished run. Some still write.
+    /// Servers from finished runs, which may still be logging.
     retired: SortedMap<u64, OldLife>,
-    /// Lines of such servers.
+    /// Number of lines from retired servers.
     pub(crate) late: u64,
-    /// Runs and groups that were too many.
+    /// Number of runs and lines dropped because of `RUNS_MAX` and `GROUPS_MAX`.
     pub(crate) left_out: u64,
 }
 
 impl Runs {
-    /// Takes in what a line says about a server.
+    /// Routes a claim to its group in the current run.
     pub(crate) fn take(&mut self, claim: &Claim<'_>, place: Place) {
         if self.is_late(claim) {
             self.late += 1;
@@ -113,30 +113,30 @@ impl Runs {
         has_room.then(|| groups.entry(key).or_insert_with(|| Group::new(claim.group)))
     }
 
-    /// Whether the line is one of a server of an earlier run.
+    /// Whether the line comes from a server of an earlier run.
     fn is_late(&mut self, claim: &Claim<'_>) -> bool {
         let Some(life) = claim.life else {
             return false;
         };
         let life = name_of(claim.server, life);
-        // A new server may have the address of an old one.
+        // A new server may reuse the address of an old one.
         if claim.term == Some(0) && claim.commit.unwrap_or(0) == 0 {
             self.retired.remove(&life);
         }
         let Some(old) = self.retired.get_mut(&life) else {
             return false;
         };
-        // The earlier test still goes on.
+        // If the old server still receives messages, the earlier test is still running.
         self.now.is_mixed |= old.hears(claim, false) && self.now.has_servers();
         true
     }
 
-    /// Takes in a line of a tester.
+    /// Processes a line of test output.
     pub(crate) fn test(&mut self, line: TestLine<'_>, place: Place) {
         match line {
             TestLine::Begins(name) => {
                 self.cut();
-                // The parts of a test have its name and a slash.
+                // Subtest names contain a slash.
                 self.open[0] += u32::from(!name.contains('/'));
                 self.now.name = name.into();
             }
@@ -168,7 +168,7 @@ impl Runs {
         self.now.is_mixed |= self.open.iter().any(|open| *open > 1);
     }
 
-    /// The run that a line about a test belongs to. It may come after the end of the test.
+    /// Returns the run that a line of test output belongs to. It may arrive after the test ends.
     fn newest(&mut self) -> &mut Run {
         match self.done.last_mut() {
             Some(last) if self.now.is_new() => last,
@@ -185,7 +185,7 @@ impl Runs {
         self.cut();
     }
 
-    /// Ends the run, if it has begun.
+    /// Ends the current run unless it is empty.
     pub(crate) fn cut(&mut self) {
         if self.now.is_new() {
             return;
@@ -209,7 +209,7 @@ impl Runs {
         self.has_package_failed || self.every().any(|run| run.has_passed() == Some(false))
     }
 
-    /// The first line that says why a test failed.
+    /// Returns the first line with the reason for a test failure.
     pub(crate) fn reason(&self) -> Option<Place> {
         self.every().find_map(|run| run.reason)
     }
@@ -218,7 +218,7 @@ impl Runs {
         self.done.iter().chain([&self.now])
     }
 
-    /// All runs in which servers wrote something, in their order.
+    /// Returns all runs that contain server output, in order.
     pub(crate) fn all(&self) -> impl Iterator<Item = &Run> {
         self.every().filter(|run| run.has_servers())
     }

@@ -1,19 +1,19 @@
-//! JSON lines: state lines, the state trace of etcd's core, and messages of structured loggers.
+//! Parses JSON lines: state lines, the etcd/raft state trace, and structured log messages.
 
 use trace::json::{Object, Raw};
 
 use crate::claim::{Claim, Source};
 
-/// What a JSON object is.
+/// A classified JSON object.
 #[derive(Debug)]
 pub(crate) enum Json<'a> {
     /// The state of a server.
     Claim(Box<Claim<'a>>),
-    /// The state of a server without its life, which proves nothing.
+    /// A state line without an incarnation ID, which cannot be checked.
     Lifeless,
-    /// A logger's message, which is read as text.
+    /// A structured log message, to be parsed as text.
     Message(&'a [u8]),
-    /// Something else.
+    /// An unrecognized object.
     Other,
 }
 
@@ -51,7 +51,7 @@ fn state_line<'a>(object: &Object<'a>, unknown: impl FnMut(&'a [u8])) -> Json<'a
     finish(claim, Source::State)
 }
 
-/// What became of a field.
+/// The result of parsing a field.
 enum Field {
     Read,
     Unknown,
@@ -86,7 +86,7 @@ fn name(value: Raw<'_>) -> Option<&[u8]> {
 }
 
 fn number(value: Raw<'_>, place: &mut Option<u64>) -> Option<()> {
-    // Some count from -1 where nothing is there.
+    // Some implementations use -1 for "none".
     *place = match value.text()? {
         "-1" | "null" => None,
         _ => Some(value.scalar()?),
@@ -94,7 +94,7 @@ fn number(value: Raw<'_>, place: &mut Option<u64>) -> Option<()> {
     Some(())
 }
 
-/// Without the last index, a log is known up to where its last term begins.
+/// Completes a claim. Without a last index, the log is only known up to the start of its last term.
 fn finish(mut claim: Claim<'_>, source: Source) -> Json<'_> {
     let begins = claim.log.terms.last().map_or(0, |(index, _)| *index);
     claim.log.last = claim.last.unwrap_or(begins);
@@ -102,7 +102,7 @@ fn finish(mut claim: Claim<'_>, source: Source) -> Json<'_> {
     Json::Claim(Box::new(Claim { source, ..claim }))
 }
 
-/// An event of the state trace of etcd's core. An event carries the state of its node.
+/// Parses an event from the etcd/raft state trace. Each event includes the node's state.
 fn core_event<'a>(event: Raw<'a>, line: &Object<'a>) -> Option<Json<'a>> {
     let event = event.object()?;
     let (kind, state) = (event.raw("name")?.text()?, event.raw("state")?);
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn a_state_line_is_read_whole_or_not_at_all() {
+    fn rejects_state_line_with_invalid_fields() {
         let line = r#"{"us":4215000,"id":0,"life":"0xc000126000","term":3,"vote":-1,"leads":true,
             "commit":4,"last":6,"log":[[0,0],[1,1],[5,3]]}"#
             .replace("\n            ", "");
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn an_event_of_the_trace_is_a_state_of_the_core() {
+    fn parses_etcd_state_trace_event() {
         let line = r#"{"event":{"name":"BecomeLeader","nid":"2","state":{"term":2,"vote":"2",
             "commit":5},"role":"StateLeader","log":5,"conf":[["1","2","3"],[]]}}"#
             .replace("\n            ", "");

@@ -1,28 +1,28 @@
-//! Lines of `go test` and of the courses' testers. They tell which test runs, and how it ends.
+//! Parses the output of `go test` and the course testers to find test names and results.
 
-/// A line of `go test` or of a tester.
+/// A line of output from `go test` or a course tester.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum TestLine<'a> {
     /// Go starts a test.
     Begins(&'a str),
-    /// Go will run the test at the same time as others.
+    /// Go pauses the test to run it in parallel with others.
     Waits,
-    /// The tester names the test that runs.
+    /// The tester prints the name of the running test.
     Named(&'a str),
-    /// A test ends. Only Go names it.
+    /// A test ends. Only `go test` includes the name.
     Ends {
         has_passed: bool,
         name: Option<&'a str>,
     },
-    /// A test ends without a result.
+    /// A test is skipped.
     Skipped,
-    /// All tests of a package end.
+    /// The package's tests have finished.
     AllEnd { has_passed: bool },
-    /// Why a test fails.
+    /// The reason for a test failure.
     Reason,
 }
 
-/// Lines that say why a test fails.
+/// Substrings that identify the reason for a test failure.
 const REASONS: [&str; 7] = [
     "apply error",
     "failed to reach agreement",
@@ -33,7 +33,7 @@ const REASONS: [&str; 7] = [
     "is out of range [lastIndex",
 ];
 
-/// Reads a line. Other text may stand before what the tester wrote.
+/// Parses a line of test output, which may be preceded by unrelated text.
 pub(crate) fn read(text: &str) -> Option<TestLine<'_>> {
     let after = |words: &str| {
         let (_, after) = text.split_once(words)?;
@@ -79,7 +79,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_line_of_a_tester_is_known() {
+    fn parses_test_output_lines() {
         let ends = |has_passed, name| Some(TestLine::Ends { has_passed, name });
         let lines = [
             ("=== RUN   TestA3A", Some(TestLine::Begins("TestA3A"))),

@@ -1,19 +1,19 @@
-//! Starts of servers. After a start, a server has what is on its disk, which a log does not show.
-//! So lines before and after a start are hardly ever compared.
+//! Tracks server incarnations. A restarted server has only its persisted state, which the log does
+//! not show, so lines are rarely compared across a restart.
 
 use crate::claim::{Claim, Source};
 
 use super::{Doubt, Group, Server, State};
 
-/// An earlier start of a server. It may go on to write for a while.
+/// A previous incarnation of a server, which may keep logging for a while.
 #[derive(Debug)]
 pub(crate) struct OldLife {
     name: Box<[u8]>,
     last: Option<u64>,
     commit: Option<u64>,
-    /// The newest term that it led.
+    /// The latest term in which it was leader.
     led: Option<u64>,
-    /// The newest vote that it told.
+    /// Its most recently reported vote.
     vote: Option<Box<[u8]>>,
 }
 
@@ -22,9 +22,9 @@ impl OldLife {
         &self.name
     }
 
-    /// Whether it still hears others. A test cuts off what it stopped, so this is a server of
-    /// another group with the same name. `is_other` says whether the line has a vote for another
-    /// server.
+    /// Whether this incarnation still receives messages. Tests disconnect stopped servers, so it
+    /// must then be a server with the same name in another group. `is_other` is true if the line
+    /// reports a vote for another server.
     pub(crate) fn hears(&mut self, claim: &Claim<'_>, is_other: bool) -> bool {
         let is_more = |new: Option<u64>, old| new.zip(old).is_some_and(|(new, old)| new > old);
         let grows = is_more(claim.last, self.last) && claim.leads == Some(false);
@@ -42,7 +42,7 @@ impl OldLife {
 }
 
 impl Server {
-    /// What it said before belongs to an earlier life.
+    /// Starts a new incarnation and discards the previous state.
     pub(super) fn start_again(&mut self) {
         self.starts += 1;
         self.term = 0;
@@ -51,7 +51,7 @@ impl Server {
 }
 
 impl Group {
-    /// Notices a start of a server. Returns whether the line can be judged.
+    /// Detects a server start or restart. Returns whether the line can be checked.
     pub(super) fn enter_life(&mut self, id: usize, claim: &Claim<'_>) -> bool {
         let is_traced = self.is_traced;
         let server = &mut self.servers[id];
@@ -89,7 +89,7 @@ impl Group {
         !self.servers[id].is_blank
     }
 
-    /// The life of a server that ends now.
+    /// Captures the final state of a server's current incarnation.
     pub(super) fn old_life(&self, id: usize, name: Box<[u8]>) -> OldLife {
         let server = &self.servers[id];
         let state = server.state.as_ref();
@@ -103,7 +103,7 @@ impl Group {
         }
     }
 
-    /// Whether a line says that a server voted for another one.
+    /// Whether the line reports a vote for a different, known server.
     fn is_vote_for_another(&self, id: usize, claim: &Claim<'_>) -> bool {
         let mut others = self.servers.iter().enumerate();
         others.any(|(other, server)| {
@@ -111,22 +111,22 @@ impl Group {
         })
     }
 
-    /// Whether every server has started again with nothing, as in a new test.
+    /// Whether every server has restarted with empty state, as in a new test.
     pub(super) fn are_all_blank(&self) -> bool {
         let mut known = self.servers.iter().filter(|server| server.is_known);
         known.all(|server| server.is_blank)
     }
 }
 
-/// Whether a server has no entry yet. In some clusters the first term and index are not 0.
+/// Whether the server has no entries yet. The initial term and index are not always 0.
 fn is_first(claim: &Claim<'_>) -> bool {
     let first = claim.log.first();
     let is_empty = claim.log.is_told() && claim.last == Some(first);
     claim.term == Some(0) || is_empty && claim.commit <= Some(first)
 }
 
-/// Whether a server was started again, although its life seems to be the same: Go gives the address
-/// of an object that is gone to a new one.
+/// Detects a restart that kept the same incarnation ID, which happens when Go reuses the address of
+/// a freed object.
 fn has_restarted(state: &State, claim: &Claim<'_>) -> bool {
     let fell = |new: Option<u64>, old| new.zip(old).is_some_and(|(new, old)| new < old);
     let falls = fell(claim.commit, state.commit) || fell(claim.term, Some(state.term));

@@ -1,5 +1,5 @@
-//! Rules about entries. A log is told by its terms, which is enough: entries of one index and one
-//! term are the same entry.
+//! Checks on log entries. Logs are represented by their terms alone, because index and term
+//! uniquely identify an entry.
 
 use trace::{Log, TermSpan};
 
@@ -8,28 +8,28 @@ use crate::finding::Broken;
 
 use super::{Group, LogLine, State};
 
-/// Where the entries of a term begin. Only one leader makes them, one after the other, so they
-/// begin at one index in every log that has the entry before.
+/// The first index of a term. A single leader appends the term's entries consecutively, so they
+/// start at the same index in every log that contains the preceding entry.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct TermBegin {
-    /// The first entry of the term, after one of another term.
+    /// The term's first index, if it was seen directly after an entry of another term.
     first: Option<(u64, LogLine)>,
     /// The smallest index that is known to have the term.
     known: (u64, LogLine),
 }
 
-/// Committed entries of one term, and a line that says so.
+/// A range of committed entries from one term, and the line that reports it.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Committed {
     from: u64,
     to: u64,
     term: u64,
     seen: LogLine,
-    /// The term of the server in that line. They were committed in it, or earlier.
+    /// The server's term in that line. The entries were committed in this term or earlier.
     seen_in: u64,
 }
 
-/// How far a leader had committed in its term. Later terms have larger commit indexes here.
+/// A leader's commit index in its term. In `leader_commits`, it increases with the term.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct LeaderCommit {
     term: u64,
@@ -38,7 +38,7 @@ pub(super) struct LeaderCommit {
 }
 
 impl Group {
-    /// Compares the log of a line with what all lines before said.
+    /// Checks the log reported by a line against all earlier lines.
     pub(super) fn logs(
         &mut self,
         term: u64,
@@ -78,7 +78,7 @@ impl Group {
         }
     }
 
-    /// R3: the entries of a term begin at one index.
+    /// R3: the entries of a term start at the same index in every log.
     fn term_begins(&mut self, run: TermSpan, seen: LogLine) {
         let begin = self.begins.entry(run.term).or_insert(TermBegin {
             first: None,
@@ -107,7 +107,7 @@ impl Group {
         }
     }
 
-    /// R7: committed entries stay what they are, on every server.
+    /// R7: committed entries never change on any server.
     fn commits(&mut self, run: TermSpan, seen: LogLine, seen_in: u64) {
         let mut at = self.committed.partition_point(|known| known.to < run.from);
         let mut next = run.from;
@@ -138,7 +138,7 @@ impl Group {
                 last.to + 1 == next && last.term == run.term && last.from >= run.from
             });
             if let Some(last) = grows {
-                // This line shows all of them.
+                // This line covers the whole range.
                 (last.to, last.seen, last.seen_in) = (to, seen, seen_in);
             } else {
                 let (from, term) = (next, run.term);
@@ -158,8 +158,8 @@ impl Group {
         }
     }
 
-    /// R7 in a trace: a server never loses an entry that anybody had committed in its term, or
-    /// before. The leader of an older term may still replace it (figure 8 of the paper).
+    /// R7 for traces: a server never loses an entry that was committed in its current term or
+    /// earlier. A leader from an earlier term may still overwrite it (Figure 8 of the paper).
     fn committed_lost(&mut self, term: u64, before: &State, claim: &Claim<'_>, seen: LogLine) {
         let shorter = before.last.zip(claim.last).filter(|(was, is)| is < was);
         let shorter = shorter.map(|(_, last)| last + 1);
@@ -186,7 +186,7 @@ impl Group {
         }
     }
 
-    /// R2 and R11: what a leader does to its own log, and how it commits.
+    /// R2 and R11: a leader only appends to its log and only commits entries from its own term.
     fn leads_on(&mut self, before: &State, claim: &Claim<'_>, seen: LogLine) {
         let term = before.term;
         let lost = before.last.zip(claim.last).filter(|(was, is)| is < was);
@@ -204,7 +204,7 @@ impl Group {
         }
     }
 
-    /// R4: a leader has every entry that a leader before it had committed.
+    /// R4: a leader has every entry that an earlier leader committed.
     fn has_committed(&mut self, term: u64, claim: &Claim<'_>, seen: LogLine) {
         let after = self
             .leader_commits
@@ -229,7 +229,7 @@ impl Group {
         }
     }
 
-    /// The first committed entry up to `to` in whose place the log of `server` has another one.
+    /// Returns the first committed index up to `to` at which the log of `server` conflicts.
     fn wrong_committed(&self, log: &Log, to: u64, server: usize) -> Option<u64> {
         self.committed.iter().find_map(|known| {
             let from = known.from.max(log.first() + 1);
@@ -259,7 +259,7 @@ impl Group {
         });
     }
 
-    /// R5: equal entries make equal data.
+    /// R5: applying the same entries produces the same state.
     fn applied_data(&mut self, applied: u64, sum: u64, seen: LogLine) {
         match self.sums.get(&applied).copied() {
             Some((other, first)) if other != sum => {

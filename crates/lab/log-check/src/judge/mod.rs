@@ -1,8 +1,8 @@
-//! Judges what the lines of one Raft group say. Each rule names two lines that cannot both be true.
+//! Checks the log lines of one Raft group. Each violation cites two contradictory lines.
 //!
-//! A missing line proves nothing. So leaving out lines can lose a finding, and never makes one.
-//! Lines of different servers are never compared by their order, because files may be read one
-//! after the other.
+//! Nothing is inferred from a missing line, so dropping lines can hide a violation but never causes
+//! a false positive. The order of lines from different servers is ignored, because they may come
+//! from separate files.
 
 mod life;
 mod logs;
@@ -24,47 +24,47 @@ pub(crate) use self::progress::Progress;
 use self::timeline::{Author, Timeline};
 pub(crate) use self::timeline::{Axis, StateChange};
 
-/// A group has at most this many servers. Lines of others are not judged.
+/// Maximum servers per group. Lines from additional servers are not checked.
 const SERVERS_MAX: usize = 64;
-/// So many findings of each kind are kept. Some may turn out not to count.
+/// Maximum findings kept per kind. Some may be discarded later.
 const FINDINGS_MAX: usize = 16;
-/// A server remembers its votes of so many terms.
+/// Maximum number of terms for which a server's votes are kept.
 const VOTES_MAX: usize = 4_096;
 
-/// Why nothing is judged, although there are lines.
+/// The reason why a group's lines cannot be checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Doubt {
-    /// The term of a server of etcd or TiKV fell, although it is on disk.
+    /// The term of an etcd or TiKV server decreased even though it is persisted.
     TermFell { server: usize, from: u64, to: u64 },
-    /// Two servers of one name live at the same time.
+    /// Two servers with the same name are running concurrently.
     SameName { server: usize },
-    /// The test has several groups, and their lines do not tell which is which.
+    /// The test has several groups, and the lines do not identify their group.
     SeveralGroups,
     /// Several tests ran at the same time.
     SeveralTests,
 }
 
-/// The line of a log that says something, and whose it is.
+/// A reference to a log line and the server that wrote it.
 #[derive(Debug, Clone, Copy)]
 struct LogLine {
     server: usize,
-    /// How often the server had started.
+    /// The server's incarnation number.
     life: u32,
     place: Place,
     grade: Grade,
 }
 
-/// A vote of a server.
 #[derive(Debug, Clone, Copy)]
 struct Vote {
     term: u64,
     to: usize,
-    /// Whether it may be the vote of an earlier term. Some keep it, and remember its term apart.
+    /// Whether the vote may be left over from an earlier term. Some implementations never clear the
+    /// vote and store its term separately.
     is_kept: bool,
     seen: LogLine,
 }
 
-/// What the newest state line of a server said.
+/// The server state from the most recent line.
 #[derive(Debug, Clone)]
 struct State {
     seen: LogLine,
@@ -76,32 +76,32 @@ struct State {
     log: Log,
 }
 
-/// A server of a group, or a name that got a vote.
+/// A server in a group, or a name that has only appeared as a vote.
 #[derive(Debug, Default)]
 struct Server {
     name: Box<[u8]>,
-    /// Whether it is a server, and not a word for "nobody".
+    /// Whether this is a real server rather than a placeholder for "no vote".
     is_known: bool,
     life: Option<Box<[u8]>>,
     old: Vec<OldLife>,
-    /// How often it has started.
+    /// The current incarnation number.
     starts: u32,
-    /// Whether it lost everything at its newest start.
+    /// Whether it lost all state in its most recent restart.
     is_blank: bool,
     term: u64,
-    /// By the server's life and the term.
+    /// Keyed by incarnation and term.
     votes: SortedMap<(u32, u64), Vote>,
-    /// The servers that it voted for, one bit each.
+    /// Bitmask of the servers that it has voted for.
     voted_for: u64,
     state: Option<State>,
 }
 
-/// How much was judged.
+/// Statistics on what was checked.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Counts {
-    /// Lines with the whole state of a server.
+    /// Number of state lines.
     pub(crate) states: u64,
-    /// Lines of the core of etcd or TiKV.
+    /// Number of lines from etcd/raft or raft-rs.
     pub(crate) events: u64,
     pub(crate) votes: u64,
     pub(crate) wins: u64,
@@ -115,9 +115,9 @@ pub(crate) struct Counts {
 pub(crate) struct Group {
     pub(crate) name: Box<[u8]>,
     servers: Vec<Server>,
-    /// Whether it is certain that all servers belong to one group.
+    /// Whether all servers are known to belong to the same group.
     is_one: bool,
-    /// Whether the lines are those of the kit.
+    /// Whether the lines come from a raftkit trace.
     is_traced: bool,
     /// The first known leader of each term.
     wins: SortedMap<u64, LogLine>,
@@ -127,12 +127,11 @@ pub(crate) struct Group {
     sums: SortedMap<u64, (u64, LogLine)>,
     findings: Vec<Finding>,
     pub(crate) doubt: Option<Doubt>,
-    /// The first line of a server that forgot its term. From there on, the lines may be those of
-    /// another cluster.
+    /// The first line from a server that lost its term. Later lines may belong to another cluster.
     forgot: Option<Place>,
-    /// Whether the indexes of entries begin anew after a snapshot. Then they prove nothing.
+    /// Whether log indexes restart after a snapshot, which disables index-based checks.
     pub(crate) is_renumbered: bool,
-    /// Whether there were more servers than are judged.
+    /// Whether the group exceeded `SERVERS_MAX`.
     pub(crate) is_crowded: bool,
     pub(crate) counts: Counts,
     pub(crate) progress: Progress,
@@ -148,8 +147,8 @@ impl Group {
         }
     }
 
-    /// Takes in what a line says. Returns `false` if all servers have started again with nothing:
-    /// then the line belongs to a new run.
+    /// Processes a claim. Returns `false` if all servers have restarted with empty state, in which
+    /// case the line belongs to a new run.
     pub(crate) fn take(&mut self, claim: &Claim<'_>, place: Place) -> bool {
         let Some(id) = self.find(claim.server) else {
             self.is_crowded = true;
@@ -169,7 +168,7 @@ impl Group {
             grade: Grade::Broken,
         };
         self.progress.take(id, claim, place);
-        // The stage plays a trace as it is.
+        // A trace can be played back directly and needs no timeline.
         if !self.is_traced {
             let author = Author {
                 server: id,
@@ -222,7 +221,7 @@ impl Group {
         });
     }
 
-    /// The number of a server. Absent if there are too many.
+    /// Returns the index of a server, adding it if necessary, or `None` if the group is full.
     fn find(&mut self, name: &[u8]) -> Option<usize> {
         let known = self.servers.iter().position(|server| *server.name == *name);
         known.or_else(|| {
@@ -236,7 +235,7 @@ impl Group {
         })
     }
 
-    /// A server is in a term, which never falls.
+    /// Records a server's term and checks that it has not decreased.
     fn enter_term(&mut self, to: u64, source: Source, seen: LogLine) {
         let server = &mut self.servers[seen.server];
         let from = std::mem::replace(&mut server.term, to);
@@ -250,13 +249,13 @@ impl Group {
         }
     }
 
-    /// A core keeps its term on disk, also in a restart. So this may be another cluster's server.
+    /// Raft libraries persist the term across restarts, so this server may be from another cluster.
     fn term_fell(&mut self, server: usize, from: u64, to: u64) {
         let doubt = Doubt::TermFell { server, from, to };
         self.doubt.get_or_insert(doubt);
     }
 
-    /// A server leads a term.
+    /// Records that a server is leader in `term`.
     fn leads(&mut self, term: u64, seen: LogLine) {
         match self.wins.get(&term).copied() {
             None => {
@@ -279,13 +278,13 @@ impl Group {
         }
     }
 
-    /// The vote of a server in a term, given in the life of the line.
+    /// Returns the server's vote in `term`, in the same incarnation as the line `seen`.
     fn vote(&self, term: u64, seen: LogLine) -> Option<Vote> {
         let votes = &self.servers[seen.server].votes;
         votes.get(&(seen.life, term)).copied()
     }
 
-    /// A server has voted, or has no vote.
+    /// Records a server's vote. `to` may be a placeholder for "no vote".
     fn votes(&mut self, term: u64, to: &[u8], source: Source, seen: LogLine) {
         let Some(to) = self.find(to) else {
             return;
@@ -294,7 +293,7 @@ impl Group {
         let is_named = match source {
             // A state line may use any number for "no vote".
             Source::State => false,
-            // The core writes 0 for "no vote". Some tools cut long names and end them with dots.
+            // Raft libraries log 0 for "no vote". Some tools truncate long names with dots.
             Source::Core => **name != *b"0" && !name.contains(&b'.'),
         };
         self.servers[to].is_known |= is_named;
@@ -319,7 +318,7 @@ impl Group {
         };
         if !self.servers[to].is_known {
             let to = before.to;
-            // It does harm only with the next vote.
+            // This only causes harm if the server votes again.
             let seen = LogLine {
                 grade: Grade::LooksBroken,
                 ..seen
@@ -356,7 +355,7 @@ impl Group {
         }
     }
 
-    /// Two lines cannot both be true.
+    /// Records a violation proved by two contradictory lines.
     fn together(&mut self, broken: Broken, one: LogLine, other: LogLine) {
         let kind = std::mem::discriminant(&broken);
         let same = |finding: &&Finding| std::mem::discriminant(&finding.broken) == kind;
@@ -375,13 +374,13 @@ impl Group {
         });
     }
 
-    /// A line cannot be true by itself.
+    /// Records a violation proved by a single line.
     fn alone(&mut self, broken: Broken, seen: LogLine) {
         self.together(broken, seen, seen);
     }
 
-    /// What is proved, in the order in which it could be known. `is_one` says that the test has
-    /// only one group.
+    /// Returns the proven violations, ordered by their second line. `is_one` is true if the test is
+    /// known to have a single group.
     pub(crate) fn findings(&self, is_one: bool) -> Vec<Finding> {
         self.contradictions(|finding| is_one || self.is_certain(finding))
     }
@@ -392,7 +391,7 @@ impl Group {
         open.first().copied()
     }
 
-    /// The contradictions for which `counts` is true.
+    /// Returns the contradictions that match the predicate `counts`.
     fn contradictions(&self, counts: impl Fn(&Finding) -> bool) -> Vec<Finding> {
         let counts = |finding: &&Finding| {
             let rests = finding.broken.rests_on_indexes();
@@ -403,20 +402,20 @@ impl Group {
         findings
     }
 
-    /// Whether both lines certainly belong to one group.
+    /// Whether both lines are known to belong to the same group.
     fn is_certain(&self, finding: &Finding) -> bool {
         let (one, other) = finding.servers;
         let is_before = self.forgot.is_none_or(|place| finding.places.1 < place);
         is_before && self.belong_together(one, other)
     }
 
-    /// Whether two servers certainly belong to one group.
+    /// Whether two servers are known to belong to the same group.
     fn belong_together(&self, one: usize, other: usize) -> bool {
         one == other || self.is_one || self.are_connected(one, other)
     }
 
-    /// Whether votes connect two servers. Peers of other regions write into the same file, and
-    /// their terms mean something else.
+    /// Whether a chain of votes connects two servers. Peers of other regions log to the same file,
+    /// and their terms are unrelated.
     fn are_connected(&self, one: usize, other: usize) -> bool {
         let known = |(id, server): (usize, &Server)| u64::from(server.is_known) << id;
         let known = self.servers.iter().enumerate().map(known).sum::<u64>();
@@ -435,17 +434,16 @@ impl Group {
         }
     }
 
-    /// The name of a server.
     pub(crate) fn server(&self, id: usize) -> &[u8] {
         &self.servers[id].name
     }
 
-    /// The servers, without the words for "nobody".
+    /// Returns the real servers, excluding placeholders for "no vote".
     pub(crate) fn known_servers(&self) -> impl Iterator<Item = usize> {
         (0..self.servers.len()).filter(|id| self.servers[*id].is_known)
     }
 
-    /// Nothing more will come: forgets what only later lines would be compared with.
+    /// Frees the state that is only needed to check further lines.
     pub(crate) fn finish(&mut self) {
         self.wins.clear();
         self.begins.clear();
@@ -456,17 +454,17 @@ impl Group {
         }
     }
 
-    /// How many servers wrote lines.
+    /// Returns the number of real servers.
     pub(crate) fn size(&self) -> usize {
         let known = self.servers.iter().filter(|server| server.is_known);
         known.count()
     }
 
-    /// Every start of a server that was seen, with the server's name.
+    /// Takes all observed incarnations, each with its server's name.
     pub(crate) fn take_lives(&mut self) -> Vec<(Box<[u8]>, OldLife)> {
         let mut lives = Vec::new();
         for id in 0..self.servers.len() {
-            // One that started with nothing may be the first of the next run.
+            // An incarnation that started empty may belong to the next run.
             let life = self.servers[id].life.clone();
             let life = life.filter(|_| !self.servers[id].is_blank);
             let newest = life.map(|life| self.old_life(id, life));

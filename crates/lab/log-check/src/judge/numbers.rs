@@ -1,7 +1,7 @@
-//! Numbers of one server: what never falls, and what is never more than something else.
+//! Checks that a server's indexes are monotonic and correctly ordered.
 //!
-//! A state line that counts entries anew after a snapshot looks like a broken log. Here this is
-//! noticed.
+//! Also detects implementations that renumber entries after a snapshot, whose logs would otherwise
+//! look corrupt.
 
 use trace::Log;
 
@@ -11,11 +11,11 @@ use crate::finding::{Broken, Grade};
 use super::{Group, LogLine, State};
 
 impl Group {
-    /// Compares the numbers of a line with each other, and with the server's line before.
+    /// Checks a line's indexes against each other and against the server's previous line.
     pub(super) fn numbers(&mut self, before: Option<&State>, claim: &Claim<'_>, seen: LogLine) {
         if !self.is_traced {
             self.is_renumbered |= before.is_some_and(|state| is_renumbered(state, claim));
-            // Index 0 is before the first entry, so it has no term.
+            // Index 0 precedes the first entry, so its term must be 0.
             self.is_renumbered |= matches!(claim.log.terms.first(), Some((0, 1..)));
         }
         let Some(commit) = claim.commit else {
@@ -36,7 +36,7 @@ impl Group {
         }
     }
 
-    /// The commit index is beyond the end of the log.
+    /// Handles a commit index beyond the end of the log.
     fn beyond_log(
         &mut self,
         before: Option<&State>,
@@ -50,7 +50,7 @@ impl Group {
             return;
         }
         if self.is_traced {
-            // A log that became shorter is another fault.
+            // A truncated log is a different violation.
             if let Some(state) = before.filter(|state| state.commit <= state.last)
                 && state.last <= Some(last)
             {
@@ -58,14 +58,14 @@ impl Group {
             }
             return;
         }
-        // The student may print the wrong number, so this is never certain.
+        // The logged value itself may be wrong, so this is only a possible violation.
         let seen = LogLine {
             grade: Grade::LooksBroken,
             ..seen
         };
         match before {
             Some(state) if state.last.is_some() && state.commit > state.last => {}
-            // The log is as it was, so the commit index is what went too far.
+            // The log is unchanged, so the commit index advanced too far.
             Some(state) if state.last == claim.last && state.log == claim.log && last > 0 => {
                 self.together(broken, state.seen, seen);
             }
@@ -77,8 +77,8 @@ impl Group {
         }
     }
 
-    /// More is applied than committed. A snapshot may do that for a moment, so the log must begin
-    /// where it began before.
+    /// Reports an applied index above the commit index. Installing a snapshot can briefly cause
+    /// this, so the check requires the log's first index to be unchanged.
     fn applied(&mut self, before: Option<&State>, claim: &Claim<'_>, commit: u64, seen: LogLine) {
         let Some(applied) = claim.applied.filter(|applied| *applied > commit) else {
             return;
@@ -98,15 +98,15 @@ impl Group {
     }
 }
 
-/// Whether both logs have a term that begins at one index, after their first entries.
+/// Whether some term starts at the same index in both logs, ignoring their first entries.
 fn have_common_term(before: &Log, now: &Log) -> bool {
     let own = now.terms.iter().skip(1);
     let mut own = own.filter(|(from, _)| *from > now.first() + 1);
     own.any(|begin| before.terms.iter().skip(1).any(|other| other == begin))
 }
 
-/// Whether the indexes of entries became smaller without a change of the log: then they are
-/// counted from a snapshot.
+/// Whether the indexes decreased while the entries stayed the same, which means that they are
+/// relative to a snapshot.
 fn is_renumbered(state: &State, claim: &Claim<'_>) -> bool {
     let (before, now) = (&state.log, &claim.log);
     if claim.source != Source::State || !before.is_told() || !now.is_told() {

@@ -1,37 +1,37 @@
-//! How far a group came. This is observed, never judged: most tests fail because nothing goes on.
+//! Tracks a group's progress. This is informational only, but most test failures are stalls.
 
 use types::sorted::SortedSet;
 
 use crate::claim::Claim;
 use crate::place::Place;
 
-/// The line that told something, and its time.
+/// The position and timestamp of a log line.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Sighting {
-    /// Absent if the line tells no time.
+    /// Timestamp in microseconds, or `None` if the line has none.
     pub(crate) us: Option<u64>,
     pub(crate) place: Place,
 }
 
 impl Sighting {
-    /// The time from `earlier` to this moment, in microseconds.
+    /// Returns the microseconds elapsed since `earlier`.
     pub(crate) fn since(self, earlier: Self) -> Option<u64> {
         self.us?.checked_sub(earlier.us?)
     }
 }
 
-/// How far a group came.
+/// The progress of one group.
 #[derive(Debug, Default)]
 pub(crate) struct Progress {
     /// The highest commit index, and when it was first seen.
     pub(crate) commit: Option<(u64, Sighting)>,
     /// When a leader was last seen.
     pub(crate) led: Option<Sighting>,
-    /// The newest line.
+    /// The most recent line.
     pub(crate) end: Sighting,
-    /// Every term that a line told.
+    /// All terms seen so far.
     terms: SortedSet<u64>,
-    /// The newest end of the log of each server.
+    /// The most recent last index of each server.
     logs: Vec<Option<u64>>,
 }
 
@@ -59,12 +59,13 @@ impl Progress {
         }
     }
 
-    /// How many different terms were seen.
+    /// Returns the number of distinct terms seen.
     pub(crate) fn terms(&self) -> usize {
         self.terms.len()
     }
 
-    /// The servers whose log ends before the last commit, and where it ends.
+    /// Returns the servers whose last index is below the highest commit index, with that last
+    /// index.
     pub(crate) fn behind(&self) -> impl Iterator<Item = (usize, u64)> {
         let commit = self.commit.map_or(0, |(commit, _)| commit);
         let logs = self.logs.iter().enumerate();

@@ -1,4 +1,4 @@
-//! The states of all servers, one after the other: to show the run, never for a verdict.
+//! The sequence of server states. Used only for playback, never for the verdict.
 
 use std::rc::Rc;
 
@@ -7,18 +7,18 @@ use crate::place::Place;
 
 use super::progress::Sighting;
 
-/// So many changes of a group are kept. Without a finding, the older half makes room for new ones.
+/// Maximum changes kept per group. Until there is a finding, the older half is evicted when full.
 const CHANGES_MAX: usize = 1_000;
-/// So many terms of a log are kept. The stage shows fewer entries than that.
+/// Maximum terms kept per log. The stage displays fewer entries than this.
 const TERMS_MAX: usize = 64;
 
-/// What the lines of a server have told so far. What none has told is absent.
+/// The state of a server accumulated from its lines. Fields not yet reported are `None`.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct KnownState {
-    /// How often the server has started again.
+    /// The incarnation number.
     pub(crate) starts: u32,
     pub(crate) term: u64,
-    /// The place of a name in the group. It may be a word for "nobody".
+    /// Index of the candidate in the group. May refer to a placeholder for "no vote".
     pub(crate) vote: Option<usize>,
     pub(crate) leads: bool,
     pub(crate) commit: Option<u64>,
@@ -27,10 +27,10 @@ pub(crate) struct KnownState {
     pub(crate) log: Option<(TermStarts, u64)>,
 }
 
-/// The first index of each term, with the term. States share it while it stays the same.
+/// The first index and term of each span of entries. Shared between states while unchanged.
 type TermStarts = Rc<[(u64, u64)]>;
 
-/// A line that tells something new of a server.
+/// A line that changes the known state of a server.
 #[derive(Debug, Clone)]
 pub(crate) struct StateChange {
     pub(crate) server: usize,
@@ -38,20 +38,20 @@ pub(crate) struct StateChange {
     pub(crate) state: KnownState,
 }
 
-/// The changes of a group, in the order in which they were read.
+/// The state changes of a group, in input order.
 #[derive(Debug, Default)]
 pub(crate) struct Timeline {
     pub(crate) changes: Vec<StateChange>,
     newest: Vec<Option<KnownState>>,
-    /// The first change that found no room.
+    /// The first change that was dropped because the timeline was full.
     end: Option<Place>,
-    /// Whether a line told no time.
+    /// Whether any line lacked a timestamp.
     lacks_time: bool,
     /// Whether lines came from several files.
     has_files: bool,
 }
 
-/// What the judge knows of a line beside what it claims.
+/// Context about a line's server that the checker adds to the claim.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Author {
     pub(super) server: usize,
@@ -60,7 +60,7 @@ pub(super) struct Author {
 }
 
 impl Timeline {
-    /// Takes in what a line says. Once something was found, the changes around it stay.
+    /// Records a claim. Once there is a finding, old changes are no longer evicted.
     pub(super) fn take(&mut self, by: Author, claim: &Claim<'_>, place: Place, has_finding: bool) {
         if self.end.is_some() {
             return;
@@ -86,7 +86,7 @@ impl Timeline {
         self.changes.push(StateChange { server, at, state });
     }
 
-    /// Forgets the older half, but not the state in which each server was then.
+    /// Evicts the older half, keeping each server's last state from that half.
     fn forget_half(&mut self) {
         let newer = self.changes.split_off(CHANGES_MAX / 2);
         let mut states: Vec<StateChange> = Vec::new();
@@ -100,15 +100,15 @@ impl Timeline {
         self.changes.extend(newer);
     }
 
-    /// The change that led to the state in a line; absent if it is not kept.
+    /// Returns the change that produced a server's state at `place`, or `None` if it was dropped.
     pub(crate) fn change_at(&self, server: usize, place: Place) -> Option<&StateChange> {
         let is_it = |change: &&StateChange| change.server == server && change.at.place <= place;
         let change = self.changes.iter().rfind(is_it);
         change.filter(|_| self.end.is_none_or(|end| place < end))
     }
 
-    /// How to order the changes: by their times, or else by their lines. Absent if neither can be
-    /// compared.
+    /// Orders changes by timestamp if possible, otherwise by line number. Returns `None` if
+    /// timestamps are missing and the lines come from several files.
     pub(crate) const fn axis(&self) -> Option<Axis> {
         match (self.lacks_time, self.has_files) {
             (false, _) => Some(Axis::Time),
@@ -119,7 +119,7 @@ impl Timeline {
 }
 
 impl KnownState {
-    /// The state after a line. Lines of etcd and TiKV tell only a part of it.
+    /// Merges a claim into the previous state. etcd and TiKV lines report only some fields.
     fn after(before: Option<&Self>, by: Author, claim: &Claim<'_>) -> Option<Self> {
         let term = claim.term.or(before.map(|before| before.term))?;
         let of_life = before.filter(|before| before.starts == by.starts);
@@ -146,7 +146,7 @@ impl KnownState {
     }
 }
 
-/// What orders the changes of a run.
+/// The sort key for the changes of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Axis {
     Time,
@@ -154,7 +154,7 @@ pub(crate) enum Axis {
 }
 
 impl Axis {
-    /// The time of a line in microseconds. Without times, each line counts as a millisecond.
+    /// Returns a line's time in microseconds. Without timestamps, each line counts as 1 ms.
     pub(crate) fn us(self, line: Sighting) -> u64 {
         match self {
             Self::Time => line.us.unwrap_or_default(),
@@ -189,7 +189,7 @@ mod tests {
                 term: Some(number.into()),
                 ..Claim::default()
             };
-            // The second server speaks only once.
+            // The second server logs only once.
             let server = usize::from(number == 2);
             timeline.take(by(server), &claim, line(number), has_finding);
         }
@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_run_keeps_its_end_and_a_finding_keeps_what_was_around_it() {
+    fn evicts_old_changes_until_first_finding() {
         let term = |timeline: &Timeline, server, number| {
             let change = timeline.change_at(server, line(number));
             change.map(|change| change.state.term)
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn only_changes_are_kept() {
+    fn skips_unchanged_states() {
         let mut timeline = Timeline::default();
         for leads in [Some(false), None, Some(true), None, Some(true)] {
             let claim = Claim {

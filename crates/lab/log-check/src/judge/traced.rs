@@ -1,5 +1,5 @@
-//! What the judge does with a trace of the kit: its lines are in the order of time, its indexes are
-//! proved, and a life has one name.
+//! Support for raftkit traces, in which lines are chronological, indexes are validated, and
+//! incarnation IDs are unique.
 
 use crate::finding::{Broken, Finding, Grade};
 use crate::place::Place;
@@ -7,7 +7,7 @@ use crate::place::Place;
 use super::{Group, LogLine, SERVERS_MAX, Vote};
 
 impl Group {
-    /// A group of so many servers, whose names are their numbers.
+    /// Creates a group of `size` servers, each named after its index.
     pub(crate) fn traced(size: usize) -> Self {
         let mut group = Self {
             is_one: true,
@@ -18,7 +18,7 @@ impl Group {
         group
     }
 
-    /// There are so many servers.
+    /// Grows the group to `size` servers.
     pub(crate) fn introduce(&mut self, size: usize) {
         for id in self.servers.len()..size.min(SERVERS_MAX) {
             self.find(id.to_string().as_bytes());
@@ -26,7 +26,7 @@ impl Group {
         }
     }
 
-    /// A server gave its vote to `to`, as messages show.
+    /// Records a vote for `to` that was observed in messages.
     pub(crate) fn grant(&mut self, server: usize, term: u64, to: usize, place: Place) {
         let seen = LogLine {
             server,
@@ -42,7 +42,7 @@ impl Group {
                 seen,
             }),
             Some(before) if before.to != to => {
-                // A vote counts when its answer arrives, and a later answer can be quicker.
+                // Votes are recorded when the response arrives, and responses can be reordered.
                 let (to, then) = match before.seen.place <= place {
                     true => (before.to, to),
                     false => (to, before.to),
@@ -54,12 +54,12 @@ impl Group {
         }
     }
 
-    /// All that was found, in the order in which it was found.
+    /// Returns all findings in detection order.
     pub(crate) fn found(&self) -> &[Finding] {
         &self.findings
     }
 
-    /// The indexes of entries were wrong so far.
+    /// Discards all index-based state after the indexes turned out to be wrong.
     pub(crate) fn forget_indexes(&mut self) {
         self.begins.clear();
         (self.committed, self.leader_commits) = (Vec::new(), Vec::new());

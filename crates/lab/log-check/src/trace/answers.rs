@@ -1,7 +1,7 @@
-//! Says in one sentence why an answer to a client cannot be right.
+//! Explains in one sentence why a client response is not linearizable.
 //!
-//! `linearizability` has proved that no order of all requests explains the answers. A sentence here
-//! claims more only if a few requests prove it alone.
+//! `linearizability` has already proved that no ordering of the requests is valid. A more specific
+//! explanation is given only if a few requests prove it by themselves.
 
 use i18n::Message;
 use serde::{Deserialize, Serialize};
@@ -12,7 +12,7 @@ use crate::describe::message;
 use super::outcome::{BrokenRule, Event, Moment};
 use super::request::{ClientRequest, Outcome};
 
-/// An answer that cannot be right.
+/// A response that violates linearizability.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct WrongAnswer {
     flaw: Flaw,
@@ -20,33 +20,33 @@ pub(super) struct WrongAnswer {
     client: u32,
     key: String,
     version: u64,
-    /// The client of the request that proves it.
+    /// The client that issued the conflicting request.
     other: u32,
 }
 
-/// What is wrong with it.
+/// The kind of anomaly.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 enum Flaw {
-    /// A read lacks what was written before.
+    /// A read misses an earlier write.
     MissesPut,
     MissesAppend,
-    /// A read lacks what was read before.
+    /// A read misses a value that an earlier read returned.
     MissesRead,
-    /// A read has an append twice.
+    /// A read contains the same append twice.
     AppendedTwice,
-    /// A read has a value that nobody wrote.
+    /// A read returns a value that was never written.
     Unwritten,
-    /// A read has a value of a put that was refused.
+    /// A read returns the value of a rejected put.
     RefusedPut,
-    /// Two puts succeed at one version.
+    /// Two puts succeed with the same expected version.
     TwoPuts,
-    /// A put is refused, and the key has its version.
+    /// A put is rejected even though its version matches.
     PutFits,
-    /// Only all requests together prove it.
+    /// Only the history as a whole proves the violation.
     NoOrder,
 }
 
-/// What a client asked, or got.
+/// A client request or response.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Exchange {
     call: Call,
@@ -62,8 +62,8 @@ enum Phase {
     Refused,
 }
 
-/// Why the answers for a key cannot be right. `wrong` is the first one that no order explains, and
-/// `others` are all other requests for its key.
+/// Explains why the history of a key is not linearizable. `wrong` is the first request that cannot
+/// be linearized, and `others` are the remaining requests for the key.
 pub(super) fn explain<'a>(wrong: &'a ClientRequest, others: &[&'a ClientRequest]) -> BrokenRule {
     let all: Vec<&ClientRequest> = others.iter().copied().chain([wrong]).collect();
     let refused = all.iter().copied();
@@ -87,7 +87,7 @@ pub(super) fn explain<'a>(wrong: &'a ClientRequest, others: &[&'a ClientRequest]
     if let Some(proof) = proof {
         add(proof, proof.answered.is_some());
     }
-    // The trace does not tell when a scan began.
+    // The trace does not record when a scan started.
     if wrong.call != Call::Scan {
         add(wrong, false);
     }
@@ -107,17 +107,17 @@ pub(super) fn explain<'a>(wrong: &'a ClientRequest, others: &[&'a ClientRequest]
 
 type Proof<'a> = Option<(Flaw, &'a ClientRequest)>;
 
-/// Of several requests that prove the same, the newest one says most.
+/// Returns the most recent request, which makes the clearest evidence.
 fn newest<'a>(requests: impl Iterator<Item = &'a &'a ClientRequest>) -> Option<&'a ClientRequest> {
     let found = requests.max_by_key(|request| request.answered.unwrap_or(request.asked));
     found.copied()
 }
 
-/// A read in an edition without versions.
+/// Explains a bad read in a lab edition without versions.
 fn read<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> Proof<'a> {
     let writes = || others.iter().filter(|one| one.can_write());
     let appends = || writes().filter(|one| one.call == Call::Append);
-    // Since then, only appends can have changed the key.
+    // Whether only appends can have changed the key after `since`.
     let is_last_put = |since: &ClientRequest| {
         let mut puts = writes().filter(|one| one.call != Call::Append && one.ask != since.ask);
         puts.all(|put| put.is_before(since))
@@ -148,7 +148,7 @@ fn read<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> Proof<'a>
     if appends().next().is_some() {
         return None;
     }
-    // Whoever can have written a value. Nobody wrote the first one, which is empty.
+    // The requests that may have written a value. The initial empty value has no writer.
     let authors = |text: &Vec<u8>| {
         let text = text.clone();
         writes().filter(move |one| one.text == text)
@@ -171,7 +171,7 @@ fn read<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> Proof<'a>
     newest(earlier().filter(is_newer)).map(|read| (Flaw::MissesRead, read))
 }
 
-/// A read of a key with this version.
+/// Explains a bad read that returned `version`.
 fn read_of_version<'a>(
     wrong: &ClientRequest,
     version: u64,
@@ -199,7 +199,7 @@ fn read_of_version<'a>(
     Some((Flaw::Unwritten, newest(earlier())?))
 }
 
-/// The put of a value that somebody read, if its client was told that it did not happen.
+/// Returns the put that wrote the value of `read`, if that put was reported as rejected.
 fn refused_put<'a>(read: &ClientRequest, all: &[&'a ClientRequest]) -> Option<&'a ClientRequest> {
     let before = read
         .version
@@ -215,7 +215,7 @@ fn refused_put<'a>(read: &ClientRequest, all: &[&'a ClientRequest]) -> Option<&'
     }
 }
 
-/// A put at a version.
+/// Explains a bad result of a put that expected `version`.
 fn put<'a>(wrong: &ClientRequest, version: u64, others: &'a [&'a ClientRequest]) -> Proof<'a> {
     let puts = || {
         others
@@ -227,7 +227,7 @@ fn put<'a>(wrong: &ClientRequest, version: u64, others: &'a [&'a ClientRequest])
         let done = at(version).filter(|one| one.outcome == Outcome::Done);
         return newest(done).map(|other| (Flaw::TwoPuts, other));
     }
-    // The key has this version, and nobody can have replaced it.
+    // Look for proof that the key had this version and that no other put can have changed it.
     let gives = |one: &&&ClientRequest| match one.call {
         Call::Get => one.version == Some(version),
         _ => one.version.map(|before| before.saturating_add(1)) == Some(version),
@@ -248,7 +248,7 @@ fn contains(text: &[u8], part: &[u8]) -> bool {
     part.is_empty() || count(text, part) > 0
 }
 
-/// How often a part occurs.
+/// Counts the non-overlapping occurrences of `part`.
 fn count(text: &[u8], part: &[u8]) -> usize {
     let (mut at, mut count) = (0, 0);
     while let Some(first) = part.first()
@@ -282,10 +282,10 @@ fn moment(request: &ClientRequest, us: u64, is_answer: bool) -> Moment {
     }
 }
 
-/// So many characters of a text are shown. The newest part of a value is its end.
+/// Maximum characters shown of a key or value. The end is kept, because it is the newest part.
 const SHOWN_MAX: usize = 24;
 
-/// A text as the student knows it: the kit writes some signs as `%22`.
+/// Decodes raftkit's percent-encoding (such as `%22`) and truncates the text for display.
 fn shown(text: &[u8]) -> String {
     let mut bytes = Vec::new();
     let mut left = text;
@@ -332,7 +332,7 @@ impl WrongAnswer {
         message!(text, request, client, other, version, key)
     }
 
-    /// What all runs of one bug have in common, and what to change.
+    /// Returns the message keys of the run-independent summary and of the advice.
     pub(super) const fn kind(&self) -> (&'static str, &'static str) {
         match self.flaw {
             Flaw::MissesPut if matches!(self.call, Call::Scan) => {
@@ -358,7 +358,7 @@ impl WrongAnswer {
 }
 
 impl Exchange {
-    /// What a client did: "Client 1 has put 14 at x".
+    /// Describes the client's request or response.
     pub(super) fn title(&self, client: u32) -> Message {
         let text = match (self.call, self.state) {
             (Call::Get, Phase::Asks) => "event-client-requests",

@@ -1,4 +1,4 @@
-//! What servers send to their services: every entry once, in order, and the same on all servers.
+//! Checks that servers deliver the same entries to their services, in order and exactly once.
 
 use trace::Applied;
 
@@ -7,7 +7,7 @@ use crate::finding::Broken;
 use super::cluster::Cluster;
 use super::server::Now;
 
-/// So many indexes are remembered.
+/// Maximum number of applied commands kept for comparison.
 const COMMANDS_MAX: usize = 200_000;
 
 impl Cluster {
@@ -29,8 +29,8 @@ impl Cluster {
                     && last > snapshot
                     && service.step > 0
                 {
-                    // A snapshot was not overtaken if the server did not have it yet, or if the
-                    // service had it already. It is too old.
+                    // If the server received the snapshot only later, or the service already had
+                    // it, then the snapshot is stale rather than reordered.
                     let is_known = service.newest_snapshot >= snapshot;
                     let (broken, second) = if is_known || service.snapshot_then < snapshot {
                         let (index, commit) = (snapshot, last);
@@ -85,7 +85,7 @@ impl Cluster {
             }
             return;
         }
-        // In a new life, all entries after the snapshot come again.
+        // After a restart, all entries after the snapshot are applied again.
         let is_new = old.snapshot == 0 && begins_at_one && !old.is_restored;
         let Some(last) = old.last.or(is_new.then_some(0)) else {
             return;
@@ -98,8 +98,8 @@ impl Cluster {
         }
     }
 
-    /// Why a server applies an entry instead of the next one. It may have a snapshot with the
-    /// entries between them, which its service did not get.
+    /// Classifies a gap in the applied entries. The server may have a snapshot that covers the gap
+    /// but was not delivered to the service.
     fn left_out(&self, id: usize, next: u64, index: u64) -> Broken {
         let state = self.servers[id].now();
         let snapshot = state.map_or(0, Now::snapshot);
@@ -112,8 +112,8 @@ impl Cluster {
         }
     }
 
-    /// The tester says that a server applies out of order, as in "server 2 apply out of order,
-    /// expected index 300, got 310", or "server 2 applies 310 after 299".
+    /// Handles a tester message about out-of-order applies, such as "server 2 apply out of order,
+    /// expected index 300, got 310" or "server 2 applies 310 after 299".
     pub(super) fn tester_sees_disorder(&mut self, text: &str) {
         let after = |words: &str| {
             let (_, rest) = text.split_once(words)?;
@@ -137,8 +137,8 @@ impl Cluster {
         let Some(service) = service.filter(|service| service.last == Some(index)) else {
             return;
         };
-        // The tester's reader of an earlier life can write down its last index after the restart.
-        // What this life has applied twice is known without the tester.
+        // The tester's applier from a previous incarnation can record its last index after the
+        // restart. Duplicates within this incarnation are detected without the tester.
         let state = self.servers[id].now();
         let snapshot = state.map_or(0, Now::snapshot).max(service.snapshot);
         if index < next && next > snapshot.saturating_add(1) {
@@ -171,8 +171,8 @@ impl Cluster {
         }
     }
 
-    /// An entry is committed before it is applied. The state may come after the line, if the
-    /// student applies under his lock.
+    /// Flags an entry that may have been applied before it was committed. The check is deferred,
+    /// because the state line comes later if the server applies while holding its lock.
     fn is_committed(&mut self, id: usize, index: u64, step: u32) {
         let server = &mut self.servers[id];
         let commit = server.now().and_then(|now| now.commit);
@@ -181,8 +181,8 @@ impl Cluster {
         }
     }
 
-    /// A server applied an entry, and its next state still has not committed it. That does harm
-    /// only if no majority has the entry.
+    /// Handles an applied entry that is still uncommitted in the server's next state. This is only
+    /// reported if the entry is not on a majority.
     pub(super) fn applied_early(
         &mut self,
         id: usize,

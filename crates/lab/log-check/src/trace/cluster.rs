@@ -1,8 +1,8 @@
-//! One Raft group: what its servers say and send, and what of it cannot be right.
+//! Checks the states and messages of one Raft group.
 //!
-//! A student may change his state without a lock, and then the kit may see half of a change. So a
-//! state is judged once time goes on. A leader is one that sends as a leader. A vote is one that
-//! was asked for.
+//! An implementation may update its state without a lock, so raftkit can observe a partial update.
+//! A state is therefore only checked once time has advanced. A server counts as leader only after
+//! it acts as one, and a vote counts only if it was requested.
 
 use std::collections::BTreeMap;
 
@@ -17,18 +17,18 @@ use super::messages::Message;
 use super::server::{LateAnswer, Now, Server};
 use super::steps::{Handled, Steps};
 
-/// A group has at most so many servers. Others are not judged.
+/// Maximum servers per group. Additional servers are not checked.
 pub(super) const SERVERS_MAX: usize = 64;
 
-/// Two lines that cannot both be right.
+/// A violation proved by two trace lines.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Violation {
     pub(super) broken: Broken,
-    /// The two lines, in their order. They may be the same.
+    /// The step numbers of the two lines, in order. They may be equal.
     pub(super) steps: (u32, u32),
-    /// The servers that the texts name.
+    /// The servers named in the description.
     pub(super) servers: (usize, usize),
-    /// Whether a log began with a snapshot then.
+    /// Whether any log had been compacted at that point.
     has_snapshot: bool,
 }
 
@@ -37,47 +37,47 @@ pub(super) struct Violation {
 pub(super) struct Cluster {
     pub(super) size: usize,
     rules: Group,
-    /// How many findings of the rules were looked at.
+    /// Number of findings from `rules` that have been processed.
     taken: usize,
     pub(super) servers: Vec<Server>,
-    /// Whether there are further servers, whose numbers are too high. One of them may lead.
+    /// Whether some servers exceed `SERVERS_MAX`. One of them may be the leader.
     pub(super) has_unjudged: bool,
     pub(super) steps: Steps,
     vote_encoding: VoteEncoding,
     pub(super) messages: BTreeMap<u64, Message>,
     pub(super) violations: Vec<Violation>,
     pub(super) now: u64,
-    /// Servers whose newest state was not judged yet.
+    /// Servers whose latest state has not been checked yet.
     unsettled: Vec<usize>,
-    /// Whether `Start` proved the indexes of entries: without snapshots, and with them.
+    /// Whether `Start` has confirmed the log indexes, without and with a snapshot.
     is_proved: [bool; 2],
-    /// Whether the commit index is what it seems to be.
+    /// Whether the reported commit index is reliable.
     has_commits: bool,
-    /// Whether a field has the commit index. If not, the kit tells what the service has taken, and
-    /// that passes each entry. It is no number that the student could lower.
+    /// Whether the implementation has a commit index field. If not, raftkit reports the index
+    /// delivered to the service, which advances one entry at a time and is not set directly.
     has_commit_field: bool,
-    /// Whether logs were seen to change outside of requests. Then their states come late.
+    /// Whether a log has changed outside a request handler, which means that states are delayed.
     has_late_logs: bool,
-    /// Whether an answer said yes to a request for a vote.
+    /// Whether any response has been recognized as a granted vote.
     pub(super) knows_grants: bool,
-    /// Whether a server named the last entry of a log with older terms after newer ones. If not,
-    /// these may be removed entries that lie after the end of the log.
+    /// Whether a server has confirmed the last index of a log with decreasing terms. Until then,
+    /// such entries may be truncated leftovers beyond the end of the log.
     has_unordered_logs: bool,
-    /// Whether somebody voted in a term that he had before. If not, only the term must be saved.
+    /// Whether any server voted in a term it was already in. If not, persisting the term is enough.
     pub(super) votes_in_known_terms: bool,
-    /// Somebody saved the term, but not the vote, or does not know it after a restart.
+    /// A deferred violation: the term was persisted, but the vote was not persisted or restored.
     pub(super) unsaved_vote: Option<Violation>,
     /// Whether a leader's messages carry its term.
     pub(super) knows_terms: bool,
-    /// The command that was applied first at each index: its hash, the server, and the line.
+    /// The first command applied at each index, as `(hash, server, step)`.
     pub(super) commands: BTreeMap<u64, (u64, usize, u32)>,
     pub(super) progress: super::standstill::Progress,
-    /// Links that are cut, and since when: who sends, and who receives.
+    /// The time at which each disconnected link was cut, keyed by sender and receiver.
     pub(super) cut: BTreeMap<(usize, usize), u64>,
 }
 
 impl Cluster {
-    /// A group without servers. `cut` are the links that are cut already.
+    /// Creates an empty group. `cut` contains the links that are already disconnected.
     pub(super) fn new(cut: BTreeMap<(usize, usize), u64>) -> Self {
         Self {
             size: 0,
@@ -114,7 +114,7 @@ impl Cluster {
         }
     }
 
-    /// The number of a server, if it is judged.
+    /// Returns the index of a server, or `None` if it exceeds `SERVERS_MAX`.
     pub(super) fn server(&mut self, id: u32) -> Option<usize> {
         let id = usize::try_from(id).ok().filter(|id| *id < SERVERS_MAX);
         self.has_unjudged |= id.is_none();
@@ -123,15 +123,15 @@ impl Cluster {
         Some(id)
     }
 
-    /// How many different terms were seen.
+    /// Returns the number of distinct terms seen.
     pub(super) fn terms(&self) -> usize {
         self.rules.progress.terms()
     }
 
-    /// Takes in the next line. `text` is the line as it stands.
+    /// Processes the next event. `text` is the raw line.
     pub(super) fn take(&mut self, timed: &Timed<'_>, text: &[u8]) {
         self.advance(timed.us);
-        // A line about a server that is not judged says nothing.
+        // Lines about unchecked servers are ignored.
         let _ = self.line(&timed.line, text);
     }
 
@@ -195,7 +195,7 @@ impl Cluster {
         Some(())
     }
 
-    /// Lines that come seldom.
+    /// Handles the less common events.
     fn rare_line(&mut self, line: &Line<'_>, text: &[u8]) -> Option<()> {
         match *line {
             Line::Snapshot { server, index } => {
@@ -214,7 +214,7 @@ impl Cluster {
                 ..
             } => {
                 let (id, follower) = (self.server(server)?, self.server(follower)?);
-                // The entries of a snapshot are committed, whoever is counted for them.
+                // Entries in a snapshot are already committed, so a wrong count is harmless.
                 let snapshot = self.servers[id].now().map_or(0, Now::snapshot);
                 if self.servers[id].hears(life) && !(1..=snapshot).contains(&index) {
                     self.counts_outdated((id, follower), (term, of), text);
@@ -251,13 +251,13 @@ impl Cluster {
                     self.cut.entry(link).or_insert(self.now);
                 }
             }
-            // Others are about no single server, or judged elsewhere.
+            // The remaining events are not specific to a server or are checked elsewhere.
             _ => {}
         }
         Some(())
     }
 
-    /// A server starts, for the first time or after a crash.
+    /// Handles a server start or restart.
     fn start(&mut self, id: usize, life: u64, text: &[u8]) {
         self.grow(self.size);
         if life > self.servers[id].life {
@@ -265,12 +265,12 @@ impl Cluster {
             self.forget_requests(id);
             self.servers[id].begin(life);
             self.progress.starts(id, self.now);
-            // An explanation may need it.
+            // Keep the line for explanations.
             self.steps.push((self.now, id), 0, None, text);
         }
     }
 
-    /// A server has saved its state, so its answers may leave.
+    /// Records that a server has persisted its state, so it may send its pending responses.
     fn saved(&mut self, id: usize, disk: Disk) {
         self.servers[id].disk = Some(disk);
         for rpc in &self.servers[id].open {
@@ -280,12 +280,12 @@ impl Cluster {
         }
     }
 
-    /// Nothing more will come.
+    /// Checks the remaining states at the end of the trace.
     pub(super) fn finish(&mut self) {
         self.advance(self.now.saturating_add(1));
     }
 
-    /// Time goes on, so what was told before was no half of a change.
+    /// Advances the clock and checks the pending states, which can no longer be partial updates.
     fn advance(&mut self, us: u64) {
         if us > self.now {
             self.now = us;
@@ -296,7 +296,7 @@ impl Cluster {
         }
     }
 
-    /// A server tells its state.
+    /// Handles a state line.
     fn state(&mut self, id: usize, state: &State<'_>, text: &[u8]) {
         let handled = self.handled_by(id, state.causes.function);
         let before = self.servers[id].now().map_or(0, |now| now.step);
@@ -308,7 +308,7 @@ impl Cluster {
         let old = self.servers[id].now().cloned();
         self.check_commit_field(id, old.as_ref(), &now, handled);
         if now.members.is_some() {
-            // A TinyKV tells its indexes itself.
+            // TinyKV reports its log indexes directly.
             self.is_proved = [true; 2];
         }
         self.enter_term(id, old.as_ref(), &now);
@@ -322,7 +322,7 @@ impl Cluster {
             .promises
             .entry
             .take_if(|(index, term, _)| !now.has_entry(*index, *term));
-        // What a server forgets while it lives is not forgotten in a restart.
+        // A vote cleared at runtime must not be reported later as lost in a restart.
         let changes = |old: &Now| (old.term, old.vote) != (now.term, now.vote);
         if old.as_ref().is_some_and(changes) {
             let promised = &mut server.promises.vote;
@@ -352,8 +352,8 @@ impl Cluster {
         }
     }
 
-    /// Some numbers are a commit index only by their name. They count from the snapshot, or name
-    /// the next entry.
+    /// Detects a field that is only named like a commit index, but is relative to the snapshot or
+    /// points to the next entry.
     fn check_commit_field(&mut self, id: usize, old: Option<&Now>, now: &Now, by: Option<Handled>) {
         let is_beyond = |state: &Now| state.last.is_some() && state.commit > state.last;
         let is_append = by.is_some_and(|by| by.kind == Kind::Append);
@@ -362,7 +362,7 @@ impl Cluster {
         server.has_cut_committed = is_beyond(now) && (cuts || server.has_cut_committed);
         let leads_beyond = now.is_leader() && is_beyond(now) && !server.has_cut_committed;
         let begins_beyond = old.is_none() && now.last == Some(0) && is_beyond(now);
-        // With a message, it can be the index of an old snapshot.
+        // While handling a message, a decrease may instead come from a stale snapshot.
         let falls = by.is_none() && old.is_some_and(|old| now.fell_with_snapshot(old));
         if leads_beyond || begins_beyond || falls {
             self.distrust_commits();
@@ -386,9 +386,10 @@ impl Cluster {
         }
     }
 
-    /// A follower's log changes while it handles a request. If not, its states come late.
+    /// Attributes a follower's log change to the request that it is handling. If there is none, its
+    /// states are delayed.
     fn log_changes(&mut self, id: usize, old: &Now, now: &Now) {
-        // A log may lose its beginning at any time.
+        // Compaction can happen at any time.
         let is_compacted = old.last == now.last && old.log.conflict(&now.log).is_none();
         if old.is_leader() || now.is_leader() || is_compacted || !old.log.is_told() {
             return;
@@ -406,7 +407,7 @@ impl Cluster {
                     message.accepted = accepted.map(|(last, term)| (last, term, now.step));
                     let disk = self.servers[id].disk.filter(|_| now.members.is_none());
                     let disk = disk.and_then(|disk| disk.last);
-                    // A log that only gets shorter accepts nothing.
+                    // Truncation alone does not accept any entries.
                     let is_new = accepted.is_some_and(|(last, term)| !old.has_entry(last, term));
                     message.is_unsaved = is_new && disk.is_some_and(|disk| Some(disk) != accepted);
                 }
@@ -414,7 +415,7 @@ impl Cluster {
         }
     }
 
-    /// Lets the rules judge the newest state of a server.
+    /// Runs the state checks on a server's latest state.
     pub(super) fn settle(&mut self, id: usize) {
         let server = &self.servers[id];
         let Some(now) = server.now() else {
@@ -435,7 +436,7 @@ impl Cluster {
         };
         let place = place(now.step);
         if !self.rules.take(&claim, place) {
-            // All have started with nothing.
+            // All servers have restarted with empty state.
             self.rules = Group::traced(self.servers.len());
             self.taken = 0;
             self.rules.take(&claim, place);
@@ -443,7 +444,7 @@ impl Cluster {
         self.gather();
     }
 
-    /// A server gave its vote, as `step` tells.
+    /// Records a vote that was granted at `step`.
     pub(super) fn grant(&mut self, id: usize, term: u64, to: usize, step: u32) {
         self.settle(id);
         if step > 0 {
@@ -452,7 +453,7 @@ impl Cluster {
         }
     }
 
-    /// Takes what the rules have found.
+    /// Collects new findings from `rules`.
     fn gather(&mut self) {
         let found = self.rules.found();
         let new: Vec<_> = found[self.taken.min(found.len())..].to_vec();
@@ -482,8 +483,8 @@ impl Cluster {
         }
     }
 
-    /// Whether a server goes back to a snapshot between two states. If nothing but the commit index
-    /// goes back, the snapshot itself does no harm.
+    /// Whether a server rolled back to a snapshot between two states. If only the commit index
+    /// decreased, the snapshot itself was harmless.
     fn is_snapshot(&self, id: usize, (before, step): (u32, u32), commit: u64) -> bool {
         let handled = self.steps.get(step).and_then(|step| step.handled);
         let has_snapshot = match handled {
@@ -497,7 +498,7 @@ impl Cluster {
         has_snapshot && state(before).zip(state(step)).is_some_and(goes_back)
     }
 
-    /// Two lines cannot both be right.
+    /// Records a violation, keeping at most four of each kind.
     pub(super) fn violation(&mut self, broken: Broken, steps: (u32, u32), servers: (usize, usize)) {
         let kind = std::mem::discriminant(&broken);
         let is_known = |violation: &Violation| {
@@ -540,11 +541,11 @@ impl Cluster {
         }
     }
 
-    /// The first violation in time that is certain.
+    /// Returns the earliest of the most severe definite violations.
     pub(super) fn first_violation(&self) -> Option<&Violation> {
         let is_certain = |violation: &&Violation| {
             let rests = match violation.broken {
-                // Of different terms, the indexes do not matter.
+                // Indexes are irrelevant if the terms differ.
                 Broken::VotedForOlderLog { own, candidate } => own.0 == candidate.0,
                 broken => broken.rests_on_indexes(),
             };
@@ -563,7 +564,7 @@ impl Cluster {
         })
     }
 
-    /// A leader names the index and term of a new command, which proves our indexes.
+    /// Validates the traced log indexes against the index and term that `Start` returned.
     fn command(&mut self, id: usize, (index, term): (u64, u64)) {
         self.names_last(id, Some(index));
         let Some(now) = self.servers[id].now() else {
@@ -578,13 +579,13 @@ impl Cluster {
         self.progress.command(index, self.now);
     }
 
-    /// A server says what the last index of its log is.
+    /// Records the last index that a server itself reported.
     pub(super) fn names_last(&mut self, id: usize, last: Option<u64>) {
         let unordered = self.servers[id].now().and_then(|now| now.unordered_last);
         self.has_unordered_logs |= unordered.is_some() && unordered == last;
     }
 
-    /// The indexes were wrong so far.
+    /// Discards all index-based state after the indexes turned out to be wrong.
     fn forget_indexes(&mut self) {
         self.rules.forget_indexes();
         self.is_proved = [false; 2];
@@ -609,19 +610,19 @@ impl Cluster {
         }
     }
 
-    /// Whom a server voted for in its current term, or before.
+    /// Returns the server's current vote, which may be left over from an earlier term.
     pub(super) fn voted(&self, id: usize) -> Option<usize> {
         self.ballot(self.servers[id].now()?.vote)
     }
 
-    /// The server that a value of the vote's field names; absent if it names nobody.
+    /// Decodes a value of the vote field. Returns `None` for "no vote".
     pub(super) fn ballot(&self, vote: Option<i64>) -> Option<usize> {
         let server = self.vote_encoding.server(vote?)? as usize;
         (server < self.servers.len()).then_some(server)
     }
 
-    /// A candidate writes down its own vote. One that it gave to somebody else says nothing: a
-    /// request can leave late, and some candidates write nothing.
+    /// Learns the vote encoding from a candidate's vote for itself. Votes for others are ignored,
+    /// because a request can be sent late and some candidates do not record their own vote.
     pub(super) fn learn_ballot(&mut self, id: usize) {
         let server = &self.servers[id];
         let now = server.now().filter(|_| server.chose_vote);
@@ -630,7 +631,7 @@ impl Cluster {
         }
     }
 
-    /// R6: a leader commits an entry that less than a majority has.
+    /// R6: a leader only commits entries that are on a majority.
     fn committed_by_few(&mut self, id: usize, old: Option<&Now>) {
         let Some(now) = self.servers[id].now().filter(|now| now.is_leader()) else {
             return;
@@ -669,7 +670,7 @@ impl Cluster {
         }
     }
 
-    /// A late answer that may have counted as a copy of an entry, which its sender lacks.
+    /// Finds a stale response that may have been counted as a replica of an entry its sender lacks.
     fn counted_late(&self, leader: usize, index: u64, term: u64) -> Option<LateAnswer> {
         let late = self.servers[leader].late_answers.iter();
         let mut late = late.filter(|answer| answer.last.is_none_or(|last| last >= index));
@@ -680,8 +681,8 @@ impl Cluster {
         late.find(lacks).copied()
     }
 
-    /// Whether every server that server `id` knows has an entry. Then each later leader has it,
-    /// whatever its term (section 5.4.2 of the paper).
+    /// Whether every member known to server `id` has the entry. If so, every future leader has it
+    /// too, regardless of its term (section 5.4.2 of the paper).
     fn is_on_all(&self, id: usize, index: u64, term: u64) -> bool {
         let members = self.servers.iter().enumerate();
         let members = members.filter(|(one, _)| self.is_member(*one, id));
@@ -689,8 +690,8 @@ impl Cluster {
         states.filter(|now| now.has_entry(index, term)).count() >= self.size_now(id)
     }
 
-    /// How many servers have an entry, if it is certain that they are no majority of those that
-    /// server `id` knows.
+    /// Returns the number of servers that have the entry, if they are definitely not a majority of
+    /// the members known to server `id`.
     pub(super) fn is_on_few(&self, id: usize, index: u64, term: u64) -> Option<u64> {
         let size = self.size_now(id);
         let lacks = |server: &&Server| {
@@ -709,7 +710,7 @@ impl Cluster {
     }
 }
 
-/// The rules know a line by its number.
+/// Converts a step number to the position that `Group` uses to identify a line.
 fn place(step: u32) -> Place {
     Place {
         line: step,

@@ -8,7 +8,7 @@ use crate::describe::message;
 use super::outcome::{Cause, Event, Still, name};
 
 impl Event {
-    /// What the server or client `id` did.
+    /// Describes the action of server or client `id`.
     pub(super) fn title(&self, id: u32) -> Message {
         let subject = |by: Option<Cause>| by.map_or_else(|| name(id).into(), Cause::title);
         let message = match *self {
@@ -68,7 +68,7 @@ impl Event {
 }
 
 impl Cause {
-    /// For example, "A heartbeat of S0".
+    /// Describes the message that triggered an event, such as a heartbeat from S0.
     fn title(self) -> Arg {
         let key = match self.kind {
             Kind::Vote => "trigger-vote-request",
@@ -82,7 +82,7 @@ impl Cause {
 }
 
 impl Still {
-    /// The key of the summary, which all runs of one bug share.
+    /// Returns the message key of the run-independent summary.
     pub(super) const fn kind(&self) -> &'static str {
         match self {
             Self::NobodyAsks => "summary-stall-no-candidate",
@@ -101,7 +101,7 @@ impl Still {
         }
     }
 
-    /// What stalled in this run.
+    /// Describes the stall.
     pub(super) fn title(&self) -> Message {
         match *self {
             Self::NobodyAsks
@@ -126,7 +126,7 @@ impl Still {
         }
     }
 
-    /// Which servers are involved, and which values repeat.
+    /// Describes the servers involved and the values that repeat.
     pub(super) fn detail(&self) -> Message {
         let about = |key: &'static str, ids: &[u32]| {
             let servers = Arg::join("text-list", ids.iter().copied().map(name));
@@ -179,7 +179,7 @@ impl Still {
     }
 }
 
-/// What blocks a worker, from its goroutine state and the course function that it called.
+/// Classifies a blocked worker by its goroutine state and the course function that it called.
 fn blocked_on(state: &str, calls: &str) -> &'static str {
     match (calls, state) {
         ("Done", "chan send") => "stall-done-twice",

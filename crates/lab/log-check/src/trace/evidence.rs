@@ -1,5 +1,5 @@
-//! What the trace shows of one moment: the message that a server got, what it changed, what it had
-//! saved, and what it sent. These are facts in the order of time. None of them is a verdict.
+//! Extracts the context of a moment from the trace: the message that a server received, its state
+//! changes, its persisted state, and the message that it sent. This module does no checking.
 
 mod lines;
 
@@ -11,93 +11,93 @@ use self::lines::{Lines, Place};
 use super::history::{SavedDifference, differences};
 use super::outcome::{Event, Moment};
 
-/// So many of the messages to the service are shown before the one in question, and after it.
+/// Number of apply messages shown before and after the relevant one.
 const APPLIED_BEFORE: usize = 2;
 const APPLIED_AFTER: usize = 1;
 
-/// The facts of one moment.
+/// The context of one moment.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Evidence {
-    /// The server's term afterwards, and whether it leads; absent if it has told no state.
+    /// The server's resulting term and leader flag, or `None` if it has not reported a state.
     pub role: Option<(u64, Option<bool>)>,
-    /// The message that arrived right before.
+    /// The message received immediately before.
     pub received: Option<TracedMessage>,
-    /// Whether it led before and leads now. Present if that has changed, or the term of a leader.
+    /// The leader flag before and after. Set only if the flag or a leader's term changed.
     pub leads: Option<(bool, bool)>,
-    /// The numbers that have changed.
+    /// The numeric fields that changed.
     pub changes: Vec<Change>,
-    /// The log afterwards; absent if the trace does not tell it.
+    /// The resulting log, or `None` if the trace does not include it.
     pub log: Option<TermRuns>,
-    /// The log before, if it was another one.
+    /// The previous log, if it differs.
     pub old_log: Option<TermRuns>,
-    /// What it has saved, where that differs from its memory.
+    /// Persisted values that differ from the in-memory state.
     pub saved: Vec<SavedDifference>,
-    /// What else it did.
+    /// Any other action of the server.
     pub effect: Option<Effect>,
-    /// The request or the answer that it sent.
+    /// The request or response that the server sent.
     pub sent: Option<TracedMessage>,
-    /// What the moment is about.
+    /// The part of the evidence to highlight.
     pub subject: Subject,
-    /// The index of the entry that it is about; absent if there is none.
+    /// The index of the relevant entry, if any.
     pub entry: Option<u64>,
 }
 
-/// The part of its evidence that a moment is about.
+/// The part of the evidence that a moment refers to.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Subject {
-    /// One of the changes.
+    /// One of the field changes.
     #[default]
     Change,
-    /// A vote, and the log with which the voter must compare that of the candidate.
+    /// The vote, and the voter's log for the up-to-date check.
     VoteAndLog,
-    /// Whether the server leads.
+    /// The server's role.
     Role,
-    /// Its log.
+    /// The server's log.
     Log,
-    /// The message that it got.
+    /// The received message.
     Received,
-    /// The message that it sent.
+    /// The sent message.
     Sent,
-    /// What else it did.
+    /// The side effect.
     Effect,
 }
 
-/// A request or an answer.
+/// An RPC request or response.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TracedMessage {
-    /// The function that the request calls.
+    /// The RPC method name.
     pub call: String,
-    /// Whether it is the answer.
+    /// Whether this is a response.
     pub is_answer: bool,
-    /// The other server, or the store of the other peer.
+    /// The remote server, or the remote peer's store.
     pub other: u32,
-    /// When the request left, in virtual microseconds since the run began.
+    /// When the request was sent, in virtual microseconds since the start of the run.
     pub asked_us: u64,
-    /// When the server sent this answer, if the moment is its arrival.
+    /// When the server sent this response, if the moment is its arrival.
     pub answered_us: Option<u64>,
-    /// Its numbers and flags, with the student's names.
+    /// The numeric and Boolean fields, named as in the student's code.
     pub fields: Vec<(String, String)>,
-    /// The entries in it; absent if it has no such field, or if their indexes are unknown.
+    /// The entries, or `None` if the message has no entries field or their indexes are unknown.
     pub entries: Option<TermRuns>,
 }
 
-/// A field that gets another value.
+/// A change to a field.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Change {
-    /// Its name in the student's code.
+    /// The field name in the student's code.
     pub name: String,
-    /// The value before.
+    /// The old value.
     pub from: String,
-    /// The value afterwards.
+    /// The new value.
     pub to: String,
     /// Whether the moment is about this field.
     pub is_subject: bool,
 }
 
-/// Entries, by their terms.
+/// Log entries, run-length encoded by term.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct TermRuns {
-    /// The last entry in the snapshot of a log; 0 without one.
+    /// The last index covered by the snapshot, or 0 if there is none.
     pub snapshot: u64,
     /// The first index, the last index, and the term of each run of entries.
     pub runs: Vec<(u64, u64, u64)>,
@@ -111,26 +111,27 @@ impl TermRuns {
     }
 }
 
-/// What a server does beside its fields and its messages.
+/// A server action other than a field change or an RPC.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Effect {
-    /// It starts.
+    /// The server starts.
     Starts,
-    /// It restarts its election timer.
+    /// The server resets its election timer.
     RestartsTimer,
-    /// As a leader, it writes down that this follower has the entries up to this index.
+    /// The leader sets the given follower's match index to the given index.
     Counts(u32, u64),
-    /// Its service gets these messages. The number is the place of the one of this moment.
+    /// The service receives these messages. The number is the position of this moment's message.
     Applies(Vec<Applied>, usize),
-    /// The peer of a TinyKV has not saved what its answer says yes to.
+    /// A TinyKV peer responds before persisting the state that it acknowledges.
     HasNotSaved,
-    /// A store saves an applied index, if any, and so many rows.
+    /// A store writes an optional applied index and the given number of rows.
     Writes(Option<u64>, u64),
-    /// A store saves a region with these versions of its members and of its keys.
+    /// A store persists a region with the given `conf_ver` and `version`.
     SavesRegion(u64, u64),
 }
 
-/// The facts of each moment; none for the moment of a client, or if its line is not in `trace`.
+/// Returns the evidence for each moment. An item is `None` if the moment belongs to a client or its
+/// line is not in `trace`.
 #[must_use]
 pub fn evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
     if moments.is_empty() {
@@ -145,7 +146,7 @@ pub fn evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
     let of_moment = |moment: &Moment| {
         let mut reader = Reader::find(&lines, &names, moment)?;
         let mut evidence = reader.read(&moment.event);
-        // Two moments of one step would both have its message.
+        // Show a received message only once if two moments share a step.
         evidence
             .received
             .take_if(|_| told.iter().any(|it| Some(*it) == reader.arrival));
@@ -174,7 +175,7 @@ pub fn evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
     all
 }
 
-/// The kind of line that tells an event.
+/// The kind of trace line that records an event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Source {
     State(Field),
@@ -234,15 +235,15 @@ struct Reader<'a> {
     lines: &'a Lines<'a>,
     names: &'a FieldNames,
     server: u32,
-    /// The line of the moment, and its kind.
+    /// The position of the moment's line.
     place: Place,
     source: Source,
-    /// The line with which the received message arrived.
+    /// The line at which the received message arrived.
     arrival: Option<Place>,
 }
 
 impl<'a> Reader<'a> {
-    /// Finds the line of a moment. Several lines of a server can have the same time.
+    /// Finds the line of a moment. Several lines from one server can share a timestamp.
     fn find(lines: &'a Lines<'a>, names: &'a FieldNames, moment: &Moment) -> Option<Self> {
         moment.store()?;
         let reader = |(place, source)| Self {
@@ -260,7 +261,7 @@ impl<'a> Reader<'a> {
         };
         let wanted = source(&moment.event);
         let mut fitting = all(wanted).filter(Reader::fits);
-        // Some events are told by an answer alone, or by a state in which they hold already.
+        // Some events only appear in a response, or in a state in which they already hold.
         let any_state = || all(wanted).rfind(|it| it.own_state().is_some());
         let found = fitting.clone().find(|it| it.tells(&moment.event));
         let found = found.or_else(|| fitting.next()).or_else(any_state);
@@ -274,7 +275,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Whether the line is of the server, and of the right kind.
+    /// Whether the line belongs to this server and has the expected kind.
     fn fits(&self) -> bool {
         let (lines, place) = (self.lines, self.place);
         match (self.source, lines.line(place)) {
@@ -304,7 +305,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Whether the line has the values of the event, as far as they are compared.
+    /// Whether the line matches the event's values. Not all events are compared.
     fn tells(&self, event: &Event) -> bool {
         match (event, self.lines.line(self.place)) {
             (Event::Commits { index }, Some(Line::State(state))) => state.commit >= Some(*index),
@@ -344,7 +345,7 @@ impl<'a> Reader<'a> {
                 (evidence.sent, evidence.subject) = (Some(sent), Subject::Sent);
             }
             Some(Line::Progress { rpc, .. }) if self.source == Source::OwnAnswer => {
-                // The server's state counts as it was when the answer left.
+                // Use the server's state at the time the response was sent.
                 self.place = lines.answered(self.place, rpc).unwrap_or(self.place);
                 let answered_us = Some(lines.us(self.place));
                 evidence.sent = self
@@ -441,7 +442,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// The message that arrives with a line.
+    /// Returns the message that arrives at `place`.
     fn received(&self, place: Place) -> Option<TracedMessage> {
         let Line::Progress { rpc, step } = self.lines.line(place)? else {
             return None;
@@ -453,7 +454,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// The server's answer to a request. The trace has its fields only if it arrives.
+    /// Returns the server's response to a request. Its fields are only traced if it is delivered.
     fn answer(&self, rpc: u64) -> Option<TracedMessage> {
         let (us, request) = self.lines.request(self.place, rpc)?;
         let reply = self.lines.reply(self.place, rpc);
@@ -469,7 +470,7 @@ fn differs(field: Field, one: &State<'_>, other: &State<'_>) -> bool {
     }
 }
 
-/// The new value of a field. If it had another one under the same lock, dots stand for that.
+/// Formats a field's new value. An ellipsis marks an intermediate value set under the same lock.
 fn value_after(field: Field, state: &State<'_>) -> Option<String> {
     let between = match field {
         Field::Vote => state.causes.assignment(Field::Clear),
@@ -492,7 +493,7 @@ fn number(field: Field, state: &State<'_>) -> Option<String> {
 
 fn log(state: &State<'_>) -> Option<TermRuns> {
     let log = state.log.as_ref()?;
-    // The log of a peer begins with the end of its snapshot, which has term 0.
+    // A peer's log starts with a term 0 placeholder for its snapshot.
     let runs: Vec<_> = log
         .reported_spans()
         .filter(|(.., term)| *term > 0)
@@ -535,9 +536,9 @@ fn answer_message(
     for (name, value) in fields.into_iter().flat_map(Fields::iter) {
         let is_id = name.ends_with("Id") || name.ends_with("ID");
         match *value {
-            // The sender is named anyway.
+            // The sender is already shown.
             Value::Number(number) if is_id && number == i64::from(request.from) => {}
-            // The kit writes this for bytes.
+            // raftkit adds this field for byte payloads.
             Value::Number(_) if name == "size" => {}
             Value::Number(number) => all.push((name.to_owned(), number.to_string())),
             Value::Flag(flag) => all.push((name.to_owned(), flag.to_string())),

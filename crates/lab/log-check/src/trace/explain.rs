@@ -1,4 +1,4 @@
-//! From two lines that cannot both be right to moments with their code, and what lies between them.
+//! Expands a violation into a sequence of moments with source locations.
 
 use trace::{Applied, Code, Field, Kind, Line, Request, Response, State};
 
@@ -10,14 +10,14 @@ use super::server::Now;
 use super::steps::{Handled, Step};
 use super::stores::StoreViolation;
 
-/// An entry reaches the service within so many states after its server has counted it as applied.
+/// Maximum state lines between an applied index update and the entry's delivery to the service.
 const NEAR_STATES: usize = 50;
 
-/// Moments in the order of time, and which of them is to blame.
+/// An explanation under construction: its moments and the likely cause.
 struct Story<'a> {
     cluster: &'a Cluster,
     moments: Vec<(u32, Moment)>,
-    /// The line to blame.
+    /// The step that most likely caused the violation.
     blamed: u32,
 }
 
@@ -34,7 +34,7 @@ fn cause(handled: Option<Handled>) -> Option<Cause> {
 }
 
 impl Cluster {
-    /// What happened in a line, with the code that changed a field.
+    /// Builds the moment for step `number`, with the source location that changed `field`.
     pub(super) fn moment(&self, number: u32, event: Event, field: Field, is_proof: bool) -> Moment {
         let step = self.steps.get(number);
         let code = step.and_then(|step| match step.line()? {
@@ -68,14 +68,14 @@ impl Cluster {
         }
     }
 
-    /// The oldest line in a row up to `number` in which something holds.
+    /// Returns the earliest of the consecutive states up to `number` for which `holds` is true.
     fn since(&self, number: u32, holds: impl Fn(&State<'_>) -> bool) -> u32 {
         let states = self.steps.states_before(number);
         let held = states.map_while(|(number, step)| holds(&step.state()?).then_some(number));
         held.last().unwrap_or(number)
     }
 
-    /// The newest state of a server before line `end`, also if it has restarted since.
+    /// Returns a server's latest state before step `end`, including earlier incarnations.
     fn newest_state(&self, server: usize, end: u32) -> u32 {
         let earlier = (0..end).rev();
         let mut earlier = earlier.map_while(|number| Some((number, self.steps.get(number)?)));
@@ -102,7 +102,7 @@ impl Cluster {
             .into_iter()
             .map(|(_, moment)| moment)
             .collect();
-        // What is wrong with a request is in the code that makes it.
+        // A bad request is attributed to the code that builds it.
         let request = self.steps.get(story.blamed).and_then(Step::line);
         let call = match request {
             Some(Line::Request(request)) => request.call.to_owned(),
@@ -131,7 +131,7 @@ impl Story<'_> {
         match violation.broken {
             Broken::VotedTwice { term, to, then } => self.voted_twice(violation, (term, to, then)),
             Broken::LeadsOnOthersVotes { term, to } => {
-                // A candidate that forgets its own vote can give it away as the leader.
+                // A candidate that does not record its own vote can grant it to another as leader.
                 let state = self.cluster.steps.get(first).and_then(Step::state);
                 let (voted, led) = match state.is_some_and(|state| state.leads == Some(true)) {
                     true => (second, first),
@@ -159,7 +159,7 @@ impl Story<'_> {
                     self.answer(first, false);
                 }
                 self.leads(second, term);
-                // Votes are counted where the server decides to lead.
+                // Point to the caller that decides to become leader, where votes are counted.
                 if let Some((_, moment)) = self.moments.last_mut() {
                     moment.code = moment.code.take().map(Code::decided_by);
                 }
@@ -176,7 +176,7 @@ impl Story<'_> {
             }
             Broken::SentNewerEntry { term, of } => {
                 let has = |state: &State<'_>| state.terms().iter().any(|(_, has)| *has == of);
-                // The request can leave while the lock is held under which the entry came.
+                // The request can be sent while the lock that added the entry is still held.
                 let told = self.cluster.steps.get(first).and_then(Step::state);
                 if told.is_some_and(|state| has(&state)) {
                     let had = self.cluster.since(first, has);
@@ -188,7 +188,8 @@ impl Story<'_> {
         }
     }
 
-    /// Since when a server does not lead. One that has never led in this life was not deposed.
+    /// Adds the moment when the server stepped down, or when it entered the term if it was not
+    /// leader before.
     fn does_not_lead(&mut self, number: u32, term: u64) {
         let cluster = self.cluster;
         let deposed = cluster.since(number, |state| state.leads == Some(false));
@@ -206,7 +207,7 @@ impl Story<'_> {
         }
     }
 
-    /// The same for violations about entries.
+    /// Explains violations that involve log entries.
     fn tell_entries(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
         match violation.broken {
@@ -279,14 +280,14 @@ impl Story<'_> {
         }
     }
 
-    /// The same for answers.
+    /// Explains violations that involve responses.
     fn tell_answers(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
         match violation.broken {
             Broken::CommittedAfterOldAnswer { index, .. } => {
                 self.answer(first, true);
                 self.proof(second, Event::Commits { index }, Field::Commit);
-                // The answer counts where somebody decides to look for what is committed.
+                // Point to the caller that decides to advance the commit index.
                 if let Some((_, moment)) = self.moments.last_mut() {
                     moment.code = moment.code.take().map(Code::decided_by);
                 }
@@ -315,7 +316,7 @@ impl Story<'_> {
         }
     }
 
-    /// The same for restarts, and for what is applied.
+    /// Explains violations that involve restarts and applied entries.
     fn tell_life(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
         match violation.broken {
@@ -387,7 +388,7 @@ impl Story<'_> {
         }
     }
 
-    /// What a store has saved.
+    /// Explains store violations.
     fn tell_store(&mut self, violation: StoreViolation, (first, second): (u32, u32)) {
         if first != second {
             let is_first = true;
@@ -412,7 +413,7 @@ impl Story<'_> {
             },
             Field::Log,
         );
-        // The second line of these only shows what an earlier function has left out.
+        // For these violations, the second line only exposes an omission in an earlier function.
         if let StoreViolation::MembersDiffer { .. } | StoreViolation::LogBeforeSnapshot { .. } =
             violation
             && let Some((_, moment)) = self.moments.last_mut()
@@ -422,7 +423,7 @@ impl Story<'_> {
         }
     }
 
-    /// An entry is applied although a server has taken a newer snapshot.
+    /// Explains an entry that is applied after the server installed a newer snapshot.
     fn overtakes(&mut self, second: u32, index: u64, snapshot: u64) {
         let taken = self.took_snapshot(second, snapshot);
         let event = Event::TakesSnapshot { index: snapshot };
@@ -445,8 +446,8 @@ impl Story<'_> {
             .is_some()
     }
 
-    /// The service gets a snapshot in line `number`, and had a newer entry in line `entry`. Who
-    /// took the snapshot is to blame: between the two, or under the lock that is still held.
+    /// Explains a snapshot delivered at step `number`, after a newer entry at step `entry`. Blames
+    /// the code that installed the snapshot, between the two steps or under a lock still held.
     fn delivers_old(&mut self, (entry, number): (u32, u32), snapshot: u64) {
         let steps = &self.cluster.steps;
         let has = |step: &Step| {
@@ -474,14 +475,14 @@ impl Story<'_> {
             Event::AppliesSnapshot { index: snapshot },
             Field::Applied,
         );
-        // If the snapshot changes no field, its handler lacks a condition.
+        // If the snapshot changed no field, its handler is missing a check.
         if let Some((_, moment)) = self.moments.last_mut().filter(|_| self.blamed == number) {
             let server = self.cluster.servers.get(moment.server as usize);
             moment.code = server.and_then(|server| Code::of_function(&server.snapshot_handler));
         }
     }
 
-    /// The state line of the same server before another one.
+    /// Returns the same server's previous state line, or `number` if there is none.
     fn before(&self, number: u32) -> u32 {
         let step = self.cluster.steps.get(number);
         step.map_or(
@@ -505,7 +506,7 @@ impl Story<'_> {
         self.proof(began, Event::Commits { index }, Field::Commit);
     }
 
-    /// An answer arrives, to a request that the line is about.
+    /// Adds the arrival of the response recorded at step `number`.
     fn answer(&mut self, number: u32, is_proof: bool) {
         let handled = self.cluster.steps.get(number).and_then(|step| step.handled);
         if let Some(handled) = handled {
@@ -517,7 +518,7 @@ impl Story<'_> {
         }
     }
 
-    /// The state line in which a server took a snapshot.
+    /// Finds the state line in which a server installed a snapshot.
     fn took_snapshot(&self, number: u32, snapshot: u64) -> u32 {
         let has = |state: &State<'_>| Now::of(state, 0, 0).snapshot() >= snapshot;
         self.cluster.since(self.before(number), has)
@@ -526,7 +527,7 @@ impl Story<'_> {
     fn voted_twice(&mut self, violation: &Violation, (term, to, then): (u64, usize, usize)) {
         let (first, second) = violation.steps;
         self.proof(first, Event::Votes { to: id(to) }, Field::Vote);
-        // Between the two, somebody else got into the field, or nobody.
+        // Look for a state between the two votes in which the vote was cleared or overwritten.
         let voted = self.cluster.steps.get(first).and_then(Step::state);
         let vote = voted.and_then(|state| state.vote);
         let is_kept = |state: &State<'_>| state.vote != vote && state.term == term;
@@ -549,14 +550,14 @@ impl Story<'_> {
             let by = self.cause(second);
             let event = Event::ClearsVote { by };
             let moment = self.cluster.moment(second, event, Field::Clear, false);
-            // It comes between the two votes.
+            // Sort this moment between the two votes.
             self.moments.push((first, moment));
             self.blamed = first;
         }
         self.proof(second, Event::Votes { to: id(then) }, Field::Vote);
     }
 
-    /// Whether a state changes the vote, and not to the candidate who is asking for it.
+    /// Whether a state changes the vote to anything other than the requesting candidate.
     fn clears_vote(&self, step: &Step) -> bool {
         let vote = |step: &Step| step.state()?.vote;
         let before = self.cluster.steps.get(step.before).and_then(vote);
@@ -565,14 +566,14 @@ impl Story<'_> {
         before != vote(step) && !is_given
     }
 
-    /// Whether a state line tells that one lock covers the end of a vote and the next vote.
+    /// Whether a state line shows that the vote was cleared and granted again under one lock.
     fn names_clear(&self, number: u32) -> bool {
         let state = self.cluster.steps.get(number).and_then(Step::state);
         state.is_some_and(|state| state.causes.assignment(Field::Clear).is_some())
     }
 
-    /// The state and the code that cleared a vote under the lock that gave it. Then only the answer
-    /// in line `first` tells the vote, although the server writes down another one in `second`.
+    /// Finds the state and code that cleared a vote under the same lock that granted it. In that
+    /// case, only the response at `first` shows the vote, while `second` records a different one.
     fn cleared_at_once(&self, first: u32, second: u32) -> Option<(u32, Code)> {
         let steps = &self.cluster.steps;
         let answer = steps.get(first).filter(|step| step.state().is_none())?;
@@ -581,7 +582,7 @@ impl Story<'_> {
         let causes = told.state().filter(|_| is_cause)?.causes;
         let cleared = causes.assignment(Field::Vote)?;
         steps.get(second)?.state()?.causes.assignment(Field::Vote)?;
-        // Who takes over a term clears the old vote, and may forget to write down the new one.
+        // Entering a new term rightly clears the vote. The bug may be not recording the new one.
         let entered = causes.assignment(Field::Term);
         let is_other = entered.is_none_or(|entered| entered.callers != cleared.callers);
         is_other.then_some((answer.before, cleared))
@@ -593,7 +594,7 @@ impl Story<'_> {
         self.proof(number, Event::SaysYes { to }, Field::Term);
     }
 
-    /// The start of a server before a line of the new life.
+    /// Adds the server start that precedes step `number`, and returns its step.
     fn restart(&mut self, number: u32) -> Option<u32> {
         let steps = &self.cluster.steps;
         let server = steps.get(number).map(|step| step.server);
@@ -609,7 +610,7 @@ impl Story<'_> {
         Some(start)
     }
 
-    /// Why an entry is on too few servers: one had it before the leader committed it, and lost it.
+    /// Adds the followers that had the entry but lost it before the leader committed it.
     fn lost_since(&mut self, violation: &Violation, index: u64) {
         let (commit, leader) = (violation.steps.1, violation.servers.0);
         let leads = self.cluster.steps.get(commit).and_then(Step::state);
@@ -629,7 +630,7 @@ impl Story<'_> {
         }
     }
 
-    /// Why entries are applied again: the applied index fell, or two places apply them.
+    /// Explains a repeated apply: the applied index decreased, or two code paths apply entries.
     fn goes_back(&mut self, violation: &Violation) {
         let number = violation.steps.1;
         let first = self.moments.first().map_or(number, |(first, _)| *first);
@@ -637,7 +638,7 @@ impl Story<'_> {
         let fell = states.into_iter().find_map(|(state, step)| {
             let before = self.cluster.steps.get(step.before)?.state()?.applied?;
             let to = step.state()?.applied.filter(|to| *to < before)?;
-            // The entry may have been on its way to the service then.
+            // The entry may still have been in flight to the service.
             let is_cause = match violation.broken {
                 Broken::AppliedAgain { index, .. } => to < index && index <= before,
                 _ => state > first,
@@ -645,7 +646,7 @@ impl Story<'_> {
             is_cause.then_some((state, to))
         });
         if let Some((state, to)) = fell {
-            // Without a field of its own, the applied index falls with the commit index.
+            // If there is no applied index field, it decreases along with the commit index.
             let told = self.cluster.steps.get(state).and_then(Step::state);
             let sets = |field| told.as_ref().and_then(|told| told.causes.assignment(field));
             match (sets(Field::Applied), sets(Field::Commit)) {
@@ -659,7 +660,7 @@ impl Story<'_> {
             let to = index.saturating_sub(1);
             let event = Event::AppliedFalls { to };
             let moment = self.cluster.moment(state, event, Field::Back, false);
-            // If the entry left under the same lock, the state comes after it.
+            // If the entry was sent under the same lock, the state line follows it.
             self.blamed = state.min(number.saturating_sub(1));
             self.moments.push((self.blamed, moment));
         } else if let Broken::AppliedAgain { last, .. } = violation.broken
@@ -670,8 +671,8 @@ impl Story<'_> {
         }
     }
 
-    /// The state near line `number` in which the applied index fell, and rose again under the same
-    /// lock.
+    /// Finds a state near step `number` in which the applied index decreased and then increased
+    /// again under the same lock.
     fn fell_at_once(&self, number: u32) -> Option<u32> {
         let steps = &self.cluster.steps;
         let before = steps.states_before(number).take(NEAR_STATES);
@@ -680,8 +681,8 @@ impl Story<'_> {
         near.find_map(|(state, step)| fell(step).map(|_| state))
     }
 
-    /// The code that applied an entry under a lock, and told its state later. `last` is the entry
-    /// that was applied in line `first`.
+    /// Finds code that applied an entry under a lock, so that its state line came later. `last` is
+    /// the index applied at step `first`.
     fn applied_before_state(&self, (first, second): (u32, u32), last: u64) -> Option<Code> {
         let steps = &self.cluster.steps;
         let sets = |step: &Step| step.state()?.causes.assignment(Field::Applied);
@@ -699,7 +700,8 @@ impl Story<'_> {
         sets(steps.state_after(second)?.1)
     }
 
-    /// What a server applies has no code. The code that last changed its applied index has.
+    /// Adds an apply event. These have no source location, so it uses the code that last changed
+    /// the applied index.
     fn applied(&mut self, number: u32, event: Event) {
         let event = match self.cluster.steps.get(number).and_then(Step::line) {
             Some(Line::Applied {

@@ -1,59 +1,58 @@
-//! The fields of each server over time, by their names in the student's code.
+//! The history of each server's fields, named as in the student's code.
 
 use std::collections::BTreeMap;
 
 use trace::{Code, Disk, Field, FieldNames, Line, Log, State, Timed};
 
-/// At least so many of the newest entries of a log are known. Each can have another term.
+/// Minimum number of recent entries retained per log, even if each has a different term.
 const ENTRIES_MAX: usize = 8;
 
-/// A field of a server at some moment.
+/// A server's field at a point in time.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerField {
-    /// Its name in the student's code, for example `currentTerm`.
+    /// The name in the student's code, such as `currentTerm`.
     pub name: String,
-    /// Its value, as a student reads it.
+    /// The value, formatted for display.
     pub value: String,
-    /// When it got this value, in virtual microseconds since the run began.
+    /// When the value was set, in virtual microseconds since the start of the run.
     pub since_us: u64,
-    /// The line that set it; absent if the trace does not name it.
+    /// The source location that set it, if known.
     pub code: Option<Code>,
 }
 
 /// An entry in the log of a server.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogEntry {
-    /// Counts from 1.
+    /// One-based log index.
     pub index: u64,
-    /// The term of the leader that made it.
+    /// The term in which the entry was created.
     pub term: u64,
-    /// What `Start` got; absent if the leader made the entry by itself.
+    /// The command passed to `Start`, or `None` if it is unknown or the entry is a no-op.
     pub command: Option<String>,
 }
 
-/// A value on the disk of a server that is not the one in its memory.
+/// A persisted value that differs from the in-memory value.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SavedDifference {
     /// The name of the field in the student's code.
     pub name: String,
-    /// The saved value. For a log, it is its last entry.
+    /// The persisted value. For a log, this is its last entry.
     pub value: String,
 }
 
-/// How all fields of all servers change in a run.
+/// The history of all server fields in a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct FieldHistory {
     names: FieldNames,
-    /// The changes of each field of a server, in the order of time.
+    /// The changes to each server's fields, in chronological order.
     changes: BTreeMap<(u32, Field), Vec<FieldChange>>,
-    /// The logs of each server in order of time, each with its timestamp in microseconds.
+    /// Each server's logs in chronological order, with timestamps in microseconds.
     logs: BTreeMap<u32, Vec<(u64, Log)>>,
-    /// The commands by the index and the term of their entries. Absent if two leaders of one term
-    /// gave it different ones.
+    /// Commands keyed by index and term. `None` if two leaders in one term proposed different ones.
     commands: BTreeMap<(u64, u64), Option<String>>,
-    /// What each server saved last.
+    /// The last persisted state of each server.
     disks: BTreeMap<u32, Disk>,
-    /// Where the disk of each server differs from its memory, each time with its microseconds.
+    /// Differences between each server's disk and memory, with timestamps in microseconds.
     differences: BTreeMap<u32, Vec<(u64, Vec<SavedDifference>)>>,
 }
 
@@ -88,17 +87,17 @@ impl FieldHistory {
             }
             Line::Kit(ref names) if self.names.0.is_empty() => self.names = names.clone(),
             Line::State(ref state) => self.state(timed.us, state),
-            // A TinyKV tells its disk only when a store stops.
+            // TinyKV only reports its persisted state when a store stops.
             Line::Saved { server, disk, .. } if timed.group == 0 => {
                 self.disks.insert(server, disk);
-                // The state that it saves may be told later.
+                // The state line for the persisted state may come later.
                 self.set_differences(server, timed.us, Vec::new());
             }
             _ => {}
         }
     }
 
-    /// The fields of a server at a moment.
+    /// Returns a server's fields at time `us`.
     #[must_use]
     pub fn at(&self, server: u32, us: u64) -> Vec<ServerField> {
         let field = |(field, name): &(Field, String)| {
@@ -115,8 +114,8 @@ impl FieldHistory {
         self.names.0.iter().filter_map(field).collect()
     }
 
-    /// The newest entries of a server at a moment, at most `count`, the oldest first. There are
-    /// none unless the trace tells commands.
+    /// Returns a server's last `count` entries at time `us`, oldest first. The result is empty if
+    /// the trace contains no commands.
     #[must_use]
     pub fn entries(&self, server: u32, us: u64, count: u64) -> Vec<LogEntry> {
         let logs = self.logs.get(&server).map_or(&[][..], Vec::as_slice);
@@ -137,7 +136,7 @@ impl FieldHistory {
         (first..=log.last).filter_map(entry).collect()
     }
 
-    /// What a server has saved at a moment, where that differs from its memory.
+    /// Returns a server's persisted values that differ from memory at time `us`.
     #[must_use]
     pub fn saved(&self, server: u32, us: u64) -> &[SavedDifference] {
         let all = self.differences.get(&server).map_or(&[][..], Vec::as_slice);
@@ -191,7 +190,7 @@ impl FieldHistory {
     }
 }
 
-/// The saved values that differ from a state.
+/// Returns the persisted values that differ from `state`.
 pub(super) fn differences(
     disk: Disk,
     state: &State<'_>,
@@ -222,9 +221,9 @@ pub(super) fn differences(
     all.into_iter().filter_map(difference).collect()
 }
 
-/// A log by its terms: `1–4: term 1, 5: term 3`.
+/// Formats a log by term, such as `1–4: T1, 5: T3`.
 fn log(log: &Log) -> String {
-    /// Older terms are left out.
+    /// Number of recent terms shown.
     const TERMS: usize = 3;
     let run = |(first, end, term)| match first == end {
         true => format!("{end}: T{term}"),
@@ -251,7 +250,7 @@ mod tests {
 "by":{"vote":"raft.go:15","log":"raft.go:30"}}"#;
 
     #[test]
-    fn each_field_has_its_name_its_value_and_the_line_that_set_it() {
+    fn tracks_field_name_value_and_source_line() {
         let history = FieldHistory::read(RUN.replace(",\n", ",").as_bytes());
         let at = |us| -> Vec<String> {
             let fields = history.at(3, us).into_iter();
@@ -276,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_has_its_command_unless_two_leaders_gave_it_different_ones() {
+    fn entry_omits_command_when_leaders_conflict() {
         let commands = r#"
 {"us":60,"command":4,"to":1,"in":1,"is":104}
 {"us":61,"command":5,"to":1,"in":1,"is":105}

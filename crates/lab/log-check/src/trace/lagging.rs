@@ -1,5 +1,4 @@
-//! The followers of a TinyKV for which a leader waits, because without them no majority has its
-//! next entry.
+//! Finds lagging TinyKV followers that prevent the leader from committing its next entry.
 
 use i18n::{Arg, Message};
 use serde::{Deserialize, Serialize};
@@ -19,16 +18,16 @@ pub(super) struct Lagging {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 enum Lag {
-    /// Its store has never made it.
+    /// The store never created the peer.
     NoPeer,
-    /// Its store has destroyed it.
+    /// The store destroyed the peer.
     Removed,
-    /// Its last index; 0 until a new peer has its snapshot.
+    /// The peer's last index, which is 0 until a new peer receives its snapshot.
     LogEnds(u64),
 }
 
 impl Cluster {
-    /// Absent if a majority may have the entry.
+    /// Returns the lagging followers, or `None` if a majority may have the entry.
     pub(super) fn lagging(&self, leader: usize) -> Option<Lagging> {
         let state = self.servers[leader].state.as_ref()?;
         let (members, index) = (state.members?, state.commit?.checked_add(1)?);
@@ -52,7 +51,7 @@ impl Cluster {
 }
 
 impl Lagging {
-    /// What happened in this run.
+    /// Describes the stall.
     pub(super) fn title(&self) -> Message {
         message!(
             "stall-lagging",

@@ -1,5 +1,5 @@
-//! Who belongs to a group. In TinyKV members come and go, and each server counts by those that it
-//! knows.
+//! Group membership. In TinyKV, membership changes, and each server computes quorums from its own
+//! view of the configuration.
 
 use trace::Members;
 
@@ -9,26 +9,27 @@ use super::cluster::Cluster;
 use super::server::Now;
 
 impl Cluster {
-    /// The fewest members that a server has known since it entered its term. 0 if that is unknown:
-    /// then nothing is said about majorities.
+    /// Returns the smallest group size that a server has seen in its current term. Returns 0 if the
+    /// size is unknown, which disables quorum checks.
     pub(super) fn size_for(&self, id: usize) -> usize {
         let fewest = self.servers[id].fewest_members;
         fewest.unwrap_or(self.size)
     }
 
-    /// Whether a server belongs to the group, as another one knows it.
+    /// Whether server `id` is a member according to server `of`.
     pub(super) fn is_member(&self, id: usize, of: usize) -> bool {
         let members = self.servers[of].now().and_then(|now| now.members);
         members.is_none_or(|members| members.has(id))
     }
 
-    /// How many members a server knows now.
+    /// Returns the current group size according to server `id`.
     pub(super) fn size_now(&self, id: usize) -> usize {
         let members = self.servers[id].now().and_then(|now| now.members);
         members.map_or(self.size, |members| members.count)
     }
 
-    /// A peer that a store made for a message knows no members. It must wait for a snapshot.
+    /// Checks that a peer created in response to a message does not become leader before it
+    /// receives a snapshot. Until then, it has no configuration.
     pub(super) fn leads_without_region(&mut self, id: usize, old: Option<&Now>) {
         let server = &self.servers[id];
         let now = server.now().filter(|now| now.is_leader());
@@ -39,7 +40,7 @@ impl Cluster {
         }
     }
 
-    /// The only member of a group sends nothing that could prove that it leads.
+    /// Confirms the leader of a single-member group, which sends no messages that would prove it.
     pub(super) fn leads_alone(&mut self, id: usize) {
         let now = self.servers[id].now().filter(|now| now.is_leader());
         let is_alone = |members: Members| members.count == 1 && members.has(id);
@@ -48,13 +49,13 @@ impl Cluster {
         }
     }
 
-    /// Remembers the members that a new state tells.
+    /// Records the membership from the server's latest state.
     pub(super) fn learn_members(&mut self, id: usize, is_new_term: bool) {
         let server = &mut self.servers[id];
         let Some(members) = server.now().and_then(|now| now.members) else {
             return;
         };
-        // The votes of a member without a number are unknown, so no majority can be checked.
+        // The votes of an untracked member are unknown, so quorums cannot be checked.
         let is_complete = members.known.count_ones() as usize == members.count;
         let size = if is_complete { members.count } else { 0 };
         let before = server.fewest_members.filter(|_| !is_new_term);

@@ -1,4 +1,4 @@
-//! What messages prove: who was asked for a vote, who sends as a leader, and what was promised.
+//! Checks based on messages: vote requests, leader activity, and acknowledged state.
 
 use trace::{Code, Fields, Kind, Request, Step};
 
@@ -8,58 +8,58 @@ use super::cluster::Cluster;
 use super::server::{LateAnswer, Now};
 use super::steps::Handled;
 
-/// So many requests are remembered. Most come back within milliseconds.
+/// Maximum number of in-flight requests tracked. Most complete within milliseconds.
 const MESSAGES_MAX: usize = 50_000;
 
-/// In a TinyKV, all messages come to this function.
+/// The function that handles all messages in TinyKV.
 const TINYKV_HANDLER: &str = "Step";
 
-/// A request on its way.
+/// An in-flight request.
 #[derive(Debug)]
 pub(super) struct Message {
     pub(super) from: usize,
     pub(super) to: usize,
     pub(super) kind: Kind,
     pub(super) call: Box<str>,
-    /// The sender's term in it, if it is certain.
+    /// The term in the request, if known.
     pub(super) term: Option<u64>,
     is_empty: bool,
-    /// The index before its entries, if it is certain.
+    /// The index that precedes the entries, if known.
     pub(super) previous: Option<i64>,
-    /// The last index in it, if it is certain.
+    /// The index of the last entry, if known.
     last: Option<u64>,
-    /// The code that sent it.
+    /// The source location that sent the request.
     pub(super) code: Option<Code>,
-    /// A request with a flag may only ask whether a vote would be given.
+    /// Whether the request has a Boolean flag, in which case it may be a pre-vote.
     pub(super) has_flag: bool,
-    /// The end of the candidate's log, and the line in which it became one.
+    /// The candidate's last `(term, index)`, and the step at which it entered its term.
     candidate: (Option<(u64, u64)>, u32),
-    /// The line in which the receiver voted for the sender.
+    /// The step at which the receiver voted for the sender.
     vote: u32,
-    /// The receiver's term in that line. It may have another one when it answers.
+    /// The receiver's term at that step. It may change before the response is sent.
     vote_term: Option<u64>,
-    /// The line in which the receiver restarted its election timer meanwhile.
+    /// The step at which the receiver reset its election timer while handling the request.
     restart: u32,
-    /// Whether the receiver had an older term when the request came.
+    /// Whether the receiver was in an earlier term when the request arrived.
     is_newer: bool,
-    /// This vote went to a log that ends before the voter's.
+    /// Set if the vote went to a candidate whose log is less up-to-date than the voter's.
     older: Option<Broken>,
-    /// The last index and term that the receiver took in, and the line that told it.
+    /// The last entry that the receiver accepted, as `(index, term, step)`.
     pub(super) accepted: Option<(u64, u64, u32)>,
-    /// Whether the receiver has not saved this vote or entry yet.
+    /// Whether the receiver has yet to persist this vote or entry.
     pub(super) is_unsaved: bool,
-    /// The life that answered, and its state then.
+    /// The receiver's incarnation and state when it responded.
     answer: Option<Answerer>,
 }
 
-/// A server when it answered.
+/// The state of a server when it sent a response.
 #[derive(Debug, Clone, Copy)]
 struct Answerer {
     life: u64,
     term: u64,
     term_step: u32,
     voted: Option<usize>,
-    /// The line in which it answered; 0 if that was not kept.
+    /// The step of the response, or 0 if it was not recorded.
     step: u32,
 }
 
@@ -97,7 +97,7 @@ impl Cluster {
             .fold(0, u64::saturating_add);
         let previous = fields.previous();
         let before = previous.and_then(|previous| u64::try_from(previous).ok());
-        // A request can leave after its sender has entered a newer term, and has another log.
+        // A request can be sent after its sender has entered a newer term and changed its log.
         let is_current = term.is_none() || term == server.now().map(|now| now.term);
         let message = Message {
             from,
@@ -144,7 +144,7 @@ impl Cluster {
         }
     }
 
-    /// A server sends something else than a request for a vote, as the leader of `term`.
+    /// Handles a non-vote request, which implies that the sender acts as leader of `term`.
     fn sends(&mut self, from: usize, kind: Kind, term: u64, text: &[u8]) {
         let server = &self.servers[from];
         let Some(now) = server.now() else {
@@ -163,7 +163,7 @@ impl Cluster {
         }
     }
 
-    /// A candidate asks for votes, and so has its own.
+    /// Records the implicit self-vote of a candidate that requests votes.
     fn stands(&mut self, id: usize, term: u64) {
         self.learn_ballot(id);
         self.servers[id].add_voter(term, id);
@@ -173,7 +173,7 @@ impl Cluster {
         }
     }
 
-    /// How far a request came.
+    /// Handles a progress event for request `rpc`.
     pub(super) fn message(&mut self, rpc: u64, step: &Step<'_>, text: &[u8]) {
         match step {
             Step::There => {
@@ -219,7 +219,8 @@ impl Cluster {
         };
         let (to, about) = (message.to, Some(message.handled()));
         let server = &self.servers[to];
-        // What an answer says is known when it arrives. A story needs the moment when it left.
+        // The contents of a response are only known on arrival, but explanations need its send
+        // time.
         let state = server.now().map_or(0, |now| now.step);
         let step = match message.kind == Kind::Vote || message.is_unsaved {
             true => self.steps.push((self.now, to), state, about, text),
@@ -238,8 +239,8 @@ impl Cluster {
         }
     }
 
-    /// The line in which a request was answered. If that was not kept, it is this line, with which
-    /// the answer arrives.
+    /// Returns the step at which a request was answered. If that was not recorded, uses the current
+    /// line, at which the response arrives.
     fn answer_step(&mut self, message: &Message, text: &[u8]) -> u32 {
         let kept = message.answer.map(|answer| answer.step);
         kept.filter(|step| *step > 0).unwrap_or_else(|| {
@@ -248,7 +249,7 @@ impl Cluster {
         })
     }
 
-    /// The state says for whom a server voted, although nobody heard the answer.
+    /// Records a vote that is visible in the voter's state even though the response was lost.
     fn lost(&mut self, message: &Message) {
         if message.vote > 0 && message.answer.is_some() {
             self.gave_vote(message, message.vote);
@@ -266,7 +267,7 @@ impl Cluster {
         }
     }
 
-    /// The sender has an answer.
+    /// Handles the arrival of a response at the request's sender.
     fn back(&mut self, message: &Message, reply: &Fields<'_>, text: &[u8]) {
         let (sender, receiver) = (message.from, message.to);
         let yes = reply.says_yes(message.kind);
@@ -275,7 +276,7 @@ impl Cluster {
         let is_late = message.term.is_some_and(|term| term < own);
         let is_copy = message.kind != Kind::Snapshot && yes == Some(true);
         if message.kind == Kind::Vote || is_late && is_copy {
-            // The line is told by the sender, and is about its request.
+            // The step belongs to the sender and refers to its own request.
             let about = Some(Handled {
                 from: receiver,
                 ..message.handled()
@@ -284,7 +285,7 @@ impl Cluster {
             let step = self.steps.push((self.now, sender), state, about, text);
             let server = &mut self.servers[sender];
             if message.kind == Kind::Vote {
-                // A TinyKV handles further answers before it sends as the leader.
+                // TinyKV may handle further responses before its first message as leader.
                 if !server.now().is_some_and(Now::is_leader) {
                     server.vote_answer = step;
                 }
@@ -317,8 +318,8 @@ impl Cluster {
         self.promise(message, yes, reply);
     }
 
-    /// R17: a server that refuses a candidate must not restart its election timer. Many restart it
-    /// in each new term, which does little harm.
+    /// R17: a server that rejects a candidate must not reset its election timer. Resetting it on a
+    /// new term is common and mostly harmless, so that is allowed.
     fn refuses_and_waits(&mut self, message: &Message, text: &[u8]) {
         let voted = message.answer.and_then(|answer| answer.voted);
         let may_wait = message.is_newer || voted == Some(message.from);
@@ -329,7 +330,7 @@ impl Cluster {
         }
     }
 
-    /// A server restarts its election timer in a function that handles requests for votes.
+    /// Records an election timer reset inside a vote request handler.
     pub(super) fn restarts_timer(&mut self, id: usize, function: &str, text: &[u8]) {
         let open = self.servers[id].open.iter().copied();
         let mut open = open.filter(|rpc| {
@@ -345,7 +346,7 @@ impl Cluster {
         }
     }
 
-    /// R6: an answer to a request of an older term counts as a copy.
+    /// R6: reports a response from an earlier term that is counted as a replica.
     pub(super) fn counts_outdated(
         &mut self,
         (leader, follower): (usize, usize),
@@ -356,14 +357,14 @@ impl Cluster {
         let step = self.steps.push((self.now, leader), state, None, text);
         let late = self.servers[leader].late_answers.iter();
         let mut late = late.filter(|answer| (answer.from, answer.of) == (follower, of));
-        // Without one, it was the answer to a snapshot. Those entries are committed, and stay.
+        // Without a match, it was a snapshot response, which only covers committed entries.
         if let Some(answer) = late.next_back().map(|answer| answer.step) {
             let broken = Broken::OutdatedAnswer { term, of };
             self.violation(broken, (answer, step), (leader, follower));
         }
     }
 
-    /// R12: what an answer says yes to is saved.
+    /// R12: a vote or entry must be persisted before it is acknowledged.
     fn is_saved(&mut self, message: &Message, text: &[u8]) {
         let is_vote = message.kind == Kind::Vote && message.vote > 0;
         let (broken, first) = match (message.kind, message.accepted, message.term) {
@@ -380,7 +381,7 @@ impl Cluster {
         self.violation(broken, (first, step), (message.to, message.to));
     }
 
-    /// A candidate has a vote.
+    /// Handles a vote response that is not a rejection.
     fn has_vote(&mut self, message: &Message, yes: Option<bool>) {
         self.knows_grants |= yes == Some(true);
         if message.vote > 0 {
@@ -395,12 +396,12 @@ impl Cluster {
             && answer.voted != Some(message.from)
             && message.term == Some(answer.term)
         {
-            // The voter wrote nothing down.
+            // The voter granted the vote without recording it.
             self.gave_vote(message, answer.step);
         }
     }
 
-    /// What an answer promises must survive a restart.
+    /// Records the state that a response acknowledges, which must survive a restart.
     fn promise(&mut self, message: &Message, yes: Option<bool>, reply: &Fields<'_>) {
         let Some(answer) = message.answer else {
             return;
@@ -409,7 +410,7 @@ impl Cluster {
         if server.life != answer.life {
             return;
         }
-        // It may have cleared its vote while the answer travelled.
+        // The server may have cleared its vote while the response was in flight.
         let still_votes = server.vote_step <= message.vote;
         let promises = &mut server.promises;
         if reply.term() == Some(answer.term)
@@ -434,7 +435,7 @@ impl Cluster {
         }
     }
 
-    /// The request that a server is handling in a function. Absent if it is not certain.
+    /// Returns the request that a server is handling in `function`, unless that is ambiguous.
     pub(super) fn handled_by(&self, id: usize, function: &str) -> Option<Handled> {
         let open = self.servers[id].open.iter();
         let open = open.filter_map(|rpc| self.messages.get(rpc));
@@ -446,7 +447,7 @@ impl Cluster {
         }
     }
 
-    /// The requests of a server that stopped tell nothing any more.
+    /// Drops the in-flight requests of a stopped server.
     pub(super) fn forget_requests(&mut self, id: usize) {
         self.servers[id].open.clear();
         let sent = self
@@ -464,8 +465,8 @@ impl Cluster {
         }
     }
 
-    /// A server has a new vote. It counts if the candidate asked for it in this term. `old` is the
-    /// state before.
+    /// Handles a change of vote, which only counts if the candidate requested it in this term.
+    /// `old` is the previous state.
     pub(super) fn votes(&mut self, id: usize, voted: Option<usize>, old: Option<&Now>) {
         let server = &self.servers[id];
         let (Some(now), Some(to)) = (server.now(), voted) else {
@@ -475,7 +476,7 @@ impl Cluster {
         let handled = self.steps.get(step).and_then(|step| step.handled);
         let is_of_leader = |by: Handled| matches!(by.kind, Kind::Append | Kind::Snapshot);
         if handled.is_some_and(|by| by.from == to && is_of_leader(by)) {
-            // Some write down the leader here, and then say yes to its late request.
+            // Some implementations store the leader as their vote, then grant its delayed request.
             self.servers[to].add_voter(term, id);
             return;
         }
@@ -504,15 +505,15 @@ impl Cluster {
         let was_asked = server.was_asked_by(to, term);
         let candidate = &mut self.servers[to];
         candidate.add_voter(term, id);
-        // Some answer later, by a request of their own. A leader in the field is no vote:
-        // heartbeats may write it there.
+        // Some implementations respond later with a separate RPC. A known leader in the vote field
+        // does not count as a vote, because heartbeats may set it.
         self.votes_in_known_terms |= is_open && had_term;
         if !is_open && was_asked && candidate.newest_led < term {
             self.grant(id, term, to, step);
         }
     }
 
-    /// A server leads a term: it sends or accepts commands as the leader.
+    /// Confirms that a server is leader of `term`, after it sends a message or accepts a command.
     pub(super) fn prove_leader(&mut self, id: usize, term: u64) {
         if self.servers[id].leads == Some(term) {
             return;
@@ -544,7 +545,7 @@ impl Cluster {
         self.progress.leads(id, term, state, self.now);
     }
 
-    /// What was open until the next state of a server.
+    /// Runs the checks that were deferred until the server's next state.
     pub(super) fn resolve(&mut self, id: usize) {
         let server = &mut self.servers[id];
         let Some(now) = &server.state else {
@@ -567,7 +568,7 @@ impl Cluster {
         }
     }
 
-    /// A server must know after a restart what it promised before.
+    /// Checks that a restarted server still has the state that it acknowledged before.
     pub(super) fn check_promises(&mut self, id: usize) {
         let server = &mut self.servers[id];
         if !server.has_spoken || server.owed.is_empty() {

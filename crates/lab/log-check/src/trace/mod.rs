@@ -1,7 +1,7 @@
-//! Judges the trace of a student's own Raft: which rule breaks first, by which two moments, and in
-//! which lines of code.
+//! Checks the trace of a student's Raft implementation. Reports the first violation, the two
+//! moments that prove it, and the responsible source lines.
 //!
-//! The trace has JSON lines between the lines that the tests print. [`Timed`] reads one of them.
+//! A trace consists of JSON lines interleaved with test output. [`Timed`] parses one such line.
 
 mod answers;
 mod applied;
@@ -35,7 +35,7 @@ use self::outages::Outages;
 use self::requests::Requests;
 use self::stores::Stores;
 
-// The types of the trace that appear in verdicts and evidence.
+// Trace types that appear in verdicts and evidence.
 pub use trace::{Applied, Code};
 
 pub use self::evidence::{Change, Effect, Evidence, Subject, TermRuns, TracedMessage, evidence};
@@ -46,26 +46,26 @@ pub use self::test_actions::{Fault, TestAction, TestActions};
 pub(crate) use self::report::report;
 pub(crate) use self::stores::StoreViolation;
 
-/// So many Raft groups are judged.
+/// Maximum number of Raft groups checked.
 const GROUPS_MAX: usize = 64;
 
-/// Judges one run as it comes.
+/// A streaming checker for one run.
 #[derive(Debug, Default)]
 pub struct Judge {
     groups: BTreeMap<u32, Cluster>,
-    /// What the clients of the newest test ask and get.
+    /// The client history of the current test.
     requests: Requests,
-    /// Stores of a TinyKV whose workers stand still.
+    /// TinyKV stores with a blocked worker.
     waiting: BTreeMap<u32, Standstill>,
-    /// Regions of a TinyKV in which clients get nowhere.
+    /// TinyKV regions in which client requests keep failing.
     outages: Outages,
-    /// What the stores of a TinyKV have saved.
+    /// The persisted state of the TinyKV stores.
     stores: Stores,
-    /// Regions that are no longer judged, see [`Line::SharedId`].
+    /// Regions that are no longer checked. See [`Line::SharedId`].
     ambiguous: BTreeSet<u32>,
-    /// The first broken rule of an earlier test, or of such a region.
+    /// The first violation from an earlier test or an ambiguous region.
     broken: Option<BrokenRule>,
-    /// What stood still in a test that failed.
+    /// The stall in the first failed test that had one.
     standstill: Option<Standstill>,
     /// Whether any server reported its state. Most rules cannot be checked otherwise.
     pub(crate) has_states: bool,
@@ -74,7 +74,7 @@ pub struct Judge {
 }
 
 impl Judge {
-    /// Nothing is read yet.
+    /// Creates a checker with no input.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -94,7 +94,7 @@ impl Judge {
 
     fn event(&mut self, timed: &Timed<'_>, line: &[u8]) {
         self.has_states |= matches!(timed.line, Line::State(_));
-        // Clients belong to no region of a TinyKV, and a new region is no new cluster.
+        // TinyKV clients are not tied to a region, and a new region is not a new cluster.
         if timed.group == 0 {
             self.requests.take(timed.us, &timed.line);
         }
@@ -115,7 +115,7 @@ impl Judge {
             }
             _ if self.ambiguous.contains(&timed.group) => {}
             Line::Served => self.outages.end(timed.group),
-            // Stores are cut off for all of their regions.
+            // A network fault affects all regions of a store.
             Line::Link { .. } | Line::Network { .. } if self.has_regions() => {
                 for region in self.groups.values_mut() {
                     region.take(timed, line);
@@ -132,7 +132,7 @@ impl Judge {
             .any(|group| *group > 0)
     }
 
-    /// Takes in a line about one group.
+    /// Processes a line that belongs to one group.
     fn take(&mut self, timed: &Timed<'_>, line: &[u8]) {
         let number = timed.group;
         if !self.groups.contains_key(&number) && self.groups.len() < GROUPS_MAX {
@@ -148,10 +148,11 @@ impl Judge {
             Line::Store(saved) => self.stores.take((number, timed.us), saved, line, group),
             Line::State(state) => self.stores.state((number, timed.us), state, line, group),
             Line::Response(response) => self.stores.response(timed.us, response, line, group),
-            // The group gets it, too: a region that is silent has no other line with the time.
+            // Also forwarded to the group, because an idle region has nothing else to advance its
+            // clock.
             Line::Unserved(how) => self.outages.take(number, timed.us, how),
             Line::Start { server, .. } => self.stores.start((number, *server), group),
-            // A store that could stop does not wait any more.
+            // A store that was able to stop is no longer blocked.
             Line::Crash { server, .. } => {
                 self.waiting.remove(&store_of(*server));
             }
@@ -160,12 +161,12 @@ impl Judge {
         group.take(timed, line);
     }
 
-    /// A line that a test prints.
+    /// Processes a line of test output.
     fn output(&mut self, line: &[u8]) {
         let text = String::from_utf8_lossy(line);
         if text.starts_with("=== RUN") {
             self.settle();
-            // The next test has other servers with the same names.
+            // The next test starts new servers with the same names.
             self.broken = self.first_broken();
             self.groups.clear();
             self.stores = Stores::default();
@@ -182,7 +183,7 @@ impl Judge {
         }
     }
 
-    /// Whether a rule is broken already. This is quick, so one can ask after each line.
+    /// Whether a violation has been found. Cheap enough to call after every line.
     #[must_use]
     pub fn is_broken(&self) -> bool {
         let mut groups = self.groups.values();
@@ -204,7 +205,7 @@ impl Judge {
         waiting.cloned().or_else(outage).or_else(groups)
     }
 
-    /// How many servers and terms the newest test had.
+    /// Returns the number of servers and terms in the latest test.
     pub(crate) fn size(&self) -> (usize, usize) {
         let groups = self.groups.values();
         let started = |group: &Cluster| {
@@ -215,7 +216,7 @@ impl Judge {
         sizes.fold((0, 0), |all, one| (all.0 + one.0, all.1 + one.1))
     }
 
-    /// What the run shows so far.
+    /// Returns the outcome of the run so far.
     #[must_use]
     pub fn outcome(&self) -> Outcome {
         let standstill = self.standstill.clone();
@@ -225,21 +226,21 @@ impl Judge {
         }
     }
 
-    /// What the whole run shows.
+    /// Ends the run and returns the final outcome.
     #[must_use]
     pub fn finish(mut self) -> Outcome {
         self.settle();
         self.outcome()
     }
 
-    /// Judges the newest states, too, because nothing more will come. Then it judges the answers to
-    /// clients: if a rule of Raft is broken, wrong answers follow from that.
+    /// Checks the pending states at the end of the input, then the client history. Raft violations
+    /// come first because they are the root cause of incorrect responses.
     pub(crate) fn settle(&mut self) {
         self.groups.values_mut().for_each(Cluster::finish);
         self.judge_answers();
     }
 
-    /// Judges the answers that clients have got so far, unless a rule is broken already.
+    /// Checks the client history for linearizability, unless a violation was already found.
     pub fn judge_answers(&mut self) {
         if self.first_broken().is_none() {
             self.broken = self.requests.judge();
@@ -248,7 +249,7 @@ impl Judge {
     }
 }
 
-/// Whether a line is one with which the trace of the kit begins.
+/// Whether a line marks the start of a raftkit trace.
 pub(crate) fn begins_trace(line: &[u8]) -> bool {
     // The search avoids parsing each line of a large JSON log twice.
     line.starts_with(b"{")

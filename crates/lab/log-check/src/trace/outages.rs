@@ -1,4 +1,4 @@
-//! Regions of a TinyKV in which no request of a client succeeds. The tester then gives up with a
+//! Tracks TinyKV regions in which no client request succeeds, which makes the tester fail with
 //! `request timeout`.
 
 use std::collections::BTreeMap;
@@ -12,23 +12,23 @@ use crate::describe::message;
 use super::cluster::Cluster;
 use super::outcome::{Standstill, Still, name};
 
-/// A client waits at most five seconds for an answer. After a longer silence, in microseconds,
-/// clients have left the region: a split gave their keys to another one.
+/// Microseconds without a failed request after which an outage is considered over. Clients time out
+/// after five seconds, so a longer gap means that a split moved their keys to another region.
 const SILENCE_MAX: u64 = 7_000_000;
 
-/// How the requests to a region fail.
+/// A series of failed requests to a region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Outage {
     region: u32,
     store: u32,
     times: u64,
-    /// Empty if the store does not answer.
+    /// Empty if the store does not respond.
     error: String,
-    /// The store with the newest leader of the region.
+    /// The store of the region's most recent leader.
     leader: Option<u32>,
 }
 
-/// The outages that last, by region: when each began, and when it was last told.
+/// Ongoing outages by region, with the start time and the time of the last report.
 #[derive(Debug, Default)]
 pub(super) struct Outages(BTreeMap<u32, (u64, u64, Outage)>);
 
@@ -49,8 +49,8 @@ impl Outages {
         self.0.remove(&region);
     }
 
-    /// Explains the oldest outage: by the Raft of its region if that stands still, and else by what
-    /// the clients get.
+    /// Explains the oldest outage by a stall in the region's Raft group if there is one, and
+    /// otherwise by the errors that clients receive.
     pub(super) fn standstill(&self, groups: &BTreeMap<u32, Cluster>) -> Option<Standstill> {
         let now = groups.values().map(|group| group.now).max()?;
         let lasting = self.0.values();
@@ -75,7 +75,7 @@ impl Outages {
 }
 
 impl Outage {
-    /// What all runs of one bug have in common.
+    /// Returns the message key of the run-independent summary.
     pub(super) const fn kind(&self) -> &'static str {
         match self.error.is_empty() {
             true => "summary-stall-store-unresponsive",
@@ -83,7 +83,7 @@ impl Outage {
         }
     }
 
-    /// What happened in this run.
+    /// Describes the outage.
     pub(super) fn title(&self) -> Message {
         let key = match self.error.is_empty() {
             true => "stall-store-unresponsive",
@@ -96,7 +96,7 @@ impl Outage {
         )
     }
 
-    /// How often requests failed, and why.
+    /// Describes how often requests failed, and why.
     pub(super) fn detail(&self) -> Message {
         let detail = match (self.error.is_empty(), self.leader) {
             (false, _) => message!("stall-store-same-error", error = self.error.as_str()),

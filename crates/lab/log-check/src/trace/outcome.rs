@@ -1,4 +1,4 @@
-//! What a run shows, as data. The texts are made where they are shown.
+//! The outcome of a run as structured data. Messages are localized when they are displayed.
 
 use i18n::Message;
 use serde::{Deserialize, Serialize};
@@ -13,40 +13,40 @@ use super::outages::Outage;
 use super::sources;
 use super::stores::StoreViolation;
 
-/// What a run shows.
+/// The result of checking a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {
-    /// The first broken rule; absent if none is proved.
+    /// The first proven violation, if any.
     pub broken: Option<BrokenRule>,
-    /// What stands still at the end. It means something only if the test failed and no rule broke.
+    /// The stall at the end of the run. Only meaningful if the test failed without a violation.
     pub standstill: Option<Standstill>,
 }
 
-/// The first rule that a run breaks.
+/// The first violation in a run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BrokenRule {
-    /// The rule, as the live checker names it.
+    /// The corresponding invariant of the live checker.
     pub rule: Invariant,
-    /// What proves it and what led there, in the order of time. Never empty.
+    /// The evidence and the events leading up to it, in chronological order. Never empty.
     pub moments: Vec<Moment>,
     what: What,
-    /// Which moment is to blame.
+    /// Index of the moment that is the likely cause.
     blamed: Option<u32>,
-    /// The function that the blamed request calls; empty if none is to blame.
+    /// The RPC method of the blamed request, or empty if no request is blamed.
     call: String,
 }
 
-/// What is wrong.
+/// The kind of violation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 enum What {
-    /// Two servers did it, or one.
+    /// A violation by one or two servers.
     Servers(Broken, (u32, u32)),
-    /// A client got it.
+    /// An incorrect response to a client.
     Answer(WrongAnswer),
 }
 
 impl BrokenRule {
-    /// An answer to a client cannot be right. No line of code is known to be behind it.
+    /// Creates a linearizability violation, which has no source location to blame.
     pub(super) const fn of_answer(answer: WrongAnswer, moments: Vec<Moment>) -> Self {
         Self {
             rule: Invariant::Linearizable,
@@ -73,7 +73,7 @@ impl BrokenRule {
         }
     }
 
-    /// What happened in this run: "S3 votes twice in term 1: for S0, then for S4".
+    /// Describes this occurrence, such as S3 voting for both S0 and S4 in term 1.
     #[must_use]
     pub fn title(&self) -> Message {
         let (broken, servers) = match &self.what {
@@ -94,13 +94,13 @@ impl BrokenRule {
             .with("other", name(servers.1))
     }
 
-    /// The same for all runs of one bug: "A server votes twice in one term".
+    /// Returns a summary that is the same for every run with this bug.
     #[must_use]
     pub fn kind(&self) -> Message {
         Message::new(self.keys().0)
     }
 
-    /// Whether it may explain less than how the run ended.
+    /// Whether the violation is minor, so that the test's own failure may be more informative.
     #[must_use]
     pub const fn is_mild(&self) -> bool {
         const TWICE: Broken = Broken::Store(StoreViolation::Responds(ResponseFlaw::Second));
@@ -110,7 +110,7 @@ impl BrokenRule {
         )
     }
 
-    /// What to change: "Clear the vote only when the term grows."
+    /// Returns advice on how to fix the bug.
     #[must_use]
     pub fn advice(&self) -> Message {
         Message::new(self.keys().1)
@@ -123,11 +123,11 @@ impl BrokenRule {
         };
         let (kind, usual) = broken.kind();
         let advice = match (broken, self.blamed().map(|moment| &moment.event)) {
-            // The leader has counted right, and a follower has removed what it had accepted.
+            // The leader counted correctly, but a follower removed an entry that it had accepted.
             (Broken::CommittedByFew { .. }, Some(Event::Loses { .. })) => {
                 "advice-truncate-conflicts"
             }
-            // Nothing has cleared the first vote.
+            // The first vote was never cleared.
             (Broken::VotedTwice { .. }, Some(Event::Votes { .. })) => "advice-check-vote",
             (Broken::LeadsOnOthersVotes { .. }, Some(Event::Votes { .. })) => {
                 "advice-vote-for-self"
@@ -153,24 +153,24 @@ impl BrokenRule {
                 .is_some_and(|code| code.function == sources::SAVER)
     }
 
-    /// The line to blame. Runs with the same kind and line show the same bug.
+    /// Returns the likely faulty source line. Runs with the same kind and line have the same bug.
     #[must_use]
     pub fn line(&self) -> Option<&Code> {
         self.blamed()?.code.as_ref()
     }
 
-    /// The moment whose line of code is the likely mistake.
+    /// Returns the moment that is the likely cause.
     #[must_use]
     pub fn blamed(&self) -> Option<&Moment> {
         self.moments.get(usize::try_from(self.blamed?).ok()?)
     }
 
-    /// Names functions that the trace does not name, by the sources: pairs of a name and a text.
+    /// Refines the source locations using `files`, a list of `(name, contents)` pairs.
     pub fn name_code(&mut self, files: &[(String, String)]) {
         for moment in &mut self.moments {
             sources::complete(moment.code.as_mut(), files);
         }
-        // The Raft of a TinyKV saves nothing itself. Its store has let the answer leave.
+        // In TinyKV, the store is responsible for persisting before it sends the response.
         if self.is_unsaved()
             && let Some(saver) = sources::saver(files)
             && let Some(answer) = self.moments.last_mut()
@@ -223,35 +223,35 @@ impl BrokenRule {
     }
 }
 
-/// The name of a server, or of the store of a peer.
+/// Formats the name of a server, or of a peer's store.
 pub(super) fn name(server: u32) -> String {
     format!("S{}", store_of(server))
 }
 
-/// Something that a server did.
+/// An action of a server or client at a point in time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Moment {
-    /// Virtual microseconds since the run began.
+    /// Virtual microseconds since the start of the run.
     pub us: u64,
-    /// The server that did it, or the client.
+    /// The ID of the server or client.
     pub server: u32,
-    /// Whether it is one of the moments that cannot both be right. The others lie between them.
+    /// Whether this moment proves the violation, rather than providing context.
     pub is_proof: bool,
-    /// The student's code behind it; absent if the trace does not name it.
+    /// The source location in the student's code, if known.
     pub code: Option<Code>,
     pub(super) event: Event,
 }
 
-/// The message that made a server do something.
+/// The message that triggered an event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Cause {
     pub(super) from: u32,
     pub(super) kind: Kind,
-    /// Whether it brought no entries.
+    /// Whether the message had no entries.
     pub(super) is_empty: bool,
 }
 
-/// What a server did, or a client.
+/// An action of a server or client.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Event {
     Votes {
@@ -283,7 +283,7 @@ pub(super) enum Event {
         from: u32,
         term: Option<u64>,
     },
-    /// A leader writes down which entries a follower has.
+    /// A leader updates a follower's match index.
     Believes {
         of: u32,
         index: u64,
@@ -351,7 +351,7 @@ pub(super) enum Event {
 }
 
 impl Moment {
-    /// The number of the server, or of the store of a peer. Absent if a client did it.
+    /// Returns the ID of the server or of the peer's store, or `None` for a client.
     #[must_use]
     pub const fn store(&self) -> Option<u32> {
         match self.event {
@@ -360,78 +360,78 @@ impl Moment {
         }
     }
 
-    /// What happened: "S3 votes for S0", "A heartbeat of S0 clears its vote".
+    /// Describes the action, such as "S3 votes for S0".
     #[must_use]
     pub fn title(&self) -> Message {
         self.event.title(self.server)
     }
 }
 
-/// What stands still, if no rule broke and the test fails.
+/// A stall that may explain a test failure without a violation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Standstill {
-    /// When it began, in virtual microseconds since the run began.
+    /// When the stall began, in virtual microseconds since the start of the run.
     pub since_us: u64,
-    /// What led there, in the order of time. May be empty.
+    /// The events leading up to the stall, in chronological order. May be empty.
     pub moments: Vec<Moment>,
     pub(super) still: Still,
     pub(super) code: Option<Code>,
 }
 
-/// What does not go on.
+/// The kind of stall.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Still {
-    /// Nobody leads, and nobody who reaches a majority asks for votes.
+    /// There is no leader, and no server that can reach a majority is campaigning.
     NobodyAsks,
-    /// One asks for votes again and again. Those who refuse never ask themselves.
+    /// One server campaigns repeatedly, and the servers that reject it never campaign.
     VotersNeverAsk {
         candidate: u32,
         times: u64,
         voters: Vec<u32>,
     },
-    /// Servers ask for votes, and none gets enough.
+    /// Servers campaign, but none wins a majority.
     NobodyWins { by: Vec<u32>, terms: u64 },
-    /// There is a new leader again and again.
+    /// Leadership keeps changing.
     LeadersChange { count: u64 },
-    /// Followers refuse the same entries again and again.
+    /// Followers keep rejecting the same entries.
     LeaderRefused {
         leader: u32,
         by: Vec<u32>,
         previous: Option<i64>,
         times: u64,
     },
-    /// A leader has no answer.
+    /// The leader receives no responses.
     LeaderUnheard { leader: u32 },
-    /// Followers take the entries, and the leader does not commit them.
+    /// Followers accept the entries, but the leader does not commit them.
     NothingCommitted {
         leader: u32,
         by: Vec<u32>,
         commit: u64,
     },
-    /// A server does not apply what it has committed.
+    /// A server does not apply its committed entries.
     NotApplied {
         server: u32,
         applied: u64,
         commit: u64,
     },
-    /// The worker of a store waits for somebody. `calls` is the function that waits.
+    /// A store's worker is blocked in the function `calls`.
     WorkerWaits {
         store: u32,
         state: String,
         calls: String,
     },
-    /// No request to a region succeeds, although its Raft does not stand still.
+    /// No request to a region succeeds, although its Raft group is not stalled.
     Unserved(Outage),
     /// A candidate needs the vote of a peer that has left the region.
     NeedsRemoved { candidate: u32, removed: u32 },
-    /// A candidate has a majority of the votes, and sends nothing as the leader.
+    /// A candidate wins a majority but never sends a message as leader.
     WinsInVain { candidate: u32, term: u64 },
-    /// Too many followers of a TinyKV lack the next entry.
+    /// Too many TinyKV followers lack the next entry.
     Lagging(Lagging),
 }
 
 impl Standstill {
-    /// The worker of a store waits.
+    /// Creates a stall for a blocked store worker.
     pub(super) fn of_worker(us: u64, still: &WaitingWorker<'_>) -> Self {
         Self {
             since_us: us.saturating_sub(still.since),
@@ -445,39 +445,39 @@ impl Standstill {
         }
     }
 
-    /// Whether a correct solution never stands still like this, however late messages are.
+    /// Whether this stall is impossible in a correct implementation, regardless of message delays.
     #[must_use]
     pub const fn is_certain(&self) -> bool {
         matches!(self.still, Still::WorkerWaits { .. })
     }
 
-    /// What happened in this run: "S2 leads and commits nothing".
+    /// Describes this occurrence, such as leader S2 not committing any entries.
     #[must_use]
     pub fn title(&self) -> Message {
         self.still.title()
     }
 
-    /// The same for all runs of one bug: "A leader commits nothing".
+    /// Returns a summary that is the same for every run with this bug.
     #[must_use]
     pub fn kind(&self) -> Message {
         Message::new(self.still.kind())
     }
 
-    /// Who answers whom, and which value repeats.
+    /// Describes the servers involved and the values that repeat.
     #[must_use]
     pub fn detail(&self) -> Message {
         self.still.detail()
     }
 
-    /// Where it repeats; absent if the trace does not name it.
+    /// Returns the source location associated with the stall, if known.
     #[must_use]
     pub fn line(&self) -> Option<&Code> {
         self.code.as_ref()
     }
 
-    /// Names functions that the trace does not name, by the sources: pairs of a name and a text.
+    /// Refines the source locations using `files`, a list of `(name, contents)` pairs.
     pub fn name_code(&mut self, files: &[(String, String)]) {
-        // A request leaves in a helper of the course. What repeats is where it is made.
+        // Requests are sent by a course helper, so point to the code that builds the request.
         let refusal = self.moments.iter().find_map(|moment| match moment.event {
             Event::Refuses { .. } => moment.code.as_ref(),
             _ => None,

@@ -1,4 +1,4 @@
-//! The verdict on a trace as a report, for `check-log`.
+//! Converts the outcome of a trace to a report for `check-log`.
 
 use i18n::Message;
 use trace::Code;
@@ -9,7 +9,7 @@ use crate::report::{Proof, Report, Section, Verdict};
 
 use super::outcome::{BrokenRule, Moment, Outcome, Standstill};
 
-/// "raft.go:187 RequestVote".
+/// Formats a source location, such as "raft.go:187 RequestVote".
 fn place(code: &Code) -> String {
     match (code.line, code.function.as_str()) {
         (0, function) => function.to_owned(),
@@ -50,8 +50,8 @@ fn stall(still: &Standstill) -> Vec<Message> {
         .collect()
 }
 
-/// What `check-log` shows of a trace. `facts` say how large the log is, and `unbroken` is the
-/// verdict if no rule is broken.
+/// Builds the `check-log` report for a trace. `facts` describes the size of the log, and `unbroken`
+/// is the verdict to use if there is no violation.
 pub(crate) fn report(
     outcome: &Outcome,
     files: Vec<String>,

@@ -1,4 +1,4 @@
-//! Collects what clients ask and get, and asks `linearizability` whether all answers can be right.
+//! Collects the client history and checks it with `linearizability`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,10 +10,10 @@ use super::cluster::SERVERS_MAX;
 use super::outcome::BrokenRule;
 use super::request::{ClientRequest, Instant, Outcome};
 
-/// So many requests are judged, with so many bytes. Later ones are left out.
+/// Limits on the number and total size of checked requests. Later requests are ignored.
 const REQUESTS_MAX: usize = 50_000;
 const BYTES_MAX: usize = 32 << 20;
-/// A check takes less than a second, also in a browser. Most need a hundredth of these steps.
+/// Keeps a check under one second, even in a browser. Most checks need about 1% of these steps.
 const BUDGET: Budget = Budget {
     steps: 10_000_000,
     remembered: 1 << 17,
@@ -22,25 +22,25 @@ const BUDGET: Budget = Budget {
 /// The requests of all clients of a test.
 #[derive(Debug, Default)]
 pub(super) struct Requests {
-    /// Their numbers rise.
+    /// Sorted by request ID.
     all: Vec<ClientRequest>,
     lines: u64,
     bytes: usize,
-    /// Whether later lines are left out.
+    /// Whether a limit was reached, so that later requests are ignored.
     is_full: bool,
     /// Whether the last linearizability check ended without a verdict.
     is_undecided: bool,
-    /// Keys with a value that the trace does not tell.
+    /// Keys with a value that the trace does not include.
     unknown: BTreeSet<Box<[u8]>>,
-    /// Servers whose newest life has just begun, and how many there are.
+    /// The incarnation of each server that has started but not yet reported a state.
     starting: BTreeMap<u32, u64>,
     size: usize,
-    /// Servers that started with nothing, since another one started with something.
+    /// Servers that have started empty since the last time a server started with state.
     blank: BTreeSet<u32>,
 }
 
 impl Requests {
-    /// Reads a line. Time is in microseconds.
+    /// Processes an event at time `us`, in microseconds.
     pub(super) fn take(&mut self, us: u64, line: &Line<'_>) {
         self.lines += 1;
         let now = Instant {
@@ -61,8 +61,8 @@ impl Requests {
         }
     }
 
-    /// If all servers start with nothing, it is a new cluster with other data. Or they had nothing
-    /// yet, and requests without an answer may still happen.
+    /// Drops completed requests if all servers start empty, which indicates a new cluster. Pending
+    /// requests are kept, because the same cluster may simply have had no state yet.
     fn state(&mut self, state: &State<'_>) {
         if self.starting.get(&state.server) != Some(&state.life) {
             return;
@@ -125,20 +125,20 @@ impl Requests {
         }
     }
 
-    /// Whether there is room for more. If not, it stays so: later answers may rest on requests that
-    /// were left out.
+    /// Whether more requests can be recorded. Once full, the history stays full, because later
+    /// responses may depend on dropped requests.
     fn has_room(&mut self) -> bool {
         self.is_full |= self.all.len() >= REQUESTS_MAX || self.bytes > BYTES_MAX;
         !self.is_full
     }
 
-    /// The place of a request by its number.
+    /// Returns the index of the request with ID `ask`.
     fn place(&self, ask: u64) -> Option<usize> {
         let found = self.all.binary_search_by_key(&ask, |request| request.ask);
         found.ok()
     }
 
-    /// The whole text of a value.
+    /// Reconstructs a value, which may share a prefix with that of an earlier request.
     fn text(&mut self, key: &[u8], text: Text<'_>) -> Vec<u8> {
         let whole = match text {
             Text::Absent => Some(Vec::new()),
@@ -164,7 +164,8 @@ impl Requests {
         self.is_full || self.is_undecided || !self.unknown.is_empty()
     }
 
-    /// The first answer that cannot be right; absent if there is none, or if it is not certain.
+    /// Returns the first linearizability violation, or `None` if there is none or the check is
+    /// inconclusive.
     pub(super) fn judge(&mut self) -> Option<BrokenRule> {
         self.is_undecided = true;
         let judged = self.all.iter().filter(|request| {
@@ -174,7 +175,7 @@ impl Requests {
         let judged: Vec<&ClientRequest> = judged.collect();
         let has_versions = judged.iter().any(|request| request.version.is_some());
         let history = History::new(operations(&judged)).ok()?;
-        // Without versions, the lab's clients get an empty text for an absent key.
+        // In labs without versions, reading a missing key returns an empty string.
         let report = check(&history.with_absent_as_empty(!has_versions), BUDGET);
         self.is_undecided = matches!(report.verdict, Verdict::Unknown { .. });
         let Verdict::NotLinearizable { key, blocked, .. } = report.verdict else {
@@ -192,14 +193,14 @@ fn is_judged(server: u32) -> bool {
     usize::try_from(server).is_ok_and(|id| id < SERVERS_MAX)
 }
 
-/// The value of a key with a version. One that nobody knows has no text: all puts at the version
-/// before it are alike.
+/// Encodes a value with its version. An unobserved value has empty text, which makes all puts that
+/// could have written it equivalent.
 fn versioned(version: u64, text: &[u8]) -> Vec<u8> {
     [&version.to_be_bytes(), text].concat()
 }
 
 fn operations(requests: &[&ClientRequest]) -> Vec<Operation> {
-    // The text that a key had at each version, as far as somebody knows.
+    // The value of each key at each version, where known.
     let mut texts: BTreeMap<(&[u8], u64), &[u8]> = BTreeMap::new();
     let done = requests.iter().filter(|one| one.outcome == Outcome::Done);
     for request in done.clone().filter(|one| one.call == Call::Put) {
@@ -241,7 +242,7 @@ fn operations(requests: &[&ClientRequest]) -> Vec<Operation> {
         }
     };
     let operation = |(nth, request): (usize, &&ClientRequest)| Operation {
-        // The order of the lines says all. So each request has a client of its own.
+        // Line order fully determines precedence, so give each request its own client.
         client: nth as u64,
         key: request.key.to_vec(),
         action: action(request),

@@ -1,4 +1,4 @@
-//! What is known of one server.
+//! The tracked state of one server.
 
 use std::collections::BTreeMap;
 
@@ -6,13 +6,13 @@ use trace::{Disk, Log, Members, State};
 
 use crate::finding::Broken;
 
-/// The voters of so many terms are remembered.
+/// Maximum number of terms for which voters are kept.
 const VOTED_TERMS_MAX: usize = 8;
 
-/// The newest state of a server.
+/// The latest state of a server.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Now {
-    /// The line that told it.
+    /// The step that reported this state.
     pub(super) step: u32,
     pub(super) us: u64,
     pub(super) term: u64,
@@ -21,7 +21,7 @@ pub(super) struct Now {
     pub(super) commit: Option<u64>,
     pub(super) last: Option<u64>,
     pub(super) log: Log,
-    /// The last index, if older terms follow newer ones.
+    /// The last index, if the terms in the log decrease somewhere.
     pub(super) unordered_last: Option<u64>,
     pub(super) members: Option<Members>,
 }
@@ -29,7 +29,7 @@ pub(super) struct Now {
 impl Now {
     pub(super) fn of(state: &State<'_>, step: u32, us: u64) -> Self {
         let Log { mut terms, last } = state.log.clone().unwrap_or_default();
-        // Nothing is before entry 1, so it can be compared.
+        // Add a sentinel before entry 1 so that the entry can be compared.
         let is_from_begin = terms.first().is_none_or(|(index, _)| *index == 1);
         if state.log.is_some() && is_from_begin && (last > 0) != terms.is_empty() {
             terms.insert(0, (0, 0));
@@ -51,7 +51,7 @@ impl Now {
         }
     }
 
-    /// The log is unknown.
+    /// Marks the log as unknown.
     pub(super) fn forget_log(&mut self) {
         (self.last, self.log) = (None, Log::default());
     }
@@ -60,7 +60,7 @@ impl Now {
         self.leads == Some(true)
     }
 
-    /// Term and index of the last entry. Absent if the log does not tell it.
+    /// Returns the term and index of the last entry, if known.
     pub(super) fn log_end(&self) -> Option<(u64, u64)> {
         let last = self.last?;
         match (last, self.log.is_told()) {
@@ -69,7 +69,7 @@ impl Now {
         }
     }
 
-    /// The last index that only a snapshot has; 0 if there is none.
+    /// Returns the last index that is only in the snapshot, or 0 if there is none.
     pub(super) fn snapshot(&self) -> u64 {
         match self.log.first() {
             0 if self.log.is_told() => 0,
@@ -78,31 +78,32 @@ impl Now {
         }
     }
 
-    /// Whether the commit index fell by as many entries as a new snapshot has. Then it counts from
-    /// the snapshot.
+    /// Whether the commit index decreased by exactly the number of compacted entries, which means
+    /// that it is relative to the snapshot.
     pub(super) fn fell_with_snapshot(&self, old: &Self) -> bool {
         let removed = self.snapshot().saturating_sub(old.snapshot());
         let fell = old.commit.zip(self.commit);
         removed > 0 && fell.is_some_and(|(old, new)| old.checked_sub(new) == Some(removed))
     }
 
-    /// Whether it has an entry of this term at an index, or a snapshot with it.
+    /// Whether the log has an entry with this index and term, or the snapshot covers the index.
     pub(super) fn has_entry(&self, index: u64, term: u64) -> bool {
         self.log.is_told() && (self.log.first() >= index || self.log.term(index) == Some(term))
     }
 }
 
-/// What a server told others, and so must know after a restart. Each has the line that told it.
+/// State that a server has acknowledged and must retain across a restart. The last element of each
+/// tuple is the step that reported it.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Promises {
     pub(super) term: Option<(u64, u32)>,
-    /// A term, and the server that got its vote.
+    /// The term and the candidate voted for.
     pub(super) vote: Option<(u64, usize, u32)>,
-    /// The index and term of the last entry that it accepted.
+    /// The index and term of the last accepted entry.
     pub(super) entry: Option<(u64, u64, u32)>,
-    /// Whether it saved its state with this vote.
+    /// Whether this vote was persisted.
     pub(super) is_vote_saved: bool,
-    /// The term in which it last saved its state; 0 if that is unknown.
+    /// The last persisted term, or 0 if unknown.
     pub(super) saved_term: u64,
 }
 
@@ -111,7 +112,7 @@ impl Promises {
         self.term.is_none() && self.vote.is_none() && self.entry.is_none()
     }
 
-    /// Forgets what a state still knows. `voted` is whom it voted for.
+    /// Clears the promises that the state `now` satisfies. `voted` is its decoded vote.
     pub(super) fn settle(&mut self, now: &Now, voted: Option<usize>) {
         self.term.take_if(|(term, _)| now.term >= *term);
         self.vote.take_if(|(term, to, _)| {
@@ -122,106 +123,106 @@ impl Promises {
     }
 }
 
-/// A follower's yes to a request of an earlier term.
+/// A follower's successful response to a request from an earlier term.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct LateAnswer {
     pub(super) from: usize,
     /// The term of the request.
     pub(super) of: u64,
-    /// The last index in the request; absent if it is not certain.
+    /// The last index in the request, if known.
     pub(super) last: Option<u64>,
     pub(super) step: u32,
 }
 
-/// Where the service of a server is.
+/// The apply progress of a server's service.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Service {
-    /// The last applied entry in this life; absent if it is unknown.
+    /// The last index applied in this incarnation, if known.
     pub(super) last: Option<u64>,
-    /// The last index of a newer snapshot. Editions of 2021 let the service refuse it, and then it
-    /// goes on with the next entry.
+    /// The last index of a newly delivered snapshot. In the 2021 labs, the service may reject the
+    /// snapshot and continue with the next entry.
     pub(super) jump: Option<u64>,
-    /// The line that told it.
+    /// The step of the last delivery.
     pub(super) step: u32,
-    /// The last index of any snapshot that it may have.
+    /// The highest snapshot index that the service may have.
     pub(super) snapshot: u64,
-    /// The last index of any snapshot that it got or made in this life.
+    /// The highest snapshot index received or created in this incarnation.
     pub(super) newest_snapshot: u64,
-    /// The last index of the server's own snapshot when it applied the last entry.
+    /// The server's own snapshot index when it applied the last entry.
     pub(super) snapshot_then: u64,
-    /// Whether this life began with an applied index. Then the service may have kept its state.
+    /// Whether this incarnation started with a nonzero applied index. If so, the service may have
+    /// retained its state.
     pub(super) is_restored: bool,
-    /// Whether it got a message of another kind after its last command. Until 2020, each student
-    /// made up his own message for snapshots.
+    /// Whether an unrecognized message arrived after the last command. Until 2020, students defined
+    /// their own snapshot messages.
     pub(super) has_unknown: bool,
-    /// Its newest snapshot and an entry came in the wrong order, in these lines. Some services
-    /// refuse such a snapshot, so it counts if the tester says so, too.
+    /// A snapshot and an entry that were delivered out of order, with their steps. Some services
+    /// reject such a snapshot, so this is only reported if the tester confirms it.
     pub(super) overtaken: Option<(Broken, (u32, u32))>,
 }
 
-/// One server of a group, with all its lives.
+/// One server of a group, across all its incarnations.
 #[derive(Debug, Default)]
 pub(super) struct Server {
-    /// The life that may speak; 0 before the first.
+    /// The current incarnation, or 0 before the first start.
     pub(super) life: u64,
     pub(super) is_alive: bool,
-    /// The newest state, also of a life that has ended.
+    /// The latest state, possibly from a previous incarnation.
     pub(super) state: Option<Now>,
-    /// Whether the newest life has told a state.
+    /// Whether the current incarnation has reported a state.
     pub(super) has_spoken: bool,
-    /// Whether this life began without members, as a new peer of a TinyKV does.
+    /// Whether this incarnation started without members, like a new TinyKV peer.
     pub(super) began_outside: bool,
-    /// Whether it has saved that it left its region.
+    /// Whether the peer has persisted its removal from the region.
     pub(super) is_removed: bool,
-    /// Requests that it is handling.
+    /// Requests that the server is currently handling.
     pub(super) open: Vec<u64>,
-    /// Whether each state of its current term says that it does not lead.
+    /// Whether the server has reported a non-leader role throughout its current term.
     pub(super) never_led: bool,
-    /// The term that it leads, as its messages show.
+    /// The term in which its messages show it to be leader.
     pub(super) leads: Option<u64>,
-    /// The newest term that it has led in any life; 0 if there is none.
+    /// The latest term in which any incarnation was leader, or 0 if none.
     pub(super) newest_led: u64,
-    /// Whether an append has cut its log below its commit index, and the log is still too short.
+    /// Whether an append truncated the log below the commit index, and it is still too short.
     pub(super) has_cut_committed: bool,
-    /// The function that handled the newest snapshot from a leader; empty if it got none.
+    /// The function that handled the latest snapshot from a leader, or empty if there was none.
     pub(super) snapshot_handler: Box<str>,
-    /// The term that it led when it entered the current one, if it did not step down.
+    /// The previous term, if the server was leader in it and did not step down on the term change.
     pub(super) led_before: Option<u64>,
-    /// The lines that told its term and its vote.
+    /// The steps at which the term and the vote last changed.
     pub(super) term_step: u32,
     pub(super) vote_step: u32,
-    /// Whether it wrote its vote by itself, and not because somebody asked.
+    /// Whether the vote was set outside a request handler.
     pub(super) chose_vote: bool,
-    /// The fewest members that it has known since it entered its term; absent if it does not tell
-    /// them.
+    /// The smallest group size seen in the current term, or `None` if membership is not reported.
     pub(super) fewest_members: Option<usize>,
-    /// The best end of its log in the current term.
+    /// The most up-to-date last `(term, index)` seen in the current term.
     pub(super) log_end: Option<(u64, u64)>,
-    /// Servers that may have voted for it in each of the newest terms, one bit each. A voter can
-    /// enter a newer term, and keep the vote in its field, before this server leads the older one.
+    /// Bitmask of possible voters for each recent term. A voter can enter a newer term without
+    /// clearing its vote before this server becomes leader of the earlier term.
     voters: BTreeMap<u64, u64>,
-    /// Servers whose request for its vote in a term has arrived, one bit each.
+    /// A term, and a bitmask of the candidates whose vote requests arrived in it.
     pub(super) asked_by: (u64, u64),
-    /// The newest answer to a request for votes.
+    /// The step of the latest vote response.
     pub(super) vote_answer: u32,
-    /// Late answers in its current term, from followers that have not answered to newer requests.
+    /// Stale responses received in this term from followers that have not accepted a newer request.
     pub(super) late_answers: Vec<LateAnswer>,
-    /// Whether its log was seen to grow while it handled a request.
+    /// Whether the log has been seen to change during a request, so states are reported promptly.
     pub(super) is_prompt: bool,
     pub(super) promises: Promises,
-    /// What it saved last; absent if it never did, or if the trace does not tell it.
+    /// The last persisted state, or `None` if the trace has not reported one.
     pub(super) disk: Option<Disk>,
-    /// What the newest life has not shown yet.
+    /// Promises that the current incarnation has not yet been seen to satisfy.
     pub(super) owed: Promises,
-    /// It sent entries in its term, without leading it so far: the term, and the line.
+    /// The term and step of entries sent while the server did not appear to be leader.
     pub(super) pretends: Option<(u64, u32)>,
-    /// It applied an entry that it had not committed: the index, and the line.
+    /// The index and step of an entry applied while it did not appear to be committed.
     pub(super) early: Option<(u64, u32)>,
     pub(super) service: Service,
 }
 
 impl Server {
-    /// Whether a life may still speak. Begins it, if its start was not told.
+    /// Whether incarnation `life` is current and running. Starts it if its start was not traced.
     pub(super) fn hears(&mut self, life: u64) -> bool {
         if life > self.life {
             self.begin(life);
@@ -230,7 +231,7 @@ impl Server {
         life == self.life && self.is_alive
     }
 
-    /// Begins a life. What the server promised before still holds.
+    /// Starts a new incarnation, carrying over the promises of the previous one.
     pub(super) fn begin(&mut self, life: u64) {
         let old = std::mem::take(self);
         let was_stopped = old.life > 0 && !old.is_alive;
@@ -249,7 +250,7 @@ impl Server {
             disk: old.disk,
             is_prompt: old.is_prompt,
             newest_led: old.newest_led,
-            // Some save that they lead, and go on after a restart.
+            // Some implementations persist their role and remain leader after a restart.
             voters: old.voters,
             owed: Promises {
                 is_vote_saved,
@@ -265,12 +266,12 @@ impl Server {
         };
     }
 
-    /// The state of the newest life.
+    /// Returns the state of the current incarnation.
     pub(super) fn now(&self) -> Option<&Now> {
         self.state.as_ref().filter(|_| self.has_spoken)
     }
 
-    /// A server may have voted for this one.
+    /// Records that `voter` may have voted for this server.
     pub(super) fn add_voter(&mut self, term: u64, voter: usize) {
         *self.voters.entry(term).or_default() |= 1 << voter;
         if self.voters.len() > VOTED_TERMS_MAX {
@@ -278,12 +279,12 @@ impl Server {
         }
     }
 
-    /// Those who may have voted for this server in a term, one bit each.
+    /// Returns a bitmask of the servers that may have voted for this server in `term`.
     pub(super) fn voters(&self, term: u64) -> u64 {
         self.voters.get(&term).copied().unwrap_or(0)
     }
 
-    /// A candidate asked for the vote of this server.
+    /// Records a vote request from `candidate`.
     pub(super) fn add_request(&mut self, term: u64, candidate: usize) {
         if term > self.asked_by.0 {
             self.asked_by = (term, 0);
@@ -293,7 +294,7 @@ impl Server {
         }
     }
 
-    /// It has refused a candidate. If that one gets into its field later, it is as the leader.
+    /// Records a rejection. If the candidate later appears in the vote field, it is as the leader.
     pub(super) const fn refuses(&mut self, candidate: usize, term: u64) {
         if term == self.asked_by.0 {
             self.asked_by.1 &= !(1 << candidate);

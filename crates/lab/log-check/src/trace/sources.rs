@@ -1,8 +1,8 @@
-//! What the student's sources add to a place in the code.
+//! Heuristics that refine source locations using the student's Go files.
 
 use trace::Code;
 
-/// Adds the function of a line, or the line of a function.
+/// Fills in the function name for a line, or the line for a function name.
 pub(super) fn complete(code: Option<&mut Code>, files: &[(String, String)]) {
     let Some(code) = code else {
         return;
@@ -12,7 +12,7 @@ pub(super) fn complete(code: Option<&mut Code>, files: &[(String, String)]) {
             let functions = functions(text);
             let mut named = functions.filter(|(_, name)| *name == code.function);
             let (line, _) = named.next()?;
-            // With two functions of this name, it is not certain which one it is.
+            // Give up if the name is ambiguous.
             named.next().is_none().then(|| (file.clone(), line))
         });
         if let Some((file, line)) = found {
@@ -26,9 +26,9 @@ pub(super) fn complete(code: Option<&mut Code>, files: &[(String, String)]) {
     }
 }
 
-/// Moves from the line that sends a request to the one that makes it. `call` is the function that
-/// the request calls. If several functions make such requests, the one among the sender's callers
-/// counts. If none is among them, the place only leaves a helper that does nothing but send.
+/// Moves from the line that sends a request to the line that builds it. `call` is the RPC method.
+/// If several functions build such requests, picks the one on the sender's call stack. If there is
+/// none, only moves out of trivial send helpers.
 pub(super) fn maker(code: &mut Option<Code>, call: &str, files: &[(String, String)]) {
     let makers = makers_of(call, files);
     let is_in =
@@ -53,7 +53,7 @@ pub(super) fn maker(code: &mut Option<Code>, call: &str, files: &[(String, Strin
     }
 }
 
-/// The type of the first parameter of a method.
+/// Returns the type of the first parameter if `line` declares the method `call`.
 fn request_type<'a>(line: &'a str, call: &str) -> Option<&'a str> {
     let (before, parameters) = line.split_once(&format!("{call}("))?;
     let is_method = !call.is_empty() && before.starts_with("func ") && before.ends_with(' ');
@@ -63,7 +63,7 @@ fn request_type<'a>(line: &'a str, call: &str) -> Option<&'a str> {
 }
 
 fn makes_struct(line: &str, name: &str) -> bool {
-    // The head of a function can end like that, too, and so can the type.
+    // Function and type declarations can match the same patterns.
     let is_declaration = line.starts_with("func ") || line.starts_with("type ");
     let makes = [
         format!("{name}{{"),
@@ -73,7 +73,7 @@ fn makes_struct(line: &str, name: &str) -> bool {
     !is_declaration && line.contains(name) && makes.iter().any(|words| has_word(line, words))
 }
 
-/// All messages of TinyKV are one struct: `MsgType: pb.MessageType_MsgAppend,`.
+/// TinyKV uses one struct for all messages, so look for `MsgType: pb.MessageType_MsgAppend,`.
 fn makes_tinykv_message(line: &str, kind: &str) -> bool {
     let value = line
         .split_once("MsgType:")
@@ -83,7 +83,7 @@ fn makes_tinykv_message(line: &str, kind: &str) -> bool {
     value.is_some_and(|(_, name)| name == kind)
 }
 
-/// All lines that make requests for the function `call`.
+/// Returns all lines that build a request for the method `call`.
 fn makers_of(call: &str, files: &[(String, String)]) -> Vec<Code> {
     let own = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
     let mut lines = own.clone().flat_map(|(_, text)| text.lines());
@@ -109,9 +109,8 @@ fn makers_of(call: &str, files: &[(String, String)]) -> Vec<Code> {
     made.collect()
 }
 
-/// Moves from the line that makes a request to the one that takes its entries from the log without
-/// a copy. That is the only such line of a function that copies nothing, or else the only line of
-/// all that gives a request such entries.
+/// Moves from the line that builds a request to the line that slices the log without copying. Looks
+/// for a unique match in the same function, unless it copies, and then in all files.
 pub(super) fn shared_entries(code: &mut Code, files: &[(String, String)]) {
     let body = function_around(code, files);
     let copies = |text: &str| {
@@ -142,8 +141,8 @@ pub(super) fn shared_entries(code: &mut Code, files: &[(String, String)]) {
     }
 }
 
-/// Moves from the line where a server begins to lead to the one that looks whether an answer grants
-/// a vote, if it is before it in the same function.
+/// Moves from the line that makes a server leader to the preceding check for a granted vote in the
+/// same function, if any.
 pub(super) fn count_of_votes(code: &mut Code, files: &[(String, String)]) {
     let looks = |text: &str| text.contains("if ") && text.to_lowercase().contains("granted");
     let body = function_around(code, files);
@@ -153,8 +152,8 @@ pub(super) fn count_of_votes(code: &mut Code, files: &[(String, String)]) {
     }
 }
 
-/// Moves from a statement to the callers of its function, while that function has no condition
-/// before it. What a server forgot to check belongs where it decides to vote, to lead or to commit.
+/// Moves up the call stack until a condition precedes the statement. A missing check belongs where
+/// the server decides to vote, become leader or commit.
 pub(super) fn decision(code: &mut Code, files: &[(String, String)]) {
     to_callers(code, files, |body, statement| {
         let mut before = body.iter().filter(|(line, _)| *line <= statement);
@@ -162,8 +161,8 @@ pub(super) fn decision(code: &mut Code, files: &[(String, String)]) {
     });
 }
 
-/// Moves from an assignment to the callers of its function, while that function has no condition
-/// and no other assignment. A setter is never wrong, and many bugs would share its line.
+/// Moves up the call stack while the function has no condition and no other assignment. A setter is
+/// not the cause, and blaming it would merge unrelated bugs.
 pub(super) fn caller_of_setter(code: &mut Code, files: &[(String, String)]) {
     let assigns = |text: &str| [" = ", "+=", "++"].iter().any(|sign| text.contains(sign));
     to_callers(code, files, |body, statement| {
@@ -172,8 +171,8 @@ pub(super) fn caller_of_setter(code: &mut Code, files: &[(String, String)]) {
     });
 }
 
-/// Moves from an assignment to its callers, while the value is only a parameter that they pass on.
-/// `becomeFollower(term)` does as it is told. Who passes an old term is wrong.
+/// Moves up the call stack while the assigned value is just a forwarded parameter. For example, the
+/// bug is not in `becomeFollower(term)` but in the caller that passes a stale term.
 pub(super) fn origin_of_value(code: &mut Code, files: &[(String, String)]) {
     caller_of_setter(code, files);
     to_callers(code, files, |body, statement| {
@@ -189,8 +188,8 @@ pub(super) fn origin_of_value(code: &mut Code, files: &[(String, String)]) {
     });
 }
 
-/// The function that restores the Raft of a TinyKV, which tells its first state much later. Absent
-/// in the labs.
+/// Locates `newRaft`, which restores the Raft state in TinyKV long before the first state line.
+/// Returns `None` for the MIT labs.
 pub(super) fn restorer(files: &[(String, String)]) -> Option<Code> {
     let is_tinykv = |(_, text): &(String, String)| text.contains("func newRaft(c *Config)");
     let mut code = files.iter().any(is_tinykv).then(|| Code {
@@ -201,18 +200,18 @@ pub(super) fn restorer(files: &[(String, String)]) -> Option<Code> {
     code
 }
 
-/// The function in which a TinyKV saves a `Ready`.
+/// The TinyKV function that persists a `Ready`.
 pub(super) const SAVER: &str = "SaveReadyState";
 
-/// Where [`SAVER`] is declared. Absent in the labs.
+/// Locates the declaration of [`SAVER`]. Returns `None` for the MIT labs.
 pub(super) fn saver(files: &[(String, String)]) -> Option<Code> {
     let mut code = Code::of_function(SAVER);
     complete(code.as_mut(), files);
     code.filter(|code| code.line > 0)
 }
 
-/// Moves to the line of the same function that sends to the apply channel, if another function
-/// sends there, too. Two senders can overtake each other.
+/// Moves to the nearest send to the apply channel on the call stack, if the sources contain more
+/// than one such send. Concurrent senders can reorder messages.
 pub(super) fn second_sender(code: &mut Code, files: &[(String, String)]) {
     let sends = |text: &str| {
         let channel = text.split_once("<-").map(|(before, _)| before.trim_end());
@@ -237,7 +236,7 @@ pub(super) fn second_sender(code: &mut Code, files: &[(String, String)]) {
     }
 }
 
-/// Moves to the caller as long as a function is only a helper. `is_helper` gets its lines, and the
+/// Moves up the call stack while `is_helper` is true. It receives the function's lines and the line
 /// number of the statement.
 fn to_callers(
     code: &mut Code,
@@ -263,8 +262,8 @@ fn decides(line: &str) -> bool {
     ["if ", "case "].iter().any(|word| has_word(line, word))
 }
 
-/// The numbered lines of the function that a place is in, without comments and indentation. Empty
-/// if the sources do not have it.
+/// Returns the numbered lines of the enclosing function, without comments or indentation. Empty if
+/// the function is not in `files`.
 fn function_around<'a>(code: &Code, files: &'a [(String, String)]) -> Vec<(u32, &'a str)> {
     let file = files.iter().find(|(file, _)| *file == code.file);
     let text = file.map_or("", |(_, text)| text);
@@ -281,15 +280,15 @@ fn function_around<'a>(code: &Code, files: &'a [(String, String)]) -> Vec<(u32, 
         .collect()
 }
 
-/// The number of the line that fits; absent if none does, or several.
+/// Returns the number of the only matching line, or `None` if there is not exactly one.
 fn only_line(lines: &[(u32, &str)], fits: impl Fn(&str) -> bool) -> Option<u32> {
     let mut found = lines.iter().filter(|(_, text)| fits(text));
     let (line, _) = found.next()?;
     found.next().is_none().then_some(*line)
 }
 
-/// Moves from a statement to the `if` that guards nothing else. If the statement must not happen,
-/// this condition is wrong.
+/// Moves from a statement to an `if` that guards only that statement. If the statement should not
+/// have run, the condition is the bug.
 pub(super) fn condition_of(code: &mut Code, files: &[(String, String)]) {
     let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file) else {
         return;
@@ -309,7 +308,7 @@ fn without_comment(line: &str) -> &str {
     line.split("//").next().unwrap_or(line)
 }
 
-/// Whether a line has these words, not as the end of a longer name.
+/// Whether `line` contains `words` starting at a word boundary.
 fn has_word(line: &str, words: &str) -> bool {
     line.match_indices(words).any(|(at, _)| {
         let before = line[..at].chars().next_back();
@@ -317,7 +316,7 @@ fn has_word(line: &str, words: &str) -> bool {
     })
 }
 
-/// The functions of a Go file, with their lines. `gofmt` begins them without spaces.
+/// Returns the line and name of each function in a Go file. Assumes `gofmt` formatting.
 fn functions(text: &str) -> impl Iterator<Item = (u32, &str)> {
     let lines = (1_u32..).zip(text.lines());
     lines.filter_map(|(number, line)| {
@@ -348,7 +347,7 @@ mod tests {
     }
 
     #[test]
-    fn the_sources_name_who_makes_a_request() {
+    fn finds_line_that_builds_request() {
         let files = |texts: &[&str]| vec![("raft.go".to_owned(), texts.concat())];
         let made = |texts: &[&str]| only_maker(&files(texts));
         assert_eq!(made(&[HANDLER, MAKER]), Some((4, "send".to_owned())));
@@ -363,7 +362,7 @@ mod tests {
     }
 
     #[test]
-    fn of_several_makers_the_one_that_called_the_sender_is_marked() {
+    fn prefers_request_builder_on_call_stack() {
         let text = [
             HANDLER,
             "func send(args *AppendArgs) bool {\n\treturn peer.Call(args)\n}\n",
@@ -385,7 +384,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_of_tinykv_is_marked_where_it_gets_its_type() {
+    fn finds_tinykv_message_by_type() {
         let text = "func Step() {\n\tif m.MsgType == pb.MessageType_MsgAppend {\n\t}\n}\n\
             func answer() {\n\tm.MsgType = pb.MessageType_MsgAppendResponse\n}\n\
             func send() {\n\tm := pb.Message{MsgType: pb.MessageType_MsgAppend, To: to}\n}\n";
@@ -399,7 +398,7 @@ mod tests {
     }
 
     #[test]
-    fn a_term_that_is_passed_on_is_marked_where_it_is_chosen() {
+    fn traces_forwarded_term_to_its_origin() {
         let text = "func (r *Raft) reset(term uint64) {\n\tif r.Term != term {\n\
             \t\tr.Term = term\n\t}\n}\n\
             func (r *Raft) follow(term, lead uint64) {\n\tr.reset(term)\n\tr.Lead = lead\n}\n\
@@ -410,7 +409,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_tinykv_does_not_restore_is_missing_in_new_raft() {
+    fn restorer_is_new_raft_only_in_tinykv() {
         let ready = "func ready() {\n\trn.Ready()\n}\n";
         let tinykv = format!("{ready}func newRaft(c *Config) *Raft {{\n}}\n");
         let line = |text: &str| Some(restorer(&[("raft.go".to_owned(), text.to_owned())])?.line);
@@ -418,7 +417,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_without_a_copy_are_marked_where_they_are_taken() {
+    fn finds_uncopied_log_slice() {
         let line = |takes: &str| {
             let text = format!(
                 "func send() {{\n\t{takes}\n\targs := Args{{entries}}\n}}\n\n\
@@ -441,7 +440,7 @@ mod tests {
     }
 
     #[test]
-    fn votes_are_counted_where_the_answer_is_read() {
+    fn finds_vote_granted_check() {
         let text = "func other() {\n\tif x.Granted {\n\t}\n}\n\nfunc ask() {\n\
             \tif reply.VoteGranted {\n\t\tvotes++\n\t\trf.lead()\n\t}\n}\n\n\
             func lead() {\n\trf.role = Leader\n}\n";
@@ -460,7 +459,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_is_marked_where_the_voter_decides() {
+    fn moves_vote_to_deciding_caller() {
         let text = "func RequestVote() {\n\tif isFree {\n\t\tgrant()\n\t}\n}\n\
             func grant() {\n\tsetVote()\n}\n\
             func setVote() {\n\t// if in doubt\n\tvote = 1\n}\n\
@@ -483,7 +482,7 @@ mod tests {
         assert_eq!(marked(11, &["damaged"]).0, 11);
     }
 
-    /// Where a rule moves a line of a file, which was called from these lines.
+    /// Returns the line that `rule` moves `lines[0]` to. The remaining lines are the call stack.
     fn moved(rule: fn(&mut Code, &[(String, String)]), text: &str, lines: &[u32]) -> u32 {
         let callers = lines[1..].iter().map(|line| format!("raft.go:{line}"));
         let mut code = Code {
@@ -497,7 +496,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_without_a_copy_are_found_in_another_function_if_only_one_takes_them() {
+    fn finds_unique_uncopied_slice_in_other_function() {
         let send = "func send() {\n\tcall(args)\n}\n";
         let fill = "func fill() {\n\targs.Entries = rf.log[next:]\n}\n";
         assert_eq!(moved(shared_entries, &[send, fill].concat(), &[2]), 5);
@@ -505,7 +504,7 @@ mod tests {
     }
 
     #[test]
-    fn a_setter_is_not_to_blame_but_a_helper_that_does_more() {
+    fn skips_setters_but_not_larger_helpers() {
         let text = "func Append() {\n\tif isNewer {\n\t\tfollow(term)\n\t}\n}\n\
             func follow(term int) {\n\tsetTerm(term)\n\trf.role = Follower\n}\n\
             func setTerm(term int) {\n\trf.term = term\n\trf.persist()\n}\n\
@@ -515,7 +514,7 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_out_of_order_is_marked_where_it_is_sent_beside_the_applier() {
+    fn finds_second_sender_on_apply_channel() {
         let handler = "func Install() {\n\ttake()\n\tgo func() { rf.applyCh <- snapshot }()\n}\n\
             func take() {\n\trf.applied = index\n\t<-rf.applySignal\n}\n";
         let both = format!("{handler}func apply() {{\n\trf.applyCh <- entry\n}}\n");
@@ -525,7 +524,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cleared_vote_is_marked_at_a_condition_that_guards_only_this() {
+    fn moves_cleared_vote_to_its_guard() {
         let marked = |before: &str, after: &str| {
             let text = format!("{before}\n\n\tvote = -1\n{after}\n}}\n");
             let file = "raft.go".to_owned();
@@ -550,7 +549,7 @@ mod tests {
     }
 
     #[test]
-    fn the_sources_name_functions_and_lines() {
+    fn completes_function_names_and_lines() {
         let file = || "raft.go".to_owned();
         let line = |line| Code {
             file: file(),

@@ -1,6 +1,6 @@
-//! How far a group came, and what stands still if a test fails although no rule is broken.
+//! Tracks a group's progress and describes the stall if a test fails without a violation.
 //!
-//! This tells only what was seen. Why it stands still, the student finds out.
+//! This module only reports observations. It does not try to determine the root cause.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -12,26 +12,26 @@ use super::messages::Message;
 use super::outcome::{Event, Moment, Standstill, Still};
 use super::server::Server;
 
-/// A pause of so many microseconds is no accident: leaders send every 100 ms or so.
+/// Microseconds of inactivity that count as a stall. Leaders send about every 100 ms.
 const PAUSE: u64 = 1_000_000;
-/// After a failure, the tester stops all servers within this time. Some testers cut their links
-/// first.
+/// Microseconds that the tester may take to stop all servers after a failure. Some testers
+/// disconnect them first.
 const CLEAN_UP: u64 = 300_000;
-/// So many leaders are remembered.
+/// Maximum number of recent leaders kept.
 const LEADERS_MAX: usize = 64;
 
-/// A leader, and when it was the last to become one.
+/// One server's period of leadership.
 #[derive(Debug, Clone, Copy)]
 struct Leader {
     server: usize,
     term: u64,
     since: u64,
-    /// When it stopped to lead; absent if it still leads.
+    /// When it stepped down or stopped, or `None` if it is still leader.
     until: Option<u64>,
     step: u32,
 }
 
-/// The same request, refused again and again.
+/// Repeated rejections of the same request.
 #[derive(Debug, Clone)]
 struct Refusals {
     term: Option<u64>,
@@ -43,41 +43,41 @@ struct Refusals {
     code: Option<Code>,
 }
 
-/// What happened since there was a leader.
+/// Election activity since the last leader was elected.
 #[derive(Debug, Default)]
 struct Election {
-    /// The terms in which each server asked for votes.
+    /// The terms in which each server campaigned.
     asked: BTreeMap<usize, SortedSet<u64>>,
-    /// How often a voter refused a candidate.
+    /// Rejection counts, keyed by voter and candidate.
     refused: BTreeMap<(usize, usize), u64>,
-    /// Who has granted a vote in time, by term and candidate.
+    /// Voters whose grant arrived in time, keyed by term and candidate.
     granted: BTreeMap<(u64, usize), SortedSet<usize>>,
-    /// When each server last asked.
+    /// When each server last requested votes.
     last: BTreeMap<usize, u64>,
-    /// The function that answers.
+    /// The name of the vote request handler.
     function: Box<str>,
 }
 
-/// How far a group came.
+/// The progress of one group. Times are in microseconds.
 #[derive(Debug, Default)]
 pub(super) struct Progress {
-    /// When its first server started. A split makes a group at any time.
+    /// When the first server started. A split can create a group at any time.
     began: Option<u64>,
     leaders: VecDeque<Leader>,
     election: Election,
-    /// Refused entries, by leader and follower.
+    /// Rejected appends, keyed by leader and follower.
     refused: BTreeMap<(usize, usize), Refusals>,
-    /// Followers that took what the leader sent, since the last commit.
+    /// Followers that have accepted a request from the leader since the last commit.
     accepted: SortedSet<usize>,
-    /// When the leader last had an answer.
+    /// When the leader last received a response.
     answered: u64,
     /// The highest commit index, and when it was reached.
     commit: (u64, u64),
-    /// The highest index of a command, and when it was given.
+    /// The highest index of a proposed command, and when it was proposed.
     command: (u64, u64),
-    /// Since when the newest leader has entries that are not committed.
+    /// The time since which the latest leader has had uncommitted entries.
     open_since: Option<u64>,
-    /// The last applied index of each server in its newest life, and when.
+    /// The last applied index of each server's current incarnation, and when it was applied.
     applied: BTreeMap<usize, (u64, u64)>,
     /// Servers that are down, and since when.
     down: BTreeMap<usize, u64>,
@@ -158,7 +158,7 @@ impl Progress {
         self.applied.insert(id, (index, us));
     }
 
-    /// A server has an answer.
+    /// Records a response to `message`.
     pub(super) fn answer(&mut self, message: &Message, yes: Option<bool>, us: u64) {
         let (from, to) = (message.from, message.to);
         if message.kind == Kind::Vote {
@@ -214,7 +214,7 @@ fn ids(servers: impl Iterator<Item = usize>) -> Vec<u32> {
 }
 
 impl Cluster {
-    /// What stands still at the end.
+    /// Returns the stall at the end of the trace, if any.
     pub(super) fn standstill(&self) -> Option<Standstill> {
         let leader = self.progress.leaders.back();
         let is_led = |leader: &&Leader| {
@@ -236,19 +236,19 @@ impl Cluster {
         }
     }
 
-    /// When a leader stopped to lead. One that was cut off had its last answer before.
+    /// Returns when a leader lost leadership. For a partitioned leader, this is its last response.
     fn end_of(&self, leader: &Leader) -> u64 {
         let answered = self.progress.answered.max(leader.since);
         let state = self.servers[leader.server].state.as_ref();
         if state.is_some_and(|now| now.members.is_some()) {
-            // The trace of a TinyKV leaves out heartbeats, so it may have had later answers.
+            // TinyKV traces omit heartbeats, so the leader may have received later responses.
             let cut = self.cut.values().copied().fold(answered, u64::max);
             return leader.until.unwrap_or(cut);
         }
         leader.until.unwrap_or(answered).min(answered)
     }
 
-    /// Whether the links of a server to enough others are whole. Both directions are needed.
+    /// Whether a server is connected to a majority in both directions.
     fn reaches_majority(&self, id: usize) -> bool {
         let store = |id: usize| id % STORES_MAX as usize;
         let is_cut = |from: usize, to: usize| {
@@ -265,13 +265,14 @@ impl Cluster {
         self.now.saturating_sub(us) < PAUSE
     }
 
-    /// When the tester stopped a server at the end, or now. Absent if it has been down for longer.
+    /// Returns when the tester's cleanup stopped a server, or the current time if it is running.
+    /// Returns `None` if it has been down for longer.
     fn ran_until(&self, id: usize) -> Option<u64> {
         let until = self.progress.down.get(&id).copied().unwrap_or(self.now);
         self.is_recent(until).then_some(until)
     }
 
-    /// Many leaders within a short time.
+    /// Detects frequent leader changes.
     fn changing_leaders(&self) -> Option<Standstill> {
         let since = self.now.saturating_sub(5 * PAUSE);
         let late = self
@@ -297,16 +298,16 @@ impl Cluster {
         self.moment(leader.step, event, Field::Leads, false)
     }
 
-    /// A leader that does not commit what it was given.
+    /// Detects a leader that does not commit proposed commands.
     fn stuck_leader(&self, leader: &Leader) -> Option<Standstill> {
         let progress = &self.progress;
         let state = self.servers[leader.server].state.as_ref()?;
-        // The clients of a TinyKV repeat their commands until they give up.
+        // TinyKV clients retry until they time out, so the latest proposal is always recent.
         let given = state
             .members
             .map_or(progress.command.1, |_| progress.open_since.unwrap_or(0));
         let since = leader.since.max(progress.commit.1).max(given);
-        // The commands may have gone to an older leader.
+        // The commands may have been proposed to an earlier leader.
         let is_stuck = progress.command.0.min(state.last.unwrap_or(u64::MAX)) > progress.commit.0;
         if !is_stuck || self.is_recent(since) {
             return None;
@@ -319,7 +320,7 @@ impl Cluster {
         let most = refused.clone().max_by_key(|(_, refusals)| refusals.count);
         let mut moments = vec![self.lead(leader)];
         let (still, code) = if let Some((_, most)) = most {
-            // One sentence has one index and one count.
+            // The description has room for only one index and one count.
             let refused = refused.filter(|(_, refusals)| refusals.previous == most.previous);
             let times = refused.clone().map(|(_, refusals)| refusals.count).min()?;
             let by = ids(refused.clone().map(|((_, follower), _)| *follower));
@@ -345,7 +346,7 @@ impl Cluster {
         } else if let Some(lagging) = self.lagging(leader.server) {
             (Still::Lagging(lagging), None)
         } else if state.members.is_none() && !self.is_recent(progress.answered) {
-            // The trace of a TinyKV leaves out the answers to heartbeats.
+            // TinyKV traces omit heartbeat responses.
             (Still::LeaderUnheard { leader: id }, None)
         } else {
             let by = ids(progress.accepted.iter().copied());
@@ -364,12 +365,12 @@ impl Cluster {
         })
     }
 
-    /// A server that does not apply what it has committed.
+    /// Detects a server that does not apply its committed entries.
     fn not_applied(&self) -> Option<Standstill> {
         let servers = self.servers.iter().enumerate();
         servers.into_iter().find_map(|(id, server)| {
             let commit = server.now()?.commit?;
-            // A store that does not go on tells it itself.
+            // Blocked TinyKV stores are reported separately.
             server.now().filter(|now| now.members.is_none())?;
             let (applied, since) = self.progress.applied.get(&id).copied().unwrap_or_default();
             // After a restart, the tester reads the snapshot itself.
@@ -394,7 +395,8 @@ impl Cluster {
         })
     }
 
-    /// The newest leader has removed itself, and the other one of two members still counts it.
+    /// Detects a leader that removed itself from a two-member group whose other member still needs
+    /// its vote.
     fn needs_removed_leader(&self) -> Option<Still> {
         let leader = self.progress.newest_leader();
         let leader = leader.filter(|leader| self.servers[*leader].is_removed)?;
@@ -410,7 +412,7 @@ impl Cluster {
         })
     }
 
-    /// The first candidate since the newest leader that got enough votes.
+    /// Finds the first candidate since the last leader that won a majority.
     fn wins_in_vain(&self) -> Option<Still> {
         let mut granted = self.progress.election.granted.iter();
         let wins = |id, votes: usize| votes * 2 > self.size_now(id) && self.ran_until(id).is_some();
@@ -419,19 +421,19 @@ impl Cluster {
         Some(Still::WinsInVain { candidate, term })
     }
 
-    /// Nobody leads since some time.
+    /// Describes a group that has had no leader since time `since`.
     fn leaderless(&self, since: u64) -> Option<Standstill> {
         if self.is_recent(since) {
             return None;
         }
         let election = &self.progress.election;
         let terms = |asked: &SortedSet<u64>| asked.len() as u64;
-        // Who is cut off asks in vain.
+        // Ignore partitioned candidates, which cannot win.
         let asked = election.asked.iter();
         let asked = asked.filter(|(id, _)| self.reaches_majority(**id));
         let many = asked.clone().filter(|(_, asked)| terms(asked) > 1);
         let most = many.max_by_key(|(_, asked)| terms(asked));
-        // These answer, and never ask themselves.
+        // Servers that reject the candidate but never campaign themselves.
         let refuses = |candidate: usize| {
             let by = election.refused.iter();
             let by = by.filter(move |((_, of), count)| *of == candidate && **count > 1);

@@ -1,12 +1,12 @@
-//! The lines that an explanation may need, as they were.
+//! A bounded buffer of the raw trace lines that explanations may need.
 
 use std::collections::VecDeque;
 
 use trace::{Kind, Line, State, Timed};
 
-/// So many bytes of lines are kept. Of older ones, a moment has its time only.
+/// Maximum size of the buffer in bytes. The oldest lines are evicted first.
 const BYTES_MAX: usize = 32 << 20;
-/// What a line costs beside its text.
+/// Memory overhead per line, in addition to its text.
 const STEP_BYTES: usize = 96;
 
 /// A message that a server was handling.
@@ -14,26 +14,26 @@ const STEP_BYTES: usize = 96;
 pub(super) struct Handled {
     pub(super) from: usize,
     pub(super) kind: Kind,
-    /// Whether it brought no entries.
+    /// Whether the message had no entries.
     pub(super) is_empty: bool,
-    /// The term in it, if it is certain.
+    /// The term in the message, if known.
     pub(super) term: Option<u64>,
 }
 
-/// A line that was kept.
+/// A buffered trace line.
 #[derive(Debug)]
 pub(super) struct Step {
     pub(super) us: u64,
     pub(super) server: usize,
-    /// The state line of the same server before this one; 0 if there is none in this life.
+    /// The same server's previous state line in this incarnation, or 0 if there is none.
     pub(super) before: u32,
-    /// For a state: the message that was handled, if it is certain. For an answer: the request.
+    /// For a state, the message being handled, if known. For a response, the request.
     pub(super) handled: Option<Handled>,
     text: Box<[u8]>,
 }
 
 impl Step {
-    /// The line again.
+    /// Parses the line again.
     pub(super) fn line(&self) -> Option<Line<'_>> {
         Timed::read(&self.text).map(|timed| timed.line)
     }
@@ -46,17 +46,17 @@ impl Step {
     }
 }
 
-/// The lines by their numbers, which count from 1.
+/// Buffered lines, numbered from 1.
 #[derive(Debug, Default)]
 pub(super) struct Steps {
     all: VecDeque<Step>,
-    /// How many are gone.
+    /// Number of evicted lines.
     gone: u32,
     bytes: usize,
 }
 
 impl Steps {
-    /// Keeps a line and gives it a number.
+    /// Stores a line and returns its number.
     pub(super) fn push(
         &mut self,
         (us, server): (u64, usize),
@@ -92,14 +92,14 @@ impl Steps {
         self.all.get(usize::try_from(nth).ok()?)
     }
 
-    /// The states of a server before line `number`, the newest first.
+    /// Returns the same server's states before line `number`, newest first.
     pub(super) fn states_before(&self, number: u32) -> impl Iterator<Item = (u32, &Step)> {
         let before = |number: &u32| self.get(*number).map(|step| step.before);
         let numbers = std::iter::successors(before(&number), move |number| before(number));
         numbers.map_while(|number| Some((number, self.get(number)?)))
     }
 
-    /// The next state of the same server after line `number`, if it comes soon.
+    /// Returns the same server's next state within 1,000 lines after line `number`.
     pub(super) fn state_after(&self, number: u32) -> Option<(u32, &Step)> {
         let server = self.get(number)?.server;
         let later = (number..).skip(1).take(1_000);
@@ -113,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn old_lines_make_room_and_numbers_stay() {
+    fn eviction_preserves_step_numbers() {
         let mut steps = Steps::default();
         let text = vec![b' '; 1 << 20];
         for us in 1..=100 {

@@ -1,6 +1,6 @@
-//! The rules of TinyKV's stores: what they save about regions, and what of it cannot be right.
+//! Checks the region state that TinyKV stores persist.
 //!
-//! Each rule names two lines that cannot both be right, whatever else happened.
+//! Each violation cites two lines that contradict each other regardless of what else happened.
 
 mod violation;
 
@@ -15,53 +15,52 @@ use super::cluster::Cluster;
 
 pub(crate) use self::violation::StoreViolation;
 
-/// A Raft may count other members than its saved region for so many microseconds. Some stores apply
-/// entries in another goroutine, which saves a change first.
+/// Maximum microseconds for which the Raft membership may differ from the persisted region. Some
+/// stores apply entries in a separate goroutine, which persists the change first.
 const MEMBERS_LAG_MAX: u64 = 2_000_000;
 
-/// A region as a store has saved it.
+/// A region as persisted by a store.
 #[derive(Debug)]
 struct Region {
     version: u64,
     conf: u64,
-    /// The first key, and the one after the last: hexadecimal digits. No end is empty.
+    /// The hex-encoded start key and exclusive end key. An empty end key means unbounded.
     keys: (Box<str>, Box<str>),
-    /// The ids of its peers, and their stores.
+    /// The peer IDs and their store IDs.
     members: (Vec<u64>, Option<Vec<u64>>),
-    /// The stores of its peers; absent in traces of older kits.
+    /// The stores of the peers, or `None` in traces from older raftkit versions.
     stores: Option<Members>,
     told: Told,
 }
 
-/// A line that was read.
+/// A raw trace line and its timestamp.
 #[derive(Debug, Clone)]
 struct Told {
     us: u64,
     text: Box<[u8]>,
 }
 
-/// What a store has on its disk about a region.
+/// A store's persisted state for one region.
 #[derive(Debug, Default)]
 struct SavedPeer {
-    /// The number of the peer.
     server: u32,
     region: Option<Region>,
-    /// The applied index, and the line that told it.
+    /// The applied index and the line that reported it.
     applied: Option<(u64, Told)>,
-    /// The line that told its removal.
+    /// The line that reported the peer's removal.
     removed: Option<Told>,
-    /// After a start or a snapshot, its data can be ahead of its index until it reaches this one.
-    /// Applying a write twice does no harm.
+    /// After a start or a snapshot, the data can be ahead of the applied index until it reaches
+    /// this index. Replaying a write is harmless.
     replays_until: u64,
-    /// Whether it has started again since it saved its applied index.
+    /// Whether the peer has restarted since it last persisted its applied index.
     has_restarted: bool,
-    /// What is to blame if its Raft has other members than the region.
+    /// The likely cause if the Raft membership differs from the region.
     members_source: MembersSource,
-    /// Since when its Raft has other members, in microseconds.
+    /// When the Raft membership started to differ, in microseconds.
     differs_since: Option<u64>,
 }
 
-/// What the first store held in a region when it had applied an entry.
+/// The region's data on the first store that applied a given index.
 #[derive(Debug)]
 struct Data {
     server: u32,
@@ -70,20 +69,20 @@ struct Data {
     told: Told,
 }
 
-/// The data of so many applied indexes of a region are remembered.
+/// Maximum number of applied indexes for which data is kept per region.
 const INDEXES_MAX: usize = 512;
 
-/// What all stores have on their disks.
+/// The persisted state of all stores.
 #[derive(Debug, Default)]
 pub(super) struct Stores {
-    /// By region and store.
+    /// Keyed by region and store.
     peers: BTreeMap<(u32, u32), SavedPeer>,
-    /// By region and applied index.
+    /// Keyed by region and applied index.
     data: BTreeMap<u32, BTreeMap<u64, Data>>,
-    /// The first response to the request whose second one the next line tells.
+    /// The first response to a request whose duplicate response follows in the next line.
     first_response: Option<Told>,
-    /// Whether `Prs` has differed from a region before any change or snapshot. Then the solution
-    /// keeps its members elsewhere: some fill `Prs` only in a leader.
+    /// Whether `Prs` differed from a region before any conf change or snapshot. If so, the
+    /// implementation tracks members elsewhere. Some populate `Prs` only on the leader.
     has_own_members: bool,
 }
 
@@ -96,7 +95,7 @@ impl Region {
         !ends_before(self, other) && !ends_before(other, self)
     }
 
-    /// What is wrong with it, whatever other stores have.
+    /// Validates the region in isolation.
     fn flaw(&self, region: u32) -> Option<StoreViolation> {
         let (start, end) = &self.keys;
         if !end.is_empty() && end <= start {
@@ -113,7 +112,7 @@ impl Region {
 }
 
 impl Stores {
-    /// A peer starts. If it was removed before, this is another one.
+    /// Handles a peer start. A peer that starts after a removal is treated as a new peer.
     pub(super) fn start(&mut self, (region, server): (u32, u32), group: &Cluster) {
         let peer = self.peers.entry((region, store_of(server))).or_default();
         if peer.removed.is_some() || peer.server != server {
@@ -127,7 +126,7 @@ impl Stores {
         (peer.members_source, peer.differs_since) = (MembersSource::Start, None);
     }
 
-    /// Compares the members of a Raft with those of its saved region.
+    /// Compares the Raft membership with the persisted region.
     pub(super) fn state(
         &mut self,
         (region, us): (u32, u64),
@@ -147,7 +146,7 @@ impl Stores {
             return;
         };
         let is_unchanged = *conf <= 1 && peer.members_source != MembersSource::Snapshot;
-        // The first change reaches the Raft before the disk, but it leaves somebody there.
+        // The first conf change reaches Raft before the disk, but never removes all members.
         let may_change = peer.members_source == MembersSource::Change
             && state.members.is_some_and(|members| members.count > 0);
         self.has_own_members |= is_unchanged && !may_change && peer.differs_since.is_some();
@@ -157,7 +156,7 @@ impl Stores {
         }
     }
 
-    /// Takes in a wrong response, or the first one of two.
+    /// Processes an invalid response, or the first of two responses to the same request.
     pub(super) fn response(
         &mut self,
         us: u64,
@@ -185,7 +184,7 @@ impl Stores {
         );
     }
 
-    /// Takes in what a store saves. `region` is the group of the line.
+    /// Processes a store write. `region` is the line's group.
     pub(super) fn take(
         &mut self,
         (region, us): (u32, u64),
@@ -200,7 +199,7 @@ impl Stores {
         };
         let peer = self.peers.entry(place).or_default();
         if peer.server != line.server {
-            // It replaces the peer that the region had here before.
+            // The new peer replaces the region's previous peer on this store.
             *peer = SavedPeer {
                 server: line.server,
                 ..SavedPeer::default()
@@ -242,7 +241,8 @@ impl Stores {
         }
     }
 
-    /// Takes in an applied index or data. The third value is the peer of the first line.
+    /// Processes a write of the applied index or data. Returns any violation with its first line
+    /// and that line's peer.
     fn take_applied(
         &mut self,
         place: (u32, u32),
@@ -279,7 +279,7 @@ impl Stores {
         if commit.is_none() {
             peer.replays_until = group.progress.highest_commit();
         }
-        // If the commit index falls while an entry is applied, that is the violation.
+        // If the commit index decreases during an apply, that is reported instead.
         let commit = commit.map(|commit| commit.max(group.told_commit(line.server)));
         let found = peer.applies(index, commit, rows, told.clone());
         let found = found.map(|(violation, first)| (violation, first, line.server));
@@ -317,8 +317,8 @@ impl Stores {
         Some((violation, first.told.clone(), first.server))
     }
 
-    /// Compares a region with those that other stores have, and with the others on its store. The
-    /// third value is the peer of the first line.
+    /// Checks a region against its replicas on other stores and against the other regions on its
+    /// store. Returns any violation with its first line and that line's peer.
     fn conflict(&self, place: (u32, u32), new: &Region) -> Option<(StoreViolation, Told, u32)> {
         self.peers.iter().find_map(|((region, store), peer)| {
             let other = peer.region.as_ref()?;
@@ -340,7 +340,7 @@ impl Stores {
 }
 
 impl SavedPeer {
-    /// Forgets the saved region, and compares it with the one that replaces it.
+    /// Removes the persisted region and compares it with its replacement.
     fn leave_region(&mut self, id: u32, new: &Region) -> Option<(StoreViolation, Told)> {
         let old = self.region.take();
         self.differs_since = None;
@@ -352,14 +352,14 @@ impl SavedPeer {
         if new.version < old.version || new.conf < old.conf {
             return Some((StoreViolation::EpochFell { from, to }, old.told));
         }
-        // A snapshot can skip two changes that undo each other, but not one.
+        // A snapshot can skip two changes that cancel out, but a single change must be visible.
         let is_one_change = new.version == old.version && new.conf - old.conf == 1;
         let violation = StoreViolation::EpochWithoutChange { conf: new.conf };
         (is_one_change && new.members == old.members).then_some((violation, old.told))
     }
 
     fn compare_members(&mut self, us: u64, state: &State<'_>) -> Option<StoreViolation> {
-        // The kit tells no log while a snapshot waits to be saved.
+        // raftkit reports no log while a snapshot is pending.
         if state.last().is_none() {
             (self.members_source, self.differs_since) = (MembersSource::Snapshot, None);
             return None;
@@ -377,13 +377,13 @@ impl SavedPeer {
             saved,
             source,
         };
-        // No lag explains a Raft that has a snapshot and knows nobody.
+        // Lag cannot explain an empty membership after a snapshot has been installed.
         let knows_nobody =
             counted == 0 && source == MembersSource::Snapshot && state.last() > Some(0);
         (lag > MEMBERS_LAG_MAX || knows_nobody).then_some(violation)
     }
 
-    /// Compares an applied index and data with what was saved before.
+    /// Checks a write of the applied index or data against the previously persisted state.
     fn applies(
         &mut self,
         index: Option<u64>,
@@ -395,8 +395,8 @@ impl SavedPeer {
             return Some((StoreViolation::RemovedApplies, removed.clone()));
         }
         let Some(index) = index else {
-            // Nobody applies more than is committed. So if all of it counts as applied, these data
-            // belong to an entry that does, too.
+            // Only committed entries are applied. If all of them are already marked as applied,
+            // this data must belong to one of those entries.
             let (index, first) = self.applied.as_ref()?;
             let violation = match self.has_restarted {
                 true => StoreViolation::AppliedAgain { index: *index },
@@ -415,14 +415,14 @@ impl SavedPeer {
 }
 
 impl Cluster {
-    /// The commit index in the newest state of a peer; 0 without one.
+    /// Returns the commit index from a peer's latest state, or 0 if there is none.
     fn told_commit(&self, server: u32) -> u64 {
         let server = usize::try_from(server).ok();
         let now = server.and_then(|server| self.servers.get(server)?.now());
         now.and_then(|now| now.commit).unwrap_or(0)
     }
 
-    /// Two lines about what stores have saved cannot both be right.
+    /// Records a store violation proved by two lines.
     fn store_violation(
         &mut self,
         violation: StoreViolation,
@@ -432,7 +432,7 @@ impl Cluster {
         let server = |id: u32| usize::try_from(id).unwrap_or(usize::MAX);
         let (one, other) = (server(one), server(other));
         if let StoreViolation::DataAfterIndex { index: late } = violation {
-            // The data were compared before all of them were written.
+            // The earlier comparison ran before all of the data was written.
             self.violations.retain(|found| match found.broken {
                 Broken::Store(StoreViolation::DataDiffer { index, .. }) => index != late,
                 _ => true,

@@ -1,44 +1,43 @@
-//! The faults that a test caused, each with its line in the test.
+//! The faults that a test injected, each with its source location.
 
 use std::collections::BTreeSet;
 
 use trace::{Code, Line, Timed, store_of};
 
-/// A test needs a few microseconds to cut all links of a server. Changes that are at most so far
-/// apart, and come from the same line, are one action.
+/// Changes from the same source line within this many microseconds are merged into one action,
+/// because disconnecting a server cuts its links one at a time.
 const TOGETHER_US: u64 = 1_000;
 
-/// What a test did to its servers.
+/// A fault that a test injects or heals.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Fault {
-    /// It crashed these servers.
+    /// Crashes these servers.
     Crash(BTreeSet<u32>),
-    /// It started these servers again.
+    /// Restarts these servers.
     Restart(BTreeSet<u32>),
-    /// It cut these links, each given by its two servers with the lower number first.
+    /// Disconnects these links. Each is a pair of servers with the lower ID first.
     Cut(BTreeSet<(u32, u32)>),
-    /// It mended these links.
+    /// Reconnects these links.
     Mend(BTreeSet<(u32, u32)>),
-    /// The network loses and delays messages from now on, or it does so no more.
+    /// Turns message loss and delay on or off.
     Unreliable(bool),
 }
 
-/// A fault with its time and its cause.
+/// A fault with its time and source location.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TestAction {
-    /// Virtual microseconds since the run began.
+    /// Virtual microseconds since the start of the run.
     pub us: u64,
-    /// What was done.
     pub fault: Fault,
-    /// The line of the test; absent if a person did it.
+    /// The source location in the test, or `None` for a manual action.
     pub code: Option<Code>,
 }
 
-/// All actions of a run. How a test sets up its servers is none.
+/// The test actions of a run, excluding the initial cluster setup.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct TestActions {
     all: Vec<TestAction>,
-    /// Links that were up once. A link from a store to itself stands for all of its links.
+    /// Links that have been up at some point. A store's link to itself stands for all of its links.
     up: BTreeSet<(u32, u32)>,
     cut: BTreeSet<(u32, u32)>,
     down: BTreeSet<u32>,
@@ -53,7 +52,7 @@ impl TestActions {
         }
     }
 
-    /// The actions up to a moment, the oldest first.
+    /// Returns the actions up to time `us`, oldest first.
     #[must_use]
     pub fn until(&self, us: u64) -> &[TestAction] {
         &self.all[..self.all.partition_point(|action| action.us <= us)]
@@ -70,7 +69,7 @@ impl TestActions {
             Line::Start { server, .. } => {
                 let store = store_of(server);
                 if group > 0 {
-                    // Nobody has to connect the stores of a TinyKV.
+                    // TinyKV stores are connected by default.
                     self.up.insert((store, store));
                 }
                 self.down
@@ -120,7 +119,7 @@ impl TestActions {
 }
 
 impl Fault {
-    /// Whether it makes life harder for the servers.
+    /// Whether this injects a fault rather than healing one.
     #[must_use]
     pub const fn is_harmful(&self) -> bool {
         matches!(self, Self::Crash(_) | Self::Cut(_) | Self::Unreliable(true))
@@ -146,7 +145,7 @@ mod tests {
 {"us":9500,"net":"Reliable","on":false}"#;
 
     #[test]
-    fn what_one_line_of_a_test_does_at_once_is_one_action_and_the_set_up_is_none() {
+    fn merges_actions_by_line_and_skips_setup() {
         let mut actions = TestActions::default();
         trace::events(RUN.as_bytes()).for_each(|timed| actions.take(&timed));
         let tell = |action: &TestAction| {

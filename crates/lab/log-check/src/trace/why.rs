@@ -1,7 +1,7 @@
-//! *Why?* for a student's own servers: why one has its role, its vote or its commit index.
+//! The *Why?* feature for student implementations: explains a server's role, vote or commit index.
 //!
-//! Each sentence rests on lines of the trace. A trace shows what a server got and what it did, but
-//! not its conditions and timers. So what these decide is called unknown.
+//! Every sentence is backed by trace lines. A trace shows a server's inputs and actions but not its
+//! conditions or timers, so anything that depends on those is reported as unknown.
 
 mod commit;
 mod election;
@@ -15,27 +15,26 @@ use crate::describe::message;
 use self::past::Past;
 use super::outcome::name;
 
-/// What is asked about a server.
+/// The aspect of a server to explain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Topic {
-    /// Why it leads, asks for votes, follows, or is down.
+    /// Why the server is a leader, candidate or follower, or is down.
     Role,
-    /// Why it gave or refused its vote in its term.
+    /// Why the server granted or rejected votes in its current term.
     Vote,
-    /// Why its commit index is as high as it is, and no higher.
+    /// Why the commit index has its current value and has not advanced further.
     Commit,
 }
 
-/// A question about one server at one moment.
+/// A question about one server at a point in time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Question {
-    /// What is asked.
     pub topic: Topic,
-    /// The region of a TinyKV. The servers of a lab are region 1.
+    /// The TinyKV region. Always 1 for the MIT labs.
     pub region: u32,
-    /// The server, or the store of a TinyKV.
+    /// The server ID, or the store ID in TinyKV.
     pub store: u32,
-    /// Virtual microseconds since the run began. Later lines do not count.
+    /// Virtual microseconds since the start of the run. Later lines are ignored.
     pub us: u64,
 }
 
@@ -44,26 +43,26 @@ pub struct Question {
 pub struct Explanation {
     /// The answer in one sentence.
     pub summary: Message,
-    /// What led there, in the order of time.
+    /// The contributing events, in chronological order.
     pub reasons: Vec<Reason>,
 }
 
 /// A part of an [`Explanation`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reason {
-    /// What happened.
+    /// A description of the event.
     pub sentence: Message,
-    /// When, in virtual microseconds.
+    /// The time of the event, in virtual microseconds.
     pub us: u64,
-    /// The server that it happened to.
+    /// The server on which the event occurred.
     pub store: u32,
-    /// The line of the student's code or of the test; absent if the trace names none.
+    /// The source location in the student's code or in the test, if known.
     pub code: Option<Code>,
-    /// The lines of the trace that prove it. Never empty.
+    /// The supporting trace lines. Never empty.
     pub evidence: Vec<String>,
 }
 
-/// Answers a question from the lines of a run. Lines that are not of the trace are skipped.
+/// Answers a question from the output of a run. Lines that are not part of the trace are skipped.
 #[must_use]
 pub fn explain(lines: &[u8], question: Question) -> Explanation {
     let past = Past::read(lines, question.region, question.us);
@@ -80,7 +79,7 @@ pub fn explain(lines: &[u8], question: Question) -> Explanation {
     explanation
 }
 
-/// A server in a message: `S2`.
+/// Formats a server as a message argument: `S2`.
 #[derive(Debug, Clone, Copy)]
 struct Name(u32);
 
@@ -90,7 +89,7 @@ impl From<Name> for Arg {
     }
 }
 
-/// Servers in a message: `S0, S1 and S4`.
+/// Formats a list of servers as a message argument: `S0, S1 and S4`.
 struct Names(Vec<u32>);
 
 impl From<Names> for Arg {

@@ -1,10 +1,10 @@
-//! The lines of etcd, TiKV and TinyKV, and the page's example.
+//! Tests for the etcd, TiKV and TinyKV log formats, and for the example log.
 
 use log_check::{FILES_MAX, Grade, LogCheck, Verdict};
 
 use super::support::{broken, en, lines, report, report_on_bytes};
 
-/// Three servers of etcd, of which one votes twice. This never happened.
+/// A synthetic log of three etcd servers, one of which votes twice.
 fn etcd() -> String {
     let vote = |candidate: &str, index: u32| {
         format!(
@@ -23,10 +23,10 @@ fn etcd() -> String {
 }
 
 #[test]
-fn votes_of_etcd_are_certain() {
+fn detects_vote_violations_in_etcd_log() {
     assert_eq!(broken(&etcd()), Some(("R9", vec![2, 4])));
     assert_eq!(report(&etcd()).verdict, Verdict::Broken(Grade::Broken));
-    // A restart between them: the first vote may never have reached the disk.
+    // With a restart in between, the first vote may never have been persisted.
     let restart = etcd().replace(
         "8a1f00000000000c became leader",
         "newRaft 9b2e00000000000d [",
@@ -37,7 +37,7 @@ fn votes_of_etcd_are_certain() {
 }
 
 #[test]
-fn a_cluster_that_begins_anew_in_the_same_file_accuses_nobody() {
+fn recreated_cluster_is_not_a_violation() {
     let run = |leader: &str| {
         lines(&format!(
             "raft: newRaft 8a1f00000000000c [peers: [], term: 0, commit: 0, lastindex: 0]
@@ -53,7 +53,7 @@ fn a_cluster_that_begins_anew_in_the_same_file_accuses_nobody() {
 }
 
 #[test]
-fn regions_of_tikv_and_tinykv_are_judged_apart() {
+fn tikv_and_tinykv_regions_are_checked_separately() {
     let tikv = |peer: u32, region: u32| {
         format!(
             "[2024/05/01 10:00:02.100 +00:00] [INFO] [raft.rs:1] [\"became leader at term 7\"] \
@@ -77,7 +77,7 @@ fn regions_of_tikv_and_tinykv_are_judged_apart() {
 }
 
 #[test]
-fn events_of_the_state_trace_are_judged() {
+fn checks_etcd_state_trace_events() {
     let event = |name: &str, node: u32, vote: u32, role: &str, last: u32| {
         format!(
             "{{\"event\":{{\"name\":\"{name}\",\"nid\":\"{node}\",\
@@ -96,7 +96,7 @@ fn events_of_the_state_trace_are_judged() {
 }
 
 #[test]
-fn the_example_of_the_page_shows_what_this_is_for() {
+fn example_log_shows_double_vote() {
     let log = include_str!("../../data/example.log");
     let report = report(log);
     let proof = report.proof.expect("a finding");
@@ -111,9 +111,9 @@ fn the_example_of_the_page_shows_what_this_is_for() {
 }
 
 #[test]
-fn damaged_lines_and_any_bytes_are_harmless() {
+fn corrupt_input_does_not_panic() {
     let whole = etcd() + include_str!("../../data/example.log");
-    // Halves of lines run into each other, and letters lose some of their bytes.
+    // Dropping bytes merges lines and truncates multibyte characters.
     for step in [7, 13, 29, 61] {
         let parts = whole.as_bytes().chunks(step);
         let damaged: Vec<u8> = parts.flat_map(|part| &part[1..]).copied().collect();
@@ -123,7 +123,7 @@ fn damaged_lines_and_any_bytes_are_harmless() {
 }
 
 #[test]
-fn files_above_the_limit_are_named_as_not_read() {
+fn reports_files_over_limit_as_skipped() {
     let facts = |count: usize| {
         let mut check = LogCheck::new();
         for nth in 0..count {

@@ -1,4 +1,4 @@
-//! The helpers of `docs/logs.md` do what the page says.
+//! Tests the logging helpers shown in `docs/logs.md`.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -9,7 +9,7 @@ use super::support::{broken, en, report};
 
 const PAGE: &str = include_str!("../../../../../docs/logs.md");
 
-/// The code of a language on the page.
+/// Extracts the code block for `language` from the docs.
 fn code(language: &str) -> &'static str {
     let (_, after) = PAGE
         .split_once(&format!("```{language}\n"))
@@ -17,7 +17,7 @@ fn code(language: &str) -> &'static str {
     after.split_once("```").expect("the end of the code").0
 }
 
-/// A small Raft without disks or a network: messages arrive at once, or are lost.
+/// A minimal Raft without disks or a network. Messages are delivered immediately or dropped.
 mod small_raft {
     #[derive(Clone, Copy, PartialEq, Eq)]
     pub(crate) enum Role {
@@ -39,7 +39,7 @@ mod small_raft {
         pub(crate) role: Role,
         pub(crate) commit: u64,
         pub(crate) log: Vec<Entry>,
-        /// Whether it forgets its vote when it refuses one.
+        /// Injected bug: clears the vote when rejecting a candidate.
         pub(crate) forgets: bool,
     }
 
@@ -96,14 +96,15 @@ mod small_raft {
         }
     }
 
-    /// Each candidate reaches some of the others, and a winner replicates a few entries.
+    /// Runs elections in which each candidate reaches some servers and the winner replicates a few
+    /// entries.
     pub(crate) fn run(forgets: bool, mut tell: impl FnMut(&Raft, u64)) {
         let mut rafts: Vec<Raft> = (1..=5).map(|id| Raft::new(id, forgets)).collect();
         for round in 0..60_u64 {
             let me = usize::try_from(round * 7 % 5).expect("small");
             let reaches = |other: usize| !(round + other as u64 * 3).is_multiple_of(4);
             rafts[me].campaign();
-            // Another candidate of the same term asks as well.
+            // Add a rival candidate in the same term.
             let rival = (me + 1) % 5;
             if round.is_multiple_of(3) && rafts[rival].term < rafts[me].term {
                 while rafts[rival].term < rafts[me].term {
@@ -152,7 +153,7 @@ mod small_raft {
 
 use small_raft::{Raft, Role};
 
-// The page shows this function.
+// Must match the listing in `docs/logs.md`.
 fn tell(raft: &Raft, us: u64) -> String {
     let mut log: Vec<(u64, u64)> = vec![(0, 0)]; // or the last entry of the snapshot
     for entry in &raft.log {
@@ -168,7 +169,7 @@ fn tell(raft: &Raft, us: u64) -> String {
 }
 
 #[test]
-fn the_rust_helper_of_the_page_tells_a_small_raft() {
+fn documented_rust_helper_logs_checkable_states() {
     assert!(
         include_str!("helpers.rs").contains(code("rust")),
         "the page shows other code"
@@ -192,7 +193,7 @@ fn the_rust_helper_of_the_page_tells_a_small_raft() {
     assert_eq!(broken(&log(true)).expect("a forgotten vote").0, "R9");
 }
 
-/// The file that holds the Go helper, before the code of the page.
+/// The header prepended to the Go helper from the docs.
 const GO_IMPORTS: &str = "package main
 
 import (
@@ -205,7 +206,7 @@ import (
 
 ";
 
-/// The small Raft in `go/raft.go` with the helper of the page.
+/// Builds the minimal Raft in `go/raft.go` with the helper from the docs.
 fn go_raft(folder: &Path) -> PathBuf {
     let (raft, program) = (folder.join("raft.go"), folder.join("raft"));
     std::fs::write(&raft, include_str!("go/raft.go")).expect("a file");
@@ -213,7 +214,7 @@ fn go_raft(folder: &Path) -> PathBuf {
     std::fs::write(&helper, format!("{GO_IMPORTS}{}", code("go"))).expect("a file");
     let mut build = Command::new("go");
     build.args(["build", "-o"]).args([&program, &raft, &helper]);
-    // A C compiler is not needed.
+    // Avoid depending on a C compiler.
     let build = build.env("CGO_ENABLED", "0").output();
     let output = build.expect("Go is there (on Debian: `apt-get install golang-go`)");
     let errors = String::from_utf8_lossy(&output.stderr);
@@ -221,7 +222,7 @@ fn go_raft(folder: &Path) -> PathBuf {
     program
 }
 
-/// The state lines of a run.
+/// Runs the program and returns its state lines.
 fn go_log(program: &Path, seed: u32, bug: &str) -> String {
     let run = Command::new(program)
         .args([&seed.to_string(), bug])
@@ -234,7 +235,7 @@ fn go_log(program: &Path, seed: u32, bug: &str) -> String {
 
 #[test]
 #[ignore = "needs Go"]
-fn the_go_helper_of_the_page_tells_a_small_raft() {
+fn documented_go_helper_logs_checkable_states() {
     let folder = tempfile::tempdir().expect("a folder");
     let program = go_raft(folder.path());
     for seed in 1..=10 {
@@ -243,7 +244,7 @@ fn the_go_helper_of_the_page_tells_a_small_raft() {
         let titles: Vec<_> = sound.sections.iter().map(|it| en(&it.title)).collect();
         assert_eq!(titles, ["Where it stopped", "Judged"], "seed {seed}");
     }
-    // Both bugs need a bad moment. These seeds have one.
+    // Both bugs depend on timing. These seeds trigger them.
     for (bug, seed, rule) in [("old-votes-win", 13, "R9"), ("old-leader-sends", 60, "R7")] {
         let found = broken(&go_log(&program, seed, bug));
         assert_eq!(found.map(|(rule, _)| rule), Some(rule), "{bug}");

@@ -1,4 +1,4 @@
-//! Logs and traces, and what is said about them.
+//! Integration tests for the log and trace checkers.
 
 mod formats;
 mod helpers;

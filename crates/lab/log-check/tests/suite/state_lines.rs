@@ -1,11 +1,11 @@
-//! State lines: every rule has a run that breaks it, and nobody is accused without a cause.
+//! State line tests: a violation of each invariant, and cases that must not be reported.
 
 use log_check::LoggedRun;
 use types::codec;
 
 use super::support::{broken, lines, report, what};
 
-/// Two servers that voted for each other, so that they belong to one group for certain.
+/// An election whose votes prove that all three servers belong to one group.
 const ELECTION: &str = r#"
 {"id":0,"life":1,"term":1,"vote":0,"leads":false,"commit":0,"last":0,"log":[[0,0]]}
 {"id":1,"life":1,"term":1,"vote":0,"leads":false,"commit":0,"last":0,"log":[[0,0]]}
@@ -18,16 +18,16 @@ fn after_election(more: &str) -> String {
 }
 
 #[test]
-fn one_term_has_one_leader() {
+fn detects_two_leaders_in_one_term() {
     let log = after_election(r#"{"id":1,"life":1,"term":1,"leads":true}"#);
     assert_eq!(broken(&log), Some(("R1", vec![4, 5])));
-    // Without votes, the other may belong to another group: TinyKV has many in one file.
+    // Without a connecting vote, the server may be in another group, as is common in TinyKV logs.
     let other = after_election(r#"{"id":7,"life":1,"term":1,"vote":7,"leads":true}"#);
     assert_eq!(broken(&other), None);
 }
 
 #[test]
-fn a_vote_is_given_once() {
+fn detects_double_and_cleared_votes() {
     let twice = after_election(r#"{"id":1,"life":1,"term":1,"vote":2}"#);
     assert_eq!(broken(&twice), Some(("R9", vec![2, 5])));
     assert_eq!(
@@ -39,7 +39,7 @@ fn a_vote_is_given_once() {
         what(&forgotten),
         "S1 voted for S0 in term 1, and forgets it in the same term"
     );
-    // In the next term it is free, and after a restart nobody knows what its disk held.
+    // A new term allows a new vote, and after a restart the persisted vote is unknown.
     let next = after_election(r#"{"id":1,"life":1,"term":2,"vote":2}"#);
     assert_eq!(broken(&next), None);
     let restart = after_election(r#"{"id":1,"life":2,"term":1,"vote":2}"#);
@@ -47,7 +47,7 @@ fn a_vote_is_given_once() {
 }
 
 #[test]
-fn nobody_leads_on_votes_of_others() {
+fn detects_leader_that_voted_for_another() {
     let log = after_election(r#"{"id":2,"life":1,"term":1,"leads":true}"#);
     assert_eq!(what(&log), "S0 and S2 both lead term 1");
     let log = after_election(
@@ -62,7 +62,7 @@ fn nobody_leads_on_votes_of_others() {
 }
 
 #[test]
-fn a_leader_keeps_its_log() {
+fn detects_leader_truncating_its_log() {
     let log = after_election(
         r#"{"id":0,"life":1,"term":3,"leads":true,"commit":1,"last":6,"log":[[0,0],[1,1],[4,3]]}
            {"id":0,"life":1,"term":3,"leads":true,"commit":1,"last":5,"log":[[0,0],[1,1],[4,3]]}"#,
@@ -72,7 +72,7 @@ fn a_leader_keeps_its_log() {
 }
 
 #[test]
-fn the_entries_of_a_term_begin_at_one_index() {
+fn detects_term_starting_at_two_indexes() {
     let log = after_election(
         r#"{"id":0,"life":1,"term":3,"leads":true,"commit":1,"last":6,"log":[[0,0],[1,1],[4,3]]}
            {"id":1,"life":1,"term":3,"leads":false,"commit":1,"last":6,"log":[[0,0],[1,1],[6,3]]}"#,
@@ -87,7 +87,7 @@ fn the_entries_of_a_term_begin_at_one_index() {
 }
 
 #[test]
-fn a_leader_has_what_was_committed() {
+fn detects_leader_missing_committed_entry() {
     let log = after_election(
         r#"{"id":0,"life":1,"term":1,"leads":true,"commit":3,"last":3,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":2,"leads":true,"commit":1,"last":2,"log":[[0,0],[1,1]]}"#,
@@ -101,7 +101,7 @@ fn a_leader_has_what_was_committed() {
 }
 
 #[test]
-fn committed_entries_stay() {
+fn detects_changed_or_lost_committed_entries() {
     let log = after_election(
         r#"{"id":1,"life":1,"term":3,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
            {"id":2,"life":1,"term":3,"commit":3,"last":4,"log":[[0,0],[1,1]]}"#,
@@ -123,7 +123,7 @@ fn committed_entries_stay() {
 }
 
 #[test]
-fn the_run_to_watch_has_the_bug_that_the_log_points_to() {
+fn demo_matches_violation() {
     let bug = |lines: &str| {
         let proof = report(&after_election(lines)).proof.expect("a broken rule");
         proof.demos[0].bug.clone()
@@ -142,7 +142,7 @@ fn the_run_to_watch_has_the_bug_that_the_log_points_to() {
 }
 
 #[test]
-fn a_leader_counts_only_for_its_own_term() {
+fn detects_commit_of_old_term_entry() {
     let log = after_election(
         r#"{"id":0,"life":1,"term":4,"leads":true,"commit":1,"last":3,"log":[[0,0],[1,1],[2,2]]}
            {"id":0,"life":1,"term":4,"leads":true,"commit":2,"last":3,"log":[[0,0],[1,1],[2,2]]}"#,
@@ -151,7 +151,7 @@ fn a_leader_counts_only_for_its_own_term() {
 }
 
 #[test]
-fn term_and_commit_never_fall() {
+fn detects_decreasing_term_and_commit_index() {
     let log = after_election(r#"{"id":0,"life":1,"term":0,"leads":true,"commit":0}"#);
     assert_eq!(broken(&log), Some(("R8", vec![4, 5])));
     let commit = after_election(
@@ -159,7 +159,7 @@ fn term_and_commit_never_fall() {
            {"id":1,"life":1,"term":1,"commit":3,"last":9,"log":[[0,0],[1,1]]}"#,
     );
     assert_eq!(broken(&commit), Some(("R8", vec![5, 6])));
-    // Go may give a restarted server the address of the old one.
+    // Go may reuse the old server's address after a restart.
     let restart = after_election(
         r#"{"id":1,"life":1,"term":1,"commit":5,"last":9,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":1,"commit":0,"last":9,"log":[[0,0],[1,1]]}"#,
@@ -168,7 +168,7 @@ fn term_and_commit_never_fall() {
 }
 
 #[test]
-fn numbers_of_one_line_fit_together() {
+fn detects_commit_or_applied_index_out_of_range() {
     let log = after_election(
         r#"{"id":1,"life":1,"term":1,"commit":2,"last":3,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":1,"commit":5,"last":3,"log":[[0,0],[1,1]]}"#,
@@ -182,7 +182,7 @@ fn numbers_of_one_line_fit_together() {
 }
 
 #[test]
-fn equal_entries_make_equal_data() {
+fn detects_state_machine_divergence() {
     let log = after_election(
         r#"{"id":1,"life":1,"term":1,"commit":2,"applied":2,"sum":"ab"}
            {"id":2,"life":1,"term":1,"commit":2,"applied":2,"sum":"ac"}"#,
@@ -191,8 +191,8 @@ fn equal_entries_make_equal_data() {
 }
 
 #[test]
-fn indexes_that_begin_anew_after_a_snapshot_accuse_nobody() {
-    // The student counts from the snapshot, which took entries 1 to 10.
+fn allows_snapshot_relative_indexes() {
+    // Indexes are relative to the snapshot, which covers entries 1 to 10.
     let log = after_election(
         r#"{"id":0,"life":1,"term":3,"leads":true,"commit":10,"last":24,"log":[[0,0],[1,1],[8,3]]}
            {"id":0,"life":1,"term":3,"leads":true,"commit":10,"last":14,"log":[[0,3]]}
@@ -207,7 +207,7 @@ fn indexes_that_begin_anew_after_a_snapshot_accuse_nobody() {
 }
 
 #[test]
-fn tests_of_one_file_are_judged_apart() {
+fn tests_in_one_file_are_checked_separately() {
     let next = ELECTION
         .replace("\"life\":1", "\"life\":2")
         .replace("\"vote\":0", "\"vote\":1");
@@ -224,13 +224,13 @@ fn tests_of_one_file_are_judged_apart() {
     ] {
         assert_eq!(broken(&log(between)), None, "{between}");
     }
-    // A server that was stopped goes on to write.
+    // A stopped server keeps logging.
     let late = log("  ... Passed --\n") + &lines(r#"{"id":0,"life":1,"term":1,"leads":true}"#);
     assert_eq!(broken(&late), None);
 }
 
 #[test]
-fn a_run_ends_where_every_server_forgot_everything() {
+fn new_run_starts_when_all_servers_are_empty() {
     let blank = |life: u32| {
         (0..3).map(move |id| {
             format!(
@@ -251,7 +251,7 @@ fn a_run_ends_where_every_server_forgot_everything() {
 }
 
 #[test]
-fn two_servers_of_one_name_are_noticed() {
+fn duplicate_server_names_are_not_a_violation() {
     let other = r#"
         {"id":0,"life":8,"term":1,"vote":1,"leads":false,"commit":0,"last":0,"log":[[0,0]]}
         {"id":1,"life":8,"term":1,"vote":1,"leads":true,"commit":0,"last":0,"log":[[0,0]]}
@@ -260,8 +260,8 @@ fn two_servers_of_one_name_are_noticed() {
 }
 
 #[test]
-fn a_vote_that_is_kept_for_the_next_term_accuses_nobody() {
-    // The student remembers the term of the vote apart, and does not clear the vote.
+fn allows_vote_left_over_from_previous_term() {
+    // The implementation stores the vote's term separately and never clears the vote.
     let log = after_election(
         r#"{"id":1,"life":1,"term":2,"vote":0}
            {"id":1,"life":1,"term":2,"vote":2}"#,
@@ -272,7 +272,7 @@ fn a_vote_that_is_kept_for_the_next_term_accuses_nobody() {
 }
 
 #[test]
-fn the_run_becomes_a_trace_with_both_lines_as_its_moments() {
+fn converts_run_to_trace_with_proof_moments() {
     let log = lines(
         r#"{"us":10,"id":0,"life":1,"term":1,"vote":0,"leads":true,"last":2,"log":[[0,0],[1,1]]}
            {"us":20,"id":1,"life":1,"term":1,"vote":0,"last":1,"log":[[0,0],[1,1]]}
@@ -285,14 +285,14 @@ fn the_run_becomes_a_trace_with_both_lines_as_its_moments() {
     let moments = run.moments.iter();
     let moments = moments.map(|moment| (moment.quote.line, moment.server, moment.us));
     assert!(moments.eq([(3, 2, Some(30)), (4, 2, Some(40))]), "{run:?}");
-    // The vote of the term stays, and the entry that stands for none is left out.
+    // The vote carries over within the term, and the index 0 sentinel is omitted.
     let wins = r#"{"us":40,"id":2,"life":1,"term":2,"leads":true,"vote":1,"last":2,"log":[[1,1],"#;
     let trace = String::from_utf8_lossy(&run.lines);
     assert!(trace.contains(wins), "{trace}");
 }
 
 #[test]
-fn without_times_each_line_is_a_millisecond() {
+fn lines_without_timestamps_are_one_ms_apart() {
     let run = logged_run(&after_election(r#"{"id":0,"life":2,"term":3}"#));
     assert!(!run.has_times && run.moments.is_empty());
     assert_eq!(run.end_us, 5_000);
@@ -304,7 +304,7 @@ fn without_times_each_line_is_a_millisecond() {
 }
 
 #[test]
-fn servers_with_names_get_numbers_and_a_calendar_counts_from_the_first_line() {
+fn numbers_named_servers_and_rebases_timestamps() {
     let run = logged_run(&lines(
         r#"{"us":1700000000000000,"id":"b","life":1,"term":1,"vote":"b"}
            {"us":1700000000000007,"id":"a","life":1,"term":1,"vote":"b"}"#,

@@ -1,9 +1,9 @@
-//! What the tests have in common.
+//! Shared test helpers.
 
 use i18n::{Lang, Message};
 use log_check::{LogCheck, Place, Report};
 
-/// The lines of a text, without the indentation that the source gives them.
+/// Strips indentation and blank lines from a multiline literal.
 pub(crate) fn lines(text: &str) -> String {
     let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     lines.map(|line| format!("{line}\n")).collect()
@@ -19,7 +19,7 @@ pub(crate) fn zh(message: &Message) -> String {
     log_check::locale(Lang::Zh).say(message)
 }
 
-/// The report on one file.
+/// Checks a single file and returns the report.
 pub(crate) fn report_on_bytes(log: &[u8]) -> Report {
     let mut check = LogCheck::new();
     assert!(check.start_file("test.log"));
@@ -37,7 +37,7 @@ pub(crate) fn report(log: &str) -> Report {
     report_on_bytes(log.as_bytes())
 }
 
-/// The rule that is broken, and the lines that prove it.
+/// Returns the violated invariant and the line numbers that prove it.
 pub(crate) fn broken(log: &str) -> Option<(&'static str, Vec<u32>)> {
     let proof = report(log).proof?;
     let names = [
@@ -48,7 +48,7 @@ pub(crate) fn broken(log: &str) -> Option<(&'static str, Vec<u32>)> {
     Some((rule, lines))
 }
 
-/// What is wrong, in words.
+/// Returns the English description of the violation.
 pub(crate) fn what(log: &str) -> String {
     let proof = report(log).proof;
     proof.map(|proof| en(&proof.what)).unwrap_or_default()

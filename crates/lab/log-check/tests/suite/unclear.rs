@@ -1,10 +1,10 @@
-//! Logs that leave a doubt. They neither accuse nor acquit anybody.
+//! Tests on inconclusive logs, which must neither pass nor report a violation.
 
 use log_check::{Report, Verdict};
 
 use super::support::{broken, en, lines, report, zh};
 
-/// Two leaders of one term, in the words of a student.
+/// Free-form debug output that describes two leaders in one term.
 const FREE_TEXT: &str = "
     === RUN   TestReElection3A
     Test (3A): election after network failure ...
@@ -22,7 +22,7 @@ const SOUND: &str = r#"
 {"id":0,"life":"a","term":1,"vote":0,"leads":true,"commit":0,"last":0,"log":[[0,0]]}
 "#;
 
-/// Whether a report neither accuses nor acquits, and leads to the kit.
+/// Asserts that a report is inconclusive and recommends raftkit.
 fn leads_to_the_kit(report: &Report) {
     assert_eq!(report.proof, None);
     let is_unclear = matches!(report.verdict, Verdict::Unclear | Verdict::Nothing);
@@ -41,11 +41,11 @@ fn not_judged(report: &Report) -> Vec<String> {
 }
 
 #[test]
-fn free_text_leads_to_the_kit() {
+fn free_text_recommends_raftkit() {
     let report = report(&lines(FREE_TEXT));
     assert_eq!(report.verdict, Verdict::Nothing);
     leads_to_the_kit(&report);
-    // The tester's own line still leads to the symptom finder.
+    // The tester's error line is still extracted for the symptom finder.
     let reason = report.reason.expect("the tester says why");
     assert_eq!(reason, "config.go:400: term 2 has 2 (>1) leaders");
     assert!(
@@ -56,7 +56,7 @@ fn free_text_leads_to_the_kit() {
 }
 
 #[test]
-fn without_a_broken_rule_the_report_says_what_was_judged() {
+fn clean_report_summarizes_what_was_checked() {
     let sound = report(&lines(SOUND));
     assert_eq!((sound.verdict, sound.kit), (Verdict::Sound, None));
     assert_eq!(
@@ -75,14 +75,14 @@ fn without_a_broken_rule_the_report_says_what_was_judged() {
 }
 
 #[test]
-fn a_failed_test_is_never_acquitted() {
+fn failed_test_makes_log_inconclusive() {
     for end in [
         "--- FAIL: TestBasicAgree3B (5.01s)",
         "  ... Passed --\n--- FAIL: TestBasicAgree3B (5.01s)",
         "2026/01/05 10:00:02 apply error: commit index=2 server=1 9 != server=0 8\nexit status 1",
         "panic: test timed out after 10m0s",
         "FAIL\tlab/raft\t3.1s",
-        // The servers of another test wrote nothing.
+        // The failing test has no server output.
         "--- PASS: TestBasicAgree3B (5.01s)\n=== RUN   TestBackup3B\n--- FAIL: TestBackup3B (1s)",
         "  ... Passed --\nTest (3B): leader backs up ...\n--- FAIL: TestBackup3B (1s)",
     ] {
@@ -92,14 +92,14 @@ fn a_failed_test_is_never_acquitted() {
     }
 }
 
-/// Two leaders of one term. No line tells a vote.
+/// Two leaders in one term, with no votes logged.
 const NO_VOTES: &str = r#"
 {"id":0,"life":"a","term":2,"leads":true}
 {"id":1,"life":"b","term":2,"leads":true}
 "#;
 
 #[test]
-fn two_leaders_without_votes_belong_together_if_the_test_has_one_group() {
+fn two_leaders_without_votes_need_single_group_test() {
     let open = report(&lines(NO_VOTES));
     leads_to_the_kit(&open);
     let doubts = not_judged(&open);
@@ -114,9 +114,9 @@ fn two_leaders_without_votes_belong_together_if_the_test_has_one_group() {
 }
 
 #[test]
-fn two_regions_of_tinykv_accuse_nobody() {
-    // Both regions begin with the same index and term, and commit different entries. The leader of
-    // the second region wrote no line.
+fn unlabeled_tinykv_regions_are_not_a_violation() {
+    // Both regions start at the same index and term but commit different entries. The leader of the
+    // second region logs nothing.
     let log = lines(
         r#"
         {"id":8,"life":"c","term":7,"vote":9,"commit":9,"last":9,"log":[[5,5],[6,7]]}
@@ -138,14 +138,14 @@ fn two_regions_of_tinykv_accuse_nobody() {
 }
 
 #[test]
-fn tests_of_several_groups_are_not_judged() {
+fn multi_group_tests_are_not_checked() {
     let report = report(&("Test: static shards ...\n".to_owned() + &lines(SOUND)));
     leads_to_the_kit(&report);
     assert!(not_judged(&report)[0].contains("several Raft groups"));
 }
 
 #[test]
-fn tests_that_ran_at_once_are_not_judged() {
+fn parallel_tests_are_not_checked() {
     let [first, second, third] =
         [0, 1, 2].map(|nth| lines(SOUND).lines().nth(nth).map(str::to_owned));
     let other = |line: &Option<String>| {
@@ -154,7 +154,7 @@ fn tests_that_ran_at_once_are_not_judged() {
             .replace("vote\":0", "vote\":1")
     };
     let own = |line: &Option<String>| line.clone().unwrap_or_default();
-    // Two processes gave their servers the same addresses.
+    // Two processes allocated their servers at the same addresses.
     let lines = [
         own(&first),
         other(&first),
@@ -179,7 +179,7 @@ fn tests_that_ran_at_once_are_not_judged() {
 }
 
 #[test]
-fn lines_without_a_life_are_named() {
+fn reports_lines_without_incarnation() {
     let log = lines(SOUND)
         .replace("\"life\":\"a\",", "")
         .replace("\"life\":\"b\",", "");
@@ -192,7 +192,7 @@ fn lines_without_a_life_are_named() {
     );
 }
 
-/// A correct election in a test of its own, with servers that no other test has.
+/// Returns a test that contains a correct election, with unique incarnation IDs.
 fn test_run(nth: usize, result: &str) -> String {
     let states = lines(SOUND).replace("\"life\":\"", &format!("\"life\":\"{nth}"));
     format!("=== RUN   Test{nth}\n{states}--- {result}: Test{nth} (1.0s)\n")

@@ -1,21 +1,21 @@
-//! Searches a trace from a line on, in both directions.
+//! Forward and backward searches in a trace.
 
 use std::ops::Range;
 
 use trace::{Applied, Disk, FieldNames, Fields, Line, Request, State, Step, Timed};
 
-/// The place of a line in the trace.
+/// The index of a line in the trace.
 pub(super) type Place = usize;
 
-/// A step of a server is looked for within so many lines. Others write lines in between.
+/// Maximum lines searched for a server's adjacent step. Other servers' lines are interleaved.
 const STEP_LINES: usize = 64;
-/// A message that arrived longer ago, in microseconds, has not arrived right before.
+/// Maximum age in microseconds of a message that counts as having just arrived.
 const RIGHT_BEFORE_US: u64 = 1_000;
 
-/// The lines of a trace, without what the program printed.
+/// The lines of a trace, excluding program output.
 pub(super) struct Lines<'a>(Vec<Indexed<'a>>);
 
-/// What a search needs to know about a line. Parsed events would take several times the memory.
+/// A raw line and its search keys. Parsed events would take several times as much memory.
 struct Indexed<'a> {
     text: &'a [u8],
     us: u64,
@@ -63,7 +63,7 @@ impl<'a> Lines<'a> {
         self.0[place].us
     }
 
-    /// The lines of an instant.
+    /// Returns the range of lines with timestamp `us`.
     pub(super) fn at(&self, us: u64) -> Range<Place> {
         let first = self.0.partition_point(|line| line.us < us);
         first..self.0.partition_point(|line| line.us <= us)
@@ -73,7 +73,7 @@ impl<'a> Lines<'a> {
         Timed::read(self.0.get(place)?.text).map(|timed| timed.line)
     }
 
-    /// The lines with a key, in the group of the line `near`.
+    /// Returns the lines that match `key` and are in the same group as the line `near`.
     fn with(
         &self,
         places: impl Iterator<Item = Place>,
@@ -86,7 +86,7 @@ impl<'a> Lines<'a> {
         places.filter_map(|place| Some((place, self.line(place)?)))
     }
 
-    /// The names of the student's fields. The kit reports them when the first server starts.
+    /// Returns the student's field names, which raftkit reports when the first server starts.
     pub(super) fn field_names(&self) -> FieldNames {
         let names = (0..STEP_LINES).find_map(|place| match self.line(place)? {
             Line::Kit(names) => Some(names),
@@ -95,7 +95,7 @@ impl<'a> Lines<'a> {
         names.unwrap_or_default()
     }
 
-    /// The server that does what a line tells. For a message, it is the one that gets or sends it.
+    /// Returns the server that acts in a line. For a message, this is its sender or receiver.
     pub(super) fn actor(&self, place: Place) -> Option<u32> {
         match self.line(place)? {
             Line::State(State { server, .. })
@@ -115,7 +115,7 @@ impl<'a> Lines<'a> {
         }
     }
 
-    /// The newest state of a server before a line.
+    /// Returns a server's latest state before `place`.
     pub(super) fn state_before(&self, place: Place, server: u32) -> Option<State<'a>> {
         match self
             .with((0..place).rev(), place, Key::State(server))
@@ -126,7 +126,8 @@ impl<'a> Lines<'a> {
         }
     }
 
-    /// What a server saved last before a line. A TinyKV tells that only when a store stops.
+    /// Returns a server's last persisted state before `place`. Skipped for TinyKV, which only
+    /// reports it when a store stops.
     pub(super) fn disk_before(&self, place: Place, server: u32) -> Option<Disk> {
         match self
             .with((0..place).rev(), place, Key::Saved(server))
@@ -137,7 +138,7 @@ impl<'a> Lines<'a> {
         }
     }
 
-    /// The commands and snapshots that the service of a server gets in one life.
+    /// Returns the commands and snapshots delivered to a server's service in one incarnation.
     pub(super) fn applied(
         &self,
         places: impl Iterator<Item = Place>,
@@ -152,7 +153,7 @@ impl<'a> Lines<'a> {
         messages.filter(|message| *message != Applied::Other)
     }
 
-    /// The request with this number before a line, and when it left.
+    /// Finds request `rpc` before `place` and returns it with its send time.
     pub(super) fn request(&self, place: Place, rpc: u64) -> Option<(u64, Request<'a>)> {
         let mut lines = self.with((0..place).rev(), place, Key::Rpc(rpc));
         lines.find_map(|(place, line)| match line {
@@ -161,7 +162,7 @@ impl<'a> Lines<'a> {
         })
     }
 
-    /// How far a request came, in these lines.
+    /// Returns the progress events of a request within `places`.
     fn steps(
         &self,
         places: impl Iterator<Item = Place>,
@@ -175,19 +176,19 @@ impl<'a> Lines<'a> {
         })
     }
 
-    /// The line at which a request arrived, up to a line.
+    /// Finds the line at which a request arrived, at or before `place`.
     pub(super) fn arrival(&self, place: Place, rpc: u64) -> Option<Place> {
         let mut steps = self.steps((0..=place).rev(), place, rpc);
         Some(steps.find(|(_, step)| matches!(step, Step::There))?.0)
     }
 
-    /// The line at which a request was answered, up to a line.
+    /// Finds the line at which a request was answered, at or before `place`.
     pub(super) fn answered(&self, place: Place, rpc: u64) -> Option<Place> {
         let mut steps = self.steps((0..=place).rev(), place, rpc);
         Some(steps.find(|(_, step)| matches!(step, Step::Answered))?.0)
     }
 
-    /// The answer to a request, from a line on; absent if it is lost.
+    /// Finds the response to a request at or after `place`. Returns `None` if it was lost.
     pub(super) fn reply(&self, place: Place, rpc: u64) -> Option<Fields<'a>> {
         let mut steps = self.steps(place..self.end(), place, rpc);
         steps.find_map(|(_, step)| match step {
@@ -197,14 +198,14 @@ impl<'a> Lines<'a> {
         })?
     }
 
-    /// Whether the answer to a request leaves unsaved, from a line on.
+    /// Whether the response to a request is flagged as sent before persisting, at or after `place`.
     pub(super) fn is_unsaved(&self, place: Place, rpc: u64) -> bool {
         let steps = self.steps(place..self.end(), place, rpc);
         let mut open = steps.take_while(|(_, step)| !matches!(step, Step::Back(_) | Step::Lost));
         open.any(|(_, step)| matches!(step, Step::Unsaved))
     }
 
-    /// The nearest of these lines in which a server does something else than to restart its timer.
+    /// Returns the first line in `places` in which the server acts, ignoring timer resets.
     fn next_of(
         &self,
         places: impl Iterator<Item = Place>,
@@ -220,7 +221,7 @@ impl<'a> Lines<'a> {
         own.find(|(_, line)| !matches!(line, Line::Timer { .. }))
     }
 
-    /// The request that a server answers right after a line.
+    /// Returns the request that a server answers immediately after `place`.
     pub(super) fn answer_after(&self, place: Place, server: u32) -> Option<u64> {
         match self.next_of(place + 1..self.end(), place, server)? {
             (
@@ -234,7 +235,7 @@ impl<'a> Lines<'a> {
         }
     }
 
-    /// The line at which a request or an answer reached a server right before a line.
+    /// Finds the line at which a message reached the server immediately before `place`.
     pub(super) fn arrival_before(&self, place: Place, server: u32) -> Option<Place> {
         let (before, line) = self.next_of((0..place).rev(), place, server)?;
         let is_arrival = matches!(

@@ -1,4 +1,4 @@
-//! The broken rules of TinyKV's stores.
+//! Violations of TinyKV store invariants.
 
 use i18n::Message;
 use serde::{Deserialize, Serialize};
@@ -7,50 +7,50 @@ use types::verdict::Invariant;
 
 use crate::describe::message;
 
-/// A broken rule of a store.
+/// A violation of a store invariant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum StoreViolation {
     /// Two regions on one store own the same key. `other` is the region of the first line.
     RegionsOverlap { region: u32, other: u32 },
     /// Two stores disagree about the keys or the members of a region in the same epoch.
     RegionsDiffer { version: u64, conf: u64 },
-    /// An epoch falls on a store: version and configuration version.
+    /// A region's epoch `(version, conf_ver)` decreases on a store.
     EpochFell { from: (u64, u64), to: (u64, u64) },
-    /// A store saves that it has applied an entry which is not committed.
+    /// A store persists an applied index above the commit index.
     AppliedEarly { index: u64, commit: u64 },
-    /// The applied index on the disk falls.
+    /// The persisted applied index decreases.
     IndexFell { from: u64, to: u64 },
-    /// An entry counts as applied on the disk, and its data come later.
+    /// An entry is marked as applied on disk before its data is written.
     DataAfterIndex { index: u64 },
-    /// A removed peer goes on to apply.
+    /// A removed peer keeps applying entries.
     RemovedApplies,
-    /// Two stores have applied the same entries, and hold other data: so many keys each.
+    /// Two stores applied the same entries but have different data. `keys` holds their key counts.
     DataDiffer { index: u64, keys: (u64, u64) },
-    /// After a restart, a store saves data of entries that it had saved as applied.
+    /// After a restart, a store writes the data of entries that it had already marked as applied.
     AppliedAgain { index: u64 },
     /// A peer writes a key that another region owns.
     StrayKey { region: u32 },
-    /// Two stores have applied the same entries, and have saved these epochs.
+    /// Two stores applied the same entries but persisted different epochs.
     EpochsDiffer { index: u64, epochs: [(u64, u64); 2] },
-    /// A store responds to a client in a way that the client cannot use.
+    /// A store sends an invalid response to a client.
     Responds(ResponseFlaw),
-    /// The configuration version rises by one to `conf`, and nothing else changes.
+    /// `conf_ver` increases by one to `conf`, but nothing else changes.
     EpochWithoutChange { conf: u64 },
     /// A region has two peers on one store.
     PeersShareStore { region: u32 },
-    /// A region does not end after its start.
+    /// A region's end key is not greater than its start key.
     EmptyRegion { region: u32 },
-    /// A Raft counts another number of members than its saved region has.
+    /// The number of Raft members differs from that of the persisted region.
     MembersDiffer {
         counted: u64,
         saved: u64,
         source: MembersSource,
     },
-    /// After a snapshot, the saved last index lies before the applied one.
+    /// After a snapshot, the persisted last index is below the applied index.
     LogBeforeSnapshot { index: u64, last: u64 },
 }
 
-/// Where a Raft should have got its newest members.
+/// The event that should have last updated the Raft membership.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum MembersSource {
     #[default]
@@ -60,7 +60,8 @@ pub(crate) enum MembersSource {
 }
 
 impl StoreViolation {
-    /// The function of the course in which something is missing. Empty if a line is to blame.
+    /// Returns the course function that is likely incomplete, or an empty string if a specific line
+    /// is blamed instead.
     pub(crate) const fn function(self) -> &'static str {
         match self {
             Self::MembersDiffer { source, .. } => match source {
@@ -92,7 +93,7 @@ impl StoreViolation {
         }
     }
 
-    /// What happened in this run. The caller adds the two stores as `$server` and `$other`.
+    /// Describes this violation. The caller adds the two stores as `$server` and `$other`.
     pub(crate) fn title(self) -> Message {
         let id = |region: u32| u64::from(region);
         match self {
@@ -149,7 +150,7 @@ impl StoreViolation {
         }
     }
 
-    /// What all runs of one bug have in common, and what to change.
+    /// Returns the message keys of the run-independent summary and of the advice.
     pub(crate) const fn kind(self) -> (&'static str, &'static str) {
         match self {
             Self::RegionsOverlap { .. } => ("summary-store-overlap", "advice-store-no-overlap"),
@@ -201,7 +202,7 @@ impl StoreViolation {
         }
     }
 
-    /// The first or the second of the two conflicting events. It has the title's variables.
+    /// Describes the first or second of the two conflicting events, using the title's variables.
     pub(crate) fn event(self, is_first: bool) -> Message {
         let key = self.event_key(is_first).into();
         Message {

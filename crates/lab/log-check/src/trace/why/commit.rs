@@ -1,4 +1,4 @@
-//! Why a commit index is as high as it is, and no higher.
+//! Explains a server's commit index and why it has not advanced further.
 
 use trace::{Field, Kind};
 
@@ -39,7 +39,7 @@ pub(super) fn commit(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
     Explanation { summary, reasons }
 }
 
-/// How the commit index became what it is.
+/// Explains the most recent change of the commit index.
 fn last_commit(past: &Past<'_>, now: Seen<'_, '_>, index: u64) -> Reason {
     let server = now.name();
     let (set, before) = past.change(now, |state| state.commit);
@@ -77,7 +77,7 @@ fn last_commit(past: &Past<'_>, now: Seen<'_, '_>, index: u64) -> Reason {
     past.changed(set, Field::Commit, sentence)
 }
 
-/// The servers that have an entry, given by its index and its term. Some have it in a snapshot.
+/// Returns the servers that have the entry `(index, term)`, in their log or in a snapshot.
 fn holders<'p, 'a>(past: &'p Past<'a>, end: Position, entry: (u64, u64)) -> Vec<Seen<'p, 'a>> {
     let has = |seen: &Seen<'_, '_>| match seen.term_at(entry.0) {
         Some(term) => term == entry.1,
@@ -90,7 +90,7 @@ fn names(servers: &[Seen<'_, '_>]) -> Names {
     Names(servers.iter().map(|seen| seen.state.server).collect())
 }
 
-/// What became of the newest message of the leader to a server that lacks an entry.
+/// Explains what happened to the leader's latest message to a follower that lacks an entry.
 fn lacks(past: &Past<'_>, leader: Seen<'_, '_>, follower: Seen<'_, '_>) -> Option<Reason> {
     let (from, to) = (leader.state.server, follower.state.server);
     let is_it = |rpc: &&Rpc<'_>| {

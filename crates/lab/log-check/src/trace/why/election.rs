@@ -1,4 +1,4 @@
-//! Why a server has its role, and why it voted as it did.
+//! Explains a server's role and its votes.
 
 use std::collections::BTreeMap;
 
@@ -37,7 +37,7 @@ fn requests_for_votes<'p, 'a>(past: &'p Past<'a>, from: u32) -> impl Iterator<It
     rpcs.filter(move |rpc| rpc.kind == Kind::Vote && rpc.request.from == from)
 }
 
-/// The newest message of a leader that a server had answered before a place.
+/// Returns the latest request from a leader that server `to` answered before `end`.
 fn newest_append<'p, 'a>(past: &'p Past<'a>, to: u32, end: Position) -> Option<&'p Rpc<'a>> {
     let of_leader = |rpc: &&Rpc<'_>| matches!(rpc.kind, Kind::Append | Kind::Snapshot);
     let rpcs = past.rpcs.iter().filter(of_leader);
@@ -46,7 +46,7 @@ fn newest_append<'p, 'a>(past: &'p Past<'a>, to: u32, end: Position) -> Option<&
     answered.max_by_key(|rpc| rpc.answered)
 }
 
-/// One request to each voter: one that got a yes before `end`, or else the newest.
+/// Picks one request per voter: one that was granted before `end`, or else the latest.
 fn by_voter<'p, 'a>(asked: &[&'p Rpc<'a>], end: Position) -> Vec<&'p Rpc<'a>> {
     let mut chosen: BTreeMap<u32, &Rpc<'_>> = BTreeMap::new();
     for rpc in asked.iter().filter(|rpc| rpc.sent < end) {
@@ -110,7 +110,7 @@ fn leader(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanation
     Explanation { summary, reasons }
 }
 
-/// What a server had heard last, and how it began to ask for votes.
+/// Describes a server's last contact with a leader and the start of its campaign.
 fn campaign(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Vec<Reason> {
     if asked.is_empty() {
         return Vec::new();
@@ -140,7 +140,7 @@ fn heard(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
     past.reason((arrived, to), sentence, None, vec![rpc.sent])
 }
 
-/// Votes of earlier terms that arrived while a server collected those with which it won.
+/// Describes stale votes from earlier terms that arrived during the winning campaign.
 fn late_votes(past: &Past<'_>, won: Seen<'_, '_>) -> Vec<Reason> {
     let (entered, _) = past.change(won, |state| state.term);
     let late = |rpc: &Rpc<'_>| {
@@ -154,7 +154,7 @@ fn late_votes(past: &Past<'_>, won: Seen<'_, '_>) -> Vec<Reason> {
     rpcs.filter_map(late).collect()
 }
 
-/// Why a leader goes on, although another server is in a newer term.
+/// Explains why a leader has not stepped down although another server is in a newer term.
 fn newer_term(past: &Past<'_>, now: Seen<'_, '_>) -> Option<Reason> {
     let (server, term) = (now.state.server, now.state.term);
     let states = past.all_states(past.end()).into_iter();
@@ -239,7 +239,7 @@ fn follower(past: &Past<'_>, now: Seen<'_, '_>, append: Option<&Rpc<'_>>) -> Exp
     Explanation { summary, reasons }
 }
 
-/// The message from which a server has its term, if one had this term.
+/// Describes how a server entered its term, including the message that carried it, if any.
 fn enters_term(past: &Past<'_>, before: Seen<'_, '_>, entered: Seen<'_, '_>) -> Reason {
     let (server, term) = (entered.state.server, entered.state.term);
     let request = past.handled(entered).filter(|rpc| rpc.term == Some(term));
@@ -284,7 +284,7 @@ pub(super) fn vote(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
     Explanation { summary, reasons }
 }
 
-/// What a voter answered, and what spoke against this candidate.
+/// Describes a voter's response and any reason to reject the candidate.
 fn decision(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
     let (voter, candidate) = (rpc.request.to, rpc.request.from);
     let arrived = rpc.arrived.unwrap_or(rpc.sent);
@@ -309,7 +309,8 @@ fn decision(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
     past.reason((answered, voter), sentence, code, evidence)
 }
 
-/// What forbids a vote (paper, figure 2): a newer term, another vote, or a newer log.
+/// Finds a reason to reject a vote (Figure 2 of the paper): a newer term, an earlier vote, or a
+/// more up-to-date log.
 fn objection(past: &Past<'_>, rpc: &Rpc<'_>, evidence: &mut Vec<Position>) -> Option<Message> {
     let (voter, candidate, arrived) = (rpc.request.to, rpc.request.from, rpc.arrived?);
     let own = past.states(voter, arrived).next()?;

@@ -1,4 +1,4 @@
-//! The lines of one group up to a moment, and ways to look back through them.
+//! Queries over one group's trace up to a point in time.
 
 use std::collections::BTreeMap;
 
@@ -9,22 +9,22 @@ use crate::describe::message;
 
 use super::{Name, Reason};
 
-/// So many lines before the moment are read. That is several minutes of five servers.
+/// Maximum number of preceding lines read. This covers several minutes for five servers.
 const LINES_MAX: usize = 100_000;
-/// Longer lines of evidence are cut, in bytes.
+/// Maximum length in bytes of a quoted line.
 const EVIDENCE_MAX: usize = 400;
 
-/// The place of a line in [`Past`].
+/// The index of a line in [`Past`].
 pub(super) type Position = usize;
 
-/// A state of a server, with the place of its line.
+/// A server state and the position of its line.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Seen<'p, 'a> {
     pub(super) at: Position,
     pub(super) state: &'p State<'a>,
 }
 
-/// A request, and how far it and its answer came.
+/// A request and the progress of its round trip.
 #[derive(Debug)]
 pub(super) struct Rpc<'a> {
     pub(super) request: Request<'a>,
@@ -35,13 +35,13 @@ pub(super) struct Rpc<'a> {
     pub(super) answered: Option<Position>,
     pub(super) reply: Option<(Position, Fields<'a>)>,
     pub(super) lost: Option<Position>,
-    /// The state in which the receiver has voted for the sender, while it handles the request.
+    /// The state in which the receiver voted for the sender while handling this request.
     vote: Option<Position>,
 }
 
 impl Rpc<'_> {
-    /// Whether the receiver says yes; absent if no line tells. An answer is in the trace only when
-    /// it has arrived. Until then, a vote is known from the voter's state.
+    /// Whether the receiver accepted the request, or `None` if unknown. A response is only traced
+    /// on arrival, so until then a vote is inferred from the voter's state.
     pub(super) fn is_granted(&self) -> Option<bool> {
         match &self.reply {
             Some((_, reply)) => reply.says_yes(self.kind),
@@ -49,7 +49,7 @@ impl Rpc<'_> {
         }
     }
 
-    /// Its lines.
+    /// Returns the positions of this RPC's lines.
     pub(super) fn evidence(&self) -> Vec<Position> {
         let reply = self.reply.as_ref().map(|(at, _)| *at);
         let all = [Some(self.sent), self.arrived, self.vote, reply, self.lost];
@@ -66,7 +66,7 @@ pub(super) struct Past<'a> {
 impl<'a> Past<'a> {
     pub(super) fn read(text: &'a [u8], region: u32, until_us: u64) -> Self {
         let read = |line: &'a [u8]| Some((Timed::read(line)?, line));
-        // Links belong to stores, and so to all regions.
+        // Links connect stores, so they apply to all regions.
         let belongs = |timed: &Timed<'_>| {
             let is_link = matches!(timed.line, Line::Link { .. });
             is_link || timed.group.max(1) == region && !timed.line.is_auxiliary()
@@ -79,7 +79,7 @@ impl<'a> Past<'a> {
         Self { lines, rpcs }
     }
 
-    /// The lines before a place, the newest first.
+    /// Returns the lines before `end`, newest first.
     pub(super) fn before(&self, end: Position) -> impl Iterator<Item = (Position, &Line<'a>)> {
         let lines = self.lines.iter().take(end).enumerate().rev();
         lines.map(|(at, (timed, _))| (at, &timed.line))
@@ -89,7 +89,7 @@ impl<'a> Past<'a> {
         self.lines.len()
     }
 
-    /// The states of a store's peers before a place, the newest first.
+    /// Returns the states of a store's peers before `end`, newest first.
     pub(super) fn states(&self, store: u32, end: Position) -> impl Iterator<Item = Seen<'_, 'a>> {
         self.before(end).filter_map(move |(at, line)| match line {
             Line::State(state) if store_of(state.server) == store_of(store) => {
@@ -103,7 +103,7 @@ impl<'a> Past<'a> {
         self.states(store, self.end()).next()
     }
 
-    /// The newest state of each server before a place, by their numbers.
+    /// Returns each server's latest state before `end`, ordered by ID.
     pub(super) fn all_states(&self, end: Position) -> Vec<Seen<'_, 'a>> {
         let mut newest = BTreeMap::new();
         for (at, line) in self.before(end) {
@@ -115,8 +115,8 @@ impl<'a> Past<'a> {
         newest.into_values().collect()
     }
 
-    /// The state in which a value became what it is in `now`, and the state before. The second is
-    /// absent if the server has had the value since its start.
+    /// Returns the state in which `value` last changed, and the preceding state. The latter is
+    /// `None` if the value has not changed since the server started.
     pub(super) fn change<'p, T: PartialEq>(
         &'p self,
         now: Seen<'p, 'a>,
@@ -133,7 +133,7 @@ impl<'a> Past<'a> {
         (first, None)
     }
 
-    /// The request that a server was handling at a state; absent unless there is exactly one.
+    /// Returns the request that a server was handling in a state, if there is exactly one.
     pub(super) fn handled(&self, seen: Seen<'_, '_>) -> Option<&Rpc<'a>> {
         let mut open = self.rpcs.iter().filter(|rpc| {
             let end = rpc.answered.or(rpc.lost);
@@ -144,7 +144,7 @@ impl<'a> Past<'a> {
         open.next().filter(|_| open.next().is_none())
     }
 
-    /// The line that crashed a server, if it has not started since.
+    /// Finds the line at which a server crashed, unless it has restarted since.
     pub(super) fn crash(&self, store: u32, end: Position) -> Option<Position> {
         let is_it = |server: &u32| store_of(*server) == store_of(store);
         let newest = self.before(end).find_map(|(at, line)| match line {
@@ -155,7 +155,7 @@ impl<'a> Past<'a> {
         newest.flatten()
     }
 
-    /// The line that cut a link in one direction, if it is not mended since.
+    /// Finds the line at which a directed link was cut, unless it has been restored since.
     pub(super) fn cut(&self, link: (u32, u32), end: Position) -> Option<Position> {
         let link = (store_of(link.0), store_of(link.1));
         let newest = self.before(end).find_map(|(at, line)| match line {
@@ -167,7 +167,7 @@ impl<'a> Past<'a> {
         newest.flatten()
     }
 
-    /// How many voters a server counts; absent if the trace does not tell.
+    /// Returns the number of voters according to a server, if known.
     pub(super) fn voters(&self, seen: Seen<'_, '_>) -> Option<u64> {
         let members = seen.state.members.map(|members| members.count as u64);
         let size = self.before(seen.at).find_map(|(_, line)| match line {
@@ -177,12 +177,12 @@ impl<'a> Past<'a> {
         members.or(size).filter(|voters| *voters > 0)
     }
 
-    /// The line of the test that caused a fault.
+    /// Returns the source location in the test that injected a fault.
     pub(super) fn code(&self, at: Position) -> Option<Code> {
         self.lines.get(at)?.0.line.test_code()
     }
 
-    /// A reason that happened at the line `at`, and rests on it and on `more`.
+    /// Builds a reason for the event at line `at`, with that line and `more` as evidence.
     pub(super) fn reason(
         &self,
         (at, server): (Position, u32),
@@ -206,7 +206,7 @@ impl<'a> Past<'a> {
         }
     }
 
-    /// A reason that is the change of a field.
+    /// Builds a reason for a field change.
     pub(super) fn changed(&self, seen: Seen<'_, '_>, field: Field, sentence: Message) -> Reason {
         let code = seen.state.causes.assignment(field);
         let handled = self.handled(seen).map(|rpc| rpc.sent);
@@ -214,7 +214,7 @@ impl<'a> Past<'a> {
         self.reason(place, sentence, code, handled.into_iter().collect())
     }
 
-    /// Why the sender of a request has no answer.
+    /// Explains why a request has not received a response.
     pub(super) fn unanswered(&self, rpc: &Rpc<'_>) -> Reason {
         let Request { from, to, .. } = rpc.request;
         let (link, when) = match rpc.answered {
@@ -296,13 +296,13 @@ impl Seen<'_, '_> {
         self.state.leads == Some(true)
     }
 
-    /// The term of an entry; absent if the log does not have it.
+    /// Returns the term of an entry, or `None` if it is not in the log.
     pub(super) fn term_at(self, index: u64) -> Option<u64> {
         self.state.log.as_ref()?.reported_term(index)
     }
 
-    /// The term and the index of the last entry, by which voters compare logs (paper, 5.4.1).
-    /// Absent if that entry is in a snapshot.
+    /// Returns the term and index of the last entry, which voters use to compare logs (section
+    /// 5.4.1 of the paper). Returns `None` if that entry has been compacted.
     pub(super) fn log_end(self) -> Option<(u64, u64)> {
         match self.state.last()? {
             0 => Some((0, 0)),

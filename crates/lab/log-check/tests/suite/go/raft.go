@@ -1,8 +1,8 @@
-// A small Raft with a network that loses, delays and repeats messages. It stands for the code of a
-// student who has added rf.unlock() from docs/logs.md, so it prints state lines.
+// A minimal Raft on a network that drops, delays and duplicates messages. It represents a student
+// implementation that prints state lines with the rf.unlock() helper from docs/logs.md.
 //
-// Time is a counter and chance has a seed, so each run can be repeated. A message to itself stands
-// for a goroutine of a server: it takes the lock anew, and the state may be another by then.
+// Time is a counter and the RNG is seeded, so runs are reproducible. A message from a server to
+// itself models a goroutine: it reacquires the lock, and the state may have changed by then.
 package main
 
 import (
@@ -16,7 +16,7 @@ import (
 const (
 	servers = 3
 	ticks   = 3000
-	// Ticks between two heartbeats, and the longest delay of a message.
+	// The heartbeat interval and the maximum message delay, in ticks.
 	heartbeat, delayMax = 10, 40
 )
 
@@ -38,9 +38,9 @@ const (
 
 // The injected bugs.
 const (
-	// A majority makes a leader, although the votes were given in an older term.
+	// A candidate becomes leader with votes from an earlier term.
 	oldVotesWin = "old-votes-win"
-	// Entries are sent with the current term, although another server leads it.
+	// A deposed leader sends entries with the current term.
 	oldLeaderSends = "old-leader-sends"
 )
 
@@ -48,7 +48,7 @@ type Entry struct{ Term, Command int }
 
 type Message struct {
 	kind, from, to, term int
-	// The last entry of a candidate, the entry before `entries`, or the last one that is stored.
+	// The candidate's last entry, the entry before `entries`, or the last stored entry.
 	index, indexTerm int
 	entries          []Entry
 	commit           int
@@ -61,7 +61,7 @@ type Raft struct {
 	state       int
 	currentTerm int
 	votedFor    int
-	log         []Entry // log[0] stands before the first entry
+	log         []Entry // log[0] is a sentinel
 	commitIndex int
 	votes       map[int]bool
 	next, match [servers]int
@@ -73,7 +73,7 @@ type Network struct {
 	*rand.Rand
 	now     int
 	arrives map[int][]Message
-	cutOff  int // this server reaches nobody; -1 if all are connected
+	cutOff  int // the partitioned server, or -1 if all are connected
 	bug     string
 }
 
@@ -86,7 +86,7 @@ func (net *Network) send(m Message) {
 		return
 	}
 	for copies := 1 + net.Intn(10)/9; copies > 0; copies-- {
-		// Most messages are quick.
+		// Most messages have a short delay.
 		net.at(net.now+1+net.Intn(1+net.Intn(delayMax)), m)
 	}
 }
@@ -101,7 +101,7 @@ func start(me int, net *Network) *Raft {
 	return rf
 }
 
-// restart gives a new server what the old one had on its disk.
+// restart creates a new server from the persisted state of the old one.
 func (rf *Raft) restart() *Raft {
 	again := start(rf.me, rf.net)
 	again.currentTerm, again.votedFor = rf.currentTerm, rf.votedFor

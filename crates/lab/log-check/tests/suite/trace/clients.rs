@@ -1,5 +1,4 @@
-//! What clients of a service above Raft ask and get: wrong answers are named, and nobody is accused
-//! of an answer that can be right.
+//! Linearizability tests: incorrect responses are explained, and valid histories are accepted.
 
 use log_check::trace::BrokenRule;
 use types::verdict::Invariant;
@@ -7,7 +6,7 @@ use types::verdict::Invariant;
 use super::support::{Server, Trace, cluster, is_story};
 use crate::support::{en, zh};
 
-/// Clients that write down what they do.
+/// Builds a trace of client operations.
 #[derive(Default)]
 struct Clients {
     trace: Trace,
@@ -15,7 +14,7 @@ struct Clients {
 }
 
 impl Clients {
-    /// A client asks. `rest` is the value, and perhaps a version.
+    /// Records a request. `rest` holds the value and an optional version.
     fn ask(&mut self, client: u32, call: &str, rest: &str) -> u64 {
         self.asked += 1;
         let ask = self.asked;
@@ -29,7 +28,7 @@ impl Clients {
         self.trace.wait(1).line(&format!("\"answer\":{ask}{rest}"));
     }
 
-    /// A client writes, and has its answer.
+    /// Records a completed write.
     fn write(&mut self, client: u32, call: &str, value: &str) {
         let ask = self.ask(client, call, &format!(",\"value\":\"{value}\""));
         self.answer(ask, "");
@@ -41,7 +40,7 @@ impl Clients {
         ask
     }
 
-    /// Since 2025, a put names the version that the key must have.
+    /// Records a put with an expected version, as in the labs since 2025.
     fn put_at(&mut self, client: u32, value: &str, version: u64, error: &str) {
         let rest = format!(",\"value\":\"{value}\",\"version\":{version}");
         let ask = self.ask(client, "Put", &rest);
@@ -64,7 +63,7 @@ impl Clients {
 }
 
 #[test]
-fn a_read_that_misses_a_write_is_named_with_both_moments() {
+fn stale_read_cites_missed_write() {
     let mut clients = Clients::default();
     clients.write(1, "Put", "13");
     clients.write(1, "Put", "14");
@@ -91,7 +90,7 @@ fn a_read_that_misses_a_write_is_named_with_both_moments() {
 }
 
 #[test]
-fn lost_and_repeated_appends_are_named() {
+fn detects_lost_and_duplicated_appends() {
     let mut clients = Clients::default();
     clients.write(1, "Put", "");
     clients.write(1, "Append", "a1");
@@ -122,10 +121,10 @@ fn lost_and_repeated_appends_are_named() {
 }
 
 #[test]
-fn a_read_must_not_be_older_than_another_one() {
+fn detects_non_monotonic_reads() {
     let mut clients = Clients::default();
     clients.write(1, "Put", "13");
-    // Nobody knows whether this put happens, until client 2 reads it.
+    // The outcome of this put is unknown until client 2 reads its value.
     clients.ask(1, "Put", ",\"value\":\"14\"");
     clients.get(2, "14");
     clients.accuses_nobody();
@@ -138,7 +137,7 @@ fn a_read_must_not_be_older_than_another_one() {
 }
 
 #[test]
-fn a_request_without_an_answer_may_have_happened_or_not() {
+fn pending_request_may_or_may_not_take_effect() {
     for read in ["a", "ab", "abc", "acb"] {
         let mut clients = Clients::default();
         clients.write(1, "Append", "a");
@@ -146,14 +145,14 @@ fn a_request_without_an_answer_may_have_happened_or_not() {
         clients.ask(3, "Append", ",\"value\":\"c\"");
         clients.get(1, read);
         clients.accuses_nobody();
-        // It may still happen later, but only once.
+        // The append may still take effect later, but only once.
         clients.get(1, &format!("{read}b"));
         assert_eq!(clients.broken().is_some(), read.contains('b'), "{read}");
     }
 }
 
 #[test]
-fn versions_decide_which_put_happens() {
+fn checks_versioned_puts() {
     let mut clients = Clients::default();
     clients.put_at(1, "a", 0, "OK");
     clients.put_at(2, "b", 0, "ErrVersion");
@@ -193,7 +192,7 @@ fn versions_decide_which_put_happens() {
 }
 
 #[test]
-fn an_absent_key_is_no_unwritten_value() {
+fn missing_key_is_not_an_unwritten_value() {
     let mut clients = Clients::default();
     clients.put_at(1, "a", 0, "ErrMaybe");
     clients.get_at(3, "", 0);
@@ -206,9 +205,9 @@ fn an_absent_key_is_no_unwritten_value() {
     );
 }
 
-/// The one wrong answer among 883 of a finished solution: a client sent its put again.
+/// Taken from a real solution, in which a retried put caused one wrong response out of 883.
 #[test]
-fn a_put_that_is_refused_must_not_happen() {
+fn detects_read_of_rejected_put() {
     let mut clients = Clients::default();
     clients.put_at(1, "a", 0, "OK");
     let put = clients.ask(1, "Put", ",\"value\":\"b\",\"version\":1");
@@ -228,7 +227,7 @@ fn a_put_that_is_refused_must_not_happen() {
 }
 
 #[test]
-fn long_values_are_told_as_the_beginning_of_others() {
+fn decodes_prefix_compressed_values() {
     let mut clients = Clients::default();
     clients.write(1, "Append", "%22long%22");
     let read = clients.get(1, "%22long%22");
@@ -243,7 +242,7 @@ fn long_values_are_told_as_the_beginning_of_others() {
 }
 
 #[test]
-fn what_the_trace_does_not_tell_accuses_nobody() {
+fn ignores_keys_with_unknown_values() {
     let mut clients = Clients::default();
     clients.write(1, "Put", "a");
     let ask = clients.ask(2, "Put", "");
@@ -252,7 +251,7 @@ fn what_the_trace_does_not_tell_accuses_nobody() {
     clients.answer(ask, ",\"value\":null");
     clients.get(1, "never written");
     clients.accuses_nobody();
-    // Damaged lines say nothing.
+    // Malformed lines are ignored.
     for wrong in [
         "\"answer\":99",
         "\"ask\":7",
@@ -264,7 +263,7 @@ fn what_the_trace_does_not_tell_accuses_nobody() {
 }
 
 #[test]
-fn a_new_cluster_has_other_data() {
+fn new_cluster_resets_client_history() {
     let mut clients = Clients {
         trace: cluster(3),
         ..Clients::default()
@@ -289,7 +288,7 @@ fn a_new_cluster_has_other_data() {
 }
 
 #[test]
-fn nobody_is_accused_if_there_are_too_many_requests() {
+fn truncated_history_is_not_a_violation() {
     let mut clients = Clients {
         trace: cluster(3),
         ..Clients::default()
@@ -299,7 +298,7 @@ fn nobody_is_accused_if_there_are_too_many_requests() {
     for _ in 2..50_000 {
         clients.ask(2, "Put", ",\"value\":\"b\"");
     }
-    // This one is left out.
+    // This request exceeds the limit and is dropped.
     clients.ask(1, "Put", ",\"value\":\"c\"");
     for id in 0..3 {
         clients.trace.restart(id, |_| {});
@@ -309,7 +308,7 @@ fn nobody_is_accused_if_there_are_too_many_requests() {
 }
 
 #[test]
-fn a_request_outlives_servers_that_restart_before_the_first_leader() {
+fn pending_request_survives_early_restart() {
     let mut clients = Clients {
         trace: cluster(3),
         ..Clients::default()
@@ -329,7 +328,7 @@ fn a_request_outlives_servers_that_restart_before_the_first_leader() {
 }
 
 #[test]
-fn a_scan_that_lacks_a_value_names_its_key() {
+fn scan_missing_a_value_reports_key() {
     let mut clients = Clients::default();
     clients.write(1, "Put", "a");
     let scan = clients.ask(2, "Scan", "");

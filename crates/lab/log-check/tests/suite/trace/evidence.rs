@@ -1,4 +1,4 @@
-//! The facts of the moments of a broken rule: what a server gets, changes, has saved and sends.
+//! Tests the evidence for a violation: what a server receives, changes, persists and sends.
 
 use log_check::trace::{Applied, Effect, Evidence, FieldHistory, Subject, TracedMessage, evidence};
 
@@ -26,7 +26,7 @@ fn changes(evidence: &Evidence) -> Vec<String> {
 }
 
 #[test]
-fn each_vote_has_its_request_the_old_value_and_the_answer() {
+fn vote_shows_request_change_and_response() {
     let mut trace = cluster(3);
     trace.stand(0);
     trace.stand(2);
@@ -44,7 +44,7 @@ fn each_vote_has_its_request_the_old_value_and_the_answer() {
 }
 
 #[test]
-fn a_vote_that_is_cleared_and_given_under_one_lock_shows_that_a_value_lies_between() {
+fn vote_shows_intermediate_value_under_one_lock() {
     let mut trace = cluster(3);
     trace.stand(0);
     trace.stand(2);
@@ -59,7 +59,7 @@ fn a_vote_that_is_cleared_and_given_under_one_lock_shows_that_a_value_lies_betwe
 }
 
 #[test]
-fn a_lost_entry_is_in_the_old_log_and_is_the_entry_in_question() {
+fn lost_entry_is_highlighted_in_old_log() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1]);
@@ -81,7 +81,7 @@ fn a_lost_entry_is_in_the_old_log_and_is_the_entry_in_question() {
 }
 
 #[test]
-fn a_saved_vote_is_shown_while_it_is_not_the_one_in_memory() {
+fn shows_persisted_vote_only_while_it_differs() {
     let mut trace = cluster(3);
     trace.stand(0);
     let life = trace.servers[1].life;
@@ -99,7 +99,7 @@ fn a_saved_vote_is_shown_while_it_is_not_the_one_in_memory() {
     assert_eq!(history.saved(1, trace.us), []);
     let all = facts(&trace);
     assert!(all.iter().all(|moment| moment.saved == on_disk));
-    // Both moments are of one step, and each of its messages is told once.
+    // Both moments share a step, and each message is shown only once.
     let messages = all
         .iter()
         .map(|it| (it.received.is_some(), it.sent.is_some()));
@@ -107,7 +107,7 @@ fn a_saved_vote_is_shown_while_it_is_not_the_one_in_memory() {
 }
 
 #[test]
-fn an_applied_entry_has_those_before_it_and_the_next_one() {
+fn applied_entry_shows_neighboring_entries() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -126,7 +126,7 @@ fn an_applied_entry_has_those_before_it_and_the_next_one() {
 }
 
 #[test]
-fn a_sender_is_not_said_to_have_an_entry_that_none_of_its_states_has() {
+fn omits_entry_missing_from_sender_states() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.send(

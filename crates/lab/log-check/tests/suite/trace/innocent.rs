@@ -1,8 +1,8 @@
-//! No innocent is accused: everything here may happen to a correct solution.
+//! False positive tests: every trace here can come from a correct implementation.
 
 use super::support::{Trace, cluster, judge};
 
-/// S0 leads term 1, and two entries are committed.
+/// Returns a trace in which S0 is leader of term 1 and two entries are committed.
 fn working() -> Trace {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
@@ -12,7 +12,7 @@ fn working() -> Trace {
 }
 
 #[test]
-fn a_correct_run_with_crashes_breaks_nothing() {
+fn allows_correct_run_with_crashes() {
     let mut trace = working();
     trace.restart(1, |_| {});
     trace.append(0, 1);
@@ -31,11 +31,11 @@ fn a_correct_run_with_crashes_breaks_nothing() {
 }
 
 #[test]
-fn a_server_that_was_stopped_may_go_on() {
+fn allows_stopped_server_to_keep_running() {
     let mut trace = working();
     let old = trace.servers[1].clone();
     trace.restart(1, |_| {});
-    // The old goroutines still run, and hold an election.
+    // The old incarnation's goroutines are still running and start an election.
     let new = std::mem::replace(&mut trace.servers[1], old);
     trace.stand(1);
     trace.apply(1, 7, 1);
@@ -45,11 +45,11 @@ fn a_server_that_was_stopped_may_go_on() {
 }
 
 #[test]
-fn what_a_dying_server_promised_only_to_itself_may_be_lost() {
+fn allows_losing_unacknowledged_state_in_crash() {
     let mut trace = working();
     trace.stand(2);
     trace.restart(2, |server| (server.term, server.vote) = (1, 0));
-    // An answer that nobody heard promises nothing, either.
+    // A response that was never delivered is not binding either.
     trace.stand(0);
     trace.ask_only(0, 1);
     trace.set(1, ("raft.go:187", "RequestVote"), |server| {
@@ -60,7 +60,7 @@ fn what_a_dying_server_promised_only_to_itself_may_be_lost() {
 }
 
 #[test]
-fn a_vote_that_was_cleared_before_a_crash_is_not_forgotten_in_the_restart() {
+fn allows_vote_cleared_before_crash() {
     let mut trace = working();
     let rpc = trace.append_only(0, 1, 0);
     trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
@@ -72,7 +72,7 @@ fn a_vote_that_was_cleared_before_a_crash_is_not_forgotten_in_the_restart() {
 }
 
 #[test]
-fn a_vote_that_was_cleared_before_its_answer_arrived_is_not_forgotten_in_the_restart() {
+fn allows_vote_cleared_while_response_in_flight() {
     let mut trace = cluster(3);
     trace.stand(0);
     let late = trace.ask_only(0, 1);
@@ -94,7 +94,7 @@ fn a_vote_that_was_cleared_before_its_answer_arrived_is_not_forgotten_in_the_res
 }
 
 #[test]
-fn a_heartbeat_may_write_the_leader_into_the_vote() {
+fn allows_heartbeat_to_store_leader_as_vote() {
     let mut trace = cluster(5);
     trace.stand(4);
     trace.ask(4, 3, true);
@@ -114,8 +114,8 @@ fn a_heartbeat_may_write_the_leader_into_the_vote() {
 }
 
 #[test]
-fn half_of_a_change_proves_nothing() {
-    // Without a lock, the kit sees a new term and still the old role.
+fn ignores_partial_state_updates() {
+    // Without a lock, raftkit observes the new term with the old role.
     let mut trace = working();
     trace.stand(1);
     trace.ask(1, 2, true);
@@ -126,14 +126,14 @@ fn half_of_a_change_proves_nothing() {
     trace.win(1);
     trace.append(1, 0);
     trace.append(1, 2);
-    // The vote comes before its term.
+    // The vote is updated before the term.
     trace.wait(10);
     trace.stand(0);
     let rpc = trace.ask_only(0, 2);
     trace.set(2, ("raft.go:187", "RequestVote"), |server| server.vote = 0);
     trace.set(2, ("raft.go:188", "RequestVote"), |server| server.term = 3);
     trace.answer(rpc, "\"Term\":3,\"VoteGranted\":true");
-    // The log is cut, and gets its entries back at once.
+    // The log is truncated and immediately restored.
     trace.wait(10);
     trace.set(2, ("raft.go:250", "AppendEntries"), |server| {
         server.log.truncate(0);
@@ -145,7 +145,7 @@ fn half_of_a_change_proves_nothing() {
 }
 
 #[test]
-fn votes_may_count_from_one() {
+fn allows_one_based_vote_encoding() {
     let mut trace = cluster(3);
     for id in 0..3 {
         trace.set(id, ("raft.go:1", "Make"), |server| server.vote = 0);
@@ -170,9 +170,9 @@ fn votes_may_count_from_one() {
 }
 
 #[test]
-fn a_request_that_leaves_late_tells_no_own_vote() {
+fn delayed_request_does_not_imply_self_vote() {
     let mut trace = cluster(3);
-    // Candidates write nothing into their field.
+    // Candidates do not record their own vote.
     for id in [2, 1] {
         trace.set(id, ("raft.go:269", "isAlive"), |server| server.term = 1);
     }
@@ -184,7 +184,7 @@ fn a_request_that_leaves_late_tells_no_own_vote() {
         server.vote = 2;
     });
     trace.answer(late, "\"Term\":1,\"VoteGranted\":true");
-    // The vote for S2 is no vote of S1 for itself, which counts from one.
+    // The vote for S2 must not be mistaken for a one-based self-vote of S1.
     trace.ask(1, 2, false);
     trace.set(1, ("raft.go:269", "isAlive"), |server| server.term = 2);
     trace.ask(1, 0, true);
@@ -195,7 +195,7 @@ fn a_request_that_leaves_late_tells_no_own_vote() {
 }
 
 #[test]
-fn who_votes_only_in_new_terms_may_forget_the_vote_in_a_restart() {
+fn allows_lost_vote_if_voting_only_in_new_terms() {
     let mut trace = cluster(3);
     trace.stand(0);
     trace.ask(0, 1, true);
@@ -208,8 +208,8 @@ fn who_votes_only_in_new_terms_may_forget_the_vote_in_a_restart() {
 }
 
 #[test]
-fn an_old_answer_to_a_snapshot_may_count() {
-    // A snapshot has only committed entries, and nobody loses them.
+fn allows_counting_stale_snapshot_response() {
+    // A snapshot only contains committed entries, which are never lost.
     let mut trace = working();
     let args = "\"Term\":1,\"LastIncludedIndex\":1";
     let late = trace.send((0, 1), "InstallSnapshot", args);
@@ -225,7 +225,7 @@ fn an_old_answer_to_a_snapshot_may_count() {
 }
 
 #[test]
-fn an_old_answer_to_a_snapshot_may_come_with_one_to_an_append() {
+fn allows_stale_match_index_within_snapshot() {
     let mut trace = working();
     trace.set(0, ("raft.go:400", "Snapshot"), |server| server.snapshot = 1);
     let ignored = trace.append_only(0, 1, 2);
@@ -239,7 +239,7 @@ fn an_old_answer_to_a_snapshot_may_come_with_one_to_an_append() {
 }
 
 #[test]
-fn a_voter_may_enter_a_newer_term_before_its_answer_arrives() {
+fn allows_voter_term_change_before_response_arrives() {
     let mut trace = cluster(5);
     trace.stand(4);
     trace.ask(4, 0, true);
@@ -248,7 +248,7 @@ fn a_voter_may_enter_a_newer_term_before_its_answer_arrives() {
         (server.term, server.vote) = (1, 4);
     });
     trace.line(&format!("\"rpc\":{late},\"is\":\"answered\""));
-    // Its field still has the old vote.
+    // The vote field still holds the old vote.
     trace.set(3, ("raft.go:453", "RequestVote"), |server| server.term = 2);
     let reply = "\"reply\":{\"Term\":1,\"VoteGranted\":true}";
     trace.line(&format!("\"rpc\":{late},\"is\":\"back\",{reply}"));
@@ -259,7 +259,7 @@ fn a_voter_may_enter_a_newer_term_before_its_answer_arrives() {
 }
 
 #[test]
-fn a_refused_candidate_may_stand_in_the_field() {
+fn allows_rejected_candidate_in_vote_field() {
     let mut trace = cluster(5);
     trace.stand(0);
     trace.stand(1);
@@ -276,9 +276,9 @@ fn a_refused_candidate_may_stand_in_the_field() {
 }
 
 #[test]
-fn wrong_indexes_are_forgotten() {
+fn ignores_unconfirmed_log_indexes() {
     let mut trace = working();
-    // After a snapshot, the kit counts wrong until a leader names an index.
+    // After a snapshot, raftkit's indexes can be wrong until a leader reports one.
     trace.set(1, ("raft.go:500", "Snapshot"), |server| server.snapshot = 1);
     trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
         server.log = vec![1, 1, 1, 2];
@@ -295,7 +295,7 @@ fn wrong_indexes_are_forgotten() {
 }
 
 #[test]
-fn each_group_and_each_test_is_judged_alone() {
+fn groups_and_tests_are_checked_separately() {
     let mut one = cluster(3);
     one.elect(0, &[1, 2]);
     let mut other = cluster(3);
@@ -318,7 +318,7 @@ fn each_group_and_each_test_is_judged_alone() {
 }
 
 #[test]
-fn logs_that_are_told_late_prove_no_missing_majority() {
+fn delayed_log_states_disable_quorum_check() {
     let mut trace = working();
     trace.command(0);
     let rpc = trace.append_only(0, 1, 2);
@@ -330,7 +330,7 @@ fn logs_that_are_told_late_prove_no_missing_majority() {
 }
 
 #[test]
-fn an_entry_may_be_applied_under_the_lock_that_commits_it() {
+fn allows_apply_under_lock_that_commits() {
     let mut trace = working();
     trace.apply(0, 1, 100);
     trace.apply(0, 2, 101);
@@ -343,7 +343,7 @@ fn an_entry_may_be_applied_under_the_lock_that_commits_it() {
 }
 
 #[test]
-fn a_snapshot_brings_a_server_forward() {
+fn allows_snapshot_to_skip_entries() {
     let mut trace = working();
     trace.apply(0, 1, 100);
     trace.apply(0, 2, 101);
@@ -369,7 +369,7 @@ fn a_snapshot_brings_a_server_forward() {
 }
 
 #[test]
-fn a_message_of_the_students_own_may_be_a_snapshot() {
+fn allows_custom_snapshot_apply_message() {
     let mut trace = working();
     (0..3).for_each(|_| trace.replicate(0, &[1, 2]));
     trace.apply(2, 1, 100);
@@ -383,7 +383,7 @@ fn a_message_of_the_students_own_may_be_a_snapshot() {
 }
 
 #[test]
-fn a_commit_index_may_count_from_the_snapshot() {
+fn allows_snapshot_relative_commit_index() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..4 {
@@ -398,7 +398,7 @@ fn a_commit_index_may_count_from_the_snapshot() {
 }
 
 #[test]
-fn a_leader_may_go_on_after_a_restart() {
+fn allows_leader_to_resume_after_restart() {
     let mut trace = working();
     trace.restart(0, |server| server.leads = true);
     trace.append(0, 1);
@@ -407,11 +407,11 @@ fn a_leader_may_go_on_after_a_restart() {
 }
 
 #[test]
-fn a_message_of_a_former_leader_may_leave_late() {
+fn allows_delayed_message_from_former_leader() {
     let mut trace = working();
     trace.stand(1);
     trace.ask(1, 2, true);
-    // The kit cannot always read the role, so S1 never said that it leads.
+    // raftkit cannot always read the role, so S1 is never reported as leader.
     let server = &trace.servers[1];
     let (life, term) = (server.life, server.term);
     trace.line(&format!(
@@ -427,7 +427,7 @@ fn a_message_of_a_former_leader_may_leave_late() {
 }
 
 #[test]
-fn without_a_field_for_the_commit_index_it_may_pass_entries_of_old_terms() {
+fn allows_inferred_commit_index_at_old_term_entry() {
     let mut trace = cluster(5);
     trace.line(r#""kit":{"term":"term","vote":"vote","log":"log"}"#);
     trace.elect(0, &[1, 2]);
@@ -437,21 +437,21 @@ fn without_a_field_for_the_commit_index_it_may_pass_entries_of_old_terms() {
     trace.command(1);
     trace.append(1, 2);
     trace.append(1, 0);
-    // The leader commits both entries at once, and its service takes one after the other.
+    // The leader commits both entries at once, and its service receives them one at a time.
     trace.commit(1, 1);
     trace.wait(1).commit(1, 2);
     trace.accuses_nobody();
-    // The kit learns where a snapshot ends.
+    // raftkit corrects the index after learning where a snapshot ends.
     trace.wait(1).commit(1, 1);
     trace.wait(1).command(1);
     trace.accuses_nobody();
 }
 
 #[test]
-fn an_old_log_does_not_stand_for_one_that_cannot_be_read() {
+fn unreadable_log_invalidates_previous_log() {
     let mut trace = working();
     trace.command(0);
-    // S1 has got an entry of term 2, and the kit counts its log wrong.
+    // S1 has received an entry from term 2, and raftkit miscounts its log.
     let life = trace.servers[1].life;
     trace.line(&format!(
         "\"id\":1,\"life\":{life},\"term\":3,\"vote\":1,\"leads\":false,\"last\":2,\
@@ -463,7 +463,7 @@ fn an_old_log_does_not_stand_for_one_that_cannot_be_read() {
 }
 
 #[test]
-fn a_server_that_saves_its_applied_index_may_go_on_after_it() {
+fn allows_resuming_from_persisted_applied_index() {
     let mut trace = working();
     trace.apply(1, 1, 101);
     trace.kill(1);
@@ -472,13 +472,13 @@ fn a_server_that_saves_its_applied_index_may_go_on_after_it() {
     trace.line(r#""id":1,"life":9,"term":1,"commit":2,"applied":1,"last":2,"log":[[1,1]]"#);
     trace.wait(10).apply(1, 2, 102);
     trace.accuses_nobody();
-    // Newer testers have a service that forgets.
+    // In newer testers, the service loses its state on restart.
     trace.print("apply error: server 1 apply out of order, expected index 1, got 2");
     assert_eq!(trace.story().0, "S1 applies entry 2 without entry 1");
 }
 
 #[test]
-fn a_server_may_wait_for_the_candidate_that_it_voted_for() {
+fn allows_timer_reset_for_chosen_candidate() {
     let mut trace = cluster(3);
     trace.stand(1);
     trace.ask(1, 2, true);
@@ -492,7 +492,7 @@ fn a_server_may_wait_for_the_candidate_that_it_voted_for() {
 }
 
 #[test]
-fn an_entry_of_an_old_term_may_be_committed_if_every_server_has_it() {
+fn allows_old_term_commit_if_on_all_servers() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.command(0);
@@ -506,10 +506,10 @@ fn an_entry_of_an_old_term_may_be_committed_if_every_server_has_it() {
 }
 
 #[test]
-fn a_pre_vote_is_no_vote_for_oneself() {
+fn pre_vote_is_not_a_self_vote() {
     let mut trace = cluster(3);
     trace.stand(1);
-    // The handler leaves the work to a loop, so it looks as if S0 had chosen this vote by itself.
+    // The handler delegates to an event loop, so S0 appears to set this vote on its own.
     let request = trace.ask_only(1, 0);
     trace.set(0, ("raft.go:293", "loop"), |server| {
         (server.term, server.vote) = (1, 1);
@@ -522,7 +522,7 @@ fn a_pre_vote_is_no_vote_for_oneself() {
 }
 
 #[test]
-fn a_vote_stays_in_its_term_if_the_request_names_none() {
+fn request_without_term_uses_term_of_vote() {
     let mut trace = cluster(3);
     trace.stand(1);
     let request = trace.send((1, 0), "RequestVote", "\"Epoch\":1");
@@ -536,7 +536,7 @@ fn a_vote_stays_in_its_term_if_the_request_names_none() {
 }
 
 #[test]
-fn the_tester_may_remember_what_an_earlier_life_has_applied() {
+fn ignores_tester_index_from_previous_incarnation() {
     let mut trace = working();
     trace.apply(1, 1, 101);
     trace.apply(1, 2, 102);
@@ -547,7 +547,7 @@ fn the_tester_may_remember_what_an_earlier_life_has_applied() {
 }
 
 #[test]
-fn the_leader_of_an_older_term_may_replace_an_entry_that_a_newer_one_has_committed() {
+fn allows_old_leader_to_overwrite_later_commit() {
     let mut trace = cluster(5);
     trace.elect(1, &[0, 2, 3, 4]);
     trace.replicate(1, &[0, 2, 3, 4]);
@@ -563,7 +563,7 @@ fn the_leader_of_an_older_term_may_replace_an_entry_that_a_newer_one_has_committ
 }
 
 #[test]
-fn a_leader_that_is_written_down_after_its_restart_got_no_vote() {
+fn restarted_leader_in_vote_field_is_not_a_vote() {
     let mut trace = cluster(3);
     trace.stand(2);
     trace.ask_only(2, 0);
@@ -576,7 +576,7 @@ fn a_leader_that_is_written_down_after_its_restart_got_no_vote() {
 }
 
 #[test]
-fn a_request_that_leaves_late_is_not_judged_by_the_log_of_a_newer_term() {
+fn delayed_vote_request_ignores_newer_log() {
     let mut trace = working();
     trace.command(0);
     trace.append(0, 1);
@@ -596,7 +596,7 @@ fn a_request_that_leaves_late_is_not_judged_by_the_log_of_a_newer_term() {
 }
 
 #[test]
-fn a_log_that_only_gets_shorter_has_no_unsaved_entry() {
+fn truncation_is_not_an_unpersisted_entry() {
     let mut trace = working();
     trace.command(0);
     trace.append(0, 1);

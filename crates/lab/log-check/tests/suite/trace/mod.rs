@@ -1,4 +1,4 @@
-//! Traces of the kit, written by hand.
+//! Tests on handwritten raftkit traces.
 
 mod clients;
 mod evidence;

@@ -1,9 +1,10 @@
-//! Sentences and lines that depend on what came first.
+//! Tests of descriptions and blamed lines that depend on event order.
 
 use super::support::{Trace, cluster};
 use crate::support::en;
 
-/// S0 leads term 1, all servers have three entries, and S0 has applied so many.
+/// Returns a trace in which S0 is leader of term 1, every server has three entries, and S0 has
+/// applied `count` of them.
 fn applied(count: usize) -> Trace {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
@@ -20,7 +21,7 @@ const OLD: &str = "S0 goes back to a snapshot that ends at 2, and had reached en
 const TESTER: &str = "server 0 apply out of order, expected index 3, got 4";
 
 #[test]
-fn a_snapshot_that_is_taken_after_newer_entries_were_applied_is_old_and_not_overtaken() {
+fn snapshot_installed_after_newer_entries_is_stale() {
     let mut trace = applied(3);
     trace.wait(5).apply_snapshot(0, 2);
     trace.set(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
@@ -30,7 +31,7 @@ fn a_snapshot_that_is_taken_after_newer_entries_were_applied_is_old_and_not_over
 }
 
 #[test]
-fn a_snapshot_that_comes_again_is_old_and_not_overtaken() {
+fn repeated_snapshot_is_stale() {
     let mut trace = applied(0);
     trace.set(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.apply_snapshot(0, 2);
@@ -41,7 +42,7 @@ fn a_snapshot_that_comes_again_is_old_and_not_overtaken() {
 }
 
 #[test]
-fn an_entry_after_its_snapshot_is_marked_where_the_snapshot_moved_the_applied_index() {
+fn entry_after_snapshot_blames_snapshot_handler() {
     let mut trace = applied(1);
     let sets_applied = |trace: &mut Trace, line: &str| {
         let life = trace.servers[0].life;
@@ -58,7 +59,7 @@ fn an_entry_after_its_snapshot_is_marked_where_the_snapshot_moved_the_applied_in
 }
 
 #[test]
-fn the_first_entry_of_a_life_is_not_applied_twice_if_a_snapshot_overtakes_it() {
+fn reordered_entry_after_restart_is_not_a_duplicate() {
     let mut trace = applied(1);
     trace.restart(0, |it| it.snapshot = 1);
     trace.apply_snapshot(0, 3);
@@ -72,7 +73,7 @@ fn the_first_entry_of_a_life_is_not_applied_twice_if_a_snapshot_overtakes_it() {
 }
 
 #[test]
-fn an_append_that_lowers_the_commit_index_to_that_of_the_snapshot_takes_no_snapshot() {
+fn append_lowering_commit_is_not_a_stale_snapshot() {
     let mut trace = applied(0);
     trace.set(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 3);
     trace.wait(5).apply_snapshot(1, 2);
@@ -83,7 +84,7 @@ fn an_append_that_lowers_the_commit_index_to_that_of_the_snapshot_takes_no_snaps
 }
 
 #[test]
-fn a_snapshot_that_is_only_delivered_late_is_not_old() {
+fn delayed_snapshot_delivery_is_not_stale() {
     let mut trace = applied(0);
     trace.set(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.wait(5).apply_snapshot(1, 2);
@@ -92,7 +93,7 @@ fn a_snapshot_that_is_only_delivered_late_is_not_old() {
 }
 
 #[test]
-fn a_refused_candidate_that_is_written_down_later_got_no_vote() {
+fn rejected_candidate_stored_later_is_not_a_vote() {
     let mut trace = cluster(5);
     trace.stand(0);
     trace.ask(0, 2, true);
@@ -103,7 +104,7 @@ fn a_refused_candidate_that_is_written_down_later_got_no_vote() {
 }
 
 #[test]
-fn two_votes_are_told_in_their_order_if_the_second_answer_arrives_first() {
+fn reordered_vote_responses_keep_vote_order() {
     let mut trace = cluster(3);
     trace.stand(0);
     trace.stand(2);
@@ -123,7 +124,7 @@ fn two_votes_are_told_in_their_order_if_the_second_answer_arrives_first() {
 }
 
 #[test]
-fn a_saved_term_that_is_gone_after_a_restart_is_not_hidden_by_the_vote() {
+fn unrestored_term_takes_precedence_over_vote() {
     let mut trace = applied(0);
     let life = trace.servers[1].life;
     trace.line(&format!(r#""saved":1,"life":{life},"term":1,"vote":0"#));
@@ -134,7 +135,7 @@ fn a_saved_term_that_is_gone_after_a_restart_is_not_hidden_by_the_vote() {
 }
 
 #[test]
-fn a_server_that_never_led_was_not_deposed() {
+fn non_leader_is_not_described_as_deposed() {
     let mut trace = applied(0);
     trace.wait(5).append_only(1, 2, 3);
     trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 2);
@@ -147,7 +148,7 @@ fn a_server_that_never_led_was_not_deposed() {
 }
 
 #[test]
-fn only_a_follower_that_had_an_entry_and_lacks_it_has_lost_it() {
+fn blames_only_follower_that_lost_entry() {
     let mut trace = cluster(5);
     trace.elect(0, &[1, 2, 3, 4]);
     trace.replicate(0, &[1, 2, 3, 4]);
@@ -159,7 +160,7 @@ fn only_a_follower_that_had_an_entry_and_lacks_it_has_lost_it() {
     let rpc = trace.append_only(0, 1, 1);
     trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
     trace.answer(rpc, r#""Term":3,"Success":true"#);
-    // The old leader has other entries there, and S2 keeps its own.
+    // The old leader has conflicting entries there, and S2 keeps its copy.
     (0..2).for_each(|_| trace.command(4));
     trace.command(0);
     trace.append(0, 2);
@@ -172,7 +173,7 @@ fn only_a_follower_that_had_an_entry_and_lacks_it_has_lost_it() {
 }
 
 #[test]
-fn a_term_that_falls_is_marked_where_it_falls_and_not_at_a_change_right_after() {
+fn term_decrease_blames_term_assignment() {
     let mut trace = applied(0);
     trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 5);
     trace.wait(5);
@@ -182,7 +183,7 @@ fn a_term_that_falls_is_marked_where_it_falls_and_not_at_a_change_right_after() 
 }
 
 #[test]
-fn a_term_that_begins_twice_is_marked_where_its_later_beginning_came() {
+fn term_starting_twice_blames_later_append() {
     let mut trace = applied(0);
     trace.set(2, ("raft.go:100", "ticker"), |it| it.term = 3);
     trace.set(2, ("raft.go:660", "AppendEntries"), |it| it.log.push(2));
@@ -196,7 +197,7 @@ fn a_term_that_begins_twice_is_marked_where_its_later_beginning_came() {
 }
 
 #[test]
-fn a_cut_below_the_commit_index_is_named_although_that_server_leads_later() {
+fn reports_truncation_even_if_server_leads_later() {
     let mut trace = applied(0);
     let rpc = trace.append_only(0, 1, 1);
     trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
@@ -207,7 +208,7 @@ fn a_cut_below_the_commit_index_is_named_although_that_server_leads_later() {
 }
 
 #[test]
-fn a_cut_that_was_repaired_explains_no_commit() {
+fn repaired_truncation_is_not_blamed_for_commit() {
     let mut trace = cluster(5);
     trace.elect(0, &[1, 2, 3, 4]);
     trace.replicate(0, &[1, 2, 3, 4]);
@@ -222,7 +223,7 @@ fn a_cut_that_was_repaired_explains_no_commit() {
 }
 
 #[test]
-fn of_two_snapshots_in_the_wrong_order_the_second_is_old_and_its_handler_is_marked() {
+fn reordered_snapshots_blame_snapshot_handler() {
     let mut trace = applied(0);
     trace.set(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 3);
     trace.send((0, 1), "InstallSnapshot", r#""Term":1"#);
@@ -236,7 +237,7 @@ fn of_two_snapshots_in_the_wrong_order_the_second_is_old_and_its_handler_is_mark
 }
 
 #[test]
-fn an_old_snapshot_that_the_tester_accepted_hides_no_other() {
+fn accepted_stale_snapshot_does_not_mask_another() {
     let mut trace = applied(3);
     (1..=3).for_each(|index| trace.apply(1, index, 100));
     trace.apply_snapshot(1, 2);
@@ -248,7 +249,7 @@ fn an_old_snapshot_that_the_tester_accepted_hides_no_other() {
 }
 
 #[test]
-fn votes_that_nobody_writes_down_are_told_as_they_left_and_nothing_clears_them() {
+fn unrecorded_votes_are_listed_in_send_order() {
     let mut trace = cluster(3);
     let granted = r#""Term":1,"VoteGranted":true"#;
     trace.stand(0);
@@ -266,7 +267,7 @@ fn votes_that_nobody_writes_down_are_told_as_they_left_and_nothing_clears_them()
 }
 
 #[test]
-fn a_leader_that_gives_its_vote_away_is_marked_where_it_votes() {
+fn leader_voting_for_another_blames_vote() {
     let mut trace = cluster(5);
     trace.set(0, ("raft.go:210", "startElection"), |it| it.term = 1);
     trace.stand(4);
@@ -280,7 +281,7 @@ fn a_leader_that_gives_its_vote_away_is_marked_where_it_votes() {
 }
 
 #[test]
-fn one_field_for_commit_and_applied_index_falls_as_the_commit_index_and_maybe_below_0() {
+fn shared_commit_and_applied_field_blames_commit() {
     let mut trace = applied(0);
     let life = trace.servers[0].life;
     for index in [1, 0, 1] {

@@ -1,9 +1,9 @@
-//! Traces of a TinyKV: several regions, and members that come and go.
+//! Tests on TinyKV traces, which have multiple regions and membership changes.
 
 use super::support::{Trace, cluster};
 use crate::support::en;
 
-/// A region of so many stores, which begin with 1. All of them say who the members are.
+/// Creates a region on stores 1 to `size`. Every state line includes the membership.
 fn region(size: usize) -> Trace {
     let mut trace = cluster(size + 1);
     trace.members = Some((1..=size).collect());
@@ -11,7 +11,7 @@ fn region(size: usize) -> Trace {
 }
 
 #[test]
-fn a_leader_needs_a_majority_of_the_members_that_it_knows() {
+fn election_quorum_uses_known_members() {
     let with_members = |members: &[usize]| {
         let mut trace = region(5);
         trace.members = Some(members.to_vec());
@@ -25,12 +25,12 @@ fn a_leader_needs_a_majority_of_the_members_that_it_knows() {
     with_members(&[1, 2, 3]).accuses_nobody();
     let (title, ..) = with_members(&[1, 2, 3, 4, 5]).story();
     assert_eq!(title, "S1 leads term 1 with at most 2 of 5 votes");
-    // The trace does not tell the votes of the fifth peer on a store.
+    // The trace omits the votes of a store's fifth peer.
     with_members(&[1, 2, 3, 4, 69]).accuses_nobody();
 }
 
 #[test]
-fn a_removed_member_does_not_count() {
+fn commit_quorum_excludes_removed_members() {
     let commit_with = |members: Vec<usize>| {
         let mut trace = region(5);
         trace.elect(1, &[2, 3, 4, 5]);
@@ -48,7 +48,7 @@ fn a_removed_member_does_not_count() {
 }
 
 #[test]
-fn a_log_that_loses_its_beginning_still_proves_who_has_an_entry() {
+fn compaction_does_not_disable_quorum_check() {
     let mut trace = region(5);
     trace.elect(1, &[2, 3, 4, 5]);
     trace.replicate(1, &[2, 3, 4, 5]);
@@ -61,7 +61,7 @@ fn a_log_that_loses_its_beginning_still_proves_who_has_an_entry() {
     assert!(trace.broken().is_some());
 }
 
-/// What stores save, and the title of the broken rule.
+/// Checks the given store writes. Returns the violation's title and number of moments.
 fn saved(lines: &[&str]) -> Option<(String, usize)> {
     let mut trace = region(3);
     for line in lines {
@@ -89,7 +89,7 @@ fn wrote(what: &str) -> String {
 }
 
 #[test]
-fn regions_on_one_store_never_own_the_same_key() {
+fn detects_overlapping_regions_on_one_store() {
     let first = keys(0, 1, (1, 1), "", "");
     let split = keys(0, 1, (2, 1), "", "6b35");
     let new = |store, from| keys(4, store, (1, 1), from, "");
@@ -108,7 +108,7 @@ fn regions_on_one_store_never_own_the_same_key() {
 }
 
 #[test]
-fn stores_agree_about_a_region_and_its_epoch_never_falls() {
+fn detects_region_mismatch_and_epoch_decrease() {
     let all = keys(0, 1, (2, 5), "", "");
     assert_eq!(saved(&[&all, &keys(0, 2, (1, 5), "", "6b")]), None);
     let differ = saved(&[&all, &keys(0, 2, (2, 5), "", "6b")]).expect("a broken rule");
@@ -121,7 +121,7 @@ fn stores_agree_about_a_region_and_its_epoch_never_falls() {
 }
 
 #[test]
-fn data_and_the_applied_index_are_saved_together() {
+fn checks_applied_index_against_data_and_commit() {
     let together = wrote("\"index\":7,\"commit\":7,\"rows\":1");
     let data = wrote("\"commit\":8,\"rows\":1");
     assert_eq!(
@@ -144,7 +144,7 @@ fn data_and_the_applied_index_are_saved_together() {
 }
 
 #[test]
-fn data_of_applied_entries_after_a_restart_are_applied_twice() {
+fn detects_reapply_after_restart() {
     let applied = wrote("\"index\":7,\"commit\":7,\"rows\":1");
     let start = "\"group\":0,\"start\":1,\"life\":9,\"of\":3";
     let mut trace = region(3);
@@ -160,7 +160,7 @@ fn data_of_applied_entries_after_a_restart_are_applied_twice() {
 }
 
 #[test]
-fn an_entry_was_committed_also_if_the_commit_index_falls_while_it_is_applied() {
+fn commit_decrease_during_apply_is_not_early_apply() {
     let mut trace = region(3);
     trace.elect(1, &[2, 3]);
     (0..2).for_each(|_| trace.replicate(1, &[2, 3]));
@@ -170,7 +170,7 @@ fn an_entry_was_committed_also_if_the_commit_index_falls_while_it_is_applied() {
 }
 
 #[test]
-fn a_new_peer_does_not_lead_before_it_has_its_region() {
+fn detects_uninitialized_peer_becoming_leader() {
     let wins = |members: usize| {
         let mut trace = region(3);
         trace.servers[2].life = 9;
@@ -186,7 +186,7 @@ fn a_new_peer_does_not_lead_before_it_has_its_region() {
 }
 
 #[test]
-fn a_candidate_that_needs_a_removed_peer_is_named() {
+fn reports_candidate_blocked_by_removed_peer() {
     let said = |size: usize| {
         let mut trace = region(size);
         trace.elect(1, &[2]);
@@ -201,7 +201,7 @@ fn a_candidate_that_needs_a_removed_peer_is_named() {
 }
 
 #[test]
-fn stores_hold_the_same_epoch_and_data_after_the_same_entries() {
+fn detects_epoch_and_data_divergence() {
     let holds = |store: u32, index: u32, sum: u32| {
         let digest = format!("\"index\":{index},\"commit\":{index},\"keys\":4,\"sum\":{sum}");
         format!("\"group\":0,\"wrote\":{store},\"life\":1,{digest},\"rows\":1")
@@ -224,7 +224,7 @@ fn stores_hold_the_same_epoch_and_data_after_the_same_entries() {
 }
 
 #[test]
-fn the_data_of_a_snapshot_may_be_ahead_of_its_index() {
+fn allows_snapshot_data_ahead_of_its_index() {
     let differs_at = |index: u64| {
         let mut trace = region(3);
         trace.elect(1, &[2, 3]);
@@ -245,14 +245,14 @@ fn the_data_of_a_snapshot_may_be_ahead_of_its_index() {
 }
 
 #[test]
-fn a_peer_writes_only_its_own_keys() {
+fn detects_write_outside_region() {
     let found = saved(&[&wrote("\"index\":7,\"strays\":1,\"commit\":7,\"rows\":0")]);
     let title = "S1 applies entries of region 0, and writes a key of another region";
     assert_eq!(found, Some((title.to_owned(), 1)));
 }
 
 #[test]
-fn a_removed_peer_applies_nothing() {
+fn detects_apply_on_removed_peer() {
     let removed = keys(0, 1, (1, 4), "", "").replace("false", "true");
     let applied = wrote("\"index\":7,\"commit\":7,\"rows\":0");
     assert_eq!(saved(&[&applied, &removed]), None);
@@ -261,14 +261,14 @@ fn a_removed_peer_applies_nothing() {
 }
 
 #[test]
-fn a_peer_that_comes_back_begins_anew() {
+fn recreated_peer_starts_with_fresh_state() {
     let all = keys(0, 1, (1, 1), "", "");
     let applied = wrote("\"index\":7,\"commit\":7,\"rows\":0");
     let removed = all.replace("false", "true");
     let start = "\"group\":0,\"start\":1,\"life\":9,\"of\":3";
     let first = wrote("\"index\":0,\"rows\":0");
     assert_eq!(saved(&[&applied, &removed, start, &first]), None);
-    // The second peer of the region on S1 replaces the first one, and has fewer keys.
+    // The region's second peer on S1 replaces the first and has a smaller key range.
     let next = keys(0, 17, (2, 3), "", "6b35");
     let split = keys(4, 1, (2, 3), "6b35", "");
     let start = "\"group\":4,\"start\":1,\"life\":9,\"of\":3";
@@ -277,7 +277,7 @@ fn a_peer_that_comes_back_begins_anew() {
 }
 
 #[test]
-fn a_worker_that_stands_still_names_its_line() {
+fn blocked_worker_reports_source_line() {
     let still = "\"still\":2,\"since\":3000,\"state\":\"chan send\",\"calls\":\"Done\",\
         \"at\":\"peer_msg_handler.go:143\",\"in\":\"process\"";
     let mut trace = region(3);
@@ -288,7 +288,7 @@ fn a_worker_that_stands_still_names_its_line() {
     assert!(en(&found.detail()).contains("a second time"));
     assert_eq!(found.line().map(|code| code.line), Some(143));
     assert!(found.is_certain());
-    // It may go on, or end after all.
+    // The stall ends if the worker resumes or the store stops.
     let mut stopped = trace.clone();
     stopped.kill(2);
     trace.line("\"moves\":2");
@@ -297,14 +297,14 @@ fn a_worker_that_stands_still_names_its_line() {
     }
 }
 
-/// The title and the details of what stands still.
+/// Returns the title and details of the stall, if any.
 fn standstill(trace: &Trace) -> Option<String> {
     let found = trace.outcome().standstill?;
     Some(format!("{}. {}", en(&found.title()), en(&found.detail())))
 }
 
 #[test]
-fn clients_that_get_nowhere_name_the_store() {
+fn outage_reports_unresponsive_store() {
     let asks = |store: u32, error: &str| {
         let mut trace = region(3);
         trace.elect(1, &[2, 3]);
@@ -326,7 +326,7 @@ fn clients_that_get_nowhere_name_the_store() {
 }
 
 #[test]
-fn commands_for_an_older_leader_do_not_blame_the_newest_one() {
+fn proposals_to_old_leader_are_not_a_stall() {
     let mut trace = region(5);
     trace.elect(1, &[2, 3, 4, 5]);
     trace.replicate(1, &[2, 3, 4, 5]);
@@ -340,7 +340,7 @@ fn commands_for_an_older_leader_do_not_blame_the_newest_one() {
 }
 
 #[test]
-fn an_idle_leader_leads_until_its_store_stops() {
+fn idle_leader_is_not_a_stall() {
     let mut trace = region(3);
     trace.elect(1, &[2, 3]);
     trace.replicate(1, &[2, 3]);
@@ -350,7 +350,7 @@ fn an_idle_leader_leads_until_its_store_stops() {
 }
 
 #[test]
-fn a_leader_whose_heartbeats_are_not_told_is_not_said_to_be_unheard() {
+fn untraced_heartbeats_are_not_missing_responses() {
     let mut trace = region(3);
     trace.elect(1, &[2, 3]);
     trace.command(1);
@@ -361,7 +361,7 @@ fn a_leader_whose_heartbeats_are_not_told_is_not_said_to_be_unheard() {
 }
 
 #[test]
-fn a_leader_without_messages_or_without_a_number_is_a_leader() {
+fn lone_or_untracked_leader_is_not_a_stall() {
     let after = |leads: fn(&mut Trace)| {
         let mut trace = region(3);
         trace.elect(1, &[2, 3]);
@@ -380,7 +380,7 @@ fn a_leader_without_messages_or_without_a_number_is_a_leader() {
     assert_eq!((alone, fifth), (None, None));
 }
 
-/// The only region, as store 1 saves it with peers on these stores.
+/// Returns a line in which store 1 persists the only region with peers on `stores`.
 fn peers(conf: u32, stores: &str) -> String {
     let region = keys(0, 1, (1, conf), "", "").replace("[1,2,3]", stores);
     format!("{region},\"stores\":{stores}")
@@ -391,7 +391,7 @@ fn title(lines: &[&str]) -> String {
 }
 
 #[test]
-fn a_change_that_is_carried_out_twice_is_named() {
+fn detects_conf_change_applied_twice() {
     let first = peers(3, "[1,2,3]");
     assert_eq!(title(&[&first, &peers(4, "[1,2]")]), "");
     assert_eq!(title(&[&first, &peers(5, "[1,2,3]")]), "", "a snapshot");
@@ -406,14 +406,14 @@ fn a_change_that_is_carried_out_twice_is_named() {
 }
 
 #[test]
-fn a_region_ends_after_its_start() {
+fn detects_empty_region_range() {
     let ending = |end| title(&[&keys(0, 1, (2, 1), "6b", end)]);
     assert_eq!([ending(""), ending("6b00")], ["", ""]);
     assert_eq!(ending("6b"), "S1 saves region 0 with an empty range");
 }
 
 #[test]
-fn a_wrong_response_has_its_line_and_a_second_one_hides_no_worse_fault() {
+fn duplicate_response_does_not_mask_worse_violation() {
     let first = "\"responds\":1,\"ago\":500";
     let flawed = |flaw| format!("\"responds\":1,\"flaw\":\"{flaw}\"");
     let second = flawed("second");
@@ -432,7 +432,7 @@ fn a_wrong_response_has_its_line_and_a_second_one_hides_no_worse_fault() {
 }
 
 #[test]
-fn a_raft_counts_the_members_of_its_saved_region() {
+fn detects_membership_mismatch_with_region() {
     let state =
         |log: &str, peers: &str| format!("\"id\":1,\"life\":1,\"term\":1,{log}\"peers\":{peers}");
     let blamed = |before: &[String], lag_ms| {
@@ -457,7 +457,7 @@ fn a_raft_counts_the_members_of_its_saved_region() {
 }
 
 #[test]
-fn a_raft_may_keep_its_members_outside_of_its_progress() {
+fn allows_members_tracked_outside_progress() {
     let is_accused = |first: &[usize], later: &[usize]| {
         let mut trace = region(3);
         trace.line(&peers(1, "[1,2,3]"));
@@ -473,7 +473,7 @@ fn a_raft_may_keep_its_members_outside_of_its_progress() {
 }
 
 #[test]
-fn time_passes_in_a_region_that_is_silent() {
+fn outage_line_advances_idle_region_clock() {
     let mut trace = region(3);
     trace.elect(1, &[2, 3]);
     trace.replicate(1, &[2, 3]);
@@ -485,7 +485,7 @@ fn time_passes_in_a_region_that_is_silent() {
 }
 
 #[test]
-fn a_leader_whose_clients_ask_again_names_the_followers_that_it_waits_for() {
+fn stall_with_retries_lists_lagging_followers() {
     let mut trace = region(3);
     trace.elect(1, &[2, 3]);
     trace.replicate(1, &[2, 3]);
@@ -503,7 +503,7 @@ fn a_leader_whose_clients_ask_again_names_the_followers_that_it_waits_for() {
 }
 
 #[test]
-fn the_store_is_to_blame_for_a_vote_that_is_not_saved() {
+fn unpersisted_vote_blames_save_ready_state() {
     let mut trace = region(3);
     trace.stand(1);
     let rpc = trace.ask_only(1, 2);
@@ -522,7 +522,7 @@ fn the_store_is_to_blame_for_a_vote_that_is_not_saved() {
 }
 
 #[test]
-fn a_snapshot_replaces_the_saved_last_index() {
+fn detects_stale_last_index_after_snapshot() {
     let mut trace = region(3);
     trace.line(&wrote("\"index\":9,\"last\":6,\"rows\":0"));
     let title = "after a snapshot, S1 has applied entry 9, and its saved log ends at 6";
@@ -535,7 +535,7 @@ fn a_snapshot_replaces_the_saved_last_index() {
 }
 
 #[test]
-fn a_region_that_was_just_split_off_needs_no_leader_yet() {
+fn newly_split_region_is_not_a_stall() {
     let mut trace = region(3);
     trace.elect(1, &[2, 3]);
     trace.replicate(1, &[2, 3]);
@@ -546,7 +546,7 @@ fn a_region_that_was_just_split_off_needs_no_leader_yet() {
 }
 
 #[test]
-fn a_region_is_judged_until_two_of_its_peers_share_an_id() {
+fn shared_peer_id_stops_region_checks() {
     let (early, shared) = (wrote("\"index\":9,\"commit\":8,\"rows\":0"), "\"shared\":4");
     assert!(saved(&[&early, shared]).is_some());
     assert_eq!(saved(&[shared, &early]), None);

@@ -1,4 +1,4 @@
-//! `check-log` judges a trace as it comes, with what the tests print between its lines.
+//! Tests `check-log` reports on traces that are interleaved with test output.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use super::support::cluster;
 use crate::support::{en, report};
 
 #[test]
-fn a_trace_has_a_report_with_moments_and_code() {
+fn trace_report_has_moments_and_source_lines() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.accuses_nobody();

@@ -1,4 +1,4 @@
-//! Broken rules in traces of small clusters: the sentence, the line to blame, and what led there.
+//! Violations in small clusters. Tests the description, the blamed line and the list of events.
 
 use log_check::trace::{Code, Judge};
 use types::verdict::Invariant;
@@ -6,7 +6,7 @@ use types::verdict::Invariant;
 use super::support::{Trace, cluster, is_story};
 use crate::support::{en, zh};
 
-/// S0 leads term 1 of five, and its heartbeat clears the vote of S3.
+/// Returns a five-server trace in which a heartbeat from leader S0 clears the vote of S3.
 fn cleared_vote() -> Trace {
     let mut trace = cluster(5);
     trace.elect(0, &[1, 3]);
@@ -21,7 +21,7 @@ fn cleared_vote() -> Trace {
 }
 
 #[test]
-fn a_cleared_vote_is_named_once_another_one_is_given() {
+fn cleared_vote_is_reported_after_second_vote() {
     let mut trace = cleared_vote();
     trace.accuses_nobody();
     trace.wait(10).ask(4, 3, true);
@@ -47,7 +47,7 @@ fn a_cleared_vote_is_named_once_another_one_is_given() {
 }
 
 #[test]
-fn a_vote_that_is_cleared_under_the_lock_that_gave_it_is_named_there() {
+fn blames_vote_cleared_under_granting_lock() {
     let vote_after_answer = |via: &str| {
         let mut trace = cluster(5);
         trace.stand(0);
@@ -74,13 +74,13 @@ fn a_vote_that_is_cleared_under_the_lock_that_gave_it_is_named_there() {
             "S3 votes for S4",
         ],
     );
-    // Here the vote may have been cleared for the new term, and never written down.
+    // Here the vote may have been cleared for the new term, and the new vote never recorded.
     let unclear = vote_after_answer("").story();
     assert_eq!(unclear.1, "raft.go:187 RequestVote");
 }
 
 #[test]
-fn a_leader_that_does_not_step_down_is_named_by_where_it_enters_the_term() {
+fn missing_step_down_blames_term_change() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.stand(1);
@@ -102,7 +102,7 @@ fn a_leader_that_does_not_step_down_is_named_by_where_it_enters_the_term() {
 }
 
 #[test]
-fn old_answers_make_no_leader() {
+fn detects_leader_elected_with_stale_votes() {
     let mut trace = cluster(5);
     trace.stand(0);
     trace.ask(0, 1, true);
@@ -127,7 +127,7 @@ fn old_answers_make_no_leader() {
 }
 
 #[test]
-fn a_vote_for_an_older_log_is_named_at_the_vote() {
+fn detects_vote_for_outdated_log() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1]);
@@ -142,7 +142,7 @@ fn a_vote_for_an_older_log_is_named_at_the_vote() {
 }
 
 #[test]
-fn a_late_append_that_cuts_committed_entries_is_named() {
+fn detects_stale_append_truncating_committed_entries() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     let late = trace.append_only(0, 2, 0);
@@ -166,7 +166,7 @@ fn a_late_append_that_cuts_committed_entries_is_named() {
 }
 
 #[test]
-fn entries_of_old_terms_are_not_committed_by_counting() {
+fn detects_commit_of_old_term_entry() {
     let mut trace = cluster(5);
     trace.elect(0, &[1, 2]);
     trace.command(0);
@@ -174,7 +174,7 @@ fn entries_of_old_terms_are_not_committed_by_counting() {
     trace.elect(1, &[2, 3]);
     trace.append(1, 2);
     trace.commit(1, 1);
-    // Another goroutine goes on at once.
+    // Another goroutine appends immediately.
     trace.command(1);
     trace.wait(10).append(1, 2);
     let (title, line, _) = trace.story();
@@ -186,7 +186,7 @@ fn entries_of_old_terms_are_not_committed_by_counting() {
 }
 
 #[test]
-fn a_commit_without_a_majority_names_who_lost_the_entry() {
+fn commit_without_quorum_blames_lost_entry() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -211,7 +211,7 @@ fn a_commit_without_a_majority_names_who_lost_the_entry() {
 }
 
 #[test]
-fn an_answer_of_an_older_term_that_counts_as_a_copy_is_named() {
+fn detects_commit_based_on_stale_response() {
     let mut trace = cluster(5);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2, 3, 4]);
@@ -240,7 +240,7 @@ fn an_answer_of_an_older_term_that_counts_as_a_copy_is_named() {
 }
 
 #[test]
-fn what_a_restart_forgets_is_named_by_the_line_that_promised_it() {
+fn detects_state_lost_in_restart() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.restart(1, |server| server.vote = -1);
@@ -275,7 +275,7 @@ fn what_a_restart_forgets_is_named_by_the_line_that_promised_it() {
 }
 
 #[test]
-fn an_answer_before_its_disk_write_is_named_without_a_restart() {
+fn detects_response_before_persist() {
     let saved = |trace: &mut Trace, id: usize, vote: i64, last: u64| {
         let (life, term) = (trace.servers[id].life, trace.servers[id].term);
         let of = u64::from(last > 0);
@@ -289,7 +289,7 @@ fn an_answer_before_its_disk_write_is_named_without_a_restart() {
     trace.servers[1].term = 1;
     saved(&mut trace, 1, -1, 0);
     trace.ask(0, 1, true);
-    // Who votes only in new terms need not save the vote.
+    // An implementation that only votes in new terms does not need to persist the vote.
     trace.accuses_nobody();
     trace.set(2, ("raft.go:180", "RequestVote"), |server| server.term = 1);
     trace.ask(0, 2, true);
@@ -313,7 +313,7 @@ fn an_answer_before_its_disk_write_is_named_without_a_restart() {
     );
     assert_eq!(line, "raft.go:240 AppendEntries");
 
-    // Some save after they let go of the lock, and before they answer.
+    // Some implementations persist after releasing the lock but before responding.
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     saved(&mut trace, 1, 0, 0);
@@ -328,7 +328,7 @@ fn an_answer_before_its_disk_write_is_named_without_a_restart() {
 }
 
 #[test]
-fn an_old_snapshot_is_named() {
+fn detects_stale_snapshot_install() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..4 {
@@ -350,7 +350,7 @@ fn an_old_snapshot_is_named() {
 }
 
 #[test]
-fn entries_are_applied_once_in_order_and_the_same_everywhere() {
+fn detects_duplicate_skipped_and_divergent_applies() {
     let applied = || {
         let mut trace = cluster(3);
         trace.elect(0, &[1, 2]);
@@ -378,7 +378,7 @@ fn entries_are_applied_once_in_order_and_the_same_everywhere() {
 }
 
 #[test]
-fn a_snapshot_that_comes_after_newer_entries_is_named_where_it_was_taken() {
+fn late_snapshot_delivery_blames_install() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
@@ -405,7 +405,7 @@ fn a_snapshot_that_comes_after_newer_entries_is_named_where_it_was_taken() {
     assert_eq!(line, "InstallSnapshot");
 }
 
-/// S0 leads term 1, and tells the applied index that a line has set.
+/// Emits a state of leader S0 in which source line `line` sets the applied index.
 fn tell_applied(trace: &mut Trace, applied: u64, line: &str) {
     let life = trace.servers[0].life;
     trace.line(&format!(
@@ -415,7 +415,7 @@ fn tell_applied(trace: &mut Trace, applied: u64, line: &str) {
 }
 
 #[test]
-fn a_lower_applied_index_is_to_blame_also_while_an_entry_is_on_its_way() {
+fn blames_applied_decrease_with_entry_in_flight() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -431,7 +431,7 @@ fn a_lower_applied_index_is_to_blame_also_while_an_entry_is_on_its_way() {
 }
 
 #[test]
-fn an_applied_index_that_falls_and_rises_under_one_lock_is_to_blame_where_it_falls() {
+fn blames_applied_decrease_undone_under_one_lock() {
     for is_sent_locked in [false, true] {
         let mut trace = cluster(3);
         trace.elect(0, &[1, 2]);
@@ -450,7 +450,7 @@ fn an_applied_index_that_falls_and_rises_under_one_lock_is_to_blame_where_it_fal
 }
 
 #[test]
-fn who_applies_under_a_lock_is_named_by_the_next_state() {
+fn apply_under_lock_is_attributed_by_next_state() {
     for is_first_locked in [false, true] {
         let mut trace = cluster(3);
         trace.elect(0, &[1, 2]);
@@ -472,7 +472,7 @@ fn who_applies_under_a_lock_is_named_by_the_next_state() {
 }
 
 #[test]
-fn a_snapshot_that_overtakes_entries_is_named_if_the_tester_sees_it_too() {
+fn entry_after_snapshot_needs_tester_confirmation() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
@@ -481,7 +481,7 @@ fn a_snapshot_that_overtakes_entries_is_named_if_the_tester_sees_it_too() {
     trace.apply(0, 1, 100);
     trace.apply_snapshot(0, 3);
     trace.apply(0, 2, 101);
-    // In editions of 2021, a service may refuse a snapshot.
+    // In the 2021 labs, a service may reject a snapshot.
     trace.accuses_nobody();
     trace.print("apply error: server 0 apply out of order, expected index 4, got 2");
     assert_eq!(
@@ -491,7 +491,7 @@ fn a_snapshot_that_overtakes_entries_is_named_if_the_tester_sees_it_too() {
 }
 
 #[test]
-fn entries_that_overtake_a_snapshot_are_named_by_the_line_that_took_it() {
+fn entry_before_snapshot_blames_install() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -519,7 +519,7 @@ fn entries_that_overtake_a_snapshot_are_named_by_the_line_that_took_it() {
 }
 
 #[test]
-fn what_a_deposed_leader_sends_is_named() {
+fn detects_append_from_deposed_leader() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -536,7 +536,7 @@ fn what_a_deposed_leader_sends_is_named() {
 }
 
 #[test]
-fn entries_that_change_before_they_are_sent_are_named() {
+fn detects_entries_modified_before_send() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -544,12 +544,12 @@ fn entries_that_change_before_they_are_sent_are_named() {
     trace.send((0, 2), "AppendEntries", args);
     let (title, _, moments) = trace.story();
     assert_eq!(title, "S0 sends an entry of term 2 as the leader of term 1");
-    // No state has shown this entry yet.
+    // No state line contains this entry yet.
     assert_eq!(moments, ["S0 sends as the leader of term 1"]);
 }
 
 #[test]
-fn sources_name_functions() {
+fn resolves_function_names_from_sources() {
     let mut trace = cleared_vote();
     trace.wait(10).ask(4, 3, true);
     let mut broken = trace.broken().expect("a broken rule");
@@ -562,7 +562,7 @@ fn sources_name_functions() {
 }
 
 #[test]
-fn hostile_lines_do_no_harm() {
+fn malformed_lines_do_not_panic() {
     let mut trace = cleared_vote();
     trace.wait(10).ask(4, 3, true);
     let huge = "18446744073709551615";
@@ -580,12 +580,12 @@ fn hostile_lines_do_no_harm() {
         judge.read(&[b"{\"us\":1,\"rpc\":1,\"x\":".as_slice(), &[b'['; 10_000]].concat());
         judge.read(line.as_bytes());
     }
-    // Any verdict will do.
+    // Any verdict is acceptable.
     let _ = judge.finish();
 }
 
 #[test]
-fn old_entries_after_newer_ones_count_once_a_server_names_them() {
+fn decreasing_log_terms_need_confirmation() {
     let rest = |candidate: usize| {
         let mut trace = cluster(3);
         trace.elect(0, &[1, 2]);
@@ -614,7 +614,7 @@ fn old_entries_after_newer_ones_count_once_a_server_names_them() {
 }
 
 #[test]
-fn a_leader_in_the_field_of_the_vote_is_no_vote() {
+fn leader_in_vote_field_is_not_a_vote() {
     let mut trace = cluster(5);
     trace.stand(0);
     trace.stand(4);
@@ -632,7 +632,7 @@ fn a_leader_in_the_field_of_the_vote_is_no_vote() {
     trace.accuses_nobody();
 }
 
-/// S0 leads term 2, and gets an answer to a request of term 1.
+/// Returns a trace in which S0, as leader of term 2, receives a response from term 1.
 fn outdated_answer() -> Trace {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
@@ -644,7 +644,7 @@ fn outdated_answer() -> Trace {
 }
 
 #[test]
-fn an_answer_of_an_older_term_is_named_where_it_counts() {
+fn stale_response_blames_match_index_update() {
     let mut trace = outdated_answer();
     trace.accuses_nobody();
     let life = trace.servers[0].life;
@@ -664,7 +664,7 @@ fn an_answer_of_an_older_term_is_named_where_it_counts() {
 }
 
 #[test]
-fn a_refused_request_that_restarts_the_timer_is_named_unless_its_term_is_new() {
+fn detects_timer_reset_on_rejection_in_same_term() {
     let refuse = |is_newer: bool| {
         let mut trace = cluster(3);
         trace.elect(0, &[1, 2]);
@@ -693,7 +693,7 @@ fn a_refused_request_that_restarts_the_timer_is_named_unless_its_term_is_new() {
 }
 
 #[test]
-fn a_vote_that_is_cleared_and_given_under_one_lock_names_what_cleared_it() {
+fn clear_and_revote_under_one_lock_blames_clear() {
     let mut trace = cluster(3);
     trace.stand(0);
     trace.stand(1);
@@ -711,7 +711,7 @@ fn a_vote_that_is_cleared_and_given_under_one_lock_names_what_cleared_it() {
 }
 
 #[test]
-fn a_snapshot_that_is_overtaken_after_a_restart_is_named_as_such() {
+fn detects_entry_before_snapshot_after_restart() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {

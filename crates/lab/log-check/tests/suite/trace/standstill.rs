@@ -1,4 +1,4 @@
-//! What stands still, if no rule is broken.
+//! Tests stall detection in runs without a violation.
 
 use super::support::{Trace, cluster};
 use crate::support::en;
@@ -12,7 +12,7 @@ fn still(trace: &Trace) -> (String, String) {
 }
 
 #[test]
-fn voters_that_never_ask_are_named() {
+fn reports_voters_that_never_campaign() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1]);
@@ -31,7 +31,7 @@ fn voters_that_never_ask_are_named() {
 }
 
 #[test]
-fn who_is_cut_off_asks_in_vain_and_says_nothing_of_voters() {
+fn ignores_partitioned_candidate() {
     let mut trace = cluster(5);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1]);
@@ -51,7 +51,7 @@ fn who_is_cut_off_asks_in_vain_and_says_nothing_of_voters() {
             trace.ask(2, 1, false);
         }
     }
-    // The tester ends the test.
+    // The tester cleans up.
     (1..4).for_each(|id| cut(&mut trace, id));
     trace.wait(20).kill(1);
     let (_, detail) = still(&trace);
@@ -78,7 +78,7 @@ fn refused_leader() -> Trace {
 }
 
 #[test]
-fn a_request_that_is_always_refused_is_marked_where_it_is_made() {
+fn rejected_append_blames_request_builder() {
     let source = "func (rf *Raft) AppendEntries(args *AppendArgs, reply *Reply) {\n}\n\
         func (rf *Raft) replicate() {\n\targs := AppendArgs{}\n}\n";
     let mut still = refused_leader().outcome().standstill.expect("a standstill");
@@ -88,7 +88,7 @@ fn a_request_that_is_always_refused_is_marked_where_it_is_made() {
 }
 
 #[test]
-fn a_leader_whose_entries_are_refused_is_named_with_the_index_that_stays() {
+fn rejected_appends_report_unchanged_index() {
     let (title, detail) = still(&refused_leader());
     assert_eq!(title, "S0 leads and commits nothing");
     assert_eq!(
@@ -98,7 +98,7 @@ fn a_leader_whose_entries_are_refused_is_named_with_the_index_that_stays() {
 }
 
 #[test]
-fn a_run_that_goes_on_has_no_standstill() {
+fn healthy_run_has_no_stall() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     for index in 1..20 {
@@ -112,7 +112,7 @@ fn a_run_that_goes_on_has_no_standstill() {
 }
 
 #[test]
-fn a_leader_that_is_cut_off_leads_nobody() {
+fn partitioned_leader_counts_as_no_leader() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -127,7 +127,7 @@ fn a_leader_that_is_cut_off_leads_nobody() {
 }
 
 #[test]
-fn a_group_without_elections_is_named() {
+fn reports_group_without_elections() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.wait(100).kill(0);
@@ -137,7 +137,7 @@ fn a_group_without_elections_is_named() {
 }
 
 #[test]
-fn a_candidate_with_enough_votes_is_not_said_to_lack_them() {
+fn reports_winner_that_never_leads() {
     let mut trace = cluster(3);
     for _ in 0..8 {
         trace.wait(300).stand(2);
@@ -147,7 +147,7 @@ fn a_candidate_with_enough_votes_is_not_said_to_lack_them() {
 }
 
 #[test]
-fn votes_that_come_after_the_next_election_began_win_nothing() {
+fn late_votes_do_not_win_election() {
     let mut trace = cluster(3);
     trace.stand(2);
     for term in 1..8 {
@@ -160,7 +160,7 @@ fn votes_that_come_after_the_next_election_began_win_nothing() {
 }
 
 #[test]
-fn a_lone_server_that_asks_makes_no_election() {
+fn isolated_candidate_counts_as_no_candidate() {
     let mut trace = cluster(3);
     for other in [1, 2] {
         trace.line(&format!(r#""link":[0,{other}],"up":false"#));
@@ -173,7 +173,7 @@ fn a_lone_server_that_asks_makes_no_election() {
 }
 
 #[test]
-fn a_leader_that_commits_nothing_is_told_with_its_own_commit_index() {
+fn stuck_leader_reports_its_own_commit_index() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -187,7 +187,7 @@ fn a_leader_that_commits_nothing_is_told_with_its_own_commit_index() {
 }
 
 #[test]
-fn refusals_of_other_entries_or_of_long_ago_are_not_counted() {
+fn ignores_old_and_unrelated_rejections() {
     let mut trace = cluster(5);
     trace.elect(0, &[1, 2, 3]);
     trace.replicate(0, &[1, 2, 3]);
@@ -206,7 +206,7 @@ fn refusals_of_other_entries_or_of_long_ago_are_not_counted() {
 }
 
 #[test]
-fn a_server_that_is_down_is_not_asked_to_apply() {
+fn stopped_server_is_not_expected_to_apply() {
     let ends = |is_down: bool| {
         let mut trace = cluster(3);
         trace.elect(0, &[1, 2]);

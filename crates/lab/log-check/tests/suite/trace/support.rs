@@ -1,9 +1,9 @@
-//! Writes the trace of a small cluster by hand, as the kit would.
+//! A builder for traces of small clusters in raftkit's format.
 
 use crate::support::en;
 use log_check::trace::{BrokenRule, Judge, Outcome};
 
-/// The state of a server, with the terms of its entries.
+/// The state of a server. `log` holds the term of each entry.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Server {
     pub(crate) life: u64,
@@ -11,24 +11,24 @@ pub(crate) struct Server {
     pub(crate) vote: i64,
     pub(crate) leads: bool,
     pub(crate) commit: usize,
-    /// How many entries are only in a snapshot.
+    /// Number of compacted entries.
     pub(crate) snapshot: usize,
     pub(crate) log: Vec<u64>,
 }
 
-/// A trace that grows.
+/// A trace under construction.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Trace {
     pub(crate) us: u64,
     pub(crate) servers: Vec<Server>,
-    /// Whom all servers count as members; absent if members cannot change.
+    /// The membership that all servers report, or `None` if it is static.
     pub(crate) members: Option<Vec<usize>>,
     rpc: u64,
     lives: u64,
     lines: Vec<String>,
 }
 
-/// A cluster of so many servers, all started.
+/// Creates a cluster of `size` running servers.
 pub(crate) fn cluster(size: usize) -> Trace {
     let mut trace = Trace {
         us: 1_000,
@@ -47,12 +47,12 @@ impl Trace {
         self.lines.push(format!("{{\"us\":{},{text}}}", self.us));
     }
 
-    /// What a test prints.
+    /// Appends a line of test output.
     pub(crate) fn print(&mut self, text: &str) {
         self.lines.push(text.to_owned());
     }
 
-    /// Lets milliseconds pass.
+    /// Advances the clock by `ms` milliseconds.
     pub(crate) fn wait(&mut self, ms: u64) -> &mut Self {
         self.us += ms * 1_000;
         self
@@ -71,7 +71,7 @@ impl Trace {
         self.line(&format!("\"kill\":{id},\"life\":{life}"));
     }
 
-    /// Stops a server and starts it with what `forgets` leaves on its disk.
+    /// Restarts a server. `forgets` modifies the state that it restores.
     pub(crate) fn restart(&mut self, id: usize, forgets: impl FnOnce(&mut Server)) {
         self.wait(5).kill(id);
         self.wait(5);
@@ -82,7 +82,7 @@ impl Trace {
         self.wait(5);
     }
 
-    /// Changes a server in a function, and tells its state.
+    /// Modifies a server's state and emits a state line with the given source location.
     pub(crate) fn set(
         &mut self,
         id: usize,
@@ -136,7 +136,7 @@ impl Trace {
         self.line(&state);
     }
 
-    /// A request arrives. `args` are its fields.
+    /// Sends and delivers a request with the fields `args`. Returns the RPC ID.
     pub(crate) fn send(&mut self, (from, to): (usize, usize), call: &str, args: &str) -> u64 {
         self.rpc += 1;
         let rpc = self.rpc;
@@ -156,7 +156,7 @@ impl Trace {
         ));
     }
 
-    /// A request for a vote, and its answer.
+    /// Emits a vote request and its response.
     pub(crate) fn ask(&mut self, candidate: usize, voter: usize, is_granted: bool) {
         let term = self.servers[candidate].term;
         let rpc = self.ask_only(candidate, voter);
@@ -186,7 +186,7 @@ impl Trace {
         self.send((candidate, voter), "RequestVote", &args)
     }
 
-    /// A server begins an election.
+    /// Starts an election.
     pub(crate) fn stand(&mut self, id: usize) {
         self.set(id, ("raft.go:210", "startElection"), |server| {
             server.term += 1;
@@ -195,7 +195,7 @@ impl Trace {
         });
     }
 
-    /// A server wins an election with these votes, and sends heartbeats to its voters.
+    /// Elects `leader` with the votes of `voters`, then sends them heartbeats.
     pub(crate) fn elect(&mut self, leader: usize, voters: &[usize]) {
         self.stand(leader);
         for voter in voters {
@@ -213,7 +213,7 @@ impl Trace {
         });
     }
 
-    /// A leader takes a command.
+    /// Proposes a command to the leader.
     pub(crate) fn command(&mut self, leader: usize) {
         let term = self.servers[leader].term;
         self.set(leader, ("raft.go:300", "Start"), |server| {
@@ -225,7 +225,7 @@ impl Trace {
         ));
     }
 
-    /// A leader sends what a follower lacks, and the commit index.
+    /// Sends a follower its missing entries and the commit index.
     pub(crate) fn append(&mut self, leader: usize, follower: usize) {
         let log = &self.servers[follower].log;
         let own = &self.servers[leader].log;
@@ -272,7 +272,7 @@ impl Trace {
         });
     }
 
-    /// A leader takes a command, and these followers take it, too.
+    /// Proposes a command, replicates it to `followers` and commits it.
     pub(crate) fn replicate(&mut self, leader: usize, followers: &[usize]) {
         self.command(leader);
         for follower in followers {
@@ -309,14 +309,14 @@ impl Trace {
         self.outcome().broken
     }
 
-    /// Fails if a rule seems to be broken.
+    /// Asserts that no violation is reported.
     pub(crate) fn accuses_nobody(&self) {
         let broken = self.broken();
         let title = broken.as_ref().map(|broken| en(&broken.title()));
         assert_eq!(title, None, "{broken:#?}\n{}", self.lines.join("\n"));
     }
 
-    /// The title, the blamed line, and what happened.
+    /// Returns the violation's title, blamed line and events.
     pub(crate) fn story(&self) -> (String, String, Vec<String>) {
         let broken = self.broken();
         let broken = broken.unwrap_or_else(|| panic!("no rule:\n{}", self.lines.join("\n")));
@@ -329,7 +329,7 @@ impl Trace {
         (en(&broken.title()), line.unwrap_or_default(), moments)
     }
 
-    /// All lines as one text.
+    /// Returns the trace as newline-separated bytes.
     pub(crate) fn text(&self) -> Vec<u8> {
         self.lines.join("\n").into_bytes()
     }
@@ -339,7 +339,7 @@ impl Trace {
     }
 }
 
-/// A rule is broken: the title, the blamed line, and what happened.
+/// Asserts a violation with the given title, blamed line and events.
 pub(crate) fn is_story(trace: &Trace, title: &str, line: &str, moments: &[&str]) {
     let story = trace.story();
     let moments = moments.iter().map(ToString::to_string).collect();

@@ -1,11 +1,12 @@
-//! *Why?* for a trace: each sentence rests on lines, and what no line proves is called unknown.
+//! Tests *Why?* explanations: every sentence cites trace lines, and anything unproven is reported
+//! as unknown.
 
 use log_check::trace::why::{Question, Topic, explain};
 
 use super::support::{Trace, cluster};
 use crate::support::en;
 
-/// The summary, and then each reason with its line of code.
+/// Returns the summary, followed by each reason with its source location.
 fn why(trace: &Trace, store: u32, topic: Topic) -> Vec<String> {
     let question = Question {
         topic,
@@ -31,7 +32,7 @@ fn has(said: &[String], sentence: &str) {
 }
 
 #[test]
-fn a_leader_has_its_voters_and_one_with_a_newer_log_is_named_with_its_line() {
+fn leader_lists_voters_and_flags_newer_log() {
     let mut trace = cluster(5);
     trace.elect(4, &[0, 1]);
     trace.command(4);
@@ -47,7 +48,7 @@ fn a_leader_has_its_voters_and_one_with_a_newer_log_is_named_with_its_line() {
 }
 
 #[test]
-fn a_leader_without_a_majority_shows_the_vote_of_an_older_term() {
+fn leader_without_quorum_shows_stale_vote() {
     let mut trace = cluster(3);
     trace.stand(0);
     let old = trace.ask_only(0, 1);
@@ -65,7 +66,7 @@ fn a_leader_without_a_majority_shows_the_vote_of_an_older_term() {
 }
 
 #[test]
-fn an_answer_without_a_clear_field_proves_no_vote_and_no_fault() {
+fn unrecognized_vote_response_is_unknown() {
     let mut trace = cluster(3);
     trace.stand(0);
     let rpc = trace.ask_only(0, 1);
@@ -79,7 +80,7 @@ fn an_answer_without_a_clear_field_proves_no_vote_and_no_fault() {
 }
 
 #[test]
-fn a_candidate_has_what_became_of_each_request() {
+fn candidate_lists_outcome_of_each_request() {
     let mut trace = cluster(5);
     trace.stand(1);
     trace.ask(1, 2, true);
@@ -102,7 +103,7 @@ fn a_candidate_has_what_became_of_each_request() {
 }
 
 #[test]
-fn a_vote_is_known_from_the_voters_state_while_the_answer_is_on_its_way() {
+fn in_flight_vote_is_inferred_from_voter_state() {
     let mut trace = cluster(3);
     trace.stand(0);
     trace.ask(0, 1, true);
@@ -122,7 +123,7 @@ fn a_vote_is_known_from_the_voters_state_while_the_answer_is_on_its_way() {
 }
 
 #[test]
-fn a_second_vote_names_the_first_one() {
+fn second_vote_cites_first_vote() {
     let mut trace = cluster(3);
     trace.stand(0);
     trace.stand(1);
@@ -135,7 +136,7 @@ fn a_second_vote_names_the_first_one() {
 }
 
 #[test]
-fn a_follower_an_old_leader_and_a_crashed_server_have_their_reasons() {
+fn explains_follower_stale_leader_and_crash() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.wait(300).elect(1, &[2]);
@@ -152,7 +153,7 @@ fn a_follower_an_old_leader_and_a_crashed_server_have_their_reasons() {
 }
 
 #[test]
-fn a_commit_index_has_the_copies_of_its_entry_and_what_the_next_one_lacks() {
+fn commit_lists_replicas_and_next_entry() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1]);
@@ -169,7 +170,7 @@ fn a_commit_index_has_the_copies_of_its_entry_and_what_the_next_one_lacks() {
 }
 
 #[test]
-fn later_lines_do_not_count_and_a_server_without_a_state_is_unknown() {
+fn ignores_later_lines_and_unknown_servers() {
     let mut trace = cluster(3);
     let before = trace.us;
     trace.wait(300).elect(0, &[1]);
