@@ -122,7 +122,6 @@ pub struct Found {
 pub struct Piece {
     /// Whether this is a variable part, such as an index or a key.
     pub is_marked: bool,
-    /// The text.
     pub text: String,
 }
 
@@ -156,6 +155,6 @@ pub struct Cause {
 pub struct CodeLine {
     /// `+` for a line to add, `-` for one to remove, a space for the others.
     pub mark: char,
-    /// The line.
+    /// The text of the line, without the mark.
     pub text: String,
 }

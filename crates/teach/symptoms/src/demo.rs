@@ -8,54 +8,53 @@ use crate::data::{DataError, Entry, entries};
 
 pub(crate) const DEMOS: &str = include_str!("../data/demos.txt");
 
-/// A demonstration: an injected bug, and the steps that make its effect visible in a running
-/// cluster.
+/// An injected bug and the steps that make its effect visible in a running cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Demo {
     /// The bug's stable name, as in the crate `mutants`.
     pub bug: String,
-    /// The store that the steps are about.
+    /// The store that the steps act on.
     pub target: Target,
     /// Whether every store gets the bug, or only the target.
     pub is_everywhere: bool,
-    /// Whether the bug makes a store panic. Only a live cluster survives that, because each of its
-    /// stores has a worker of its own.
+    /// Whether the bug makes a store panic. Only a live cluster survives this, because it runs each
+    /// store in a separate worker.
     pub is_fatal: bool,
     /// The steps, in order.
     pub steps: Vec<Step>,
-    /// What the user then sees, as one sentence.
+    /// The visible effect, in one sentence.
     pub effect: String,
-    /// What is so at the end of the run that is shown, as conditions of scenarios. The run ends as
-    /// soon as they hold. Empty if an invariant breaks.
+    /// Scenario conditions that end the demo as soon as they hold. Empty if the demo ends with an
+    /// invariant violation.
     pub sees: Vec<String>,
-    /// The number of the store to look at then; 0 if an invariant breaks.
+    /// The ID of the store to inspect at the end, or 0 if an invariant is violated.
     pub store: u64,
-    /// The panel or the tab of the inspector that shows it; empty if the stage does.
+    /// The panel or inspector tab that shows the effect, or empty if the stage shows it.
     pub panel: String,
-    /// The seed of the run that is shown: [`FIRST_SEED`], or another one for another schedule.
+    /// The seed of the run. Defaults to [`FIRST_SEED`]. Other seeds give different schedules.
     pub seed: u64,
 }
 
-/// The usual seed of a demonstration.
+/// The default seed of a demo.
 pub const FIRST_SEED: u64 = 1;
 
-/// The store that the steps are about.
+/// The store that a demo's steps act on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Target {
-    /// The leader of the region that is shown.
+    /// The leader of the displayed region.
     Leader,
-    /// One of its followers.
+    /// A follower of the displayed region.
     Follower,
 }
 
-/// A step of a demonstration.
+/// A step of a demo.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Step {
     /// Crash the store.
     Crash,
     /// Restart the store.
     Restart,
-    /// Crash the present leader.
+    /// Crash the current leader.
     CrashLeader,
     /// Block all links between the store and the others.
     CutOff,
@@ -67,9 +66,9 @@ pub enum Step {
     WriteHere,
     /// Read a key through this store only.
     ReadHere,
-    /// Fill the disk of the store, so that its writes wait.
+    /// Fill the store's disk so that its writes block.
     FillDisk,
-    /// Make room on the disk of the store.
+    /// Free up space on the store's disk.
     FreeDisk,
     /// Compact the log.
     Compact,
@@ -77,19 +76,20 @@ pub enum Step {
     Lead,
     /// Start an election on the store.
     Campaign,
-    /// Start an election on the store that only the present leader hears, and hold its vote back.
+    /// Start an election on the store that reaches only the current leader, and delay the leader's
+    /// vote.
     HoldVote,
     /// Remove the peer on the store.
     Remove,
-    /// Remove the peer on the present leader.
+    /// Remove the peer on the current leader.
     RemoveLeader,
     /// Remove the peers on both followers at the same time.
     RemoveTwo,
-    /// Remove the peer on the present leader, and lose its last messages.
+    /// Remove the peer on the current leader and drop its last messages.
     RemoveUnheard,
     /// Add a peer on the store.
     Add,
-    /// Split the region in halves.
+    /// Split the region in half.
     Split,
 }
 
@@ -118,14 +118,14 @@ impl Step {
         ("split", Self::Split),
     ];
 
-    /// The step with this name.
+    /// Looks up a step by name.
     #[must_use]
     pub fn named(name: &str) -> Option<Self> {
         let found = Self::ALL.into_iter().find(|(known, _)| *known == name);
         found.map(|(_, step)| step)
     }
 
-    /// Its name.
+    /// Returns the step's name in the data files.
     #[must_use]
     pub fn name(self) -> &'static str {
         let found = Self::ALL.into_iter().find(|(_, step)| *step == self);

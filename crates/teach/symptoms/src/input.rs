@@ -1,6 +1,6 @@
-//! Cleans pasted text: removes color codes and control characters, and merges spaces.
+//! Normalizes pasted text: strips color codes and control characters, and collapses whitespace.
 
-/// Searchable text. Both forms have the same length, so a position is valid in both.
+/// Searchable text. Both forms have the same length, so byte offsets are valid in either.
 pub(crate) struct Input {
     /// The text to show.
     pub(crate) text: String,
@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn colors_and_runs_of_spaces_are_gone() {
+    fn strips_colors_and_collapses_whitespace() {
         let input = Input::new("\u{1b}[1;31mpanic:\u{1b}[0m \t request\r\n  Timeout\u{7}\u{1b}");
         assert_eq!(input.text, "panic: request\nTimeout");
         assert_eq!(input.lower, "panic: request\ntimeout");

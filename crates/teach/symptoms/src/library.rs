@@ -12,7 +12,7 @@ use crate::{
     input::Input,
 };
 
-/// Maximum length in bytes of a text that is looked up as keywords.
+/// Maximum length in bytes of a keyword query.
 const KEYWORDS_MAX: usize = 200;
 
 /// The catalogs of all courses, and all demos.

@@ -77,8 +77,8 @@ impl Link {
     }
 }
 
-/// Inserts the content of the gaps into a text: `{1}` is the first gap. If the line was pasted
-/// without it, the text goes without it, too.
+/// Substitutes the captured gaps into `text`, where `{1}` is the first gap. If the match captured
+/// nothing, the placeholder is removed.
 fn fill(text: &str, input: &Input, fit: Option<&Fit>) -> String {
     let mut text = text.to_owned();
     for (nth, gap) in fit.iter().flat_map(|fit| &fit.gaps).enumerate() {
@@ -97,7 +97,7 @@ fn fill(text: &str, input: &Input, fit: Option<&Fit>) -> String {
     }
 }
 
-/// TinyKV prints keys and values in hexadecimal: `6b313030` is k100.
+/// Decodes a key or value that TinyKV printed in hexadecimal: `6b313030` becomes `k100`.
 fn readable(gap: &str) -> String {
     let is_hex = gap.len() >= 4 && gap.len().is_multiple_of(2);
     let digit = |at: usize| {
@@ -124,7 +124,7 @@ fn pieces(input: &Input, fit: &Fit) -> Vec<Piece> {
             pieces.push(Piece { is_marked, text });
         }
     };
-    // Text far before the match does not help.
+    // Truncate the text that precedes the match.
     let before: Vec<char> = input.text[begin..fit.all.start].chars().collect();
     let before: String = before[before.len().saturating_sub(LINE_MAX / 3)..]
         .iter()

@@ -13,13 +13,13 @@ enum Part {
     Text(String),
     /// An integer, which may be negative.
     Number,
-    /// Hexadecimal digits, or none.
+    /// Zero or more hexadecimal digits.
     Hex,
     /// Letters, digits and underscores.
     Word,
 }
 
-/// Parts that follow each other directly.
+/// A sequence of adjacent parts.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 struct Run {
     /// Whether an integer comes before the text.
@@ -56,7 +56,7 @@ pub(crate) struct Gap {
 }
 
 impl Template {
-    /// Reads a template. Absent if one of its runs has no text to search for.
+    /// Parses a template. Returns `None` if any run has no literal text to search for.
     pub(crate) fn read(source: &str) -> Option<Self> {
         let runs = source.split("{*}").map(str::trim).map(run);
         let runs = runs.collect::<Option<Vec<Run>>>()?;
@@ -212,14 +212,14 @@ mod tests {
     }
 
     #[test]
-    fn anything_between_two_runs_stays_in_one_line() {
+    fn wildcard_does_not_cross_lines() {
         assert!(gaps("msgs = {*}, want", "msgs = 1\nmsgs = 2, want 3").is_some());
         assert!(gaps("msgs = {*}, want", "msgs = 1\n, want 3").is_none());
         assert!(gaps("a{n}b{*}c", "a1 a2b a3 c").is_some());
     }
 
     #[test]
-    fn a_template_without_text_is_none() {
+    fn rejects_template_without_literal_text() {
         assert_eq!(Template::read("{n}{w}"), None);
         assert_eq!(Template::read("panic {*}"), None);
     }
