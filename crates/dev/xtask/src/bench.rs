@@ -1,5 +1,5 @@
-//! `cargo xtask bench`: compares our Raft core with raft-rs, prints a table and saves the figures
-//! in `target/bench/core.json`.
+//! `cargo xtask bench`: benchmarks our Raft core against raft-rs, prints a table and saves the
+//! results to `target/bench/core.json`.
 
 mod core;
 mod program;
@@ -18,7 +18,7 @@ pub(crate) struct Bench {
     rounds: u32,
 }
 
-/// Measures, prints and saves the figures.
+/// Runs the benchmarks, then prints and saves the results.
 pub(crate) fn run(options: &Bench, steps: &mut Steps) -> Result<()> {
     let figures = core::run(options, steps)?;
     let path = figures::write("core", &figures)?;
@@ -27,7 +27,7 @@ pub(crate) fn run(options: &Bench, steps: &mut Steps) -> Result<()> {
     Ok(())
 }
 
-/// The figures as a table: ours, the reference, and how many times better ours is.
+/// Formats the results as a table of our value, the reference value and their ratio.
 fn table(figures: &[Figure]) -> String {
     let width = figures.iter().map(|figure| figure.name.len()).max();
     let width = width.unwrap_or_default();
@@ -50,7 +50,7 @@ fn table(figures: &[Figure]) -> String {
     lines.join("\n")
 }
 
-/// A number with only its meaningful digits: `1 234 567`, `12.34`.
+/// Formats a number for display: `1 234 567`, `12.34`.
 fn number(value: f64) -> String {
     if value.abs() < 1_000.0 {
         return format!("{value:.2}");
@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn large_numbers_are_grouped_and_small_ones_keep_two_digits() {
+    fn formats_large_and_small_numbers() {
         assert_eq!(number(1_234_567.8), "1 234 568");
         assert_eq!(number(1_000.0), "1 000");
         assert_eq!(number(7.126), "7.13");

@@ -1,6 +1,6 @@
-//! The browsers and their drivers. Only the tests need them.
+//! Locates or installs the browsers and drivers that the tests need.
 //!
-//! A missing browser or driver is an error, and never a reason to skip a test.
+//! A missing browser or driver is an error, never a reason to skip a test.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -13,8 +13,8 @@ use crate::tools::Ready;
 
 const CHROMIUM: Needed = Needed {
     programs: &["chromium", "chromium-browser", "google-chrome"],
-    // The page also speaks Chinese. Most tests prefer the shell, if there is one. apt accepts a
-    // pattern that matches no package.
+    // The CJK fonts are for the Chinese UI. Most tests prefer the headless shell. It is given as a
+    // pattern, which apt accepts even if no package matches.
     packages: &[
         "chromium",
         "fonts-noto-cjk",
@@ -33,9 +33,9 @@ const FIREFOX: Needed = Needed {
 /// A browser in which tests run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Browser {
-    /// Chromium, or Chrome.
+    /// Chromium or Chrome.
     Chromium,
-    /// Firefox, or its extended support release.
+    /// Firefox or Firefox ESR.
     Firefox,
 }
 
@@ -48,8 +48,8 @@ pub(crate) struct Installed {
 }
 
 impl Browser {
-    /// Finds the browser and its driver, and installs them if possible. `tools` must have
-    /// geckodriver for Firefox.
+    /// Finds the browser and its driver, installing them if possible. For Firefox, `tools` must
+    /// include geckodriver.
     pub(crate) fn prepare(self, tools: &Ready, steps: &mut Steps) -> Result<Installed> {
         let (program, driver) = match self {
             Self::Chromium => {
@@ -70,10 +70,10 @@ impl Browser {
 }
 
 impl Installed {
-    /// Sets the environment of a test command: which browser to use, and how.
+    /// Sets the environment variables that select this browser and its driver.
     pub(crate) fn tell(&self, command: &mut Command) {
-        // The test runner uses the first driver that it finds in the environment, so only one may
-        // be there.
+        // The test runner uses the first driver that it finds in the environment, so clear the
+        // others.
         for name in ["CHROMEDRIVER", "GECKODRIVER"] {
             command
                 .env_remove(name)

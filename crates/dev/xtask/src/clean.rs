@@ -1,4 +1,4 @@
-//! `cargo xtask clean`: removes what was built.
+//! `cargo xtask clean`: removes build artifacts.
 
 use anyhow::Result;
 use clap::Args;
@@ -13,7 +13,7 @@ pub(crate) struct Clean {
     tools: bool,
 }
 
-/// Removes `target/`, `dist/` and, if asked, the tools.
+/// Removes `target/`, `dist/` and, with `--tools`, the installed tools.
 pub(crate) fn run(options: &Clean) -> Result<()> {
     let root = exec::root();
     let mut folders = vec![root.join("dist"), exec::target_dir(), root.join("target")];

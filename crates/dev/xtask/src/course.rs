@@ -1,4 +1,4 @@
-//! `cargo xtask course`: runs the tests of the courses with a chosen number of seeds.
+//! `cargo xtask course`: runs the course tests with a given number of seeds.
 
 use std::num::NonZeroU64;
 
@@ -9,9 +9,9 @@ use crate::exec;
 use crate::results::Results;
 use crate::steps::Steps;
 
-/// The packages with a test target `course`. In `raft`, `raftstore` and `scheduler` these are
-/// TinyKV's tests of the core, the store and the scheduler. In `scenario` these are TinyKV's
-/// cluster tests and all of MIT 6.824.
+/// The packages with a `course` test target. `raft`, `raftstore` and `scheduler` contain the
+/// corresponding TinyKV tests. `scenario` contains the TinyKV cluster tests and all MIT 6.824
+/// tests.
 const PACKAGES: [&str; 4] = ["raft", "raftstore", "scheduler", "scenario"];
 
 /// Options of `course`.
@@ -25,7 +25,7 @@ pub(crate) struct Course {
     only: Option<String>,
 }
 
-/// Runs the tests. It fails if a test fails, or if no test matches.
+/// Runs the tests. Fails if any test fails or none matches the filter.
 pub(crate) fn run(options: &Course, steps: &mut Steps) -> Result<()> {
     let log = exec::report_dir("logs")?.join("course.log");
     let mut command = exec::cargo();

@@ -1,5 +1,5 @@
-//! The commands that need the engine. They are in `crates/dev/cli`, which is built only for them,
-//! so that building the page does not wait for it.
+//! Forwards the commands that need the engine to `crates/dev/cli`. That crate is built on demand so
+//! that it does not slow down building the page.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -12,7 +12,7 @@ use crate::exec;
 use crate::page::{Profile, Trunk};
 use crate::steps::Steps;
 
-/// The name of the package and of its program.
+/// The name of the package and its binary.
 const PACKAGE: &str = "cli";
 
 /// Arguments that are passed on unchanged, including `--help`.
@@ -24,12 +24,12 @@ pub(crate) struct Arguments {
     all: Vec<OsString>,
 }
 
-/// Builds the program if needed, and runs one of its commands in the caller's folder. Returns the
-/// program's exit code, which is the verdict for `check-log` and `check-raft`.
+/// Builds the CLI if needed and runs `command` in the current directory. Returns its exit code,
+/// which is the verdict for `check-log` and `check-raft`.
 pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
     let built = cargo_build().status().context("cannot start cargo")?;
     ensure!(built.success(), "the engine does not compile");
-    // File names are relative to the user's folder.
+    // Keep the working directory, because file arguments are relative to it.
     let mut program = Command::new(program());
     let status = program.arg(command).args(&arguments.all).status();
     let status = status.context("the program cannot start")?;
@@ -47,7 +47,7 @@ pub(crate) fn check_raft(mut arguments: Arguments, steps: &mut Steps) -> Result<
     run("check-raft", &arguments)
 }
 
-/// Builds the program from the crates that the native tests have compiled.
+/// Builds the CLI, reusing the crates compiled for the native tests.
 pub(crate) fn build(steps: &mut Steps) -> Result<PathBuf> {
     steps.logged(PACKAGE, &mut cargo_build())?;
     Ok(program())

@@ -15,7 +15,7 @@ const PLAYGROUND: &str = "https://your.host/playground/";
 const REVEAL_CDN: &str = "https://cdn.jsdelivr.net/npm/reveal.js@6.0.2/dist/";
 const REVEAL_FILES: [&str; 3] = ["reveal.js", "reveal.css", "theme/white.css"];
 
-/// Builds the site from the built page in `dist`, and returns its folder.
+/// Builds the site from the built page in `dist` and returns its directory.
 pub(crate) fn build(dist: &Path, tools: &Ready, steps: &mut Steps) -> Result<PathBuf> {
     let folder = exec::report_dir("examples")?;
     exec::remove(&folder)?;
@@ -36,7 +36,7 @@ pub(crate) fn build(dist: &Path, tools: &Ready, steps: &mut Steps) -> Result<Pat
         site.read(&format!("reveal/{name}"), &reveal.join(name))?;
     }
     site.write(&folder.join("site"))?;
-    // Only `--all` installs mdBook, which may have to be compiled.
+    // Only `--all` installs mdBook, because it may have to be compiled.
     if let Ok(mdbook) = tools.program("mdbook") {
         book.copy_file(&dist.join("embed.js"))?;
         book.write(&folder.join("book"))?;

@@ -1,4 +1,4 @@
-//! Runs other programs, with their output in a log file or on the screen.
+//! Helpers for running subprocesses and logging their output.
 
 use std::collections::VecDeque;
 use std::ffi::OsStr;
@@ -12,16 +12,15 @@ use anyhow::{Context, Result, bail};
 
 use crate::steps::Progress;
 
-/// While a step writes to a pipe, it prints a sign of life this often.
+/// Minimum interval between progress lines during a long step.
 const HEARTBEAT: Duration = Duration::from_secs(60);
 
-/// At most this many lines of a failed step's log are printed.
+/// Maximum number of log lines printed for a failed step.
 const LOG_LINES_MAX: usize = 60;
 
-/// The root of this working tree.
+/// Returns the workspace root.
 pub(crate) fn root() -> PathBuf {
-    // Cargo sets this variable to the package's folder. It is read at run time, because several
-    // clones may share a target folder.
+    // Read at run time, because several clones may share a target directory.
     let package = std::env::var_os("CARGO_MANIFEST_DIR")
         .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
     package
@@ -30,13 +29,14 @@ pub(crate) fn root() -> PathBuf {
         .map_or_else(|| PathBuf::from("."), Path::to_path_buf)
 }
 
-/// Cargo's target folder for this working tree.
+/// Returns Cargo's target directory.
 pub(crate) fn target_dir() -> PathBuf {
     let folder = std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into());
     root().join(folder)
 }
 
-/// The folder for reports, which is always inside the working tree: logs, screenshots, figures.
+/// Creates and returns a directory for logs, screenshots or measurements. It is always inside the
+/// working tree.
 pub(crate) fn report_dir(name: &str) -> Result<PathBuf> {
     let folder = root().join("target").join(name);
     std::fs::create_dir_all(&folder)
@@ -44,10 +44,9 @@ pub(crate) fn report_dir(name: &str) -> Result<PathBuf> {
     Ok(folder)
 }
 
-/// A command that runs in the root of the tree, without the variables that `cargo run` sets.
+/// Creates a command that runs in the workspace root, without the variables set by `cargo run`.
 ///
-/// `cargo run` describes the running package in the environment. A nested cargo would pass these
-/// variables to build scripts, and build unchanged crates again.
+/// A nested Cargo would pass those variables to build scripts and rebuild unchanged crates.
 pub(crate) fn command(program: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(program);
     command.current_dir(root()).stdin(Stdio::null());
@@ -60,17 +59,17 @@ pub(crate) fn command(program: impl AsRef<OsStr>) -> Command {
     command
 }
 
-/// The cargo that runs this program, for nested calls.
+/// Creates a command for the same Cargo that launched this program.
 pub(crate) fn cargo() -> Command {
     let mut cargo = command(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     if cfg!(target_os = "linux") && std::env::var_os("MALLOC_CONF").is_none() {
-        // rustc allocates with jemalloc, and is quicker with huge pages.
+        // rustc uses jemalloc and runs faster with transparent huge pages.
         cargo.env("MALLOC_CONF", "thp:always,metadata_thp:always");
     }
     cargo
 }
 
-/// The text of a command, for messages.
+/// Formats a command for display.
 pub(crate) fn shown(command: &Command) -> String {
     let program = Path::new(command.get_program()).file_name();
     let words = program.into_iter().chain(command.get_args());
@@ -78,8 +77,7 @@ pub(crate) fn shown(command: &Command) -> String {
     words.join(" ")
 }
 
-/// Runs a command and writes all of its output to `log`. After a failure it prints the end of the
-/// log.
+/// Runs a command and writes its output to `log`. On failure, prints the end of the log.
 pub(crate) fn logged(command: &mut Command, log: &Path, progress: &Progress) -> Result<()> {
     let words = shown(command);
     let mut file = File::create(log).with_context(|| format!("cannot write {}", log.display()))?;
@@ -124,7 +122,7 @@ pub(crate) fn logged(command: &mut Command, log: &Path, progress: &Progress) -> 
     );
 }
 
-/// Removes a folder with all that is in it, if it exists.
+/// Recursively removes a directory if it exists.
 pub(crate) fn remove(folder: &Path) -> Result<()> {
     if !folder.exists() {
         return Ok(());
@@ -132,7 +130,7 @@ pub(crate) fn remove(folder: &Path) -> Result<()> {
     std::fs::remove_dir_all(folder).with_context(|| format!("cannot remove {}", folder.display()))
 }
 
-/// The trimmed output of a command; absent if the program is missing or fails.
+/// Returns the trimmed stdout of a command, or `None` if the program is missing or fails.
 pub(crate) fn output(program: impl AsRef<OsStr>, arguments: &[&str]) -> Option<String> {
     let output = command(program)
         .args(arguments)
@@ -143,7 +141,7 @@ pub(crate) fn output(program: impl AsRef<OsStr>, arguments: &[&str]) -> Option<S
     output.status.success().then_some(text)
 }
 
-/// The full path of a program on `PATH`; absent if it is not there.
+/// Looks up a program on `PATH`.
 pub(crate) fn find(program: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH")?;
     std::env::split_paths(&path)
@@ -168,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_command_is_shown_as_it_is_typed() {
+    fn formats_command_without_directory() {
         let mut command = Command::new("/usr/bin/cargo");
         command.args(["test", "--workspace"]);
         assert_eq!(shown(&command), "cargo test --workspace");

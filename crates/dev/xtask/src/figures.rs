@@ -1,10 +1,9 @@
-//! `cargo xtask figures`: how much a visitor downloads, how long the page takes, and what an open
-//! page costs.
+//! `cargo xtask figures`: measures the page's download size, latency and resource usage.
 //!
-//! Figures are saved as lists of `{name, value, unit, reference, ratio}` in `target/bench/`, with
-//! one file for each source. The end-to-end suite measures the page in Chromium, and this module
-//! measures sizes. Sizes have limits, and `--check` fails above them. Counts have limits in the
-//! suite. Times have none, because they depend on the machine.
+//! Measurements are saved in `target/bench/` as lists of `{name, value, unit, reference, ratio}`,
+//! one file per source. The end-to-end suite measures the page in Chromium, and this module
+//! measures sizes. `--check` enforces the size limits, and the suite enforces limits on counts.
+//! Timings have no limits because they depend on the machine.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -18,15 +17,15 @@ use crate::steps::Steps;
 use crate::tools::Ready;
 use crate::{engine_tools, exec, go_tests, page, test};
 
-/// Prints the size of each file after Brotli at its highest level, which is Node's default.
+/// Prints each file's size after Brotli compression at maximum quality, which is Node's default.
 const COMPRESS: &str = "const { brotliCompressSync } = require('zlib'); \
     const size = (file) => brotliCompressSync(require('fs').readFileSync(file)).length; \
     console.log(JSON.stringify(process.argv.slice(1).map(size)));";
 
-/// The memory of a page is measured again after its cluster took writes for this many seconds.
+/// Seconds of writes after which the page's memory is measured again.
 const WRITING_SECONDS: &str = "300";
 
-/// The goal of a figure, and the limit that no build may exceed.
+/// The target value of a measurement, and an optional hard limit.
 struct Goal {
     name: &'static str,
     goal: f64,
@@ -43,7 +42,7 @@ const fn limited(name: &'static str, goal: f64, limit: f64) -> Goal {
     Goal { name, goal, limit }
 }
 
-/// The goals, in the order in which they are printed.
+/// The targets, in display order.
 const GOALS: [Goal; 38] = [
     limited(UNTIL_STAGE, 480.0, 480.0),
     limited(AFTER_STAGE, 378.0, 378.0),
@@ -100,18 +99,15 @@ pub(crate) struct Figures {
     check: bool,
 }
 
-/// A measured number.
+/// A measurement.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Figure {
-    /// What was measured.
     pub(crate) name: String,
-    /// The number.
     pub(crate) value: f64,
-    /// The unit of the number.
     pub(crate) unit: String,
-    /// The value that it is compared with; absent if there is none.
+    /// The baseline or target value, if any.
     pub(crate) reference: Option<f64>,
-    /// How many times better the value is than the reference.
+    /// Improvement factor over the reference. Higher is better.
     pub(crate) ratio: Option<f64>,
 }
 
@@ -122,13 +118,14 @@ struct Fetched {
     all: Vec<String>,
 }
 
-/// Measures unless `--check` is given, prints all figures beside their goals, and saves them.
+/// Takes the measurements unless `--check` is given, then prints them with their targets and saves
+/// them.
 pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
     if !options.check {
         measure(options, steps)?;
     }
     let mut figures = steps.run("sizes", |_| sizes(&page::dist()))?;
-    // A test run measures no times.
+    // A normal test run records no timings.
     if !options.check {
         for more in ["", "-page", "-rest", "-own", "-stage", "-workload"] {
             figures.extend(read::<Vec<Figure>>(&format!("chromium{more}"))?);
@@ -165,7 +162,7 @@ fn measure(options: &Figures, steps: &mut Steps) -> Result<()> {
     })
 }
 
-/// Saves the figures of `name` and returns the path.
+/// Saves measurements to `target/bench/NAME.json` and returns the path.
 pub(crate) fn write(name: &str, figures: &[Figure]) -> Result<PathBuf> {
     let path = exec::report_dir("bench")?.join(format!("{name}.json"));
     let text = serde_json::to_string_pretty(figures).context("cannot write the figures")?;
@@ -173,7 +170,7 @@ pub(crate) fn write(name: &str, figures: &[Figure]) -> Result<PathBuf> {
     Ok(path)
 }
 
-/// Reads figures that a measurement saved.
+/// Reads previously saved measurements.
 fn read<T: serde::de::DeserializeOwned>(name: &str) -> Result<T> {
     let path = exec::report_dir("bench")?.join(format!("{name}.json"));
     let text = std::fs::read_to_string(&path).with_context(|| {
@@ -185,7 +182,7 @@ fn read<T: serde::de::DeserializeOwned>(name: &str) -> Result<T> {
     serde_json::from_str(&text).with_context(|| format!("{} holds no figures", path.display()))
 }
 
-/// The sizes of what a visitor downloads.
+/// Measures the download sizes of a first visit.
 fn sizes(dist: &Path) -> Result<Vec<Figure>> {
     let fetched: Fetched = read("fetched")?;
     let size = |paths: &BTreeSet<String>| -> Result<f64> {
@@ -213,8 +210,7 @@ fn file_of(dist: &Path, path: &str) -> PathBuf {
     }
 }
 
-/// The sizes of these files as a server would send them. Node is installed anyway, and supports
-/// Brotli.
+/// Returns the Brotli-compressed size of each file. Uses Node, which is already required.
 fn compressed(files: &[PathBuf]) -> Result<Vec<usize>> {
     let node = exec::find("node").context("Node is not on PATH, and compresses the files")?;
     let mut command = exec::command(node);
@@ -244,7 +240,7 @@ fn goal_of(name: &str) -> Option<&'static Goal> {
     GOALS.iter().find(|goal| goal.name == name)
 }
 
-/// The figures that exceed their limits.
+/// Describes the measurements that exceed their limits.
 fn beyond_limits(figures: &[Figure]) -> Vec<String> {
     let beyond = |figure: &Figure| {
         let limit = goal_of(&figure.name)?.limit?;
@@ -274,7 +270,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_sizes_beyond_their_limit_fail() {
+    fn only_sizes_over_limit_fail() {
         let figures = [
             Figure::new(AFTER_STAGE, 9_999.0, "KB"),
             Figure::new(UNTIL_STAGE, 1.0, "KB"),
@@ -286,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn a_figure_stands_beside_its_goal() {
+    fn table_shows_value_and_goal() {
         let text = table(&[Figure::new("stage drawn", 612.34, "ms")]);
         let line = text.lines().nth(1).expect("a line");
         let words: Vec<&str> = line.split_whitespace().collect();

@@ -6,45 +6,44 @@ use std::path::Path;
 use anyhow::{Context, Result};
 use sha2::{Digest, Sha256};
 
-/// Files by their path relative to the page's address, with `/` between folders.
+/// File contents keyed by relative path, with `/` as the separator.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Files(BTreeMap<String, Vec<u8>>);
 
 impl Files {
-    /// Reads all files below `folder`.
+    /// Recursively reads all files in `folder`.
     pub(crate) fn from_folder(folder: &Path) -> Result<Self> {
         let mut files = Self::default();
         files.read_folder("", folder)?;
         Ok(files)
     }
 
-    /// Adds a file, or replaces it.
+    /// Adds or replaces a file.
     pub(crate) fn add(&mut self, name: &str, bytes: Vec<u8>) {
         self.0.insert(name.to_owned(), bytes);
     }
 
-    /// One file's bytes.
     pub(crate) fn get(&self, name: &str) -> Option<&[u8]> {
         self.0.get(name).map(Vec::as_slice)
     }
 
-    /// The names of all files, in order.
+    /// Returns the file names in sorted order.
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
         self.0.keys().map(String::as_str)
     }
 
-    /// All files with their names, in order.
+    /// Returns the names and contents of all files, sorted by name.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&str, &[u8])> {
         self.0.iter().map(|(name, bytes)| (&**name, &**bytes))
     }
 
-    /// Adds a file under its own name.
+    /// Adds the file at `path` under its base name.
     pub(crate) fn copy_file(&mut self, path: &Path) -> Result<()> {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         self.read(&name, path)
     }
 
-    /// Writes all files into an empty or new folder.
+    /// Writes all files to `folder`, creating directories as needed.
     pub(crate) fn write(&self, folder: &Path) -> Result<()> {
         for (name, bytes) in &self.0 {
             let path = folder.join(name);
@@ -70,7 +69,7 @@ impl Files {
         Ok(())
     }
 
-    /// Adds a file under another name.
+    /// Adds the file at `path` as `name`.
     pub(crate) fn read(&mut self, name: &str, path: &Path) -> Result<()> {
         let bytes =
             std::fs::read(path).with_context(|| format!("cannot read {}", path.display()))?;
@@ -79,7 +78,7 @@ impl Files {
     }
 }
 
-/// The SHA-256 of `bytes`, in hexadecimal.
+/// Returns the hex-encoded SHA-256 digest of `bytes`.
 pub(crate) fn hex_digest(bytes: &[u8]) -> String {
     let digest = Sha256::digest(bytes);
     digest.iter().map(|byte| format!("{byte:02x}")).collect()

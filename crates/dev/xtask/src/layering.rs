@@ -1,8 +1,8 @@
-//! The direction of dependencies between our crates.
+//! Checks the direction of dependencies between workspace crates.
 //!
-//! A crate may depend only on crates above it in the table of `ARCHITECTURE.md`. Some crates may
-//! use only a part of these, and few may depend on browser crates. `check` is a pure function over
-//! a graph, so that a test can add a wrong dependency.
+//! A crate may depend only on crates listed above it in `ARCHITECTURE.md`. Some crates are
+//! restricted further, and only a few may depend on browser crates. `check` is a pure function of
+//! the graph, so tests can pass it invalid dependencies.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ use serde::Deserialize;
 
 use crate::exec;
 
-/// Crates that may use only these of our crates.
+/// Crates with an explicit allowlist of workspace dependencies.
 const ONLY: [(&str, &[&str]); 13] = [
     ("raft", &["types"]),
     ("port", &["types"]),
@@ -69,12 +69,12 @@ const ONLY: [(&str, &[&str]); 13] = [
         ],
     ),
     ("lab-protocol", &["i18n", "types", "protocol"]),
-    // `cargo xtask serve` must compile these first, so they stay small.
+    // `cargo xtask serve` compiles these first, so they must stay small.
     ("xtask", &[]),
     ("bindgen", &[]),
 ];
 
-/// The crates that may name a browser crate.
+/// The crates that may depend on browser crates.
 const IN_BROWSERS: [&str; 8] = [
     "port",
     "wasi-host",
@@ -86,7 +86,7 @@ const IN_BROWSERS: [&str; 8] = [
     "tests",
 ];
 
-/// The starts of the names of browser crates.
+/// Name prefixes of browser crates.
 const BROWSER_CRATES: [&str; 7] = [
     "js-sys",
     "web-sys",
@@ -97,15 +97,16 @@ const BROWSER_CRATES: [&str; 7] = [
     "gloo",
 ];
 
-/// The dependencies of each of our crates, from every section of its manifest.
+/// The dependencies of each workspace crate, including dev and build dependencies.
 type Graph = BTreeMap<String, BTreeSet<String>>;
 
-/// The wrong dependencies of this workspace.
+/// Returns the layering violations in this workspace.
 pub(crate) fn problems() -> Result<Vec<String>> {
     Ok(check(&layers()?, &workspace()?))
 }
 
-/// Finds all dependencies in a graph that are not allowed. `layers` are our crates, from above.
+/// Returns all forbidden dependencies in `graph`. `layers` lists the workspace crates in table
+/// order.
 fn check(layers: &[String], graph: &Graph) -> Vec<String> {
     let layer = |name: &str| layers.iter().position(|layer| layer == name);
     let mut wrong = Vec::new();
@@ -134,11 +135,11 @@ fn check(layers: &[String], graph: &Graph) -> Vec<String> {
 }
 
 fn is_for_browsers(name: &str) -> bool {
-    // These run on the machine that builds the page.
+    // The `wasm-bindgen-cli` crates run on the build machine.
     !name.starts_with("wasm-bindgen-cli") && BROWSER_CRATES.iter().any(|one| name.starts_with(one))
 }
 
-/// Our crates, in the order of the table.
+/// Reads the workspace crates from the table in `ARCHITECTURE.md`, in order.
 fn layers() -> Result<Vec<String>> {
     let text = std::fs::read_to_string(exec::root().join("ARCHITECTURE.md"));
     let text = text.context("cannot read ARCHITECTURE.md")?;
@@ -146,7 +147,7 @@ fn layers() -> Result<Vec<String>> {
     Ok(text.lines().filter_map(name).collect())
 }
 
-/// The dependency graph of this workspace, from cargo's metadata.
+/// Reads the workspace dependency graph from `cargo metadata`.
 fn workspace() -> Result<Graph> {
     #[derive(Deserialize)]
     struct Metadata {
@@ -180,7 +181,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn wrong_dependencies_are_named_and_right_ones_are_not() {
+    fn reports_only_forbidden_dependencies() {
         let layers = layers().expect("a table");
         for (from, to, is_right) in [
             ("types", "raft", false),

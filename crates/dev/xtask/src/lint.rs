@@ -1,4 +1,4 @@
-//! `cargo xtask lint`: formatting, clippy for both targets, documentation, our own rules.
+//! `cargo xtask lint`: runs rustfmt, native and WebAssembly Clippy, rustdoc and our style checks.
 
 use anyhow::{Result, bail};
 use clap::Args;
@@ -39,15 +39,15 @@ pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
     }
 }
 
-/// The calls of cargo, by name. All native calls select the whole workspace, so that they share
-/// compiled crates. Our only default feature adds the programs of `wasm-bindgen`.
+/// The Cargo invocations, by name. All native ones select the whole workspace so that they share
+/// build artifacts. The only default feature adds the `wasm-bindgen` test runner.
 const CHECKS: [(&str, &str); 5] = [
     ("fmt", "fmt --all --check"),
     (
         "clippy",
         "clippy --workspace --no-default-features --all-targets --keep-going -- -D warnings",
     ),
-    // `--all-targets` leaves out what `cargo test` alone does not run.
+    // `--all-targets` skips targets with `test = false`.
     (
         "clippy-e2e",
         "clippy --workspace --no-default-features --test e2e --test shots -- -D warnings",

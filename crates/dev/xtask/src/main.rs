@@ -1,9 +1,9 @@
-//! `cargo xtask`: all development tasks of this repository in one program.
+//! `cargo xtask`: the development tasks for this repository.
 //!
-//! The commands form a flat list, with one module each. Commands that check (`lint`, `test`) never
-//! change a tracked file, but `lint --fix` does. Tools are installed at pinned versions into a
-//! cache folder of the user. The user's own tools are never changed. There is no async runtime and
-//! there are few dependencies, because this program must be compiled before the page can open.
+//! Each command has its own module. Checks (`lint`, `test`) never modify tracked files, except for
+//! `lint --fix`. Tools are installed at pinned versions in the user's cache directory, without
+//! touching existing installations. This program must be compiled before the page can be served, so
+//! it has few dependencies and no async runtime.
 
 #![allow(clippy::print_stdout, reason = "printing is what a task runner is for")]
 

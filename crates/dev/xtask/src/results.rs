@@ -1,15 +1,14 @@
-//! Reads the results of tests from the output of the test runners.
+//! Parses test results from the output of test runners.
 //!
-//! Cargo's harness and `wasm-bindgen-test-runner` write almost the same lines.
+//! Cargo's test harness and `wasm-bindgen-test-runner` use nearly the same format.
 
-/// A failed test keeps at most this many lines of its output.
+/// Maximum lines of output kept for a failed test.
 const LINES_MAX: usize = 20;
 
-/// The results of all test programs in a log.
+/// The combined results of all test binaries in a log.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Results {
     pub(crate) passed: usize,
-    /// Tests that are marked as ignored, and did not run.
     pub(crate) ignored: usize,
     pub(crate) failed: Vec<Failed>,
 }
@@ -18,14 +17,14 @@ pub(crate) struct Results {
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Failed {
     pub(crate) name: String,
-    /// The arguments that select its program, as cargo prints them: `-p raft --lib`.
+    /// The Cargo arguments that select the test binary, such as `-p raft --lib`.
     pub(crate) target: String,
     /// The first lines of its output.
     pub(crate) output: Vec<String>,
 }
 
 impl Results {
-    /// Adds up all programs in a log.
+    /// Parses a log and sums the results of all test binaries.
     pub(crate) fn of(log: &str) -> Self {
         let mut results = Self::default();
         let mut program = 0;
@@ -62,7 +61,7 @@ impl Results {
     }
 }
 
-/// The name of a test and what follows, in `test a::b ... ok`.
+/// Splits a line such as `test a::b ... ok` into the test name and result.
 fn test_line(line: &str) -> Option<(&str, &str)> {
     line.strip_prefix("test ")?.split_once(" ... ")
 }
@@ -72,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_failed_test_has_its_program_and_its_output() {
+    fn records_target_and_output_of_failed_tests() {
         let log = "\
 running 3 tests
 test a::b ... ok

@@ -25,7 +25,7 @@ pub(crate) struct Serve {
 /// Serves the page until the user interrupts the program.
 pub(crate) fn run(options: &Serve, steps: &mut Steps) -> Result<()> {
     let port = options.port;
-    // Trunk would report this only after the build.
+    // Fail early, because Trunk only reports a port conflict after the build.
     TcpListener::bind((Ipv4Addr::LOCALHOST, port))
         .with_context(|| format!("port {port} is in use: choose another with --port"))?;
     let profile = match options.release {

@@ -1,4 +1,4 @@
-//! `cargo xtask shots`: screenshots of the built page, taken by the suite `shots`.
+//! `cargo xtask shots`: takes screenshots of the built page with the `shots` suite.
 
 use anyhow::Result;
 use clap::Args;

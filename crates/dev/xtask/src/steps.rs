@@ -1,4 +1,4 @@
-//! The steps of a command: progress while a step runs, and a table of times at the end.
+//! Progress and timing for the steps of a command.
 
 use std::io::IsTerminal;
 use std::process::Command;
@@ -10,7 +10,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::exec;
 
-/// The finished steps of a command, with their times.
+/// The completed steps of a command and their durations.
 #[derive(Debug)]
 pub(crate) struct Steps {
     began: Instant,
@@ -44,7 +44,7 @@ impl Steps {
         result
     }
 
-    /// Runs two rows of steps at the same time. The second one shows no spinner, because two would
+    /// Runs two sequences of steps concurrently. Only the first shows a spinner, because two would
     /// overwrite each other.
     pub(crate) fn both<A, B: Send>(
         &mut self,
@@ -70,7 +70,7 @@ impl Steps {
         self.run(name, |progress| exec::logged(command, &log, progress))
     }
 
-    /// Prints the table of times. It prints nothing without steps, and nothing the second time.
+    /// Prints and clears the recorded timings, if there are any.
     pub(crate) fn print_times(&mut self) {
         if self.done.is_empty() {
             return;
@@ -91,7 +91,7 @@ impl Steps {
     }
 }
 
-/// A duration as text: `0.4 s`, `2 min 05 s`.
+/// Formats a duration: `0.4 s`, `2 min 05 s`.
 pub(crate) fn seconds(time: Duration) -> String {
     if time.as_secs() < 60 {
         return format!("{}.{} s", time.as_secs(), time.subsec_millis() / 100);
@@ -99,7 +99,7 @@ pub(crate) fn seconds(time: Duration) -> String {
     format!("{} min {:02} s", time.as_secs() / 60, time.as_secs() % 60)
 }
 
-/// The display of a running step: a spinner with the newest line of output, or plain lines.
+/// The progress display of a running step: a spinner with the latest output, or plain lines.
 #[derive(Debug)]
 pub(crate) struct Progress {
     name: String,
@@ -125,14 +125,14 @@ impl Progress {
         }
     }
 
-    /// Shows the newest line of output. Only a terminal shows it.
+    /// Shows a line of output next to the spinner. Does nothing without a terminal.
     pub(crate) fn detail(&self, line: &str) {
         if let Some(bar) = &self.bar {
             bar.set_message(line.trim().to_owned());
         }
     }
 
-    /// Prints a line that stays on the screen.
+    /// Prints a line above the spinner.
     pub(crate) fn say(&self, line: &str) {
         match &self.bar {
             Some(bar) => bar.println(line),

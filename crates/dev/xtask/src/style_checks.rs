@@ -1,5 +1,5 @@
-//! Rules of this repository that no other tool checks: the length of files and lines,
-//! the bans in the core crates, the keys of locale files, and the direction of dependencies.
+//! Repository rules that no other tool checks: file and line lengths, lints required in the core
+//! crates, locale keys, unused CSS classes, and crate layering.
 //!
 //! Each rule is a pure function over text with its own tests. One test applies all rules to the
 //! working tree, so `cargo test` finds every violation.
@@ -15,10 +15,10 @@ use crate::steps::Progress;
 
 /// A file must have fewer lines than this.
 const FILE_LINES_MAX: usize = 800;
-/// A line has at most this many columns.
+/// Maximum line width.
 const COLUMNS_MAX: usize = 100;
 
-/// The core crates. Their results depend only on their inputs.
+/// The core crates, which must be deterministic.
 const CORE: [&str; 9] = [
     "core/types",
     "core/raft",
@@ -42,9 +42,9 @@ const BANNED: [&str; 6] = [
     "std::time::SystemTime",
 ];
 
-/// The languages of the page. The others are compared with the first.
+/// The UI languages. The first is the reference for the others.
 const LOCALES: [&str; 2] = ["en", "zh-CN"];
-/// How the names of the locale files begin. Each of them has all languages.
+/// File name prefixes of the locale files. Each must exist in every language.
 const TEXTS: [&str; 5] = ["", "checker.", "more.", "own-raft.", "terms."];
 
 /// Checks all rules and prints the violations.
@@ -60,7 +60,7 @@ pub(crate) fn run(progress: &Progress) -> Result<()> {
     }
 }
 
-/// All violations in a working tree.
+/// Returns all violations in a working tree.
 fn problems(root: &Path) -> Result<Vec<String>> {
     let mut problems = Vec::new();
     for file in sources(root)? {
@@ -96,7 +96,7 @@ fn problems(root: &Path) -> Result<Vec<String>> {
     Ok(problems)
 }
 
-/// All our Rust files.
+/// Returns all Rust source files in the repository.
 fn sources(root: &Path) -> Result<Vec<PathBuf>> {
     let mut folders = vec![root.join("crates"), root.join("tests")];
     let mut files = Vec::new();
@@ -122,7 +122,7 @@ fn read(path: &Path) -> Result<String> {
     std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))
 }
 
-/// The file, functions and lines that are too long, each with its line number.
+/// Reports an overlong file and overlong lines, each with a line number.
 fn sizes(text: &str) -> Vec<String> {
     let mut problems = Vec::new();
     let lines = text.lines().count();
@@ -143,7 +143,7 @@ fn sizes(text: &str) -> Vec<String> {
     problems
 }
 
-/// Keys that only one of the languages has.
+/// Reports locale keys that are missing in some language.
 fn locales(folder: &Path) -> Result<Vec<String>> {
     let mut problems = Vec::new();
     for texts in TEXTS {
@@ -165,7 +165,7 @@ fn locales(folder: &Path) -> Result<Vec<String>> {
     Ok(problems)
 }
 
-/// The classes in the style sheets that neither the page nor its scripts use.
+/// Reports CSS classes that neither the page nor its scripts use.
 fn styles(root: &Path) -> Result<Vec<String>> {
     let mut users = read(&root.join("index.html"))? + &read(&root.join("www/icons.svg"))?;
     users += &read(&root.join("www/handins.html"))?;
@@ -197,7 +197,7 @@ fn styles(root: &Path) -> Result<Vec<String>> {
         .collect())
 }
 
-/// The classes in `sheets` that are not a word of `users`.
+/// Returns the classes in `sheets` that do not occur as a word in `users`.
 fn unused_classes<'a>(sheets: &'a str, users: &str) -> BTreeSet<&'a str> {
     let is_name = |letter: char| letter.is_ascii_alphanumeric() || letter == '-';
     let used: BTreeSet<&str> = users.split(|letter| !is_name(letter)).collect();
@@ -206,12 +206,12 @@ fn unused_classes<'a>(sheets: &'a str, users: &str) -> BTreeSet<&'a str> {
         .flat_map(|selector| selector.split('.').skip(1))
         .filter_map(|class| class.split(|letter| !is_name(letter)).next())
         .filter(|class| class.starts_with(|first: char| first.is_ascii_alphabetic()))
-        // The page builds the names of these from the name of a state.
+        // `is-*` class names are built at run time from state names.
         .filter(|class| !class.starts_with("is-") && !used.contains(class))
         .collect()
 }
 
-/// The message keys in a Fluent file, with their attributes as `key.attribute`.
+/// Returns the message keys in a Fluent file, including attributes as `key.attribute`.
 fn keys(text: &str) -> BTreeSet<String> {
     let mut keys = BTreeSet::new();
     let mut message = String::new();
@@ -234,13 +234,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn this_tree_keeps_our_rules() {
+    fn working_tree_passes_style_checks() {
         let problems = problems(&exec::root()).expect("the working tree can be read");
         assert!(problems.is_empty(), "{}", problems.join("\n"));
     }
 
     #[test]
-    fn what_is_too_long_is_found() {
+    fn reports_long_files_and_lines() {
         let long_file = "\n".repeat(FILE_LINES_MAX);
         assert_eq!(sizes(&long_file).len(), 1);
         assert_eq!(
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn a_class_that_nothing_has_is_named() {
+    fn reports_unused_css_class() {
         let sheets = ".bar { top: 1.5px } @media print { .bar .gone:hover { top: 0 } } .is-on {}";
         let unused: Vec<_> = unused_classes(sheets, r#"class="bar""#)
             .into_iter()
@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_locale_key_is_named() {
+    fn parses_fluent_keys() {
         let english =
             "# words = none\nstart = Start\n    .title = Starts\nterm-{ x }\n-brand = R\n";
         let wanted: Vec<_> = keys(english).into_iter().collect();

@@ -1,7 +1,7 @@
-//! Installs Debian packages, for programs that cannot be installed into a folder of our own.
+//! Installs Debian packages for programs that cannot be installed in the tool cache.
 //!
-//! On a Debian-like system the package manager installs them if we have the rights. Otherwise the
-//! error contains the exact command.
+//! Uses `apt-get` if it is available and we have root access. Otherwise the error message includes
+//! the command to run.
 
 use std::path::PathBuf;
 
@@ -10,15 +10,15 @@ use anyhow::{Context, Result, bail};
 use crate::exec;
 use crate::steps::{Progress, Steps};
 
-/// A program, and the packages that it comes from.
+/// A required program and the packages that provide it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Needed {
-    /// Its names. The first one that is on `PATH` is used.
+    /// Alternative names. The first one found on `PATH` is used.
     pub(crate) programs: &'static [&'static str],
     pub(crate) packages: &'static [&'static str],
 }
 
-/// Finds these programs, and installs those that are missing. This is one step.
+/// Returns the paths of these programs, installing any that are missing. Runs as one step.
 pub(crate) fn prepare(needed: &[Needed], steps: &mut Steps) -> Result<Vec<PathBuf>> {
     let find = |needed: &Needed| needed.programs.iter().find_map(|name| exec::find(name));
     steps.run("packages", |progress| {
@@ -59,7 +59,7 @@ fn install(packages: &[&str], progress: &Progress) -> Result<()> {
         }
         exec::logged(command.args(["-c", &line]), &logs.join(log), progress)
     };
-    // Outdated package lists are no reason to stop: the packages may still be available.
+    // Ignore a failed update, because the packages may still be installable.
     drop(apt_get("update", "install-lists.log"));
     let install = format!("install -y --no-install-recommends {names}");
     apt_get(&install, "install-packages.log")

@@ -1,6 +1,6 @@
-//! `cargo xtask test`: runs the tests in groups, each with its own time and log.
+//! `cargo xtask test`: runs the tests in groups, each with its own timing and log.
 //!
-//! A group runs even after an earlier one failed, so that one run reports everything.
+//! Later groups run even if an earlier one fails, so that one run reports all failures.
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
@@ -20,15 +20,14 @@ use crate::steps::Steps;
 use crate::tools::{self, AXE, GECKODRIVER, MDBOOK, REVEAL, Ready, WASM_TARGET};
 use crate::{examples, release};
 
-/// The time limit for a suite in a browser and for the start of its driver, in seconds.
+/// Timeouts in seconds for a browser suite and for starting its driver.
 const BROWSER_SECONDS_MAX: &str = "600";
 const DRIVER_SECONDS_MAX: &str = "60";
 
-/// Failed end-to-end tests run once more, alone, if they are at most this many.
+/// Failed end-to-end tests are retried once on their own if no more than this many failed.
 const SECOND_TRIES_MAX: usize = 3;
 
-/// End-to-end tests of what the page says and computes. Browsers cannot differ in them, so Firefox
-/// does without.
+/// End-to-end tests whose results do not depend on the browser, so they are skipped in Firefox.
 const ONLY_IN_CHROMIUM: &[&str] = &[
     "basics::three_and_nine",
     "checks::",
@@ -134,7 +133,7 @@ impl Group {
         }
     }
 
-    /// The command that repeats a failed test alone.
+    /// Returns the command that reruns a single failed test.
     fn again(self, test: &Failed, all: bool) -> String {
         let Failed { name, target, .. } = test;
         let ignored = if all { "--include-ignored " } else { "" };
@@ -149,29 +148,29 @@ impl Group {
     }
 }
 
-/// The result of a group, or of a part of it.
+/// The result of a group or one of its stages.
 #[derive(Default)]
 struct Outcome {
     results: Results,
     error: Option<anyhow::Error>,
 }
 
-/// What the groups after the native tests need.
+/// The tools, browsers and site that the test groups need.
 struct Prepared {
     tools: Ready,
     browsers: Vec<Installed>,
-    /// `None` if no end-to-end tests were chosen.
+    /// `None` if no end-to-end tests were selected.
     site: Option<TestSite>,
-    /// The folder of Go, with which end-to-end tests build a student's program; absent if it is on
+    /// The Go directory, which end-to-end tests need to build student programs. `None` if Go is on
     /// `PATH`.
     go: Option<PathBuf>,
 }
 
-/// The page and everything else that the end-to-end tests are served.
+/// The page and other assets served to the end-to-end tests.
 struct TestSite {
-    /// The quick page.
+    /// The page built with the `quick` profile.
     page: PathBuf,
-    /// The environment variables that name the other folders.
+    /// Environment variables that point to the other assets.
     folders: Vec<(&'static str, PathBuf)>,
     /// `PATH` with Trunk and its tools.
     trunk_path: OsString,
@@ -198,7 +197,7 @@ impl TestSite {
     }
 }
 
-/// Runs the chosen groups.
+/// Runs the selected groups.
 pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let groups: BTreeSet<Group> = match options.only.as_slice() {
         [] if options.all => Group::value_variants().iter().copied().collect(),
@@ -211,7 +210,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
         Group::E2eChromium,
         Group::E2eFirefox,
     ];
-    // Before the threads begin: only one of them may install packages.
+    // Do this before spawning threads, because packages cannot be installed concurrently.
     let go = match needs_go.iter().any(|group| groups.contains(group)) {
         true => go_tests::prepare(steps)?,
         false => None,
@@ -221,7 +220,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let ((), (in_go, prepared)) = steps.both(
         |steps| compile(&groups, steps),
         |steps| {
-            // A filter chooses tests in Rust.
+            // A name filter selects Rust tests only.
             let is_wanted = has(Group::Go) && options.rest.is_empty();
             let in_go = is_wanted.then(|| (Group::Go, in_go(go, steps)));
             (in_go, prepare(options, &groups, go, steps))
@@ -229,7 +228,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     )?;
     let run =
         |these: &[Group], steps: &mut Steps| run_all(these, &prepared, &groups, options, steps);
-    // The tests of the page often wait. The others use the cores meanwhile.
+    // End-to-end tests are often idle, so run the other groups alongside them.
     let (of_page, others) = steps.both(
         |steps| run(&[Group::E2eChromium, Group::E2eFirefox], steps),
         |steps| {
@@ -243,7 +242,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     conclude(options, outcomes, steps)
 }
 
-/// Compiles the native tests ahead. If this fails, their group says why.
+/// Precompiles the native tests. Errors are reported later, when the group runs.
 fn compile(groups: &BTreeSet<Group>, steps: &mut Steps) {
     if groups.contains(&Group::Native) {
         let mut command = workspace_test();
@@ -252,7 +251,7 @@ fn compile(groups: &BTreeSet<Group>, steps: &mut Steps) {
     }
 }
 
-/// Runs those of `these` groups that are `chosen`, one after the other.
+/// Sequentially runs the groups in `these` that are also in `chosen`.
 fn run_all(
     these: &[Group],
     prepared: &Result<Prepared>,
@@ -268,7 +267,7 @@ fn run_all(
     these.map(run).collect()
 }
 
-/// Builds the page, and installs what these groups need besides a compiler.
+/// Builds the page and installs the tools that the groups need.
 fn prepare(
     options: &Test,
     groups: &BTreeSet<Group>,
@@ -308,19 +307,19 @@ fn prepare(
     })
 }
 
-/// Runs the tests of the workspace.
+/// Runs the native workspace tests.
 fn native(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<Outcome> {
     let mut command = workspace_test();
     go_tests::choose(go, &mut command)?;
     if cfg!(unix) && exec::find("nice").is_some() {
-        // They run in virtual time, so they can wait for the browsers.
+        // These tests use virtual time, so give the browsers CPU priority.
         command.args(["--config", "target.'cfg(unix)'.runner = 'nice'"]);
     }
     command.args(["--no-fail-fast", "--"]);
     stage("native", command.args(options.arguments()), steps)
 }
 
-/// Runs the tests in Go.
+/// Runs the Go tests.
 fn in_go(go: Option<&Path>, steps: &mut Steps) -> Result<Outcome> {
     let mut command = go_tests::command();
     go_tests::choose(go, &mut command)?;
@@ -338,11 +337,11 @@ impl Prepared {
             Group::Native => native(options, self.go.as_deref(), steps),
             Group::Go => in_go(self.go.as_deref(), steps),
             Group::Node => {
-                // Node is compared with the hashes that this test leaves.
+                // This test writes the native hashes that the Node run is compared against.
                 stage("fresh", workspace_test().args(["--test", "fresh"]), steps)?;
                 self.in_wasm(group, &["disk::"], options, steps)
             }
-            // Chromium has the same engine for WebAssembly as Node.
+            // Chromium uses the same WebAssembly engine as Node, so skip the hash tests.
             Group::Chromium => self.in_wasm(group, &["fresh::", "golden::"], options, steps),
             Group::Firefox => self.in_wasm(group, &["fresh::"], options, steps),
             Group::E2eChromium | Group::E2eFirefox => self.end_to_end(group, options, steps),
@@ -357,7 +356,7 @@ impl Prepared {
         }
     }
 
-    /// Runs the tests of the engine in WebAssembly, except some modules.
+    /// Runs the engine tests in WebAssembly, skipping the modules in `without`.
     fn in_wasm(
         &self,
         group: Group,
@@ -366,7 +365,7 @@ impl Prepared {
         steps: &mut Steps,
     ) -> Result<Outcome> {
         let mut command = exec::cargo();
-        // The page's quick build has compiled most of it.
+        // The `quick` profile reuses most artifacts from the page build.
         command.args(["test", "--profile", "quick", "--target", WASM_TARGET]);
         command.args(page::WITH_TESTS);
         command.args(["--test", "wasm", "--"]);
@@ -385,8 +384,8 @@ impl Prepared {
         stage(&group.name(), &mut command, steps)
     }
 
-    /// Runs the suite that drives the page. The tests that failed run once more, alone, because a
-    /// busy machine can delay a browser for too long.
+    /// Runs the end-to-end suite. Failed tests are retried once on their own, because a busy
+    /// machine can cause browser timeouts.
     fn end_to_end(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<Outcome> {
         let site = self.site.as_ref().context("the page was not built")?;
         let page = match group {
@@ -401,7 +400,7 @@ impl Prepared {
             command.envs(site.folders.iter().cloned());
             self.choose_browser(group, &mut command);
             go_tests::choose(self.go.as_deref(), &mut command)?;
-            // The log then has the seconds of each test.
+            // `--show-output` puts each test's duration in the log.
             command
                 .args(["--", "--show-output"])
                 .args(options.arguments());
@@ -428,7 +427,7 @@ impl Prepared {
 }
 
 impl Test {
-    /// The arguments of each test program.
+    /// Returns the arguments passed to every test binary.
     fn arguments(&self) -> impl Iterator<Item = &str> {
         let ignored = self.all.then_some("--include-ignored");
         ignored
@@ -437,27 +436,27 @@ impl Test {
     }
 }
 
-/// The common start of all native test commands, including the end-to-end suites. Cargo merges the
-/// features of the selected packages. For another selection it may compile the engine again.
+/// The base command for all native tests, including the end-to-end suites. Cargo unifies features
+/// across the selected packages, so a different selection could rebuild the engine.
 fn workspace_test() -> Command {
     let mut command = exec::cargo();
     command.args(["test", "--workspace"]);
     command
 }
 
-/// The command for a suite that drives the built page.
+/// Returns the command for an end-to-end suite.
 pub(crate) fn e2e(suite: &str) -> Result<Command> {
     let mut command = workspace_test();
     command.args(["--test", suite]);
     command
-        // All tests start at once, and then decide among themselves which one goes first.
+        // Start all tests at once. The suite does its own scheduling.
         .env("RUST_TEST_THREADS", "200")
         .env("E2E_DIST", page::dist())
         .env("E2E_BENCH", exec::report_dir("bench")?);
     Ok(command)
 }
 
-/// Runs test programs, and reads their results even if some failed.
+/// Runs a test command and parses its results, even if it fails.
 fn stage(name: &str, command: &mut Command, steps: &mut Steps) -> Result<Outcome> {
     let log = exec::report_dir("logs")?.join(format!("{name}.log"));
     // Without this, the end of the log would be a stack trace instead of the message.
@@ -470,7 +469,7 @@ fn stage(name: &str, command: &mut Command, steps: &mut Steps) -> Result<Outcome
     })
 }
 
-/// Prints the failed tests and the table. A group without tests has failed, too.
+/// Prints the failed tests and a summary table. A group in which no test ran counts as failed.
 fn conclude(
     options: &Test,
     outcomes: Vec<(Group, Result<Outcome>)>,
@@ -499,7 +498,7 @@ fn conclude(
         let is_empty = results.passed == 0 && options.rest.is_empty();
         let error = error.map(|error| format!("{error:#}"));
         let error = error.or_else(|| is_empty.then(|| "no test ran".to_owned()));
-        // A program that broke off has failed, even if none of its tests has.
+        // An aborted test binary counts as a failure even if no test failed.
         let failures = results.failed.len().max(usize::from(error.is_some()));
         errors.extend(error.map(|error| format!("{name}: {error}")));
         passed += results.passed;

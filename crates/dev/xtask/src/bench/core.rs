@@ -1,12 +1,12 @@
-//! Compares our raft core with raft-rs, with the program `tests/core-bench`.
+//! Benchmarks our Raft core against raft-rs using `tests/core-bench`.
 //!
-//! Times and allocations come from two builds, because counting slows down the core that allocates
-//! more. A round runs a case with ours, the reference, the reference, ours. The ratio of a round
-//! compares the times within it. The result is the median of all rounds.
+//! Timings and allocation counts come from separate builds, because counting penalizes the core
+//! that allocates more. Each round runs a case in the order ours, reference, reference, ours, and
+//! yields one ratio. The result is the median over all rounds.
 //!
-//! The reference is raft-rs as its documentation shows it. Only the row `oversight` compares our
-//! core with itself: peers that nobody watches with peers that use the correct rules and record no
-//! facts.
+//! The reference is raft-rs, used as its documentation recommends. The `oversight` row instead
+//! compares two configurations of our core: peers without instrumentation, and instrumented peers
+//! that use the correct rules and record no facts.
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
@@ -18,28 +18,27 @@ use crate::steps::Steps;
 use crate::system_packages::{self, Needed};
 use crate::tools;
 
-/// The protocol buffer compiler, which the build of raft-rs needs.
+/// The Protocol Buffers compiler, required to build raft-rs.
 const PROTOC: Needed = Needed {
     programs: &["protoc"],
     packages: &["protobuf-compiler"],
 };
 
-/// The rows of the table: the name, the case, the reference, and what is counted.
+/// The table rows as `(name, case, reference, operation)`.
 const ROWS: [(&str, &str, &str, &str); 6] = [
     ("singles3", "singles3", "raft_rs", "proposal"),
     ("batch3", "batch3", "raft_rs", "proposal"),
     ("batch5", "batch5", "raft_rs", "proposal"),
     ("groups1000", "groups1000", "raft_rs", "proposal"),
-    // Every peer of a group ticks: this sends heartbeats to two followers and returns their
-    // replies.
+    // Each tick sends heartbeats to two followers and delivers their responses.
     ("idle1000", "idle1000", "raft_rs", "group tick"),
     ("oversight", "singles3", "overseen", "proposal"),
 ];
 
-/// One run of one case with one core, as the program prints it.
+/// One run of one case with one core, as printed by the benchmark program.
 #[derive(Clone, Debug, Deserialize)]
 struct Sample {
-    /// `ours`, or the reference.
+    /// `ours`, or the name of the reference.
     who: String,
     operations: u64,
     seconds: f64,
@@ -48,7 +47,7 @@ struct Sample {
     hash: String,
 }
 
-/// Builds, runs and compares.
+/// Builds and runs the benchmarks and compares the results.
 pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
     let tools = tools::prepare(&[], steps)?.with_wasm_bindgen(steps)?;
     system_packages::prepare(&[PROTOC], steps)?;
@@ -65,7 +64,7 @@ pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
             })
         };
         let timed = measure(&[], options.rounds, steps)?;
-        // The number of allocations never varies, so one round is enough.
+        // Allocation counts are deterministic, so one round is enough.
         let counted = measure(&["--features=count"], 1, steps)?;
         for (((name, .., operation), timed), counted) in ROWS.iter().zip(&timed).zip(&counted) {
             let name = format!("{name}.{}", place.name());
@@ -116,7 +115,7 @@ fn allocations(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure
         value: ours,
         unit: format!("allocations per {operation}"),
         reference: Some(theirs),
-        // Without allocations of ours the ratio is infinite, and JSON has no such number.
+        // With zero allocations the ratio would be infinite, which JSON cannot represent.
         ratio: (ours > 0.0).then_some(theirs / ours),
     })
 }
@@ -126,7 +125,7 @@ fn of(samples: &[Sample], ours: bool) -> impl Iterator<Item = &Sample> {
     samples.iter().filter(is_wanted)
 }
 
-/// Checks that both cores did and applied the same.
+/// Checks that both cores did the same work and applied the same entries.
 fn check(samples: &[Sample]) -> Result<()> {
     let first = samples.first().context("there are no samples")?;
     for sample in samples {
@@ -146,7 +145,7 @@ fn check(samples: &[Sample]) -> Result<()> {
 mod tests {
     use super::*;
 
-    /// One round for each pair of times: ours, and the reference.
+    /// Builds one round for each pair of times `(ours, reference)`.
     fn rounds(times: &[(f64, f64)]) -> Vec<Sample> {
         let sample = |who: &str, seconds| Sample {
             who: who.to_owned(),
@@ -168,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn the_ratio_is_the_median_of_the_rounds_ratios() {
+    fn ratio_is_median_of_round_ratios() {
         let samples = rounds(&[(1.0, 3.0), (1.0, 30.0), (2.0, 8.0), (1.0, 1.0), (1.0, 5.0)]);
         let figure = speed("a", "proposal", &samples).expect("all is there");
         assert_eq!((figure.value, figure.reference), (1_000.0, Some(200.0)));
@@ -178,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn what_applied_something_else_is_not_compared() {
+    fn rejects_samples_with_different_hashes() {
         let mut samples = rounds(&[(1.0, 3.0)]);
         samples[2].hash = "00fe".to_owned();
         assert!(speed("a", "proposal", &samples).is_err());

@@ -15,14 +15,14 @@ const PACKAGE: &str = "core-bench";
 const NODE_SCRIPT: &str = "const [path, name, reference, rounds] = process.argv.slice(1); \
     console.log(require(path).run(name, reference, Number(rounds)));";
 
-/// Where a case runs.
+/// The platform that a benchmark runs on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Place {
     Native,
     Wasm,
 }
 
-/// The places, in the order of the table.
+/// All platforms, in table order.
 pub(super) const PLACES: [Place; 2] = [Place::Native, Place::Wasm];
 
 impl Place {
@@ -34,7 +34,7 @@ impl Place {
     }
 }
 
-/// A program that was built.
+/// A compiled benchmark program.
 #[derive(Debug)]
 pub(super) struct Program {
     place: Place,
@@ -42,7 +42,7 @@ pub(super) struct Program {
 }
 
 impl Program {
-    /// Builds the benchmark. `more` are additional arguments for cargo.
+    /// Builds the benchmark. `more` holds extra arguments for Cargo.
     pub(super) fn build(
         place: Place,
         more: &[&str],
@@ -58,7 +58,7 @@ impl Program {
             let mut cargo = exec::cargo();
             match place {
                 Place::Native => cargo.args(["build", "--bins"]),
-                // The library is a module of its own only under Node.
+                // Only Node needs the library to be built as a `cdylib`.
                 Place::Wasm => cargo.args([
                     "rustc",
                     "--lib",
@@ -113,7 +113,7 @@ impl Program {
     }
 }
 
-/// The median: the middle value, or the mean of the two middle ones.
+/// Returns the median, or an error if `values` is empty.
 pub(super) fn median(mut values: Vec<f64>) -> Result<f64> {
     ensure!(!values.is_empty(), "nothing was measured");
     values.sort_by(f64::total_cmp);

@@ -1,5 +1,5 @@
-//! The version of the engine in a built page. `index.html` has it as an attribute, where scripts of
-//! this and of all other versions read it (`www/versions.js`).
+//! The engine version of a built page. It is stored as an attribute in `index.html`, where the
+//! scripts of every release read it (`www/versions.js`).
 
 use anyhow::{Context, Result};
 
@@ -35,7 +35,7 @@ mod tests {
     use crate::exec;
 
     #[test]
-    fn the_page_names_the_engine_of_the_golden_hashes() {
+    fn page_engine_version_matches_golden_hashes() {
         let mut page = Files::default();
         page.copy_file(&exec::root().join(PAGE)).expect("the page");
         let golden = exec::root().join("tests/golden/run-hashes.txt");

@@ -16,7 +16,7 @@ use crate::files::Files;
 use crate::steps::Steps;
 use crate::tools::{self, BINARYEN, Ready, TRUNK, WASM_TARGET};
 
-/// The end of the name of a WebAssembly module. The name of its script ends in `.js` instead.
+/// The file name suffix of a WebAssembly module. Its script has the suffix `.js` instead.
 const MODULE: &str = "_bg.wasm";
 
 /// Selects the page's programs and the WebAssembly tests. The tests then reuse the crates that
@@ -57,7 +57,7 @@ impl Trunk {
         Ok(Self { tools, profile })
     }
 
-    /// `trunk build` or `trunk serve`.
+    /// Creates a `trunk build` or `trunk serve` command.
     pub(crate) fn command(&self, subcommand: &str) -> Result<Command> {
         let mut command = exec::command(self.tools.program("trunk")?);
         command.arg(subcommand).env("PATH", self.path()?);
@@ -70,7 +70,7 @@ impl Trunk {
         Ok(command)
     }
 
-    /// `PATH` with Trunk and its tools in front.
+    /// Returns `PATH` with Trunk and its tools prepended.
     pub(crate) fn path(&self) -> Result<OsString> {
         self.tools.path()
     }
@@ -92,8 +92,8 @@ impl Trunk {
         Ok(page)
     }
 
-    /// Builds `hooks`, through which end-to-end tests talk to the conductor, into
-    /// `target/page/hooks`. It is not a part of the page: only the tests' server has it.
+    /// Builds `hooks`, which end-to-end tests use to control the conductor, into
+    /// `target/page/hooks`. It is served only by the test server and is not part of the page.
     pub(crate) fn build_hooks(&self, steps: &mut Steps) -> Result<()> {
         let mut compile = cargo_build("quick");
         steps.logged("hooks", compile.args(WITH_TESTS).args(["--bin", "hooks"]))?;
@@ -113,7 +113,7 @@ fn cargo_build(profile: &str) -> Command {
     command
 }
 
-/// The folder of the release page.
+/// Returns the output directory of the release build.
 pub(crate) fn dist() -> PathBuf {
     exec::root().join("dist")
 }
@@ -123,7 +123,7 @@ pub(crate) fn build_release(steps: &mut Steps) -> Result<()> {
     Trunk::prepare(Profile::Release, steps)?.build(&dist(), steps)
 }
 
-/// Trunk's `post_build` hook. Completes the page in Trunk's staging folder.
+/// Trunk's `post_build` hook. Post-processes the page in Trunk's staging directory.
 pub(crate) fn finish() -> Result<()> {
     let folder = std::env::var_os("TRUNK_STAGING_DIR").context("only Trunk calls this command")?;
     let folder = PathBuf::from(folder);
@@ -136,8 +136,8 @@ pub(crate) fn finish() -> Result<()> {
 }
 
 impl Files {
-    /// `trunk serve` adds an inline script that reloads the page. Only such a page gets a content
-    /// security policy that allows inline scripts.
+    /// Relaxes the content security policy for the inline reload script that `trunk serve` adds.
+    /// Other builds are left unchanged.
     fn allow_autoreload(&mut self) -> Result<()> {
         let page = self.page()?;
         if page.contains("__TRUNK_ADDRESS__") {

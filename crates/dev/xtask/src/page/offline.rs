@@ -9,11 +9,11 @@ use sha2::{Digest, Sha256};
 
 use crate::files::{Files, hex_digest};
 
-/// The number of a build has this many characters.
+/// Length of a build ID in characters.
 const BUILD_LENGTH: usize = 16;
-/// The name of the list.
+/// The file name of the manifest.
 const NAME: &str = "files.json";
-/// The page itself. Some hosts redirect from this name to the folder.
+/// Listed separately, because some hosts redirect this name to the directory URL.
 const PAGE: &str = "index.html";
 /// Prefixes of the files that are not cached: those for course pages, and the lab's downloads.
 const OTHERS: [&str; 5] = [
@@ -26,16 +26,16 @@ const OTHERS: [&str; 5] = [
 
 #[derive(Serialize)]
 struct List<'a> {
-    /// Differs between any two builds.
+    /// The build ID, derived from the hashes of all files.
     build: String,
-    /// The hash of the page.
+    /// The hash of `index.html`.
     page: String,
-    /// The hashes of all other files, in the format of the attribute `integrity`.
+    /// The hashes of all other files, in Subresource Integrity format.
     files: BTreeMap<&'a str, String>,
 }
 
 impl Files {
-    /// Adds the list of all files, or replaces it.
+    /// Adds or replaces `files.json`.
     pub(crate) fn add_offline_manifest(&mut self) -> Result<()> {
         let is_copied = |name: &&str| !OTHERS.iter().any(|other| name.starts_with(other));
         let names = self.names().filter(is_copied).filter(|name| *name != NAME);
@@ -75,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn the_list_has_the_hash_of_each_file_that_a_visit_needs() {
+    fn manifest_lists_hashes_of_cached_files() {
         let list = list(&[
             ("index.html", "abc"),
             ("scenarios/a.toml", "abc"),
@@ -84,7 +84,7 @@ mod tests {
             ("offline.js", ""),
             ("own-raft.css", ""),
         ]);
-        // The hash of "abc" in the standard of SHA-256.
+        // The standard SHA-256 test vector for "abc".
         let abc = "sha256-ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0=";
         assert_eq!(list["page"], abc);
         assert_eq!(
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_in_any_file_makes_another_build() {
+    fn build_id_changes_with_any_file() {
         let build = |page, script| {
             let list = list(&[("index.html", page), ("app.js", script)]);
             list["build"].as_str().expect("a name").to_owned()

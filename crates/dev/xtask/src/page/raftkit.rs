@@ -1,5 +1,5 @@
-//! Makes `raftkit.go`, the one Go file that students run. It contains the builder of
-//! `crates/lab/raftkit` as code, and the packages that the builder's hooks call as texts.
+//! Generates `raftkit.go`, the single Go file that students run. It contains the builder from
+//! `crates/lab/raftkit` as code, and embeds the packages that its hooks call as strings.
 
 use std::collections::BTreeSet;
 
@@ -7,16 +7,16 @@ use anyhow::{Context, Result, ensure};
 
 use crate::{exec, files::Files};
 
-/// The name of the file on the page.
+/// The file name under which the bundle is served.
 const NAME: &str = "raftkit.go";
-/// The folder of the builder, in `crates/lab/raftkit`.
+/// The builder's directory, relative to `crates/lab/raftkit`.
 const BUILDER: &str = "builder/";
-/// Its main file. The comment at its beginning explains the program.
+/// The builder's main file. Its leading comment becomes the bundle's header.
 const MAIN: &str = "builder/main.go";
-/// Reads the other packages from the disk. The bundle has them as texts.
+/// Loads the other packages from disk. Excluded from the bundle, which embeds them instead.
 const FROM_SOURCE: &str = "builder/kit_files_from_source.go";
 
-/// A file of the builder.
+/// A parsed source file of the builder.
 struct Source<'a> {
     comment: &'a str,
     imports: Vec<&'a str>,
@@ -57,7 +57,7 @@ impl Files {
             texts += &format!("\tkitFiles[\"{name}\"] = `{text}`\n");
         }
         let imports = Vec::from_iter(imports).join("\n\t");
-        // With this constraint, the file disturbs no package in the same folder.
+        // The build constraint keeps the file out of any package in the same directory.
         Ok(format!(
             "{}\n//go:build ignore\n\npackage main\n\nimport (\n\t{imports}\n)\n\n{code}\n\
              func init() {{\n{texts}}}\n",
@@ -74,7 +74,7 @@ impl Files {
 }
 
 impl<'a> Source<'a> {
-    /// Reads a file as gofmt writes it; absent if it is not of the package `main`.
+    /// Parses a gofmt-formatted file. Returns `None` if it is not in package `main`.
     fn parse(text: &'a str) -> Option<Self> {
         let (comment, rest) = text.split_once("package main\n\n")?;
         let (imports, code) = match rest.strip_prefix("import (\n") {
@@ -100,7 +100,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn files_become_one_program() {
+    fn bundles_files_into_one_program() {
         let mut files = Files::default();
         for (name, text) in [
             (
@@ -132,7 +132,7 @@ mod tests {
         assert!(files.bundle().is_err(), "a backquote ends the text");
     }
 
-    /// The bundle of this tree, as a file.
+    /// Writes the bundle for this working tree and returns its path.
     fn raftkit() -> PathBuf {
         let mut files = Files::default();
         files.add_raftkit().expect("a program");
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn the_bundle_of_this_tree_explains_itself() {
+    fn bundle_has_usage_header_and_packages() {
         let text = std::fs::read_to_string(raftkit()).expect("a text");
         let (comment, code) = text.split_once("\n\n").expect("a comment");
         assert!(
@@ -159,7 +159,7 @@ mod tests {
 
     #[test]
     #[ignore = "needs Go"]
-    fn the_bundle_is_formatted_and_builds_a_lab() {
+    fn bundle_is_formatted_and_builds_a_lab() {
         let file = raftkit();
         let format = exec::output("gofmt", &["-l", &file.to_string_lossy()]);
         assert_eq!(format.as_deref(), Some(""), "gofmt would change it");

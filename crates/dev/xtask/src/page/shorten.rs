@@ -1,9 +1,10 @@
-//! Removes about 12 KB (Brotli) from the first visit. Trunk's own minifier cannot be used: it
-//! drops the quotes of `data-engine="…"`, which released pages search for (`www/versions.js`).
+//! Minifies the page, saving about 12 KB (Brotli) on the first visit. Trunk's minifier cannot be
+//! used because it drops the quotes in `data-engine="…"`, which released pages search for
+//! (`www/versions.js`).
 //!
-//! wasm-bindgen ends the names of imports and exports in hashes, which do not compress. They are
-//! replaced by one hash for the whole program plus a counter, so a script still rejects the module
-//! of another build.
+//! wasm-bindgen appends hashes to import and export names, and these compress poorly. They are
+//! replaced with one hash for the whole program plus a counter, so a script still rejects a module
+//! from another build.
 
 use std::collections::BTreeSet;
 
@@ -12,19 +13,19 @@ use crate::files::{Files, hex_digest};
 
 /// The length of a hash in a name, in hexadecimal digits.
 const HASH: usize = 16;
-/// How many of these digits become the name's number.
+/// Number of those digits used for the counter.
 const NUMBER: usize = 6;
-/// The section of a module that holds its code. All names are before it.
+/// The ID of the WebAssembly code section. All import and export names precede it.
 const CODE: u8 = 10;
-/// A module begins with this many bytes that belong to no section.
+/// Size of the WebAssembly module header in bytes.
 const HEADER: usize = 8;
 
-/// Our scripts that every visit needs. People read the others, such as `embed.js`, as they are.
+/// Scripts loaded on every visit. Others, such as `embed.js`, are left readable.
 const FIRST_SCRIPTS: [&str; 3] = ["boot.js", "early.js", "worker.js"];
 
 impl Files {
-    /// Numbers the hashes in the names that scripts and modules share, and leaves out the comments
-    /// and the indentation of these scripts and of the page's styles.
+    /// Replaces the hashes in names shared by scripts and modules, and strips comments and
+    /// indentation from the scripts and the page's styles.
     pub(super) fn shorten(&mut self) {
         let modules = self.names().filter(|name| name.ends_with(MODULE));
         let modules: Vec<String> = modules.map(str::to_owned).collect();
@@ -54,7 +55,7 @@ impl Files {
     }
 }
 
-/// Whether `text` ends in a hash after a sign that separates it from the rest of its name.
+/// Whether `text` ends in a separator followed by a hash.
 fn ends_in_hash(text: &[u8]) -> bool {
     let Some((rest, hash)) = text.split_last_chunk::<HASH>() else {
         return false;
@@ -63,7 +64,7 @@ fn ends_in_hash(text: &[u8]) -> bool {
     (rest.ends_with(b"_") || rest.ends_with(b"_h")) && hash.iter().all(is_digit)
 }
 
-/// All names in a script up to the end of their hashes, in order.
+/// Returns the hashed names in a script, each truncated after its hash.
 fn hashed(script: &[u8]) -> BTreeSet<Vec<u8>> {
     let is_sign = |sign: &u8| sign.is_ascii_alphanumeric() || matches!(sign, b'_' | b'$');
     let words = script.split(|sign| !is_sign(sign));
@@ -74,8 +75,8 @@ fn hashed(script: &[u8]) -> BTreeSet<Vec<u8>> {
     words.filter_map(to_hash).collect()
 }
 
-/// Replaces the hash of each of these names by digits for all of them, and the name's number among
-/// those that are equal before it. The length stays, so the module's own lengths are still right.
+/// Replaces each name's hash with a shared prefix and the name's index among those with the same
+/// stem. The length is preserved, so the module's length fields stay valid.
 fn number(bytes: &mut [u8], names: &BTreeSet<Vec<u8>>) {
     let all: Vec<u8> = names.iter().flatten().copied().collect();
     let mut shared = hex_digest(&all);
@@ -94,14 +95,14 @@ fn number(bytes: &mut [u8], names: &BTreeSet<Vec<u8>>) {
     }
 }
 
-/// Where the code of a module begins.
+/// Returns the offset of a module's code section.
 fn before_code(module: &[u8]) -> usize {
     let mut at = HEADER;
     while let Some((kind, rest)) = module.get(at..).and_then(<[u8]>::split_first) {
         if *kind == CODE {
             return at;
         }
-        // A length has seven bits in each byte. All but the last have the eighth bit.
+        // The section length is LEB128-encoded.
         let digits = rest.iter().take_while(|byte| **byte >= 0x80).count() + 1;
         let length = rest.iter().take(digits).rev();
         let length = length.fold(0, |sum, byte| (sum << 7) | usize::from(byte & 0x7f));
@@ -110,7 +111,7 @@ fn before_code(module: &[u8]) -> usize {
     module.len()
 }
 
-/// A script without indentation and without lines of comments. None of its texts has two lines.
+/// Strips indentation and comment lines. Assumes that the script has no multiline strings.
 fn plain_script(script: &[u8]) -> Vec<u8> {
     let script = String::from_utf8_lossy(script);
     let mut is_comment = false;
@@ -124,8 +125,8 @@ fn plain_script(script: &[u8]) -> Vec<u8> {
     lines.join("\n").into_bytes()
 }
 
-/// The page with shorter styles. None of our styles has a comment sign or one of `{};:,` inside a
-/// text.
+/// Minifies the page's inline styles. Assumes that no CSS string contains a comment delimiter or
+/// any of `{};:,`.
 fn plain_styles(page: &str) -> String {
     let mut parts = page.split("<style>");
     let mut text = parts.next().unwrap_or_default().to_owned();
@@ -153,7 +154,7 @@ mod tests {
     const SCRIPT: &str = "__wbg_get_e659fcf7b0e32763: f, __wbg_get_0a59fcf7b0e32763: g, \
         wasm.invoke__hd1ed28a354836dde_9(1), '0a59fcf7b0e32763'";
 
-    /// A module with a section of names and one of code, which has the same bytes.
+    /// Builds a module whose import and code sections both contain `names`.
     fn module(names: &str) -> Vec<u8> {
         let mut module = b"\0asm\x01\0\0\0".to_vec();
         for kind in [2, CODE] {
@@ -164,7 +165,7 @@ mod tests {
         module
     }
 
-    /// The script and the module, with lossy text.
+    /// Returns the minified script and module as lossy UTF-8.
     fn shortened(script: &str) -> [String; 2] {
         let mut files = Files::default();
         files.add("app.js", script.into());
@@ -177,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn hashes_in_shared_names_become_numbers() {
+    fn replaces_name_hashes_with_counters() {
         let [script, module] = shortened(SCRIPT);
         let shared = &script["__wbg_get_".len()..][..HASH - NUMBER];
         let expected = SCRIPT
@@ -192,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn styles_lose_their_comments_and_their_indentation() {
+    fn strips_comments_and_indentation_from_styles() {
         let page =
             "<style>/* One. */\na :is(b, i) {\n  margin: 0 1px;\n}\n\n/* Two. */</style>\n <p>";
         let short = "<style>a :is(b,i){margin:0 1px}</style>\n <p>";
@@ -200,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn scripts_lose_their_comments_and_their_indentation() {
+    fn strips_comments_and_indentation_from_scripts() {
         let script = b"// One.\n/**\n * Two.\n */\nif (a) {\n\n  /* Three. */\n  b('//');\n}\n";
         assert_eq!(plain_script(script), b"if (a) {\nb('//');\n}");
     }

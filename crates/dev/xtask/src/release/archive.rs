@@ -1,5 +1,5 @@
-//! Packs a site and unpacks it, with the system's `tar` and with npm. Libraries for this would be
-//! compiled before anybody's first page.
+//! Packs and unpacks sites with the system's `tar` and npm. Using libraries instead would slow down
+//! every user's first build.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -11,17 +11,17 @@ use super::{NAME, VERSION, checksums};
 use crate::files::Files;
 use crate::{exec, tools};
 
-/// Packs the site [`NAME`] in `folder`, and returns the archive beside it.
+/// Packs the directory [`NAME`] in `folder` and returns the path of the archive.
 pub(super) fn pack(folder: &Path) -> Result<PathBuf> {
     let archive = format!("{NAME}-{VERSION}.tar.gz");
     let mut tar = exec::command("tar");
-    // Otherwise macOS adds a file of attributes to each file.
+    // Prevents macOS from adding an AppleDouble metadata file for each file.
     tar.current_dir(folder).env("COPYFILE_DISABLE", "1");
     run(tar.args(["-czf", &archive, NAME]))?;
     Ok(folder.join(archive))
 }
 
-/// Like [`pack`], as an npm package.
+/// Like [`pack`], but creates an npm package.
 pub(super) fn pack_for_npm(folder: &Path) -> Result<PathBuf> {
     let mut npm = tools::npm("the npm package")?;
     npm.current_dir(folder.join(NAME));
@@ -29,7 +29,7 @@ pub(super) fn pack_for_npm(folder: &Path) -> Result<PathBuf> {
     Ok(folder.join(format!("{NAME}-{VERSION}.tgz")))
 }
 
-/// The site in an archive or an npm package, checked against its own checksums.
+/// Reads the site from an archive or npm package and verifies its checksums.
 pub(super) fn read(archive: &Path) -> Result<Files> {
     static READ: AtomicU32 = AtomicU32::new(0);
     let (process, nth) = (std::process::id(), READ.fetch_add(1, Ordering::Relaxed));

@@ -1,4 +1,4 @@
-//! Lists of SHA-256 checksums, as `sha256sum --check` reads them.
+//! SHA-256 checksum files in the format of `sha256sum --check`.
 
 use std::path::{Component, Path};
 
@@ -6,16 +6,15 @@ use anyhow::{Context, Result, ensure};
 
 use crate::files::{Files, hex_digest};
 
-/// The name of a list.
 pub(super) const FILE: &str = "SHA256SUMS";
 
-/// The list of these files.
+/// Returns the contents of the checksum file for `files`.
 pub(super) fn of(files: &Files) -> String {
     let line = |(name, bytes)| format!("{}  {name}\n", hex_digest(bytes));
     files.iter().map(line).collect()
 }
 
-/// Reads the files that the list in `folder` names. Fails if one is missing or differs.
+/// Reads the files listed in the checksum file in `folder`. Fails if any is missing or modified.
 pub(super) fn read_checked(folder: &Path) -> Result<Files> {
     let list = std::fs::read_to_string(folder.join(FILE));
     let list = list.with_context(|| format!("it has no {FILE}"))?;

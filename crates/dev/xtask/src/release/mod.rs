@@ -1,5 +1,5 @@
-//! `cargo xtask release`: a site with a folder for each engine version, as an archive and as an npm
-//! package. `docs/releases.md` tells how to host it.
+//! `cargo xtask release`: builds a site with one directory per engine version, and packs it as an
+//! archive and an npm package. See `docs/releases.md` for hosting instructions.
 
 mod archive;
 mod checksums;
@@ -18,9 +18,9 @@ use crate::page::Trunk;
 use crate::steps::Steps;
 use crate::{exec, page};
 
-/// The name of the npm package, and the start of the archive's name.
+/// The npm package name and the prefix of the archive name.
 const NAME: &str = "raft-playground";
-/// The version of the release, which all crates share. It is not that of the engine.
+/// The release version shared by all crates, which is separate from the engine version.
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// Options of `release`.
@@ -38,7 +38,7 @@ pub(crate) struct Release {
     tag: Option<String>,
 }
 
-/// Makes a release.
+/// Builds a release in `target/release-files`.
 pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
     if let Some(tag) = &options.tag {
         ensure!(
@@ -46,7 +46,7 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
             "the tag is {tag}, but Cargo.toml has the version {VERSION}: change one of them"
         );
     }
-    // A wrong archive shows before the long build.
+    // Validate the archives before starting the slow build.
     let earlier = steps.run("earlier releases", |_| {
         let archives = options.earlier.iter();
         archives.map(|path| archive::read(path)).collect()
@@ -68,7 +68,8 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
     Ok(())
 }
 
-/// Replaces `folder` by the site, its archive, its package, and the checksums of these two.
+/// Replaces the contents of `folder` with the site, its archive and npm package, and their
+/// checksums.
 fn write(site: &Files, folder: &Path) -> Result<()> {
     exec::remove(folder)?;
     site.write(&folder.join(NAME))?;
@@ -79,8 +80,8 @@ fn write(site: &Files, folder: &Path) -> Result<()> {
         .context("cannot write the checksums")
 }
 
-/// Makes two sites for the end-to-end tests, and returns their folder. Both have the next engine.
-/// `both` also has the engine of `page`, from an archive. `newest` has lost it.
+/// Builds two sites for the end-to-end tests and returns their parent directory. Both contain the
+/// next engine version. `both` also contains the engine of `page`, while `newest` does not.
 pub(crate) fn for_tests(page: &Path, trunk: &Trunk, steps: &mut Steps) -> Result<PathBuf> {
     let next = trunk.build_next_engine(steps)?;
     let folder = exec::report_dir("releases")?;

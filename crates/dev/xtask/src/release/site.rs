@@ -1,4 +1,4 @@
-//! The files of a release: a folder `eN/` for each engine, and the front pages that lead there.
+//! The layout of a release: an `eN/` directory per engine version, and top-level redirect pages.
 
 use std::collections::BTreeMap;
 
@@ -9,9 +9,9 @@ use super::{NAME, VERSION, checksums};
 use crate::exec;
 use crate::files::Files;
 
-/// The first engine that had a folder. No address names an older one.
+/// The first engine version with its own directory. No URL refers to an older one.
 const FIRST_ENGINE: u32 = 13;
-/// Files of the newest engine that are at the front, too.
+/// Files of the newest engine that are also copied to the site root.
 const SHARED: [&str; 5] = [
     "embed.d.ts",
     "embed.js",
@@ -19,7 +19,7 @@ const SHARED: [&str; 5] = [
     "offline.js",
     "versions.js",
 ];
-/// Files of the repository that are at the front, by their names there.
+/// Repository files copied to the site root, as `(destination, source)`.
 const OWN: [(&str, &str); 4] = [
     ("front.js", "www/front/front.js"),
     ("LICENSE-APACHE", "LICENSE-APACHE"),
@@ -35,7 +35,7 @@ pub(super) struct Site {
 }
 
 impl Site {
-    /// `page`, and the older engines of earlier sites. A later site overrides an earlier one.
+    /// Combines `page` with the older engines from `earlier`. Later sites take precedence.
     pub(super) fn new(page: Files, earlier: &[Files]) -> Result<Self> {
         let newest = page.engine()?;
         let mut pages: BTreeMap<u32, Files> = earlier.iter().flat_map(pages_of).collect();
@@ -48,12 +48,12 @@ impl Site {
         Ok(Self { pages, newest })
     }
 
-    /// The versions of the engines, oldest first.
+    /// Returns the engine versions, oldest first.
     pub(super) fn engines(&self) -> impl DoubleEndedIterator<Item = u32> {
         self.pages.keys().copied()
     }
 
-    /// All files, with their checksums.
+    /// Returns all files of the site, including the checksum file.
     pub(super) fn files(&self) -> Result<Files> {
         let template = exec::root().join("www/front/front.html");
         let template = std::fs::read_to_string(template).context("cannot read front.html")?;
@@ -63,7 +63,7 @@ impl Site {
                 files.add(&format!("e{engine}/{name}"), bytes.to_vec());
             }
         }
-        // Not every host can answer a missing address with a page of ours.
+        // Add placeholders for missing engines, because not every host supports a custom 404 page.
         for gone in (FIRST_ENGINE..self.newest).filter(|old| !self.pages.contains_key(old)) {
             for name in self.html_pages() {
                 let name = format!("e{gone}/{name}");
@@ -77,7 +77,7 @@ impl Site {
         Ok(files)
     }
 
-    /// The files outside of the engines' folders.
+    /// Returns the files outside the engine directories.
     fn front(&self, template: &str) -> Result<Files> {
         let mut files = Files::default();
         for name in self.html_pages() {
@@ -100,7 +100,7 @@ impl Site {
         Ok(files)
     }
 
-    /// The page with this name. `purpose` is the attribute that tells `front.js` what to do.
+    /// Renders the template for page `name`. `purpose` is the attribute that controls `front.js`.
     fn front_page(&self, template: &str, name: &str, purpose: &str) -> Vec<u8> {
         let engines: Vec<String> = self.engines().rev().map(|one| one.to_string()).collect();
         let root = match name.matches('/').count() {
@@ -123,7 +123,7 @@ impl Site {
     }
 }
 
-/// The built pages of a site, without the folders that only say that an engine is gone.
+/// Extracts the built pages from a site, skipping placeholders for missing engines.
 fn pages_of(site: &Files) -> BTreeMap<u32, Files> {
     let mut pages = BTreeMap::<u32, Files>::new();
     for (name, bytes) in site.iter() {
@@ -137,7 +137,7 @@ fn pages_of(site: &Files) -> BTreeMap<u32, Files> {
     pages
 }
 
-/// The description of the npm package.
+/// Returns the contents of `package.json`.
 fn package() -> String {
     let package = json!({
         "name": NAME,

@@ -1,6 +1,6 @@
 use super::*;
 
-/// A built page of this engine. `build` tells it from others of the same engine.
+/// Creates a fake page. `build` distinguishes pages with the same engine version.
 fn page(engine: u32, build: &str) -> Files {
     let mut page = Files::default();
     let index = format!("<html data-engine=\"{engine}\">");
@@ -28,7 +28,7 @@ fn empty(test: &str) -> PathBuf {
 }
 
 #[test]
-fn older_engines_stay_as_they_were_and_the_front_leads_to_the_newest() {
+fn keeps_old_engines_and_redirects_to_newest() {
     let first = site(page(13, "first"), &[]);
     let second = site(page(14, "second"), &[first]);
     let third = site(page(14, "third"), &[second]);
@@ -46,7 +46,7 @@ fn older_engines_stay_as_they_were_and_the_front_leads_to_the_newest() {
 }
 
 #[test]
-fn the_folder_of_a_lost_engine_says_so_until_an_archive_brings_it_back() {
+fn missing_engine_has_placeholder_until_restored() {
     let without = site(page(15, ""), &[site(page(14, ""), &[])]);
     assert!(text(&without, "e13/index.html").contains(r#"data-gone="13""#));
     assert!(without.get("e13/embed.js").is_some());
@@ -56,13 +56,13 @@ fn the_folder_of_a_lost_engine_says_so_until_an_archive_brings_it_back() {
 }
 
 #[test]
-fn a_release_does_not_go_back_to_an_older_engine() {
+fn rejects_engine_downgrade() {
     let refused = Site::new(page(13, ""), &[site(page(14, ""), &[])]);
     assert!(refused.is_err_and(|error| error.to_string().contains("engine 14")));
 }
 
 #[test]
-fn the_archive_and_the_package_have_the_same_files_and_checksums() {
+fn archive_and_npm_package_have_same_files() {
     let (site, folder) = (site(page(14, ""), &[]), empty("same"));
     write(&site, &folder).expect("a release");
     let packed = checksums::read_checked(&folder).expect("the checksums fit");
@@ -79,7 +79,7 @@ fn the_archive_and_the_package_have_the_same_files_and_checksums() {
 }
 
 #[test]
-fn a_damaged_archive_is_refused_with_the_name_of_the_file() {
+fn corrupt_archive_error_names_the_file() {
     let outside = format!("{}  ../Cargo.toml\n", "0".repeat(64));
     for (name, content, reason) in [
         ("e13/embed.js", "changed", "e13/embed.js differs"),

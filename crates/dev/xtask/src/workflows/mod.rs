@@ -1,4 +1,4 @@
-//! Tests of the workflows in `.github/`: they fit GitHub's schema, and each command exists.
+//! Tests that the workflows in `.github/` match GitHub's schema and only use known commands.
 
 use std::io::Write;
 use std::process::Stdio;
@@ -11,7 +11,7 @@ use crate::steps::Steps;
 use crate::tools::WORKFLOW_PARSER;
 use crate::{Options, exec};
 
-/// The commands that the workflows need of GitHub's machines. They only set up, fetch and publish.
+/// External commands that workflows may run, limited to setup, downloads and publishing.
 const OF_THE_MACHINE: [&str; 8] = [
     "gh release create ",
     "gh release download ",
@@ -25,7 +25,7 @@ const OF_THE_MACHINE: [&str; 8] = [
 
 #[derive(Deserialize)]
 struct Workflow {
-    /// What breaks the schema.
+    /// Schema violations.
     errors: Vec<String>,
     /// The script of each `run:` step.
     scripts: Vec<String>,
@@ -48,7 +48,7 @@ fn read(name: &str) -> String {
     std::fs::read_to_string(exec::root().join(name)).expect(name)
 }
 
-/// Checks that a line of a script is a command of this repository or of the machine.
+/// Checks that a script line runs a command from this repository or an allowed external one.
 fn find(line: &str) -> Result<(), String> {
     let Some(arguments) = line.strip_prefix("cargo xtask ") else {
         let is_ours = line.starts_with(".ci/") && exec::root().join(line).is_file();
@@ -65,7 +65,7 @@ fn find(line: &str) -> Result<(), String> {
 }
 
 #[test]
-fn the_workflows_fit_the_schema_and_call_commands_that_exist() {
+fn workflows_match_schema_and_use_known_commands() {
     let folder = exec::root().join(".github/workflows");
     let files = Files::from_folder(&folder).expect("the workflows");
     let mut lines = Vec::new();
@@ -82,7 +82,7 @@ fn the_workflows_fit_the_schema_and_call_commands_that_exist() {
 }
 
 #[test]
-fn a_misspelt_key_or_command_is_found() {
+fn detects_misspelled_key_or_command() {
     let misspelt = read(".github/workflows/pages.yml").replace("runs-on", "run-on");
     let errors = parse(misspelt.as_bytes()).errors;
     assert!(errors.iter().any(|error| error.contains("run-on")));
@@ -98,7 +98,7 @@ fn a_misspelt_key_or_command_is_found() {
 }
 
 #[test]
-fn the_workflows_use_the_rust_of_the_workspace() {
+fn workflows_use_workspace_rust_version() {
     let rust = env!("CARGO_PKG_RUST_VERSION");
     assert!(read(".github/workflows/test.yml").contains(&format!("rust:{rust}-")));
     assert!(read(".github/workflows/release.yml").contains(&format!("default {rust}\n")));

@@ -1,10 +1,10 @@
-// Reads a workflow from the standard input with GitHub's parser, whose main file is the argument.
-// Prints what breaks the schema, and the script of each `run:` step.
+// Parses a workflow from stdin with GitHub's parser, whose entry point is the first argument.
+// Prints the schema violations and the script of each `run:` step.
 import { readFileSync } from "node:fs";
 import { register } from "node:module";
 import { pathToFileURL } from "node:url";
 
-// The parser is made for bundlers, and imports its schema without saying that it is JSON.
+// The parser targets bundlers and imports its JSON schema without an import attribute.
 const hook = `export const load = (url, context, next) =>
   next(url, url.endsWith(".json") ? { ...context, importAttributes: { type: "json" } } : context)`;
 register(`data:text/javascript,${encodeURIComponent(hook)}`);
