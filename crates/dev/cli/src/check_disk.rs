@@ -1,7 +1,7 @@
-//! `cargo xtask check-disk FILE`: are these disks those of a correct cluster?
+//! `cargo xtask check-disk FILE`: checks exported disks for consistency.
 //!
-//! Reads the file that the page exports and judges it offline, with `raftstore`'s own audit:
-//! rows and checksums, the continuity of logs, and agreement between stores.
+//! Reads the file that the page exports and runs `raftstore`'s audit on it offline. The audit
+//! covers row checksums, log continuity, and agreement between stores.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -17,7 +17,7 @@ pub(crate) struct CheckDisk {
     file: PathBuf,
 }
 
-/// Checks the disks; an error if anything is wrong with them.
+/// Audits the disks and fails if there are any findings.
 pub(crate) fn run(options: &CheckDisk) -> Result<()> {
     let report = check(options)?;
     print(&report);
@@ -60,7 +60,7 @@ fn print(report: &Report) {
     }
 }
 
-/// Disks can only be compared where they hold the same region.
+/// Describes the agreement check, which only applies to disks that share a region.
 fn agreement(report: &Report) -> &'static str {
     let mut seen = BTreeSet::new();
     let mut replicas = report.stores.iter().flat_map(|store| &store.regions);
@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn the_disks_of_a_correct_cluster_are_content() {
+    fn healthy_disks_pass() {
         let disks = disks_of_a_story();
         assert!(disks.len() >= 3, "{} disks", disks.len());
         result_of("correct", &types::export::encode(&disks)).expect("nothing is wrong");
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_row_is_an_error() {
+    fn missing_log_row_fails() {
         let mut disks = disks_of_a_story();
         let rows = &mut disks[0].1.rows;
         let log = rows
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_row_is_an_error() {
+    fn corrupt_row_fails() {
         let row = Row {
             key: RowKey::LastCycle,
             value: RowValue {
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn what_holds_no_disks_is_an_error() {
+    fn empty_or_invalid_export_fails() {
         let error = result_of("empty", &types::export::encode(&[])).expect_err("no disks");
         assert!(error.to_string().contains("no disk"), "{error:#}");
         let error = result_of("other", b"not an export").expect_err("no export");

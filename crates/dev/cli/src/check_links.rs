@@ -1,8 +1,8 @@
-//! `cargo xtask check-links FILE`: which links of students reach the goal of an exercise?
+//! `cargo xtask check-links FILE`: checks which student submissions reach an exercise's goal.
 //!
-//! Prints the table that the page *Check hand-ins* copies (`docs/handins.md`). The exit code is 0
-//! if all reach it, 1 if one does not, and otherwise 2 if a link, the list or the exercise cannot
-//! be checked.
+//! Prints the same table as the submissions page (`docs/handins.md`). Exits with 1 if any
+//! submission fails, otherwise with 2 if a link, the list or the exercise cannot be checked, and
+//! otherwise with 0.
 
 use std::io::{self, Write as _};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -44,7 +44,8 @@ pub(crate) fn run(options: &CheckLinks) -> ExitCode {
     let lang = if options.zh { Lang::Zh } else { Lang::En };
     match rows(options, lang) {
         Ok(rows) => {
-            // The exit code is the verdict, also for those who do not read on, as `head`.
+            // Ignore a broken pipe, as with `head`, so that the exit code still reports the
+            // verdict.
             let _ = write!(io::stdout(), "{}", submissions::table(&rows, lang));
             eprintln!("{}", submissions::summary(&rows, lang));
             let has = |status| rows.iter().any(|row| row.status == status);

@@ -1,8 +1,8 @@
-//! `cargo xtask check-log FILE…`: does the log of this Raft break a rule?
+//! `cargo xtask check-log FILE…`: checks a Raft log file for invariant violations.
 //!
-//! Reads state lines, and the logs of etcd, TiKV and TinyKV (`docs/logs.md`). It prints the first
-//! two lines that cannot both be true. The exit code is the verdict: 0 no rule is broken, 1 one is
-//! broken or looks so, 2 the log does not tell.
+//! Reads state lines and the logs of etcd, TiKV and TinyKV (`docs/logs.md`), and prints the first
+//! pair of contradictory lines. Exit codes: 0 no violation, 1 a definite or possible violation, 2
+//! inconclusive.
 
 use std::fmt::Write as _;
 use std::fs::File;
@@ -25,22 +25,22 @@ pub(crate) struct CheckLog {
     zh: bool,
 }
 
-/// The exit codes.
+/// Exit codes.
 const SOUND: u8 = 0;
 const BROKEN: u8 = 1;
 const NO_VERDICT: u8 = 2;
 
-/// So many bytes are read at once.
+/// Size of the read buffer in bytes.
 const SLICE: usize = 1 << 20;
 
-/// Judges the files and prints the verdict.
+/// Checks the files and prints the verdict.
 pub(crate) fn run(options: &CheckLog) -> ExitCode {
     let lang = if options.zh { Lang::Zh } else { Lang::En };
     let (code, text) = match read(options) {
         Ok(report) => (code(&report), words(&report, lang)),
         Err(error) => (NO_VERDICT, error),
     };
-    // The exit code is the verdict, also for those who do not read on, as `head`.
+    // Ignore a broken pipe, as with `head`, so that the exit code still reports the verdict.
     let _ = match code {
         NO_VERDICT => writeln!(io::stderr(), "{text}"),
         _ => writeln!(io::stdout(), "{text}"),
@@ -54,7 +54,7 @@ fn read(options: &CheckLog) -> Result<Report, String> {
     Ok(check.report(&mut |place| quote(&mut files, place)))
 }
 
-/// Reads all files, and leaves them open.
+/// Reads all files and returns their handles, so that lines can be quoted later.
 fn read_files(check: &mut LogCheck, paths: &[PathBuf]) -> Result<Vec<File>, String> {
     let mut files = Vec::new();
     for path in paths {
@@ -76,13 +76,13 @@ fn read_files(check: &mut LogCheck, paths: &[PathBuf]) -> Result<Vec<File>, Stri
     Ok(files)
 }
 
-/// Reads a line again. One that is gone is quoted as empty.
+/// Reads the line at `place` again. Returns an empty line if it no longer exists.
 fn quote(files: &mut [File], place: Place) -> Vec<u8> {
     let mut line = Vec::new();
     if let Some(file) = files.get_mut(usize::from(place.file))
         && file.seek(SeekFrom::Start(place.at)).is_ok()
     {
-        // What could be read is quoted.
+        // On error, quote whatever was read.
         let _ = file.take(u64::from(place.length)).read_to_end(&mut line);
     }
     line
@@ -96,12 +96,12 @@ const fn code(report: &Report) -> u8 {
     }
 }
 
-/// The report for a terminal.
+/// Formats the report for the terminal.
 fn words(report: &Report, lang: Lang) -> String {
     let locale = log_check::locale(lang);
     let say = |message: &Message| locale.say(message);
     let mut text = format!("{}\n", say(&report.headline));
-    // Writing to a text cannot fail.
+    // Writing to a `String` cannot fail.
     if let Some(kit) = &report.kit {
         let _ = writeln!(text, "{} (docs/own-raft.md)", say(kit));
     }
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn the_exit_code_is_the_verdict_and_both_lines_are_quoted() {
+    fn reports_exit_code_and_quotes_both_lines() {
         let vote = |term: u32, vote: u32| {
             format!("{{\"id\":2,\"life\":1,\"term\":{term},\"vote\":{vote}}}\n")
         };

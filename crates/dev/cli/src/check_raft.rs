@@ -1,8 +1,8 @@
-//! `cargo xtask check-raft raft.wasm`: runs the tests of a student's own Raft over many schedules
+//! `cargo xtask check-raft raft.wasm`: runs the tests of a student's Raft under many schedules
 //! (`docs/own-raft.md`), as the page does.
 //!
-//! Exit codes: 0 every test passed, 1 a test failed, 2 a test is inconclusive or the file cannot be
-//! run, 3 a test has not run.
+//! Exit codes: 0 all tests passed, 1 a test failed, 2 a test was inconclusive or the file cannot be
+//! run, 3 a test was not run.
 
 mod runner;
 
@@ -79,7 +79,7 @@ fn label(verdict: Verdict, locale: &Locale) -> String {
     })
 }
 
-/// The answer as JSON.
+/// The output of `--json`.
 #[derive(Serialize)]
 struct Answer<'a> {
     verdict: Verdict,
@@ -91,25 +91,25 @@ struct Answer<'a> {
     runs: Vec<Ran>,
 }
 
-/// One run.
+/// The JSON summary of one run.
 #[derive(Serialize)]
 struct Ran {
-    /// The test, as its place in the list.
+    /// Index into the list of tests.
     test: u16,
     schedule: u32,
     verdict: Verdict,
     has_passed: bool,
-    /// The title of what is wrong with it; absent for a good run.
+    /// The title of the failure cause, or `None` for a clean run.
     cause: Option<String>,
-    /// The time that it took on its own clock, in milliseconds.
+    /// Elapsed virtual time in milliseconds.
     virtual_ms: u64,
-    /// The real time that it took, in milliseconds.
+    /// Elapsed wall-clock time in milliseconds.
     spent_ms: u64,
-    /// The hash of all that happened, in hexadecimal digits.
+    /// The run hash in hexadecimal.
     hash: String,
 }
 
-/// What a bug is, in words.
+/// A localized description of a bug.
 #[derive(Serialize)]
 struct Said {
     kind: String,
@@ -130,7 +130,7 @@ pub(crate) fn run(options: &CheckRaft) -> ExitCode {
     })))
 }
 
-/// Starts the first process, and reads what the program contains.
+/// Starts the first runner and reads the program's metadata.
 fn open(options: &CheckRaft) -> Result<(Runner, Program)> {
     let CheckRaft { program: path, .. } = options;
     let runner = Runner::start(&options.runner, path)?;
@@ -150,7 +150,7 @@ fn open(options: &CheckRaft) -> Result<(Runner, Program)> {
     }
 }
 
-/// Runs one schedule and prints what the program printed.
+/// Runs a single schedule and prints the program's output.
 fn show(options: &CheckRaft, number: u32) -> Result<Verdict> {
     let (mut runner, program) = open(options)?;
     let wanted = options.test.as_deref().unwrap_or_default();
@@ -269,7 +269,7 @@ fn search(options: &CheckRaft) -> Result<Verdict> {
     Ok(progress.verdict())
 }
 
-/// Prints what was found.
+/// Prints the results as text or JSON.
 fn print(
     options: &CheckRaft,
     program: &Program,
@@ -326,8 +326,8 @@ fn table(program: &Program, progress: &Progress, locale: &Locale) -> String {
     format!("{text}\n{totals}")
 }
 
-/// Carries out runs until none is left. `all` are the tests as the program counts them, and
-/// `program` has only the chosen ones.
+/// Executes runs until none remain. `all` lists every test in the program's own order, while
+/// `program` contains only the selected tests.
 fn work(
     options: &CheckRaft,
     program: &Program,
@@ -369,14 +369,14 @@ fn work(
         if let Some(cause) = result.cause.as_ref().filter(is_new) {
             let (number, title) = (schedule.number, options.locale().say(&cause.title()));
             let line = line_of(cause).unwrap_or_default();
-            // A search takes minutes, so nobody has to wait for its end.
+            // A search takes minutes, so report new bugs immediately.
             eprintln!("{name} #{number}: {title}  {line}");
         }
         search.take(result, spent);
     }
 }
 
-/// A thread that panicked has told why, and the results of the others count.
+/// Locks a mutex, ignoring poisoning so that the results of the other threads are kept.
 fn lock<T>(of: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
     of.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -396,10 +396,10 @@ fn seconds(us: u64) -> String {
     format!("{}.{:03}", us / 1_000_000, us / 1_000 % 1_000)
 }
 
-/// A bug for a terminal.
+/// Formats a bug for the terminal.
 fn words(bug: &Bug, program: &Program, locale: &Locale) -> String {
     let mut text = format!("{}\n", locale.say(&bug.cause.title()));
-    // Writing to a text cannot fail.
+    // Writing to a `String` cannot fail.
     if let Some(code) = bug.cause.code() {
         let line = program.line(&code.file, code.line).unwrap_or_default();
         let _ = writeln!(

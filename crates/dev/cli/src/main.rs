@@ -43,7 +43,7 @@ enum Command {
 
 fn main() -> ExitCode {
     let result = match Command::parse() {
-        // Their exit codes are verdicts and no success or failure.
+        // These commands report their verdict in the exit code.
         Command::CheckLinks(command) => return check_links::run(&command),
         Command::CheckLog(command) => return check_log::run(&command),
         Command::CheckRaft(command) => return check_raft::run(&command),

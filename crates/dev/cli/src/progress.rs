@@ -1,10 +1,10 @@
-//! How far a long run is: a bar on a terminal, else a line for each tenth.
+//! Progress reporting: a bar on a terminal, otherwise a line at every 10%.
 
 use std::cell::Cell;
 
 use indicatif::{ProgressBar, ProgressStyle};
 
-/// Counts equal pieces of work up to a known number.
+/// Tracks progress through a known number of work items.
 #[derive(Debug)]
 pub(crate) struct Progress {
     bar: ProgressBar,
@@ -13,7 +13,7 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    /// Starts at none of `end`.
+    /// Starts at 0 of `end` items.
     pub(crate) fn new(end: u64) -> Self {
         let bar = ProgressBar::new(end);
         let template = "{spinner} {elapsed}  {wide_bar} {pos}/{len}  {eta}";
@@ -24,7 +24,7 @@ impl Progress {
         Self { bar, end, done }
     }
 
-    /// One more piece is done.
+    /// Marks one more item as done.
     pub(crate) fn one_more(&self) {
         let done = self.done.get() + 1;
         self.done.set(done);
@@ -35,12 +35,12 @@ impl Progress {
         }
     }
 
-    /// Prints a line that stays on the screen.
+    /// Prints a line above the progress bar.
     pub(crate) fn say(&self, line: &str) {
         self.bar.suspend(|| println!("{line}"));
     }
 
-    /// Takes the bar off the screen.
+    /// Clears the progress bar.
     pub(crate) fn finish(&self) {
         self.bar.finish_and_clear();
     }

@@ -1,4 +1,4 @@
-//! `cargo xtask replay FILE`: does this recording come out again, natively, hash for hash?
+//! `cargo xtask replay FILE`: replays a recording natively and verifies every hash.
 
 use std::path::PathBuf;
 
@@ -15,7 +15,7 @@ pub(crate) struct Replay {
     file: PathBuf,
 }
 
-/// Runs a recording again; an error at its first difference.
+/// Replays a recording and fails at the first divergence.
 pub(crate) fn run(options: &Replay) -> Result<()> {
     let replayed = again(options)?;
     for end in &replayed.segments {
@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn a_story_with_faults_and_a_reload_comes_out_again() {
+    fn replays_run_with_faults_and_reload() {
         let mut story = story();
         let end = story.end();
         let bytes = story.recording().to_vec();
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn a_changed_byte_is_noticed() {
+    fn detects_corrupted_recording() {
         let mut bytes = story().recording().to_vec();
         let middle = bytes.len() / 2;
         bytes[middle] ^= 1;
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_recording_is_an_error() {
+    fn rejects_invalid_file() {
         let result = with_file("other", b"not one", |options| run(&options));
         let error = result.expect_err("no recording");
         assert!(

@@ -111,7 +111,7 @@ fn find_rule(name: &str) -> Result<&'static str> {
     })
 }
 
-/// Fails if no run of the profile can have the bug.
+/// Fails if the profile cannot exercise the bug.
 fn must_run_in(profile: Profile, bug: &InjectedBug) -> Result<()> {
     if bug.runs_in(profile) {
         return Ok(());
@@ -122,7 +122,7 @@ fn must_run_in(profile: Profile, bug: &InjectedBug) -> Result<()> {
     bail!("the profile `{profile}` cannot have the bug `{name}`; use one of: {fit}")
 }
 
-/// The injected bug of that name. A bug of Raft is also one of stores.
+/// Returns the injected bug with this name. Raft bugs also apply to stores.
 fn bug(name: &'static str) -> InjectedBug {
     let raft = mutants::find(name).map(|broken| InjectedRaftBug {
         preset: broken.preset,

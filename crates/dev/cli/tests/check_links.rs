@@ -1,4 +1,4 @@
-//! `cargo xtask check-links` as a lecturer calls it.
+//! Integration tests for `cargo xtask check-links`.
 
 use std::process::Command;
 
@@ -8,7 +8,7 @@ use scenario::Scenario;
 const WEEK: &str =
     "settings = { stores = 3 }\nallow = 'crash'\nbefore = ['campaign S1', 'leads(S1)'";
 
-/// The link of a student who goes on with these lines.
+/// Returns the share link of a submission that runs `lines` after the exercise's setup.
 fn link(lines: &str) -> String {
     let scenario = Scenario::read("file", &format!("{WEEK}, {lines}]")).expect("a scenario");
     let (recording, _) = scenario::run(&scenario, RULE_REGISTRIES, |_| ()).expect("a run");
@@ -17,7 +17,7 @@ fn link(lines: &str) -> String {
 }
 
 #[test]
-fn the_table_has_the_order_of_the_list_and_the_exit_code_is_the_verdict() {
+fn preserves_list_order_and_sets_exit_code() {
     let folder = tempfile::tempdir().expect("a folder");
     let write = |name, text| std::fs::write(folder.path().join(name), text).expect("a file");
     let solved = format!("Ada,{}\n", link("'crash S1', 'leads(S2|S3)', 'run 20 s'"));

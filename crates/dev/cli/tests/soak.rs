@@ -1,11 +1,11 @@
-//! The command that a failed seed prints shows that failure again.
+//! Tests that failures found by a soak can be reproduced and shrunk.
 
 use std::process::{Command, Output};
 
-/// Runs `cargo xtask …` as a person would, in the root of this tree.
+/// Runs a `cargo xtask` command line in a shell at the workspace root.
 fn shell(line: &str) -> Output {
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
-    // The program was built for this test; cargo would build another one, with the same code.
+    // Use the binary built for this test, because Cargo would rebuild it.
     let line = line.replacen("cargo xtask", env!("CARGO_BIN_EXE_cli"), 1);
     let out = std::env::temp_dir().join(format!("xtask-soak-{}.json", std::process::id()));
     let line = format!("{line} --out {}", out.display());
@@ -17,8 +17,7 @@ fn shell(line: &str) -> Output {
     output.expect("a shell")
 }
 
-/// Hunts an injected bug in `seeds` of a profile, and runs the command that the first failure
-/// prints.
+/// Runs a soak with an injected bug, then runs the reproduction command of the first failure.
 fn hunt_and_repeat(profile: &str, seeds: &str, rule: &str) {
     let hunt = format!("cargo xtask soak --seeds {seeds} --profile {profile} --rule {rule}");
     let found = shell(&hunt);
@@ -44,7 +43,7 @@ fn hunt_and_repeat(profile: &str, seeds: &str, rule: &str) {
 }
 
 #[test]
-fn the_command_that_a_failure_prints_shows_the_same_failure_with_its_trace() {
+fn printed_command_reproduces_failure_with_trace() {
     hunt_and_repeat("raft", "0..3", "reads_without_a_lease");
     hunt_and_repeat("store", "0..1", "applies_once_more");
     hunt_and_repeat("multiraft", "1..2", "every_operation_is_new");

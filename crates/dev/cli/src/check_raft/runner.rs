@@ -1,4 +1,4 @@
-//! A runner in a process of Node.
+//! A test runner in a Node subprocess.
 
 use std::io::{Read, Write};
 use std::path::Path;
@@ -12,18 +12,18 @@ use lab::{FromRunner, Program, Refusal, RunResult, ToRunner, limit_memory};
 use types::codec;
 
 const LAUNCHER: &str = include_str!("launcher.mjs");
-/// A runner that says nothing for so long has a program that never lets go. A machine that does a
-/// lot besides can take half a minute for one word.
+/// A runner that sends nothing for this long is considered hung. A heavily loaded machine can take
+/// 30 seconds between messages.
 const SILENCE: Duration = Duration::from_secs(60);
-/// Node compiles the program in this time, also on a busy machine.
+/// Startup timeout, long enough for Node to compile the program on a busy machine.
 const START: Duration = Duration::from_secs(120);
 
-/// A process that carries out one run after the other. It ends with this value.
+/// A subprocess that executes runs sequentially. It is killed on drop.
 pub(super) struct Runner {
     process: Child,
     orders: ChildStdin,
     answers: Receiver<FromRunner>,
-    /// What the program contains, or why it is not run.
+    /// The program's metadata, or the reason why it was rejected.
     pub(super) opened: Result<Program, Refusal>,
 }
 
@@ -54,7 +54,7 @@ impl Runner {
         });
         let opened = match answers.recv_timeout(START) {
             Ok(FromRunner::Opened(opened)) => opened,
-            // Node has printed why.
+            // Node has already printed the error.
             _ => Err(Refusal::NoModule),
         };
         Ok(Self {
@@ -65,7 +65,7 @@ impl Runner {
         })
     }
 
-    /// Carries out a run. Returns `None` if the process is of no use any more: then the run hangs.
+    /// Executes a run. Returns `None` if the process timed out or exited, which counts as a hang.
     pub(super) fn run(&mut self, order: ToRunner) -> Option<RunResult> {
         send(&mut self.orders, &codec::encode(&order)).ok()?;
         loop {
@@ -80,7 +80,7 @@ impl Runner {
 
 impl Drop for Runner {
     fn drop(&mut self) {
-        // It may have ended by itself.
+        // The process may have already exited.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }

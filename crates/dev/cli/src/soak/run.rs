@@ -1,4 +1,4 @@
-//! The threads of a soak: each takes the next seed, and results are added up in order.
+//! Runs seeds on a thread pool and aggregates the results in seed order.
 
 use std::collections::BTreeMap;
 use std::panic::{self, AssertUnwindSafe};
@@ -11,7 +11,7 @@ use simulator::soak::{self, Profile, SeedReport, Totals};
 use super::{Soak, bug, page, shrink};
 use crate::progress::Progress;
 
-/// Runs every seed and adds up. Failures are printed as they are found, in the order of seeds.
+/// Runs every seed and returns the totals. Failures are printed as they occur, in seed order.
 pub(super) fn all(options: &Soak) -> Totals {
     let seeds = &options.seeds;
     let jobs = options
@@ -23,7 +23,7 @@ pub(super) fn all(options: &Soak) -> Totals {
     let (sender, receiver) = mpsc::channel::<SeedReport>();
     let hook = panic::take_hook();
     if !options.trace || options.shrink {
-        // A store that panics is a failure with a line of its own.
+        // Silence the panic hook, because store panics are reported as failures.
         panic::set_hook(Box::new(|_| {}));
     }
     thread::scope(|scope| {
@@ -69,7 +69,7 @@ pub(super) fn all(options: &Soak) -> Totals {
     totals
 }
 
-/// One seed. What panics outside of a store is a failure of the simulator itself.
+/// Runs one seed. A panic outside a store is reported as a failure of the simulator itself.
 fn one(options: &Soak, seed: u64) -> SeedReport {
     let run = AssertUnwindSafe(|| match options.profile {
         Profile::Page => page::run(seed),

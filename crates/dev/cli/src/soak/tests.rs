@@ -1,7 +1,7 @@
 use super::*;
 
 #[test]
-fn seeds_are_two_numbers_with_something_between_them() {
+fn seed_range_must_be_valid_and_nonempty() {
     assert_eq!(parse_range("7..9").expect("a range"), 7..9);
     for bad in ["7", "7..", "..9", "9..9", "9..7", "a..b", "-1..3"] {
         assert!(parse_range(bad).is_err(), "{bad}");
@@ -32,7 +32,7 @@ fn totals_do_not_depend_on_the_number_of_threads() {
 }
 
 #[test]
-fn a_violation_is_an_error_and_so_is_a_missed_threshold() {
+fn fails_on_violation_or_missed_threshold() {
     let mut totals = Totals::new(Profile::All);
     totals.seeds = 10;
     assert!(judge(&totals).is_ok());
@@ -44,7 +44,7 @@ fn a_violation_is_an_error_and_so_is_a_missed_threshold() {
 }
 
 #[test]
-fn a_broken_rule_of_any_machine_can_be_injected_unless_no_run_has_it() {
+fn injected_bug_requires_compatible_profile() {
     for (name, fit) in [
         ("reads_without_a_lease", "store, raft, multiraft, all"),
         ("keys_not_checked_again", "store, multiraft, all"),

@@ -1,4 +1,4 @@
-//! What must hold once all faults are healed.
+//! Checks that must pass once all faults are healed.
 
 use anyhow::{Result, bail, ensure};
 use app_logic::state::PageNotice;
@@ -14,7 +14,7 @@ use types::{
 use super::session::Session;
 
 const POLL_INTERVAL_MS: u64 = 100;
-/// The time that a region gets for each check, in virtual milliseconds.
+/// Timeout for each check of a region, in virtual milliseconds.
 const RECOVERY_TIMEOUT_MS: u64 = 60_000;
 
 /// The visible effect of a request. It is checked against frames, independently of the result that
@@ -80,7 +80,7 @@ pub(super) fn requests_complete(session: &mut Session, mut goals: Vec<Goal>) -> 
     Ok(())
 }
 
-/// Whether a disk was destroyed, so that regions may have lost their quorum for good.
+/// Whether a disk was destroyed, so that regions may have permanently lost their quorum.
 pub(super) fn has_lost_store(session: &Session) -> bool {
     use Action::{CorruptRow, RemoveStore, Wipe};
     let mut actions = session.actions.iter();

@@ -33,7 +33,7 @@ pub(super) struct Session {
     pub(super) actions: Vec<(VirtualTime, Option<Action>)>,
     /// Virtual time during which the shown region had a leader, sampled at each frame.
     pub(super) leader_ms: u64,
-    /// Writes of the checks that were acknowledged.
+    /// Number of acknowledged writes issued by the checks.
     pub(super) checked_writes: u64,
     initial_settings: Settings,
     events_before_reload: u64,
@@ -149,7 +149,7 @@ impl Session {
         self.send_frame();
     }
 
-    /// Ends every fault that can be ended, and the scheduler's own activity.
+    /// Heals all recoverable faults and turns off automatic scheduling.
     pub(super) fn heal(&mut self) {
         self.sim.heal(&self.initial_settings);
         let off = |name: &str| Action::Set {

@@ -24,7 +24,7 @@ const R1: RegionId = RegionId::new(1);
 const S1: StoreId = StoreId::new(1);
 const S4: StoreId = StoreId::new(4);
 
-/// Five stores, of which S1 leads.
+/// Creates a cluster of five stores with S1 as the leader.
 fn cluster(replicas: u64, scheduler: bool) -> Result<Session> {
     let mut session = Session::open(Settings {
         replicas,
@@ -137,7 +137,7 @@ fn split_waits_for_joint_phase_to_end() -> Result<()> {
     reach(&mut session, &[voters, Goal::Boundary("m".to_owned())])
 }
 
-/// After the reload, the stores start at different memberships, which is no violation.
+/// After the reload, the stores start with different memberships, which is not a violation.
 #[test]
 fn reload_with_lagging_peer_reports_no_violation() -> Result<()> {
     let mut session = cluster(5, true)?;

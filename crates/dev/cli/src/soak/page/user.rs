@@ -1,4 +1,4 @@
-//! A user who picks random commands and fills in forms at random.
+//! A simulated user that picks random commands and fills in forms at random.
 
 use anyhow::Result;
 use app_logic::{
@@ -15,7 +15,7 @@ use types::{action::Action, id::StoreId, raft::Preset, settings::Settings, store
 
 use super::{checks::Goal, session::Session};
 
-/// Live settings that the user changes, with their maximum. None makes the cluster unusable.
+/// Live settings that the user may change, with maximums that keep the cluster usable.
 const SETTINGS: [(&str, u64); 6] = [
     ("loss_permille", 200),
     ("duplicate_permille", 200),
@@ -79,7 +79,7 @@ impl User {
         }
     }
 
-    /// Sends one request, or a split and a voter change that overlap. Returns what they should do.
+    /// Sends one request, or an overlapping split and voter change. Returns the expected effects.
     pub(super) fn request_while_healthy(&mut self, session: &mut Session) -> Result<Vec<Goal>> {
         session.notices.clear();
         if self.rng.happens(600) {
