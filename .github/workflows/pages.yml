@@ -1,8 +1,8 @@
-# Puts the archive of the last release on GitHub Pages, with all engine versions.
+# Deploys the latest release, with all its engine versions, to GitHub Pages.
 name: Pages
 
 on:
-  # A release that a workflow makes starts no workflow by itself.
+  # A release created by a workflow does not trigger `release` events.
   workflow_run:
     workflows: [Release]
     types: [completed]

@@ -1,4 +1,4 @@
-# Publishes the page that the tests have built, with the engines of the last release.
+# Publishes the tested build, together with the engine versions from the previous release.
 name: Release
 
 on:
@@ -8,7 +8,7 @@ on:
 permissions:
   contents: read
 
-# Each release needs the archive of the one before it.
+# Each release builds on the previous release's archive, so run them one at a time.
 concurrency: release
 
 jobs:
@@ -29,7 +29,7 @@ jobs:
           name: page
           path: dist
       - run: rustup default 1.95
-      # If GitHub does not answer, this step fails. So no release loses the older engines.
+      # This step fails if GitHub is unreachable, so a release never silently drops older engines.
       - id: last
         run: gh release list --exclude-drafts --limit 1 --json tagName --jq '.[] | "tag=" + .tagName' >> "$GITHUB_OUTPUT"
       - if: steps.last.outputs.tag == ''
@@ -45,7 +45,7 @@ jobs:
 
   npm:
     needs: release
-    # A fork may have no package.
+    # Opt-in, because a fork may not have an npm package.
     if: vars.PUBLISH_TO_NPM == 'true'
     runs-on: ubuntu-24.04
     steps:

@@ -16,7 +16,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    # The tests install Debian's browsers. Those of Ubuntu are snaps.
+    # The tests install browsers from Debian packages. Ubuntu only ships them as snaps.
     container:
       image: rust:1.95-bookworm
       options: --shm-size 2g
