@@ -32,7 +32,7 @@ fn docs_reference_existing_bugs_and_tests() {
         let names = rows.flat_map(|row| row.split('`').skip(1).step_by(2));
         names.map(str::to_owned).collect()
     };
-    let mutations = quoted(include_str!("../../../../docs/mutations.md"));
+    let mutations = quoted(include_str!("../../../../docs/reference/injected-bugs.md"));
     for broken in CATALOGUE {
         assert!(
             mutations.iter().any(|name| name == broken.name),
@@ -48,7 +48,7 @@ fn docs_reference_existing_bugs_and_tests() {
         "crates/core/raftstore/tests/store/regions.rs",
     ];
     let tests = tests.map(read).concat();
-    for name in quoted(include_str!("../../../../docs/pitfalls.md")) {
+    for name in quoted(include_str!("../../../../docs/reference/pitfalls.md")) {
         let is_known = mutants::name(&name).is_some() || tests.contains(&format!("fn {name}()"));
         assert!(is_known, "{name}");
     }

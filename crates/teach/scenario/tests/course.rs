@@ -210,7 +210,7 @@ fn every_course_test_is_run_and_documented() {
     let carried_out: BTreeSet<String> = NAMES.iter().map(|name| plain(name)).collect();
     assert_eq!(found, carried_out);
     assert_eq!(found.len(), tests.len(), "a test is there twice");
-    let page = file("docs/course-tests.md");
+    let page = file("docs/reference/course-tests.md");
     let written: Vec<&str> = page
         .lines()
         .filter(|line| line.starts_with("| Test"))

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 const CRATE: &str = env!("CARGO_MANIFEST_DIR");
 
 fn page(name: &str) -> String {
-    let path = Path::new(CRATE).join("../../../docs").join(name);
+    let path = Path::new(CRATE).join("../../../docs/reference").join(name);
     fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
@@ -135,7 +135,7 @@ fn sections(rows: &[Row]) -> Vec<&str> {
 
 #[test]
 fn every_feature_names_tests_that_exist() {
-    let rows = rows(&page("features.md"));
+    let rows = rows(&page("raft-features.md"));
     check(&rows);
     assert_eq!(
         sections(&rows),

@@ -81,7 +81,7 @@ fn ports_keep_course_test_names() {
 
 #[test]
 fn the_page_of_course_tests_has_every_row_as_it_is() {
-    let page = include_str!("../../../../../docs/course-tests.md");
+    let page = include_str!("../../../../../docs/reference/course-tests.md");
     let part = page
         .split("\n## ")
         .find(|part| part.starts_with("Part B.3:"));

@@ -160,7 +160,7 @@ fn each_test_detects_its_listed_bugs() {
 #[test]
 fn the_page_of_course_tests_has_every_row_as_it_is() {
     assert_eq!(ROWS.len(), 22);
-    let page = include_str!("../../../../../docs/course-tests.md");
+    let page = include_str!("../../../../../docs/reference/course-tests.md");
     let part = page.split("\n## ").find(|part| part.starts_with("Part C:"));
     let written: Vec<&str> = part
         .expect("part C")

@@ -1,5 +1,5 @@
 # A soak of a million seeds as a Kubernetes Indexed Job. Each pod takes its part by itself:
-#   kubectl apply -f docs/soak/kubernetes.yaml
+#   kubectl apply -f docs/internals/soak/kubernetes.yaml
 # The image holds this repository in /work with `cargo build -p xtask` done; the claim keeps what
 # the pods write.
 apiVersion: batch/v1

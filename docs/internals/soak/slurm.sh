@@ -1,6 +1,6 @@
 #!/bin/sh
 # A soak of a million seeds as a Slurm array job. Each task takes its part of the seeds by itself:
-#   sbatch docs/soak/slurm.sh
+#   sbatch docs/internals/soak/slurm.sh
 #SBATCH --job-name=raft-soak
 #SBATCH --array=0-99
 #SBATCH --cpus-per-task=8
