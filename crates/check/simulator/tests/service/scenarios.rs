@@ -1,10 +1,4 @@
-//! Regression scenarios for past availability bugs. The tests in this directory check the results,
-//! and `cargo run -p simulator --example faults` prints them.
-
-#![allow(
-    dead_code,
-    reason = "tests and the example each need their own part of it"
-)]
+//! Regression scenarios for availability bugs. The tests in this directory check the results.
 
 use cluster::{
     HistoryEvent, Server, WorkloadPlan,
