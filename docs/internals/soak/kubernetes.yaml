@@ -1,7 +1,7 @@
-# A soak of a million seeds as a Kubernetes Indexed Job. Each pod takes its part by itself:
+# Runs a million soak seeds as a Kubernetes Indexed Job. Each pod derives its range from its index.
 #   kubectl apply -f docs/internals/soak/kubernetes.yaml
-# The image holds this repository in /work with `cargo build -p xtask` done; the claim keeps what
-# the pods write.
+# The image must contain this repository in /work, built with `cargo build -p cli`. Results are
+# written to the persistent volume.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -10,8 +10,7 @@ spec:
   completionMode: Indexed
   completions: 100
   parallelism: 20
-  # A soak that found something fails again in the same way: it is a function of its seeds. The
-  # others go on, and write their parts.
+  # Failures are deterministic, so retrying is pointless. The other indexes keep running.
   backoffLimitPerIndex: 0
   template:
     spec:
@@ -24,7 +23,7 @@ spec:
           args:
             - |
               first=$((JOB_COMPLETION_INDEX * 10000))
-              exec target/debug/xtask soak --seeds "$first..$((first + 10000))" \
+              exec target/debug/cli soak --seeds "$first..$((first + 10000))" \
                 --out "/out/soak-$JOB_COMPLETION_INDEX.json"
           resources:
             requests: { cpu: "4", memory: 4Gi }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# A soak of a million seeds as a Slurm array job. Each task takes its part of the seeds by itself:
+# Runs a million soak seeds as a Slurm array job. Each task derives its seed range from its index.
 #   sbatch docs/internals/soak/slurm.sh
 #SBATCH --job-name=raft-soak
 #SBATCH --array=0-99
@@ -9,7 +9,7 @@
 #SBATCH --output=soak-%a.log
 set -eu
 cd "$SLURM_SUBMIT_DIR"
-# Built once before: `cargo build -p xtask`. Tasks must not build at the same time.
+# Run `cargo build -p cli` before submitting the job.
 first=$((SLURM_ARRAY_TASK_ID * 10000))
-exec "${CARGO_TARGET_DIR:-target}/debug/xtask" soak --seeds "$first..$((first + 10000))" \
+exec "${CARGO_TARGET_DIR:-target}/debug/cli" soak --seeds "$first..$((first + 10000))" \
     --jobs "$SLURM_CPUS_PER_TASK" --out "soak-$SLURM_ARRAY_TASK_ID.json"
