@@ -98,7 +98,7 @@ fn rows(page: &str) -> Vec<Row> {
         }
         let cells: Vec<&str> = line.split('|').map(str::trim).collect();
         let is_row = line.starts_with("| ") && !line.starts_with("| ---");
-        if !is_row || cells[cells.len() - 2] == "tests" || cells[2] == "our tests" {
+        if !is_row || cells[cells.len() - 2] == "Tests" || cells[2] == "Ported tests" {
             continue;
         }
         let quoted = line.split('`').skip(1).step_by(2);

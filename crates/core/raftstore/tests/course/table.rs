@@ -28,35 +28,35 @@ macro_rules! rows {
 
 rows! {
     "PeerStorageTerm" = peer_storage_term:
-        "tested through appends: they fit only where terms agree; compacted entries are committed",
+        "tested through appends, which require matching terms; compacted entries are committed",
     "PeerStorageEntries" = peer_storage_entries:
-        "tested through refusals of followers: one that needs a compacted entry gets a snapshot",
+        "tested through rejections; a follower that needs a compacted entry gets a snapshot",
     "PeerStorageAppend" = peer_storage_append:
-        "a leader sends the entries; they replace only uncommitted ones, or the store would stop",
+        "a leader sends the entries, which may replace only uncommitted ones",
     "PeerStorageClearMeta" = peer_storage_clear_meta:
-        "all entries of a write are one row; a tombstone stays, with the peer's term and vote",
+        "the entries of a write share one row; a tombstone keeps the peer's term and vote",
     "BootstrapStore" = bootstrap_store:
-        "identity and first region are one write, so a start is never half done",
+        "the store ID and the first region are written atomically",
     "CheckKeyInRegion" = check_key_in_region:
-        "a read tests the half-open range, and a split its inside; no command includes the end key",
+        "reads test the half-open range and splits its interior; the end key is always excluded",
     "IsInitialMsg" = is_initial_msg:
         "tests whether a message creates a peer",
     "EpochStale" = epoch_stale:
-        "tests whether a removed peer is told of its removal",
+        "tests whether a removed peer is notified of its removal",
     "CheckRegionEpoch" = check_region_epoch:
-        "steps of the scheduler must fit both parts of the epoch; a compaction names no epoch",
+        "scheduler steps must match both epoch fields; compaction carries no epoch",
     "RaftstoreErrToPbError" = raftstore_err_to_pb_error:
-        "errors are values with fields, and are sent unchanged",
+        "errors are structured values and need no conversion",
     "GcRaftLog" = gc_raft_log:
-        "compactions are entries of the log",
+        "compaction commands are log entries",
     "SplitCheck" = split_check:
         "keys have no versions, so the split key is a whole key",
     "SnapGenMeta" = snap_gen_meta:
-        "a snapshot is a list of chunks, and not one file for each column family",
+        "a snapshot is a list of chunks instead of one file per column family",
     "SnapDisplayPath" = snap_display_path:
-        "a snapshot is stored in rows, and not in files",
+        "a snapshot is stored in rows instead of files",
     "SnapFile" = snap_file:
-        "the snapshot is sent to a store that was cut off, with and without data",
+        "the snapshot is sent to a previously isolated store, with and without data",
 }
 
 /// Converts `PeerStorageTerm` to `peer_storage_term`.

@@ -41,50 +41,50 @@ macro_rules! rows {
 
 rows! {
     region_not_update_3c = "RegionNotUpdate3C", regions::region_not_update:
-        "the same heartbeats again",
-        red_under: ["a heartbeat without a new epoch is refused"];
+        "identical heartbeats are repeated",
+        red_under: ["a heartbeat without a new epoch is rejected"];
     region_update_version_3c = "RegionUpdateVersion3C", regions::region_update_version:
         "a later version is accepted",
-        red_under: ["version and conf_ver must rise together"];
+        red_under: ["version and conf_ver must increase together"];
     region_with_stale_version_3c = "RegionWithStaleVersion3C", regions::region_with_stale_version:
-        "an earlier version is refused, whatever its conf_ver",
-        red_under: ["any heartbeat is believed"];
+        "an earlier version is rejected regardless of conf_ver",
+        red_under: ["every heartbeat is accepted"];
     region_update_version_and_confver_3c = "RegionUpdateVersionAndConfver3C",
         regions::region_update_version_and_confver:
-        "version and conf_ver rise together",
-        red_under: ["version and conf_ver must not rise together"];
+        "version and conf_ver increase together",
+        red_under: ["version and conf_ver must not increase together"];
     region_with_stale_conf_ver_3c = "RegionWithStaleConfVer3C", regions::region_with_stale_conf_ver:
-        "an earlier conf_ver is refused",
-        red_under: ["any heartbeat is believed"];
+        "an earlier conf_ver is rejected",
+        red_under: ["every heartbeat is accepted"];
     region_add_pending_peer_3c = "RegionAddPendingPeer3C", regions::region_add_pending_peer:
         "a peer falls behind, at the same epoch",
-        red_under: ["the scheduler ignores which peers are behind"];
+        red_under: ["the scheduler ignores pending peers"];
     region_remove_pending_peer_3c = "RegionRemovePendingPeer3C",
         regions::region_remove_pending_peer:
-        "it catches up again",
-        red_under: ["the scheduler ignores which peers are behind"];
+        "a pending peer catches up",
+        red_under: ["the scheduler ignores pending peers"];
     region_remove_peers_3c = "RegionRemovePeers3C", regions::region_remove_peers:
         "two peers are missing, at the same epoch",
-        red_under: ["a heartbeat without a new epoch is refused"];
+        red_under: ["a heartbeat without a new epoch is rejected"];
     region_add_back_peers_3c = "RegionAddBackPeers3C", regions::region_add_back_peers:
-        "they are back, at the same epoch",
-        red_under: ["a heartbeat without a new epoch is refused"];
+        "the missing peers return, at the same epoch",
+        red_under: ["a heartbeat without a new epoch is rejected"];
     region_change_leader_3c = "RegionChangeLeader3C", regions::region_change_leader:
-        "another peer leads",
-        red_under: ["the scheduler ignores who leads"];
+        "the leader changes",
+        red_under: ["the scheduler ignores the leader"];
     region_change_approximate_size_3c = "RegionChangeApproximateSize3C",
         regions::region_change_approximate_size:
-        "regions grow to 144",
+        "the approximate size grows to 144",
         red_under: ["the scheduler does not count regions for each store"];
     region_counts_3c = "RegionCounts3C", regions::region_counts:
-        "how many regions and leaders each store has",
+        "region and leader counts per store",
         red_under: ["the scheduler does not count regions for each store"];
     region_get_regions_3c = "RegionGetRegions3C", regions::region_get_regions:
-        "all regions, in the order of keys",
+        "all regions, in key order",
         red_under: ["heartbeats of the third region are lost"];
     region_get_stores_3c = "RegionGetStores3C", regions::region_get_stores:
-        "who leads on each store, and who follows",
-        red_under: ["the scheduler ignores who leads"];
+        "leaders and followers per store",
+        red_under: ["the scheduler ignores the leader"];
     region_get_stores_info_3c = "RegionGetStoresInfo3C", regions::region_get_stores_info:
         "the counts of each store match its regions",
         red_under: ["the scheduler does not count regions for each store"];
@@ -93,10 +93,10 @@ rows! {
         red_under: ["a new region must be newer than what it covers"];
     region_split_and_merge_3c = "RegionSplitAndMerge3C", regions::region_split_and_merge:
         "7 rounds of splits, 7 of merges, 14 of both",
-        red_under: ["a region that covers others is refused"];
+        red_under: ["a region that covers others is rejected"];
     concurrent_handle_region_3c = "ConcurrentHandleRegion3C", regions::concurrent_handle_region:
         "2,000 heartbeats in mixed order; the first ones have no epoch",
-        red_under: ["an empty epoch is refused"];
+        red_under: ["an empty epoch is rejected"];
     replicas1_3c = "Replicas13C", balance::replicas1:
         "one replica moves from the fullest store to the emptiest one that is up",
         red_under: ["a move must even out ten times its size"];
@@ -107,8 +107,8 @@ rows! {
         "one of five replicas moves",
         red_under: ["replicas go to fuller stores"];
     replace_pending_region_3c = "ReplacePendingRegion3C", balance::replace_pending_region:
-        "the region with a peer that is behind moves",
-        red_under: ["the scheduler ignores which peers are behind"];
+        "the region with a pending peer moves",
+        red_under: ["the scheduler ignores pending peers"];
 }
 
 impl Row {

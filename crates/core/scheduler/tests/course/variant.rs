@@ -99,15 +99,15 @@ macro_rules! by {
 }
 
 broken! {
-    "any heartbeat is believed" = by!(check_heartbeat: |_| HeartbeatVerdict::Fresh);
-    "a heartbeat without a new epoch is refused" = by!(check_heartbeat: |check| {
+    "every heartbeat is accepted" = by!(check_heartbeat: |_| HeartbeatVerdict::Fresh);
+    "a heartbeat without a new epoch is rejected" = by!(check_heartbeat: |check| {
         refuse_if(check, |epoch, known| epoch == known)
     });
-    "version and conf_ver must rise together" = by!(check_heartbeat: |check| {
+    "version and conf_ver must increase together" = by!(check_heartbeat: |check| {
         refuse_if(check, |epoch, known| (epoch.version > known.version)
             != (epoch.conf_ver > known.conf_ver))
     });
-    "version and conf_ver must not rise together" = by!(check_heartbeat: |check| {
+    "version and conf_ver must not increase together" = by!(check_heartbeat: |check| {
         refuse_if(check, |epoch, known| epoch.version > known.version
             && epoch.conf_ver > known.conf_ver)
     });
@@ -117,13 +117,13 @@ broken! {
             None => scheduler::rules::check_heartbeat(check),
         }
     });
-    "a region that covers others is refused" = by!(check_heartbeat: |check| {
+    "a region that covers others is rejected" = by!(check_heartbeat: |check| {
         match check.overlapped.first() {
             Some(newer) => HeartbeatVerdict::Stale { newer: *newer },
             None => scheduler::rules::check_heartbeat(check),
         }
     });
-    "an empty epoch is refused" = by!(check_heartbeat: |check| {
+    "an empty epoch is rejected" = by!(check_heartbeat: |check| {
         if check.epoch == RegionEpoch::default() {
             HeartbeatVerdict::Stale { newer: check.epoch }
         } else {
@@ -146,8 +146,8 @@ broken! {
             MoveVerdict::TooClose { difference: 0 }
         }
     });
-    "the scheduler ignores which peers are behind" = Variant::on(Delivery::WithoutPending);
-    "the scheduler ignores who leads" = Variant::on(Delivery::WithoutLeader);
+    "the scheduler ignores pending peers" = Variant::on(Delivery::WithoutPending);
+    "the scheduler ignores the leader" = Variant::on(Delivery::WithoutLeader);
     "heartbeats of the third region are lost" = Variant::on(Delivery::SomeLost);
     "the scheduler does not count regions for each store" = Variant::on(Delivery::Uncounted);
 }
