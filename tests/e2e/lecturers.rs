@@ -9,7 +9,7 @@ use tests::harness::{Bench, Hosting, Kind, Options, PATIENCE, Page, Server, besi
 
 use crate::{recording::downloaded, rows::press, scenarios::choose, screens};
 
-pub(crate) const MANUAL: &str = include_str!("../../docs/lecturers.md");
+pub(crate) const MANUAL: &str = include_str!("../../docs/guide/instructors.md");
 const PLAYGROUND: &str = "https://your.host/playground/";
 const COURSE: &str = "https://your.course/";
 

@@ -103,7 +103,7 @@ fn words(report: &Report, lang: Lang) -> String {
     let mut text = format!("{}\n", say(&report.headline));
     // Writing to a `String` cannot fail.
     if let Some(kit) = &report.kit {
-        let _ = writeln!(text, "{} (docs/own-raft.md)", say(kit));
+        let _ = writeln!(text, "{} (docs/guide/own-raft.md)", say(kit));
     }
     if let Some(proof) = &report.proof {
         let _ = writeln!(text, "\n{}  [{}]", say(&proof.what), proof.invariant);

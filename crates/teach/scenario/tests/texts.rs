@@ -208,7 +208,7 @@ fn schema_matches_fields_and_syntax() {
 
 #[test]
 fn symptom_doc_links_are_valid() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/symptoms.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/guide/failing-tests.md");
     let page = fs::read_to_string(path).expect("the page about symptoms");
     let library = Library::read().expect("complete data files");
     let links = page.split('`').filter_map(|text| text.strip_prefix('?'));

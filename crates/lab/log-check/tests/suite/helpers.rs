@@ -7,7 +7,7 @@ use log_check::Verdict;
 
 use super::support::{broken, en, report};
 
-const PAGE: &str = include_str!("../../../../../docs/logs.md");
+const PAGE: &str = include_str!("../../../../../docs/reference/log-formats.md");
 
 /// Extracts the code block for `language` from the docs.
 fn code(language: &str) -> &'static str {

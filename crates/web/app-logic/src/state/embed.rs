@@ -304,7 +304,7 @@ mod tests {
         let element = include_str!("../../../../../www/embed.js");
         assert_eq!(names(element, "PARAMETERS = ["), PARAMETERS);
         let types = include_str!("../../../../../www/embed.d.ts");
-        let page = include_str!("../../../../../docs/embedding.md");
+        let page = include_str!("../../../../../docs/reference/embed-api.md");
         for name in PARAMETERS {
             assert!(types.contains(&format!("\n  {name}?: ")), "{name}");
             assert!(page.contains(&format!("| `{name}` ")), "{name}");

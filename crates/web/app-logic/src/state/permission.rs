@@ -132,7 +132,7 @@ mod tests {
 
     #[test]
     fn every_permission_is_in_the_documentation_and_in_the_form_that_makes_embeds() {
-        let page = include_str!("../../../../../docs/embedding.md");
+        let page = include_str!("../../../../../docs/reference/embed-api.md");
         let form = include_str!("../../../../../www/examples/build.html");
         for (name, _) in PERMISSIONS {
             assert!(page.contains(&format!("`{name}`")), "{name}");

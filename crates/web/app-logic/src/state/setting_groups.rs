@@ -125,10 +125,10 @@ mod tests {
             wanted += &format!("\n## {}\n\n{HEAD}", words.t(group.title));
             wanted.extend(group.settings.iter().map(|name| row(&words, name)));
         }
-        let manual = include_str!("../../../../../docs/settings.md");
+        let manual = include_str!("../../../../../docs/reference/settings.md");
         assert!(
             manual.ends_with(&wanted),
-            "docs/settings.md must end with:\n\n{wanted}"
+            "docs/reference/settings.md must end with:\n\n{wanted}"
         );
     }
 
