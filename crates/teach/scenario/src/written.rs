@@ -22,7 +22,8 @@ use crate::{
 };
 
 /// The header of every exported file.
-const HEAD: &str = r#"# docs/reference/scenarios.md explains the lines. With a goal, this file is an exercise:
+const HEAD: &str = r#"# For the format, see docs/reference/scenarios.md.
+# To turn this file into an exercise, uncomment and edit these lines:
 # title = "Week 5"
 # caption = "Make S2 or S3 the leader."
 # goal = "leads(S2) or leads(S3)"

@@ -154,7 +154,7 @@ mod small_raft {
 use small_raft::{Raft, Role};
 
 // Must match the listing in `docs/logs.md`.
-fn tell(raft: &Raft, us: u64) -> String {
+fn state_line(raft: &Raft, us: u64) -> String {
     let mut log: Vec<(u64, u64)> = vec![(0, 0)]; // or the last entry of the snapshot
     for entry in &raft.log {
         if log.last().map(|begin| begin.1) != Some(entry.term) {
@@ -176,7 +176,9 @@ fn documented_rust_helper_logs_checkable_states() {
     );
     let log = |forgets| {
         let mut log = String::new();
-        small_raft::run(forgets, |raft, us| log += &format!("{}\n", tell(raft, us)));
+        small_raft::run(forgets, |raft, us| {
+            log += &format!("{}\n", state_line(raft, us));
+        });
         log
     };
     let sound = report(&log(false));

@@ -116,7 +116,7 @@ mod tests {
 
     #[test]
     fn the_manual_lists_every_setting_as_it_is() {
-        const HEAD: &str = "| name | what it is | values | default | `set` changes it |\n\
+        const HEAD: &str = "| Name | Description | Values | Default | Changeable at runtime |\n\
             | --- | --- | --- | --- | --- |\n";
         let mut words = english();
         words.add(include_str!("../../../../../www/locales/more.en.ftl"));
