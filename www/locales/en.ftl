@@ -320,6 +320,7 @@ settings-title = Settings
 # Keys
 
 shortcuts-title = Shortcuts
+docs-link = Documentation
 describe-title = This moment in words
 
 # Banners and notices

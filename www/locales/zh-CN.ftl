@@ -304,6 +304,7 @@ settings-title = 设置
 # 按键
 
 shortcuts-title = 快捷键
+docs-link = 文档（英文）
 describe-title = 用文字描述此刻
 
 # 意外情况

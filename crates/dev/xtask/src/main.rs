@@ -18,6 +18,7 @@ mod figures;
 mod files;
 mod go_tests;
 mod layering;
+mod links;
 mod lint;
 mod page;
 mod release;
@@ -55,7 +56,7 @@ enum Command {
     Serve(serve::Serve),
     /// Run the tests: native, in WebAssembly, and of the page in a browser.
     Test(test::Test),
-    /// Install the missing tools and run `trunk build --release`, which writes `dist/`.
+    /// Install the missing tools, then build the release page and the documentation into `dist/`.
     Build,
     /// Make a release in `target/release-files/`: a site with all engine versions, as an archive
     /// and as an npm package.

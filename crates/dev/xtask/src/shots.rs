@@ -14,6 +14,9 @@ pub(crate) struct Shots {
     /// Use the page that is in `dist/` already.
     #[arg(long)]
     no_build: bool,
+    /// Also replace the screenshot in the README.
+    #[arg(long)]
+    readme: bool,
 }
 
 /// Builds the page and runs the suite in Chromium.
@@ -31,6 +34,10 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
     steps.run("shots", |progress| {
         exec::logged(&mut command, &log, progress)
     })?;
+    if options.readme {
+        let image = exec::root().join("docs/guide/images/screenshot.png");
+        std::fs::copy(folder.join("partition-1440-light.png"), image)?;
+    }
     println!("the screenshots are in {}", folder.display());
     Ok(())
 }

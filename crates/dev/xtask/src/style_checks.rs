@@ -93,6 +93,7 @@ fn problems(root: &Path) -> Result<Vec<String>> {
     }
     problems.extend(locales(&root.join("www/locales"))?);
     problems.extend(styles(root)?);
+    problems.extend(crate::links::problems(root)?);
     Ok(problems)
 }
 

@@ -100,7 +100,7 @@ pub(crate) const REVEAL: Tool = Tool {
     program: "reveal.js",
 };
 
-/// Builds the book embed example.
+/// Builds the documentation and the mdBook embed example.
 pub(crate) const MDBOOK: Tool = Tool {
     name: "mdbook",
     version: "0.5.2",

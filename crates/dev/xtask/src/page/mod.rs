@@ -1,5 +1,6 @@
 //! Builds the page with Trunk, and adds the generated files in Trunk's `post_build` hook.
 
+mod book;
 mod engine;
 mod offline;
 mod raftkit;
@@ -118,9 +119,10 @@ pub(crate) fn dist() -> PathBuf {
     exec::root().join("dist")
 }
 
-/// `cargo xtask build`: installs the missing tools and runs `trunk build --release`.
+/// `cargo xtask build`: installs the missing tools, runs `trunk build --release` and adds the book.
 pub(crate) fn build_release(steps: &mut Steps) -> Result<()> {
-    Trunk::prepare(Profile::Release, steps)?.build(&dist(), steps)
+    Trunk::prepare(Profile::Release, steps)?.build(&dist(), steps)?;
+    book::build(&dist(), steps)
 }
 
 /// Trunk's `post_build` hook. Post-processes the page in Trunk's staging directory.

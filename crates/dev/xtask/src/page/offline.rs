@@ -15,8 +15,9 @@ const BUILD_LENGTH: usize = 16;
 const NAME: &str = "files.json";
 /// Listed separately, because some hosts redirect this name to the directory URL.
 const PAGE: &str = "index.html";
-/// Prefixes of the files that are not cached: those for course pages, and the lab's downloads.
-const OTHERS: [&str; 5] = [
+/// Prefixes of the files that are not cached: the book, embed files and the lab's downloads.
+const OTHERS: [&str; 6] = [
+    "docs/",
     "embed.",
     "examples/",
     "offline.js",

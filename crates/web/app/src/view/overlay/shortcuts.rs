@@ -44,6 +44,7 @@ pub fn shortcuts(cx: ViewContext<'_>) -> Html {
             </label>
             <dl class="keys">{ for commands.chain(others) }</dl>
             <p class="mut">{ cx.t("key-mouse") }</p>
+            <a class="docs-link" href="docs/" target="_blank">{ cx.t("docs-link") }</a>
             <h2>{ cx.t("describe-title") }</h2>
             <p data-testid="describe">{ stage::describe(cx) }</p>
         </div>

@@ -1,0 +1,65 @@
+//! Builds `docs/` with mdBook, as part of the release page.
+
+use std::path::Path;
+
+use anyhow::Result;
+
+use crate::files::Files;
+use crate::steps::Steps;
+use crate::tools::{self, MDBOOK};
+use crate::{exec, links};
+
+/// Adds the book to the built page in `dist`.
+pub(super) fn build(dist: &Path, steps: &mut Steps) -> Result<()> {
+    let mut sources = Files::default();
+    for (name, bytes) in Files::from_folder(&exec::root().join("docs"))?.iter() {
+        let bytes = match Path::new(name).extension() {
+            Some(md) if md == "md" => unlink_sources(name, str::from_utf8(bytes)?).into(),
+            _ => bytes.to_vec(),
+        };
+        sources.add(name, bytes);
+    }
+    let staging = exec::report_dir("book-sources")?;
+    exec::remove(&staging)?;
+    sources.write(&staging)?;
+    let mut mdbook = exec::command(tools::prepare(&[MDBOOK], steps)?.program("mdbook")?);
+    mdbook.arg("build").arg(staging);
+    steps.logged("docs", mdbook.arg("--dest-dir").arg(dist.join("docs")))?;
+
+    // The page hides its link to the book unless it has this attribute.
+    let mut page = Files::from_folder(dist)?;
+    let html = page.page()?.replacen("<html ", "<html data-docs ", 1);
+    page.add("index.html", html.into_bytes());
+    page.add_offline_manifest()?;
+    page.write(dist)
+}
+
+/// Replaces links that leave `docs/` with the target's path, because the site has no source files.
+fn unlink_sources(name: &str, markdown: &str) -> String {
+    let to_root = "../".repeat(name.split('/').count());
+    let (mut result, mut copied) = (String::new(), 0);
+    for link in links::relative_links(markdown) {
+        if let Some(path) = link.path.strip_prefix(&to_root) {
+            result += &markdown[copied..link.span.start];
+            result += &if path.ends_with(link.text.trim_matches('`')) {
+                format!("`{path}`")
+            } else {
+                format!("{} (`{path}`)", link.text)
+            };
+            copied = link.span.end;
+        }
+    }
+    result + &markdown[copied..]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn source_links_become_code_spans() {
+        let page = "[Votes](../../src/a.rs), [`a.rs`](../../src/a.rs), [CLI](../cli.md).";
+        let expected = "Votes (`src/a.rs`), `src/a.rs`, [CLI](../cli.md).";
+        assert_eq!(unlink_sources("guide/tour.md", page), expected);
+    }
+}
