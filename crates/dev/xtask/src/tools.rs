@@ -150,8 +150,8 @@ pub(crate) fn prepare(tools: &[Tool], steps: &mut Steps) -> Result<Ready> {
     })
 }
 
-/// Fills `{version}` and `{target}` into the URL of a release. Returns `None` on platforms for which
-/// the tools publish no `.tar.gz`.
+/// Fills `{version}` and `{target}` into the URL of a release. Returns `None` on platforms for
+/// which the tools publish no `.tar.gz`.
 fn release_url(pattern: &str, version: &str) -> Option<String> {
     let system = match std::env::consts::OS {
         "linux" => "unknown-linux-musl",
