@@ -1,4 +1,4 @@
-// Writes the lines for the chosen embed, and shows it.
+// Generates and previews the embed code.
 
 const find = (id) => document.getElementById(id);
 const [choices, lines, copied] = [find("choices"), find("lines"), find("copied")];

@@ -1,4 +1,4 @@
-// The text of the course page follows its clusters.
+// Keeps the page text in sync with the embed.
 
 const election = document.getElementById("election");
 const crash = document.getElementById("crash");
@@ -6,7 +6,7 @@ let leader = null;
 
 election.addEventListener("state", (event) => {
   leader = event.detail.leader;
-  document.getElementById("leader").textContent = leader ? `S${leader}` : "nobody";
+  document.getElementById("leader").textContent = leader ? `S${leader}` : "none";
   crash.disabled = !leader;
 });
 crash.addEventListener("click", () => election.ask(`crash S${leader}`));
