@@ -195,7 +195,11 @@ async fn an_embed_takes_a_lesson_from_a_file_and_names_each_mistake() -> Result<
             ),
             ("scenario=word.toml", notice, "word.toml, line 3: "),
             ("scenario=run.toml", notice, "run.toml, line 3: "),
-            ("scenario=none.toml", notice, "none.toml did not load"),
+            (
+                "scenario=none.toml",
+                notice,
+                "none.toml could not be loaded",
+            ),
         ] {
             let element = json!(format!("<raft-playground {attributes}></raft-playground>"));
             let show = "document.body.innerHTML = arguments[0]; return null";

@@ -135,7 +135,7 @@ async fn runs_each_command(page: &Page, is_live: bool) -> Result<()> {
     page.put("key", "2").await?;
     let recording = Recording::decode(&page.recording().await?)?;
     let text = scenario::write(&recording, RULE_REGISTRIES);
-    ensure!(!text.contains("No line says this"), "{text}");
+    ensure!(!text.contains("Not supported in scenarios"), "{text}");
     ensure!(text.contains("change R1 to"), "{text}");
     let written = Scenario::read("written", &text)?;
     // Real disks take other times than those of a scenario.

@@ -65,7 +65,7 @@ impl Operation {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum HistoryError {
     /// There are more operations than [`OPERATIONS_MAX`].
-    #[error("{operations} operations, at most {OPERATIONS_MAX} can be judged")]
+    #[error("too many operations to check ({operations}); the limit is {OPERATIONS_MAX}")]
     TooMany {
         /// The number of operations in the list.
         operations: usize,
@@ -81,7 +81,9 @@ pub enum HistoryError {
         invoked: u64,
     },
     /// A client invoked an operation while another of its operations was still pending.
-    #[error("client {client} invoked it at {invoked}, while another had yet to return at {busy}")]
+    #[error(
+        "client {client} invoked it at {invoked}, before its previous operation returned at {busy}"
+    )]
     Overlap {
         /// The client that issued both operations.
         client: u64,

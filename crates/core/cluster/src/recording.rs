@@ -171,24 +171,24 @@ pub struct Recording {
 /// An error from decoding a recording.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RecordingError {
-    #[error("this is not a recording: byte {at} does not start a chunk")]
+    #[error("not a recording: no chunk starts at byte {at}")]
     NotARecording { at: usize },
     #[error("{}", made_by_other("made it", "layout", (*found).into(), (*known).into()))]
     OtherLayout { found: u16, known: u16 },
     #[error("a chunk of {bytes} bytes; the limit is {limit}")]
     TooLong { bytes: usize, limit: usize },
-    #[error("chunk {chunk} of segment {segment} is damaged: {reason}")]
+    #[error("chunk {chunk} of segment {segment} is corrupt: {reason}")]
     Damaged {
         segment: u32,
         chunk: u32,
         reason: String,
     },
     /// A chunk is missing or out of order.
-    #[error("chunk {chunk} of segment {segment} is not the one that follows")]
+    #[error("chunk {chunk} of segment {segment} is out of sequence")]
     OutOfOrder { segment: u32, chunk: u32 },
     #[error("segment {segment}: {error}")]
     Saved { segment: u32, error: SavedError },
-    #[error("segment {segment} contradicts itself: {reason}")]
+    #[error("segment {segment} is inconsistent: {reason}")]
     Inconsistent { segment: u32, reason: String },
 }
 
@@ -378,7 +378,7 @@ impl Builder {
     fn take(&mut self, record: Record) -> Result<(), RecordingError> {
         let wrong = |reason| Err(RecordingError::inconsistent(self.segment, reason));
         if self.start.is_none() != matches!(record, Record::Start { .. }) {
-            return wrong("the start is not its first record, or comes twice");
+            return wrong("its start record is misplaced or duplicated");
         }
         match record {
             Record::Start {
@@ -397,7 +397,7 @@ impl Builder {
             Record::Input(recorded) => {
                 let before = self.inputs.last().map(|recorded| recorded.at);
                 if before.is_some_and(|before| !before.leads_to(&recorded.at)) {
-                    return wrong("the external inputs are not in order");
+                    return wrong("the external inputs are out of order");
                 }
                 let cycle = match recorded.input {
                     ExternalInput::Loaded { cycle, .. } => cycle,
@@ -413,7 +413,7 @@ impl Builder {
                 let backwards =
                     |end: Checkpoint| end.seq > checkpoint.seq || end.now > checkpoint.now;
                 if self.end.is_some_and(backwards) || checkpoint.now > INSTANT_MAX {
-                    return wrong("its checkpoints are not in order");
+                    return wrong("its checkpoints are out of order");
                 }
                 self.end = Some(checkpoint);
             }

@@ -89,7 +89,7 @@ pub enum Divergence {
         found: u32,
         known: u32,
     },
-    #[error("at event {event} {store} answers {found:016x}, recorded is {recorded:?}")]
+    #[error("at event {event}, {store} output {found:016x}, expected {recorded:?}")]
     Answer {
         /// The first event whose output differs.
         event: EventId,
@@ -98,10 +98,10 @@ pub enum Divergence {
         /// The recorded hash, or `None` if the recording has no more outputs.
         recorded: Option<AnswerHash>,
     },
-    #[error("after event {event} the recording has {missing} answers more")]
+    #[error("{missing} recorded outputs remain after event {event}")]
     AnswersMissing { event: EventId, missing: usize },
     /// The replay missed the position of an external input, or of the end.
-    #[error("at event {event} the run passes by event {wanted} (open round: {open})")]
+    #[error("at event {event}, the replay missed event {wanted} (open round: {open})")]
     Position {
         /// The last event of the replay.
         event: EventId,
@@ -110,19 +110,19 @@ pub enum Divergence {
         open: bool,
     },
     /// The clock is waiting for an input that the recording does not contain.
-    #[error("at event {event} the clock waits for {owed:?} for ever")]
+    #[error("at event {event}, the clock is stuck waiting for {owed:?}")]
     Held { event: EventId, owed: Owed },
     /// An external input is invalid at its recorded position.
     #[error("at event {event}: {reason}")]
     ExternalInput { event: EventId, reason: String },
-    #[error("at event {event} the disk of {store} is not usable: {stop}")]
+    #[error("at event {event}, the disk of {store} is unusable: {stop}")]
     Disk {
         event: EventId,
         store: StoreId,
         stop: Stop,
     },
     /// All outputs match but the run hash does not, which means that the events differ.
-    #[error("at event {event} the run hash is {found:016x}, recorded is {recorded:016x}")]
+    #[error("at event {event}, the run hash is {found:016x}, expected {recorded:016x}")]
     RunHash {
         event: EventId,
         found: u64,
@@ -346,7 +346,7 @@ impl<'a, N: Node> Replayer<'a, N> {
 
     fn durable(&mut self, store: StoreId, cycle: Cycle) -> Result<(), Divergence> {
         if self.machine(store).flush(cycle, |_| {}).is_err() {
-            return Err(self.wrong("a write is durable that was never given out"));
+            return Err(self.wrong("a write completed but was never issued"));
         }
         self.conductor.disk_done(store, cycle);
         Ok(())
@@ -363,21 +363,18 @@ impl<'a, N: Node> Replayer<'a, N> {
             ExternalInput::Step => self.step()?,
             ExternalInput::AnswerCame(store) => {
                 let answer = self.answers.remove(store);
-                let answer =
-                    answer.ok_or_else(|| self.wrong("an answer came that was not expected"))?;
+                let answer = answer.ok_or_else(|| self.wrong("unexpected output"))?;
                 self.conductor.answer(*store, answer);
             }
             ExternalInput::StoreLate(store) => {
                 let answer = self.answers.remove(store);
-                let answer =
-                    answer.ok_or_else(|| self.wrong("a store is late without an answer"))?;
+                let answer = answer.ok_or_else(|| self.wrong("a late store has no output"))?;
                 self.late.insert(*store, answer);
                 self.conductor.store_late(*store);
             }
             ExternalInput::LateAnswer(store) => {
                 let answer = self.late.remove(store);
-                let answer =
-                    answer.ok_or_else(|| self.wrong("a late answer that was not expected"))?;
+                let answer = answer.ok_or_else(|| self.wrong("unexpected late output"))?;
                 self.conductor.late_answer(*store, answer);
             }
             ExternalInput::DiskLate(store, cycle) => self.conductor.disk_late(*store, *cycle),
@@ -405,7 +402,7 @@ impl<'a, N: Node> Replayer<'a, N> {
             match self.conductor.step_one() {
                 Next::Round(round) => return self.hand_out(&round),
                 Next::Held(owed) => self.finish_writes(&owed)?,
-                Next::Idle { .. } => return Err(self.wrong("a step with nothing to take")),
+                Next::Idle { .. } => return Err(self.wrong("a step with no input")),
             }
         }
     }
@@ -423,7 +420,7 @@ impl<'a, N: Node> Replayer<'a, N> {
             let unusable = |stop| Divergence::Disk { event, store, stop };
             let disk = MemoryDisk::from_image(image).map_err(unusable)?;
             if rows::last_cycle(image).map_err(unusable)? != cycle {
-                return Err(self.wrong("a disk has another last write than recorded"));
+                return Err(self.wrong("a disk's last write differs from the recording"));
             }
             self.machines.insert(store, Machine::with_disk(disk));
         } else {

@@ -82,7 +82,7 @@ pub enum SavedError {
     Malformed { reason: String },
     #[error(transparent)]
     Setting(#[from] SettingError),
-    #[error("the saved cluster contradicts itself: {reason}")]
+    #[error("the saved cluster is inconsistent: {reason}")]
     Inconsistent { reason: String },
 }
 
@@ -210,29 +210,29 @@ impl SavedCluster {
             ),
             (
                 self.are_ids_sound(),
-                "there are too few or too many stores, or their ids are invalid",
+                "invalid number of stores or invalid store IDs",
             ),
             (
                 clocks.into_iter().all(|clock| {
                     clock.rate().is_valid() && clock.latest() <= 2 * INSTANT_MAX.get()
                 }),
-                "a store's clock cannot run like this",
+                "invalid clock rate",
             ),
             (
                 lives.into_iter().all(|lives| lives < COUNT_MAX),
-                "a store has restarted too often",
+                "a store has too many restarts",
             ),
             (
                 self.cut.is_empty() || is_partition(&self.cut, &servers),
-                "the groups of the partition are invalid",
+                "invalid partition groups",
             ),
             (
                 are_ways(&self.blocked, &all),
-                "the blocked links are between unknown stores, or not in order",
+                "blocked links are unsorted or refer to unknown stores",
             ),
             (
                 are_ways(&links, &all) && to_others,
-                "the links with their own settings are between unknown stores, or not in order",
+                "link settings are unsorted or refer to unknown stores",
             ),
             (
                 self.workload.is_none_or(|plan| plan.is_valid()),
@@ -243,8 +243,11 @@ impl SavedCluster {
                     && self.pending_admin.len() <= PENDING_ADMIN_MAX,
                 "too many operations",
             ),
-            (ascending && known, "the operations are not in order"),
-            (self.last_operation < COUNT_MAX, "too many operations ever"),
+            (ascending && known, "the operations are out of order"),
+            (
+                self.last_operation < COUNT_MAX,
+                "too many operations in total",
+            ),
         ];
         match rules.iter().find(|(holds, _)| !holds) {
             None => Ok(()),

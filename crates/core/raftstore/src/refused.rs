@@ -11,49 +11,49 @@ pub enum Refused {
     #[error("a message for another store")]
     WrongStore,
     /// The message is for a region that has no peer on this store.
-    #[error("a message of a region that is not here")]
+    #[error("a message for an unknown region")]
     UnknownRegion,
     /// The message is addressed to a different peer than the region's peer on this store.
     #[error("a message for another peer of the region")]
     WrongPeer,
     /// The sender is not a member of the region.
-    #[error("a message of someone outside of the region")]
+    #[error("a message from a non-member")]
     UnknownSender,
     /// An append contains an entry without a valid command.
-    #[error("an append whose entries hold no commands")]
+    #[error("an append with a malformed entry")]
     MalformedEntry,
     /// The message contains terms, indexes or entries that a correct peer would never send.
     #[error("a message that no correct peer sends")]
     ImpossibleMessage,
     /// The host reported completion of a write that is not in flight.
-    #[error("a completion of a write that is not open")]
+    #[error("a completion for an unknown write")]
     UnknownCycle,
     /// The injected bug is not in the store's registry. The store keeps its current rules.
-    #[error("rules of a name that is not known")]
+    #[error("an unknown injected bug")]
     UnknownRules,
     /// The admin command is unsupported or targets a region with no peer on this store.
-    #[error("an operator's command that this store cannot carry out")]
+    #[error("an admin command that this store cannot run")]
     AdminCommand,
     /// The message has a stale membership and is addressed to a removed peer.
-    #[error("a message for a peer that was removed")]
+    #[error("a message for a removed peer")]
     Tombstone,
     /// The range of a new peer or snapshot overlaps another region on this store.
-    #[error("a region that overlaps another one here")]
+    #[error("a region that overlaps another local one")]
     Overlap,
     /// The snapshot is corrupt or belongs to a different region.
-    #[error("a snapshot that is damaged or of another region")]
+    #[error("a snapshot that is corrupt or for another region")]
     BadSnapshot,
     /// The snapshot is for a region that is blocked on a barrier. The leader will resend it.
-    #[error("a snapshot for a region that waits for the disk")]
+    #[error("a snapshot for a region that is blocked on disk I/O")]
     Blocked,
     /// The membership change would leave too few voters to elect a leader or commit.
-    #[error("a change after which too few voters would run; start one of their stores first")]
+    #[error("a change that leaves too few running voters; restart their stores first")]
     UnsafeChange,
     /// The scheduler's message has a stale region epoch.
-    #[error("a scheduler's message for an old epoch of the region")]
+    #[error("a scheduler message with a stale region epoch")]
     StaleOrder,
     /// A snapshot chunk is corrupt. The peer will fetch it again.
-    #[error("a chunk of a snapshot that is damaged")]
+    #[error("a corrupt snapshot chunk")]
     BadChunk,
     /// The message is meant for the scheduler.
     #[error("a message for the scheduler")]

@@ -20,14 +20,14 @@ use crate::{
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Stale {
     /// A region with a newer epoch is known for this key range.
-    #[error("{region} reports epoch {found}; {newer} is known")]
+    #[error("{region} reports epoch {found}, older than {newer}")]
     Epoch {
         region: RegionId,
         found: RegionEpoch,
         newer: RegionEpoch,
     },
     /// A leader with a higher term has already sent a heartbeat.
-    #[error("{region} is reported by its leader of {found}; that of {newer} has reported")]
+    #[error("{region} was reported by its leader in {found}, older than {newer}")]
     Term {
         region: RegionId,
         found: Term,

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 )]
 pub enum Refused {
     /// A region heartbeat has a stale epoch or term.
-    #[error("an outdated heartbeat")]
+    #[error("a stale heartbeat")]
     StaleHeartbeat,
     #[error("a region without peers")]
     NoPeers,
@@ -16,10 +16,10 @@ pub enum Refused {
     #[error("a region with too many peers")]
     TooManyPeers,
     /// Two peers have the same ID or are on the same store.
-    #[error("a region with a peer twice")]
+    #[error("a region with a duplicate peer")]
     DoublePeer,
     /// The region's key range is empty.
-    #[error("a region without a key")]
+    #[error("a region with an empty range")]
     EmptyRange,
     /// The sender is not the leader's store, or the leader is not a voter in the region.
     #[error("a heartbeat from a peer that cannot lead")]
@@ -28,29 +28,29 @@ pub enum Refused {
     #[error("a peer that is not a member of the region")]
     UnknownMember,
     /// An ID is zero or above [`crate::ids::SEEN_MAX`], or an epoch exceeds 2^53 - 1.
-    #[error("an id or an epoch out of range")]
+    #[error("an ID or epoch out of range")]
     OutOfRange,
     #[error("a message about an unknown region")]
     UnknownRegion,
     /// A split request has a stale region epoch.
-    #[error("a request for a region with an old epoch")]
+    #[error("a request with a stale region epoch")]
     StaleEpoch,
     /// The split key is outside the region or equal to its start key.
     #[error("a split key that does not divide the region")]
     BadSplitKey,
     /// No IDs are currently reserved on disk. The sender must retry.
-    #[error("no ids are reserved on disk yet")]
+    #[error("no IDs are reserved on disk yet")]
     NoIds,
     /// A user request cannot be executed. The response contains the reason.
-    #[error("a request that cannot be carried out")]
+    #[error("a request that cannot be executed")]
     Impossible,
     /// A disk write was reported as durable, but it is not the write in progress.
-    #[error("the completion of a write that is not open")]
+    #[error("a completion for an unknown write")]
     UnknownCycle,
     /// The registry has no rules with this name. The current rules stay in effect.
     #[error("unknown rules")]
     UnknownRules,
     /// Only stores handle this input.
-    #[error("an input for stores")]
+    #[error("an input meant for a store")]
     NotForMe,
 }

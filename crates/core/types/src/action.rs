@@ -273,45 +273,45 @@ pub enum Misuse {
     NoSuchStore { store: StoreId },
     #[error("{store} is not running; start it first")]
     NotRunning { store: StoreId },
-    #[error("{store} is running already")]
+    #[error("{store} is already running")]
     AlreadyRunning { store: StoreId },
     /// The action needs a crashed store.
     #[error("{store} is running; crash it first")]
     NotDown { store: StoreId },
-    #[error("{store} is paused already")]
+    #[error("{store} is already paused")]
     AlreadyPaused { store: StoreId },
     #[error("{store} is not paused")]
     NotPaused { store: StoreId },
     /// The clock rate is out of range: see [`ClockRate::is_valid`].
-    #[error("a clock runs at half to twice the true speed, in parts of 1 to 1000000")]
+    #[error("the clock rate must be 0.5 to 2, as a ratio of numbers from 1 to 1000000")]
     BadRate,
     #[error("this cluster has no scheduler")]
     NoScheduler,
-    #[error("no id of a store is left")]
+    #[error("no store IDs are left")]
     NoIdLeft,
     #[error("a cluster has at most {limit} stores; remove one first")]
     TooManyStores { limit: u64 },
     #[error("{store} is the last store; add another one first")]
     LastStore { store: StoreId },
-    #[error("there are no rules of the name {name:?}")]
+    #[error("unknown injected bug {name:?}")]
     NoSuchRules { name: String },
     /// There are fewer than two groups, or a store is not in exactly one of them.
-    #[error("a cut needs at least two groups that hold every store exactly once")]
+    #[error("a partition needs at least two groups, with every store in exactly one")]
     BadGroups,
-    #[error("{bytes} bytes are too long for a key or a value; the limit is {limit}")]
+    #[error("the key or value is too long ({bytes} bytes); the limit is {limit}")]
     TooLong { bytes: u64, limit: u64 },
     /// The batch is empty, or has too many changes.
-    #[error("a batch has 1 to {limit} changes, not {changes}")]
+    #[error("a batch must have 1 to {limit} changes, not {changes}")]
     BadBatch { changes: u64, limit: u64 },
     /// The total size of a batch's keys and values exceeds the limit.
-    #[error("{bytes} bytes are too many for a batch; the limit is {limit}")]
+    #[error("the batch is too large ({bytes} bytes); the limit is {limit}")]
     BatchTooLong { bytes: u64, limit: u64 },
-    #[error("a key needs at least one byte")]
+    #[error("the key must not be empty")]
     EmptyKey,
     #[error("{store} has no link to itself")]
     NoSuchLink { store: StoreId },
     /// The message is not in flight.
-    #[error("message {id} is not on its way")]
+    #[error("message {id} is not in flight")]
     NoSuchMessage { id: MadeBy },
     /// A held message can only be released, dropped or duplicated.
     #[error("message {id} is held")]
@@ -320,9 +320,9 @@ pub enum Misuse {
     #[error("message {id} is not held")]
     MessageNotHeld { id: MadeBy },
     /// The message has already been duplicated, and both copies are in flight.
-    #[error("message {id} is on its way twice already")]
+    #[error("message {id} is already duplicated")]
     MessageDoubled { id: MadeBy },
-    #[error("a message can be delayed by 1 to {limit} ms, not {ms}")]
+    #[error("the delay must be 1 to {limit} ms, not {ms}")]
     BadDelay { ms: u64, limit: u64 },
     #[error(transparent)]
     Setting(#[from] SettingError),
@@ -330,27 +330,27 @@ pub enum Misuse {
     #[error("this cluster's membership is fixed; open one with fixed_membership off")]
     FixedMembership,
     /// The setting cannot change while leases are in use.
-    #[error("{name} stays while reads rest on leases; open a cluster with another read_mode")]
+    #[error("{name} cannot change with lease reads; open a cluster with another read_mode")]
     UnderLease {
         /// The setting's name.
         name: String,
     },
     /// The cluster runs the user's own Raft implementation, which does not support this action.
-    #[error("your own servers cannot do that")]
+    #[error("not supported for your own Raft")]
     OwnServers,
     /// The run of the user's own Raft implementation has ended.
-    #[error("this run has ended; go back, or begin again")]
+    #[error("this run has ended; rewind or start over")]
     RunEnded,
-    #[error("{name} of a workload is {min} to {max}")]
+    #[error("workload {name} must be {min} to {max}")]
     BadWorkload { name: String, min: u32, max: u32 },
     /// The setting cannot be changed on a running cluster.
-    #[error("{name} takes effect in a new cluster only")]
+    #[error("{name} only takes effect in a new cluster")]
     NotLive {
         /// The setting's name.
         name: String,
     },
     /// See [`AdminCommand::names_new_ids`].
-    #[error("the cluster allocates the ids of new peers and regions; name only the stores")]
+    #[error("new peer and region IDs are assigned automatically; specify only the stores")]
     NamesNewIds,
     #[error("a region needs at least one voter, and each store can be listed only once")]
     BadVoters,

@@ -21,10 +21,10 @@ const VERSION_BYTES: usize = size_of::<u32>();
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ExportError {
     /// The bytes do not start with [`MAGIC`].
-    #[error("this is not a file of exported disks")]
+    #[error("this is not a disk export file")]
     NotAnExport,
     /// The file was written by a different version of the playground.
-    #[error("the file has layout {found} and this build reads {VERSION}; use its build")]
+    #[error("the file has layout {found}, but this build reads {VERSION}; use a matching build")]
     OtherVersion {
         /// The version in the file.
         found: u32,

@@ -164,10 +164,10 @@ pub enum Stop {
     #[error("a row of {} is corrupt: {reason}", table.name())]
     CorruptRow { table: Table, reason: String },
     /// A region's rows are inconsistent with each other.
-    #[error("the disk of {region} contradicts itself: {reason}")]
+    #[error("the disk state of {region} is inconsistent: {reason}")]
     InconsistentDisk { region: RegionId, reason: String },
     /// The disk was written by a newer version of the playground.
-    #[error("the disk has layout {found}, this version knows up to {known}")]
+    #[error("the disk has layout {found}; this version supports up to {known}")]
     NewerDisk { found: u32, known: u32 },
     /// The disk belongs to another store.
     #[error("the disk belongs to {found}, not to {expected}")]
@@ -181,7 +181,7 @@ pub enum Stop {
         term: Term,
     },
     /// Committed entries arrived out of order. Applying them would make the replicas diverge.
-    #[error("{region}: entry {found} is to be applied where {expected} comes next")]
+    #[error("{region}: tried to apply entry {found}, but {expected} is next")]
     EntriesSkipped {
         region: RegionId,
         expected: LogIndex,

@@ -268,7 +268,7 @@ impl SettingSpec {
 /// Why a setting is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum SettingError {
-    #[error("there is no setting {name:?}")]
+    #[error("unknown setting {name:?}")]
     Unknown { name: String },
     #[error("{name}: {text:?} is not a whole number")]
     NotANumber {
@@ -277,7 +277,7 @@ pub enum SettingError {
         text: String,
     },
     /// The text is neither an option name nor an integer.
-    #[error("{name}: {text:?} is none of {choices}")]
+    #[error("{name}: {text:?} is not one of {choices}")]
     NoSuchChoice {
         /// The setting's name.
         name: String,
@@ -285,7 +285,7 @@ pub enum SettingError {
         /// The valid names.
         choices: String,
     },
-    #[error("{name}: {value} is outside of {min} to {max}")]
+    #[error("{name}: {value} must be from {min} to {max}")]
     OutOfRange {
         /// The setting's name.
         name: String,

@@ -486,7 +486,7 @@ pub enum ReplyError {
     #[error("{region} is not on this store")]
     RegionNotFound { region: RegionId },
     /// Another leader overwrote the command in the log.
-    #[error("stale command: another entry took its place in term {term}")]
+    #[error("stale command: the entry was overwritten in term {term}")]
     StaleCommand {
         /// The term of that leader's entry.
         term: Term,
@@ -496,10 +496,10 @@ pub enum ReplyError {
     ServerIsBusy { reason: BusyReason },
     /// The peer proposed the command but cannot determine its outcome, because the peer was removed
     /// or a snapshot replaced its log. The command may have been executed, or may still be.
-    #[error("{region}: the peer cannot tell any more what became of the command")]
+    #[error("{region}: the result of the command is unknown")]
     Undetermined { region: RegionId },
     /// A later operation in the same session has already been executed.
-    #[error("a later operation of the session, {seq}, was carried out before")]
+    #[error("a later operation in this session, {seq}, was already applied")]
     SessionAhead {
         /// The sequence number of the last executed operation.
         seq: u64,
@@ -521,8 +521,8 @@ pub enum BusyReason {
 impl fmt::Display for BusyReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::DirtyData => "applied data waits for the disk",
-            Self::Uncommitted => "proposals wait for their commit",
+            Self::DirtyData => "applied data is waiting for the disk",
+            Self::Uncommitted => "proposals are waiting to commit",
         })
     }
 }

@@ -298,28 +298,28 @@ impl fmt::Display for Seen {
             Self::Term(term) => write!(f, "entered {term}"),
             Self::Role(role, term) => write!(f, "became {role:?} in {term}"),
             Self::Voted(peer, term) => write!(f, "voted for {peer} in {term}"),
-            Self::Refused(peer, term) => write!(f, "refused {peer} its vote in {term}"),
-            Self::Counted(peer, true) => write!(f, "counted a yes of {peer}"),
-            Self::Counted(peer, false) => write!(f, "counted a no of {peer}"),
+            Self::Refused(peer, term) => write!(f, "denied {peer} its vote in {term}"),
+            Self::Counted(peer, true) => write!(f, "got a vote from {peer}"),
+            Self::Counted(peer, false) => write!(f, "was rejected by {peer}"),
             Self::Appended(last) => write!(f, "appended up to {last}"),
-            Self::ConflictsDeleted(from) => write!(f, "cut its log from {from} on"),
-            Self::Durable(to) => write!(f, "holds its log durable up to {to}"),
+            Self::ConflictsDeleted(from) => write!(f, "truncated its log at {from}"),
+            Self::Durable(to) => write!(f, "persisted its log up to {to}"),
             Self::Committed(to) => write!(f, "committed up to {to}"),
             Self::Applied(to) => write!(f, "applied up to {to}"),
             Self::Flushed(to) => write!(f, "flushed up to {to}"),
             Self::Progressed(peer, matched, next) => {
-                write!(f, "knows {peer} to match up to {matched}, next {next}")
+                write!(f, "updated {peer} to match {matched}, next {next}")
             }
             Self::Membership(voters, false) => write!(f, "has {voters} voters"),
-            Self::Membership(voters, true) => write!(f, "has {voters} voters, jointly"),
+            Self::Membership(voters, true) => write!(f, "has {voters} voters (joint)"),
             Self::SnapshotMade(peer, last) => write!(f, "made a snapshot {last} for {peer}"),
             Self::SnapshotRestored(last) => write!(f, "restored a snapshot {last}"),
-            Self::Compacted(to) => write!(f, "dropped its log up to {to}"),
-            Self::TransferStarted(to) => write!(f, "hands its leadership to {to}"),
-            Self::TransferEnded(to) => write!(f, "ended the handing over to {to}"),
-            Self::ReadAsked(from, id) => write!(f, "took in read {} of {from}", id.0),
+            Self::Compacted(to) => write!(f, "compacted its log up to {to}"),
+            Self::TransferStarted(to) => write!(f, "started a transfer to {to}"),
+            Self::TransferEnded(to) => write!(f, "ended the transfer to {to}"),
+            Self::ReadAsked(from, id) => write!(f, "received read {} from {from}", id.0),
             Self::ReadConfirmed(from, id, index) => {
-                write!(f, "answered read {} of {from} with {index}", id.0)
+                write!(f, "confirmed read {} from {from} at {index}", id.0)
             }
             Self::Disk(term, vote, last) => disk(f, *term, *vote, *last),
             Self::Sent(kind, to, term, index) => {

@@ -51,7 +51,7 @@ fn print(report: &Report) {
     }
     if report.is_clean() {
         println!(
-            "all rows are whole, all logs are continuous, and {}",
+            "all rows are intact, all logs are contiguous, and {}",
             agreement(report)
         );
     }
@@ -176,7 +176,7 @@ mod tests {
         assert!(error.to_string().contains("no disk"), "{error:#}");
         let error = result_of("other", b"not an export").expect_err("no export");
         assert!(
-            format!("{error:#}").contains("not a file of exported disks"),
+            format!("{error:#}").contains("not a disk export file"),
             "{error:#}"
         );
     }

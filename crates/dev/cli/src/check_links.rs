@@ -20,21 +20,21 @@ use submissions::{Exercise, File, HandIn, Outcome, Row, SECONDS_MAX, Status, Tas
 /// Options of `check-links`.
 #[derive(Debug, Args)]
 pub(crate) struct CheckLinks {
-    /// A name and a link in each line, for example as CSV.
+    /// A file with one name and link per line, such as a CSV file.
     file: PathBuf,
-    /// The scenario file or the recording with which the exercise begins.
+    /// The scenario file or recording that the exercise starts from.
     #[arg(long, value_name = "FILE")]
     scenario: Option<PathBuf>,
     /// The element from the course page, or its attributes: 'scenario=figure-8', 'stores=3 seed=7'.
     #[arg(long)]
     embed: Option<String>,
-    /// The goal, in place of that of the scenario or the embed: 'leads(S3); always up(S1)'.
+    /// Override the goal of the scenario or embed: 'leads(S3); always up(S1)'.
     #[arg(long)]
     goal: Option<String>,
-    /// What students may do, in place of what the scenario or the embed allows: 'crash restart'.
+    /// Override the actions that the scenario or embed allows: 'crash restart'.
     #[arg(long)]
     allow: Option<String>,
-    /// Answer in Chinese.
+    /// Print the output in Chinese.
     #[arg(long)]
     zh: bool,
 }

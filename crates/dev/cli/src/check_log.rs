@@ -17,10 +17,10 @@ use log_check::{LogCheck, Place, Report, Verdict};
 /// Options of `check-log`.
 #[derive(Debug, Args)]
 pub(crate) struct CheckLog {
-    /// The log; several files if each server writes its own.
+    /// The log file, or one file per server.
     #[arg(required = true)]
     files: Vec<PathBuf>,
-    /// Answer in Chinese.
+    /// Print the output in Chinese.
     #[arg(long)]
     zh: bool,
 }
@@ -61,7 +61,10 @@ fn read_files(check: &mut LogCheck, paths: &[PathBuf]) -> Result<Vec<File>, Stri
         let failed = |error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
         let mut file = File::open(path).map_err(|error| failed(&error))?;
         if !check.start_file(&path.display().to_string()) {
-            return Err(format!("at most {} files are read", log_check::FILES_MAX));
+            return Err(format!(
+                "too many files; the limit is {}",
+                log_check::FILES_MAX
+            ));
         }
         let mut slice = vec![0; SLICE];
         loop {

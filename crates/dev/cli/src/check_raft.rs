@@ -27,36 +27,36 @@ use self::runner::Runner;
 /// Options of `check-raft`.
 #[derive(Debug, Args)]
 pub(crate) struct CheckRaft {
-    /// What `go run raftkit.go ./raft` has written.
+    /// The file built by `go run raftkit.go ./raft`.
     program: PathBuf,
-    /// How many runs in all. Each test runs once, then all tests get equal time.
+    /// The total number of runs. Each test runs once, then all tests get equal time.
     #[arg(long, default_value_t = 600, value_name = "RUNS")]
     schedules: u32,
-    /// Only tests with this in their name, for example 3B.
+    /// Run only tests whose name contains this text, such as 3B.
     #[arg(long, value_name = "TEXT")]
     test: Option<String>,
-    /// How many runs at the same time. By default one for each core.
+    /// The number of parallel runs. Defaults to the number of cores.
     #[arg(long)]
     jobs: Option<usize>,
-    /// Only this schedule of the chosen test. Prints all that the program printed.
+    /// Run only this schedule of the selected test, and print the program's full output.
     #[arg(long, value_name = "NUMBER", requires = "test")]
     schedule: Option<u32>,
-    /// With `--schedule`: also writes the trace to this file.
+    /// With `--schedule`: also write the trace to this file.
     #[arg(long, value_name = "FILE", requires = "schedule")]
     trace: Option<PathBuf>,
-    /// With `--schedule`: also saves the run for the page. It opens where *Run your own Raft* does.
+    /// With `--schedule`: also save the run to a file that *Run your own Raft* can open.
     #[arg(long, value_name = "FILE", requires = "schedule")]
     save: Option<PathBuf>,
-    /// With `--save`: the file also has the code and what the program printed.
+    /// With `--save`: include the source code and the program's output.
     #[arg(long, requires = "save")]
     with_code: bool,
     /// Print one JSON object instead of text.
     #[arg(long)]
     json: bool,
-    /// Answer in Chinese.
+    /// Print the output in Chinese.
     #[arg(long)]
     zh: bool,
-    /// The folder with the compiled runner. `cargo xtask` sets it.
+    /// The directory that contains the compiled runner. Set by `cargo xtask`.
     #[arg(long, hide = true)]
     runner: PathBuf,
 }
@@ -137,7 +137,7 @@ fn open(options: &CheckRaft) -> Result<(Runner, Program)> {
     let name = path.display();
     match runner.opened.clone() {
         Ok(program) => Ok((runner, program)),
-        Err(Refusal::NoModule) => bail!("{name} is no WebAssembly file"),
+        Err(Refusal::NoModule) => bail!("{name} is not a WebAssembly module"),
         Err(Refusal::NoKit) => {
             bail!("{name} was not built by raftkit.go: run `go run raftkit.go ./raft` first")
         }
@@ -145,7 +145,7 @@ fn open(options: &CheckRaft) -> Result<(Runner, Program)> {
             bail!("{name} was built by another version of raftkit.go: download it again")
         }
         Err(Refusal::Forbidden(function)) => {
-            bail!("{name} asks for `{function}`, which no program may use here")
+            bail!("{name} imports `{function}`, which is not allowed")
         }
     }
 }
@@ -300,7 +300,7 @@ fn print(
         let runs = progress.runs;
         println!("{runs} runs, {} bugs found", progress.bugs.len());
         if program.is_tinykv() {
-            println!("Projects 1, 3C and 4 of TinyKV are not searched.");
+            println!("TinyKV projects 1, 3C and 4 are not tested.");
         }
     }
     Ok(())
@@ -435,7 +435,7 @@ fn words(bug: &Bug, program: &Program, locale: &Locale) -> String {
         let numbers = first.join(", ");
         let _ = writeln!(
             text,
-            "  {name}: {runs} runs, {passed} of them pass (schedules {numbers})"
+            "  {name}: {runs} runs, {passed} passed (schedules {numbers})"
         );
     }
     text

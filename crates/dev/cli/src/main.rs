@@ -21,23 +21,24 @@ use std::process::ExitCode;
 
 use clap::Parser;
 
-/// Run, replay and judge clusters without a browser.
+/// Run, replay and check clusters without a browser.
 #[derive(Debug, Parser)]
 #[command(name = "cargo xtask", bin_name = "cargo xtask", about)]
 enum Command {
-    /// Run a recording again and compare every hash.
+    /// Replay a recording and compare every hash.
     Replay(replay::Replay),
     /// Check exported disks offline.
     CheckDisk(check_disk::CheckDisk),
-    /// Which links of students reach the goal of an exercise? Ends with 0 all, 1 not all, 2 a
+    /// Check which submissions reach the goal of an exercise. Exit codes: 0 all, 1 not all, 2 a
     /// link, the list or the exercise cannot be checked.
     CheckLinks(check_links::CheckLinks),
-    /// Does a log break a rule of Raft? Ends with 0 no, 1 yes, 2 the log does not tell.
+    /// Check a log for violations of Raft's invariants. Exit codes: 0 none, 1 violation,
+    /// 2 inconclusive.
     CheckLog(check_log::CheckLog),
     /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 failed,
     /// 2 inconclusive, 3 not every test has run.
     CheckRaft(check_raft::CheckRaft),
-    /// Run seeds of the simulator on all cores, judge each, and count what was seen.
+    /// Run and check simulator seeds on all cores, and report coverage.
     Soak(soak::Soak),
 }
 

@@ -11,7 +11,7 @@ use mutants::RULE_REGISTRIES;
 /// Options of `replay`.
 #[derive(Debug, Args)]
 pub(crate) struct Replay {
-    /// The recording, as the page downloads it.
+    /// A recording downloaded from the page.
     file: PathBuf,
 }
 
@@ -21,7 +21,7 @@ pub(crate) fn run(options: &Replay) -> Result<()> {
     for end in &replayed.segments {
         print(end);
     }
-    println!("every answer of every store came out as it was recorded");
+    println!("every output of every store matches the recording");
     Ok(())
 }
 
@@ -30,7 +30,7 @@ fn again(options: &Replay) -> Result<Replayed> {
     let bytes = std::fs::read(&options.file).with_context(|| format!("cannot read {file}"))?;
     let recording = Recording::decode(&bytes).with_context(|| format!("cannot read {file}"))?;
     replay_nodes::<Server>(&recording, &RULE_REGISTRIES)
-        .with_context(|| format!("{file} does not come out again"))
+        .with_context(|| format!("the replay of {file} does not match the recording"))
 }
 
 fn print(end: &SegmentEnd) {

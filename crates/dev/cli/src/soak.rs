@@ -93,11 +93,11 @@ fn parse_range(text: &str) -> Result<Range<u64>> {
     let (from, to) = text.split_once("..").context("two numbers: A..B")?;
     let number = |text: &str| {
         text.parse::<u64>()
-            .with_context(|| format!("`{text}` is no seed"))
+            .with_context(|| format!("`{text}` is not a valid seed"))
     };
     let (from, to) = (number(from)?, number(to)?);
     if from >= to {
-        bail!("there is no seed in {text}");
+        bail!("the seed range {text} is empty");
     }
     Ok(from..to)
 }
@@ -105,8 +105,8 @@ fn parse_range(text: &str) -> Result<Range<u64>> {
 fn find_rule(name: &str) -> Result<&'static str> {
     mutants::name(name).ok_or_else(|| {
         anyhow!(
-            "no injected bug is called `{name}`; docs/mutations.md has those of Raft, \
-             docs/pitfalls.md those of stores and of the scheduler"
+            "unknown injected bug `{name}`; see docs/mutations.md for Raft bugs and \
+             docs/pitfalls.md for store and scheduler bugs"
         )
     })
 }
@@ -119,7 +119,7 @@ fn must_run_in(profile: Profile, bug: &InjectedBug) -> Result<()> {
     let fit = Profile::VARIANTS.iter().filter(|it| bug.runs_in(**it));
     let fit: Vec<String> = fit.map(Profile::to_string).collect();
     let (name, fit) = (bug.name, fit.join(", "));
-    bail!("the profile `{profile}` cannot have the bug `{name}`; use one of: {fit}")
+    bail!("the profile `{profile}` does not support the bug `{name}`; use one of: {fit}")
 }
 
 /// Returns the injected bug with this name. Raft bugs also apply to stores.

@@ -158,7 +158,7 @@ fn parts(text: &str) -> Result<(u64, u64, Test), String> {
         Some(rest) => {
             let (time, text) = rest
                 .split_once(':')
-                .ok_or("a colon is missing after the time")?;
+                .ok_or("expected a colon after the duration")?;
             (duration_ms(time)?, text)
         }
         None => (0, text),
@@ -198,13 +198,13 @@ fn test(text: &str) -> Result<Test, String> {
         .unwrap_or(text.len());
     let (name, rest) = text.split_at(end);
     let (inner, rest) = match rest.strip_prefix('(') {
-        Some(rest) => rest.split_once(')').ok_or("a closing bracket is missing")?,
+        Some(rest) => rest.split_once(')').ok_or("missing closing parenthesis")?,
         None => ("", rest),
     };
     let rest = rest.trim();
     let sides = || match compared(rest) {
         Some(("", comparison, right)) => Ok((comparison, right)),
-        _ => Err(format!("{name} needs =, >= or <= after it")),
+        _ => Err(format!("expected =, >= or <= after {name}")),
     };
     let bound = || {
         let (comparison, right) = sides()?;
@@ -245,7 +245,9 @@ fn test(text: &str) -> Result<Test, String> {
         "truncated" => return field(Field::Truncated),
         "version" => return Ok(Test::Version(region(inner)?, bound()?)),
         "disks" => {
-            let (index, term) = inner.split_once('@').ok_or("write an entry as 2@1")?;
+            let (index, term) = inner
+                .split_once('@')
+                .ok_or("expected an entry such as 2@1")?;
             let (comparison, right) = sides()?;
             let on = some_stores(right)?;
             return Ok(Test::Disks(number(index)?, number(term)?, comparison, on));
@@ -257,7 +259,7 @@ fn test(text: &str) -> Result<Test, String> {
         }
         "op" => {
             let right = sides()?.1;
-            let known = || format!("{right:?} is none of open, done, unknown, stale, refused");
+            let known = || format!("{right:?} is not one of open, done, unknown, stale, refused");
             return Ok(Test::Write(
                 inner.to_owned(),
                 outcome(right).ok_or_else(known)?,
@@ -278,7 +280,7 @@ fn test(text: &str) -> Result<Test, String> {
     if rest.is_empty() {
         Ok(test)
     } else {
-        Err(format!("{rest:?} is too much"))
+        Err(format!("unexpected {rest:?}"))
     }
 }
 
@@ -293,10 +295,10 @@ fn leads(inner: &str, rest: &str) -> Result<Test, String> {
             let value = number(value)?;
             Ok(Bound { comparison, value })
         }
-        _ => Err(format!("{text:?} is no term; write term >= 2")),
+        _ => Err(format!("{text:?} is not a term; use the form term >= 2")),
     };
     if !rest.is_empty() {
-        return Err(format!("{rest:?} is too much"));
+        return Err(format!("unexpected {rest:?}"));
     }
     Ok(Test::Leads(one_of(stores)?, term.map(bound).transpose()?))
 }
@@ -328,7 +330,7 @@ fn invariants(text: &str) -> Result<Vec<Invariant>, String> {
     let named = |text: &str| {
         let is_it = |one: &&Invariant| format!("{}{}", one.letter(), one.number()) == text.trim();
         let found = Invariant::ALL.iter().find(is_it).copied();
-        found.ok_or_else(|| format!("{text:?} is no invariant"))
+        found.ok_or_else(|| format!("unknown invariant {text:?}"))
     };
     text.split('|').map(named).collect()
 }

@@ -189,15 +189,15 @@ impl Visitor<'_> for Value {
 #[derive(Debug, thiserror::Error)]
 pub enum ReadError {
     /// A built-in lesson was not found, or the network request failed.
-    #[error("there is no lesson {name:?}, or it did not load")]
+    #[error("lesson {name:?} does not exist or could not be loaded")]
     Missing {
         /// The lesson ID.
         name: String,
     },
     /// A file could not be loaded from its URL.
     #[error(
-        "{address} did not load. If it is on another site than the playground, that site must \
-         send Access-Control-Allow-Origin."
+        "{address} could not be loaded. If it is on a different site from the playground, that \
+         site must send Access-Control-Allow-Origin."
     )]
     NotLoaded { address: String },
     /// The file is invalid.
@@ -291,11 +291,11 @@ impl Scenario {
     /// Checks the constraints that span multiple fields.
     fn check_parts(&self) -> Result<(), (Location, String)> {
         if self.lesson.is_some() == self.steps.is_empty() {
-            let problem = "a lesson has both `lesson` and `steps`";
+            let problem = "a lesson needs both `lesson` and `steps`";
             return Err((Location::Lesson, problem.to_owned()));
         }
         if self.lesson.is_some() && !self.after.is_empty() {
-            let problem = "a lesson has steps in place of `after`";
+            let problem = "a lesson cannot have `after`; use `steps` instead";
             return Err((Location::Lesson, problem.to_owned()));
         }
         let stores = |changes: &Changes, part| match self.settings(changes) {
@@ -325,7 +325,7 @@ impl Scenario {
         let wrong = |key, problem| Err((Location::Key(key), problem));
         let allowed = self.allow.as_deref().map(Permission::read_all);
         if allowed == Some(None) {
-            return wrong("allow", format!("the words are {}", permission::WORDS));
+            return wrong("allow", format!("valid values are {}", permission::WORDS));
         }
         let goal = match self.goal.as_deref().map(Goal::read) {
             None => return Ok(()),
@@ -333,7 +333,10 @@ impl Scenario {
             Some(Ok(goal)) => goal,
         };
         if self.lesson.is_some() {
-            return wrong("goal", "a lesson has `until` in place of `goal`".to_owned());
+            return wrong(
+                "goal",
+                "a lesson cannot have `goal`; use `until` instead".to_owned(),
+            );
         }
         let may_add = allowed.flatten();
         let may_add = may_add.is_none_or(|all| all.contains(&Permission::Stores));
@@ -367,7 +370,7 @@ impl LessonStep {
         if !self.answers.is_empty() && right != 1 {
             Some("exactly one answer must be right")
         } else if !self.answers.is_empty() && !self.todo.is_empty() {
-            Some("a question comes before the step that decides it, with nothing to do")
+            Some("a question cannot have `todo`; move it to the next step")
         } else if !self.todo.is_empty() && self.until.is_empty() {
             Some("`todo` needs `until`")
         } else {

@@ -39,7 +39,9 @@ impl Goal {
         let mut goal = Self::default();
         let parts: Vec<&str> = text.split(';').collect();
         if parts.len() > CONDITIONS_MAX {
-            return Err(format!("a goal has at most {CONDITIONS_MAX} conditions"));
+            return Err(format!(
+                "a goal can have at most {CONDITIONS_MAX} conditions"
+            ));
         }
         for part in parts {
             let part = part.trim();

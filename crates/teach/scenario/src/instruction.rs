@@ -219,7 +219,7 @@ fn verb(text: &str) -> Option<Result<Verb, String>> {
                     name: name.clone(),
                 })
             }),
-            None => Err("write inject BUG into S1".to_owned()),
+            None => Err("expected inject BUG into S1".to_owned()),
         },
         "correct" => stores(rest).map(|on| each(on, &|store| Action::Rule { store, name: None })),
         "compact" => store(rest).map(Verb::Compact),
@@ -231,7 +231,7 @@ fn verb(text: &str) -> Option<Result<Verb, String>> {
             Some((on, via)) => {
                 store(on).and_then(|on| store(via).map(|via| Verb::Change(name == "add", on, via)))
             }
-            None => Err("write via and the store that leads".to_owned()),
+            None => Err("expected via, followed by the leader's store".to_owned()),
         },
         "change" => change_jointly(rest),
         "drop" => link(rest).map(|(from, to)| Verb::Messages(MessageAction::Drop, from, to)),
@@ -258,7 +258,7 @@ fn submit(name: &str, text: &str) -> Result<Verb, String> {
     let (key, value) = match text.split_once('=') {
         Some((key, value)) if has_value => (key.trim(), value.trim().to_owned()),
         None if !has_value => (text.trim(), String::new()),
-        _ => return Err("write put KEY = VALUE or get KEY".to_owned()),
+        _ => return Err("expected put KEY = VALUE or get KEY".to_owned()),
     };
     if key.is_empty() {
         return Err("the key is missing".to_owned());
@@ -278,7 +278,9 @@ fn submit(name: &str, text: &str) -> Result<Verb, String> {
 
 /// Parses `R1 to S3 S4 S5 via S1`.
 fn change_jointly(text: &str) -> Result<Verb, String> {
-    let (id, voters) = text.split_once(" to ").ok_or("write change R1 to S3 S4")?;
+    let (id, voters) = text
+        .split_once(" to ")
+        .ok_or("expected change R1 to S3 S4")?;
     let (voters, via) = match voters.split_once(" via ") {
         Some((voters, via)) => (voters, Some(store(via)?)),
         None => (voters, None),
@@ -295,7 +297,7 @@ fn link_plan(text: &str) -> Result<Verb, String> {
         let name = name.trim();
         match LINK_SETTINGS.iter().any(|(known, ..)| *known == name) {
             true => Ok((name.to_owned(), number(value)?)),
-            false => Err(format!("{name:?} is no setting of a link")),
+            false => Err(format!("unknown link setting {name:?}")),
         }
     };
     let settings = settings.map(read).collect::<Result<_, String>>()?;
@@ -323,10 +325,10 @@ fn workload(text: &str) -> Result<Option<Workload>, String> {
     for one in text.split(',').filter(|one| !one.trim().is_empty()) {
         let (name, value) = one
             .split_once('=')
-            .ok_or("write workload per_second = 50")?;
+            .ok_or("expected workload per_second = 50")?;
         let name = name.trim();
         let parameter = WORKLOAD_PARAMETERS.iter().find(|known| known.name == name);
-        let parameter = parameter.ok_or_else(|| format!("a workload has no {name:?}"))?;
+        let parameter = parameter.ok_or_else(|| format!("unknown workload setting {name:?}"))?;
         *(parameter.place)(&mut workload) = u32::try_from(number(value)?).unwrap_or(u32::MAX);
     }
     match workload.invalid_parameter() {
@@ -340,7 +342,7 @@ fn workload(text: &str) -> Result<Option<Workload>, String> {
 
 /// Parses `election_ticks = 10`.
 fn set(text: &str) -> Result<Action, String> {
-    let (name, value) = text.split_once('=').ok_or("write set NAME = 10")?;
+    let (name, value) = text.split_once('=').ok_or("expected set NAME = 10")?;
     let name = name.trim().to_owned();
     number(value).map(|value| Action::Set { name, value })
 }

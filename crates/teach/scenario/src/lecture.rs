@@ -38,7 +38,7 @@ pub fn read_for_page(address: Option<&str>, text: Option<&str>) -> Result<FromLe
         return Err(ReadError::NotLoaded { address });
     };
     if text.len() > BYTES_MAX {
-        let problem = format!("a file has at most {} KB", BYTES_MAX / 1_024);
+        let problem = format!("a file can be at most {} KB", BYTES_MAX / 1_024);
         return Err(ReadError::at(name, text, BYTES_MAX, problem));
     }
     let is_playlist = |line: &str| line.split('=').next().map(str::trim) == Some("chapters");
@@ -83,7 +83,7 @@ fn chapters(address: Option<&str>, name: &str, text: &str) -> Result<Vec<String>
     let Playlist { chapters } =
         toml::from_str(text).map_err(|error| ReadError::toml(name, text, &error))?;
     if !(1..=CHAPTERS_MAX).contains(&chapters.get_ref().len()) {
-        let problem = format!("a playlist has 1 to {CHAPTERS_MAX} chapters");
+        let problem = format!("a playlist must have 1 to {CHAPTERS_MAX} chapters");
         return Err(ReadError::at(name, text, chapters.span().start, problem));
     }
     let read = |chapter: &Spanned<String>| {
@@ -107,7 +107,7 @@ fn locate(chapter: &str, playlist: Option<&str>) -> Result<String, String> {
         Some(playlist) if !chapter.starts_with('/') => {
             Ok(format!("{}{chapter}", split(playlist).0))
         }
-        _ => Err(format!("write the whole address of {chapter:?}: https://…")),
+        _ => Err(format!("use the full URL of {chapter:?}: https://…")),
     }
 }
 
@@ -158,11 +158,8 @@ mod tests {
                 "chapters = [\n'election',\n'figure-9']",
                 "line 3: \"figure-9\" is neither",
             ),
-            ("\nchapters = []", "line 2: a playlist has 1 to"),
-            (
-                "chapters = [\n'/a.toml']",
-                "line 2: write the whole address",
-            ),
+            ("\nchapters = []", "line 2: a playlist must have 1 to"),
+            ("chapters = [\n'/a.toml']", "line 2: use the full URL"),
             (
                 "chapters = ['election']\ngoal = 'whole'",
                 "line 2: unknown field `goal`",
@@ -175,13 +172,13 @@ mod tests {
             );
         }
         let dropped = refusal(None, Some("chapters = ['a.toml']"));
-        assert!(dropped.contains("whole address"), "{dropped}");
+        assert!(dropped.contains("full URL"), "{dropped}");
     }
 
     #[test]
     fn rejects_missing_html_and_oversized_files() {
         for text in [None, Some("\n<!doctype html>")] {
-            assert!(refusal(Some(ADDRESS), text).contains("did not load"));
+            assert!(refusal(Some(ADDRESS), text).contains("could not be loaded"));
         }
         let long = "#".repeat(BYTES_MAX + 1);
         assert!(refusal(None, Some(&long)).contains("at most 256 KB"));

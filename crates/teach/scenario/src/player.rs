@@ -127,7 +127,7 @@ impl LessonPlayer {
         let scenario = Scenario::read(file, text)?;
         let lesson = scenario.lesson.clone();
         let lesson =
-            lesson.ok_or_else(|| ReadError::at(file, text, 0, "this is a scene and no lesson"))?;
+            lesson.ok_or_else(|| ReadError::at(file, text, 0, "this is a scene, not a lesson"))?;
         let mut player = Self {
             file: (file.to_owned(), text.to_owned()),
             is_script_whole: false,

@@ -44,13 +44,15 @@ impl Requests {
         }
         let result = match (Line::try_from(line), &self.frame) {
             (Err(error), _) => Err(error.to_string()),
-            (Ok(_), None) => Err("the cluster does not answer".to_owned()),
+            (Ok(_), None) => Err("the cluster is not responding".to_owned()),
             (Ok(Line::Do(instruction)), Some(frame)) => match instruction.actions(frame) {
-                none if none.is_empty() => Err("there is nothing to do it to now".to_owned()),
+                none if none.is_empty() => {
+                    Err("the instruction has no target right now".to_owned())
+                }
                 actions => Ok(actions),
             },
             (Ok(_), _) if self.waiting.len() == WAITING_MAX => {
-                Err("too many lines are waiting".to_owned())
+                Err("too many lines are queued".to_owned())
             }
             (Ok(line), Some(frame)) => {
                 if let Some(store) = missing(&line.stores(), frame) {
@@ -150,7 +152,7 @@ impl Waiting {
             Line::Wait(conditions) => {
                 let holds = self.progress.have_held(conditions, frame);
                 let is_late = passed > limit_us(conditions);
-                let late = || Err(format!("{:?} did not come about", self.line.text()));
+                let late = || Err(format!("timed out waiting for {:?}", self.line.text()));
                 holds.then_some(Ok(())).or_else(|| is_late.then(late))
             }
             Line::Run(us) => (passed >= *us).then_some(Ok(())),
@@ -269,7 +271,7 @@ mod tests {
         assert_eq!(waits, []);
         carry_out(&mut run, "run 301 ms");
         let late = look(&mut run, &mut requests);
-        assert!(refusal(&late).contains("did not come about"));
+        assert!(refusal(&late).contains("timed out waiting"));
     }
 
     #[test]

@@ -35,13 +35,13 @@ pub enum RunError {
         why: Misuse,
     },
     /// An instruction has no target.
-    #[error("{line:?}: there is nothing to do it to")]
+    #[error("{line:?}: the instruction has no target")]
     NothingThere {
         /// The source text of the line.
         line: String,
     },
     /// A wait timed out.
-    #[error("{missing:?} did not come about")]
+    #[error("timed out waiting for {missing:?}")]
     Waits {
         /// The conditions that still did not hold.
         missing: Vec<String>,

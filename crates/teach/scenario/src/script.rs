@@ -100,7 +100,7 @@ impl Script {
                 Some(Line::Do(instruction)) => {
                     let actions = instruction.actions(frame);
                     if actions.is_empty() {
-                        return Err(format!("{:?} finds nothing to do", instruction.text));
+                        return Err(format!("{:?} has no target", instruction.text));
                     }
                     self.pop();
                     return Ok(Todo::Act(actions));
@@ -110,7 +110,7 @@ impl Script {
                     let end = since.plus(limit_us(conditions));
                     let holds = self.progress.have_held(conditions, frame);
                     if !holds && frame.now >= end {
-                        return Err(format!("{:?} did not come about", line.text()));
+                        return Err(format!("timed out waiting for {:?}", line.text()));
                     }
                     (!holds).then(|| frame.now.plus(LOOK_US).min(end))
                 }

@@ -94,7 +94,7 @@ pub(crate) fn compared(text: &str) -> Option<(&str, Comparison, &str)> {
 pub(crate) fn number(text: &str) -> Result<u64, String> {
     let number = text.trim().parse::<u64>().ok();
     let number = number.filter(|number| *number <= types::id::MAX_SAFE);
-    number.ok_or_else(|| format!("{text:?} is no number"))
+    number.ok_or_else(|| format!("{text:?} is not a number"))
 }
 
 /// Parses `S1` or `scheduler`.
@@ -105,7 +105,7 @@ pub(crate) fn store(text: &str) -> Result<StoreId, String> {
     let digits = text.trim().strip_prefix('S');
     let id = digits.and_then(|digits| number(digits).ok());
     id.map(StoreId::new)
-        .ok_or_else(|| format!("{text:?} is no store; write S1"))
+        .ok_or_else(|| format!("{text:?} is not a store; use the form S1"))
 }
 
 /// Parses `R1`.
@@ -113,7 +113,7 @@ pub(crate) fn region(text: &str) -> Result<RegionId, String> {
     let digits = text.trim().strip_prefix('R');
     let id = digits.and_then(|digits| number(digits).ok());
     id.map(RegionId::new)
-        .ok_or_else(|| format!("{text:?} is no region; write R1"))
+        .ok_or_else(|| format!("{text:?} is not a region; use the form R1"))
 }
 
 /// Parses a nonempty list of stores: `S1 S2`.
@@ -161,7 +161,7 @@ pub(crate) fn duration_ms(text: &str) -> Result<u64, String> {
     let is_whole = us.is_multiple_of(US_PER_MS);
     is_whole
         .then_some(us / US_PER_MS)
-        .ok_or_else(|| format!("{text:?} is no whole number of milliseconds"))
+        .ok_or_else(|| format!("{text:?} is not a whole number of milliseconds"))
 }
 
 /// Maximum duration in a line (one hour), in microseconds.
@@ -169,7 +169,7 @@ const TIME_US_MAX: u64 = 3_600_000 * US_PER_MS;
 
 /// Parses `2 s`, `300 ms` or `300.25 ms` into microseconds.
 pub(crate) fn duration_us(text: &str) -> Result<u64, String> {
-    let wrong = || format!("{text:?} is no time; write 2 s or 300 ms");
+    let wrong = || format!("{text:?} is not a duration; use the form 2 s or 300 ms");
     let (count, unit) = match text.trim().split_once(' ') {
         Some((count, "s")) => (count, 1_000 * US_PER_MS),
         Some((count, "ms")) => (count, US_PER_MS),

@@ -45,7 +45,7 @@ pub fn write(recording: &Recording, rule_registries: RuleRegistries) -> String {
     let begin = segment.saved.settings;
     if segment.saved != SavedCluster::fresh(begin, None) {
         text.push_str(
-            "# A scenario begins with a new cluster, but this one was older than the page.\n\
+            "# A scenario starts with a new cluster, but this run resumed a saved one.\n\
              # To get the same run, start a new cluster in the page and record again.\n",
         );
     }
@@ -69,7 +69,7 @@ pub fn write(recording: &Recording, rule_registries: RuleRegistries) -> String {
             }
             None => {
                 let what = describe(action);
-                text.push_str(&format!("  # No line says this: {what}\n"));
+                text.push_str(&format!("  # Not supported in scenarios: {what}\n"));
                 1
             }
         };
@@ -84,7 +84,7 @@ pub fn write(recording: &Recording, rule_registries: RuleRegistries) -> String {
     if run.sim_mut().conductor().run_hash() != segment.end.run_hash {
         text.push_str(
             "# This run differs from the recorded one, for example because a store was late.\n\
-             # Put conditions such as leads(S1) in the place of times.\n",
+             # Replace the fixed delays with conditions such as leads(S1).\n",
         );
     }
     text
@@ -305,14 +305,14 @@ const fn describe(action: &Action) -> &'static str {
         Action::AddStore => "a store was added",
         Action::RemoveStore { .. } => "a store was removed",
         Action::Wipe { .. } => "a disk was wiped",
-        Action::CorruptRow { .. } => "a row was damaged on a disk",
-        Action::Drift { .. } => "a clock got another speed",
-        Action::Link { .. } => "a link got a plan of its own",
+        Action::CorruptRow { .. } => "a row was corrupted on a disk",
+        Action::Drift { .. } => "a clock's speed was changed",
+        Action::Link { .. } => "a link's settings were changed",
         Action::Message { .. } => "one of several messages was handled",
-        Action::Submit { .. } => "the client was asked for something else",
+        Action::Submit { .. } => "an unsupported client operation",
         Action::Admin { .. } | Action::Operator { .. } => {
-            "a command about another region, or a rare one"
+            "an uncommon command, or one for another region"
         }
-        _ => "something else was done",
+        _ => "another action",
     }
 }

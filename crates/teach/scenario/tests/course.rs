@@ -275,11 +275,11 @@ faults = []
     for (test, wanted) in [
         (
             "name = \"TestA\"\nclients = 1\nfaults = [\"rain\"]",
-            "TestA: there is no fault \"rain\"",
+            "TestA: unknown fault \"rain\"",
         ),
         (
             "name = \"TestA\"",
-            "TestA: write either `clients` or `checks` and `steps`",
+            "TestA: specify either `clients`, or `checks` and `steps`",
         ),
         ("name = \"TestA\"\nclient = 1", "line 10"),
     ] {

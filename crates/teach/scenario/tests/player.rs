@@ -382,11 +382,11 @@ fn prediction_is_shown_for_two_more_steps() {
 fn open_rejects_scenes_and_missing_files() {
     assert!(Scenario::read("a scene", "before = []").is_ok());
     let refused = LessonPlayer::open("a scene", "before = []", 0).expect_err("it has no steps");
-    assert!(refused.to_string().contains("no lesson"), "{refused}");
+    assert!(refused.to_string().contains("not a lesson"), "{refused}");
     for answer in ["", "<!doctype html><title>Not found</title>"] {
         let refused = LessonPlayer::open("lessons/three-of-six.toml", answer, 0);
         let refused = refused.expect_err("no lesson has this name").to_string();
-        let wanted = r#"there is no lesson "three-of-six""#;
+        let wanted = r#"lesson "three-of-six" does not exist"#;
         assert!(refused.starts_with(wanted), "{refused}");
     }
 }

@@ -235,12 +235,12 @@ fn check_errors_include_location() {
         (
             r#", "crash S2 S3""#,
             put,
-            Some(r#"step 1: ["op(v) = done"] did not come about"#),
+            Some(r#"step 1: timed out waiting for ["op(v) = done"]"#),
         ),
         (
             r#", "restart S2""#,
             put,
-            Some(r#"before: "restart S2": S2 is running already"#),
+            Some(r#"before: "restart S2": S2 is already running"#),
         ),
         (
             r#", "inject entries_accepted_before_they_are_durable into S3""#,
@@ -264,10 +264,13 @@ fn parse_errors_include_file_line_and_field() {
             "\nbefore = [\"crush S1\"]",
             &["a test", "line 2", "crush"][..],
         ),
-        ("before = [\"crash 1\"]", &["line 1", "\"1\" is no store"]),
+        (
+            "before = [\"crash 1\"]",
+            &["line 1", "\"1\" is not a store"],
+        ),
         (
             "before = [\"leads(S1) yes\"]",
-            &["line 1", "\"yes\" is too much"],
+            &["line 1", "unexpected \"yes\""],
         ),
         ("before = [\"op(x) = great\"]", &["line 1", "great"]),
         ("# the goal\ngoal = \"leads(S1) or\"", &["line 2", "leads"]),
@@ -284,7 +287,7 @@ fn parse_errors_include_file_line_and_field() {
         ),
         (
             "before = []\nsettings = { stores = 50 }",
-            &["stores: 50 is outside of 3 to 9"],
+            &["stores: 50 must be from 3 to 9"],
         ),
     ] {
         let error = Scenario::read("a test", text)

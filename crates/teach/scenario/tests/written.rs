@@ -107,7 +107,7 @@ fn resumed_cluster_exports_warning_and_relative_times() {
     let recording = author.recording().expect("it is recorded");
     let text = write(&recording, RULE_REGISTRIES);
     assert!(
-        text.contains("# A scenario begins with a new cluster"),
+        text.contains("# A scenario starts with a new cluster"),
         "{text}"
     );
     assert!(text.contains("\"run 250 ms\""), "{text}");
@@ -121,7 +121,7 @@ fn unsupported_action_is_exported_as_comment() {
     let recording = author.recording().expect("it is recorded");
     let text = write(&recording, RULE_REGISTRIES);
     assert!(
-        text.contains("# No line says this: a store was added"),
+        text.contains("# Not supported in scenarios: a store was added"),
         "{text}"
     );
     assert!(Scenario::read("written", &text).is_ok(), "{text}");

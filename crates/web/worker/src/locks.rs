@@ -119,7 +119,7 @@ fn manager() -> Result<LockManager, LockError> {
         Ok(manager.unchecked_into())
     } else {
         Err(LockError {
-            reason: "this browser or this page has none".to_owned(),
+            reason: "not available in this browser or on this page".to_owned(),
         })
     }
 }

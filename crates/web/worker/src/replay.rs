@@ -204,7 +204,8 @@ fn open(
         }
         JobRecording::Continued { next, chunks } => {
             let known = playback.take();
-            let known = known.ok_or_else(|| unreadable("there is none to continue".to_owned()))?;
+            let known =
+                known.ok_or_else(|| unreadable("no recording is open to continue".to_owned()))?;
             let continued = known.continued(*next, chunks);
             *playback = Some(continued.map_err(|error| unreadable(error.to_string()))?);
         }
@@ -256,7 +257,7 @@ fn work(
 ) -> Result<ReplayResult, ReplayError> {
     let found = open(job, recording, playback)?;
     let playback = playback.as_mut().ok_or_else(|| ReplayError::Recording {
-        reason: "there is none".to_owned(),
+        reason: "no recording is open".to_owned(),
     })?;
     match *job {
         ReplayJob::Replay(moment) => {
@@ -388,7 +389,7 @@ fn refusal(error: SeekError) -> ReplayError {
 
 fn nowhere() -> ReplayError {
     ReplayError::Recording {
-        reason: "no moment was chosen".to_owned(),
+        reason: "no point in time was selected".to_owned(),
     }
 }
 
@@ -407,9 +408,9 @@ fn prepared(job: &ReplayJob) -> Result<(Recording, Goal), String> {
             Scenario::read("the file", text).map_err(|error| error.to_string())?
         }
         ReplayJob::Scene(id) => {
-            Scenario::named(id).ok_or_else(|| format!("there is no scene {id:?}"))?
+            Scenario::named(id).ok_or_else(|| format!("unknown scene {id:?}"))?
         }
-        _ => return Err("this is no scenario".to_owned()),
+        _ => return Err("this is not a scenario".to_owned()),
     };
     scenario::run(&scenario, RULE_REGISTRIES, report).map_err(|error| error.to_string())
 }

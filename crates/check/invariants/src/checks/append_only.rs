@@ -7,11 +7,11 @@ use crate::replica::Replica;
 use crate::violation::{CheckResult, Invariant};
 
 pub(crate) fn truncated(replica: &Replica, from: LogIndex) -> CheckResult {
-    keeps(replica, from, "cut its own log")
+    keeps(replica, from, "truncated its own log")
 }
 
 pub(crate) fn restored(replica: &Replica, last: LogIndex) -> CheckResult {
-    keeps(replica, last, "put a snapshot in the place of its own log")
+    keeps(replica, last, "replaced its own log with a snapshot")
 }
 
 /// Checks that a leader appends only after its last entry.

@@ -10,15 +10,15 @@ pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
     let disk = &before.disk;
     let (last, durable) = (start.last(), disk.log.last());
     let message = if last.index > durable.index {
-        format!("a log up to {last}, durable was {durable}")
+        format!("restarted with a log up to {last}, but had persisted {durable}")
     } else if start.applied > disk.applied {
         format!(
-            "applied up to {}, durable was {}",
+            "restarted with applied index {}, but had persisted {}",
             start.applied, disk.applied
         )
     } else if start.hard_state.term > disk.hard_state.term {
         let (found, durable) = (start.hard_state.term, disk.hard_state.term);
-        format!("{found}, durable was {durable}")
+        format!("restarted in {found}, but had persisted {durable}")
     } else {
         return Ok(());
     };

@@ -38,11 +38,11 @@ pub(crate) fn truncated(replica: &Replica, from: LogIndex, ledger: &Ledger) -> C
     let message = if from <= replica.commit {
         format!("had committed up to {}", replica.commit)
     } else if is_settled && is_held {
-        format!("held what was committed there by {}", replica.term)
+        format!("had an entry there that was committed by {}", replica.term)
     } else {
         return Ok(());
     };
-    let message = format!("{} cut its log from {from} on and {message}", replica.peer);
+    let message = format!("{} truncated its log at {from} but {message}", replica.peer);
     Err(replica.failure(Invariant::CommittedImmutable, from, message))
 }
 
@@ -107,7 +107,7 @@ fn enter(at: LogPosition, ledger: &mut Ledger) -> CheckResult {
 
 fn contradiction(at: LogPosition, committed: types::raft::Term) -> FailedCheck {
     let message = format!(
-        "{at} is held to be committed, elsewhere the entry of {committed} is committed there"
+        "{at} is considered committed, but the entry from {committed} was committed at that index"
     );
     failure(Invariant::CommittedImmutable, at.term, at.index, message)
 }

@@ -14,7 +14,8 @@ pub(crate) fn counted(leader: &Replica, to: LogIndex, claimed: Term) -> CheckRes
     }
     let found = found.map_or("none".to_owned(), |term| term.to_string());
     let message = format!(
-        "{} leads {} and counted for {to}, whose term is {found}; it says {claimed}",
+        "{}, the leader of {}, committed {to} by counting replicas, but its term is {found} \
+         (reported as {claimed})",
         leader.peer, leader.term
     );
     Err(leader.failure(Invariant::CurrentTermCommit, to, message))

@@ -26,7 +26,7 @@ impl Leaders {
                 Invariant::ElectionSafety,
                 term,
                 LogIndex::ZERO,
-                format!("{store} became leader of {term}, which {first} had won before"),
+                format!("{store} became leader of {term}, which {first} had already won"),
             ));
         }
         let before = self.last_elected.replace(store);
@@ -53,7 +53,7 @@ pub(crate) fn by_majority(replica: &Replica, term: Term) -> CheckResult {
             let voters = replica.votes.iter().filter(|(_, granted)| *granted);
             let names: Vec<String> = voters.map(|(peer, _)| peer.to_string()).collect();
             let message = format!(
-                "{} won {term} with the votes of [{}], its membership is {}",
+                "{} won {term} with votes from [{}], but its membership is {}",
                 replica.peer,
                 names.join(" "),
                 format_members(membership)
@@ -66,7 +66,7 @@ pub(crate) fn by_majority(replica: &Replica, term: Term) -> CheckResult {
             ))
         }
         None => {
-            let message = "the members that it counts with were never reported";
+            let message = "its membership was never reported";
             Err(failure(
                 Invariant::ElectionSafety,
                 term,

@@ -36,7 +36,10 @@ pub(crate) fn converged(
     if is_written {
         Ok(())
     } else {
-        let message = format!("{written} is not committed, only {}", leader.commit);
+        let message = format!(
+            "{written} is not committed; the commit index is {}",
+            leader.commit
+        );
         Err(stuck(leader, message))
     }
 }
@@ -99,7 +102,7 @@ fn equal_data(replica: &Replica, leader: &Replica, applied: &AppliedHashes) -> C
     let (own, leaders) = (replica.applied, leader.applied);
     if own != leader.commit || own != leaders {
         let message = format!(
-            "{} applied {own}, {} applied {leaders}, committed is {}",
+            "{} applied {own} and {} applied {leaders}, but the commit index is {}",
             replica.peer, leader.peer, leader.commit
         );
         return Err(stuck(replica, message));

@@ -28,7 +28,7 @@ pub(crate) fn appended(
         }
         let is_new = enter(ledger, before.term, entry)?;
         if is_new && !replica.leads_in(entry.term) && !ledger.is_forgotten(at.index) {
-            let message = format!("entry {at}, which no leader made, came into a log");
+            let message = format!("entry {at} was appended, but no leader created it");
             return Err(failure(Invariant::LogMatching, at.term, at.index, message));
         }
         before = at;
@@ -53,7 +53,7 @@ pub(crate) fn written(
     let begin = first.max(log.truncated().index.next()).prev();
     let Some(term) = log.term(begin) else {
         let end = log.last();
-        let message = format!("entries from {first} on were written after a log up to {end}");
+        let message = format!("entries from {first} were appended to a log that ends at {end}");
         return Err(failure(Invariant::LogMatching, end.term, first, message));
     };
     let before = LogPosition { index: begin, term };

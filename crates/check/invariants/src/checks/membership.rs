@@ -175,7 +175,7 @@ impl Memberships {
             Change::default()
         } else if applied_config.phase == Phase::Restored {
             let message = format!(
-                "a snapshot at {} brought {}",
+                "a snapshot at {} changed the membership to {}",
                 applied_config.done,
                 format_members(now)
             );
@@ -233,7 +233,7 @@ impl Memberships {
         if self.is_known(index) {
             return match self.at(index) {
                 Some(first) if first != now => wrong(format!(
-                    "the entry at {index} made it {}, elsewhere {}",
+                    "the entry at {index} changed the membership to {}, but elsewhere to {}",
                     format_members(now),
                     format_members(first)
                 )),
@@ -293,14 +293,15 @@ pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
         && !membership.is_voter(replica.peer)
     {
         let (peer, shown) = (replica.peer, format_members(membership));
-        let message = format!("{peer} stood for election, its membership is {shown}");
+        let message = format!("{peer} started an election, but its membership is {shown}");
         return Err(replica.failure(Invariant::Membership, LogIndex::ZERO, message));
     }
     let is_open = |index: &&LogIndex| **index > replica.reached() && **index <= replica.commit;
     match applied_config.entries.iter().find(is_open) {
         Some(&index) => {
             let peer = replica.peer;
-            let message = format!("{peer} stood for election before it applied the change {index}");
+            let message =
+                format!("{peer} started an election before applying the change at {index}");
             Err(replica.failure(Invariant::Membership, index, message))
         }
         None => Ok(()),
@@ -324,7 +325,7 @@ pub(crate) fn removed(replica: &Replica, memberships: &Memberships) -> CheckResu
     }
     let mut known = memberships.since(applied);
     if known.all(|membership| membership.contains(peer)) {
-        let message = format!("{peer} left, and no membership from {applied} on is without it");
+        let message = format!("{peer} left, but it is in every membership since {applied}");
         return Err(replica.failure(Invariant::Membership, applied, message));
     }
     Ok(())
@@ -342,7 +343,7 @@ pub(crate) fn counted(
     match matched.iter().find(|(peer, _)| !membership.is_voter(*peer)) {
         None => Ok(()),
         Some((peer, _)) => {
-            let message = format!("{peer}, which is no voter, was counted for the commit of {to}");
+            let message = format!("{peer} is not a voter but was counted toward committing {to}");
             Err(replica.failure(Invariant::Membership, to, message))
         }
     }
@@ -358,7 +359,8 @@ pub(crate) fn snapshot(
     match memberships.at(last) {
         Some(in_force) if in_force != carried => {
             let (carried, in_force) = (format_members(carried), format_members(in_force));
-            let message = format!("a snapshot at {last} carries {carried}, in force is {in_force}");
+            let message =
+                format!("a snapshot at {last} has membership {carried}, expected {in_force}");
             Err(replica.failure(Invariant::Membership, last, message))
         }
         _ => Ok(()),
@@ -378,20 +380,20 @@ fn objection(before: &ConfState, after: &ConfState) -> Option<&'static str> {
             (differing > 1).then_some("more than one voter changed without a joint phase")
         }
         (false, true) if after.outgoing != before.voters => {
-            Some("the outgoing half is not the membership before")
+            Some("the outgoing voters differ from the previous membership")
         }
-        (false, true) if after.voters.is_empty() => Some("the incoming half is empty"),
+        (false, true) if after.voters.is_empty() => Some("the incoming configuration is empty"),
         (false, true) => None,
         (true, false) if after.voters != before.voters => {
-            Some("the joint phase ended with other voters than it had")
+            Some("the voters changed when the joint phase ended")
         }
         (true, false) => {
             let mut learners = [&before.learners[..], &before.learners_next].concat();
             sort::ascending(&mut learners);
             learners.dedup();
-            (learners != after.learners).then_some("the joint phase ended with other learners")
+            (learners != after.learners).then_some("the joint phase ended with unexpected learners")
         }
-        (true, true) => (before != after).then_some("a joint phase changed"),
+        (true, true) => (before != after).then_some("the membership changed during a joint phase"),
     }
 }
 

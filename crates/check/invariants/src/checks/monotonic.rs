@@ -12,7 +12,7 @@ pub(crate) fn term_changed(replica: &Replica, from: Term, to: Term) -> CheckResu
         return Ok(());
     }
     let message = format!(
-        "{} went from {from} to {to} and was in {}",
+        "{} went from {from} to {to} while in {}",
         replica.peer, replica.term
     );
     Err(replica.failure(Invariant::Monotonic, LogIndex::ZERO, message))
@@ -24,7 +24,7 @@ pub(crate) fn role_changed(replica: &Replica, term: Term) -> CheckResult {
         return Ok(());
     }
     let message = format!(
-        "{} took a role in {term} and was in {}",
+        "{} changed role in {term} while in {}",
         replica.peer, replica.term
     );
     Err(replica.failure(Invariant::Monotonic, LogIndex::ZERO, message))
@@ -86,7 +86,7 @@ pub(crate) fn written(replica: &Replica, change: &DiskChange) -> CheckResult {
 pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
     if start.incarnation <= before.incarnation {
         let message = format!(
-            "life {} after life {}",
+            "incarnation {} after incarnation {}",
             start.incarnation, before.incarnation
         );
         return Err(before.failure(Invariant::Monotonic, LogIndex::ZERO, message));
@@ -95,14 +95,17 @@ pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
     let disk = &before.disk;
     if start.applied < disk.applied {
         let message = format!(
-            "applied up to {}, durable was {}",
+            "applied index {}, but had persisted {}",
             start.applied, disk.applied
         );
         return Err(lost(before, disk.applied, &message));
     }
     let truncated = disk.log.truncated();
     if start.truncated.index < truncated.index {
-        let message = format!("a log from {} on, durable was {truncated}", start.truncated);
+        let message = format!(
+            "a log starting at {}, but had persisted truncated index {truncated}",
+            start.truncated
+        );
         return Err(lost(before, truncated.index, &message));
     }
     for entry in disk.log.entries() {
@@ -113,7 +116,7 @@ pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
                 index: entry.index,
                 term: entry.term,
             };
-            let message = format!("a log up to {}, durable was entry {at}", start.last());
+            let message = format!("a log up to {}, but had persisted entry {at}", start.last());
             return Err(lost(before, at.index, &message));
         }
     }
@@ -137,7 +140,7 @@ fn hard_state_survived(before: &Replica, now: HardState) -> CheckResult {
                 .map_or("none".to_owned(), |peer| peer.to_string())
         };
         let message = format!(
-            "{} and vote {}, durable was {} and vote {}",
+            "{} and vote {}, but had persisted {} and vote {}",
             now.term,
             vote(now),
             durable.term,
@@ -146,7 +149,10 @@ fn hard_state_survived(before: &Replica, now: HardState) -> CheckResult {
         return Err(lost(before, LogIndex::ZERO, &message));
     }
     if now.commit < durable.commit {
-        let message = format!("commit {}, durable was {}", now.commit, durable.commit);
+        let message = format!(
+            "commit index {}, but had persisted {}",
+            now.commit, durable.commit
+        );
         return Err(lost(before, durable.commit, &message));
     }
     Ok(())
@@ -156,12 +162,15 @@ fn risen(replica: &Replica, what: &str, from: LogIndex, to: LogIndex) -> CheckRe
     if to >= from {
         return Ok(());
     }
-    let message = format!("the {what} of {} fell from {from} to {to}", replica.peer);
+    let message = format!(
+        "the {what} of {} decreased from {from} to {to}",
+        replica.peer
+    );
     Err(replica.failure(Invariant::Monotonic, to, message))
 }
 
 fn lost(before: &Replica, index: LogIndex, what: &str) -> FailedCheck {
-    let message = format!("{} came up with {what}", before.peer);
+    let message = format!("{} restarted with {what}", before.peer);
     before.failure(Invariant::Monotonic, index, message)
 }
 

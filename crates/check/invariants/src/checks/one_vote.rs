@@ -12,7 +12,7 @@ pub(crate) fn given(replica: &Replica, candidate: PeerId) -> CheckResult {
     match replica.vote {
         Some(vote) if vote != candidate => {
             let (peer, term) = (replica.peer, replica.term);
-            let message = format!("{peer} voted for {candidate} in {term}, before for {vote}");
+            let message = format!("{peer} voted for {candidate} in {term} after voting for {vote}");
             Err(replica.failure(Invariant::OneVotePerTerm, LogIndex::ZERO, message))
         }
         _ => Ok(()),
@@ -25,7 +25,7 @@ pub(crate) fn written(replica: &Replica, next: HardState) -> CheckResult {
     match before.vote {
         Some(vote) if next.term == before.term && next.vote != Some(vote) => {
             let now = next.vote.map_or("none".to_owned(), |peer| peer.to_string());
-            let message = format!("the vote on its disk went from {vote} to {now}");
+            let message = format!("its persisted vote changed from {vote} to {now}");
             Err(failure(
                 Invariant::OneVotePerTerm,
                 next.term,

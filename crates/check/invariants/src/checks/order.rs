@@ -14,7 +14,7 @@ pub(crate) fn started(start: &Start<'_>) -> CheckResult {
         return Ok(());
     }
     let message = format!(
-        "{} came up with truncated {truncated}, applied {applied}, commit {commit}, last {last}",
+        "{} started with truncated {truncated}, applied {applied}, commit {commit}, last {last}",
         start.peer
     );
     Err(failure(
@@ -39,7 +39,7 @@ pub(crate) fn committed(replica: &Replica, to: LogIndex) -> CheckResult {
 pub(crate) fn applied(replica: &Replica, to: LogIndex) -> CheckResult {
     if to > replica.commit {
         let message = format!(
-            "{} applied {to} and committed {}",
+            "{} applied {to} but committed only {}",
             replica.peer, replica.commit
         );
         return Err(replica.failure(Invariant::Order, to, message));
@@ -49,7 +49,7 @@ pub(crate) fn applied(replica: &Replica, to: LogIndex) -> CheckResult {
     }
     let last = replica.disk.log.last();
     let message = format!(
-        "{} applied {to}, its disk holds a log up to {last}",
+        "{} applied {to}, but its log on disk ends at {last}",
         replica.peer
     );
     Err(replica.failure(Invariant::Order, to, message))
@@ -66,12 +66,12 @@ pub(crate) fn compacted(replica: &Replica, to: LogPosition) -> CheckResult {
         && term != to.term
     {
         let message = format!(
-            "{} dropped its log up to {to}, whose term is {term}",
+            "{} compacted its log up to {to}, whose term is {term}",
             replica.peer
         );
         return Err(replica.failure(Invariant::Order, to.index, message));
     }
-    behind_applied(replica, "dropped its log", to.index)
+    behind_applied(replica, "compacted its log", to.index)
 }
 
 /// A snapshot may contain only applied entries.
@@ -96,7 +96,10 @@ fn behind_applied(replica: &Replica, what: &str, to: LogIndex) -> CheckResult {
     if to <= reached {
         return Ok(());
     }
-    let message = format!("{} {what} up to {to} and applied {reached}", replica.peer);
+    let message = format!(
+        "{} {what} up to {to} but applied only {reached}",
+        replica.peer
+    );
     Err(replica.failure(Invariant::Order, to, message))
 }
 

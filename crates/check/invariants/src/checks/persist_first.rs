@@ -38,7 +38,7 @@ pub(crate) fn elected(replica: &Replica, term: Term) -> CheckResult {
 
 /// Checks a peer's report that its log is persisted up to `to`.
 pub(crate) fn believed_durable(replica: &Replica, to: LogIndex) -> CheckResult {
-    own_log(replica, to, "took its log for durable")
+    own_log(replica, to, "treated its log as durable")
 }
 
 /// A leader's own match index must not exceed its persisted log.
@@ -54,7 +54,7 @@ pub(crate) fn sent(replica: &Replica, message: &Message, leader: Option<&Replica
     match &message.body {
         MessageBody::RequestVote { last, .. } => vote_request(replica, message.term, *last),
         MessageBody::RequestVoteResponse { granted: true, .. } => {
-            let what = format!("gave {} its vote in {}", message.to, message.term);
+            let what = format!("voted for {} in {}", message.to, message.term);
             vote(replica, message.term, message.to, &what)
         }
         MessageBody::AppendResponse {
@@ -67,7 +67,7 @@ pub(crate) fn sent(replica: &Replica, message: &Message, leader: Option<&Replica
 /// A vote request implies that the candidate has persisted its own vote and its log. The log is
 /// checked only during the candidacy: afterward it may grow, and responses are ignored.
 fn vote_request(replica: &Replica, term: Term, last: LogPosition) -> CheckResult {
-    let what = format!("asked for votes in {term}");
+    let what = format!("requested votes in {term}");
     vote(replica, term, replica.peer, &what)?;
     let is_candidate = replica.role == Role::Candidate && replica.term == term;
     if is_candidate && replica.disk.log.last() != last {
@@ -109,7 +109,7 @@ fn acceptance(
             }) =>
         {
             let what = what();
-            let what = format!("{what}, where the leader has an entry of {theirs}");
+            let what = format!("{what}, where the leader has an entry from {theirs}");
             Err(early(replica, term, index, &what))
         }
         None if index > leader.log.last_index() => {

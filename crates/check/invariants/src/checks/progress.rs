@@ -60,7 +60,7 @@ fn matches_before_next(
     if matched < next {
         return Ok(());
     }
-    let message = format!("{peer} matches up to {matched}, next to send is {next}");
+    let message = format!("{peer} has match index {matched}, but next index {next}");
     Err(replica.failure(Invariant::Progress, matched, message))
 }
 
@@ -71,9 +71,9 @@ fn within_limits(replica: &Replica, seen: &ProgressSeen, limits: ProgressLimits)
         format!("{peer} is probed with {appends} appends at once")
     } else if appends > limits.in_flight_appends {
         let most = limits.in_flight_appends;
-        format!("{appends} appends are on their way to {peer}, at most {most} may be")
+        format!("{appends} appends are in flight to {peer}; the limit is {most}")
     } else if appends > 1 && bytes > bytes_max {
-        format!("{bytes} bytes are on their way to {peer}, at most {bytes_max} may be")
+        format!("{bytes} bytes are in flight to {peer}; the limit is {bytes_max}")
     } else {
         return Ok(());
     };
@@ -85,7 +85,7 @@ fn no_entries_during_snapshot(replica: &Replica, seen: &ProgressSeen) -> CheckRe
     match replica.follower_views.get(&seen.peer) {
         Some(told) if told.kind == snapshot && seen.kind == snapshot && told.appends > 0 => {
             let message = format!(
-                "{} was sent entries while it waits for a snapshot",
+                "{} was sent entries while waiting for a snapshot",
                 seen.peer
             );
             Err(replica.failure(Invariant::Progress, seen.next, message))

@@ -41,17 +41,17 @@ impl Disks<'_> {
 pub(crate) fn counted(leader: &Replica, to: LogIndex, disks: Disks<'_>) -> CheckResult {
     if !leader.leads() {
         let message = format!(
-            "{}, a {:?}, committed {to} by counting",
+            "{}, a {:?}, committed {to} by counting replicas",
             leader.peer, leader.role
         );
         return Err(leader.failure(Invariant::CommittedOnQuorum, to, message));
     }
     let Some(membership) = leader.applied_config.membership() else {
-        let message = "the members that it counts with were never reported";
+        let message = "its membership was never reported";
         return Err(leader.failure(Invariant::CommittedOnQuorum, to, message));
     };
     let Some(term) = leader.log.term(to) else {
-        let message = format!("{} committed {to}, which its log lacks", leader.peer);
+        let message = format!("{} committed {to}, which is not in its log", leader.peer);
         return Err(leader.failure(Invariant::CommittedOnQuorum, to, message));
     };
     let at = LogPosition { index: to, term };
@@ -68,7 +68,7 @@ pub(crate) fn followed(replica: &Replica, to: LogIndex, ledger: &Ledger) -> Chec
         return Ok(());
     }
     let message = format!(
-        "{} committed {to} by its leader's word, and no leader committed beyond {}",
+        "{} committed {to} as a follower, but no leader committed beyond {}",
         replica.peer,
         ledger.commit()
     );

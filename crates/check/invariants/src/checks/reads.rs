@@ -70,7 +70,8 @@ impl Reads {
         };
         let left = until.since(now);
         let message = format!(
-            "{} leads {term} while the lease of {store}, leader of {old}, holds for {left} us more",
+            "{} leads {term} while the lease of {store}, leader of {old}, is valid for another \
+             {left} us",
             leader.peer
         );
         Err(leader.failure(Invariant::ReadSafety, leader.commit, message))
@@ -90,14 +91,17 @@ impl Reads {
         match self.asked.get(&(from, id)) {
             Some(commit) if index < *commit => {
                 let message = format!(
-                    "read {} of {from} was answered with {index}; {commit} was committed when it \
-                     was asked",
+                    "read {} from {from} was confirmed at {index}, but {commit} was committed \
+                     when it was requested",
                     id.0
                 );
                 Err(leader.failure(Invariant::ReadSafety, index, message))
             }
             None if !self.has_forgotten => {
-                let message = format!("read {} of {from} was answered and never asked", id.0);
+                let message = format!(
+                    "read {} from {from} was confirmed but never requested",
+                    id.0
+                );
                 Err(leader.failure(Invariant::ReadSafety, index, message))
             }
             _ => Ok(()),
@@ -140,7 +144,7 @@ fn round(leader: &Replica, needed: u64, answered: &[(PeerId, u64)]) -> Option<St
         .applied_config
         .membership()
         .is_some_and(|membership| decides(membership, has));
-    (!is_confirmed).then(|| format!("no quorum answered round {needed}: {answered:?}"))
+    (!is_confirmed).then(|| format!("no quorum acknowledged round {needed}: {answered:?}"))
 }
 
 fn broken(leader: &Replica, index: LogIndex, message: &str) -> FailedCheck {

@@ -36,7 +36,8 @@ impl Conserved {
             return Ok(());
         }
         let message = format!(
-            "{parent} held {whole:x}, after its split it holds {left:x} and {region} {hash:x}"
+            "the data of {parent} hashed to {whole:x}; after the split, it has {left:x} and \
+             {region} has {hash:x}"
         );
         Err(broken(Invariant::PairsConserved, message))
     }

@@ -86,7 +86,7 @@ impl DataRanges {
             owner.map(|owner| (key, owner))
         });
         if let Some((key, owner)) = affected {
-            let message = format!("a range that was removed took {key:?} of {owner}");
+            let message = format!("a range deletion removed {key:?}, which belongs to {owner}");
             return Err(broken(Invariant::DataInRange, message));
         }
         let is_stray = |key: &&DataKey| disk.owner(key).is_none();
@@ -97,7 +97,7 @@ impl DataRanges {
         };
         match stray {
             Some(key) => {
-                let message = format!("the disk holds {key:?}, which no region there has");
+                let message = format!("the disk has {key:?}, which is not in any of its regions");
                 Err(broken(Invariant::DataInRange, message))
             }
             None => Ok(()),

@@ -47,16 +47,16 @@ impl Installs {
 /// Returns what a snapshot transaction lacks, or `None` if it is complete.
 fn missing(change: &DiskChange, is_shaped: bool) -> Option<&'static str> {
     let Some(truncated) = change.truncated else {
-        return Some("the position at which it ends");
+        return Some("its last index and term");
     };
     if change.applied != Some(truncated.index) {
-        return Some("the applied index at which it stands");
+        return Some("a matching applied index");
     }
     let commit = change.hard_state.map(|state| state.commit);
     if commit.is_none_or(|commit| commit < truncated.index) {
-        return Some("a commit index that reaches it");
+        return Some("a commit index that covers it");
     }
-    (is_shaped && change.peer.is_none()).then_some("its region's shape")
+    (is_shaped && change.peer.is_none()).then_some("its region's metadata")
 }
 
 #[cfg(test)]

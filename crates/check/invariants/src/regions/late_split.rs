@@ -34,7 +34,8 @@ impl LateSplits {
         match self.destroyed.get(&(store, region.id)) {
             Some(gone) if *gone > region.epoch.conf_ver => {
                 let (id, epoch) = (region.id, region.epoch);
-                let message = format!("a split made {id} at {epoch}, it had left at {gone}");
+                let message =
+                    format!("a split created {id} at {epoch}, but it was removed at {gone}");
                 Err(broken(Invariant::SplitTooLate, message))
             }
             _ => Ok(()),

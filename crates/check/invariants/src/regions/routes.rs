@@ -27,13 +27,13 @@ impl Routes {
             now.version < known.version || now.conf_ver < known.conf_ver
         };
         if let Some(known) = self.told.get(&now.id).filter(|known| is_older(known)) {
-            let message = format!("{now:?} was told after {known:?}");
+            let message = format!("{now:?} was returned after {known:?}");
             return Err(broken(Invariant::RoutesForward, message));
         }
         let others = self.told.values().filter(|known| known.id != now.id);
         let mut others = others.filter(|known| share_keys(known, now));
         if let Some(newer) = others.find(|known| known.epoch.version > now.epoch.version) {
-            let message = format!("{now:?} was told over {newer:?}");
+            let message = format!("{now:?} was returned but overlaps the newer {newer:?}");
             return Err(broken(Invariant::RoutesForward, message));
         }
         self.told.retain(|_, known| !share_keys(known, now));

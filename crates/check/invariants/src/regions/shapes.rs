@@ -80,7 +80,7 @@ impl Shapes {
             self.left.remove(&(store, region.id));
         }
         if !region.end.is_empty() && region.start >= region.end {
-            let message = format!("{} has no keys: {region:?}", region.id);
+            let message = format!("{} has an empty range: {region:?}", region.id);
             return Err(broken(Invariant::SplitTiles, message));
         }
         self.check_removed_peers(store, region)?;
@@ -104,7 +104,8 @@ impl Shapes {
         match self.left.get(&(store, region.id)) {
             Some(left) if region.epoch.conf_ver <= *left => {
                 let (id, epoch) = (region.id, region.epoch);
-                let message = format!("{id} is back at {epoch}, it had left at conf_ver {left}");
+                let message =
+                    format!("{id} reappeared at {epoch} after its removal at conf_ver {left}");
                 Err(broken(Invariant::GoneForGood, message))
             }
             _ => Ok(()),
@@ -122,7 +123,8 @@ impl Shapes {
         if same {
             return Ok(());
         }
-        let message = format!("two shapes at one epoch: {region:?}, before {known:?}");
+        let message =
+            format!("the region changed within one epoch: {region:?}, previously {known:?}");
         Err(broken(Invariant::EpochNamesShape, message))
     }
 
@@ -148,7 +150,7 @@ impl Shapes {
             let home = (region.id, peer.store);
             let known = *self.homes.entry(peer.id).or_insert(home);
             if known != home {
-                let message = format!("{} is {home:?}, it was {known:?}", peer.id);
+                let message = format!("{} is {home:?}, but was {known:?}", peer.id);
                 return Err(broken(Invariant::GoneForGood, message));
             }
         }
@@ -187,7 +189,7 @@ fn check_epoch_rises(before: &Region, after: &Region) -> CheckResult {
     if new.version >= old.version && new.conf_ver >= old.conf_ver {
         return Ok(());
     }
-    let message = format!("the epoch of {} falls from {old} to {new}", after.id);
+    let message = format!("the epoch of {} decreased from {old} to {new}", after.id);
     Err(broken(Invariant::EpochNamesShape, message))
 }
 

@@ -52,7 +52,7 @@ pub(crate) fn find_removed_peer(peers: &[PeerSeen]) -> Option<(&PeerSeen, Failed
         own.is_none_or(|own| own.id != seen.peer)
     })?;
     let message = format!(
-        "{} left {} and is still on {}",
+        "{} left {} but is still on {}",
         leaver.peer, leaver.region, leaver.store
     );
     Some((leaver, broken(Invariant::LeaversGone, message)))

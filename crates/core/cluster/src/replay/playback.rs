@@ -76,7 +76,7 @@ pub enum SeekError {
     #[error("the recording has no event {event}")]
     NoSuchEvent { event: EventId },
     /// [`Goal::Search`] found no matching event in that direction.
-    #[error("the recording has no such moment")]
+    #[error("that time is not in the recording")]
     NotFound { until: Until, is_later: bool },
     /// The recording cannot be replayed.
     #[error(transparent)]

@@ -31,7 +31,7 @@ pub struct Converted {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum HistoryFault {
     /// Events are missing, possibly including a write that a read observed.
-    #[error("{events} events did not fit into the history")]
+    #[error("{events} events did not fit in the history")]
     Incomplete { events: u64 },
     /// An operation was invoked twice.
     #[error("{operation} of {client} was invoked twice")]
@@ -40,13 +40,13 @@ pub enum HistoryFault {
         operation: OperationId,
     },
     /// An operation returned, but was never invoked.
-    #[error("{operation} of {client} returned and was never invoked")]
+    #[error("{operation} of {client} returned but was never invoked")]
     Stray {
         client: ClientId,
         operation: OperationId,
     },
     /// The result type does not match the command.
-    #[error("{operation} of {client} was answered as another kind of command")]
+    #[error("{operation} of {client} got the wrong type of result")]
     Mismatch {
         client: ClientId,
         operation: OperationId,

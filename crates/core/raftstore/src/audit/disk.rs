@@ -216,7 +216,7 @@ fn check_region(
             EntryKind::ConfChange => raft::conf_change_of(entry).is_some(),
         };
         if !is_sound {
-            found.push(format!("entry {} holds no command", entry.index));
+            found.push(format!("entry {} has no command", entry.index));
         }
     }
     Some(Replica {

@@ -19,7 +19,7 @@ pub enum Finding {
         damage: Stop,
     },
     /// Two rows have the same key, or rows are not in key order.
-    #[error("{store}: the rows of {} are out of order or repeated", table.name())]
+    #[error("{store}: the rows of {} are unsorted or duplicated", table.name())]
     Order { store: StoreId, table: Table },
     /// A required row is missing.
     #[error("{store}: the {row} row is missing")]
@@ -40,7 +40,7 @@ pub enum Finding {
     },
     /// Two disks have different entries with the same index and term (paper, figure 3: log
     /// matching).
-    #[error("{region}: {one} and {other} hold different entries at {index} in {term}")]
+    #[error("{region}: {one} and {other} have different entries at {index} in {term}")]
     EntriesDiffer {
         region: RegionId,
         one: StoreId,
@@ -49,7 +49,7 @@ pub enum Finding {
         term: Term,
     },
     /// Two logs share an entry, but differ at an earlier index (paper, figure 3: log matching).
-    #[error("{region}: {one} and {other} agree at {agree} and differ before, at {index}")]
+    #[error("{region}: {one} and {other} match at {agree} but differ earlier, at {index}")]
     PrefixesDiffer {
         region: RegionId,
         one: StoreId,
@@ -79,7 +79,7 @@ pub enum Finding {
         key: String,
     },
     /// Two disks have the same region epoch but different ranges or members.
-    #[error("{region}: {one} and {other} know different shapes of the same epoch")]
+    #[error("{region}: {one} and {other} have different metadata for one epoch")]
     ShapesDiffer {
         region: RegionId,
         one: StoreId,

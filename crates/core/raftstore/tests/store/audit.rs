@@ -192,7 +192,7 @@ fn detects_out_of_order_indexes() {
 fn detects_entry_without_command() {
     found(
         |disks| entry(&mut disks[0].1, 1, |entry| entry.data = b("nonsense")),
-        |finding| says(finding, "holds no command"),
+        |finding| says(finding, "has no command"),
     );
 }
 

@@ -28,7 +28,7 @@ pub enum ElectionWarning {
         timeout_ms: u64,
     },
     /// Too many votes are lost.
-    #[error("{loss_permille} of 1000 messages are lost, so candidates hardly get enough votes")]
+    #[error("{loss_permille} of 1000 messages are lost, so candidates rarely get enough votes")]
     TooLossy {
         /// The message loss rate, in thousandths.
         loss_permille: u64,

@@ -41,10 +41,10 @@ impl Runner {
             .context("cannot start `node`: install Node 20 or later")?;
         let (Some(mut orders), Some(mut output)) = (process.stdin.take(), process.stdout.take())
         else {
-            bail!("Node has no input or output");
+            bail!("cannot connect to Node's stdin or stdout");
         };
         let (told, answers) = channel();
-        send(&mut orders, &limit_memory(&bytes)).context("Node has ended")?;
+        send(&mut orders, &limit_memory(&bytes)).context("Node exited unexpectedly")?;
         thread::spawn(move || {
             while let Some(answer) = read(&mut output) {
                 if told.send(answer).is_err() {

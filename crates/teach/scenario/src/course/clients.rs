@@ -113,7 +113,7 @@ impl Client {
         let same = same.take_while(|(one, other)| one == other).count();
         let (found, wanted) = (around(&found, same..same), around(&wanted, same..same));
         let nth = self.nth;
-        Err(format!("client {nth} found {found:?} and not {wanted:?}"))
+        Err(format!("client {nth} read {found:?}, expected {wanted:?}"))
     }
 }
 
@@ -323,7 +323,7 @@ impl Runner {
     /// Checks that each append appears exactly once and that each client's appends are in order.
     fn check_one_key(&mut self) -> Outcome {
         let CommandResult::Get { value } = self.demand(&Command::get("k"))? else {
-            return Err("a get brought something else".to_owned());
+            return Err("a get returned the wrong type of result".to_owned());
         };
         let value = String::from_utf8_lossy(&value.unwrap_or_default()).into_owned();
         for client in &self.clients {
@@ -336,10 +336,10 @@ impl Runner {
                 let again = value.rfind(&piece).filter(|again| *again > place);
                 if let Some(again) = again {
                     let shown = around(&value, place..again + piece.len());
-                    return Err(format!("{piece:?} is there twice: {shown}"));
+                    return Err(format!("{piece:?} appears twice: {shown}"));
                 }
                 if place < last {
-                    return Err(format!("{piece:?} is there before an earlier append"));
+                    return Err(format!("{piece:?} appears before an earlier append"));
                 }
                 last = place;
             }

@@ -111,14 +111,14 @@ impl TestTemplate {
                     .fill(&[("clients", &clients.to_string())]);
                 for name in &self.faults {
                     let fault = file.rounds.faults.iter().find(|fault| fault.name == *name);
-                    let fault = fault.ok_or_else(|| format!("there is no fault {name:?}"))?;
+                    let fault = fault.ok_or_else(|| format!("unknown fault {name:?}"))?;
                     settings.extend(fault.settings.clone());
                     checks.en = format!("{} {}", checks.en, fault.text.en);
                     checks.zh.push_str(&fault.text.zh);
                 }
                 (checks, self.rounds(clients, &file.rounds))
             }
-            _ => return Err("write either `clients` or `checks` and `steps`".to_owned()),
+            _ => return Err("specify either `clients`, or `checks` and `steps`".to_owned()),
         };
         settings.extend(self.settings.clone());
         let other_names = file.labs.iter().find_map(|labs| {

@@ -181,7 +181,7 @@ impl Runner {
                 let mut on = stores(on)?.into_iter();
                 on.try_for_each(|on| self.ask_leader(what, on))
             }
-            _ => Err("this line is unknown".to_owned()),
+            _ => Err("unknown instruction".to_owned()),
         }
     }
 
@@ -197,7 +197,7 @@ impl Runner {
         let (command, via) = match *words {
             ["puts", key, "=", value, "via", via] => (Command::put(bytes(key), bytes(value)), via),
             ["gets", key, "via", via] => (Command::get(bytes(key)), via),
-            _ => return Err("this line is unknown".to_owned()),
+            _ => return Err("unknown instruction".to_owned()),
         };
         let (client, via) = (
             ClientId::new(OTHER_CLIENT + self.waiting.len() as u64),

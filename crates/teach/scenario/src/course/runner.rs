@@ -193,7 +193,7 @@ impl Runner {
         let end = self.after_ms(PATIENCE_MS);
         while !done(self)? {
             if self.now() >= end {
-                return Err(format!("{what}: not within {PATIENCE_MS} ms"));
+                return Err(format!("{what}: timed out after {PATIENCE_MS} ms"));
             }
             self.pass(10)?;
         }
@@ -269,7 +269,10 @@ impl Runner {
             let mut pairs = leaders.windows(2);
             if let Some(pair) = pairs.find(|pair| pair[0].term == pair[1].term) {
                 let (one, other, term) = (pair[0].id, pair[1].id, pair[0].term);
-                return Err(format!("{one} and {other} lead term {}", term.get()));
+                return Err(format!(
+                    "{one} and {other} are both leaders in term {}",
+                    term.get()
+                ));
             }
             if let Some(leader) = leaders.last() {
                 return Ok(leader.id);
@@ -295,7 +298,7 @@ impl Runner {
     ) -> Outcome<OperationId> {
         match self.act(Action::Submit { command, via })? {
             Acted::Submitted(operation) => Ok(operation),
-            other => Err(format!("a command led to {other:?}")),
+            other => Err(format!("unexpected result of a command: {other:?}")),
         }
     }
 
@@ -376,7 +379,7 @@ impl Runner {
                 }
             }
         }
-        Err(format!("no agreement of {wanted} stores on a command"))
+        Err(format!("{wanted} stores failed to agree on a command"))
     }
 
     // Store state.

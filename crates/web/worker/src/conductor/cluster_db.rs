@@ -82,7 +82,7 @@ impl ClusterDb {
             return Ok(None);
         }
         let bytes = bytes_of(&row).ok_or_else(|| OpenError::Corrupt {
-            reason: "the saved cluster has no bytes".to_owned(),
+            reason: "the saved cluster has no data".to_owned(),
         })?;
         match SavedCluster::decode(&bytes) {
             Ok(saved) => Ok(Some(saved)),
@@ -144,7 +144,7 @@ impl ClusterDb {
             transaction.abort();
             return Err(DiskError::Refused {
                 what: "save the cluster",
-                reason: "another tab has continued it".to_owned(),
+                reason: "it was taken over by another tab".to_owned(),
             });
         }
         transaction.issue(|| {
@@ -233,7 +233,7 @@ impl ClusterDb {
             let found = chunk_key(&key).zip(value.dyn_ref::<Uint8Array>());
             let (key, bytes) = found.ok_or_else(|| DiskError::Refused {
                 what: "read the recording",
-                reason: format!("{key:?} is no chunk"),
+                reason: format!("{key:?} is not a chunk"),
             })?;
             chunks.insert(key, bytes.to_vec());
         }

@@ -83,7 +83,7 @@ async fn replay(host: &ConductorWorker, recording: &[u8]) -> Result<Continued<Se
         if port::real_us() >= turn_us + TURN_US {
             TimeoutFuture::new(0).await;
             if host.has_heard(&ToConductor::EndReplay) {
-                return Err("it was cancelled".to_owned());
+                return Err("it was canceled".to_owned());
             }
             turn_us = port::real_us();
         }

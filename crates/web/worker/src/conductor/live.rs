@@ -188,7 +188,7 @@ impl Live {
             ToConductor::Run(run) => self.run(run),
             ToConductor::Query { ask, query } => self.ask(ask, query),
             ToConductor::Replay { ask, job } => self.replay.want(ask, job),
-            ToConductor::EndReplay => self.replay.end("it was ended"),
+            ToConductor::EndReplay => self.replay.end("it was canceled"),
             ToConductor::Watch { ask, run } => self.replay.open(ask, run),
             ToConductor::EndWatch => self.replay.end_watch(),
             ToConductor::Delete(cluster) => self.show_storage(Some(cluster)),
@@ -214,7 +214,7 @@ impl Live {
                 }
             }
             ToConductor::Open { .. } => notice(Notice::Refused {
-                reason: "a cluster is open already".to_owned(),
+                reason: "a cluster is already open".to_owned(),
             }),
             ToConductor::Renew { .. } => unreachable!("renewing ends this cluster first"),
         }

@@ -159,7 +159,8 @@ impl ConductorWorker {
                 Ok(Leftovers::Orphans) => self.shut(
                     handle,
                     OpenError::Corrupt {
-                        reason: "it is gone, but the disks of its stores are there".to_owned(),
+                        reason: "its metadata is missing, but its stores' disks still exist"
+                            .to_owned(),
                     },
                 ),
                 Err(error) => self.shut(handle, browser(&error)),

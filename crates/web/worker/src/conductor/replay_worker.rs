@@ -166,7 +166,10 @@ impl ReplayWorker {
             // Another worker shows such runs.
             OtherRun::Trace { .. } | OtherRun::Servers { .. } => {
                 self.end_watch();
-                return self.refuse(ask, "it is a run of other servers".to_owned());
+                return self.refuse(
+                    ask,
+                    "it was not recorded by the playground's own stores".to_owned(),
+                );
             }
             OtherRun::Scene(id) => (ReplayJob::Scene(id), JobRecording::Known),
             OtherRun::Scenario(text) => (ReplayJob::Scenario(text), JobRecording::Known),
@@ -234,7 +237,7 @@ impl ReplayWorker {
             Loaded::Reading(_) => {}
             other => {
                 self.recording = other;
-                self.refuse(ask, "another run was opened meanwhile".to_owned());
+                self.refuse(ask, "another run was opened in the meantime".to_owned());
             }
         }
     }

@@ -97,7 +97,9 @@ impl Live {
                 for action in actions {
                     if self.carry_out_action(action).is_err() {
                         // Use a generic message to keep the error strings out of the download.
-                        self.end_script(Err(format!("{place}this is impossible at that moment")));
+                        self.end_script(Err(format!(
+                            "{place}this action is not possible at that point"
+                        )));
                         break;
                     }
                 }

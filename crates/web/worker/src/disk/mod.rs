@@ -55,7 +55,7 @@ pub enum DiskError {
         known: u32,
     },
     /// The database does not exist: the browser or the user removed it.
-    #[error("the database is gone")]
+    #[error("the database no longer exists")]
     NoDatabase,
     /// A table is missing.
     #[error("the table {} is missing", table.name())]

@@ -375,7 +375,7 @@ impl SoakRun {
             } => {
                 let (all, (_, key)) = (history.operations(), key_of(&key));
                 let what = format!(
-                    "key {} has no order with {}",
+                    "key {} is not linearizable with {}",
                     String::from_utf8_lossy(&key),
                     in_words(&all[blocked])
                 );

@@ -141,7 +141,7 @@ impl SoakRun {
     ) -> Result<(), Reason> {
         for (id, newest) in available(newest) {
             let Some(written) = writes.get(id).and_then(FinalWrite::written) else {
-                return Err(stuck(Some(*id), Lack::Write, "it accepts no write"));
+                return Err(stuck(Some(*id), Lack::Write, "it does not accept writes"));
             };
             let input = ConvergenceInput {
                 region: *id,
@@ -205,12 +205,12 @@ impl SoakRun {
                 return Err(stuck(
                     Some(*id),
                     Lack::Scheduler,
-                    "the scheduler does not know it",
+                    "it is unknown to the scheduler",
                 ));
             };
             let is_newest = newest.region.epoch == known.region.epoch;
             if !known.is_heard || known.leader.is_none() || !is_newest {
-                let what = format!("the scheduler knows it as {known:?}");
+                let what = format!("the scheduler has it as {known:?}");
                 return Err(stuck(Some(*id), Lack::Scheduler, what));
             }
         }
@@ -219,7 +219,7 @@ impl SoakRun {
             .any(|newest| newest.expected_unavailable.is_some());
         if view.regions.len() > newest.len() && !is_excused {
             let (known, all) = (view.regions.len(), newest.len());
-            let what = format!("the scheduler knows {known} regions of {all}");
+            let what = format!("the scheduler has {known} of {all} regions");
             return Err(stuck(None, Lack::Scheduler, what));
         }
         Ok(())
@@ -241,7 +241,7 @@ impl SoakRun {
                     return Err(stuck(
                         Some(*region),
                         Lack::Answer,
-                        format!("no answer to a read of {key:?}"),
+                        format!("no response to a read of {key:?}"),
                     ));
                 }
                 if !self.any_open(*region, &tried) {
@@ -265,7 +265,7 @@ impl SoakRun {
             Some(finding) => Err(stuck(
                 None,
                 Lack::Disks,
-                format!("the disks do not fit: {finding}"),
+                format!("the disks are inconsistent: {finding}"),
             )),
         }
     }

@@ -58,7 +58,7 @@ pub(super) fn requests_end(session: &mut Session) -> Result<()> {
     })?;
     ensure!(
         has_ended,
-        "a request never ended: {:?}",
+        "a request never completed: {:?}",
         session.frame().admin
     );
     Ok(())
