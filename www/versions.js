@@ -3,6 +3,7 @@
 //
 // Released copies of this file stay in use for years. So what one version reads of another never
 // changes; docs/releases.md lists it.
+import { loadTexts } from "./texts.js";
 
 const root = document.documentElement;
 export const ENGINE = Number(root.dataset.engine);
@@ -17,38 +18,13 @@ const UNNUMBERED_ENGINE = 13;
 const HANDOVER = "raft-playground-handover";
 const TOLD_OF_CLUSTERS = `raft-playground-e${ENGINE}-told`;
 
-const TEXTS = {
-  en: {
-    made: (newest) => `Engine ${ENGINE} made this run, so it opens here. The newest is ${newest}.`,
-    madeByNewest: () => `Engine ${ENGINE} made this run, so it opens here.`,
-    older: (newest) => `This is engine ${ENGINE}, with its own clusters. The newest is ${newest}.`,
-    missing: (engine) =>
-      `This run needs engine ${engine}, which this site does not have. This is engine ${ENGINE}.`,
-    unreachable: (engine) => `This run needs engine ${engine}, which cannot be loaded now.`,
-    dropThere: (engine) => `This run needs engine ${engine}. Open the file there.`,
-    clusters: (engine) => `The clusters that you saved with engine ${engine} are still there.`,
-    versions: "All versions",
-    close: "Close",
-  },
-  "zh-CN": {
-    made: (newest) => `这次运行由引擎 ${ENGINE} 生成，因此在这里打开。最新版本是 ${newest}。`,
-    madeByNewest: () => `这次运行由引擎 ${ENGINE} 生成，因此在这里打开。`,
-    older: (newest) => `这是引擎 ${ENGINE}，它有自己的集群。最新版本是 ${newest}。`,
-    missing: (engine) => `这次运行需要引擎 ${engine}，但本站没有该版本。这里是引擎 ${ENGINE}。`,
-    unreachable: (engine) => `这次运行需要引擎 ${engine}，但现在无法加载它。`,
-    dropThere: (engine) => `这次运行需要引擎 ${engine}。请在那里打开该文件。`,
-    clusters: (engine) => `你用引擎 ${engine} 保存的集群仍然保留着。`,
-    versions: "所有版本",
-    close: "关闭",
-  },
-};
-
 const STYLE = `
 #engine-line { position: fixed; inset: auto 0 0; z-index: var(--z-header); display: flex;
   align-items: center; gap: 12px; padding: 4px 8px 4px 16px; border-top: 1px solid var(--warn-line);
   background: var(--warn-soft); }
 #engine-line p { flex: 1; }
 #engine-line a { color: inherit; text-decoration: underline; white-space: nowrap; }
+#app .submissions { padding-bottom: var(--engine-line); }
 #app .root > :is(.app, .mobile) { --rest: calc((100dvh - var(--engine-line)) / var(--ui-zoom)); }
 #app .root > :is(.app, .mobile):not(.embed) { height: var(--rest); }
 #app .root > .embed { min-height: var(--rest); margin-bottom: var(--engine-line); }`;
@@ -156,7 +132,7 @@ export async function forwardRun(run) {
     // An address waits for the engine's refusal. A file changes nothing.
     return isUsers ? never() : undefined;
   }
-  if (isUsers) await handOver(run, engine).catch(() => show("dropThere", engine));
+  if (isUsers) await handOver(run, engine).catch(() => show("drop-there", engine));
   else location.replace(folderOf(engine) + location.search + location.hash);
   return never();
 }
@@ -186,30 +162,32 @@ async function tellOfRun() {
   const site = new URL("../", import.meta.url).href;
   const from = /^e(\d+)\//.exec(document.referrer.replace(site, ""))?.[1];
   if (newest > ENGINE) show("made", newest);
-  else if (newest && from < ENGINE) show("madeByNewest");
+  else if (newest && from < ENGINE) show("made-by-newest");
 }
 
 /** Says that there is a newer engine, or that an older one has clusters. */
 export async function tell() {
   if (!IS_RELEASED || IS_EMBED) return;
+  // Prefetch, because one of the texts is shown when the network is down.
+  loadTexts(root.lang);
   if (location.hash === `#${HANDOVER}`) takeOver().catch(console.warn);
   const newest = await newestEngine();
-  if (newest > ENGINE) return line || show("older", newest);
+  if (newest > ENGINE) return removeLine || show("older", newest);
   try {
     const older = [...(await savedClusters()).keys()].find((engine) => engine < ENGINE);
-    if (!older || line || localStorage.getItem(TOLD_OF_CLUSTERS)) return;
+    if (!older || removeLine || localStorage.getItem(TOLD_OF_CLUSTERS)) return;
     show("clusters", older, () => localStorage.setItem(TOLD_OF_CLUSTERS, "yes"));
   } catch {
     // Without storage there are no clusters.
   }
 }
 
-// The line that is shown, and what removes it.
-let line = null;
+// Removes the banner. `null` until one was shown.
+let removeLine = null;
 
 /** Shows the line below the page, which makes room for it. */
-function show(text, engine, onClose) {
-  line?.remove();
+async function show(text, engine, onClose) {
+  removeLine?.();
   const box = Object.assign(document.createElement("aside"), { id: "engine-line" });
   Object.assign(box.dataset, { testid: "engine-line", text });
   box.innerHTML = `<style>${STYLE}</style><p role="status"><span></span> <a></a></p>
@@ -218,11 +196,11 @@ function show(text, engine, onClose) {
   link.hidden = !IS_RELEASED;
   link.href = new URL("../versions.html", import.meta.url);
   if (IS_EMBED) link.target = "_blank";
-  const translate = () => {
-    const texts = TEXTS[root.lang] ?? TEXTS.en;
-    words.textContent = texts[text](engine);
-    link.textContent = box.ariaLabel = texts.versions;
-    close.textContent = texts.close;
+  const translate = async () => {
+    const t = await loadTexts(root.lang);
+    words.textContent = t(`version-${text}`, { engine, current: ENGINE });
+    link.textContent = box.ariaLabel = t("version-all");
+    close.textContent = t("version-close");
   };
   const fit = () => {
     root.style.setProperty("--engine-line", `${box.offsetHeight}px`);
@@ -239,9 +217,10 @@ function show(text, engine, onClose) {
     remove();
     onClose?.();
   };
-  translate();
+  removeLine = remove;
+  await translate();
+  if (removeLine !== remove) return;
   document.body.append(box);
   language.observe(root, { attributeFilter: ["lang"] });
   size.observe(box);
-  line = { remove };
 }

@@ -180,7 +180,7 @@ async fn a_link_opens_in_the_engine_that_made_it() -> Result<()> {
         let (_, run) = link.split_once('#').context("a link to a run")?;
         visit.open(&format!("e{OLD}/?stores=3#{run}"), NEW).await?;
         shows_run(page, hash).await?;
-        says(page, "madeByNewest", NEW).await
+        says(page, "made-by-newest", NEW).await
     })
     .await
 }

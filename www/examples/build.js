@@ -1,18 +1,9 @@
-// Generates and previews the embed code.
+// Generates the HTML for the chosen embed, and previews it.
+import { loadTexts, preferredLang } from "../texts.js";
 
 const find = (id) => document.getElementById(id);
 const [choices, lines, copied] = [find("choices"), find("lines"), find("copied")];
-const isChinese = navigator.language.startsWith("zh");
-
-if (isChinese) {
-  document.documentElement.lang = "zh-CN";
-  for (const element of document.querySelectorAll("[data-zh]")) {
-    const { zh } = element.dataset;
-    if (element.matches("optgroup")) element.label = zh;
-    else element.textContent = zh;
-  }
-  document.title = document.querySelector("h1").textContent;
-}
+const texts = loadTexts((document.documentElement.lang = preferredLang()));
 
 function update() {
   const values = new FormData(choices);
@@ -46,6 +37,13 @@ choices.addEventListener("change", update);
 choices.addEventListener("submit", (event) => event.preventDefault());
 find("copy").addEventListener("click", async () => {
   await navigator.clipboard.writeText(lines.textContent);
-  copied.textContent = isChinese ? "已复制" : "Copied";
+  copied.textContent = (await texts)("builder-copied");
 });
 update();
+
+const t = await texts;
+document.title = t("builder-title");
+for (const element of document.querySelectorAll("[data-text]")) {
+  const property = element.matches("optgroup") ? "label" : "textContent";
+  element[property] = t(`builder-${element.dataset.text}`);
+}

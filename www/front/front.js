@@ -14,29 +14,6 @@
   const savedClusters = () =>
     import(address("versions.js")).then((it) => it.savedClusters()).catch(() => new Map());
 
-  const TEXTS = {
-    en: {
-      title: "Versions of Raft Playground",
-      why: "Links, recordings and saved clusters open in the engine that made them.",
-      gone: (engine) => `This address needs engine ${engine}, which this site does not have.`,
-      ask: (engine) => `Ask the owner of this site for a release with the folder e${engine}.`,
-      engine: (engine) => `Engine ${engine}`,
-      newest: " (newest)",
-      missing: " (not on this site)",
-      saved: "Saved in this browser: ",
-    },
-    "zh-CN": {
-      title: "Raft Playground 的版本",
-      why: "链接、录制和已保存的集群都在生成它们的引擎中打开。",
-      gone: (engine) => `此地址需要引擎 ${engine}，但本站没有该版本。`,
-      ask: (engine) => `请联系本站的维护者，部署包含 e${engine} 文件夹的发行版。`,
-      engine: (engine) => `引擎 ${engine}`,
-      newest: "（最新）",
-      missing: "（本站没有）",
-      saved: "保存在此浏览器中：",
-    },
-  };
-
   /** The newest engine that has saved the cluster of this address, or else the newest of all. */
   async function chooseEngine() {
     const others = ["embed", "lesson", "new", "recording"];
@@ -64,36 +41,27 @@
     return made;
   }
 
-  function language() {
-    let kept = null;
-    try {
-      kept = localStorage.getItem("raft-playground-lang");
-    } catch {
-      // A frame may have no storage.
-    }
-    return (query.get("lang") ?? kept ?? navigator.language).startsWith("zh") ? "zh-CN" : "en";
-  }
-
-  function row(engine, clusters, texts) {
+  function row(engine, clusters, t) {
     const isHere = engines.includes(engine);
     const target = parent === self ? "" : "_blank";
     const link = (text, rest) =>
       isHere ? element("a", [text], { href: address(`e${engine}/${rest}`), target }) : text;
-    const note = engine === newest ? texts.newest : isHere ? "" : texts.missing;
+    const note = engine === newest ? t("front-newest") : isHere ? "" : t("front-missing");
     const links = clusters.flatMap((name) => [", ", link(name, `?cluster=${name}`)]).slice(1);
-    const saved = links.length ? [element("p", [texts.saved, ...links])] : [];
-    return element("li", [link(texts.engine(engine), ""), note, ...saved]);
+    const saved = links.length ? [element("p", [t("front-saved"), " ", ...links])] : [];
+    return element("li", [link(t("front-engine", { engine }), ""), " ", note, ...saved]);
   }
 
   async function list() {
-    const texts = TEXTS[(document.documentElement.lang = language())];
-    const { gone } = dataset;
-    const [title, more] = gone ? [texts.gone(gone), texts.ask(gone)] : [texts.title, texts.why];
+    const { loadTexts, preferredLang } = await import(address("texts.js"));
+    const t = await loadTexts((document.documentElement.lang = preferredLang()));
+    const keys = dataset.gone ? ["front-gone", "front-gone-help"] : ["front-title", "front-intro"];
+    const [title, more] = keys.map((key) => t(key, { engine: dataset.gone }));
     const main = document.querySelector("main");
     main.append(element("h1", [title]), element("p", [more]));
     const saved = await savedClusters();
     const all = [...new Set([...engines, ...saved.keys()])].sort((one, other) => other - one);
-    main.append(element("ul", all.map((engine) => row(engine, saved.get(engine) ?? [], texts))));
+    main.append(element("ul", all.map((engine) => row(engine, saved.get(engine) ?? [], t))));
   }
 
   if ("forward" in dataset) forward();

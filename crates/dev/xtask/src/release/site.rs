@@ -12,11 +12,14 @@ use crate::files::Files;
 /// The first engine version with its own directory. No URL refers to an older one.
 const FIRST_ENGINE: u32 = 13;
 /// Files of the newest engine that are also copied to the site root.
-const SHARED: [&str; 5] = [
+const SHARED: [&str; 8] = [
     "embed.d.ts",
     "embed.js",
     "favicon.svg",
     "offline.js",
+    "scripts.en.ftl",
+    "scripts.zh-CN.ftl",
+    "texts.js",
     "versions.js",
 ];
 /// Repository files copied to the site root, as `(destination, source)`.

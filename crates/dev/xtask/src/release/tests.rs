@@ -5,7 +5,8 @@ fn page(engine: u32, build: &str) -> Files {
     let mut page = Files::default();
     let index = format!("<html data-engine=\"{engine}\">");
     page.add("index.html", index.into_bytes());
-    let names = "embed.d.ts embed.js favicon.svg offline.js versions.js examples/build.html";
+    let names = "embed.d.ts embed.js favicon.svg offline.js scripts.en.ftl \
+        scripts.zh-CN.ftl texts.js versions.js examples/build.html";
     for name in names.split(' ') {
         page.add(name, format!("{name} {engine} {build}").into_bytes());
     }
