@@ -31,6 +31,15 @@
     true,
   );
 
+  if (query.get("view") === "submissions") {
+    var styles = document.createElement("link");
+    styles.rel = "stylesheet";
+    styles.href = "./submissions.css";
+    document.head.append(styles);
+    // This route has no cluster.
+    return;
+  }
+
   // The engine compiles at the same time as the page. Its messages are kept until the page listens.
   // A frame with an opaque origin cannot start a worker by address, so the page does it later.
   if (!root.dataset.failed && self.origin !== "null") {

@@ -111,8 +111,6 @@ addEventListener("fetch", (event) => {
   if (/^e\d+\//.test(url.slice(PAGE.length))) return;
   if (isPage(url) && request.mode === "navigate") event.respondWith(open(request));
   if (request.mode === "navigate") return;
-  // That page comes from the host, so its workers must not get the program of an older copy.
-  if (request.referrer.startsWith(`${PAGE}handins.`)) return;
   // Firefox removes a service worker that answers several requests with a network error.
   const failed = () => new Response(null, { status: 504 });
   event.respondWith(answer(url, request).catch(failed));

@@ -4,7 +4,7 @@
 const role = self.name.split("|")[0];
 const ROLES = {
   "cluster-worker": ["conductor", "simulated", "store"],
-  "replay-worker": ["replay", "continued", "handins"],
+  "replay-worker": ["replay", "continued", "submissions", "checker"],
   "teach-worker": ["lesson", "finder"],
   "lab-worker": ["runner", "trace", "reader"],
 };

@@ -1,6 +1,6 @@
 //! `cargo xtask check-links FILE`: checks which student submissions reach an exercise's goal.
 //!
-//! Prints the same table as the submissions page (`docs/handins.md`). Exits with 1 if any
+//! Prints the same table as the submissions page (`docs/guide/submissions.md`). Exits with 1 if any
 //! submission fails, otherwise with 2 if a link, the list or the exercise cannot be checked, and
 //! otherwise with 0.
 
@@ -14,8 +14,9 @@ use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use i18n::Lang;
-use submissions::{Exercise, File, HandIn, Outcome, Row, SECONDS_MAX, Status, Task, Unchecked};
+use i18n::{Lang, Locale};
+use protocol::submissions::{File, Report, Row, Status, Task};
+use submissions::{Exercise, Outcome, SECONDS_MAX, Submission, Unchecked, report};
 
 /// Options of `check-links`.
 #[derive(Debug, Args)]
@@ -42,13 +43,12 @@ pub(crate) struct CheckLinks {
 /// Checks the links and prints the table.
 pub(crate) fn run(options: &CheckLinks) -> ExitCode {
     let lang = if options.zh { Lang::Zh } else { Lang::En };
-    match rows(options, lang) {
-        Ok(rows) => {
-            // Ignore a broken pipe, as with `head`, so that the exit code still reports the
-            // verdict.
-            let _ = write!(io::stdout(), "{}", submissions::table(&rows, lang));
-            eprintln!("{}", submissions::summary(&rows, lang));
-            let has = |status| rows.iter().any(|row| row.status == status);
+    match check_all(options, &report::locale(lang)) {
+        Ok(report) => {
+            // Ignore a broken pipe, so that the exit code still reports the verdict.
+            let _ = write!(io::stdout(), "{}", report.table);
+            eprintln!("{}", report.summary);
+            let has = |status| report.rows.iter().any(|row| row.status == status);
             if has(Status::Missed) || has(Status::Refused) {
                 ExitCode::from(1)
             } else if has(Status::Unchecked) {
@@ -70,7 +70,7 @@ fn read(path: &Path) -> Result<File> {
     Ok(File { name, bytes })
 }
 
-fn rows(options: &CheckLinks, lang: Lang) -> Result<Vec<Row>> {
+fn check_all(options: &CheckLinks, locale: &Locale) -> Result<Report> {
     let exercise = Exercise::open(&Task {
         embed: options.embed.clone().unwrap_or_default(),
         file: options.scenario.as_deref().map(read).transpose()?,
@@ -84,7 +84,7 @@ fn rows(options: &CheckLinks, lang: Lang) -> Result<Vec<Row>> {
     let next = AtomicUsize::new(0);
     let work = || {
         let numbers = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
-        let row = |nth| Some((nth, check(&exercise, list.get(nth)?, lang)));
+        let row = |nth| Some((nth, check(&exercise, list.get(nth)?, locale)));
         numbers.map_while(row).collect::<Vec<(usize, Row)>>()
     };
     let cores = thread::available_parallelism().map_or(1, usize::from);
@@ -95,15 +95,14 @@ fn rows(options: &CheckLinks, lang: Lang) -> Result<Vec<Row>> {
             .collect()
     });
     rows.sort_by_key(|(nth, _)| *nth);
-    let mut rows: Vec<Row> = rows.into_iter().map(|(_, row)| row).collect();
-    submissions::note_duplicates(&mut rows, lang);
-    Ok(rows)
+    let rows = rows.into_iter().map(|(_, row)| row).collect();
+    Ok(report::report(&exercise, rows, locale))
 }
 
-fn check(exercise: &Exercise, hand_in: &HandIn, lang: Lang) -> Row {
+fn check(exercise: &Exercise, submission: &Submission, locale: &Locale) -> Row {
     let begun = Instant::now();
     let is_overdue = || begun.elapsed().as_secs() >= SECONDS_MAX;
-    let outcome = catch_unwind(AssertUnwindSafe(|| exercise.check(hand_in, &is_overdue)));
+    let outcome = catch_unwind(AssertUnwindSafe(|| exercise.check(submission, &is_overdue)));
     let outcome = outcome.unwrap_or(Outcome::Unchecked(Unchecked::Failed));
-    Row::new(hand_in, &outcome, lang)
+    report::row(submission, &outcome, locale)
 }

@@ -15,7 +15,7 @@ use crate::exec;
 const ONLY: [(&str, &[&str]); 13] = [
     ("raft", &["types"]),
     ("port", &["types"]),
-    ("protocol", &["symptoms", "types"]),
+    ("protocol", &["i18n", "symptoms", "types"]),
     ("trace", &[]),
     (
         "log-check",

@@ -45,7 +45,15 @@ const BANNED: [&str; 6] = [
 /// The UI languages. The first is the reference for the others.
 const LOCALES: [&str; 2] = ["en", "zh-CN"];
 /// File name prefixes of the locale files. Each must exist in every language.
-const TEXTS: [&str; 5] = ["", "checker.", "more.", "own-raft.", "terms."];
+const TEXTS: [&str; 7] = [
+    "",
+    "checker.",
+    "more.",
+    "own-raft.",
+    "scripts.",
+    "submissions.",
+    "terms.",
+];
 
 /// Checks all rules and prints the violations.
 pub(crate) fn run(progress: &Progress) -> Result<()> {
@@ -169,7 +177,6 @@ fn locales(folder: &Path) -> Result<Vec<String>> {
 /// Reports CSS classes that neither the page nor its scripts use.
 fn styles(root: &Path) -> Result<Vec<String>> {
     let mut users = read(&root.join("index.html"))? + &read(&root.join("www/icons.svg"))?;
-    users += &read(&root.join("www/handins.html"))?;
     for file in sources(root)? {
         let folders = [
             "crates/web/app",

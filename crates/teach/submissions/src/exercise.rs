@@ -6,9 +6,11 @@ use cluster::{
     replay::Continuation,
 };
 use mutants::RULE_REGISTRIES;
-use protocol::link::run_of;
+use protocol::{
+    link::run_of,
+    submissions::{File, Task},
+};
 use scenario::{Changes, Goal, Line, ReadError, Scenario, Script, Todo};
-use serde::Deserialize;
 use types::{
     id::RegionId,
     permission::{self, Permission},
@@ -25,28 +27,6 @@ const LOOKS: [&str; 21] = [
 ];
 /// The same for attributes that begin like this.
 const PREFIXES: [&str; 3] = ["aria_", "data_", "on"];
-
-/// An exercise as the lecturer gives it. Texts are empty where they say nothing.
-#[derive(Debug, Clone, Default, Deserialize)]
-pub struct Task {
-    /// The element from the course page, or only its attributes. They override the file.
-    pub embed: String,
-    /// The scenario or the recording with which the exercise begins.
-    pub file: Option<File>,
-    /// Overrides `embed` and `file`.
-    pub goal: String,
-    /// Overrides `embed` and `file`.
-    pub allow: String,
-}
-
-/// A file of the lecturer.
-#[derive(Debug, Clone, Deserialize)]
-pub struct File {
-    /// Errors name it.
-    pub name: String,
-    #[serde(with = "serde_bytes")]
-    pub bytes: Vec<u8>,
-}
 
 /// Why links cannot be checked against a [`Task`].
 #[derive(Debug, thiserror::Error)]
@@ -206,7 +186,7 @@ impl Embed {
             spec.set(&mut settings, spec.parse(value)?)?;
         }
         if let Some(file) = file {
-            return file.start();
+            return Start::from_file(file);
         }
         if let Some(run) = &self.link {
             let recording = Recording::decode_any(run).map_err(fails)?;
@@ -221,22 +201,20 @@ impl Embed {
     }
 }
 
-impl File {
-    fn start(&self) -> Result<Start, ExerciseError> {
+impl Start {
+    fn from_file(file: &File) -> Result<Self, ExerciseError> {
         // Every recording has a zero byte, and no scenario has one.
-        if self.bytes.contains(&0) {
-            let recording = Recording::decode_any(&self.bytes).map_err(fails)?;
-            return Ok(Start::Recorded(recording));
+        if file.bytes.contains(&0) {
+            let recording = Recording::decode_any(&file.bytes).map_err(fails)?;
+            return Ok(Self::Recorded(recording));
         }
-        let scenario = Scenario::read(&self.name, &String::from_utf8_lossy(&self.bytes))?;
+        let scenario = Scenario::read(&file.name, &String::from_utf8_lossy(&file.bytes))?;
         match scenario.lesson {
             Some(_) => Err(ExerciseError::Lesson),
-            None => Ok(Start::Scenario(Box::new(scenario))),
+            None => Ok(Self::Scenario(Box::new(scenario))),
         }
     }
-}
 
-impl Start {
     /// The cluster as a student gets it, and what would go on by itself.
     fn prepare(self, at: Option<VirtualTime>) -> Result<(Host, Option<Script>), ExerciseError> {
         let new = |settings| {

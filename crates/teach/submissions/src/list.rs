@@ -11,7 +11,7 @@ const HEADS: [&str; 4] = ["link", "links", "url", "链接"];
 
 /// One line of the list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HandIn {
+pub struct Submission {
     /// The cells before the link, or those after it if there are none. It may be empty.
     pub name: String,
     /// The different runs in the line, each as the fragment of an address: `#run=…`. The rest of a
@@ -19,10 +19,10 @@ pub struct HandIn {
     pub runs: Vec<String>,
 }
 
-/// Reads one hand-in from each line. An empty line between others stays, so that the result still
-/// fits beside the table that the list came from.
+/// Reads one submission per line. Blank lines between others are kept, so that the rows line up
+/// with the spreadsheet that the list came from.
 #[must_use]
-pub fn read_list(text: &str) -> Vec<HandIn> {
+pub fn read_list(text: &str) -> Vec<Submission> {
     let text = text.trim_start_matches('\u{feff}').trim_end();
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     let mut rest = text.as_str();
@@ -30,7 +30,7 @@ pub fn read_list(text: &str) -> Vec<HandIn> {
     while !rest.is_empty() {
         let cells;
         (cells, rest) = line(rest);
-        list.push(hand_in(&cells));
+        list.push(submission(&cells));
     }
     if list.first().is_some_and(is_head) {
         list.remove(0);
@@ -38,7 +38,7 @@ pub fn read_list(text: &str) -> Vec<HandIn> {
     list
 }
 
-fn is_head(first: &HandIn) -> bool {
+fn is_head(first: &Submission) -> bool {
     let mut words = first.name.split(|sign: char| !sign.is_alphanumeric());
     first.runs.is_empty() && words.any(|word| HEADS.contains(&word.to_lowercase().as_str()))
 }
@@ -85,7 +85,7 @@ fn in_quotes(text: &str) -> Option<(String, &str)> {
     }
 }
 
-fn hand_in(cells: &[String]) -> HandIn {
+fn submission(cells: &[String]) -> Submission {
     let cells = cells.iter().map(|cell| cell.trim());
     let cells: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
     let text = cells.join(", ");
@@ -105,7 +105,7 @@ fn hand_in(cells: &[String]) -> HandIn {
         runs.push(format!("{RUN}{}", run.unwrap_or_default()));
     }
     runs.dedup();
-    HandIn {
+    Submission {
         name: printable(&name.collect::<String>()),
         runs,
     }

@@ -21,7 +21,8 @@ use types::{
 };
 
 use crate::{
-    Ending, Exercise, HandIn, Outcome, Played, Refusal, Unchecked, exercise::is_by_hand, host::Host,
+    Ending, Exercise, Outcome, Played, Refusal, Submission, Unchecked, exercise::is_by_hand,
+    host::Host,
 };
 
 /// A longer run is not checked. Five idle stores have so many events in more than an hour.
@@ -37,14 +38,14 @@ const OTHER_RUN: Outcome = Outcome::Refused(Refusal::OtherRun);
 const TOO_LONG: Outcome = Outcome::Unchecked(Unchecked::TooLong);
 
 impl Exercise {
-    /// Checks one hand-in. The check gives up as soon as `is_overdue` returns true.
+    /// Checks one submission. The check gives up as soon as `is_overdue` returns true.
     ///
     /// # Panics
     ///
     /// If a store panics, which some injected bugs cause.
     #[must_use]
-    pub fn check(&self, hand_in: &HandIn, is_overdue: &dyn Fn() -> bool) -> Outcome {
-        let played = read(hand_in).and_then(|segment| self.play(&segment, is_overdue));
+    pub fn check(&self, submission: &Submission, is_overdue: &dyn Fn() -> bool) -> Outcome {
+        let played = read(submission).and_then(|segment| self.play(&segment, is_overdue));
         played.map_or_else(|outcome| outcome, Outcome::Played)
     }
 
@@ -116,9 +117,9 @@ impl Exercise {
     }
 }
 
-/// The run in the link of a hand-in.
-fn read(hand_in: &HandIn) -> Result<Segment, Outcome> {
-    let fragment = match &hand_in.runs[..] {
+/// The run in the link of a submission.
+fn read(submission: &Submission) -> Result<Segment, Outcome> {
+    let fragment = match &submission.runs[..] {
         [] => return Err(Outcome::Unchecked(Unchecked::NoLink)),
         [one] if one.len() > LENGTH_MAX => return Err(TOO_LONG),
         [one] => one,

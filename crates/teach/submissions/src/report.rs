@@ -1,228 +1,270 @@
-//! Says outcomes in words, and writes them as a table.
+//! Translates outcomes into rows, and rows into a report. The texts are in
+//! `www/locales/submissions.*.ftl`.
 
 use std::collections::BTreeMap;
 
 use cluster::ENGINE_VERSION;
-use i18n::Lang;
-use serde::{Deserialize, Serialize};
+use i18n::{Arg, Lang, Locale, Message};
+use protocol::submissions::{Report, Row, Status};
 use types::{permission::PERMISSIONS, time::VirtualTime};
 
 use crate::{
-    Ending, ExerciseError, HandIn, Outcome, Played, Refusal, Unchecked, list::printable, texts,
+    Ending, Exercise, ExerciseError, Outcome, Played, Refusal, Submission, Unchecked,
+    list::printable,
 };
 
-/// A row names at most so many actions, each with at most so many characters.
+/// Maximum number of actions that a row lists.
 const ACTIONS_SHOWN: usize = 3;
+/// Maximum characters per listed action.
 const ACTION_MAX: usize = 60;
 
-/// The short answer for a hand-in.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Status {
-    Reached,
-    Missed,
-    /// See [`Refusal`].
-    Refused,
-    /// See [`Unchecked`].
-    Unchecked,
-    /// The line of the list is empty, and so is the row.
-    Empty,
+/// The embedded texts of the checker.
+#[must_use]
+pub fn locale(lang: Lang) -> Locale {
+    let texts = match lang {
+        Lang::En => include_str!("../../../../www/locales/submissions.en.ftl"),
+        Lang::Zh => include_str!("../../../../www/locales/submissions.zh-CN.ftl"),
+    };
+    Locale::read(lang, texts)
 }
 
-/// The result for one line of the list, in one language.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Row {
-    pub name: String,
-    pub status: Status,
-    /// The status in words.
-    pub verdict: String,
-    /// When the goal was reached, in virtual seconds; otherwise empty.
-    pub at: String,
-    /// What happened.
-    pub story: String,
-    /// Who else has the same actions; empty if nobody has. [`note_duplicates`] writes it.
-    pub duplicate: String,
-    /// The fragment of an address that opens the run; absent if none can be opened.
-    pub run: Option<String>,
-    /// Equal in rows with the same actions at the same moments; absent without actions.
-    pub fingerprint: Option<String>,
-}
-
-impl Row {
-    #[must_use]
-    pub fn new(hand_in: &HandIn, outcome: &Outcome, lang: Lang) -> Self {
-        let (status, verdict, story) = match outcome {
-            Outcome::Played(played) if played.ending == Ending::Reached => {
-                (Status::Reached, texts::REACHED, story(played, lang))
-            }
-            Outcome::Played(played) => (Status::Missed, texts::MISSED, story(played, lang)),
-            Outcome::Refused(why) => (Status::Refused, texts::REFUSED, refusal(why, lang)),
-            Outcome::Unchecked(why) => (Status::Unchecked, texts::UNCHECKED, unchecked(why, lang)),
-        };
-        let mut row = Self {
-            name: hand_in.name.clone(),
-            status,
-            verdict: verdict.plain(lang),
-            at: String::new(),
-            story: printable(&story),
-            duplicate: String::new(),
-            run: hand_in.runs.first().cloned(),
-            fingerprint: None,
-        };
-        match outcome {
-            Outcome::Played(played) => {
-                row.at
-                    .extend((status == Status::Reached).then(|| seconds(played.at)));
-                let has_acted = !played.actions.is_empty();
-                row.fingerprint = has_acted.then(|| played.fingerprint.to_string());
-            }
-            Outcome::Unchecked(Unchecked::NoLink) if row.name.is_empty() => {
-                (row.status, row.verdict, row.story) =
-                    (Status::Empty, String::new(), String::new());
-            }
-            Outcome::Unchecked(Unchecked::Damaged(_) | Unchecked::SeveralLinks) => row.run = None,
-            Outcome::Unchecked(_) | Outcome::Refused(_) => {}
-        }
-        row
+/// The row of a submission that has not been checked yet.
+#[must_use]
+pub fn waiting(submission: &Submission, locale: &Locale) -> Row {
+    Row {
+        name: submission.name.clone(),
+        verdict: locale.t("submissions-waiting"),
+        ..Row::default()
     }
 }
 
-/// Cut off after milliseconds, as the clock of the page is.
+#[must_use]
+pub fn row(submission: &Submission, outcome: &Outcome, locale: &Locale) -> Row {
+    let (status, verdict, details) = match outcome {
+        Outcome::Played(played) if played.ending == Ending::Reached => {
+            (Status::Reached, "submissions-reached", played.messages())
+        }
+        Outcome::Played(played) => (Status::Missed, "submissions-missed", played.messages()),
+        Outcome::Refused(why) => (Status::Refused, "submissions-refused", vec![why.message()]),
+        Outcome::Unchecked(Unchecked::NoLink) if submission.name.is_empty() => {
+            let status = Status::Empty;
+            return Row {
+                status,
+                ..Row::default()
+            };
+        }
+        Outcome::Unchecked(why) => (
+            Status::Unchecked,
+            "submissions-unchecked",
+            vec![why.message()],
+        ),
+    };
+    let details = details.iter().map(|message| locale.say(message));
+    let details = details.reduce(|head, tail| join_sentences(head, tail, locale));
+    let mut row = Row {
+        name: submission.name.clone(),
+        status,
+        verdict: locale.t(verdict),
+        details: printable(&details.unwrap_or_default()),
+        run: submission.runs.first().cloned(),
+        ..Row::default()
+    };
+    match outcome {
+        Outcome::Played(played) => {
+            row.at
+                .extend((status == Status::Reached).then(|| seconds(played.at)));
+            row.fingerprint = (!played.actions.is_empty()).then_some(played.fingerprint);
+        }
+        Outcome::Unchecked(Unchecked::Damaged(_) | Unchecked::SeveralLinks) => row.run = None,
+        Outcome::Unchecked(_) | Outcome::Refused(_) => {}
+    }
+    row
+}
+
+/// Reports the progress, or once no row is waiting, the totals, duplicates and table.
+#[must_use]
+pub fn report(exercise: &Exercise, mut rows: Vec<Row>, locale: &Locale) -> Report {
+    let count = |status| rows.iter().filter(|row| row.status == status).count();
+    let (waiting, unchecked) = (count(Status::Waiting), count(Status::Unchecked));
+    let summary = match (waiting, unchecked) {
+        (0, 0) => Message::new("submissions-summary"),
+        (0, _) => Message::new("submissions-summary-unchecked").with("unchecked", unchecked),
+        _ => Message::new("submissions-progress").with("done", rows.len() - waiting),
+    };
+    let summary = summary
+        .with("reached", count(Status::Reached))
+        .with("total", rows.len() - count(Status::Empty))
+        .with("lines", rows.len());
+    let table = (waiting == 0).then(|| {
+        note_duplicates(&mut rows, locale);
+        table(&rows, locale)
+    });
+    let allow = exercise.allow_text.clone();
+    Report {
+        summary: locale.say(&summary),
+        goal: exercise.goal_text.clone(),
+        allow: allow.unwrap_or_else(|| locale.t("submissions-everything")),
+        rows,
+        table: table.unwrap_or_default(),
+    }
+}
+
+impl Played {
+    fn messages(&self) -> Vec<Message> {
+        let unmet = |key: &'static str, conditions: &[String]| {
+            let message = Message::new(key).with("at", seconds(self.at));
+            vec![message.with("conditions", list(conditions.to_vec()))]
+        };
+        let mut messages = match &self.ending {
+            Ending::Reached => Vec::new(),
+            Ending::Broke(conditions) => unmet("submissions-broke", conditions),
+            Ending::Lacks(conditions) => unmet("submissions-lacks", conditions),
+        };
+        messages.extend(self.leaders.iter().map(|(store, term)| {
+            let message = Message::new("submissions-leader").with("store", store.to_string());
+            message.with("term", term.get())
+        }));
+        if self.leaders.is_empty() {
+            messages.push(Message::new("submissions-no-leader"));
+        }
+        let count = self.actions.len();
+        let last = &self.actions[count.saturating_sub(ACTIONS_SHOWN)..];
+        let last: Vec<String> = last.iter().map(|action| truncate(action)).collect();
+        let actions = Message::new(match count {
+            0 => "submissions-no-actions",
+            1..=ACTIONS_SHOWN => "submissions-actions",
+            _ => "submissions-last-actions",
+        });
+        messages.push(actions.with("actions", list(last)).with("count", count));
+        if self.injects_bug {
+            messages.push(Message::new("submissions-bug"));
+        }
+        messages
+    }
+}
+
+impl Refusal {
+    fn message(&self) -> Message {
+        match self {
+            Self::Setting {
+                name,
+                found,
+                wanted,
+            } => Message::new("submissions-setting")
+                .with("name", *name)
+                .with("found", found.as_str())
+                .with("wanted", wanted.as_str()),
+            Self::OtherStart => Message::new("submissions-other-start"),
+            Self::EndsEarly => Message::new("submissions-ends-early"),
+            Self::Forbidden {
+                at,
+                action,
+                permission,
+            } => {
+                let word = PERMISSIONS.iter().find(|(_, one)| one == permission);
+                Message::new("submissions-forbidden")
+                    .with("at", seconds(*at))
+                    .with("action", truncate(action))
+                    .with("permission", word.map_or("", |(word, _)| word))
+            }
+            Self::OtherRun => Message::new("submissions-other-run"),
+        }
+    }
+}
+
+impl Unchecked {
+    fn message(&self) -> Message {
+        match self {
+            Self::NoLink => Message::new("submissions-no-link"),
+            Self::SeveralLinks => Message::new("submissions-several-links"),
+            Self::Damaged(length) => Message::new("submissions-damaged").with("length", *length),
+            Self::OtherEngine(found) => Message::new("submissions-other-engine")
+                .with("found", u64::from(*found))
+                .with("current", u64::from(ENGINE_VERSION)),
+            Self::TooLong => Message::new("submissions-too-long"),
+            Self::Failed => Message::new("submissions-panicked"),
+        }
+    }
+}
+
+impl ExerciseError {
+    /// Details of syntax errors are not translated.
+    #[must_use]
+    pub fn message(&self) -> Message {
+        match self {
+            Self::NoGoal => Message::new("submissions-no-goal"),
+            Self::NeedsFile(name) => {
+                Message::new("submissions-needs-file").with("file", name.as_str())
+            }
+            other => Message::new("submissions-invalid").with("reason", other.to_string()),
+        }
+    }
+}
+
+/// Truncated to milliseconds, like the page's clock.
 fn seconds(at: VirtualTime) -> String {
     let ms = at.get() / 1_000;
     format!("{}.{:03}", ms / 1_000, ms % 1_000)
 }
 
-fn short(action: &str) -> String {
+fn truncate(action: &str) -> String {
     match action.char_indices().nth(ACTION_MAX) {
         Some((end, _)) => format!("{}…", &action[..end]),
         None => action.to_owned(),
     }
 }
 
-fn story(played: &Played, lang: Lang) -> String {
-    let (at, semicolon) = (seconds(played.at), texts::SEMICOLON.plain(lang));
-    let mut sentences = match &played.ending {
-        Ending::Reached => Vec::new(),
-        Ending::Broke(all) => vec![texts::BROKE.with(lang, &[&at, &all.join(&semicolon)])],
-        Ending::Lacks(all) => vec![texts::LACKS.with(lang, &[&at, &all.join(&semicolon)])],
-    };
-    let leaders = played.leaders.iter();
-    sentences.extend(leaders.map(|(store, term)| texts::LEADS.with(lang, &[store, &term.get()])));
-    sentences.extend(
-        played
-            .leaders
-            .is_empty()
-            .then(|| texts::NO_LEADER.plain(lang)),
-    );
-    let count = played.actions.len();
-    let last = &played.actions[count.saturating_sub(ACTIONS_SHOWN)..];
-    let last: Vec<String> = last.iter().map(|action| short(action)).collect();
-    let actions = match count {
-        0 => texts::NO_ACTION,
-        1..=ACTIONS_SHOWN => texts::ACTIONS,
-        _ => texts::LAST_ACTIONS,
-    };
-    sentences.push(actions.with(lang, &[&last.join(&semicolon), &count]));
-    sentences.extend(played.injects_bug.then(|| texts::BUG.plain(lang)));
-    sentences.join(&texts::SPACE.plain(lang))
+fn list(items: Vec<String>) -> Arg {
+    Arg::join("submissions-join-items", items)
 }
 
-fn refusal(why: &Refusal, lang: Lang) -> String {
-    match why {
-        Refusal::Setting {
-            name,
-            found,
-            wanted,
-        } => texts::SETTING.with(lang, &[name, found, wanted]),
-        Refusal::OtherStart => texts::OTHER_START.plain(lang),
-        Refusal::EndsEarly => texts::ENDS_EARLY.plain(lang),
-        Refusal::Forbidden {
-            at,
-            action,
-            permission,
-        } => {
-            let word = PERMISSIONS.iter().find(|(_, one)| one == permission);
-            let word = word.map_or("", |(word, _)| word);
-            texts::FORBIDDEN.with(lang, &[&seconds(*at), &short(action), &word])
-        }
-        Refusal::OtherRun => texts::OTHER_RUN.plain(lang),
-    }
+fn join_sentences(head: String, tail: String, locale: &Locale) -> String {
+    let args = [("head", head.into()), ("tail", tail.into())];
+    locale.tr("submissions-join-sentences", args)
 }
 
-fn unchecked(why: &Unchecked, lang: Lang) -> String {
-    match why {
-        Unchecked::NoLink => texts::NO_LINK.plain(lang),
-        Unchecked::SeveralLinks => texts::SEVERAL_LINKS.plain(lang),
-        Unchecked::Damaged(length) => texts::DAMAGED.with(lang, &[length]),
-        Unchecked::OtherEngine(found) => texts::OTHER_ENGINE.with(lang, &[found, &ENGINE_VERSION]),
-        Unchecked::TooLong => texts::TOO_LONG.plain(lang),
-        Unchecked::Failed => texts::FAILED.plain(lang),
-    }
-}
-
-impl ExerciseError {
-    /// The error as a sentence for the page. Details of the file's syntax stay in English.
-    #[must_use]
-    pub fn sentence(&self, lang: Lang) -> String {
-        match self {
-            Self::NoGoal => texts::NO_GOAL.plain(lang),
-            Self::NeedsFile(name) => texts::NEEDS_FILE.with(lang, &[name]),
-            other => texts::UNUSABLE.with(lang, &[other]),
-        }
-    }
-}
-
-/// Tells each row which other rows have the same actions. The order of the list does not say who
-/// copied, so all of them get the note.
-pub fn note_duplicates(rows: &mut [Row], lang: Lang) {
-    let mut groups: BTreeMap<String, Vec<usize>> = BTreeMap::new();
-    for (nth, row) in rows.iter().enumerate() {
-        if let Some(fingerprint) = &row.fingerprint {
-            groups.entry(fingerprint.clone()).or_default().push(nth);
+/// Marks all rows that share a fingerprint, because the list does not show who copied from whom.
+fn note_duplicates(rows: &mut [Row], locale: &Locale) {
+    let mut groups: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
+    for (index, row) in rows.iter().enumerate() {
+        if let Some(fingerprint) = row.fingerprint {
+            groups.entry(fingerprint).or_default().push(index);
         }
     }
     for group in groups.values().filter(|group| group.len() > 1) {
-        for &nth in group {
-            let other = group[usize::from(nth == group[0])];
+        for &index in group {
+            let other = group[usize::from(index == group[0])];
             let name = match rows[other].name.as_str() {
-                "" => texts::ROW.with(lang, &[&(other + 1)]),
+                "" => locale.say(&Message::new("submissions-row").with("number", other + 1)),
                 name => name.to_owned(),
             };
-            rows[nth].duplicate = match group.len() - 2 {
-                0 => texts::DUPLICATE.with(lang, &[&name]),
-                more => texts::DUPLICATES.with(lang, &[&name, &more]),
+            let note = match group.len() - 2 {
+                0 => Message::new("submissions-duplicate"),
+                more => Message::new("submissions-duplicates").with("more", more),
             };
+            rows[index].duplicate = locale.say(&note.with("name", name));
         }
     }
 }
 
-/// How many reached the goal, and how many could not be checked.
-#[must_use]
-pub fn summary(rows: &[Row], lang: Lang) -> String {
-    let count = |status| rows.iter().filter(|row| row.status == status).count();
-    let all = rows.len() - count(Status::Empty);
-    let reached = texts::SUMMARY.with(lang, &[&count(Status::Reached), &all]);
-    match count(Status::Unchecked) {
-        0 => reached,
-        unchecked => texts::SUMMARY_UNCHECKED.with(lang, &[&reached, &unchecked]),
+/// A header and one line per row, as tab-separated values.
+fn table(rows: &[Row], locale: &Locale) -> String {
+    let header = [
+        "submissions-name",
+        "submissions-goal",
+        "submissions-at-seconds",
+        "submissions-details",
+    ];
+    let mut table = header.map(|key| locale.t(key)).join("\t") + "\n";
+    for row in rows {
+        let details = join_sentences(row.details.clone(), row.duplicate.clone(), locale);
+        let cells = [&row.name, &row.verdict, &row.at, &details];
+        table += &(cells.map(|text| cell(text)).join("\t") + "\n");
     }
+    table
 }
 
-/// A head and one line for each row, with tabs between the cells.
-#[must_use]
-pub fn table(rows: &[Row], lang: Lang) -> String {
-    let line = |row: &Row| {
-        let story = [row.story.as_str(), &row.duplicate].join(&texts::SPACE.plain(lang));
-        let cells = [&row.name, &row.verdict, &row.at, &story];
-        cells.map(|text| cell(text)).join("\t")
-    };
-    let lines = [texts::HEAD.plain(lang)].into_iter();
-    let lines = lines.chain(rows.iter().map(line));
-    lines.map(|line| line + "\n").collect()
-}
-
-/// A text that a spreadsheet takes as one cell, and not as a formula or the start of a quotation.
+/// Escapes text so that a spreadsheet reads it as one cell, not as a formula or a quoted string.
 fn cell(text: &str) -> String {
     let text = printable(text);
     let text = text.trim();

@@ -6,11 +6,13 @@ use cluster::{
 };
 use i18n::Lang;
 use mutants::RULE_REGISTRIES;
-use protocol::link::fragment;
+use protocol::{
+    link::fragment,
+    submissions::{File, Report, Status, Task},
+};
 use scenario::{Changes, Line, Run, Scenario};
 use submissions::{
-    Ending, Exercise, File, HandIn, Outcome, Played, Refusal, Row, Status, Task, Unchecked,
-    note_duplicates, read_list, summary, table,
+    Ending, Exercise, Outcome, Played, Refusal, Submission, Unchecked, read_list, report,
 };
 use types::{action::Action, id::StoreId, io::Stop, permission::Permission, time::VirtualTime};
 
@@ -64,8 +66,8 @@ fn recorded(file: &str, lines: &[&str]) -> Recording {
     student(file, lines).recording().expect("a recording")
 }
 
-fn hand_in(name: &str, recording: &Recording) -> HandIn {
-    HandIn {
+fn submission(name: &str, recording: &Recording) -> Submission {
+    Submission {
         name: name.to_owned(),
         runs: vec![fragment(&recording.encode_link())],
     }
@@ -73,7 +75,7 @@ fn hand_in(name: &str, recording: &Recording) -> HandIn {
 
 fn check(task: &Task, recording: &Recording) -> Outcome {
     let exercise = Exercise::open(task).expect("an exercise");
-    exercise.check(&hand_in("Ada", recording), &|| false)
+    exercise.check(&submission("Ada", recording), &|| false)
 }
 
 fn week(recording: &Recording) -> Outcome {
@@ -135,7 +137,7 @@ fn a_duration_is_reached_between_two_events() {
 }
 
 #[test]
-fn single_steps_and_every_moment_of_the_past_can_be_handed_in() {
+fn single_steps_and_past_moments_can_be_submitted() {
     let mut run = student(WEEK, &SOLUTION[..2]);
     let begin = run.frame().now;
     // None of them ends a write. The simulator would record such a step unlike an embed.
@@ -277,7 +279,7 @@ fn an_exercise_can_begin_at_another_moment_with_plain_settings_or_with_a_link() 
     let result = played(check(&plain, &recorded(file, &["leaders = 1"])));
     assert_eq!(result.ending, Ending::Reached);
 
-    let start = &hand_in("", &recorded(WEEK, &["crash S2", "run 1 s"])).runs[0];
+    let start = &submission("", &recorded(WEEK, &["crash S2", "run 1 s"])).runs[0];
     let linked = embed(&format!(
         "link='https://a.b/{start}' goal=up(S2) allow=restart"
     ));
@@ -383,7 +385,7 @@ fn a_forged_end_does_not_count_and_an_endless_run_is_not_played() {
     let newer = Outcome::Unchecked(Unchecked::OtherEngine(ENGINE_VERSION + 1));
     assert_eq!(forged(|it| it.engine_version += 1), newer);
     let exercise = Exercise::open(&task(WEEK, "")).expect("an exercise");
-    let long = hand_in("", &recorded(WEEK, &["run 10 s"]));
+    let long = submission("", &recorded(WEEK, &["run 10 s"]));
     assert_eq!(exercise.check(&long, &|| true), too_long);
 }
 
@@ -446,23 +448,25 @@ fn a_list_is_read_as_spreadsheets_and_people_write_it() {
 
 #[test]
 fn the_table_keeps_the_order_names_copies_and_has_no_formula() {
-    let solved = hand_in("", &recorded(WEEK, &SOLUTION)).runs.remove(0);
+    let solved = submission("", &recorded(WEEK, &SOLUTION)).runs.remove(0);
     let longer = [&SOLUTION[..], &["run 1 s", "heal"]].concat();
-    let copied = hand_in("", &recorded(WEEK, &longer)).runs.remove(0);
-    let idle = hand_in("", &recorded(WEEK, &["run 1 s"])).runs.remove(0);
+    let copied = submission("", &recorded(WEEK, &longer)).runs.remove(0);
+    let idle = submission("", &recorded(WEEK, &["run 1 s"])).runs.remove(0);
     let cut = &solved[..55];
     let list =
         format!("=1+1,{solved}\n\n\"a\tb\x1b\",{copied}\nIda,{idle}\nIvo,{idle}\nCut,{cut}\nNone");
     let exercise = Exercise::open(&task(WEEK, "")).expect("an exercise");
-    let row = |one: &HandIn| Row::new(one, &exercise.check(one, &|| false), Lang::En);
-    let mut rows: Vec<Row> = read_list(&list).iter().map(row).collect();
-    note_duplicates(&mut rows, Lang::En);
-    assert_eq!(
-        summary(&rows, Lang::En),
-        "2 of 6 reached the goal, 2 not checked"
-    );
+    let locale = report::locale(Lang::En);
+    let row = |one: &Submission| report::row(one, &exercise.check(one, &|| false), &locale);
+    let rows = read_list(&list).iter().map(row).collect();
+    let Report {
+        summary,
+        rows,
+        table,
+        ..
+    } = report::report(&exercise, rows, &locale);
+    assert_eq!(summary, "2 of 6 reached the goal, 2 not checked");
     assert_eq!((rows[1].status, &rows[5].run), (Status::Empty, &None));
-    let table = table(&rows, Lang::En);
     let lines = table.lines().map(|line| line.split('\t').collect());
     let lines: Vec<Vec<&str>> = lines.collect();
     assert!(lines.iter().all(|cells| cells.len() == 4), "{table}");

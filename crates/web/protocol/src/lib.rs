@@ -7,6 +7,7 @@ pub mod course;
 pub mod lesson;
 pub mod link;
 pub mod scene;
+pub mod submissions;
 pub mod watched;
 
 use course::{CourseRun, CourseTest};

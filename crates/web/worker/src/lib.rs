@@ -14,16 +14,16 @@
 //!
 //! * `replay` replays and seeks recordings, and checks the clients' history.
 //! * `continued` is a simulated conductor that resumes a recorded run.
-//! * `handins` checks submissions.
+//! * `submissions` checks students' links, with one `checker` per core.
 
 pub mod conductor;
 pub mod disk;
-mod handins;
 pub mod js;
 pub mod locks;
 mod replay;
 mod store;
 mod stored_clusters;
+mod submissions;
 pub mod wire;
 
 /// The version of this engine: a hash over the sources of the crates that decide what a run is.
@@ -47,7 +47,8 @@ pub fn start_replay() {
     match port::role().as_str() {
         "replay" => replay::run(),
         "continued" => conductor::run_continued(),
-        "handins" => handins::run(),
+        "submissions" => submissions::run(),
+        "checker" => submissions::run_checker(),
         role => port::fail(&format!("unknown role {role:?}")),
     }
 }

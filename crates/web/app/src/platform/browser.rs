@@ -402,6 +402,11 @@ pub fn read_chosen(event: &web_sys::Event, then: impl FnOnce(Chosen) + 'static) 
 
 /// Reads files that the user drops anywhere, for as long as the page exists.
 pub fn listen_for_files(then: impl Fn(Chosen) + Clone + 'static) {
+    listen_for_drops(Box::new(move |files| open(&files, then.clone())));
+}
+
+/// Like [`listen_for_files`], but passes the files unread.
+pub fn listen_for_drops(then: Box<dyn Fn(Array)>) {
     let has_files = |drag: &Drag| {
         let data = drag.data_transfer();
         data.filter(|data| data.types().includes(&JsValue::from_str("Files"), 0))
@@ -415,7 +420,7 @@ pub fn listen_for_files(then: impl Fn(Chosen) + Clone + 'static) {
     listen("drop", move |drag: Drag| {
         if let Some(files) = has_files(&drag).and_then(|data| data.files()) {
             drag.prevent_default();
-            open(&files, then.clone());
+            then(files);
         }
     });
 }

@@ -154,6 +154,6 @@ fn early_messages(worker: &Worker) -> Vec<JsValue> {
 }
 
 /// Starts a worker with this role from the script of all workers.
-pub(super) fn spawn(role: &str) -> Result<Worker, port::Error> {
+pub(crate) fn spawn(role: &str) -> Result<Worker, port::Error> {
     port::spawn(role, &browser::address_of(SCRIPT)?)
 }

@@ -247,7 +247,9 @@ pub fn list(cx: ViewContext<'_>) -> Html {
                 <h2>{ cx.t("lessons-paths") }</h2>
                 <ul>{ for index.paths.iter().map(|one| path(cx, one)) }</ul>
                 { course::list(cx) }
-                <a href="handins.html" data-testid="handins">{ cx.t("lessons-handins") }</a>
+                <a href="?view=submissions" data-testid="submissions">
+                    { cx.t("lessons-submissions") }
+                </a>
             </div>
         },
         (None, Some(reason)) => html! {

@@ -1,4 +1,5 @@
-//! Components. All except [`app::App`] are functions from the state to HTML.
+//! Components. [`app::App`] and the submissions page hold state; the others are functions from
+//! the state to HTML.
 
 pub mod app;
 pub mod button;
@@ -27,6 +28,7 @@ pub mod search;
 pub mod select;
 pub mod stage;
 pub mod status_bar;
+mod submissions;
 pub mod topbar;
 pub mod verdict;
 pub mod violation;
@@ -47,7 +49,11 @@ pub fn start() {
     let root = browser::document()
         .get_element_by_id("app")
         .expect("the page has an element for the app");
-    yew::Renderer::<app::App>::with_root(root).render();
+    if submissions::query().is_some() {
+        yew::Renderer::<submissions::SubmissionsPage>::with_root(root).render();
+    } else {
+        yew::Renderer::<app::App>::with_root(root).render();
+    }
 }
 
 /// The whole page.

@@ -1,4 +1,4 @@
-//! Tests of the page *Check hand-ins*, with links from real embeds.
+//! Tests of the page *Check submissions*, with links from real embeds.
 
 use std::time::Duration;
 
@@ -68,8 +68,9 @@ async fn solve(page: &Page, element: &str, lines: &[&str]) -> Result<Solved> {
 }
 
 async fn open(bench: &Bench, page: &Page, query: &str) -> Result<()> {
-    let url = format!("{}?{query}", crate::lecturers::address(bench, 2));
-    Ok(page.session.driver.goto(url).await?)
+    let url = format!("{}&{query}", crate::lecturers::address(bench, 2));
+    page.session.driver.goto(url).await?;
+    page.find(&by("check")).await.map(drop)
 }
 
 async fn fill(page: &Page, fields: Value, files: Value) -> Result<()> {
@@ -87,7 +88,7 @@ fn column(rows: &[Vec<String>], nth: usize) -> Vec<&str> {
 }
 
 #[tokio::test]
-async fn an_exercise_is_solved_handed_in_and_checked() -> Result<()> {
+async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
     const FILE: &str = include_str!("../../www/examples/week5.toml");
     const CUT: &str = "partition S1 S2 | S3 S4 S5";
     beside(|bench| async move {
@@ -109,7 +110,7 @@ async fn an_exercise_is_solved_handed_in_and_checked() -> Result<()> {
         fill(&page, json!({ "list": list, "embed": element }), json!({})).await?;
         page.click(&by("check")).await?;
         says(&page, "error", "Choose that file").await?;
-        screens::check(&page, bench.kind, "the list of hand-ins").await?;
+        screens::check(&page, bench.kind, "the list of submissions").await?;
         fill(&page, json!({}), json!({ "week5.toml": FILE })).await?;
         says(&page, "file-name", "week5.toml").await?;
         let rows = check(&page, PATIENCE).await?;
@@ -127,7 +128,7 @@ async fn an_exercise_is_solved_handed_in_and_checked() -> Result<()> {
             ensure!(rows[nth][3].contains(words), "{rows:?}");
         }
         ensure!(page.text(&by("summary")).await? == "2 of 5 reached the goal, 1 not checked");
-        screens::check(&page, bench.kind, "checked hand-ins").await?;
+        screens::check(&page, bench.kind, "checked submissions").await?;
 
         let listen = "navigator.clipboard.writeText = async (text) => { window.copied = text; };";
         page.script::<Value>(listen, &[]).await?;
@@ -150,7 +151,7 @@ async fn an_exercise_is_solved_handed_in_and_checked() -> Result<()> {
             .await?;
         page.opened().await?;
         page.click(&by("lessons-open")).await?;
-        page.click(&by("handins")).await?;
+        page.click(&by("submissions")).await?;
         page.find(&by("check")).await.map(drop)
     })
     .await
@@ -286,7 +287,13 @@ async fn many_different_runs_are_checked_in_the_order_of_a_dropped_list() -> Res
         .collect::<Result<_>>()?;
     beside(|bench| async move {
         let page = Page::new(bench.browser(&Options::default()).await?, "");
-        open(&bench, &page, "lang=zh").await?;
+        let bookmark = bench.server.url("/handins.html?lang=zh#top");
+        page.session.driver.goto(bookmark).await?;
+        page.find(&by("check")).await?;
+        let url: String = page.script("return location.href", &[]).await?;
+        ensure!(url.ends_with("/?lang=zh&view=submissions#top"), "{url}");
+        let has_cluster: bool = page.script("return 'conductor' in window", &[]).await?;
+        ensure!(!has_cluster);
         let files = json!({ "list.csv": list, "week5.toml": format!("{WEEK}]") });
         fill(&page, json!({}), files).await?;
         says(&page, "file-name", "week5.toml").await?;
@@ -296,7 +303,7 @@ async fn many_different_runs_are_checked_in_the_order_of_a_dropped_list() -> Res
         let is_missed = |cells: &Vec<String>| cells[1] == "未达到" && !cells[3].contains("相同");
         ensure!(rows[0][3].contains("panic"), "{rows:?}");
         ensure!(rows[1..].iter().all(is_missed), "{rows:?}");
-        screens::check(&page, bench.kind, "hand-ins in Chinese").await
+        screens::check(&page, bench.kind, "submissions in Chinese").await
     })
     .await
 }

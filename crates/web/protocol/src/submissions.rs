@@ -1,0 +1,80 @@
+//! Messages between the page *Check submissions* and its worker. The worker parses, checks and
+//! translates everything; the page only draws the [`Report`].
+
+use i18n::Lang;
+use serde::{Deserialize, Serialize};
+
+/// The only request to the worker.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Job {
+    pub task: Task,
+    /// Names and links, one submission per line.
+    pub list: String,
+    pub lang: Lang,
+}
+
+/// The worker sends a new report whenever rows have changed, or one error for the user.
+pub type Response = Result<Report, String>;
+
+/// An exercise as the instructor specifies it. Empty strings mean "not set".
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Task {
+    /// The element from the course page, or only its attributes. They override the file.
+    pub embed: String,
+    /// The scenario or recording that the exercise starts from.
+    pub file: Option<File>,
+    /// Overrides `embed` and `file`.
+    pub goal: String,
+    /// Overrides `embed` and `file`.
+    pub allow: String,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct File {
+    pub name: String,
+    pub bytes: Vec<u8>,
+}
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Report {
+    /// The progress, or the totals once all rows are checked.
+    pub summary: String,
+    pub goal: String,
+    pub allow: String,
+    /// In the order of the list.
+    pub rows: Vec<Row>,
+    /// All rows as tab-separated values. Empty until all rows are checked.
+    pub table: String,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Status {
+    #[default]
+    Waiting,
+    Reached,
+    Missed,
+    /// The link is not a run of the exercise.
+    Refused,
+    /// The link could not be checked.
+    Unchecked,
+    /// The line of the list is blank.
+    Empty,
+}
+
+/// The translated result for one line of the list.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Row {
+    pub name: String,
+    pub status: Status,
+    /// The label of the status.
+    pub verdict: String,
+    /// When the goal was reached, in virtual seconds; otherwise empty.
+    pub at: String,
+    pub details: String,
+    /// Names other rows with the same fingerprint; empty if there are none.
+    pub duplicate: String,
+    /// The URL fragment that opens the run, or `None` if it cannot be opened.
+    pub run: Option<String>,
+    /// The hash of the student's actions and their times, or `None` without actions.
+    pub fingerprint: Option<u64>,
+}

@@ -1,0 +1,159 @@
+//! Submission checking. The page starts one `submissions` worker, which distributes the links over
+//! `checker` workers and reports the rows. A link that makes a store panic ends only its checker.
+
+use std::{cell::RefCell, rc::Rc};
+
+use gloo_timers::callback::Timeout;
+use i18n::{Lang, Locale};
+use port::{Client, Server};
+use protocol::submissions::{Job, Response, Row, Task};
+use serde::{Deserialize, Serialize};
+use submissions::{Exercise, Outcome, SECONDS_MAX, Submission, Unchecked, report};
+
+const CHECKERS_MAX: usize = 8;
+/// Rows that finish within this interval share one report.
+const REPORT_INTERVAL_MS: u32 = 100;
+
+const PAGE: Server<Job, Response> = Server::NEW;
+/// A checker answers `Open` with `None`, and `Check` with the row.
+const COORDINATOR: Server<Request, Option<Row>> = Server::NEW;
+
+#[derive(Serialize, Deserialize)]
+enum Request {
+    Open(Task, Lang),
+    Check(Submission),
+}
+
+/// Starts the role `checker`.
+pub(crate) fn run_checker() {
+    port::on_panic(port::fail);
+    let mut opened = None;
+    COORDINATOR.serve(move |request| match request {
+        Request::Open(task, lang) => {
+            let exercise = Exercise::open(&task).expect("the coordinator validated the task");
+            opened = Some((exercise, report::locale(lang)));
+            COORDINATOR.send(&None);
+        }
+        Request::Check(submission) => {
+            let (exercise, locale) = opened.as_ref().expect("`Open` is the first request");
+            let deadline = port::real_us() + SECONDS_MAX * 1_000_000;
+            let outcome = exercise.check(&submission, &|| port::real_us() > deadline);
+            COORDINATOR.send(&Some(report::row(&submission, &outcome, locale)));
+        }
+    });
+}
+
+/// Starts the role `submissions`.
+pub(crate) fn run() {
+    port::on_panic(port::fail);
+    PAGE.serve(|job| match Coordinator::new(job) {
+        Ok(coordinator) => {
+            let cores = port::scope().navigator().hardware_concurrency() as usize;
+            let count = cores.clamp(1, CHECKERS_MAX).min(coordinator.list.len());
+            coordinator.report();
+            let coordinator = Rc::new(RefCell::new(coordinator));
+            (0..count).for_each(|_| start_checker(&coordinator));
+        }
+        Err(error) => PAGE.send(&Err(error)),
+    });
+}
+
+/// Lives until the page terminates this worker.
+struct Coordinator {
+    /// The first request to each checker.
+    open: Request,
+    locale: Locale,
+    exercise: Exercise,
+    list: Vec<Submission>,
+    rows: Vec<Row>,
+    /// The index of the first submission that no checker has received.
+    next: usize,
+    /// `None` for a checker that has finished or failed.
+    checkers: Vec<Option<Checker>>,
+    is_report_scheduled: bool,
+}
+
+struct Checker {
+    client: Client<Request, Option<Row>>,
+    /// The index of the submission that is being checked.
+    current: Option<usize>,
+}
+
+impl Coordinator {
+    fn new(Job { task, list, lang }: Job) -> Result<Self, String> {
+        let locale = report::locale(lang);
+        let exercise = Exercise::open(&task).map_err(|error| locale.say(&error.message()))?;
+        let list = submissions::read_list(&list);
+        if list.iter().all(|submission| submission.runs.is_empty()) {
+            return Err(locale.t("submissions-no-links"));
+        }
+        let waiting = |submission| report::waiting(submission, &locale);
+        Ok(Self {
+            open: Request::Open(task, lang),
+            rows: list.iter().map(waiting).collect(),
+            locale,
+            exercise,
+            list,
+            next: 0,
+            checkers: Vec::new(),
+            is_report_scheduled: false,
+        })
+    }
+
+    fn report(&self) {
+        let report = report::report(&self.exercise, self.rows.clone(), &self.locale);
+        PAGE.send(&Ok(report));
+    }
+}
+
+fn start_checker(shared: &Rc<RefCell<Coordinator>>) {
+    let worker = match port::spawn_child("checker", &wasm_bindgen::module()) {
+        Ok(worker) => worker,
+        Err(error) => return port::fail(&error.to_string()),
+    };
+    let mut this = shared.borrow_mut();
+    let (id, shared) = (this.checkers.len(), Rc::clone(shared));
+    let client = Client::new(worker, move |response| on_response(&shared, id, response));
+    client.send(&this.open);
+    let current = None;
+    this.checkers.push(Some(Checker { client, current }));
+}
+
+fn on_response(
+    shared: &Rc<RefCell<Coordinator>>,
+    id: usize,
+    response: Result<Option<Row>, port::Error>,
+) {
+    let mut this = shared.borrow_mut();
+    let Some(Checker { client, current }) = this.checkers[id].take() else {
+        return;
+    };
+    if !std::mem::replace(&mut this.is_report_scheduled, true) {
+        let shared = Rc::clone(shared);
+        let send = move || {
+            shared.borrow_mut().is_report_scheduled = false;
+            shared.borrow().report();
+        };
+        Timeout::new(REPORT_INTERVAL_MS, send).forget();
+    }
+    match (response, current) {
+        (Ok(row), _) => {
+            if let Some((index, row)) = current.zip(row) {
+                this.rows[index] = row;
+            }
+            if let Some(submission) = this.list.get(this.next) {
+                client.send(&Request::Check(submission.clone()));
+                let current = Some(this.next);
+                this.checkers[id] = Some(Checker { client, current });
+                this.next += 1;
+            }
+        }
+        (Err(_), Some(index)) => {
+            let failed = Outcome::Unchecked(Unchecked::Failed);
+            this.rows[index] = report::row(&this.list[index], &failed, &this.locale);
+            drop(this);
+            start_checker(shared);
+        }
+        (Err(error), None) => port::fail(&error.to_string()),
+    }
+}

@@ -1,0 +1,85 @@
+### Check submissions: the page and `cargo xtask check-links`.
+
+## The form
+
+submissions-title = 检查作业
+submissions-intro = 粘贴学生提交的链接，查看谁达到了目标。
+submissions-list = 姓名和链接
+submissions-list-example = 第 1 组, https://…
+submissions-list-help = 每行一份，可直接从表格复制，也可以拖入 CSV 文件。
+submissions-embed = 练习
+submissions-embed-example = <raft-playground scenario="figure-8" …>
+submissions-embed-help = 选择练习的场景文件，或粘贴课程网页里的元素。每个链接都从这个起点重新运行。
+submissions-choose = 选择文件
+submissions-remove = 移除
+submissions-goal = 目标
+submissions-allow = 允许的操作
+submissions-inherited = 与练习相同
+submissions-goal-help = 例如 leads(S3); always up(S1) 和 crash restart。
+submissions-check = 检查链接
+# The encoding of CSV files that are not Unicode, as a `TextDecoder` label.
+submissions-legacy-encoding = gb18030
+
+## Errors
+
+submissions-no-links = 列表中没有指向运行的链接。这样的链接包含 #run=。
+submissions-failed = 检查无法运行。请检查网络连接后重试。
+submissions-no-goal = 练习没有目标。请填写一个，例如 leads(S3)。
+submissions-needs-file = 练习从文件 { $file } 开始。请同时选择该文件。
+submissions-invalid = 练习无法使用：{ $reason }
+
+## The report
+
+submissions-progress = 正在检查：{ $done } / { $lines }
+submissions-summary = { $total } 份中有 { $reached } 份达到目标
+submissions-summary-unchecked = { $total } 份中有 { $reached } 份达到目标，{ $unchecked } 份未检查
+submissions-privacy = 每个链接都在这个浏览器里重新运行，不会上传任何内容。
+submissions-copy = 复制为表格
+submissions-copied = 已复制
+submissions-copy-manually = 浏览器不允许复制。请复制下面选中的文字。
+submissions-everything = 全部
+submissions-change = 修改
+submissions-add = 添加链接
+submissions-name = 姓名
+submissions-at = 时刻
+submissions-at-seconds = 时刻（秒）
+submissions-details = 经过
+submissions-open = 打开
+submissions-waiting = 等待中
+submissions-reached = 已达到
+submissions-missed = 未达到
+submissions-refused = 无效
+submissions-unchecked = 未检查
+
+## A run of the exercise
+
+submissions-join-items = { $head }；{ $tail }
+submissions-join-sentences = { $head }{ $tail }
+submissions-broke = 在 { $at } 秒，这个条件不再成立：{ $conditions }。
+submissions-lacks = 运行在 { $at } 秒结束，仍未满足 { $conditions }。
+submissions-leader = { $store } 是任期 { $term } 的 Leader。
+submissions-no-leader = 没有 Leader。
+submissions-no-actions = 没有操作。
+submissions-actions = 操作：{ $actions }。
+submissions-last-actions = 共 { $count } 次操作，最后几次：{ $actions }。
+submissions-bug = 注入了 Bug。
+submissions-duplicate = 操作及其时刻与 { $name } 完全相同。
+submissions-duplicates = 操作及其时刻与 { $name } 以及另外 { $more } 份完全相同。
+submissions-row = 第 { $number } 行
+
+## A link that does not count
+
+submissions-setting = 链接的集群设置是 { $name } = { $found }，而练习是 { $wanted }。
+submissions-other-start = 这次运行的开头与练习不同。
+submissions-ends-early = 这次运行在练习开始之前就结束了。
+submissions-forbidden = 在 { $at } 秒：{ $action }。练习不允许“{ $permission }”。
+submissions-other-run = 重放这些操作得到的运行与链接不符。链接被改动过，或来自使用真实磁盘的集群。
+
+## A link that cannot be checked
+
+submissions-no-link = 没有指向运行的链接。
+submissions-several-links = 有多个链接。请每行只放一个。
+submissions-damaged = 链接已损坏，或其运行部分在 { $length } 个字符后被截断。
+submissions-other-engine = 链接由引擎 { $found } 生成，而这里是引擎 { $current }。请用引擎 { $found } 检查。
+submissions-too-long = 运行太长，无法检查。
+submissions-panicked = 这次运行中有 Store 发生 panic，或内存已耗尽。
