@@ -1,4 +1,5 @@
-// Types for embed.js, all of them global. docs/embedding.md explains each attribute, request and event.
+// Types for embed.js, all of them global. docs/reference/embed-api.md explains each attribute,
+// request and event.
 
 /** The attributes of <raft-playground>. Settings of the cluster, such as `stores`, work, too. */
 interface RaftPlaygroundAttributes {

@@ -1,5 +1,5 @@
 // The element <raft-playground>: a running cluster inside any page. It is a frame with the
-// playground that this file belongs to. docs/embedding.md tells how to use it.
+// playground that this file belongs to. docs/reference/embed-api.md tells how to use it.
 //
 // It works as a classic script, which any host can serve, and as a module.
 {

@@ -2,7 +2,7 @@
 // has a folder `eN/` beside this one. boot.js loads this file there, and for each run.
 //
 // Released copies of this file stay in use for years. So what one version reads of another never
-// changes; docs/releases.md lists it.
+// changes; docs/internals/releases.md lists it.
 import { loadTexts } from "./texts.js";
 
 const root = document.documentElement;

@@ -1,5 +1,5 @@
-//! Tests of what `docs/lecturers.md` says, with its own snippets. The course is on another origin
-//! than the playground.
+//! Tests of what `docs/guide/instructors.md` says, with its own snippets. The course is on another
+//! origin than the playground.
 
 use std::collections::BTreeMap;
 

@@ -27,7 +27,7 @@
 //! R1 to R15 are checked on every observation, and R17 by [`Checker::converged`]. R16 covers the
 //! client history and is checked elsewhere. The multi-region invariants M1 to M10 and M13 to M15
 //! are also checked on every observation, and M12 by [`Checker::regions_converged`]. M11 is
-//! reserved for region merge, which is not implemented. `docs/design/checking.md` lists all
+//! reserved for region merge, which is not implemented. `docs/internals/checking.md` lists all
 //! invariants.
 
 #![deny(clippy::float_arithmetic)]

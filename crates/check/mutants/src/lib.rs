@@ -5,7 +5,8 @@
 //! one of them and leaves the rest of the code unchanged.
 //!
 //! The entry point is [`RULE_REGISTRIES`], in which hosts look up a bug by name. Names are stable,
-//! because links and recordings contain them. See `docs/mutations.md` and `docs/pitfalls.md`.
+//! because links and recordings contain them. See `docs/reference/injected-bugs.md` and
+//! `docs/reference/pitfalls.md`.
 
 #![deny(clippy::float_arithmetic)]
 

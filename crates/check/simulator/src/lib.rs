@@ -1,6 +1,6 @@
 //! Searches for bugs by running clusters under random faults and checking every run.
 //!
-//! * [`soak::run`] is the entry point. It runs and checks one seed (`docs/soak.md`).
+//! * [`soak::run`] is the entry point. It runs and checks one seed (`docs/internals/soak.md`).
 //! * [`mod@shrink`] reduces a failing run to a few steps.
 //! * [`random_config`] and [`draw_plan`] derive a cluster and its faults from a seed.
 //! * [`group`] hosts a *raw group*: Raft peers without the store layer.

@@ -9,7 +9,8 @@
 //! This crate uses no real clocks, threads or browser APIs.
 //!
 //! A store's *answer* is its output for one call: messages, a disk write, and *facts* (reports such
-//! as "became leader"). `docs/GLOSSARY.md` explains other terms, such as *round* and *segment*.
+//! as "became leader"). `docs/reference/glossary.md` explains other terms, such as *round* and
+//! *segment*.
 
 #![deny(clippy::float_arithmetic)]
 

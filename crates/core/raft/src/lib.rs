@@ -9,7 +9,7 @@
 //! This crate follows the paper "In Search of an Understandable Consensus Algorithm" (extended
 //! version). [`rules`] implements the decisions of figure 2 as pure functions, [`log`] stores
 //! entries, [`quorum`] computes majorities, and [`progress`] tracks replication to each follower.
-//! `docs/design/raft.md` lists all modules.
+//! `docs/internals/raft.md` lists all modules.
 //!
 //! Create a peer with [`RawNode::new`]. To trace its decisions or to replace its rules, see
 //! [`instrumentation`].

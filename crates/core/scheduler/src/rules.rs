@@ -1,7 +1,8 @@
 //! The scheduler's decisions as small pure functions.
 //!
 //! A scheduler calls them through a [`Rules`] table, so that an injected bug can replace one of
-//! them. A pitfall such as X21 is a mistake that the rule avoids; `docs/pitfalls.md` lists them.
+//! them. A pitfall such as X21 is a mistake that the rule avoids; `docs/reference/pitfalls.md`
+//! lists them.
 
 pub use raftstore::RuleRegistry;
 use types::{raft::Term, store::RegionEpoch};

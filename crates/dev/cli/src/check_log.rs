@@ -1,8 +1,8 @@
 //! `cargo xtask check-log FILE…`: checks a Raft log file for invariant violations.
 //!
-//! Reads state lines and the logs of etcd, TiKV and TinyKV (`docs/logs.md`), and prints the first
-//! pair of contradictory lines. Exit codes: 0 no violation, 1 a definite or possible violation, 2
-//! inconclusive.
+//! Reads state lines and the logs of etcd, TiKV and TinyKV (`docs/reference/log-formats.md`), and
+//! prints the first pair of contradictory lines. Exit codes: 0 no violation, 1 a definite or
+//! possible violation, 2 inconclusive.
 
 use std::fmt::Write as _;
 use std::fs::File;

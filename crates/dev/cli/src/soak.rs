@@ -1,7 +1,7 @@
 //! `cargo xtask soak`: runs seeds on all cores, checks each run, and reports the coverage.
 //!
 //! A run depends only on its seed, and reports are added in seed order, so the totals do not
-//! depend on the number of threads. See `docs/soak.md`.
+//! depend on the number of threads. See `docs/internals/soak.md`.
 
 mod document;
 mod page;
@@ -39,8 +39,8 @@ pub(crate) struct Soak {
     /// Shrink each failing run, and print the remaining steps.
     #[arg(long)]
     shrink: bool,
-    /// Inject a bug from `docs/mutations.md` (Raft) or `docs/pitfalls.md` (stores and the
-    /// scheduler).
+    /// Inject a bug from `docs/reference/injected-bugs.md` (Raft) or `docs/reference/pitfalls.md`
+    /// (stores and the scheduler).
     #[arg(long, value_name = "NAME", value_parser = find_rule)]
     rule: Option<&'static str>,
 }
@@ -105,8 +105,8 @@ fn parse_range(text: &str) -> Result<Range<u64>> {
 fn find_rule(name: &str) -> Result<&'static str> {
     mutants::name(name).ok_or_else(|| {
         anyhow!(
-            "unknown injected bug `{name}`; see docs/mutations.md for Raft bugs and \
-             docs/pitfalls.md for store and scheduler bugs"
+            "unknown injected bug `{name}`; see docs/reference/injected-bugs.md for Raft bugs and \
+             docs/reference/pitfalls.md for store and scheduler bugs"
         )
     })
 }

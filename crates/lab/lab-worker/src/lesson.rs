@@ -5,7 +5,7 @@ use lab_protocol::view::SourceLine;
 
 use crate::source::function;
 
-/// The run, beside the page. `docs/own-raft.md` says how to record it again.
+/// The run, beside the page. `docs/internals/own-raft.md` says how to record it again.
 pub(crate) const FILE: &str = "own-raft.lesson.run";
 /// The functions among which the reader looks.
 const FUNCTIONS: [&str; 3] = ["becomeFollower", "RequestVote", "startElection"];
@@ -72,7 +72,7 @@ mod tests {
 
     #[test]
     fn the_run_shows_the_bug_and_only_the_wrong_line_is_the_answer() {
-        let run = SavedRun::read(RUN).expect("record it again, as docs/own-raft.md says");
+        let run = SavedRun::read(RUN).expect("record it again, as docs/internals/own-raft.md says");
         let cause = run.result.cause.expect("it breaks a rule");
         assert_eq!(cause.kind().key, "summary-older-log");
         let program = Program {

@@ -419,7 +419,7 @@ impl Worker {
     }
 }
 
-/// `docs/own-raft.md` explains how to record it again.
+/// `docs/internals/own-raft.md` explains how to record it again.
 const EXAMPLE: &[u8] = include_bytes!("../../../../www/own-raft.example.run");
 
 #[test]

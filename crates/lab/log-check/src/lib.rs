@@ -5,9 +5,9 @@
 //! finding is a pair of lines that contradict each other, even if other lines are missing. The
 //! report also lists what could not be checked.
 //!
-//! Supported formats are *state lines* (`docs/logs.md`), the etcd/raft state trace, and the logs of
-//! etcd, TiKV and TinyKV. [`trace`] checks raftkit traces of student implementations. Free text is
-//! ignored, except for test output.
+//! Supported formats are *state lines* (`docs/reference/log-formats.md`), the etcd/raft state
+//! trace, and the logs of etcd, TiKV and TinyKV. [`trace`] checks raftkit traces of student
+//! implementations. Free text is ignored, except for test output.
 //!
 //! This crate deliberately avoids file I/O, threads and regular expressions.
 

@@ -1,5 +1,5 @@
 //! The trace format: the JSON lines that the Go kit writes about a student's servers
-//! (`docs/own-raft.md`).
+//! (`docs/reference/trace-format.md`).
 //!
 //! [`Timed::read`] is the only parser, and [`Line`] lists every event. The order of JSON keys has
 //! no meaning. `tests/golden.jsonl` is written by the kit's Go tests and read by this crate's.

@@ -1,7 +1,7 @@
 //! Scripted runs of a cluster: scenes, lessons, exercises, course tests and bug demonstrations.
 //!
 //! The entry point is [`Scenario::read`], which parses a file from `www/scenarios/`. See
-//! `docs/scenarios.md` for the format.
+//! `docs/reference/scenarios.md` for the format.
 //!
 //! * A script consists of [`Instruction`]s and [`Condition`]s, which depend only on a frame.
 //! * [`Run`] executes a script in the simulator, and [`Script`] on the page's cluster.

@@ -1,4 +1,4 @@
-//! Checks the links that students submit (`docs/submissions.md`).
+//! Checks the links that students submit (`docs/guide/submissions.md`).
 //!
 //! A link is hostile. The check takes only its actions, single steps and their moments. It plays
 //! them on the lecturer's own [`Exercise`], and judges goal and `allow` there.

@@ -6,8 +6,8 @@
 //! entries to browse. It does not interpret prose or rank causes: an error line rarely identifies
 //! its cause, so every symptom comes with its full checklist.
 //!
-//! The content is in `data/`, and `docs/symptoms.md` describes the format. Injected bugs are
-//! implemented in the `mutants` crate; this crate only refers to them by name.
+//! The content is in `data/`, and `docs/internals/symptoms.md` describes the format. Injected bugs
+//! are implemented in the `mutants` crate; this crate only refers to them by name.
 
 mod answer;
 mod catalog;

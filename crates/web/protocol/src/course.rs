@@ -40,7 +40,7 @@ impl CourseTest {
 pub struct CourseStep {
     /// What happens, and what is checked.
     pub text: Text,
-    /// The same for the machine; `docs/course-tests.md` lists the lines.
+    /// The same for the machine; `docs/reference/course-tests.md` lists the lines.
     pub lines: Vec<String>,
 }
 

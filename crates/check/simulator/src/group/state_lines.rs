@@ -1,4 +1,4 @@
-//! Logs the state of each peer in the format described in `docs/logs.md`.
+//! Logs the state of each peer in the format described in `docs/reference/log-formats.md`.
 
 use std::{collections::BTreeMap, fmt::Write as _};
 

@@ -1,6 +1,6 @@
 //! Tests for extensions to the basic Raft protocol.
 //!
-//! `docs/features.md` lists every feature with its tests.
+//! `docs/reference/raft-features.md` lists every feature with its tests.
 
 #[path = "../harness/mod.rs"]
 mod harness;

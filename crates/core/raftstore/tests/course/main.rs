@@ -1,8 +1,8 @@
 //! Ports of TinyKV's raftstore unit tests, under the same names.
 //!
 //! TinyKV's tests call its internal functions. These ports use our store's interface instead: an
-//! initial disk, messages, requests and the resulting writes. `docs/course-tests.md` lists each
-//! test and how it differs.
+//! initial disk, messages, requests and the resulting writes. `docs/reference/course-tests.md`
+//! lists each test and how it differs.
 
 #[path = "../store/harness.rs"]
 mod harness;

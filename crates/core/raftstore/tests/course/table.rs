@@ -1,4 +1,4 @@
-//! The source of the test table in `docs/course-tests.md`.
+//! The source of the test table in `docs/reference/course-tests.md`.
 
 use crate::tinykv;
 

@@ -12,7 +12,7 @@ struct Row {
     /// The name of the course test, without `Test`.
     course: &'static str,
     script: fn(Variant),
-    /// A description for `docs/course-tests.md`.
+    /// A description for `docs/reference/course-tests.md`.
     does: &'static str,
     /// The bugs that must make this test fail, as named in [`BROKEN`].
     red_under: &'static [&'static str],
@@ -122,7 +122,7 @@ impl Row {
         Some(words.unwrap_or_default().replace('\n', " "))
     }
 
-    /// The row for `docs/course-tests.md`.
+    /// The row for `docs/reference/course-tests.md`.
     fn line(&self) -> String {
         let (course, name, does) = (self.course, self.name, self.does);
         let red = self.red_under.join("; ");

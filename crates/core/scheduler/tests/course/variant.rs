@@ -80,7 +80,7 @@ fn refuse_if(
 
 macro_rules! broken {
     ($($name:literal = $variant:expr;)*) => {
-        /// All injected bugs, by name. `docs/course-tests.md` uses the same names.
+        /// All injected bugs, by name. `docs/reference/course-tests.md` uses the same names.
         pub(crate) static BROKEN: &[(&str, Variant)] = &[$(($name, $variant)),*];
     };
 }

@@ -1,5 +1,5 @@
 //! `cargo xtask release`: builds a site with one directory per engine version, and packs it as an
-//! archive and an npm package. See `docs/releases.md` for hosting instructions.
+//! archive and an npm package. See `docs/guide/hosting.md` for hosting instructions.
 
 mod archive;
 mod checksums;

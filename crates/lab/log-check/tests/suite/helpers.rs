@@ -1,4 +1,4 @@
-//! Tests the logging helpers shown in `docs/logs.md`.
+//! Tests the logging helpers shown in `docs/reference/log-formats.md`.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -153,7 +153,7 @@ mod small_raft {
 
 use small_raft::{Raft, Role};
 
-// Must match the listing in `docs/logs.md`.
+// Must match the listing in `docs/reference/log-formats.md`.
 fn state_line(raft: &Raft, us: u64) -> String {
     let mut log: Vec<(u64, u64)> = vec![(0, 0)]; // or the last entry of the snapshot
     for entry in &raft.log {

@@ -167,8 +167,8 @@ pub fn run(trial: &Trial) -> Result<Outcome, Failure> {
 }
 
 /// Runs the fault phase of a trial and returns a log of each peer's state after each step, in the
-/// format of `docs/logs.md`. Invariants are not checked, so the run ends early only if a store
-/// stops.
+/// format of `docs/reference/log-formats.md`. Invariants are not checked, so the run ends early
+/// only if a store stops.
 #[must_use]
 pub fn state_lines(trial: &Trial) -> String {
     let mut trial_run = TrialRun::new(trial);

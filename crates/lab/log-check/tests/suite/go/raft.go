@@ -1,5 +1,6 @@
 // A minimal Raft on a network that drops, delays and duplicates messages. It represents a student
-// implementation that prints state lines with the rf.unlock() helper from docs/logs.md.
+// implementation that prints state lines with the rf.unlock() helper from
+// docs/reference/log-formats.md.
 //
 // Time is a counter and the RNG is seeded, so runs are reproducible. A message from a server to
 // itself models a goroutine: it reacquires the lock, and the state may have changed by then.
