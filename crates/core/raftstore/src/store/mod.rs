@@ -13,10 +13,7 @@ mod route;
 mod transfer;
 mod write;
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-};
+use std::{collections::BTreeSet, sync::Arc};
 
 use serde::Serialize;
 use types::{
@@ -63,7 +60,7 @@ pub struct Store {
     pub(crate) ticks: TickCounter,
     /// The current tick.
     tick: u64,
-    pub(crate) peers: BTreeMap<RegionId, Peer>,
+    pub(crate) peers: SortedMap<RegionId, Peer>,
     /// The ranges of all initialized peers, kept consistent with their regions.
     pub(crate) ranges: Ranges,
     /// The tombstones of removed peers.
@@ -117,7 +114,7 @@ impl Store {
             now,
             ticks,
             tick: ticks.at(now),
-            peers: BTreeMap::new(),
+            peers: SortedMap::new(),
             ranges: Ranges::default(),
             tombstones: SortedMap::new(),
             pending_votes: SortedMap::new(),

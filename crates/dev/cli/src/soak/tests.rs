@@ -65,5 +65,8 @@ fn injected_bug_requires_compatible_profile() {
         }
     }
     let error = find_rule("no_such_rule").expect_err("nobody knows it");
-    assert!(error.to_string().contains("docs/reference/pitfalls.md"), "{error}");
+    assert!(
+        error.to_string().contains("docs/reference/pitfalls.md"),
+        "{error}"
+    );
 }

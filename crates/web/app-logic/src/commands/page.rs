@@ -7,7 +7,7 @@ use crate::{
         page::{Overlay, Panel, Tool},
         presenter::Present,
     },
-    update::{DockMsg, LessonMsg, Msg, NetworkMsg, LabMsg, PageMsg},
+    update::{DockMsg, LabMsg, LessonMsg, Msg, NetworkMsg, PageMsg},
 };
 
 /// The commands that are in no menu.
