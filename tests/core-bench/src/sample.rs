@@ -31,7 +31,7 @@ pub enum Who {
 impl Who {
     /// The setups that ours can be compared with, by their serialized names.
     const REFERENCES: [(&str, Self); 3] = [
-        ("overseen", Self::Instrumented),
+        ("instrumented", Self::Instrumented),
         ("raft_rs", Self::RaftRs),
         ("raft_rs_lean", Self::RaftRsLean),
     ];
@@ -163,7 +163,7 @@ mod tests {
     fn unknown_reference_error_lists_valid_names() {
         let error = run("singles3", "etcd", 1, || 0.0).expect_err("there is none");
         assert!(
-            error.ends_with("only overseen, raft_rs, raft_rs_lean"),
+            error.ends_with("only instrumented, raft_rs, raft_rs_lean"),
             "{error}"
         );
     }

@@ -32,7 +32,7 @@ const ROWS: [(&str, &str, &str, &str); 6] = [
     ("groups1000", "groups1000", "raft_rs", "proposal"),
     // Each tick sends heartbeats to two followers and delivers their responses.
     ("idle1000", "idle1000", "raft_rs", "group tick"),
-    ("oversight", "singles3", "overseen", "proposal"),
+    ("instrumentation", "singles3", "instrumented", "proposal"),
 ];
 
 /// One run of one case with one core, as printed by the benchmark program.
