@@ -5,7 +5,7 @@
 //! * [`motion`]: which messages move between two frames, and how far.
 //! * [`i18n`]: every text, from locale files.
 //!
-//! Deliberately absent: how stores work. The page depends only on `types`, `protocol`, `symptoms`
+//! Store internals are out of scope. The page depends only on `types`, `protocol`, `symptoms`
 //! and `log-check`.
 
 pub mod commands;

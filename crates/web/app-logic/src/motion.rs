@@ -15,8 +15,8 @@ use types::{
     time::VirtualTime,
 };
 
-/// Real milliseconds in which a frame is played. The next frame comes earlier, so motion never
-/// stops in between.
+/// The playback duration of a frame, in real milliseconds. The next frame arrives sooner, so motion
+/// is continuous.
 pub const PLAY_MS: f64 = 185.0;
 /// A message that travels for less than this, in real milliseconds, is shown as a flash.
 const FLASH_MS: u64 = 100;
@@ -25,7 +25,7 @@ const DOTS_MAX: usize = 40;
 /// Above this speed, in thousandths, each message is shown as a flash.
 const DOTS_SPEED: u32 = 4_000;
 
-/// A stretch of virtual time that is played at an even pace.
+/// An interval of virtual time that is played at constant speed.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub struct Play {
     /// The virtual time at its start.
@@ -37,7 +37,7 @@ pub struct Play {
 }
 
 impl Play {
-    /// At which share of it an instant is reached, 0 to 1.
+    /// The fraction of the interval that has elapsed at `at`, from 0 to 1.
     #[must_use]
     pub fn share(&self, at: VirtualTime) -> f64 {
         share(self.from, self.to, at)
@@ -58,7 +58,7 @@ impl Play {
 pub struct Flight {
     /// The message, as the frame contains it.
     pub message: MessageFrame,
-    /// When it arrived or was lost; absent while it is in flight.
+    /// When it arrived or was lost, or `None` while it is in flight.
     pub end: Option<VirtualTime>,
     /// Whether it was lost at `end`.
     pub is_lost: bool,
@@ -99,7 +99,7 @@ pub struct Motion {
 type Timer = (VirtualTime, VirtualTime);
 
 impl Motion {
-    /// Takes the next frame at the real instant `real_ms`.
+    /// Starts playing the next frame at real time `real_ms`.
     pub fn take(&mut self, frame: Rc<Frame>, real_ms: f64) {
         let last = self.newest.take();
         let went_on = last
@@ -127,7 +127,6 @@ impl Motion {
         self.newest = Some(frame);
     }
 
-    /// Forgets everything.
     pub fn reset(&mut self) {
         *self = Self::default();
     }
@@ -138,10 +137,10 @@ impl Motion {
         self.newest.as_ref()
     }
 
-    /// What remains to be played at the real instant `real_ms`.
+    /// The interval that remains to be played at real time `real_ms`.
     #[must_use]
     pub fn play(&self, real_ms: f64) -> Play {
-        // `clamp` would bring its panic message, and with it the text of any fraction.
+        // `clamp` would pull in its panic message, and with it the float formatting code.
         let passed = (real_ms - self.began_ms).max(0.0).min(self.play.ms);
         Play {
             from: self.play.after(passed),
@@ -180,8 +179,8 @@ impl Motion {
         crowd || (takes < FLASH_MS && message.held.is_none())
     }
 
-    /// The progress of a store's election timer during `play`. Each pair is a share of `play` and
-    /// the share of the timer then. Between two pairs it changes evenly.
+    /// Keyframes for a store's election timer during `play`, as `(fraction of play, fraction of
+    /// timer)`. Values in between are interpolated linearly.
     #[must_use]
     pub fn timer(&self, store: &StoreFrame, play: Play) -> Vec<(f64, f64)> {
         let Some((started, due)) = store.timer else {
@@ -260,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_beyond_the_newest_frame_is_shown() {
+    fn playback_stops_at_latest_frame() {
         let mut motion = Motion::default();
         motion.take(Rc::new(frame(1_000_000)), 0.0);
         motion.take(Rc::new(frame(1_100_000)), 100.0);
@@ -269,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn the_instant_shown_goes_evenly_towards_the_newest_frame() {
+    fn playback_advances_linearly() {
         let mut motion = Motion::default();
         motion.take(Rc::new(frame(1_000_000)), 0.0);
         motion.take(Rc::new(frame(1_185_000)), 1_000.0);
@@ -282,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn while_paused_the_messages_are_exactly_those_of_the_frame() {
+    fn paused_playback_shows_frame_messages() {
         let mut motion = Motion::default();
         let mut first = frame(1_000_000);
         first.messages = vec![message(1, 990_000, 1_010_000)];
@@ -297,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_that_came_and_went_between_two_frames_is_seen() {
+    fn message_between_frames_is_shown() {
         let mut motion = Motion::default();
         motion.take(Rc::new(slow(1_000_000)), 0.0);
         let mut next = slow(1_010_000);
@@ -312,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_message_is_on_its_way_until_it_is_lost_and_never_flashes() {
+    fn lost_message_travels_until_lost_and_never_flashes() {
         let mut motion = Motion::default();
         motion.take(Rc::new(slow(1_000_000)), 0.0);
         let mut next = slow(1_010_000);
@@ -330,7 +329,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_that_is_held_stands_where_it_was_also_after_it_was_due() {
+    fn held_message_stays_in_place_past_due_time() {
         let mut motion = Motion::default();
         let mut now = frame(1_200_000);
         let mut held = message(1, 990_000, 1_090_000);
@@ -345,7 +344,7 @@ mod tests {
     }
 
     #[test]
-    fn a_timer_that_was_reset_goes_on_until_then_and_begins_anew() {
+    fn reset_timer_runs_until_reset_then_restarts() {
         let mut motion = Motion::default();
         let timer = |started, due| Some((VirtualTime::new(started), VirtualTime::new(due)));
         let mut first = frame(1_000_000);

@@ -1,4 +1,4 @@
-//! Commands about the whole cluster.
+//! Cluster-wide commands.
 
 use protocol::DiskKind;
 use types::action::{Action, STORES_MAX};
@@ -41,7 +41,7 @@ pub static ADD_STORE: Definition = Definition {
     )
 };
 
-/// Wipes every disk and starts the cluster again.
+/// Wipes every disk and restarts the cluster.
 pub static RESET: Definition = Definition {
     id: "reset",
     icon: "reset",
@@ -50,8 +50,8 @@ pub static RESET: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Cluster(ClusterMsg::Reset { as_asked: false })))
 };
 
-/// Wipes every disk and starts the cluster again with the settings in the address. The banner
-/// offers it if the cluster has other settings.
+/// Wipes every disk and restarts the cluster with the URL's settings. The banner offers this if the
+/// cluster's settings differ.
 pub static RESET_AS_ASKED: Definition = Definition {
     id: "reset-as-asked",
     icon: "reset",
@@ -70,7 +70,7 @@ pub static NEW_CLUSTER: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::NewCluster)))
 };
 
-/// Goes on from the moment of the past that is shown, as a new cluster.
+/// Continues from the shown past moment as a new cluster.
 pub static CONTINUE: Definition = Definition {
     id: "continue",
     icon: "move",

@@ -11,9 +11,9 @@ pub enum DisabledReason {
     InThePast,
     /// No moment of the past is shown.
     InThePresent,
-    /// Only our own stores can do it, not the user's servers.
+    /// The user's own servers do not support the command.
     OwnServers,
-    /// The address of an embed does not permit it.
+    /// The `allow` parameter forbids the command.
     NotAllowed,
     /// The cluster has no scheduler.
     NoScheduler,
@@ -27,9 +27,9 @@ pub enum DisabledReason {
     SchedulerCut,
     /// The region has no leader.
     NoLeader,
-    /// The leader reaches no quorum.
+    /// The leader cannot reach a quorum.
     NoQuorum,
-    /// There are as many replicas as wanted; the scheduler would remove another one.
+    /// The region has its target number of replicas, so the scheduler would remove an extra one.
     EnoughReplicas,
     /// The store has no peer of the region.
     NoPeer,
@@ -39,19 +39,19 @@ pub enum DisabledReason {
     HasPeer,
     /// The store leads the region.
     Leads,
-    /// It is the region's only peer.
+    /// The peer is the only one in the region.
     OnlyPeer,
     /// Its peer is a learner, which has no vote.
     Learner,
-    /// Without this peer, the others are no quorum.
+    /// The other peers do not form a quorum without this one.
     Needed,
     /// If this peer were removed, too few of the other voters would run.
     TooFewLeft,
-    /// The same, and no restart helps, because their stores were wiped or removed.
+    /// Like `TooFewLeft`, but the missing voters were wiped or removed and cannot be restarted.
     VotersGone,
-    /// Two configurations count, so the next change has to wait.
+    /// The region is in a joint configuration, so the next change has to wait.
     Changing,
-    /// The chosen stores vote already.
+    /// The selected stores are already the voters.
     SameVoters,
     /// No store is chosen.
     NoVoters,
@@ -63,7 +63,7 @@ pub enum DisabledReason {
     Starting,
     /// The store is paused.
     Paused,
-    /// The store runs.
+    /// The store is running.
     Up,
     /// The network has no partition.
     NoPartition,
@@ -71,25 +71,25 @@ pub enum DisabledReason {
     NoRepair,
     /// No running store can take the replica.
     NowhereToGo,
-    /// No link connects the store with another one.
+    /// The store is already isolated.
     Alone,
-    /// The cluster has as many stores as possible.
+    /// The cluster has the maximum number of stores.
     TooManyStores,
-    /// It is the only store.
+    /// The store is the only one in the cluster.
     LastStore,
     /// The store holds replicas.
     HoldsPeers,
     /// The cluster is not simulated.
     HasRealDisks,
-    /// This crash waits for its moment already.
+    /// This crash is already scheduled.
     CrashPlanned,
-    /// No crash waits for a moment.
+    /// No crash is scheduled.
     NoCrashPlanned,
-    /// No workload runs.
+    /// No workload is running.
     NoWorkload,
     /// The key is outside the region.
     KeyOutside,
-    /// The region has no keys, so it cannot be split in halves.
+    /// The region has no keys, so it cannot be split in half.
     NoKeys,
     /// The link has this property already.
     LinkIsSo,
@@ -104,8 +104,8 @@ pub enum DisabledReason {
 }
 
 impl DisabledReason {
-    /// The question that leads to what happened; absent if nothing had to happen. `store` is the
-    /// one that the command is about.
+    /// The *Why?* topic that explains this reason, if an event caused it. `store` is the command's
+    /// target.
     #[must_use]
     pub fn topic(self, store: Option<StoreId>) -> Option<WhyTopic> {
         match self {

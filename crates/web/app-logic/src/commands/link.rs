@@ -1,4 +1,4 @@
-//! Commands about links between stores: one direction, both, or all links of a store.
+//! Commands for links between stores: one direction, both, or all links of a store.
 
 use types::{action::Action, id::StoreId};
 
@@ -12,18 +12,18 @@ use crate::{
     update::{Msg, NetworkMsg},
 };
 
-/// A command about links.
+/// A command that targets links.
 pub type LinkCommand = Definition<Links>;
 
 /// The latency of a slow link, in milliseconds.
 const SLOW: LinkChange = LinkChange::Latency(200);
-/// How many messages a lossy link loses.
+/// The loss rate of a lossy link, in thousandths.
 const LOSSY: LinkChange = LinkChange::Loss(300);
 
-/// The commands about links, as their menu shows them.
+/// The commands in the link menu.
 pub static ON_LINKS: &[&LinkCommand] = &[&SLOW_LINK, &LOSSY_LINK, &ONE_WAY, &USUAL_LINK];
 
-/// Makes messages slow.
+/// Increases the latency of the links.
 pub static SLOW_LINK: LinkCommand = LinkCommand {
     id: "slow-link",
     allowed_by: Some(Permission::Messages),
@@ -32,7 +32,7 @@ pub static SLOW_LINK: LinkCommand = LinkCommand {
     ..Definition::new(|state, links| state.with_change(links, SLOW))
 };
 
-/// Loses some messages.
+/// Drops a fraction of the messages.
 pub static LOSSY_LINK: LinkCommand = LinkCommand {
     id: "lossy-link",
     allowed_by: Some(Permission::Messages),
@@ -41,7 +41,7 @@ pub static LOSSY_LINK: LinkCommand = LinkCommand {
     ..Definition::new(|state, links| state.with_change(links, LOSSY))
 };
 
-/// Loses everything in the other direction.
+/// Drops all messages in the opposite direction.
 pub static ONE_WAY: LinkCommand = LinkCommand {
     id: "one-way",
     allowed_by: Some(Permission::Partition),
@@ -68,7 +68,7 @@ pub static ONE_WAY: LinkCommand = LinkCommand {
     })
 };
 
-/// Lets links follow the settings again, in both directions.
+/// Resets the links to the cluster settings.
 pub static USUAL_LINK: LinkCommand = LinkCommand {
     id: "usual-link",
     allowed_by: Some(Permission::Messages),
@@ -95,7 +95,7 @@ pub static LINK_MENU: StoreCommand = StoreCommand {
 };
 
 impl State {
-    /// Where a menu about a store opens: in place of the open one, or else near the store.
+    /// Where a store's menu opens: at the position of the open menu, or else at the store.
     pub(super) fn menu_position(&self, store: StoreId) -> (f64, f64) {
         if let Some(Overlay::StoreMenu(_, x, y)) = self.overlay {
             return (x, y);
@@ -129,7 +129,7 @@ mod tests {
     const S2: StoreId = StoreId::new(2);
 
     #[test]
-    fn one_click_makes_a_link_slow_or_lossy_and_another_one_lets_it_follow_the_settings() {
+    fn link_presets_apply_and_reset() {
         let mut frame = frame(1_000);
         let usual = LinkPlan::of(&frame.settings);
         let lossy = LOSSY.on(usual);
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_that_works_in_one_direction_loses_what_comes_back() {
+    fn one_way_blocks_reverse_direction() {
         let mut state = page(frame(1_000));
         let one_way = Msg::Run(ONE_WAY.on(Links::One(S1, S2)));
         let ways = vec![(S2, S1)];

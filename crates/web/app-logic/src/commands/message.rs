@@ -1,4 +1,4 @@
-//! Commands about one message in flight.
+//! Commands for a single in-flight message.
 
 use types::{
     action::{Action, MessageAction},
@@ -12,7 +12,7 @@ use crate::{
     update::{MessageMsg, Msg},
 };
 
-/// A command about a message in flight.
+/// A command that targets an in-flight message.
 pub type MessageCommand = Definition<MessageKey>;
 
 /// The commands in the menu of a message.
@@ -21,18 +21,18 @@ pub static ON_MESSAGE: &[&MessageCommand] = &[&DELIVER, &HOLD, &DELAY, &DUPLICAT
 /// The delays that the message menu offers, in milliseconds.
 pub const DELAYS_MS: [u64; 3] = [100, 500, 2_000];
 
-/// What the user can do to a message in flight.
+/// An operation on an in-flight message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Handling {
-    /// It arrives now. A held message is released.
+    /// Delivers the message now, releasing it if it is held.
     Deliver,
-    /// It stays where it is until the user releases it.
+    /// Holds the message until the user releases it.
     Hold,
-    /// It arrives this many milliseconds later.
+    /// Delays the message by this many milliseconds.
     Delay(u64),
-    /// A second copy is sent.
+    /// Sends a second copy.
     Duplicate,
-    /// It never arrives.
+    /// Drops the message.
     Drop,
 }
 
@@ -97,11 +97,11 @@ impl State {
         Ok(Msg::Message(MessageMsg::Handle(message, handling)))
     }
 
-    /// The actions that carry out `handling`, in order.
+    /// The actions that implement `handling`, in order.
     ///
     /// # Errors
     ///
-    /// Why it is disabled now.
+    /// Returns the reason if it is currently disabled.
     pub(crate) fn message_actions(
         &self,
         key: MessageKey,
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn what_can_be_done_to_a_message_depends_on_who_holds_it() {
+    fn message_actions_depend_on_holder() {
         let free = page(paused(vec![message(1, 100, 2_000)]));
         let deliver = Ok(vec![MessageAction::Hold, MessageAction::Release]);
         assert_eq!(actions(&free, Handling::Deliver), deliver);
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_walk_through_the_messages_of_the_shown_region_and_handle_the_picked_one() {
+    fn keys_cycle_through_and_drop_messages() {
         let mut other = message(7, 0, 1_500);
         other.region = RegionId::new(2);
         let all = vec![message(1, 0, 3_000), message(2, 0, 2_000), other];
@@ -262,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn a_picked_message_stops_time_and_is_let_go_when_it_arrives() {
+    fn selecting_message_pauses_and_arrival_deselects() {
         let mut running = paused(vec![message(1, 100, 2_000)]);
         running.pace.running = true;
         let mut state = page(running);

@@ -54,7 +54,7 @@ const FOR_OWN_SERVERS: [&str; 11] = [
     "deliver",
     "drop",
 ];
-/// The commands that the stores of the user's TinyKV can do, too.
+/// Additional commands that the user's TinyKV stores support.
 const FOR_OWN_STORES: [&str; 6] = [
     "split",
     "compact",
@@ -64,37 +64,36 @@ const FOR_OWN_STORES: [&str; 6] = [
     "remove-peer",
 ];
 
-/// A command about a `T`: nothing, a store, or a message in flight.
+/// A command whose target is a `T`: `()`, a store, links or an in-flight message.
 pub struct Definition<T = ()> {
-    /// Its id in test ids and in the search.
+    /// The id used for `data-testid` and in the search.
     pub id: &'static str,
     /// The name of its icon.
     pub icon: &'static str,
     /// The locale key of its label.
     pub label: &'static str,
-    /// Its key, as browsers name it, in upper case; empty if it has none.
+    /// Its key in uppercase, as browsers name it. Empty if it has none.
     pub shortcut: &'static str,
-    /// The locale key of the question that a dialog asks first; absent unless the command deletes
-    /// something for good.
+    /// The locale key of the confirmation prompt, for destructive commands.
     pub question: Option<&'static str>,
-    /// Its other label and icon while it reverses itself; absent if it never does.
+    /// The alternate label and icon, if the command is a toggle.
     pub toggled: Option<Toggled<T>>,
-    /// The locale key that says afterwards what the user did, if the command always does the same
-    /// to one store; otherwise empty.
+    /// The locale key of the feed line for this command. Empty unless it always performs the same
+    /// action on one store.
     pub done: &'static str,
-    /// What the address of an embed must permit; absent if it changes nothing in the cluster.
+    /// The permission that an embed needs, or `None` if the command does not change the cluster.
     pub allowed_by: Option<Permission>,
-    /// When it is available at all.
+    /// The precondition for running it.
     pub needs: Needs,
-    /// What it does now, or why it is disabled.
+    /// Returns the message to dispatch, or why the command is disabled.
     pub run: fn(&State, T) -> Result<Msg, DisabledReason>,
 }
 
-/// The label and icon of a command while it reverses itself: *Resume* instead of *Pause*.
+/// The label and icon of a toggle command in its alternate state, such as *Resume* for *Pause*.
 pub struct Toggled<T> {
-    /// Whether it reverses itself now.
+    /// Whether the alternate state applies.
     pub when: fn(&State, T) -> bool,
-    /// Its id in test ids.
+    /// The id used for `data-testid`.
     pub id: &'static str,
     /// The name of its icon.
     pub icon: &'static str,
@@ -102,7 +101,7 @@ pub struct Toggled<T> {
     pub label: &'static str,
 }
 
-/// Commands about a store that its menu shows behind one heading.
+/// Store commands grouped under one menu heading.
 pub struct Group {
     /// The name of the heading's icon.
     pub icon: &'static str,
@@ -112,17 +111,17 @@ pub struct Group {
     pub commands: &'static [&'static StoreCommand],
 }
 
-/// The groups of a store's menu. [`COMMON`] and the commands about its peer are above them.
+/// The groups of a store's menu. [`COMMON`] and the peer commands appear above them.
 pub static STORE_GROUPS: [&Group; 5] = [&CRASH_LATER, &LINKS, &DISK, &CLOCK, &REMOVAL];
 
-/// Every command about a store.
+/// All store commands.
 fn about_stores() -> impl Iterator<Item = &'static StoreCommand> {
     let groups = STORE_GROUPS.iter().map(|group| group.commands);
     let all = [COMMON, WITH_PEER, WITHOUT_PEER, store::WITH_CHOICE];
     all.into_iter().chain(groups).flatten().copied()
 }
 
-/// The command that does only this to the store, and the store. Both have the same name.
+/// The store command whose id matches the action's name, and the action's store.
 #[must_use]
 pub fn of(action: &Action) -> Option<(&'static StoreCommand, StoreId)> {
     let name: &'static str = action.into();
@@ -161,7 +160,7 @@ impl<T> Definition<T> {
 }
 
 impl Definition {
-    /// The command, about nothing in particular.
+    /// The global command for this definition.
     #[must_use]
     pub const fn command(&'static self) -> Command {
         Command::Global(self)
@@ -192,16 +191,16 @@ impl Definition<Links> {
     }
 }
 
-/// A command and the store, links or message that it is about.
+/// A command with its target.
 #[derive(Clone, Copy)]
 pub enum Command {
-    /// About nothing in particular.
+    /// A command without a target.
     Global(&'static Definition),
-    /// About a store.
+    /// Targets a store.
     Store(&'static Definition<StoreId>, StoreId),
-    /// About links between stores.
+    /// Targets links between stores.
     Links(&'static Definition<Links>, Links),
-    /// About a message in flight.
+    /// Targets an in-flight message.
     Message(&'static Definition<MessageKey>, MessageKey),
 }
 
@@ -217,7 +216,7 @@ impl Command {
         }
     }
 
-    /// What the address of an embed must permit; absent if it changes nothing in the cluster.
+    /// The permission that an embed needs, or `None` if the command does not change the cluster.
     #[must_use]
     pub const fn allowed_by(&self) -> Option<Permission> {
         match self {
@@ -228,7 +227,7 @@ impl Command {
         }
     }
 
-    /// The store that it is about; absent for other commands.
+    /// The target store, if any.
     #[must_use]
     pub const fn store(&self) -> Option<StoreId> {
         match self {
@@ -273,7 +272,7 @@ impl fmt::Debug for Command {
 /// A command as buttons and menus show it now.
 #[derive(Debug, Clone, PartialEq)]
 pub struct CommandView {
-    /// Its id in test ids.
+    /// The id used for `data-testid`.
     pub id: &'static str,
     /// The name of its icon.
     pub icon: &'static str,
@@ -281,14 +280,14 @@ pub struct CommandView {
     pub label: &'static str,
     /// Its key, in upper case; empty if it has none.
     pub shortcut: &'static str,
-    /// The locale key of the question that a dialog asks first; absent if there is none.
+    /// The locale key of the confirmation prompt, if any.
     pub question: Option<&'static str>,
     /// What a click does, or why the command is disabled.
     pub availability: Result<Msg, DisabledReason>,
 }
 
 impl State {
-    /// Every command. Those about `stores` come first.
+    /// All commands, starting with those that target `stores`.
     #[must_use]
     pub fn commands(&self, stores: &[StoreId]) -> Vec<Command> {
         let on = |store: &StoreId| {
@@ -321,20 +320,20 @@ impl State {
         }
     }
 
-    /// What a click on `command` does now.
+    /// The message that a click on `command` dispatches.
     ///
     /// # Errors
     ///
-    /// Why it is disabled.
+    /// Returns the reason if the command is disabled.
     pub fn availability(&self, command: Command) -> Result<Msg, DisabledReason> {
         self.command(command).availability
     }
 
-    /// What `command` does after the user confirmed it.
+    /// The message to dispatch after the user confirms `command`.
     ///
     /// # Errors
     ///
-    /// Why it is disabled by now.
+    /// Returns the reason if the command has since become disabled.
     pub fn confirmed(&self, command: Command) -> Result<Msg, DisabledReason> {
         match command {
             Command::Global(definition) => self.checked(definition, ()),

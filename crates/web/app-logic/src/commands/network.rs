@@ -1,4 +1,4 @@
-//! Commands about the network: partitions and blocked links.
+//! Network commands: partitions and blocked links.
 
 use types::{action::Action, id::StoreId};
 
@@ -8,14 +8,14 @@ use crate::{
     update::{Msg, NetworkMsg},
 };
 
-/// The commands about a store's links.
+/// The commands for a store's links.
 pub static LINKS: Group = Group {
     icon: "partition",
     label: "group-links",
     commands: &[&LINK_MENU, &DROP_SENT, &DROP_RECEIVED],
 };
 
-/// Selects the tool that draws a partition, or the normal tool again.
+/// Toggles the partition tool.
 pub static PARTITION: Definition = Definition {
     id: "partition",
     allowed_by: Some(Permission::Partition),

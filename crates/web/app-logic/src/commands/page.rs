@@ -1,4 +1,4 @@
-//! Commands about the page itself: panels, dialogs, tools and colours.
+//! Commands for the page itself: panels, dialogs, tools and themes.
 
 use super::{CONTINUE, Definition, DisabledReason, Needs, Permission, REAL_DISKS, Toggled};
 use crate::{
@@ -10,7 +10,7 @@ use crate::{
     update::{DockMsg, LabMsg, LessonMsg, Msg, NetworkMsg, PageMsg},
 };
 
-/// The commands that are in no menu.
+/// The commands that do not appear in a menu.
 pub(super) static ALL: &[&Definition] = &[
     &OWN_LOG,
     &CONTINUE,
@@ -93,7 +93,7 @@ pub static EVENTS: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Dock(DockMsg::Panel(Panel::Events))))
 };
 
-/// Shows or hides the key space, the scheduler and the numbers of the run.
+/// Shows or hides the key space, the scheduler and the run statistics.
 pub static DETAILS: Definition = Definition {
     id: "details",
     icon: "info",
@@ -121,7 +121,7 @@ pub static REGION_MENU: Definition = Definition {
     })
 };
 
-/// Selects the tool that selects stores.
+/// Switches to the selection tool.
 pub static SELECT: Definition = Definition {
     id: "select",
     icon: "cursor",
@@ -171,8 +171,8 @@ pub static THEME: Definition = Definition {
 };
 
 impl State {
-    /// Whether the key space, the scheduler and the numbers of the run are shown. This is so if the
-    /// user asked for them, if there is more than one region, or if a region is not on every store.
+    /// Whether the key space, the scheduler and the run statistics are shown: on request, with more
+    /// than one region, or with fewer replicas than stores.
     #[must_use]
     pub fn shows_details(&self) -> bool {
         let is_spread = self.frame.as_ref().is_some_and(|frame| {

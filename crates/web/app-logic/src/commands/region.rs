@@ -1,8 +1,7 @@
-//! Commands about the region that is shown, and whether the scheduler or a peer carries them out.
+//! Commands for the shown region.
 //!
-//! If a scheduler runs, it gets the request: it assigns ids for new peers and regions, and takes
-//! the steps in a safe order. Otherwise a peer gets the request directly, unless a new id is
-//! needed.
+//! Requests go to the scheduler if it is running: it allocates ids for new peers and regions and
+//! orders the steps safely. Otherwise they go directly to a peer, unless a new id is needed.
 
 use bytes::Bytes;
 use types::{
@@ -20,12 +19,12 @@ use crate::{
     update::Msg,
 };
 
-/// The commands about the whole region.
+/// The commands for the whole region.
 pub static ON_REGION: &[&Definition] = &[&CHANGE_VOTERS, &SPLIT, &COMPACT, &CANCEL_OPERATOR];
-/// The commands about a store with a peer of the region, the common ones first.
+/// The commands for a store that has a peer of the region, most common first.
 pub static WITH_PEER: &[&StoreCommand] =
     &[&TRANSFER_LEADER, &CAMPAIGN, &SEND_SNAPSHOT, &REMOVE_PEER];
-/// The commands about a store without a peer of the region.
+/// The commands for a store that has no peer of the region.
 pub static WITHOUT_PEER: &[&StoreCommand] = &[&ADD_PEER];
 
 /// Opens the form that asks for the key of a split.
@@ -56,7 +55,7 @@ pub static COMPACT: Definition = Definition {
     })
 };
 
-/// Transfers the lead to the peer on a store.
+/// Transfers leadership to the peer on a store.
 pub static TRANSFER_LEADER: StoreCommand = StoreCommand {
     id: "lead",
     allowed_by: Some(Permission::Transfer),
@@ -149,7 +148,7 @@ pub static MOVE_PEER: StoreCommand = StoreCommand {
         peer_on(state.shown_region()?, from)?;
         state.members_change()?;
         state.scheduler_up()?;
-        // All other reasons are about a target, but the menu would show them for `from`.
+        // Any other reason concerns a target store, but the menu would show it for `from`.
         moves
             .find(Result::is_ok)
             .ok_or(DisabledReason::NowhereToGo)??;
@@ -188,18 +187,18 @@ pub static REMOVE_PEER: StoreCommand = StoreCommand {
     })
 };
 
-/// Who carries out changes of members and leaders.
+/// Where membership changes and leader transfers are sent.
 enum Through {
     Scheduler,
     Leader(StoreId),
 }
 
 impl State {
-    /// Moves a peer of the region that is shown from one store to another.
+    /// Moves a peer of the shown region from one store to another.
     ///
     /// # Errors
     ///
-    /// Why it is disabled now.
+    /// Returns the reason if the move is not possible now.
     pub fn move_peer(&self, from: StoreId, to: StoreId) -> Result<Action, DisabledReason> {
         let region = self.shown_region()?;
         peer_on(region, from)?;
@@ -209,11 +208,11 @@ impl State {
         Ok(Action::Operator { request })
     }
 
-    /// Splits the region that is shown at a key, or in halves if the key is empty.
+    /// Splits the shown region at `key`, or in half if `key` is empty.
     ///
     /// # Errors
     ///
-    /// Why it is disabled now.
+    /// Returns the reason if the split is not possible now.
     pub fn split_at(&self, key: &str) -> Result<Action, DisabledReason> {
         let region = self.shown_region()?;
         self.scheduler_up()?;
@@ -252,7 +251,7 @@ impl State {
         }
     }
 
-    /// The peer on `store`, if it has a vote.
+    /// The peer on `store`, if it is a voter.
     fn voter_on(&self, region: &Region, store: StoreId) -> Result<PeerMeta, DisabledReason> {
         match peer_on(region, store)? {
             peer if self.learners().contains(&peer.id) => Err(DisabledReason::Learner),
@@ -271,8 +270,8 @@ impl State {
         }
     }
 
-    /// Checks that a quorum of the voters runs after the peer on `store` was removed. The leader
-    /// refuses such a change.
+    /// Checks that a quorum would still be running without the peer on `store`. Otherwise the
+    /// leader rejects the change.
     fn others_stay_available(&self, store: StoreId) -> Result<(), DisabledReason> {
         let mut others = self.voting_stores();
         others.retain(|other| *other != store);
@@ -307,12 +306,12 @@ impl State {
         }
     }
 
-    /// Checks that the scheduler can act now. It sends operators to a leader that reports to it,
-    /// and the region must commit the changes.
+    /// Checks that the scheduler can act now: it must reach the leader, and the region must be able
+    /// to commit.
     ///
     /// # Errors
     ///
-    /// Why the scheduler cannot act.
+    /// Returns the reason why the scheduler cannot act.
     pub(crate) fn scheduler_acts(&self) -> Result<(), DisabledReason> {
         if self.life(StoreId::SCHEDULER) == Some(Life::Paused) {
             return Err(DisabledReason::SchedulerPaused);

@@ -1,4 +1,4 @@
-//! Tests of the commands about the region that is shown.
+//! Tests of the region commands.
 
 use bytes::Bytes;
 use protocol::{FromConductor, ToConductor};
@@ -93,7 +93,7 @@ fn asked(state: &State, command: Command) -> (StoreId, AdminCommand) {
 }
 
 #[test]
-fn the_arrows_walk_through_the_regions_and_stop_at_both_ends() {
+fn region_navigation_stops_at_ends() {
     let mut state = page(two_regions());
     let shown = sent(
         &mut state,
@@ -110,7 +110,7 @@ fn the_arrows_walk_through_the_regions_and_stop_at_both_ends() {
 }
 
 #[test]
-fn choosing_a_region_closes_the_menu_that_it_was_chosen_from() {
+fn selecting_region_closes_menu() {
     let mut state = page(two_regions());
     state.overlay = Some(Overlay::RegionMenu);
     let shown = sent(&mut state, Msg::Region(RegionMsg::Show(RegionId::new(1))));
@@ -119,7 +119,7 @@ fn choosing_a_region_closes_the_menu_that_it_was_chosen_from() {
 }
 
 #[test]
-fn the_scheduler_is_asked_where_it_runs() {
+fn requests_go_to_running_scheduler() {
     let state = page(two_regions());
     let region = RegionId::new(2);
     assert_eq!(
@@ -142,7 +142,7 @@ fn the_scheduler_is_asked_where_it_runs() {
 }
 
 #[test]
-fn a_peer_can_move_only_while_a_store_can_take_it() {
+fn move_peer_requires_target_store() {
     let mut frame = two_regions();
     let moves =
         |frame: &Frame, from| page(frame.clone()).availability(commands::MOVE_PEER.on(from));
@@ -158,7 +158,7 @@ fn a_peer_can_move_only_while_a_store_can_take_it() {
 }
 
 #[test]
-fn an_empty_key_splits_in_halves_and_one_outside_of_the_region_does_not() {
+fn split_key_must_be_empty_or_inside_region() {
     let state = page(two_regions());
     let region = RegionId::new(2);
     let split = |key| OperatorRequest::Split { region, key };
@@ -172,7 +172,7 @@ fn an_empty_key_splits_in_halves_and_one_outside_of_the_region_does_not() {
 }
 
 #[test]
-fn the_leader_is_asked_where_no_scheduler_runs_and_nothing_that_needs_an_id() {
+fn without_scheduler_leader_handles_requests_needing_no_id() {
     for (scheduler, why) in [
         (None, DisabledReason::NoScheduler),
         (Some(Life::Crashed), DisabledReason::SchedulerDown),
@@ -195,7 +195,7 @@ fn the_leader_is_asked_where_no_scheduler_runs_and_nothing_that_needs_an_id() {
 }
 
 #[test]
-fn logs_snapshots_and_campaigns_are_asked_of_a_peer() {
+fn compact_snapshot_and_campaign_go_to_peer() {
     let state = page(two_regions());
     let compact = asked(&state, commands::COMPACT.command());
     assert_eq!(compact, (S1, AdminCommand::CompactLog { keep: 0 }));
@@ -207,7 +207,7 @@ fn logs_snapshots_and_campaigns_are_asked_of_a_peer() {
 }
 
 #[test]
-fn what_is_not_possible_says_why() {
+fn disabled_region_commands_have_reasons() {
     let mut frame = two_regions();
     frame.stores[1].life = Life::Crashed;
     let state = page(frame);
@@ -259,7 +259,7 @@ fn what_is_not_possible_says_why() {
 }
 
 #[test]
-fn the_scheduler_is_crashed_and_started_like_a_store() {
+fn scheduler_crashes_and_starts_like_store() {
     let store = StoreId::SCHEDULER;
     for (life, wanted) in [
         (Life::Up, Action::Crash { store }),
@@ -274,14 +274,14 @@ fn the_scheduler_is_crashed_and_started_like_a_store() {
 }
 
 #[test]
-fn only_stores_with_a_peer_have_a_vote() {
+fn only_stores_with_peer_vote() {
     let state = page(two_regions());
     assert_eq!(state.votes_of(&[S1, S2, S4]), 2);
     assert_eq!((state.voters(), state.quorum()), (3, 2));
 }
 
 #[test]
-fn stores_that_are_down_or_paused_make_no_quorum() {
+fn down_or_paused_stores_do_not_count_for_quorum() {
     for life in [Life::Crashed, Life::Paused] {
         let mut frame = two_regions();
         assert!(page(frame.clone()).has_quorum(&[S1, S2]));
@@ -294,7 +294,7 @@ fn stores_that_are_down_or_paused_make_no_quorum() {
 }
 
 #[test]
-fn a_member_whose_machine_is_gone_is_still_a_voter() {
+fn member_on_removed_store_is_still_voter() {
     let mut frame = two_regions();
     let all = page(frame.clone()).voting_stores();
     frame.stores.retain(|store| store.id != S2);
@@ -303,7 +303,7 @@ fn a_member_whose_machine_is_gone_is_still_a_voter() {
 }
 
 #[test]
-fn a_region_without_keys_has_no_halves_but_can_be_cut_at_a_key() {
+fn empty_region_splits_only_at_key() {
     let mut frame = two_regions();
     let shown = frame.region.id;
     for region in &mut frame.regions {
@@ -361,7 +361,7 @@ fn what_the_scheduler_cannot_have_done_yet_says_what_it_waits_for() {
 }
 
 #[test]
-fn the_key_that_was_typed_last_splits_whatever_was_drawn() {
+fn split_key_typed_before_render_is_kept() {
     let mut state = page(two_regions());
     let press = |key: &str| KeyPress {
         key: key.to_owned(),

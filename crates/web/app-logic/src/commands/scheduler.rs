@@ -57,8 +57,8 @@ pub static BALANCE: Definition = Definition {
 
 /// Turns the replacement of lost replicas on or off.
 ///
-/// PD waits for half an hour before it gives up a silent store. That is too long to watch, so this
-/// command sets a short time, unless the user chose one.
+/// PD waits 30 minutes before it considers a store down. That is too long to watch, so this command
+/// sets a short timeout unless the user chose one.
 pub static REPAIR: Definition = Definition {
     id: "repair",
     allowed_by: Some(Permission::Settings),
@@ -136,7 +136,7 @@ fn operator(request: OperatorRequest) -> Msg {
 }
 
 impl State {
-    /// Checks that each replica of the store can go to another store, or is one too many.
+    /// Checks that each replica on the store can move to another store or is surplus.
     fn can_be_drained(&self, store: StoreId) -> Result<(), DisabledReason> {
         self.scheduler_up()?;
         self.members_change()?;

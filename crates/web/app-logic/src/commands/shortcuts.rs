@@ -1,4 +1,4 @@
-//! What each key does, apart from the shortcuts of single commands.
+//! Global keyboard shortcuts. Per-command shortcuts are defined with their commands.
 
 use protocol::Goal;
 use types::{id::StoreId, time::VirtualTime};
@@ -13,7 +13,6 @@ use crate::{
     update::{MessageMsg, Msg, NetworkMsg, PastMsg, RegionMsg, StoreMsg, TimeMsg},
 };
 
-/// A key press.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeyPress {
     /// The key, as browsers name it.
@@ -24,11 +23,10 @@ pub struct KeyPress {
     pub alt: bool,
     /// Whether the browser repeats the press because the key is held down.
     pub held: bool,
-    /// What has the focus.
     pub focus: Focus,
 }
 
-/// What has the focus.
+/// The kind of element that has the focus.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Focus {
     /// An element that takes text.
@@ -40,7 +38,7 @@ pub enum Focus {
     Page,
 }
 
-/// What `press` means now; absent if the browser should handle it.
+/// The message for a key press, or `None` if the browser should handle it.
 #[must_use]
 pub fn meaning(press: &KeyPress, state: &State) -> Option<Msg> {
     // Only steps through time repeat while their key is held down.
@@ -48,7 +46,7 @@ pub fn meaning(press: &KeyPress, state: &State) -> Option<Msg> {
         return None;
     }
     let is_search = press.modified && !press.alt && press.key.eq_ignore_ascii_case("k");
-    // Nobody sees the cluster, so no key may change it.
+    // The cluster is hidden, so shortcuts must not change it.
     let is_hidden = state.setup.own_raft && !state.shows_watched();
     if is_hidden && state.overlay.is_none() && !is_search {
         return None;
@@ -90,8 +88,8 @@ pub fn meaning(press: &KeyPress, state: &State) -> Option<Msg> {
     ) {
         return None;
     }
-    // The list of shortcuts is only for reading, and so are two runs side by side: keys do not
-    // change the page below them.
+    // The shortcut list and the comparison are read-only: keys must not affect the page behind
+    // them.
     let is_covered = state.comparison.is_some() && !state.presenter.on;
     if (state.overlay == Some(Overlay::Shortcuts) || is_covered) && press.key != "?" {
         return None;
@@ -130,7 +128,7 @@ fn typed_early(key: &str, state: &State) -> Option<Msg> {
     }
 }
 
-/// What a letter, digit or sign does without a modifier.
+/// Handles a single-character shortcut.
 fn letter(key: &str, state: &State) -> Option<Msg> {
     match key {
         "n" => return Some(Msg::Message(MessageMsg::SelectBeside { next: true })),
@@ -146,7 +144,7 @@ fn letter(key: &str, state: &State) -> Option<Msg> {
     }
 }
 
-/// What a key does to the selected message; absent if that is impossible.
+/// Handles a shortcut for the selected message, if one applies.
 fn on_message(press: &KeyPress, state: &State) -> Option<Msg> {
     let command = match press.key.as_str() {
         "Enter" if press.focus == Focus::Page => &commands::DELIVER,
@@ -167,7 +165,7 @@ fn digit(key: &str, state: &State) -> Option<Msg> {
         .then_some(Msg::Store(StoreMsg::Select(Some(store))))
 }
 
-/// What a key does in the presenter view; absent if it has its usual meaning.
+/// Handles a presenter view shortcut. Returns `None` if the key has its normal meaning.
 fn in_presenter(press: &KeyPress, state: &State) -> Option<Msg> {
     let is_open = state.phase == Phase::Open && state.frame.is_some();
     match press.key.as_str() {
@@ -209,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn letters_do_nothing_while_a_field_has_the_focus() {
+    fn shortcuts_are_ignored_in_text_fields() {
         let state = State::new(Setup::default(), Theme::Auto, Lang::En);
         for key in [" ", ".", "k", "1", "?"] {
             assert_eq!(meaning(&press(key, Focus::Text), &state), None, "{key}");
@@ -232,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_that_is_looked_up_in_the_list_does_nothing_behind_it() {
+    fn shortcut_list_blocks_other_keys() {
         let mut state = open();
         state.overlay = Some(Overlay::Shortcuts);
         for key in ["k", "a", " ", "1", "h"] {
@@ -243,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_that_is_held_does_its_command_once() {
+    fn held_key_repeats_only_for_steps() {
         let state = open();
         for (key, goes_on) in [("a", false), ("k", false), (" ", false), (".", true)] {
             let mut press = press(key, Focus::Page);
@@ -254,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn letters_can_be_turned_off_and_other_keys_stay() {
+    fn letter_shortcuts_can_be_disabled() {
         let mut state = open();
         state.appearance.letters = false;
         for key in ["a", "k", "1", "?", ".", "["] {
@@ -264,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn menus_of_a_region_wait_for_the_cluster() {
+    fn region_menus_require_open_cluster() {
         let mut state = open();
         for (key, overlay) in [("s", Overlay::Split), ("g", Overlay::RegionMenu)] {
             state.phase = Phase::Open;
@@ -276,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn alt_and_the_arrows_walk_through_the_regions() {
+    fn alt_arrows_switch_regions() {
         let state = State::new(Setup::default(), Theme::Auto, Lang::En);
         for (key, behind) in [("ArrowLeft", false), ("ArrowRight", true)] {
             let mut press = press(key, Focus::Page);
@@ -292,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn digits_name_only_stores_that_exist() {
+    fn digits_select_only_existing_stores() {
         let state = State::new(Setup::default(), Theme::Auto, Lang::En);
         let five = Some(Msg::Store(StoreMsg::Select(Some(StoreId::new(5)))));
         assert_eq!(meaning(&press("5", Focus::Page), &state), five);
@@ -301,7 +299,7 @@ mod tests {
     }
 
     #[test]
-    fn control_and_k_search_also_from_a_field() {
+    fn ctrl_k_opens_search_from_text_field() {
         let mut press = press("k", Focus::Text);
         press.modified = true;
         let search = Some(Msg::Open(Overlay::Search));

@@ -1,4 +1,4 @@
-//! Commands about one store: its process and its disk.
+//! Commands for a store's process and disk.
 
 use types::{
     action::{Action, CrashMoment, Identity},
@@ -16,16 +16,16 @@ use crate::{
     update::{Msg, StoreMsg},
 };
 
-/// A command about a store.
+/// A command that targets a store.
 pub type StoreCommand = Definition<StoreId>;
 
 /// The commands that come first.
 pub static COMMON: &[&StoreCommand] = &[&PAUSE, &CRASH, &START, &ISOLATE];
 
-/// The commands that lead to a choice. A store's menu shows the choice itself.
+/// The commands that need a further choice, which a store's menu shows inline.
 pub(super) static WITH_CHOICE: &[&StoreCommand] = &[&super::MOVE_PEER, &INJECT_BUG];
 
-/// The commands that crash a store at a moment that matters.
+/// The commands that schedule a crash at a critical point.
 pub static CRASH_LATER: Group = Group {
     icon: "power",
     label: "group-crash-later",
@@ -36,14 +36,14 @@ pub static CRASH_LATER: Group = Group {
         &CANCEL_CRASH,
     ],
 };
-/// The commands about a store's disk.
+/// The commands for a store's disk.
 pub static DISK: Group = Group {
     icon: "disk",
     label: "group-disk",
     commands: &[&SHOW_DISK, &FILL_DISK, &STALL_DISK, &CORRUPT_ROW, &WIPE],
 };
 
-/// The commands about a store's clock.
+/// The commands for a store's clock.
 pub static CLOCK: Group = Group {
     icon: "hourglass",
     label: "group-clock",
@@ -71,7 +71,7 @@ pub static CRASH: StoreCommand = StoreCommand {
     })
 };
 
-/// Crashes a store when it has voted, before the vote is on its disk.
+/// Crashes a store after it votes but before the vote is persisted.
 pub static CRASH_BEFORE_VOTE: StoreCommand = StoreCommand {
     id: "crash-before-vote",
     allowed_by: Some(Permission::Crash),
@@ -80,7 +80,7 @@ pub static CRASH_BEFORE_VOTE: StoreCommand = StoreCommand {
     ..Definition::new(|state, store| crash_at(state, store, Some(CrashMoment::BeforeVote)))
 };
 
-/// Crashes a store when new entries are on its disk, before it knows them to be committed.
+/// Crashes a store after it persists new entries but before it learns that they are committed.
 pub static CRASH_AFTER_APPEND: StoreCommand = StoreCommand {
     id: "crash-after-append",
     allowed_by: Some(Permission::Crash),
@@ -89,7 +89,7 @@ pub static CRASH_AFTER_APPEND: StoreCommand = StoreCommand {
     ..Definition::new(|state, store| crash_at(state, store, Some(CrashMoment::AfterAppend)))
 };
 
-/// Crashes a store when it has installed one half of a snapshot.
+/// Crashes a store halfway through installing a snapshot.
 pub static CRASH_IN_SNAPSHOT: StoreCommand = StoreCommand {
     id: "crash-in-snapshot",
     allowed_by: Some(Permission::Crash),
@@ -98,7 +98,7 @@ pub static CRASH_IN_SNAPSHOT: StoreCommand = StoreCommand {
     ..Definition::new(|state, store| crash_at(state, store, Some(CrashMoment::InSnapshot)))
 };
 
-/// Calls off a crash that waits for its moment.
+/// Cancels a scheduled crash.
 pub static CANCEL_CRASH: StoreCommand = StoreCommand {
     id: "cancel-crash",
     allowed_by: Some(Permission::Crash),
@@ -193,7 +193,7 @@ pub static STALL_DISK: StoreCommand = StoreCommand {
     })
 };
 
-/// Lets a store's clock run at half speed, or correctly again.
+/// Toggles a store's clock between half and normal speed.
 pub static SLOW_CLOCK: StoreCommand = StoreCommand {
     id: "slow-clock",
     allowed_by: Some(Permission::Settings),
@@ -208,7 +208,7 @@ pub static SLOW_CLOCK: StoreCommand = StoreCommand {
     ..Definition::new(|state, store| Ok(drift(state, store, ClockRate::HALF)))
 };
 
-/// Lets a store's clock run at double speed, or correctly again.
+/// Toggles a store's clock between double and normal speed.
 pub static FAST_CLOCK: StoreCommand = StoreCommand {
     id: "fast-clock",
     allowed_by: Some(Permission::Settings),
@@ -303,7 +303,7 @@ fn runs_at(state: &State, store: StoreId, rate: ClockRate) -> bool {
         .is_some_and(|store| store.clock_rate == rate)
 }
 
-/// Gives a store's clock this speed, or the correct one if it has this one already.
+/// Sets a store's clock to `rate`, or back to normal if it already has that rate.
 fn drift(state: &State, store: StoreId, rate: ClockRate) -> Msg {
     let rate = match runs_at(state, store, rate) {
         true => ClockRate::TRUE,

@@ -67,7 +67,7 @@ pub(crate) fn actions(effects: &[Effect]) -> Vec<Action> {
 }
 
 #[test]
-fn what_cannot_be_done_to_a_store_says_why() {
+fn disabled_store_commands_have_reasons() {
     let mut frame = scheduled();
     frame.stores[1].life = Life::Crashed;
     let state = page(frame);
@@ -106,7 +106,7 @@ fn what_cannot_be_done_to_a_store_says_why() {
 }
 
 #[test]
-fn nothing_is_taken_away_for_good_before_a_person_was_asked_twice() {
+fn destructive_commands_require_confirmation() {
     let mut frame = scheduled();
     frame.stores[0].life = Life::Crashed;
     frame.region.peers.retain(|peer| peer.store != S2);
@@ -141,7 +141,7 @@ fn nothing_is_taken_away_for_good_before_a_person_was_asked_twice() {
 }
 
 #[test]
-fn a_students_server_0_is_not_the_scheduler() {
+fn student_server_0_is_not_scheduler() {
     let (mut frame, store) = (frame(1_000), StoreId::new(0));
     (frame.stores[0].id, frame.stores[0].life) = (store, Life::Crashed);
     let start = page(frame).availability(commands::START.on(store));
@@ -151,7 +151,7 @@ fn a_students_server_0_is_not_the_scheduler() {
 }
 
 #[test]
-fn a_pause_ends_by_the_same_button() {
+fn pause_toggles_to_resume() {
     let mut frame = scheduled();
     let pause = page(frame.clone()).availability(commands::PAUSE.on(S1));
     assert_eq!(pause, Ok(Msg::Act(Action::Pause { store: S1 })));
@@ -161,7 +161,7 @@ fn a_pause_ends_by_the_same_button() {
 }
 
 #[test]
-fn a_muted_store_still_hears_and_what_was_blocked_before_stays_so() {
+fn mute_and_deafen_add_to_blocked_links() {
     let mut frame = scheduled();
     frame.stores.truncate(3);
     frame.blocked = vec![(S2, S1)];
@@ -189,7 +189,7 @@ fn a_muted_store_still_hears_and_what_was_blocked_before_stays_so() {
 }
 
 #[test]
-fn a_partition_that_lets_through_one_way_blocks_what_comes_from_the_far_side() {
+fn one_way_partition_blocks_far_side_senders() {
     let mut state = page(scheduled());
     state.update(
         Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
@@ -214,7 +214,7 @@ fn a_partition_that_lets_through_one_way_blocks_what_comes_from_the_far_side() {
 }
 
 #[test]
-fn a_line_cuts_where_it_runs_and_one_that_parts_nobody_does_nothing() {
+fn line_partitions_only_if_it_separates_stores() {
     let mut state = page(scheduled());
     let draw = |state: &mut State, from: Point, to: Point| {
         state.update(
@@ -240,7 +240,7 @@ fn a_line_cuts_where_it_runs_and_one_that_parts_nobody_does_nothing() {
 }
 
 #[test]
-fn a_line_that_is_given_up_cuts_nothing_and_a_click_keeps_who_was_picked() {
+fn canceled_line_clears_selection_unless_click() {
     let mut state = page(scheduled());
     state.update(
         Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
@@ -266,7 +266,7 @@ fn a_line_that_is_given_up_cuts_nothing_and_a_click_keeps_who_was_picked() {
 }
 
 #[test]
-fn a_press_is_no_line_so_that_the_buttons_of_the_partition_stay_under_it() {
+fn short_drag_is_not_line() {
     let mut state = page(scheduled());
     state.update(
         Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
@@ -290,7 +290,7 @@ fn a_press_is_no_line_so_that_the_buttons_of_the_partition_stay_under_it() {
 }
 
 #[test]
-fn the_scheduler_is_cut_off_and_joined_again_and_other_ways_stay_as_they_are() {
+fn cutting_scheduler_preserves_other_links() {
     let mut frame = scheduled();
     frame.blocked = vec![(S1, S2)];
     let mut state = page(frame.clone());
@@ -319,7 +319,7 @@ fn the_scheduler_is_cut_off_and_joined_again_and_other_ways_stay_as_they_are() {
 }
 
 #[test]
-fn the_scheduler_is_told_to_balance_and_to_empty_a_store() {
+fn balance_and_drain_require_scheduler() {
     let mut frame = scheduled();
     let mut state = page(frame.clone());
     let on = state
@@ -357,7 +357,7 @@ fn the_scheduler_is_told_to_balance_and_to_empty_a_store() {
 }
 
 #[test]
-fn a_store_can_be_emptied_only_while_its_replicas_have_another_one_to_go_to() {
+fn drain_requires_target_for_each_replica() {
     let mut frame = scheduled();
     frame.settings.repair = true;
     frame.settings.replicas = 3;
@@ -387,14 +387,14 @@ fn a_store_can_be_emptied_only_while_its_replicas_have_another_one_to_go_to() {
         .expect("it can");
     assert_eq!(acts(&mut state, back).len(), 1);
     assert!(state.availability(empty(1)).is_ok());
-    // The cluster has one store less than replicas.
+    // No other store is available for the replica.
     frame.stores.truncate(3);
     let state = page(frame.clone());
     assert_eq!(
         state.availability(empty(1)),
         Err(DisabledReason::NowhereToGo)
     );
-    // If there is one replica too many, it is only removed.
+    // A surplus replica is simply removed.
     frame.settings.replicas = 2;
     one.region.peers.truncate(3);
     frame.regions = vec![one];
@@ -402,7 +402,7 @@ fn a_store_can_be_emptied_only_while_its_replicas_have_another_one_to_go_to() {
 }
 
 #[test]
-fn a_learner_has_no_vote() {
+fn learner_has_no_vote() {
     let mut frame = scheduled();
     frame.regions = vec![types::frame::RegionFrame {
         region: frame.region.clone(),
@@ -420,7 +420,7 @@ fn a_learner_has_no_vote() {
 }
 
 #[test]
-fn what_concerns_the_region_is_offered_as_the_region_allows_it() {
+fn region_commands_follow_region_state() {
     let state = page(scheduled());
     let split = state.availability(commands::SPLIT.command());
     assert_eq!(split, Ok(Msg::Open(Overlay::Split)));
@@ -429,7 +429,7 @@ fn what_concerns_the_region_is_offered_as_the_region_allows_it() {
 }
 
 #[test]
-fn what_is_asked_right_after_something_else_goes_by_what_that_leads_to() {
+fn queued_action_sees_result_of_previous_action() {
     let mut state = page(scheduled());
     let groups = |all: &[&[u64]]| {
         let group = |group: &&[u64]| group.iter().copied().map(StoreId::new).collect();
@@ -481,9 +481,9 @@ fn state_set(name: &str) -> Action {
 }
 
 #[test]
-fn buttons_of_the_inspector_and_its_list_mean_the_store_that_was_selected_last() {
+fn inspector_commands_target_latest_selection() {
     let mut state = page(scheduled());
-    // These answers belong to store 1.
+    // The button below was rendered for store 1, before the selection changed.
     state.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(S2)))), 0.0);
     let store = S2;
     let action = commands::CRASH.on(S1);
@@ -516,7 +516,7 @@ fn buttons_of_the_inspector_and_its_list_mean_the_store_that_was_selected_last()
 }
 
 #[test]
-fn no_two_commands_have_the_same_id_or_the_same_shortcut() {
+fn command_ids_and_shortcuts_are_unique() {
     let state = page(scheduled());
     let all = state.commands(&[S1]).into_iter();
     let all: Vec<_> = all.map(|command| state.command(command)).collect();
@@ -531,7 +531,7 @@ fn no_two_commands_have_the_same_id_or_the_same_shortcut() {
 }
 
 #[test]
-fn details_are_shown_when_asked_for_and_when_regions_are_not_on_every_store() {
+fn details_show_on_request_or_partial_replication() {
     let mut state = page(frame(1_000));
     assert!(!state.shows_details());
     state.details = true;
@@ -542,7 +542,7 @@ fn details_are_shown_when_asked_for_and_when_regions_are_not_on_every_store() {
 }
 
 #[test]
-fn whatever_is_done_to_a_store_is_found_and_has_a_text_and_a_permission() {
+fn store_commands_are_searchable_with_text_and_permission() {
     let mut frame = scheduled();
     frame.stores[1].life = Life::Crashed;
     let state = page(frame);

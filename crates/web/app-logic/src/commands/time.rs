@@ -1,4 +1,4 @@
-//! Commands about time: its speed, and which moment is shown.
+//! Commands that control virtual time and the shown moment.
 
 use protocol::Goal;
 use types::until::UntilEvent;

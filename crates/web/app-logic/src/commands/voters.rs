@@ -9,7 +9,7 @@ use crate::{
     update::{Msg, NetworkMsg},
 };
 
-/// Selects the tool that chooses the voters of the region that is shown, or the normal tool again.
+/// Toggles the tool that selects the voters of the shown region.
 pub static CHANGE_VOTERS: Definition = Definition {
     id: "voters",
     allowed_by: Some(Permission::Regions),
@@ -37,11 +37,11 @@ impl State {
         }
     }
 
-    /// The action after which the chosen stores vote.
+    /// The action that makes the selected stores the voters.
     ///
     /// # Errors
     ///
-    /// Why the leader would refuse it, or could not complete it.
+    /// Returns the reason if the leader would reject the change or could not complete it.
     pub fn voters_changed(&self) -> Result<Action, DisabledReason> {
         let leader = self.can_change_voters()?;
         let chosen: Vec<StoreId> = self.partition.voters.iter().copied().collect();
@@ -99,7 +99,7 @@ mod tests {
         stores
     }
 
-    /// A region on the first three of five stores, and how two configurations of it count.
+    /// A region on the first three of five stores, or on all five in the given joint configuration.
     fn three_of_five(joint: Option<JointVoters>) -> Frame {
         let mut frame = frame(1_000);
         if joint.is_none() {
@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn new_voters_are_chosen_by_key_and_the_run_pauses_while_both_configurations_count() {
+    fn voter_change_by_keyboard_pauses_in_joint_config() {
         let mut state = page(three_of_five(None));
         press(&mut state, "j");
         assert_eq!(state.voters_changed(), Err(DisabledReason::SameVoters));
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_that_its_leader_would_refuse_says_why() {
+    fn invalid_voter_change_has_reason() {
         let chosen = |frame: Frame, voters: &[u64]| {
             let mut state = page(frame);
             let voters = voters.iter().copied().map(StoreId::new);
@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn while_two_configurations_count_an_entry_and_a_group_need_both_majorities() {
+    fn joint_config_requires_both_majorities() {
         let [old, new] = [stores([1, 2, 3]), stores([3, 4, 5])].map(Vec::from);
         let mut frame = three_of_five(Some(JointVoters { old, new }));
         let entry = |index| EntryBrief {

@@ -1,4 +1,4 @@
-//! Commands about readers and writers that run by themselves.
+//! Commands for the background read and write workload.
 
 use types::action::Action;
 
@@ -8,7 +8,7 @@ use crate::{
     update::Msg,
 };
 
-/// The commands that the cluster's menu does not have.
+/// The commands that appear only in the workload dialog.
 pub(super) static IN_DIALOG: &[&Definition] = &[&START_WORKLOAD, &STOP_WORKLOAD];
 
 /// Opens the form of a workload.
@@ -20,7 +20,7 @@ pub static WORKLOAD: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Workload)))
 };
 
-/// Starts the workload in the form, in place of one that runs.
+/// Starts the workload in the form, replacing any running one.
 pub static START_WORKLOAD: Definition = Definition {
     id: "start-workload",
     allowed_by: Some(Permission::Client),

@@ -14,7 +14,7 @@ use super::{
     variants::{self, named},
 };
 
-/// What the user asked a peer to do.
+/// Describes an admin command sent to a peer.
 pub(super) fn command(command: &AdminCommand, store: StoreId) -> Message {
     match command {
         AdminCommand::TransferLeader { to } => {
@@ -43,7 +43,7 @@ pub(super) fn command(command: &AdminCommand, store: StoreId) -> Message {
     }
 }
 
-/// What the user asked the scheduler to do.
+/// Describes a request sent to the scheduler.
 pub(super) fn operator(request: &OperatorRequest) -> Message {
     let about = |key, region: &RegionId| Message::new(key).with("region", region.to_string());
     let on = |key, region: &RegionId, store: &StoreId| {
@@ -67,7 +67,7 @@ pub(super) fn operator(request: &OperatorRequest) -> Message {
     }
 }
 
-/// An operator step that the user asked a peer for.
+/// Describes an operator step sent to a peer.
 fn step(step: &OperatorStep, store: StoreId) -> Message {
     let about = |key, peer: &PeerMeta| {
         named(key, store)

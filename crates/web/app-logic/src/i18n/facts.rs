@@ -24,7 +24,7 @@ pub fn name(body: &FactBody) -> &'static str {
     }
 }
 
-/// The term that a fact is about, for its colour; absent if it is about none.
+/// The term that a fact refers to, if any. Determines its color.
 #[must_use]
 pub fn term(body: &FactBody) -> Option<Term> {
     match body {
@@ -64,11 +64,11 @@ pub fn term(body: &FactBody) -> Option<Term> {
     }
 }
 
-/// What happened, as a sentence that follows the store's name. It calls each of `peers` by its
-/// store.
+/// Describes a fact as a sentence that follows the store's name. Peers in `peers` are named by
+/// their store.
 #[must_use]
 pub fn sentence(fact: &FactFrame, frame: &Frame, peers: &[PeerMeta]) -> Message {
-    // A tick is as long as the store's own clock says.
+    // The tick length depends on the store's clock rate.
     let store = frame.stores.iter().find(|store| store.id == fact.store);
     let rate = store.map_or(ClockRate::TRUE, |store| store.clock_rate);
     let tick_us = frame.settings.tick_ms * US_PER_MS * u64::from(rate.of) / u64::from(rate.ahead);
@@ -82,7 +82,7 @@ pub(super) fn peer_name(peers: &[PeerMeta], peer: PeerId) -> String {
     }
 }
 
-/// What happened, as a sentence without the store.
+/// Describes a fact, omitting the store's name.
 fn body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
     match body {
         FactBody::Started {
@@ -349,7 +349,7 @@ fn read_confirmed(evidence: &ReadEvidence) -> Message {
     }
 }
 
-/// How many of all voters fulfil a condition.
+/// A message with the number of voters that meet a condition, and the total.
 fn counted(key: &'static str, voters: impl ExactSizeIterator<Item = bool>) -> Message {
     let all = voters.len().to_string();
     let count = voters.filter(|fits| *fits).count();
@@ -422,7 +422,7 @@ mod tests {
     };
 
     #[test]
-    fn how_long_nobody_was_heard_is_told_in_the_time_of_the_page() {
+    fn election_timeout_is_shown_in_virtual_time() {
         let mut frame = frame(9_000);
         let fact = FactFrame {
             store: StoreId::new(1),
@@ -644,7 +644,7 @@ mod tests {
     }
 
     #[test]
-    fn facts_read_as_sentences_with_store_names_in_both_languages() {
+    fn facts_have_text_with_store_names_in_both_languages() {
         let peers = frame(0).region.peers;
         for lang in [Lang::En, Lang::Zh] {
             let words = locale(lang);

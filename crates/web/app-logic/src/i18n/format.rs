@@ -6,7 +6,7 @@ pub use i18n::{
 };
 use types::store::ColumnFamily;
 
-/// At most this many characters of a message are shown.
+/// Maximum number of characters shown of a message.
 pub const MESSAGE_MAX: usize = 240;
 
 /// A key with its column family in front, unless that is the default one.
@@ -45,8 +45,8 @@ pub fn hex_short(bytes: &[u8]) -> String {
     }
 }
 
-/// A message without the middle, if it is longer than `limit` characters. It may quote a line of
-/// the user, and then it would cover the page. The reason is at its beginning or at its end.
+/// Elides the middle of a message longer than `limit` characters. A message may quote a long line
+/// of user input, and the reason is at its start or end.
 #[must_use]
 pub fn shorten(text: &str, limit: usize) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
@@ -59,8 +59,8 @@ pub fn shorten(text: &str, limit: usize) -> String {
     format!("{} … {}", part(begin), part(end))
 }
 
-/// The first element that a value has twice. The clients of the course tests append elements such
-/// as `x 0 1 y`.
+/// The first element that occurs twice in a value. Course test clients append elements such as `x 0
+/// 1 y`.
 #[must_use]
 pub fn repeated(value: &str) -> Option<&str> {
     let elements = || value.split_inclusive('y').enumerate();
@@ -70,7 +70,7 @@ pub fn repeated(value: &str) -> Option<&str> {
     elements().find(is_repeated).map(|(_, element)| element)
 }
 
-/// A number of bytes in a fitting unit, rounded down. A kilobyte has 1,024 bytes.
+/// Formats a byte count in B, KB or MB, rounded down. 1 KB is 1,024 bytes.
 #[must_use]
 pub fn size(bytes: u64) -> String {
     match bytes {
@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_ends_of_all_keys_have_signs() {
+    fn unbounded_range_ends_use_symbols() {
         let text = |start: &[u8], end: &[u8]| {
             let (start, end) = ends(start, end);
             format!("[{start}, {end})")
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn an_append_that_was_carried_out_twice_is_found_in_a_long_value() {
+    fn repeated_finds_duplicate_append() {
         let once: String = (0..50).map(|nth| format!("x 1 {nth} y")).collect();
         assert_eq!(repeated(&once), None);
         assert_eq!(repeated(&format!("{once}x 1 3 y")), Some("x 1 3 y"));
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_that_quotes_a_long_line_keeps_its_beginning_and_its_reason() {
+    fn shorten_keeps_start_and_end() {
         let text = format!("line 3:\n  |\n3 | {}\n  unknown word", "long ".repeat(200));
         let short = shorten(&text, 60);
         assert!(short.starts_with("line 3: | 3 | long"), "{short}");
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn bytes_that_are_not_text_are_escaped() {
+    fn non_text_bytes_are_escaped() {
         assert_eq!(shown("mango 芒果".as_bytes()), "mango 芒果");
         assert_eq!(shown(b"a\xffb\n"), "a\\xffb\\n");
         let turned = "\u{202e}evil\u{200b}";
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn of_long_values_the_beginning_is_shown_and_no_sign_is_cut() {
+    fn long_values_truncate_at_char_boundary() {
         let long = "芒".repeat(1_000);
         let text = shown(long.as_bytes());
         assert_eq!(text, "芒".repeat(SHOWN_MAX / 3) + "…");
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_read_well() {
+    fn number_formats() {
         assert_eq!(grouped(1_842), "1\u{2009}842");
         assert_eq!(grouped(999), "999");
         assert_eq!(seconds(42_318_900), "42.318");

@@ -1,5 +1,4 @@
-//! Texts for the injected bugs that a store can run with. Their names are stable, and a test
-//! demands a text for each.
+//! Text for injectable bugs. Their names are stable, and a test requires a text for each.
 
 use super::{Locale, Message};
 

@@ -84,7 +84,7 @@ mod tests {
         }
     }
 
-    /// The folders whose code names texts.
+    /// The source directories that reference locale keys.
     const SOURCES: [&str; 2] = [
         concat!(env!("CARGO_MANIFEST_DIR"), "/src"),
         concat!(env!("CARGO_MANIFEST_DIR"), "/../app/src"),
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn every_term_that_the_page_shows_is_explained_in_both_languages() {
+    fn every_term_is_explained_in_both_languages() {
         for (lang, text) in TERMS {
             let explained = keys(text);
             let missing: Vec<_> = terms().difference(&explained).cloned().collect();
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn every_key_in_the_sources_has_words() {
+    fn every_used_key_is_defined() {
         let mut found = BTreeSet::new();
         for folder in SOURCES {
             used(Path::new(folder), &mut found);
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn every_scene_has_a_name_and_says_what_to_notice() {
+    fn every_scene_has_name_and_texts() {
         let scenes = protocol::SCENES.into_iter();
         let wanted = scenes
             .flat_map(|id| ["", "-text", "-next", "-after"].map(|end| format!("scene-{id}{end}")));
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn every_broken_rule_has_a_name_and_a_symptom() {
+    fn every_injected_bug_has_name_and_symptom() {
         let of = |chapter: &(&str, &'static [&'static str])| chapter.1;
         let rules = injected_bugs::CHAPTERS.iter().flat_map(of);
         let named: BTreeSet<String> = rules
@@ -307,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn one_thing_is_not_told_in_the_plural() {
+    fn count_of_one_uses_singular() {
         let words = english();
         let say = |key, count| words.tr(key, [("count", Arg::Count(count))]);
         assert_eq!(say("history-behind", 1), "checking 1 event");
@@ -319,14 +319,14 @@ mod tests {
     }
 
     #[test]
-    fn no_sentence_shouts() {
+    fn no_text_has_exclamation_mark() {
         for text in [EN, ZH] {
             assert!(!text.contains('!') && !text.contains('！'));
         }
     }
 
     #[test]
-    fn the_scheduler_is_cut_off_in_one_word_and_not_way_by_way() {
+    fn scheduler_links_are_summarized() {
         let way = |from, to| (StoreId::new(from), StoreId::new(to));
         let scheduler = [way(0, 1), way(1, 0)];
         let say = |shut: &[_], opened: &[_]| variants::ways(shut, opened).key;
@@ -337,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn chinese_keeps_the_words_of_the_trade() {
+    fn chinese_uses_standard_terms() {
         for wrong in ["领导者", "跟随者", "候选人", "区域", "副本节点", "Store"] {
             assert!(!ZH.contains(wrong), "{wrong}");
         }

@@ -31,7 +31,7 @@ impl State {
         }
     }
 
-    /// The locale key of the question before a reset, which says where the cluster starts again.
+    /// The locale key of the reset confirmation, which says where the cluster restarts from.
     #[must_use]
     pub fn reset_question(&self) -> &'static str {
         if self.setup.lesson.is_some() {

@@ -24,7 +24,7 @@ use crate::{
     state::{PageNotice, links::Way, setup::SetupError},
 };
 
-/// The name in a locale key, which is behind its first word.
+/// The part of a locale key after its first hyphen.
 fn name_of(key: &'static str) -> &'static str {
     key.split_once('-').map_or(key, |(_, name)| name)
 }
@@ -142,7 +142,7 @@ pub const fn loss(reason: LossReason) -> &'static str {
     }
 }
 
-/// The name of who holds a message; empty if nobody does.
+/// The name of a message's holder. Empty if it is not held.
 #[must_use]
 pub fn holder(held: Option<Held>) -> &'static str {
     match held.map(|held| held.by) {
@@ -186,7 +186,7 @@ pub const fn operation_key(state: &OperationState) -> &'static str {
     }
 }
 
-/// What virtual time waits for.
+/// Describes what is blocking virtual time.
 #[must_use]
 pub fn owed(owed: Owed) -> Message {
     match owed {
@@ -204,7 +204,7 @@ pub(super) fn named(key: &'static str, store: StoreId) -> Message {
     Message::new(key).with("store", name)
 }
 
-/// Why an action is impossible now.
+/// Describes why an action was rejected.
 #[must_use]
 pub fn misuse(misuse: &Misuse) -> Message {
     match misuse {
@@ -270,7 +270,7 @@ pub fn misuse_name(misuse: &Misuse) -> &'static str {
     misuse.into()
 }
 
-/// Why a setting is invalid.
+/// Describes an invalid setting.
 #[must_use]
 pub fn setting(error: &SettingError) -> Message {
     match error {
@@ -304,7 +304,7 @@ pub fn setting(error: &SettingError) -> Message {
     }
 }
 
-/// Why there may never be a leader.
+/// Describes why the settings may prevent an election.
 #[must_use]
 pub fn election(warning: ElectionWarning) -> Message {
     match warning {
@@ -323,7 +323,7 @@ pub fn election(warning: ElectionWarning) -> Message {
     }
 }
 
-/// Which part of the address is invalid, and why.
+/// Describes an invalid URL parameter.
 #[must_use]
 pub fn setup(error: &SetupError) -> Message {
     match error {
@@ -348,7 +348,7 @@ pub fn setup(error: &SetupError) -> Message {
     }
 }
 
-/// Why a command was not carried out.
+/// Describes why a command failed.
 #[must_use]
 pub fn reply(error: &ReplyError) -> Message {
     match error {
@@ -382,7 +382,7 @@ pub fn reply(error: &ReplyError) -> Message {
     }
 }
 
-/// Why a store stopped itself.
+/// Describes why a store stopped itself.
 #[must_use]
 pub fn stop(stop: &Stop) -> Message {
     match stop {
@@ -418,7 +418,7 @@ pub fn stop(stop: &Stop) -> Message {
     }
 }
 
-/// Why a query has no answer.
+/// Describes why a query failed.
 #[must_use]
 pub fn query(error: &QueryError) -> Message {
     match error {
@@ -428,7 +428,7 @@ pub fn query(error: &QueryError) -> Message {
     }
 }
 
-/// Why a cluster could not be opened.
+/// Describes why a cluster could not be opened.
 #[must_use]
 pub fn open(error: &OpenError) -> Message {
     match error {
@@ -534,7 +534,7 @@ pub const fn disks(kind: &DiskKind) -> &'static str {
     }
 }
 
-/// What the user did.
+/// Describes a user action.
 #[must_use]
 pub fn action(action: &Action) -> Message {
     let list = |stores: &[StoreId]| {
@@ -612,7 +612,7 @@ const fn planned_crash(moment: Option<CrashMoment>) -> &'static str {
     }
 }
 
-/// What the user did to links: which ones are `shut` now, and which are `opened`.
+/// Describes a change to blocked links: `shut` were blocked and `opened` were unblocked.
 #[must_use]
 pub fn ways(shut: &[Way], opened: &[Way]) -> Message {
     let of_scheduler = |ways: &[Way]| {
@@ -651,7 +651,7 @@ pub fn action_on_servers(done: &Action) -> Message {
     sentence
 }
 
-/// What the user did to a message.
+/// Describes a user action on a message.
 fn message_action(action: MessageAction, id: MadeBy) -> Message {
     let sentence = match action {
         MessageAction::Hold => Message::new("done-message-hold"),
@@ -665,7 +665,7 @@ fn message_action(action: MessageAction, id: MadeBy) -> Message {
     sentence.with("message", id.to_string())
 }
 
-/// A command in the notation of the field, the same in every language.
+/// Formats a command in a language-independent notation.
 #[must_use]
 pub fn command_text(command: &Command) -> String {
     match command {

@@ -48,8 +48,8 @@ pub const fn invariant(invariant: Invariant) -> &'static str {
     }
 }
 
-/// What happened when an invariant was violated. `holders` is the number of voters that had the
-/// entry on disk, and the number of all voters. `other` also led in the term of the violation.
+/// Describes an invariant violation. `holders` is the number of voters that had persisted the
+/// entry, and the total number of voters. `other` is another leader of the same term.
 #[must_use]
 pub fn happened(
     violation: &Violation,
@@ -97,7 +97,7 @@ pub const fn history(verdict: &HistoryVerdict) -> &'static str {
     }
 }
 
-/// An operation and its reply in the notation of the field.
+/// Formats an operation and its reply in a language-independent notation.
 #[must_use]
 pub fn placed(placed: &Placed) -> String {
     let command = variants::command_text(&placed.command);
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn a_violation_is_told_with_its_stores_and_numbers() {
+    fn violation_text_includes_stores_and_counts() {
         let words = english();
         let say = |invariant, index, holders, other| {
             words.say(&happened(&violation(invariant, index), holders, other))
@@ -232,7 +232,7 @@ mod tests {
             quorum(Some((2, 4))),
             "S2 committed entry 7, but only 2 of 4 disks have it."
         );
-        // Nobody knows a reason that the numbers would show.
+        // A majority has the entry, so the counts would not explain the violation.
         assert_eq!(quorum(Some((2, 3))), "S2 committed entry 7 too early.");
         assert_eq!(
             say(Invariant::ElectionSafety, 0, None, Some(StoreId::new(1))),
@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn every_invariant_is_told_in_both_languages() {
+    fn every_invariant_has_text_in_both_languages() {
         for lang in [Lang::En, Lang::Zh] {
             let words = locale(lang);
             for invariant in Invariant::ALL {
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn a_write_to_a_disk_is_told_in_one_language() {
+    fn disk_write_text_is_fully_localized() {
         let seen = Seen::Disk(
             Some(Term::new(6)),
             Some(PeerId::new(12)),

@@ -2,7 +2,7 @@
 
 pub use i18n::Lang;
 
-/// The colour theme.
+/// The color theme.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Theme {
     /// The theme of the operating system.
@@ -44,14 +44,12 @@ impl Theme {
     }
 }
 
-/// How the page looks. The browser remembers it.
+/// Display preferences, persisted in the browser.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Appearance {
-    /// The colour theme.
     pub theme: Theme,
-    /// The language.
     pub lang: Lang,
-    /// Whether letters, digits and signs are shortcuts without a modifier.
+    /// Whether single-character shortcuts work without a modifier key.
     pub letters: bool,
     /// Whether the page is enlarged for a projector.
     pub projector: bool,

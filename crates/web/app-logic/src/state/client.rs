@@ -10,17 +10,11 @@ use types::{
 /// A kind of command that the form can send.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CommandKind {
-    /// Write.
     Put,
-    /// Read.
     Get,
-    /// Remove.
     Delete,
-    /// Read in order.
     Scan,
-    /// Write at the end.
     Append,
-    /// Write if the key holds what is expected.
     CompareAndSet,
 }
 
@@ -49,7 +43,7 @@ pub enum Field {
     Expected,
     /// The end of a scan.
     End,
-    /// The most pairs that a scan returns.
+    /// Maximum number of pairs returned by a scan.
     Limit,
     /// The column family.
     Family,
@@ -71,24 +65,24 @@ impl Field {
     }
 }
 
-/// The form.
+/// The current input of the client form.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClientForm {
     /// The key, or the first key of a scan.
     pub key: String,
     /// The value of a put, an append or a compare-and-set.
     pub value: String,
-    /// The value that a compare-and-set expects; empty for an absent key.
+    /// The expected value of a compare-and-set. Empty means that the key must not exist.
     pub expected: String,
     /// The end of a scan; empty for no end.
     pub end: String,
-    /// The most pairs that a scan returns.
+    /// Maximum number of pairs returned by a scan.
     pub limit: String,
     /// The column family of a put, get, delete or scan.
     pub cf: ColumnFamily,
-    /// The only store that the client may ask. If absent, the client looks for the leader.
+    /// The store to send to. With `None`, the client finds the leader.
     pub via: Option<StoreId>,
-    /// Why the last command was refused.
+    /// Why the last command was rejected.
     pub error: Option<Misuse>,
 }
 
@@ -108,8 +102,8 @@ impl Default for ClientForm {
 }
 
 impl ClientForm {
-    /// Whether `kind` works in the chosen column family. Append and compare-and-set know only the
-    /// default one.
+    /// Whether `kind` supports the selected column family. Append and compare-and-set only support
+    /// the default one.
     #[must_use]
     pub fn offers(&self, kind: CommandKind) -> bool {
         match kind {
@@ -118,14 +112,14 @@ impl ClientForm {
         }
     }
 
-    /// Takes what was typed.
+    /// Updates a field from user input.
     pub fn edit(&mut self, field: Field, text: String) {
         match field {
             Field::Key => self.key = text,
             Field::Value => self.value = text,
             Field::Expected => self.expected = text,
             Field::End => self.end = text,
-            // A limit is a number from 1 on. Other characters are ignored.
+            // The limit is a positive integer. Other characters are ignored.
             Field::Limit => {
                 let digits = text.chars().filter(char::is_ascii_digit);
                 self.limit = digits.skip_while(|digit| *digit == '0').take(6).collect();
@@ -179,7 +173,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn appends_and_swaps_are_offered_in_the_default_family_only() {
+    fn append_and_cas_require_default_column_family() {
         let mut draft = ClientForm::default();
         assert!(draft.offers(CommandKind::Append) && draft.offers(CommandKind::CompareAndSet));
         draft.edit(Field::Family, "lock".to_owned());
@@ -188,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn a_limit_is_a_number_from_1_on() {
+    fn limit_is_a_positive_integer() {
         let mut draft = ClientForm::default();
         for (typed, kept) in [("abc", ""), ("-5", "5"), ("0", ""), ("100", "100")] {
             draft.edit(Field::Limit, typed.to_owned());
@@ -197,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn enter_writes_only_where_a_value_is_typed() {
+    fn enter_writes_only_from_value_fields() {
         let writes = |field: Field| {
             matches!(
                 field.kind(),

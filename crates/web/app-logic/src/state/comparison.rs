@@ -14,25 +14,24 @@ use super::{Phase, State, setup::Setup};
 
 /// The stage of each run, in pixels.
 const STAGE: (f64, f64) = (360.0, 270.0);
-/// How much of a timeline is visible, in pixels.
+/// The visible width of a timeline, in pixels.
 const WIDTH: f64 = 760.0;
-/// How much virtual time the timelines show before and after the difference, in microseconds.
+/// The time span shown before and after the divergence, in microseconds.
 const AROUND_US: u64 = 500_000;
 
 /// Two runs, the one with the bug first.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Comparison {
-    /// The runs.
     pub runs: [ComparedRun; 2],
-    /// Where they begin to differ; absent if they do not.
+    /// The first divergence, or `None` if the runs are identical.
     pub difference: Option<Difference>,
 }
 
-/// One of the runs, with all that the page derives from it.
+/// One of the two runs and its derived state.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ComparedRun {
     film: Vec<Rc<Frame>>,
-    /// What is shown of it.
+    /// The page state used to render this run.
     pub state: Box<State>,
 }
 
@@ -65,14 +64,14 @@ impl Comparison {
         (at(film.first()), at(film.last()))
     }
 
-    /// The moment that is shown of both runs.
+    /// The time at which both runs are shown.
     #[must_use]
     pub fn now(&self) -> VirtualTime {
         let frame = self.runs[0].state.frame.as_ref();
         frame.map(|frame| frame.now).unwrap_or_default()
     }
 
-    /// Shows this moment of both runs.
+    /// Seeks both runs to `at`.
     pub(crate) fn show(&mut self, at: VirtualTime) {
         for run in &mut self.runs {
             let next = run.film.partition_point(|frame| frame.now <= at);
@@ -88,7 +87,7 @@ impl Comparison {
 }
 
 impl ComparedRun {
-    /// What the stage shows of a store.
+    /// The parts of a store's state that the stage shows.
     fn state_of(&self, store: StoreId) -> Option<(&Life, Role, Term, LogPosition, LogIndex)> {
         let store = self.state.store(store)?;
         Some((
@@ -126,7 +125,7 @@ mod tests {
     use crate::{commands::tests::page, state::tests::frame};
 
     #[test]
-    fn the_stores_that_differ_at_the_shown_moment_are_marked_in_both_runs() {
+    fn differing_stores_are_marked_in_both_runs() {
         let film = |commit| {
             let mut later = frame(900_000);
             later.stores[1].commit = LogIndex::new(commit);

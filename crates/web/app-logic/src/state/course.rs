@@ -9,13 +9,13 @@ use super::State;
 /// The state of the course tests.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct CourseTests {
-    /// The tests of the files that have arrived.
+    /// The tests from the files loaded so far.
     pub all: Vec<CourseTest>,
-    /// How many files have arrived.
+    /// The number of files loaded so far.
     pub(crate) files: usize,
     /// Whether the files were requested.
     pub(crate) is_asked: bool,
-    /// The test that is shown; absent if none is.
+    /// The open test, if any.
     pub open: Option<OpenTest>,
 }
 
@@ -26,12 +26,12 @@ pub struct OpenTest {
     pub nth: usize,
     /// Whether its bug is injected.
     pub has_bug: bool,
-    /// How it went; absent while it is carried out.
+    /// The result, or `None` while the test is running.
     pub run: Option<Box<CourseRun>>,
 }
 
 impl OpenTest {
-    /// Why the test failed at this step, counted from 0; absent if it did not.
+    /// The failure message, if the test failed at this zero-based step.
     #[must_use]
     pub fn failure_at(&self, step: usize) -> Option<&str> {
         let run = self.run.as_ref();
@@ -71,7 +71,7 @@ impl State {
         Some(step.unwrap_or(0))
     }
 
-    /// When the step began at which the shown course test failed; absent if it passed.
+    /// The start time of the failing step, or `None` if the shown test passed.
     pub(crate) fn failed_step(&self) -> Option<VirtualTime> {
         let run = self.shown_test()?.0.run.as_ref()?;
         run.begins.last().copied().filter(|_| run.failure.is_some())

@@ -1,15 +1,15 @@
-//! Fractions as text, for pictures and styles.
+//! Formats decimal numbers for SVG and CSS.
 //!
-//! The standard library writes any fraction exactly. Its code for that is large, and no screen
-//! shows so many digits.
+//! The standard library's exact float formatting adds a lot of code, and rendering does not need
+//! that precision.
 
-/// A length in CSS pixels, or another number of which tenths are enough.
+/// Formats a number, typically CSS pixels, with at most one decimal place.
 #[must_use]
 pub fn px(number: f64) -> String {
     decimals(number, 1)
 }
 
-/// `number`, rounded to this many decimals. Zeros at the end are left out.
+/// Rounds `number` to `digits` decimal places and omits trailing zeros.
 #[must_use]
 pub fn decimals(number: f64, digits: u32) -> String {
     let one = 10_u64.pow(digits);
@@ -31,7 +31,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fractions_are_rounded_and_short() {
+    fn decimals_rounds_and_trims_zeros() {
         for (number, digits, text) in [
             (0.0, 1, "0"),
             (12.0, 1, "12"),

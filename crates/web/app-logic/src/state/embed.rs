@@ -1,4 +1,4 @@
-//! What an embed shows and how it begins: the parameters that a course page chooses.
+//! URL parameters that control an embed's content and initial state.
 
 use protocol::SCENES;
 use types::{
@@ -52,7 +52,7 @@ pub enum Part {
     Log,
     /// The client's form and its operations.
     Client,
-    /// The inspector.
+    /// The inspector for the selected store.
     Inspector,
     /// Single steps, speeds and the reset. The play button is always there.
     Controls,
@@ -76,41 +76,41 @@ const UNTIL: [(&str, UntilEvent); 6] = [
     ("split", UntilEvent::Split),
 ];
 
-/// The longest title and caption, in characters.
+/// Maximum length of the title and caption, in characters.
 const TEXT_MAX: usize = 300;
 
-/// What the address chooses for an embed.
+/// Embed options parsed from the URL.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Options {
-    /// The scene to bring the cluster to, by its id.
+    /// The id of the built-in scene to start from.
     pub scenario: Option<&'static str>,
-    /// The address of a lecturer's scenario, in the place of that scene.
+    /// The URL of a custom scenario file, used instead of a built-in scene.
     pub file: Option<String>,
-    /// The address of a lecturer's playlist; only pages have one.
+    /// The URL of a playlist. Not supported in embeds.
     pub playlist: Option<String>,
-    /// Another moment of that scene; absent for its own.
+    /// The time at which to open the scene. `None` uses the scene's default.
     pub at: Option<VirtualTime>,
-    /// The address of a recording; absent as soon as a page has fetched it. An embed keeps it.
+    /// The URL of a recording. A full page clears it after fetching; an embed keeps it.
     pub recording: Option<String>,
-    /// The parts to show; empty for the usual ones.
+    /// The parts to show. Empty selects the defaults.
     pub parts: Vec<Part>,
-    /// The title; absent for that of the scene, or the page's own name.
+    /// The title. `None` uses the scene's title or the page name.
     pub title: Option<String>,
-    /// A sentence below the title; absent for that of the scene, empty for none.
+    /// The caption below the title. `None` uses the scene's caption, and an empty string hides it.
     pub caption: Option<String>,
     /// Whether virtual time is paused at first.
     pub is_paused: bool,
-    /// The speed, in thousandths of real time; absent for the usual one.
+    /// The speed, in thousandths of real time. `None` uses the default.
     pub speed: Option<u32>,
     /// Virtual time pauses when this happens for the first time.
     pub until: Option<Until>,
-    /// The region to show; absent for the first one.
+    /// The region to show. Defaults to the first one.
     pub region: Option<RegionId>,
     /// Whether the text is larger.
     pub is_large: bool,
-    /// What the reader should reach, as conditions of a scenario.
+    /// The reader's goal, written as scenario conditions.
     pub goal: Option<String>,
-    /// What the reader and the page around the embed may do; absent for everything.
+    /// What the reader and the host page may do. `None` allows everything.
     pub allowed: Option<Vec<Permission>>,
 }
 
@@ -124,7 +124,7 @@ impl Options {
         }
     }
 
-    /// The value of the parameter `show`; absent for the usual parts.
+    /// The value of the `show` parameter, or `None` for the default parts.
     #[must_use]
     pub fn show(&self) -> Option<String> {
         let names = PARTS.iter().filter(|(_, part)| self.parts.contains(part));
@@ -134,7 +134,7 @@ impl Options {
 }
 
 impl Setup {
-    /// Takes a parameter for embeds. Returns false if this is none.
+    /// Parses an embed parameter. Returns `false` if `name` is not one.
     pub(super) fn take_option(&mut self, name: &str, text: &str) -> bool {
         let words = || Some(clip(text, TEXT_MAX)).filter(|text| !text.is_empty());
         match name {
@@ -165,7 +165,7 @@ impl Setup {
             "recording" => self.options.recording = Some(text.to_owned()),
             "title" => self.options.title = words(),
             "caption" => self.options.caption = Some(clip(text, TEXT_MAX)),
-            // A part of a goal would be another goal.
+            // Do not truncate: that would change the goal.
             "goal" => self.options.goal = Some(text.to_owned()),
             "paused" => self.options.is_paused = self.switch(name, text),
             "speed" => self.options.speed = self.choice(name, text, permille, "0.01 to 10"),
@@ -173,7 +173,7 @@ impl Setup {
                 let all = "leader, vote, commit, snapshot, members, split";
                 self.options.until = self.choice(name, text, until, all);
             }
-            // `embed.js` passes on a link that is none.
+            // `embed.js` only forwards `link` if it is invalid.
             "link" => {
                 self.choice(name, text, |_| None::<()>, "https://…#run=…");
             }
@@ -193,8 +193,8 @@ impl Setup {
 }
 
 impl Setup {
-    /// Checks the parameters of an embed together. In other pages the last of two values counts,
-    /// because links grow at their end.
+    /// Validates the combination of embed parameters. Full pages allow duplicates and use the last
+    /// value, because parameters get appended to links.
     pub(super) fn check_embed(&mut self, names: &[String]) {
         if !self.embed {
             return;
@@ -225,7 +225,7 @@ fn find<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
     found.map(|(_, value)| *value)
 }
 
-/// The values of several names with spaces between them; at least one.
+/// Looks up a space-separated list of names. Returns `None` if it is empty or a name is unknown.
 fn words_of<T: Copy>(all: &[(&str, T)], names: &str) -> Option<Vec<T>> {
     let names = names.split_whitespace().map(|name| find(all, name));
     let values: Option<Vec<T>> = names.collect();
@@ -237,14 +237,14 @@ pub(super) fn until(name: &str) -> Option<Until> {
     find(&UNTIL, name).map(UntilEvent::anywhere)
 }
 
-/// A speed as a factor of real time, in thousandths.
+/// Parses a speed factor from 0.01 to 10 into thousandths.
 pub(super) fn permille(text: &str) -> Option<u32> {
     let permille = u32::try_from(decimal(text, 3)?).ok()?;
     (10..=10_000).contains(&permille).then_some(permille)
 }
 
-/// A decimal number without a sign, in units of its last digit. More digits are cut off. The parser
-/// for floats would be larger than everything else here.
+/// Parses an unsigned decimal as a fixed-point number with `digits` places, truncating the rest.
+/// The float parser would add more code than this whole module.
 pub(super) fn decimal(text: &str, digits: usize) -> Option<u64> {
     let (whole, part) = text.split_once('.').unwrap_or((text, "0"));
     let is_number = |text: &str| !text.is_empty() && text.bytes().all(|one| one.is_ascii_digit());
@@ -255,18 +255,18 @@ pub(super) fn decimal(text: &str, digits: usize) -> Option<u64> {
     format!("{whole}{part}").parse().ok()
 }
 
-/// What an embed knows of the page around it.
+/// The state of an embed's connection to its host page.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Host {
-    /// Counts its requests.
+    /// Rate limiter for the host page's requests.
     pub(crate) budget: Budget,
     /// Whether the embed is out of view, or its tab is hidden.
     pub(crate) is_away: bool,
-    /// The scene that the address names; absent until its file has arrived.
+    /// The scene named in the URL, or `None` until its file has loaded.
     pub(crate) scene: Option<protocol::scene::Scene>,
-    /// How far the live cluster is in that scene.
+    /// The live cluster's position in that scene.
     pub(crate) part: Option<ScenePart>,
-    /// How virtual time continues when the embed is in view again; absent if it stays paused.
+    /// How to resume when the embed is visible again. `None` stays paused.
     pub(crate) resumes: Option<protocol::Run>,
     /// The event at which virtual time pauses next.
     pub(crate) awaited: Option<Until>,
@@ -274,12 +274,13 @@ pub struct Host {
     pub(crate) told: String,
     /// The last step of the lesson that was reported.
     pub(crate) step: Option<usize>,
-    /// Whether the cluster is in the situation that the address names, so that requests and
-    /// reports make sense.
+    /// Whether the cluster has reached the initial state given in the URL, so that requests and
+    /// reports are meaningful.
     pub(crate) is_ready: bool,
-    /// Whether the page around the embed is still to hear that. It does with the first frame.
+    /// Whether the host page still has to be notified of readiness. This happens on the first
+    /// frame.
     pub(crate) owes_ready: bool,
-    /// Whether the goal was reached, or missed; absent before that.
+    /// Whether the goal was reached or missed. `None` while undecided.
     pub is_reached: Option<bool>,
 }
 
@@ -300,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn the_element_and_its_documentation_name_the_same_parameters() {
+    fn element_and_docs_list_same_parameters() {
         let element = include_str!("../../../../../www/embed.js");
         assert_eq!(names(element, "PARAMETERS = ["), PARAMETERS);
         let types = include_str!("../../../../../www/embed.d.ts");
@@ -312,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn every_parameter_of_the_list_is_known_and_no_other() {
+    fn listed_parameters_are_recognized() {
         let setup = parse(&PARAMETERS.map(|name| (name, "?")));
         assert_eq!(setup.ignored, Vec::<String>::new());
         let is_unknown = |error: &&SetupError| !matches!(error, SetupError::Choice { .. });
@@ -320,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn an_embed_shows_what_the_address_names() {
+    fn show_parameter_selects_parts() {
         let usual = parse(&[("embed", "1")]).options;
         assert!(usual.shows(Part::Stage) && usual.shows(Part::Controls));
         assert!(!usual.shows(Part::Log));
@@ -331,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_caption_hides_that_of_the_scene_and_an_empty_title_is_none() {
+    fn empty_caption_is_kept_and_empty_title_is_ignored() {
         let options = parse(&[("caption", ""), ("title", "")]).options;
         assert_eq!(
             (options.caption.as_deref(), options.title),
@@ -341,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn each_wrong_value_of_an_embed_is_named_also_an_empty_one_and_one_of_two() {
+    fn invalid_embed_parameters_are_reported() {
         let address = |text: &str| {
             let pairs = text.split('&').filter_map(|pair| pair.split_once('='));
             let pairs: Vec<(&str, &str)> = [("embed", "1")].into_iter().chain(pairs).collect();
@@ -374,7 +375,7 @@ mod tests {
     }
 
     #[test]
-    fn speeds_are_factors_within_the_range_of_the_page() {
+    fn speed_must_be_in_range() {
         assert_eq!(permille("0.1"), Some(100));
         assert_eq!(permille("10"), Some(10_000));
         assert_eq!(permille("0.0123"), Some(12));
@@ -386,7 +387,7 @@ mod tests {
     }
 
     #[test]
-    fn a_scenario_is_live_in_an_embed_and_a_film_elsewhere() {
+    fn scenario_is_live_only_in_embed() {
         for name in ["scenario", "scene"] {
             let page = parse(&[(name, "figure-8")]);
             assert!(page.run.is_some() && page.options.scenario.is_none());

@@ -1,4 +1,4 @@
-//! Explanations in place: of terms, and of why an entry is committed or not.
+//! Inline explanations of terms and of an entry's commit status.
 
 use types::{
     frame::StoreFrame,
@@ -11,7 +11,7 @@ use crate::state::{
     log::{Slot, slot},
 };
 
-/// What is explained.
+/// The subject of an explanation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Topic {
     /// A term of the page, by its locale key.
@@ -23,7 +23,6 @@ pub enum Topic {
 /// An explanation that is open, and its position.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Explanation {
-    /// What it explains.
     pub topic: Topic,
     /// The left edge of the explained element, in page pixels.
     pub x: f64,
@@ -36,9 +35,9 @@ pub struct Explanation {
 /// Why an entry is committed, or not yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CommitStatus {
-    /// It is committed, and its store knows it.
+    /// Committed, and this store knows it.
     Committed,
-    /// It is committed, but its store does not know it yet.
+    /// Committed, but this store's commit index has not caught up.
     CommittedUnheard,
     /// There is no leader, and only leaders commit.
     NoLeader,
@@ -47,7 +46,7 @@ pub enum CommitStatus {
     /// The entry is from an earlier term than the leader's. The leader does not count replicas for
     /// such entries.
     EarlierTerm(StoreId, Term),
-    /// The same, and too few voters have it on disk besides.
+    /// Like `EarlierTerm`, and also not yet persisted by a quorum.
     EarlierTermFewDisks(StoreId, Term),
     /// Too few voters have it on disk.
     NeedsDisks,
@@ -58,19 +57,17 @@ pub enum CommitStatus {
 /// An entry, the voters that hold it on their disks, and why it is committed or not.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct EntryExplanation {
-    /// The entry that is explained.
     pub entry: EntryBrief,
-    /// How many voters have it on disk.
+    /// The number of voters that have persisted the entry.
     pub holders: usize,
-    /// While two configurations count: how many of the old and of the new voters have it, of how
-    /// many.
+    /// During joint consensus, `(holders, voters)` for the old and the new configuration.
     pub joint: Option<[(usize, usize); 2]>,
-    /// Why it is committed, or not yet.
     pub standing: CommitStatus,
 }
 
 impl State {
-    /// Whether another entry is committed where `store` had this one; absent if no other is there.
+    /// Whether the entry that replaced `entry` on `store` is committed, or `None` if it was not
+    /// replaced.
     #[must_use]
     pub fn is_replaced(&self, store: StoreId, entry: LogPosition) -> Option<bool> {
         let there = self.explain_entry(store, entry.index)?;
@@ -81,8 +78,8 @@ impl State {
         (there.entry.term != entry.term).then_some(is_committed)
     }
 
-    /// Explains the entry at `index` in the log of `store`; absent if the frame does not contain
-    /// it.
+    /// Explains the entry at `index` in the log of `store`. Returns `None` if it is not in the
+    /// frame.
     #[must_use]
     pub fn explain_entry(&self, store: StoreId, index: LogIndex) -> Option<EntryExplanation> {
         let store = self.store(store)?;

@@ -18,11 +18,11 @@ use types::{
 
 use super::links::Way;
 
-/// At most this many lines are kept.
+/// Maximum number of lines kept.
 pub const LINES: usize = 4_000;
-/// A repeated event is looked for in this many newest lines.
+/// Number of recent lines searched for a repeated event.
 const NEAR: usize = 12;
-/// How many samples of a store's disk activity are kept.
+/// Number of disk activity samples kept per store.
 pub const SAMPLES: usize = 11;
 /// Virtual microseconds between two samples.
 const SAMPLE_US: u64 = 250_000;
@@ -34,22 +34,22 @@ pub struct Line {
     pub number: u64,
     /// When it happened.
     pub at: VirtualTime,
-    /// What happened. If it was repeated, this is the newest one.
+    /// The event. For a repeated event, the latest occurrence.
     pub what: What,
-    /// How often it was repeated before something else important happened; absent if it was not.
+    /// Repetitions since the last unrelated event, or `None` if the event occurred once.
     pub repeats: Option<Repeats>,
 }
 
-/// How often the same event happened.
+/// Repetitions of an event.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Repeats {
-    /// The number of events in all.
+    /// The total number of occurrences.
     pub count: u64,
     /// The first of the events.
     pub first: Box<FactFrame>,
 }
 
-/// A kind of events.
+/// An event category.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     /// Actions of the user.
@@ -63,7 +63,6 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// All kinds.
     pub const ALL: [Self; 4] = [Self::Yours, Self::Elections, Self::Log, Self::Members];
 
     /// The name in attributes.
@@ -78,14 +77,14 @@ impl Kind {
     }
 }
 
-/// Which lines are shown.
+/// A filter for feed lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Filter {
-    /// Only lines about this store; absent for all.
+    /// Restricts the list to one store.
     pub store: Option<StoreId>,
-    /// Only lines of this kind; absent for all.
+    /// Restricts the list to one category.
     pub kind: Option<Kind>,
-    /// How many more old lines than usual are shown.
+    /// Number of additional older lines to show.
     pub older: usize,
 }
 
@@ -96,7 +95,7 @@ impl Line {
         let store = match &self.what {
             What::Fact(fact) => Some(fact.store),
             What::Late(store) => Some(*store),
-            // An action of the user may be the reason for everything else.
+            // User actions can affect any store, so they always match.
             What::Action(_) | What::Ways { .. } | What::Skipped(_) => filter.store,
         };
         let is_kind = filter.kind.is_none_or(|kind| self.kind() == kind);
@@ -125,7 +124,7 @@ impl Line {
     }
 }
 
-/// What two events must have in common to share a line.
+/// The key by which similar events are grouped into one line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Alike {
     Role(Role, Option<PeerId>),
@@ -134,7 +133,7 @@ enum Alike {
     Proposed,
 }
 
-/// What `fact` shares with similar facts; absent if each of them needs its own line.
+/// The key for grouping similar facts, or `None` if `fact` always gets its own line.
 fn alike(fact: &FactFrame) -> Option<(StoreId, RegionId, Alike)> {
     let alike = match &fact.fact.body {
         FactBody::Proposed { .. } => Alike::Proposed,
@@ -157,7 +156,7 @@ fn alike(fact: &FactFrame) -> Option<(StoreId, RegionId, Alike)> {
     Some((fact.store, fact.fact.region, alike))
 }
 
-/// What a line shows.
+/// The content of a line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum What {
     /// A fact that the cluster reported.
@@ -171,9 +170,9 @@ pub enum What {
         /// The links that are no longer blocked.
         opened: Vec<Way>,
     },
-    /// The store's worker did not answer in time, and the cluster went on without it.
+    /// The store's worker did not respond in time, and the cluster continued without it.
     Late(StoreId),
-    /// This many facts were left out because there were too many.
+    /// The number of facts dropped because there were too many.
     Skipped(u64),
 }
 
@@ -184,14 +183,15 @@ pub struct Feed {
     pub lines: VecDeque<Line>,
     /// Disk writes per second at regular instants, oldest first.
     pub writes: SortedMap<StoreId, VecDeque<u32>>,
-    /// Every peer that a frame has named, by id. Lines still name those that were removed since.
+    /// Every peer seen in a frame, sorted by id. Old lines can refer to peers that were since
+    /// removed.
     pub peers: Vec<PeerMeta>,
     next: u64,
     sampled: Option<VirtualTime>,
 }
 
 impl Feed {
-    /// Adds what a frame contains.
+    /// Records the facts, disk activity and peers of a frame.
     pub fn take(&mut self, frame: &Frame) {
         if frame.facts_skipped > 0 {
             self.push(frame.now, What::Skipped(frame.facts_skipped));
@@ -240,12 +240,12 @@ impl Feed {
         self.push(at, what);
     }
 
-    /// Adds that a store has been late since `at`.
+    /// Records that a store has been late since `at`.
     pub fn was_late(&mut self, at: VirtualTime, store: StoreId) {
         self.push(at, What::Late(store));
     }
 
-    /// Forgets everything.
+    /// Clears the feed. Line numbers keep increasing.
     pub fn reset(&mut self) {
         *self = Self {
             next: self.next,
@@ -380,7 +380,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_that_campaigns_again_and_again_has_one_line() {
+    fn repeated_campaigns_share_one_line() {
         let mut feed = Feed::default();
         for term in 14..=204 {
             let mut frame = frame(term);
@@ -407,7 +407,7 @@ mod tests {
     }
 
     #[test]
-    fn a_filter_shows_one_store_and_what_a_person_did_to_any() {
+    fn store_filter_keeps_user_actions() {
         let mut feed = Feed::default();
         let mut frame = frame(1);
         frame.facts = vec![role(4, 1, Role::Leader), role(5, 1, Role::Leader)];
@@ -428,7 +428,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_names_a_store_that_was_removed_since_and_counts_both_majorities() {
+    fn line_names_removed_store_and_both_majorities() {
         let (mut feed, mut frame) = (Feed::default(), frame(1));
         feed.take(&frame);
         let removed = frame.region.peers.remove(1);
@@ -454,7 +454,7 @@ mod tests {
     }
 
     #[test]
-    fn of_blocked_ways_only_the_change_is_told() {
+    fn block_action_lists_only_changed_links() {
         let way = |from, to| (StoreId::new(from), StoreId::new(to));
         let before = [way(1, 2), way(3, 2)];
         let mut feed = Feed::default();

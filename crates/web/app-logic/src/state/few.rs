@@ -1,9 +1,9 @@
 //! Sorts short lists.
 
-/// Sorts a list of up to a few hundred elements. Elements with equal keys keep their order.
+/// Stable insertion sort for up to a few hundred elements.
 ///
-/// The sort of the standard library is quicker for long lists, but each type that is sorted adds
-/// its code to the page again, and that is much longer.
+/// The standard library's sort is faster on long lists, but adds much more code for each element
+/// type.
 pub fn sort_by_key<T, K: Ord>(list: &mut [T], key: impl Fn(&T) -> K) {
     for end in 1..list.len() {
         let mut at = end;
@@ -19,7 +19,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_short_list_is_sorted_as_the_standard_library_does_it() {
+    fn sort_matches_std() {
         let mut list: Vec<(u32, u32)> = (0..60).map(|n| (n * 37 % 11, n)).collect();
         let mut same = list.clone();
         sort_by_key(&mut list, |(key, _)| *key);

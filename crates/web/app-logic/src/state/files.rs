@@ -1,4 +1,4 @@
-//! A lecturer's files: scenes, exercises and playlists.
+//! Custom scene, exercise and playlist files.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use super::{
     setup::{Setup, cluster_named, usual},
 };
 
-/// In the place of an address: the file that the user dropped or chose last.
+/// Placeholder URL for the file that the user last dropped or selected.
 pub const OWN_FILE: &str = "own";
 /// The cluster in which a page shows an exercise.
 const EXERCISE: &str = "exercise";
@@ -18,9 +18,9 @@ const EXERCISE: &str = "exercise";
 /// The files that the page has read.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Files {
-    /// Whether the page has asked for what its address names.
+    /// Whether the files named in the URL have been requested.
     pub(crate) has_asked: bool,
-    /// How many files are on their way.
+    /// The number of pending downloads.
     pub(crate) awaited: usize,
     /// The file that the live cluster began with.
     pub live: Option<Rc<ScenarioFile>>,
@@ -28,26 +28,26 @@ pub struct Files {
     pub(crate) shown: Option<Rc<ScenarioFile>>,
     /// The chapters of the playlist; empty without one.
     pub chapters: Vec<Chapter>,
-    /// The present chapter, counted from 0.
+    /// The zero-based index of the current chapter.
     pub chapter: usize,
 }
 
 /// A scene of a playlist.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Chapter {
-    /// The id of one of our scenes, or the address of a file.
+    /// The id of a built-in scene, or the URL of a file.
     pub name: String,
-    /// Absent for our scenes, and until the file has arrived.
+    /// `None` for built-in scenes, and until the file has loaded.
     pub file: Option<Rc<ScenarioFile>>,
 }
 
-/// Whether the value of a parameter names a lecturer's file, and none of our scenes or lessons.
+/// Whether a parameter value refers to a custom file rather than a built-in scene or lesson.
 #[must_use]
 pub fn is_file(text: &str) -> bool {
     text == OWN_FILE || text.contains(".toml")
 }
 
-/// A parameter of an address, with the `&` before it; empty without a value.
+/// Formats `&name=value` with percent-encoding. Returns an empty string for `None`.
 pub(crate) fn parameter(name: &str, value: Option<&str>) -> String {
     let Some(value) = value else {
         return String::new();
@@ -63,14 +63,14 @@ pub(crate) fn parameter(name: &str, value: Option<&str>) -> String {
 }
 
 impl Setup {
-    /// Whether the page's own cluster begins with the scenario of the address. Otherwise the page
-    /// shows it as a film, and keeps its cluster.
+    /// Whether the URL's scenario initializes the page's own cluster. Otherwise it is played as a
+    /// recording and the cluster is unchanged.
     #[must_use]
     pub fn is_scenario_live(&self) -> bool {
         self.embed || self.named.as_str() == EXERCISE
     }
 
-    /// The address of a page with the exercise in `file`.
+    /// The URL that opens the exercise in `file`.
     #[must_use]
     pub fn exercise_address(&self, file: &str) -> String {
         let setup = Self {
@@ -82,7 +82,7 @@ impl Setup {
         setup.address(&cluster, usual()) + &parameter("scenario", Some(file)) + &goal
     }
 
-    /// This setup without what belongs to its exercise.
+    /// This setup without its exercise options.
     #[must_use]
     pub fn without_exercise(&self) -> Self {
         match self.named.as_str() == EXERCISE {
@@ -97,7 +97,7 @@ impl Setup {
 }
 
 impl State {
-    /// The file of the run that is shown; absent if it has none.
+    /// The file of the shown run, if any.
     #[must_use]
     pub fn shown_file(&self) -> Option<&ScenarioFile> {
         match self.shows_recording() {
@@ -106,7 +106,7 @@ impl State {
         }
     }
 
-    /// Whether the other run that was opened last is a scene, one of ours or from a file.
+    /// Whether the most recently opened run is a built-in or custom scene.
     pub(crate) const fn has_scene(&self) -> bool {
         self.scene.is_some() || self.files.shown.is_some()
     }

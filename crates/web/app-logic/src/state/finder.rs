@@ -12,7 +12,7 @@ pub struct Finder {
     pub(crate) course: Option<Course>,
     /// The test that the user selected. Empty selects all tests.
     pub(crate) test: Option<String>,
-    /// The newest answer; absent until the worker has answered once.
+    /// The latest answer, or `None` until the worker first responds.
     pub answer: Option<Answer>,
     /// The browser's error if the worker could not start.
     pub failure: Option<String>,
@@ -22,11 +22,11 @@ pub struct Finder {
     pub cause: Option<usize>,
     /// The ids of the causes that the user has ruled out.
     pub ruled_out: Vec<String>,
-    /// The demonstration that runs now.
+    /// The active demo.
     pub guide: Option<Guide>,
     /// The title and the steps of the demonstration that begins as soon as there is a leader.
     pub waiting: Option<(String, Demo)>,
-    /// The number of the newest question.
+    /// The sequence number of the latest query.
     pub(crate) asked: u32,
 }
 
@@ -41,9 +41,9 @@ pub struct Guide {
     pub store: StoreId,
     /// The stores that have the bug.
     pub stores: Vec<StoreId>,
-    /// How many steps are done.
+    /// The number of completed steps.
     pub done: usize,
-    /// How many keys the demonstration has written.
+    /// The number of keys that the demo has written.
     pub(crate) written: u64,
     /// The leader that removes itself. The demonstration drops its last messages.
     pub(crate) leaving: Option<StoreId>,
@@ -108,7 +108,7 @@ impl Finder {
         causes.any(|cause| cause.demo.is_none() && !cause.bug.is_empty())
     }
 
-    /// Whether the newest question has no answer yet.
+    /// Whether the latest query is still pending.
     #[must_use]
     pub fn is_waiting(&self) -> bool {
         let answered = self.answer.as_ref().map(|answer| answer.number);
@@ -124,7 +124,7 @@ mod tests {
     use crate::i18n::{english, injected_bugs};
 
     #[test]
-    fn lessons_scenes_and_bugs_of_causes_exist() {
+    fn causes_refer_to_existing_lessons_scenes_and_bugs() {
         let library = Library::read().expect("valid data");
         let lessons = include_str!("../../../../../www/scenarios/index.toml");
         let english = english();

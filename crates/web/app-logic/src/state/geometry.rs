@@ -19,13 +19,12 @@ pub struct Point {
 }
 
 impl Point {
-    /// A point with these coordinates.
     #[must_use]
     pub const fn new(x: f64, y: f64) -> Self {
         Self { x, y }
     }
 
-    /// The point at `share` of the way to `other`.
+    /// Linear interpolation: the point at fraction `share` of the way to `other`.
     #[must_use]
     pub fn towards(self, other: Self, share: f64) -> Self {
         Self::new(
@@ -54,12 +53,11 @@ pub enum Side {
     Below,
 }
 
-/// The place of one store.
+/// The position of one store.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Place {
-    /// Which store.
     pub store: StoreId,
-    /// The centre of its dial.
+    /// The center of its dial.
     pub at: Point,
     /// On which side its card is.
     pub side: Side,
@@ -74,18 +72,14 @@ pub struct Island {
     pub x: f64,
     /// Its upper edge.
     pub y: f64,
-    /// How wide it is.
     pub width: f64,
-    /// How high it is.
     pub height: f64,
 }
 
 /// The available space on the stage.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Room {
-    /// Its width.
     pub width: f64,
-    /// Its height.
     pub height: f64,
     /// Whether store cards shrink to a name below the dial.
     pub small: bool,
@@ -100,9 +94,9 @@ pub struct Geometry {
     pub room: Room,
     /// The scale of the dials: 1 is a dial of 132 pixels.
     pub dial: f64,
-    /// The centre of the ring.
+    /// The center of the ring.
     pub center: Point,
-    /// The half axes of the ring.
+    /// The semi-axes of the ring.
     pub radius: Point,
     /// The stores, by id.
     pub places: Vec<Place>,
@@ -112,11 +106,11 @@ pub struct Geometry {
     pub partitions: Vec<f64>,
 }
 
-/// How far beside its link a message travels, in pixels. Each direction has its own side.
+/// The lateral offset of a message from its link, in pixels. Each direction uses its own side.
 pub const LANE: f64 = 8.0;
 /// With more stores than this, store cards show less.
 pub const CROWD: usize = 5;
-/// At most this many stores of an island form one arc.
+/// Maximum number of stores that an island lays out in a single arc.
 const ARC: usize = 4;
 const PARTITION: f64 = 14.0;
 const ISLAND_MARGIN: f64 = 14.0;
@@ -126,7 +120,7 @@ const CARD: f64 = 184.0;
 const WIDE_CARD: f64 = 300.0;
 /// The width of the toolbar in the upper right corner with its margins, in pixels.
 const TOOLS: f64 = 160.0;
-/// The space that most store cards take. With it, stores and cards are in the middle of an island.
+/// The typical width of a store card, used to center stores and cards in an island.
 const USUAL_CARD: f64 = 150.0;
 /// The height of a store's name below its dial, in pixels.
 const NAME: f64 = 30.0;
@@ -134,8 +128,8 @@ const NAME: f64 = 30.0;
 const NAME_WIDTH: f64 = 120.0;
 
 impl Geometry {
-    /// Places `stores` in `room` in their order. `cut` are the groups of a partition; empty without
-    /// one.
+    /// Lays out `stores` in order. `cut` holds the partition groups and is empty without a
+    /// partition.
     #[must_use]
     pub fn new(room: Room, stores: &[StoreId], cut: &[Vec<StoreId>]) -> Self {
         let torn = cut.len() > 1;
@@ -160,7 +154,7 @@ impl Geometry {
         geometry
     }
 
-    /// The place of `store`; absent if it has none.
+    /// The position of `store`, if it is on the stage.
     #[must_use]
     pub fn place(&self, store: StoreId) -> Option<Place> {
         self.places
@@ -230,8 +224,8 @@ impl Geometry {
         Some((at(reach), at(length - reach)))
     }
 
-    /// At which share of the path from `a` to `b` the first partition line is; absent if it crosses
-    /// none.
+    /// The fraction of the path from `a` to `b` before the first partition line, or `None` if it
+    /// crosses none.
     #[must_use]
     pub fn partition_share(&self, a: Point, b: Point) -> Option<f64> {
         let edge = PARTITION / 2.0 + 24.0;
@@ -342,8 +336,8 @@ fn dial_scale(room: Room, stores: usize, top: f64, bottom: f64) -> f64 {
     crowd.min(height.min(width) * 1.12).max(0.46)
 }
 
-/// The centre and the half axes of the ring. It fills its room: with an odd number of stores, the
-/// lowest stores are above the lowest point of the ellipse.
+/// The center and semi-axes of the ring, sized to fill the room. With an odd number of stores, the
+/// lowest ones sit above the bottom of the ellipse.
 fn orbit(room: Room, stores: usize, dial: f64, top: f64, bottom: f64) -> (Point, Point) {
     let count = stores.max(1) as f64;
     let reach = 54.0 * dial;
@@ -534,7 +528,7 @@ mod tests {
     }
 
     #[test]
-    fn every_dial_is_inside_of_the_stage_and_touches_no_other() {
+    fn dials_fit_stage_without_overlap() {
         for room in [ROOM, LOW, PHONE] {
             for count in 3..=9 {
                 let geometry = Geometry::new(room, &stores(count), &[]);
@@ -552,7 +546,7 @@ mod tests {
     }
 
     #[test]
-    fn no_two_dials_touch_on_the_islands_of_any_cut_in_two() {
+    fn dials_do_not_overlap_in_two_way_partition() {
         for room in [ROOM, LOW, PHONE] {
             for count in 3..=9_u64 {
                 for far in 1..count {
@@ -573,7 +567,7 @@ mod tests {
     }
 
     #[test]
-    fn the_names_below_dials_near_a_partition_are_free() {
+    fn dials_do_not_cover_names_near_partition() {
         for (room, most) in [(DESK, 9), (LOW, 5), (EMBED, 5), (SMALL_EMBED, 5)] {
             for count in 3..=most {
                 let all = stores(count);
@@ -595,7 +589,7 @@ mod tests {
     }
 
     #[test]
-    fn no_link_of_an_island_runs_behind_a_card_or_another_dial() {
+    fn island_links_avoid_cards_and_dials() {
         for room in [ROOM, DESK, LOW] {
             for far in 1..=4_usize {
                 let all = stores(5);
@@ -643,7 +637,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_keeps_each_group_on_its_own_side_of_the_partition() {
+    fn groups_stay_on_their_side_of_partition() {
         let all = stores(5);
         let cut = vec![all[2..].to_vec(), all[..2].to_vec()];
         let geometry = Geometry::new(ROOM, &all, &cut);
@@ -660,7 +654,7 @@ mod tests {
     }
 
     #[test]
-    fn no_dial_of_an_island_touches_the_partition_beside_a_lesson() {
+    fn dials_stay_inside_islands_beside_lesson() {
         let room = Room {
             width: 737.0,
             height: 572.0,
@@ -696,7 +690,7 @@ mod tests {
     }
 
     #[test]
-    fn healing_brings_every_store_back_to_its_place() {
+    fn healing_restores_positions() {
         let all = stores(5);
         let whole = Geometry::new(ROOM, &all, &[]);
         let torn = Geometry::new(ROOM, &all, &[all[..1].to_vec(), all[1..].to_vec()]);
@@ -705,7 +699,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_that_returns_under_another_id_moves_no_other_one() {
+    fn replacing_store_id_keeps_positions() {
         let all = stores(5);
         let mut again = all.clone();
         again[2] = StoreId::new(6);

@@ -1,8 +1,7 @@
-//! The conversation with the page around an embed: reads its requests, and writes what it hears.
+//! The message protocol between an embed and its host page.
 //!
-//! A request is a text, `raft-playground/1 7 crash S2`: the version, a number for the answer, and a
-//! line. Answers and events are JSON after the same mark. The other page may be careless or
-//! hostile, so nothing in a request is trusted.
+//! A request is a string such as `raft-playground/1 7 crash S2`: the version, a request id and a
+//! command. Responses and events are JSON with the same prefix. Requests are untrusted input.
 
 use protocol::{AskId, Run};
 use types::{
@@ -14,25 +13,24 @@ use types::{
 
 use super::{State, decimals::decimals, embed, is_alive};
 
-/// The start of every message.
+/// The prefix of every message.
 pub const MARK: &str = "raft-playground/";
-/// The version of the messages.
+/// The protocol version.
 const VERSION: &str = "1";
-/// The longest request, in bytes.
+/// Maximum length of a command, in bytes.
 const LENGTH_MAX: usize = 1_000;
-/// At most this many requests are read in a second.
+/// Maximum number of requests per second.
 const COUNT_MAX: u32 = 60;
 
-/// A request of the page around an embed.
+/// A request from the host page.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Request {
-    /// The number for the answer.
+    /// The request id, echoed in the response.
     pub ask: AskId,
-    /// What it asks for.
     pub order: Order,
 }
 
-/// What the page around an embed asks for.
+/// A command from the host page.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Order {
     /// Changes how virtual time passes.
@@ -45,26 +43,25 @@ pub enum Order {
     InView(bool),
     /// Reads the state of the cluster.
     State,
-    /// Makes a link to a moment; to the present if it is absent.
+    /// Creates a link to the given time, or to the present for `None`.
     Link(Option<VirtualTime>),
-    /// Anything else is a line as in a scenario. The lesson worker reads it.
+    /// Any other command is a scenario line, which the lesson worker parses.
     Line(String),
 }
 
-/// A request that makes no sense.
+/// A rejected request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Refusal {
-    /// The number for the answer; absent if the request has none.
+    /// The request id, if it could be parsed.
     pub ask: Option<AskId>,
-    /// Why it was refused.
     pub reason: &'static str,
 }
 
-/// Reads a message. Returns nothing for messages of other programs.
+/// Parses a request. Returns `None` for messages without the protocol prefix.
 ///
 /// # Errors
 ///
-/// Why the message was refused.
+/// Returns a `Refusal` if the request is malformed, too long or has an unsupported version.
 pub fn read(message: &str) -> Option<Result<Request, Refusal>> {
     let mut words = message.strip_prefix(MARK)?.splitn(3, ' ');
     let version = words.next();
@@ -110,13 +107,13 @@ fn order(line: &str) -> Result<Order, &'static str> {
     Ok(order)
 }
 
-/// Seconds of virtual time.
+/// Parses a virtual time in seconds.
 fn moment(text: &str) -> Result<VirtualTime, &'static str> {
     let us = embed::decimal(text, 6).map(VirtualTime::new);
     us.ok_or("a moment is a number of seconds")
 }
 
-/// Counts requests, so that a flood of them costs nothing.
+/// Rate limiter for requests.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub struct Budget {
     since_ms: f64,
@@ -124,11 +121,11 @@ pub struct Budget {
 }
 
 impl Budget {
-    /// Whether the next request is read. The error says whether it is the first one that is not.
+    /// Counts a request against the limit.
     ///
     /// # Errors
     ///
-    /// If there were too many in this second.
+    /// Fails if the limit for this second is exceeded. The error is `true` for the first rejection.
     pub fn take(&mut self, real_ms: f64) -> Result<(), bool> {
         if real_ms - self.since_ms >= 1_000.0 {
             (self.since_ms, self.count) = (real_ms, 0);
@@ -141,13 +138,13 @@ impl Budget {
     }
 }
 
-/// A message for the page around the embed.
+/// Adds the protocol prefix to a message for the host page.
 #[must_use]
 pub fn message(json: &str) -> String {
     format!("{MARK}{VERSION} {json}")
 }
 
-/// The answer to a request: a JSON value, or why it was refused.
+/// The response to a request: a JSON value or an error message.
 #[must_use]
 pub fn answer(ask: AskId, result: Result<&str, &str>) -> String {
     let (name, value) = match result {
@@ -157,7 +154,7 @@ pub fn answer(ask: AskId, result: Result<&str, &str>) -> String {
     message(&format!(r#"{{"answer":{ask},"{name}":{value}}}"#))
 }
 
-/// A text as JSON.
+/// Quotes `text` as a JSON string. Control characters become spaces.
 #[must_use]
 pub fn quoted(text: &str) -> String {
     let mut json = String::from("\"");
@@ -172,7 +169,7 @@ pub fn quoted(text: &str) -> String {
 }
 
 impl State {
-    /// An event for the page around the embed. `detail` is a JSON object.
+    /// An event for the host page. `detail` is a JSON object.
     #[must_use]
     pub fn event(&self, name: &str, detail: &str) -> String {
         let now = self.frame.as_ref().map_or(0, |frame| frame.now.get());
@@ -242,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_has_a_version_a_number_and_a_line() {
+    fn valid_requests_are_parsed() {
         assert_eq!(order_of("play"), Order::Run(Run::Play));
         assert_eq!(order_of("speed 0.1"), Order::Run(Run::Speed(100)));
         assert_eq!(
@@ -257,14 +254,14 @@ mod tests {
     }
 
     #[test]
-    fn messages_of_other_programs_are_none_of_ours() {
+    fn unrelated_messages_are_ignored() {
         for message in ["", "{}", "webpackHotUpdate", "raft-playgroun", "\0"] {
             assert_eq!(read(message), None, "{message:?}");
         }
     }
 
     #[test]
-    fn hostile_requests_are_refused() {
+    fn malformed_requests_are_rejected() {
         let long = format!("1 1 {}", "x".repeat(10_000));
         for rest in [
             "",
@@ -292,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn a_flood_is_reported_once_and_ends_with_its_second() {
+    fn rate_limit_is_reported_once_and_resets() {
         let mut budget = Budget::default();
         let results: Vec<_> = (0..1_000).map(|_| budget.take(10.0)).collect();
         assert_eq!(results.iter().filter(|one| one.is_ok()).count(), 60);
@@ -302,14 +299,14 @@ mod tests {
     }
 
     #[test]
-    fn whatever_was_refused_is_quoted_as_json() {
+    fn quoted_produces_valid_json() {
         let text = "\"</script>\\\n\u{1}é";
         let read: String = serde_json::from_str(&quoted(text)).expect("it is JSON");
         assert_eq!(read, "\"</script>\\  é");
     }
 
     #[test]
-    fn the_report_is_json_with_every_store() {
+    fn report_is_json_with_all_stores() {
         let state = page(frame(1_500_000));
         let event = state.event("state", &state.report());
         let json = event.strip_prefix("raft-playground/1 ").expect("the mark");

@@ -1,4 +1,4 @@
-//! What the inspector knows of one store, and when it asks for updates.
+//! The inspector's data for one store, and its polling schedule.
 
 use protocol::{Answer, AskId, Hashes, Query, QueryError};
 use serde::{Deserialize, Serialize};
@@ -15,8 +15,8 @@ const EVERY_MS: f64 = 250.0;
 const IDLE_MS: f64 = 1_000.0;
 /// An unanswered query is sent again after this many real milliseconds.
 const GIVE_UP_MS: f64 = 2_000.0;
-/// On a busy computer, a running store may leave this many queries unanswered before it counts as
-/// silent.
+/// Unanswered queries tolerated before a running store is shown as unresponsive. The machine may
+/// just be busy.
 const HICCUPS: u32 = 8;
 
 /// A tab of the inspector.
@@ -58,20 +58,19 @@ impl Tab {
     }
 }
 
-/// The state of the inspector.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Inspector {
     /// The open tab.
     pub tab: Tab,
-    /// The store's own view of itself, from its last answer.
+    /// The state that the store last reported.
     pub view: Option<Box<StoreView>>,
-    /// The rows on its disk, from its last answer.
+    /// The disk rows that the store last reported.
     pub rows: Option<RowsView>,
-    /// The hashes, from its last answer.
+    /// The hashes from the last response.
     pub hashes: Option<Hashes>,
-    /// Why the last query had no answer; absent if it had one.
+    /// Why the last query failed, or `None` if it succeeded.
     pub silent: Option<QueryError>,
-    /// How many queries in a row a running store left unanswered.
+    /// The number of consecutive queries that a running store has not answered.
     hiccups: u32,
     /// How far the list of the open tab is scrolled, in pixels.
     pub scroll: f64,
@@ -81,7 +80,7 @@ pub struct Inspector {
 }
 
 impl Inspector {
-    /// Forgets everything about the store, but keeps the open tab.
+    /// Clears the store's data but keeps the open tab.
     pub fn forget(&mut self) {
         *self = Self {
             tab: self.tab,
@@ -117,13 +116,13 @@ impl Inspector {
         }
     }
 
-    /// Notes that a query was sent with this id.
+    /// Records the id of a sent query.
     pub fn asked(&mut self, ask: AskId) {
         self.waiting.push(ask);
     }
 
-    /// Takes an answer; returns false if the query is outdated. `is_hiccup` means that a store that
-    /// runs did not answer; its last answer then stays.
+    /// Handles a response. Returns `false` if the query is stale. `is_hiccup` means that a running
+    /// store did not respond, in which case its previous data is kept.
     pub fn answer(
         &mut self,
         ask: AskId,
@@ -161,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn it_asks_at_most_four_times_a_second() {
+    fn polls_at_most_four_times_per_second() {
         let mut inspector = Inspector::default();
         inspector.open(Tab::Raft);
         let mut asked = 0;
@@ -172,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn it_asks_less_often_while_nothing_happens() {
+    fn polls_less_often_when_idle() {
         let mut inspector = Inspector::default();
         inspector.open(Tab::Storage);
         assert_eq!(inspector.due(STORE, seen(1), 0.0).len(), 2);
@@ -182,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_to_an_older_question_is_ignored() {
+    fn stale_response_is_ignored() {
         let mut inspector = Inspector::default();
         inspector.asked(7);
         let error = Err(QueryError::Silent { store: STORE });
@@ -192,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_that_runs_is_silent_once_it_has_not_answered_for_long() {
+    fn running_store_is_silent_after_repeated_timeouts() {
         let mut inspector = Inspector::default();
         for ask in 0..=HICCUPS {
             assert_eq!(inspector.silent, None, "after {ask}");

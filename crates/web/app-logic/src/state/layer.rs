@@ -1,4 +1,4 @@
-//! What lies above the page, and in which order Escape closes it.
+//! UI layers and the order in which Escape closes them.
 
 use types::verdict::HistoryVerdict;
 
@@ -24,9 +24,9 @@ pub enum Layer {
     Explanation,
     /// A run that is being opened.
     Job,
-    /// A moment of the past. A recording stays, because it would not come back.
+    /// A past moment. Escape does not close a recording, because it could not be reopened.
     Past,
-    /// The welcome of a first visit.
+    /// The welcome shown on a first visit.
     Welcome,
 }
 
@@ -44,7 +44,7 @@ const LAYERS: [Layer; 9] = [
 ];
 
 impl State {
-    /// What Escape closes next; absent if nothing is open.
+    /// The layer that Escape closes next, if any.
     #[must_use]
     pub fn top_layer(&self) -> Option<Layer> {
         LAYERS.into_iter().find(|layer| self.has_layer(*layer))
@@ -67,10 +67,10 @@ impl State {
     /// The verdict with visible details.
     #[must_use]
     pub fn shown_verdict(&self) -> Option<Verdict> {
-        // What was violated says which bug it is.
+        // The violated invariant would give away the bug.
         let open = self.verdict.filter(|_| !self.is_guessing())?;
         let is_there = match open {
-            // The presentation view has only the answer to a question.
+            // The presenter view shows only *Why?* answers, not verdicts.
             Verdict::Invariant => self.violation.is_some() && !self.presenter.on,
             Verdict::History => {
                 let frame = self.frame.as_ref();
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn escape_closes_one_thing_after_the_other_from_the_top() {
+    fn escape_closes_layers_top_down() {
         let cases: [&[&str]; 6] = [
             &["dialog", "partition", "card", "explanation", "past"],
             &["dialog", "card", "presentation", "past"],

@@ -5,14 +5,13 @@ use types::frame::Frame;
 
 use super::{State, files::parameter, page::Panel};
 
-/// The state of the lessons.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Lessons {
-    /// All lessons; absent until the list has been fetched.
+    /// All lessons, or `None` until the index has been fetched.
     pub index: Option<Index>,
-    /// The open lesson, as its worker shows it; absent if none is open.
+    /// The open lesson, as reported by its worker.
     pub open: Option<Box<LessonView>>,
-    /// Why there is no list or no lesson; absent if there was no error.
+    /// The error from loading the index or the lesson, if any.
     pub failure: Option<String>,
     /// Whether a step ended, or another one began, while the small layout showed another panel.
     pub has_news: bool,
@@ -55,8 +54,8 @@ impl State {
         open.is_some_and(|view| view.state == StepState::Preparing)
     }
 
-    /// Whether the small layout leaves out what the open panel says itself, or does not need: the
-    /// verdicts beside a lesson and beside their own details.
+    /// Whether the small layout hides the verdicts to save height: while their details are open, or
+    /// while a lesson is shown and no invariant is violated.
     #[must_use]
     pub fn needs_height(&self) -> bool {
         let reads = self.dock.panel == Panel::Lesson && self.has_side_panel();
@@ -124,13 +123,13 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn only_a_step_that_its_script_still_prepares_is_being_prepared() {
+    fn is_preparing_step_follows_step_state() {
         assert!(in_lesson(StepState::Preparing).is_preparing_step());
         assert!(!in_lesson(StepState::Reading).is_preparing_step());
     }
 
     #[test]
-    fn a_lesson_needs_the_height_of_the_verdicts_unless_one_of_them_is_bad() {
+    fn lesson_hides_verdicts_unless_violated() {
         let mut state = in_lesson(StepState::Reading);
         assert!(state.needs_height());
         let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));

@@ -1,4 +1,4 @@
-//! Links with properties of their own, and how the user changes them.
+//! Per-link network overrides.
 
 use types::{action::Action, id::StoreId, link::LinkPlan};
 
@@ -7,7 +7,7 @@ use super::State;
 /// A directed link: sender and receiver.
 pub type Way = (StoreId, StoreId);
 
-/// The links that a change is about.
+/// The links that a change applies to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Links {
     /// From the first store to the second.
@@ -23,9 +23,9 @@ pub enum Links {
 pub enum LinkChange {
     /// The latency of every message, in milliseconds.
     Latency(u64),
-    /// Messages lost, in thousandths.
+    /// The loss rate, in thousandths.
     Loss(u64),
-    /// Messages that others can overtake, in thousandths.
+    /// The reordering rate, in thousandths.
     Reorder(u64),
     /// The bandwidth, in bytes per millisecond.
     Bandwidth(u64),
@@ -77,7 +77,7 @@ impl State {
         }
     }
 
-    /// The properties of a link that differ from the settings; absent if none does.
+    /// The link's override, or `None` if it matches the cluster settings.
     #[must_use]
     pub fn own_plan(&self, way: Way) -> Option<LinkPlan> {
         let ordered = self.pending(|action| match action {
@@ -105,8 +105,8 @@ impl State {
         ways.all(|way| change.on(self.plan(way)) == self.plan(way))
     }
 
-    /// Gives links a property, or that of the settings if they have it already. Without a property,
-    /// everything is as in the settings again.
+    /// Toggles a property on the links: sets it, or restores the cluster setting if they all have
+    /// it already. `None` resets all properties.
     pub(crate) fn change_links(&self, links: Links, change: Option<LinkChange>) -> Vec<Action> {
         let usual = LinkPlan::of(&self.settings());
         let is_so = change.is_some_and(|change| self.are_so(links, change));
@@ -133,7 +133,8 @@ impl State {
             .collect()
     }
 
-    /// Undoes *One way* on these links; absent if nothing is blocked there, or must stay so.
+    /// Undoes *One way* on these links. Returns `None` if none is blocked or the action is not
+    /// allowed.
     fn unblock(&self, links: &[Way]) -> Option<Action> {
         let mut ways = self.blocked().to_vec();
         ways.retain(|&(from, to)| !links.contains(&(from, to)) && !links.contains(&(to, from)));

@@ -10,7 +10,7 @@ use types::{
 
 use crate::state::State;
 
-/// What a log has at an index.
+/// The content of a log at an index.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Slot {
     /// The entry was compacted, or is part of a snapshot.
@@ -21,7 +21,7 @@ pub enum Slot {
     Missing,
 }
 
-/// What the log of `store` has at `index`.
+/// Looks up `index` in the log of `store`.
 #[must_use]
 pub fn slot(store: &StoreFrame, index: LogIndex) -> Slot {
     if store.peer.is_none() {
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_snapshot_stands_for_is_compacted_and_not_missing() {
+    fn entries_covered_by_snapshot_are_compacted() {
         let taken = log(1, (12, 6), &[6], 12);
         assert_eq!(slot(&taken, LogIndex::new(12)), Slot::Compacted);
         assert_eq!(slot(&taken, LogIndex::new(14)), Slot::Missing);
@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn a_deposed_leader_with_a_longer_tail_does_not_hold_what_was_committed_since() {
+    fn deposed_leader_lacks_later_commits() {
         let state = with(vec![
             log(1, (5, 5), &[6, 6, 6, 6, 6], 6),
             log(2, (5, 5), &[6, 7, 7], 8),
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_of_an_earlier_term_on_four_of_five_disks_waits_for_one_of_the_leaders_own() {
+    fn earlier_term_entry_is_not_committed_by_counting() {
         let (leader, term) = (StoreId::new(1), Term::new(9));
         let state = figure_8(Some(1));
         assert_eq!(
@@ -203,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_whose_place_another_one_has_is_replaced_for_good_once_that_is_committed() {
+    fn is_replaced_reports_commit_of_replacement() {
         let state = figure_8(Some(1));
         let store = state.store(StoreId::new(2)).expect("a store");
         let replaced = |entry: &EntryBrief, term| {
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_of_the_leaders_term_waits_for_disks_and_then_for_their_answers() {
+    fn current_term_entry_waits_for_disks_then_replies() {
         let leader = StoreId::new(5);
         let mut state = figure_8(Some(5));
         assert_eq!(standing(&state, 5, 7), (1, CommitStatus::NeedsDisks));
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_on_its_disk_yet_a_store_does_not_hold() {
+    fn unpersisted_entry_is_not_held() {
         let mut wet = log(2, (5, 5), &[6, 6], 6);
         wet.durable = LogIndex::new(6);
         let state = with(vec![log(1, (5, 5), &[6, 6], 7), wet.clone()]);

@@ -1,4 +1,4 @@
-//! Single messages in flight, as the newest frame contains them.
+//! Individual in-flight messages of the latest frame.
 
 use types::{
     event::{EventId, MadeBy},
@@ -60,7 +60,7 @@ mod tests {
     use crate::state::tests::message;
 
     #[test]
-    fn a_message_is_found_by_the_name_that_the_stage_writes() {
+    fn message_name_round_trips() {
         let (id, _) = key(&message(3, 0, 0));
         for copy in [(id, false), (id, true)] {
             assert_eq!(named(&name(copy)), Some(copy));

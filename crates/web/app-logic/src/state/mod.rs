@@ -112,11 +112,10 @@ pub enum Phase {
     WrongBuild,
     /// The conductor's worker failed, with this error.
     Died(String),
-    /// The cluster could not be opened.
     CannotOpen(OpenError),
-    /// The address has an invalid part.
+    /// The URL is invalid.
     BadUrl,
-    /// The browser allows no worker, with this error.
+    /// The browser could not create a worker. Contains the error.
     NoWorker(String),
 }
 
@@ -125,7 +124,7 @@ pub enum Phase {
 pub struct ShownBug {
     /// The fault in the code.
     pub title: String,
-    /// What to look at.
+    /// The observable effect of the bug.
     pub effect: String,
     /// The steps of the run.
     pub demo: Box<Demo>,
@@ -135,12 +134,12 @@ pub struct ShownBug {
     pub guesses: Vec<Guess>,
     /// Whether the user has guessed it.
     pub is_guessed: bool,
-    /// Whether the address led here. The run then begins just before the bug does harm.
+    /// Whether the run was opened from the URL. It then starts just before the bug takes effect.
     pub is_linked: bool,
 }
 
 impl ShownBug {
-    /// Names the bug if this guess is right, and marks the guess otherwise.
+    /// Reveals the bug if the guess is right, and marks the guess as wrong otherwise.
     pub(crate) fn guess(&mut self, nth: usize) {
         match self.guesses.get_mut(nth) {
             Some(guess) if guess.title == self.title => {
@@ -153,12 +152,12 @@ impl ShownBug {
     }
 }
 
-/// A possible answer to the question which bug a run has.
+/// A candidate answer when the user guesses the bug.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Guess {
     /// The fault in the code.
     pub title: String,
-    /// What would be seen with it.
+    /// The observable effect of this bug.
     pub effect: String,
     /// Whether the user chose it, although the run has another bug.
     pub is_wrong: bool,
@@ -173,7 +172,7 @@ impl Phase {
         }
     }
 
-    /// Whether no cluster will open before the user does something.
+    /// Whether opening a cluster requires user action.
     #[must_use]
     pub const fn is_final(&self) -> bool {
         !matches!(self, Self::Booting | Self::Opening | Self::Open)
@@ -206,7 +205,7 @@ pub enum Purpose {
     Setting(&'static str),
     /// Any other action.
     Act,
-    /// The inspector.
+    /// To refresh the inspector.
     Inspect,
     /// The recording, to save it.
     Recording,
@@ -216,7 +215,7 @@ pub enum Purpose {
     Moment,
     /// To compare a run with an injected bug and the same run without it.
     Compare,
-    /// To explain why something is as it is.
+    /// To answer a *Why?* query.
     Why,
     /// To open a recording from a file.
     Film,
@@ -232,27 +231,26 @@ pub enum Purpose {
     Schedule,
     /// To start another cluster from a moment of the past.
     Branch,
-    /// An action for the page around an embed, which gave the request this number.
+    /// An action requested by the host page, with its request id.
     HostAct(AskId),
-    /// The same for a link.
+    /// A link requested by the host page, with its request id.
     HostLink(AskId),
 }
 
 /// A notice that stays until the user closes it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ShownNotice {
-    /// A stable number for it.
+    /// A stable id.
     pub number: u64,
-    /// What it says.
     pub what: PageNotice,
 }
 
-/// Something that the user should know.
+/// A notification for the user.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PageNotice {
     /// A notice from the conductor.
     Notice(Notice),
-    /// An action was impossible.
+    /// An action was rejected.
     Misuse(Misuse),
     /// The scheduler got a request, but cannot act on it yet for this reason.
     Waits(DisabledReason),
@@ -264,7 +262,7 @@ pub enum PageNotice {
     Unreadable(String),
     /// A file could not be created.
     NoFile(protocol::QueryError),
-    /// These parameters of the address are unknown.
+    /// Unknown URL parameters.
     Ignored(Vec<String>),
     /// The user tried to change the past.
     InThePast,
@@ -274,13 +272,13 @@ pub enum PageNotice {
     NoRecording(protocol::ReplayError),
     /// A moment of the past cannot be shown.
     NoMoment(protocol::ReplayError),
-    /// The cluster or the lesson does not have what the address names.
+    /// The URL refers to something that the cluster or lesson does not have.
     Value(SetupError),
-    /// The page around an embed asked for something impossible, for this reason.
+    /// A request from the host page was rejected for this reason.
     Host(String),
-    /// A lecturer's file cannot be used, for this reason.
+    /// A custom file is unusable for this reason.
     File(String),
-    /// The address does not permit this.
+    /// The `allow` parameter forbids the action.
     NotAllowed,
 }
 
@@ -289,7 +287,7 @@ pub enum PageNotice {
 pub(crate) struct Lateness {
     pub(crate) since: VirtualTime,
     pub(crate) since_real_ms: f64,
-    /// Whether it is late for so long that the stage shows it.
+    /// Whether it has been late long enough to be shown on the stage.
     pub(crate) is_shown: bool,
     /// Whether the list of events shows it.
     pub(crate) is_told: bool,
@@ -298,17 +296,17 @@ pub(crate) struct Lateness {
 /// All of the page's state.
 #[derive(Debug, Clone, PartialEq)]
 pub struct State {
-    /// The parameters of the address.
+    /// The parsed URL parameters.
     pub setup: Setup,
     /// The state of the connection to the conductor.
     pub phase: Phase,
-    /// Where the disks are stored; absent until the cluster is open.
+    /// Where the disks are stored, or `None` until the cluster is open.
     pub disks: Option<DiskKind>,
     /// Whether the cluster existed before this page.
     pub resumed: bool,
     /// The frame that is shown: the newest one, or a moment of the past.
     pub frame: Option<Rc<Frame>>,
-    /// Present while a moment of the past is shown.
+    /// Set while a past moment is shown.
     pub past: Option<Past>,
     /// The run of the user's own servers that is shown instead of the cluster.
     pub watched: Option<WatchedRun>,
@@ -320,7 +318,7 @@ pub struct State {
     pub timeline: Timeline,
     /// Replicas that make no progress.
     pub stalls: Stalls,
-    /// The first invariant violation; absent if there was none.
+    /// The first invariant violation, if any.
     pub violation: Option<Rc<Violation>>,
     /// The injected bug that the shown run demonstrates.
     pub shown_bug: Option<ShownBug>,
@@ -328,19 +326,18 @@ pub struct State {
     pub opened_from: Option<Overlay>,
     /// The run with the bug beside the same run without it, while the user compares them.
     pub comparison: Option<Box<Comparison>>,
-    /// The stores that are in another state than in the other run, while two runs are compared.
+    /// The stores whose state differs from the other run in a comparison.
     pub(crate) different_stores: Vec<StoreId>,
     /// The scene that is shown instead of the live run, by its id.
     pub scene: Option<&'static str>,
-    /// Why something is as it is; absent until the user asks.
+    /// The current *Why?* query, if any.
     pub why: Option<Why>,
     /// The verdict with open details.
     pub verdict: Option<Verdict>,
-    /// How the page looks.
     pub appearance: Appearance,
     /// Whether this is a first visit and the welcome is still open.
     pub welcome: bool,
-    /// Whether the user asked for the key space, the scheduler and the numbers of the run.
+    /// Whether the key space, the scheduler and the run statistics are shown.
     pub details: bool,
     /// The size of the window.
     pub window: Window,
@@ -350,17 +347,14 @@ pub struct State {
     pub partition: PartitionTool,
     /// The dialog or menu that is open.
     pub overlay: Option<Overlay>,
-    /// The dock.
     pub dock: Dock,
     /// What the user typed into the open dialog.
     pub forms: Forms,
-    /// What the dialog *Share* offers.
+    /// The state of the *Share* dialog.
     pub share: Share,
     /// The event that is chosen in the last row of the menu *Run until…*.
     pub until: Until,
-    /// The client's form.
     pub client: ClientForm,
-    /// The inspector.
     pub inspector: Inspector,
     /// The symptom finder.
     pub finder: Finder,
@@ -368,30 +362,28 @@ pub struct State {
     pub own_log: OwnLog,
     /// The list of lessons, and the open lesson.
     pub lessons: Lessons,
-    /// The course tests.
     pub course: CourseTests,
-    /// Whether the lesson in the address has started.
+    /// Whether the lesson named in the URL has started.
     pub(crate) has_begun_lesson: bool,
     /// The notices that the user has not closed.
     pub notices: Vec<ShownNotice>,
-    /// Queries that wait for an answer, and their purposes.
+    /// Pending queries and their purposes.
     pub queries: SortedMap<AskId, Purpose>,
-    /// How far the replay worker is with its job, in virtual time; absent if it has not said so.
+    /// The replay worker's progress in virtual time, if it has reported any.
     pub job_at: Option<VirtualTime>,
-    /// What uses the browser's storage while it is full; absent otherwise. The second part is the
-    /// cluster that the user wants to delete, before the user has confirmed it.
+    /// Storage usage while the browser's storage is full, and the cluster whose deletion awaits
+    /// confirmation.
     pub storage: Option<(StorageUse, Option<ClusterName>)>,
     /// The order of the stores in their ring.
     pub ring: Ring,
     /// The open explanation.
     pub explanation: Option<Explanation>,
-    /// The presenter view.
     pub presenter: Presenter,
-    /// What an embed knows of the page around it.
+    /// The connection to the host page of an embed.
     pub host: embed::Host,
-    /// A lecturer's files.
+    /// Custom scenario and playlist files.
     pub files: files::Files,
-    /// What a reload restores.
+    /// The state to restore after a reload.
     pub(crate) reload: Reload,
     /// Whether virtual time passes again when the user leaves *Run your own Raft*.
     pub(crate) resumes_after_own_raft: bool,
@@ -410,14 +402,14 @@ pub struct State {
 }
 
 impl State {
-    /// Whether the user guesses which bug the shown run has, so that nothing may name it.
+    /// Whether the user is still guessing the bug, in which case the UI must not reveal it.
     #[must_use]
     pub fn is_guessing(&self) -> bool {
         let bug = self.shown_bug.as_ref().filter(|_| self.past.is_some());
         bug.is_some_and(|bug| !bug.guesses.is_empty())
     }
 
-    /// Whether this line names the bug that the user still guesses.
+    /// Whether this line would reveal the bug that the user is guessing.
     #[must_use]
     pub fn is_secret(&self, what: &What) -> bool {
         let names_bug = match what {
@@ -494,8 +486,8 @@ impl State {
         state.follow_address()
     }
 
-    /// Names the parts of the address without an effect. Opens the symptom finder if the address
-    /// has a text for it or names a bug.
+    /// Reports ignored URL parameters, and opens the symptom finder if the URL has a symptom or a
+    /// bug.
     fn follow_address(mut self) -> Self {
         if !self.setup.ignored.is_empty() {
             self.notify(PageNotice::Ignored(self.setup.ignored.clone()));
@@ -527,7 +519,7 @@ impl State {
         }
     }
 
-    /// What the shown frame contains about a store.
+    /// The store's state in the shown frame.
     #[must_use]
     pub fn store(&self, id: StoreId) -> Option<&StoreFrame> {
         let frame = self.frame.as_ref()?;
@@ -606,7 +598,7 @@ impl State {
         stores.map(|store| store.commit).max().unwrap_or_default()
     }
 
-    /// How many of `stores` have a vote in the region that is shown.
+    /// The number of voters of the shown region among `stores`.
     #[must_use]
     pub fn votes_of(&self, stores: &[StoreId]) -> usize {
         let Some(region) = self.region() else {
@@ -627,7 +619,7 @@ impl State {
         }
     }
 
-    /// How many of `stores` run and have a vote in the region that is shown.
+    /// The number of running voters of the shown region among `stores`.
     #[must_use]
     pub fn votes_at_hand(&self, stores: &[StoreId]) -> usize {
         let mut running = stores.to_vec();
@@ -635,13 +627,13 @@ impl State {
         self.votes_of(&running)
     }
 
-    /// How many votes are a quorum.
+    /// The quorum size.
     #[must_use]
     pub fn quorum(&self) -> usize {
         self.voters() / 2 + 1
     }
 
-    /// How many voters the region has.
+    /// The number of voters in the shown region.
     #[must_use]
     pub fn voters(&self) -> usize {
         self.voting_stores().len()
@@ -666,7 +658,7 @@ pub const fn is_majority(votes: usize, voters: usize) -> bool {
     votes > voters / 2
 }
 
-/// Whether a store runs.
+/// Whether the store's process is alive, even if paused.
 #[must_use]
 pub fn is_alive(life: &Life) -> bool {
     match life {

@@ -1,4 +1,4 @@
-//! The user's own log: what the worker found in it.
+//! The analysis of a log that the user opened.
 
 use log_check::Answer;
 
@@ -7,7 +7,7 @@ use log_check::Answer;
 pub struct OwnLog {
     /// Whether a log was opened and has no final verdict yet.
     pub is_reading: bool,
-    /// The newest answer; absent until there is one.
+    /// The worker's latest result, if any.
     pub answer: Option<Box<Answer>>,
     /// The browser's error if the worker could not start.
     pub failure: Option<String>,

@@ -16,7 +16,7 @@ pub enum Verdict {
     Invariant,
     /// The linearizability of the clients' history.
     History,
-    /// Why a store has its role.
+    /// The answer to a *Why?* query.
     Why,
 }
 
@@ -29,7 +29,7 @@ pub struct PartitionTool {
     pub far_side: SortedSet<StoreId>,
     /// The partition line: its start and its current end.
     pub line: Option<PartitionLine>,
-    /// The stores that shall vote.
+    /// The stores selected as voters.
     pub voters: SortedSet<StoreId>,
 }
 
@@ -38,7 +38,7 @@ pub struct PartitionTool {
 pub struct Window {
     /// Whether the page uses the small layout.
     pub small: bool,
-    /// Whether the window is so low that the dock starts folded.
+    /// Whether the window is so short that the dock starts collapsed.
     pub low: bool,
     /// The stage's width and height in pixels.
     pub stage: (f64, f64),
@@ -54,14 +54,14 @@ impl Default for Window {
     }
 }
 
-/// The dock.
+/// The state of the dock.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Dock {
     /// The open panel of the dock, or of the small layout.
     pub panel: Panel,
-    /// Whether the user folded it; absent while the height of the window decides.
+    /// Whether the user collapsed the dock. With `None`, the window height decides.
     pub folded: Option<bool>,
-    /// Which events are shown.
+    /// The feed filter.
     pub filter: Filter,
     /// The visible part of the timeline.
     pub viewport: Viewport,
@@ -74,15 +74,13 @@ pub struct Dock {
 /// What the user typed into the open dialog. Each dialog opens empty.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Forms {
-    /// The settings.
     pub settings: SettingsForm,
     /// The name of another cluster.
     pub new_name: String,
-    /// Whether the present cluster stays when the user starts a new one.
+    /// Whether to keep the current cluster when starting a new one.
     pub keeps_cluster: bool,
     /// The key of a split.
     pub split_key: String,
-    /// The search.
     pub search: Search,
 }
 
@@ -98,10 +96,10 @@ impl Default for Forms {
     }
 }
 
-/// What the dialog *Share* offers.
+/// The state of the *Share* dialog.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Share {
-    /// The part of the address that leads to a moment; absent until the user asks for a link.
+    /// The part of the URL that identifies a moment, or `None` until the user requests a link.
     pub link: Option<String>,
     /// The text that was copied last.
     pub copied: Option<String>,
@@ -115,7 +113,7 @@ pub enum Tool {
     Select,
     /// Draws a partition.
     Partition,
-    /// Chooses the stores that shall vote in the region that is shown.
+    /// Selects the voters of the shown region.
     Voters,
 }
 
@@ -123,18 +121,18 @@ pub enum Tool {
 /// beside them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Panel {
-    /// The timeline.
+    /// The timeline panel.
     #[default]
     Timeline,
     /// The list of events.
     Events,
     /// The log matrix.
     Log,
-    /// The inspector.
+    /// The store inspector.
     Inspect,
-    /// The client.
+    /// The client form and its operations.
     Client,
-    /// The lesson. Only the small layout has it, the others show the lesson beside the stage.
+    /// The lesson. Only a panel in the small layout; other layouts show it beside the stage.
     Lesson,
 }
 
@@ -186,6 +184,6 @@ pub enum Overlay {
     Share,
     /// The list of lessons.
     Lessons,
-    /// The search.
+    /// The search dialog.
     Search,
 }

@@ -8,8 +8,8 @@ use super::{State, spots::PartitionLine};
 const LINE_MIN: f64 = 24.0;
 
 impl State {
-    /// The groups after another partition line separates the stores that are `far` from the others,
-    /// in each present group. Absent if the line separates no stores.
+    /// Splits each current group into the stores that match `far` and the rest. Returns `None` if
+    /// no group is split.
     #[must_use]
     pub fn parted(&self, far: impl Fn(&StoreId) -> bool) -> Option<Vec<Vec<StoreId>>> {
         let whole = [self.stores()];
@@ -25,14 +25,13 @@ impl State {
         (parts.len() > groups.len()).then_some(parts)
     }
 
-    /// The groups after the partition that is being drawn; absent if it separates no stores.
+    /// The groups that the partition being drawn would create, or `None` if it separates no stores.
     #[must_use]
     pub fn partition_groups(&self) -> Option<Vec<Vec<StoreId>>> {
         self.parted(|store| self.partition.far_side.contains(store))
     }
 
-    /// The line that is being drawn; absent while it is so short that the press may become a click
-    /// on a store or button.
+    /// The line being drawn, or `None` while it is short enough to count as a click.
     #[must_use]
     pub fn drawn_line(&self) -> Option<PartitionLine> {
         self.partition.line.filter(is_drawn)
@@ -77,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn stores_that_are_cut_off_one_by_one_stay_apart() {
+    fn isolated_stores_stay_in_separate_groups() {
         let mut groups = Vec::new();
         for store in [5, 4, 3] {
             let mut state = cut(&[]);
@@ -93,7 +92,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_alone_cannot_be_cut_off_once_more() {
+    fn isolated_store_cannot_be_isolated_again() {
         let state = cut(&[&[2], &[1, 3, 4, 5]]);
         let way = |store| {
             state
@@ -108,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn a_second_partition_leaves_the_first_one_standing() {
+    fn second_partition_preserves_first() {
         let mut state = cut(&[&[1, 2], &[3, 4, 5]]);
         state.partition.far_side = [1, 3].map(StoreId::new).into();
         let groups = numbered(&[&[2], &[1], &[4, 5], &[3]]);
@@ -118,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn the_partition_waits_for_the_cluster() {
+    fn partition_tool_requires_open_cluster() {
         let mut state = cut(&[]);
         let press = KeyPress {
             key: "p".to_owned(),

@@ -1,4 +1,4 @@
-//! The moment of the past that is shown instead of the present.
+//! State for viewing past moments and recordings.
 
 use std::{cmp::Ordering, rc::Rc};
 
@@ -7,17 +7,17 @@ use types::{frame::Frame, settings::Settings, time::VirtualTime, verdict::Violat
 
 use super::{Purpose, State, feed::Feed, ring::Ring, timeline::Timeline};
 
-/// Elections that wait longer than this are held back for a prepared run.
+/// A longer election timeout means that a prepared run is suppressing elections.
 const SLOW_ELECTION_MS: u64 = 10_000;
 
 /// A part of a scene.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ScenePart {
-    /// What led to the moment that it is about.
+    /// Before the scene's key moment.
     Before,
-    /// The moment that it is about.
+    /// The key moment.
     Subject,
-    /// How it goes on.
+    /// After the key moment.
     After,
 }
 
@@ -26,10 +26,9 @@ pub enum ScenePart {
 pub struct Past {
     /// The first moment of a recording or a prepared run.
     pub(crate) begin: VirtualTime,
-    /// The moment that a scene is about.
+    /// The key moment of a scene.
     pub(crate) subject: Option<VirtualTime>,
-    /// When the last step of the playback happened, in real milliseconds; absent while it is
-    /// paused.
+    /// The real time of the last playback step in milliseconds, or `None` while paused.
     pub(crate) played_ms: Option<f64>,
     /// The speed that the user chose for the playback, in thousandths of real time.
     pub(crate) speed: Option<u32>,
@@ -37,15 +36,15 @@ pub struct Past {
     pub live: Rc<Frame>,
     /// Whether the live run continues when the user returns to the present.
     pub(crate) resumes: bool,
-    /// The query for a moment that has no answer yet.
+    /// The pending seek request.
     pub(crate) asked: Option<AskId>,
-    /// The moment to ask for after that answer. Only the newest request counts.
+    /// The next seek target. Only the latest one is kept.
     pub(crate) next: Option<Goal>,
-    /// The page's own run; present while a recording from a file is shown.
+    /// The page's own run, saved while a recording is shown.
     pub(crate) own: Option<Box<LiveRun>>,
 }
 
-/// What the page knows of its own run, and shows again after the recording.
+/// The state of the page's own run, restored when the recording is closed.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct LiveRun {
     pub(crate) frame: Option<Rc<Frame>>,
@@ -86,7 +85,7 @@ impl State {
         self.shows_recording() && self.comparison.is_none() && (is_named || has_step)
     }
 
-    /// How the shown moment relates to the one that the scene is about; absent without a scene.
+    /// The shown moment relative to the scene's key moment, or `None` without a scene.
     #[must_use]
     pub fn scene_part(&self) -> Option<ScenePart> {
         if self.host.part.is_some() && !self.shows_recording() {
@@ -101,8 +100,7 @@ impl State {
         })
     }
 
-    /// The shown scene, and the shown moment in seconds; the moment is absent if it is the one that
-    /// the scene is about.
+    /// The shown scene and the time in seconds. The time is `None` at the scene's key moment.
     #[must_use]
     pub fn scene_moment(&self) -> Option<(&'static str, Option<String>)> {
         let (scene, part) = (self.scene?, self.scene_part()?);
@@ -111,8 +109,8 @@ impl State {
         Some((scene, (part != ScenePart::Subject).then(at)))
     }
 
-    /// The settings of a cluster that continues from the shown moment. Prepared runs often hold
-    /// elections back, and nobody waits a minute for a leader.
+    /// The settings for a cluster that continues from the shown moment. Prepared runs often use
+    /// very long election timeouts, which are reset to the default.
     #[must_use]
     pub fn settings_to_continue(&self) -> Option<Settings> {
         let mut settings = self.frame.as_ref()?.settings;
@@ -132,7 +130,8 @@ impl State {
         self.shows_recording() && self.scene.is_some_and(is_it)
     }
 
-    /// Whether the dock is folded. A low window has it folded until the user needs it.
+    /// Whether the dock is collapsed. In a short window it is collapsed by default, unless the
+    /// scene or lesson needs the logs.
     #[must_use]
     pub fn is_folded(&self) -> bool {
         let lesson = self.lessons.open.as_ref();
@@ -148,7 +147,7 @@ impl State {
         past.or(self.frame.as_ref())
     }
 
-    /// Whether the page waits for another run, and still shows the one before.
+    /// Whether another run is loading. The previous one is still shown.
     #[must_use]
     pub fn is_opening_run(&self) -> bool {
         self.queries
@@ -156,7 +155,7 @@ impl State {
             .any(|purpose| *purpose == Purpose::Film)
     }
 
-    /// Whether the page waits for another moment.
+    /// Whether a seek is pending.
     #[must_use]
     pub fn is_moving(&self) -> bool {
         self.past.as_ref().is_some_and(|past| past.asked.is_some())

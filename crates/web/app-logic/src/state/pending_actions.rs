@@ -11,7 +11,7 @@ use types::{
 
 use crate::state::{Phase, State};
 
-/// An action that the conductor has not answered, or that was carried out after the newest frame.
+/// An action that the conductor has not acknowledged, or that was applied after the latest frame.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct PendingAction {
     pub(crate) ask: AskId,
@@ -19,8 +19,8 @@ pub(crate) struct PendingAction {
     is_done: bool,
 }
 
-/// The speed that the page asked for last. The next frame may have left before; then the one after
-/// it shows the new speed.
+/// The most recently requested speed. The next frame may already be in flight, so only the one
+/// after it is sure to reflect the change.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub(crate) struct PendingSpeed {
     running: Option<bool>,
@@ -39,7 +39,7 @@ impl State {
         self.pending_speed.is_next_frame_late = true;
     }
 
-    /// Whether virtual time passes.
+    /// Whether virtual time is running.
     #[must_use]
     pub fn running(&self) -> bool {
         let shown = match &self.past {
@@ -59,7 +59,7 @@ impl State {
         self.pending_speed.permille.or(shown).unwrap_or(1_000)
     }
 
-    /// Called for each frame, or after the time of one while virtual time is paused.
+    /// Called once per frame, or once per frame interval while paused.
     pub(crate) fn age_pending_speed(&mut self) {
         if !std::mem::take(&mut self.pending_speed.is_next_frame_late) {
             self.pending_speed = PendingSpeed::default();
@@ -75,7 +75,7 @@ impl State {
         });
     }
 
-    /// Takes the conductor's answer to an action. The next frame shows its result.
+    /// Handles the conductor's response to an action. The next frame shows its result.
     pub(crate) fn order_answered(&mut self, ask: AskId, is_taken: bool) {
         self.pending_actions
             .retain(|order| is_taken || order.ask != ask);
@@ -86,7 +86,7 @@ impl State {
         answered.for_each(|order| order.is_done = true);
     }
 
-    /// Forgets the actions that a new frame shows.
+    /// Drops the pending actions that a new frame reflects.
     pub(crate) fn forget_shown_orders(&mut self) {
         self.pending_actions.retain(|order| !order.is_done);
         self.age_pending_speed();
@@ -100,11 +100,11 @@ impl State {
             .find_map(|order| read(&order.action))
     }
 
-    /// The process state of a store or the scheduler; absent if it does not exist. A machine that
-    /// is late only briefly counts as running.
+    /// The process state of a store or the scheduler, or `None` if it does not exist. A machine
+    /// that is late only briefly counts as running.
     #[must_use]
     pub fn life(&self, machine: StoreId) -> Option<Life> {
-        // Among a student's servers, the scheduler's number is that of the first server.
+        // In a student's cluster, the first server has the same id as the scheduler.
         let life = match self.store(machine) {
             Some(store) => &store.life,
             None => self.scheduler().filter(|_| machine == StoreId::SCHEDULER)?,
@@ -127,7 +127,7 @@ impl State {
         Some(ordered.unwrap_or_else(|| life.clone()))
     }
 
-    /// The name of the injected bug chosen for a store; absent for correct rules.
+    /// The name of the bug injected into a store, if any.
     #[must_use]
     pub fn injected_bug<'a>(&'a self, shown: &'a StoreFrame) -> Option<&'a str> {
         let ordered = self.pending(|action| match action {

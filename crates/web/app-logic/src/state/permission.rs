@@ -1,4 +1,4 @@
-//! What the reader of an embed, and the page around it, may do to the cluster.
+//! Permissions of an embed's reader and host page.
 
 use types::{
     action::Action,
@@ -8,14 +8,14 @@ use types::{
 use super::{State, embed::Options};
 
 impl Options {
-    /// Whether the address permits this.
+    /// Whether the `allow` parameter grants `permission`.
     #[must_use]
     pub fn allows(&self, permission: Permission) -> bool {
         let allowed = self.allowed.as_ref();
         allowed.is_none_or(|allowed| allowed.contains(&permission))
     }
 
-    /// The value of the parameter `allow`; absent if everything is permitted.
+    /// The value of the `allow` parameter, or `None` if everything is allowed.
     #[must_use]
     pub fn allow(&self) -> Option<String> {
         let allowed = self.allowed.as_ref()?;
@@ -29,7 +29,7 @@ impl Options {
 }
 
 impl State {
-    /// Whether the address permits an action.
+    /// Whether the `allow` parameter permits `action`.
     #[must_use]
     pub fn allows(&self, action: &Action) -> bool {
         self.setup.options.allows(action.permission())
@@ -60,7 +60,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_the_address_allows_is_done() {
+    fn disallowed_actions_are_rejected() {
         let mut state = limited(&[Permission::Crash]);
         let (crash, pause) = (
             Action::Crash { store: STORE },
@@ -78,14 +78,14 @@ mod tests {
     }
 
     #[test]
-    fn each_command_names_the_permission_that_its_actions_need() {
+    fn command_permission_matches_its_actions() {
         let mut frame = frame(1_000);
         frame.scheduler = Some(types::frame::Life::Up);
         frame.stores[1].life = types::frame::Life::Crashed;
         let state = page(frame);
         let mut count = 0;
         for command in state.commands(&[STORE, StoreId::new(2)]) {
-            // Dialogs come later.
+            // Skip confirmation dialogs.
             let Ok(msg) = state.confirmed(command) else {
                 continue;
             };
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn buttons_say_what_is_not_allowed() {
+    fn disallowed_commands_are_disabled() {
         let state = limited(&[Permission::Crash]);
         let refusal = Err(DisabledReason::NotAllowed);
         assert!(state.availability(commands::CRASH.on(STORE)).is_ok());
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn the_page_around_an_embed_may_do_no_more_than_its_reader() {
+    fn host_page_has_same_permissions_as_reader() {
         let mut state = limited(&[Permission::Crash]);
         let mut ask = |action: Action| {
             let result = Ok(vec![action]);
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn every_permission_is_in_the_documentation_and_in_the_form_that_makes_embeds() {
+    fn permissions_appear_in_docs_and_embed_builder() {
         let page = include_str!("../../../../../docs/reference/embed-api.md");
         let form = include_str!("../../../../../www/examples/build.html");
         for (name, _) in PERMISSIONS {
@@ -144,13 +144,13 @@ mod tests {
     }
 
     #[test]
-    fn an_address_names_what_is_allowed() {
+    fn allow_parameter_is_parsed() {
         let read = |text: &str| Setup::from_pairs([("allow".to_owned(), text.to_owned())]);
         let setup = read("restart crash");
         assert_eq!(setup.options.allow().as_deref(), Some("crash+restart"));
         assert_eq!(read("none").options.allowed, Some(Vec::new()));
         assert_eq!(Setup::default().options.allow(), None);
-        // A misspelt name starts nothing, so it never allows more.
+        // A misspelled name is an error, so it never grants extra permissions.
         assert_eq!(read("crash restrat").errors.len(), 1);
     }
 }

@@ -114,7 +114,7 @@ pub(crate) fn is_same_instant(then: VirtualTime, now: VirtualTime) -> bool {
 }
 
 impl State {
-    /// The place to restore after a reload. An embed has none: it always begins as its author says.
+    /// The place to restore after a reload. Embeds have none: they always start as configured.
     #[must_use]
     pub fn place(&self) -> Option<Place> {
         if self.setup.embed || self.reload.pending.is_some() {

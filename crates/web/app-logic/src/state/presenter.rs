@@ -14,37 +14,35 @@ use super::{
     past::ScenePart,
 };
 
-/// What a lecturer can do in the presenter view.
+/// A user action in the presenter view.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Present {
     /// Enters the view.
     Enter,
     /// Leaves it.
     Leave,
-    /// Goes to the next sentence. After the newest one, virtual time passes until there is another.
+    /// Goes to the next headline. After the latest one, runs until another appears.
     Next,
-    /// Goes to the previous sentence and its moment. Both go on in the neighbouring chapter of a
-    /// playlist.
+    /// Goes to the previous headline. In a playlist, `Next` and `Before` continue into the adjacent
+    /// chapter.
     Before,
     /// Goes to a chapter of the playlist, counted from 0.
     Chapter(usize),
 }
 
-/// The state of the view.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Presenter {
     /// Whether the presenter view is open.
     pub on: bool,
-    /// Virtual time pauses when there is a sentence with a higher number than this; absent if it
-    /// does not wait for one.
+    /// If set, virtual time pauses at the first headline with a higher line number.
     pub(crate) until: Option<u64>,
 }
 
-/// A narrower stage has no room for cards beside the stores, in pixels.
+/// Minimum stage width for cards beside the stores, in pixels.
 const NARROW: f64 = 560.0;
 
 impl State {
-    /// Whether the stage is drawn as on a telephone. The presenter view keeps its layout there.
+    /// Whether the stage uses the phone layout. The presenter view keeps its own layout on phones.
     #[must_use]
     pub fn is_stage_small(&self) -> bool {
         self.window.small || self.presenter.on && self.window.stage.0 < NARROW
@@ -65,7 +63,7 @@ impl State {
         })
     }
 
-    /// The moments that a lecturer steps through, in no order: each has a sentence.
+    /// The times that the presenter steps through, unordered. Each has a headline.
     pub(crate) fn lecture_steps(&self) -> impl Iterator<Item = VirtualTime> {
         let past = self.past.as_ref().filter(|past| past.subject.is_some());
         let scene = past
@@ -74,8 +72,7 @@ impl State {
         self.headlines().map(|line| line.at).chain(scene.flatten())
     }
 
-    /// Whether the text of the scene says the most about this moment: the one that it is about, or
-    /// its end.
+    /// Whether the scene's own text describes this moment: its key moment or its end.
     #[must_use]
     pub fn is_scene_point(&self) -> bool {
         let end = self.past.as_ref().map(|past| past.live.now);

@@ -9,8 +9,8 @@ use types::{
 
 use super::State;
 
-/// The class with a region's colour, by its position among the ids of `all`. A split creates a
-/// higher id, so other regions keep their colours.
+/// The CSS class for a region's color, by its rank among the ids in `all`. A split creates a higher
+/// id, so existing regions keep their colors.
 #[must_use]
 pub fn region_class(all: impl Iterator<Item = RegionId>, region: RegionId) -> &'static str {
     const CLASSES: [&str; 8] = ["g0", "g1", "g2", "g3", "g4", "g5", "g6", "g7"];
@@ -24,7 +24,7 @@ impl State {
         Some(&self.frame.as_ref()?.region)
     }
 
-    /// The class with a region's colour.
+    /// The CSS class for a region's color.
     #[must_use]
     pub fn region_class(&self, region: RegionId) -> &'static str {
         let all = self.frame.iter().flat_map(|frame| &frame.regions);
@@ -58,7 +58,7 @@ impl State {
         self.reported().map_or(&[], |one| &one.learners)
     }
 
-    /// The region before or after the shown one, in key order; absent at the end.
+    /// The next or previous region in key order, or `None` at either end.
     #[must_use]
     pub fn region_beside(&self, behind: bool) -> Option<RegionId> {
         let frame = self.frame.as_ref()?;
@@ -73,7 +73,7 @@ impl State {
         frame.regions.get(beside?).map(|one| one.region.id)
     }
 
-    /// The scheduler's process state; absent if there is no scheduler.
+    /// The scheduler's process state, or `None` if there is no scheduler.
     #[must_use]
     pub fn scheduler(&self) -> Option<&Life> {
         self.frame.as_ref()?.scheduler.as_ref()

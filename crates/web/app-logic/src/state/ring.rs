@@ -3,7 +3,6 @@
 use types::id::StoreId;
 use types::sorted::SortedMap;
 
-/// The order of the stores.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Ring {
     order: Vec<StoreId>,
@@ -12,7 +11,7 @@ pub struct Ring {
 }
 
 impl Ring {
-    /// Takes the ids of the present stores.
+    /// Updates the ring to the current set of stores.
     pub fn take(&mut self, stores: &[StoreId]) {
         if self.order.is_empty() {
             // The ids of the first stores start at 1.
@@ -62,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wiped_store_returns_to_its_place_and_no_other_one_moves() {
+    fn wiped_store_keeps_its_position() {
         let mut ring = Ring::default();
         for (stores, order) in [
             ([1, 2, 3, 4, 5], [1, 2, 3, 4, 5]),
@@ -78,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_that_comes_later_finds_the_place_of_a_wiped_store() {
+    fn new_ring_infers_position_of_wiped_store() {
         let mut ring = Ring::default();
         ring.take(&ids(&[1, 2, 4, 5, 6]));
         assert_eq!(ring.order(), ids(&[1, 2, 6, 4, 5]));
@@ -86,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn a_new_store_stands_last_and_the_ring_closes_behind_one_that_is_taken_away() {
+    fn added_store_goes_last_and_removal_closes_gap() {
         let mut ring = Ring::default();
         ring.take(&ids(&[1, 2, 3]));
         ring.take(&ids(&[1, 2, 3, 4]));

@@ -1,6 +1,5 @@
 //! The search over commands, scenes and symptoms.
 
-/// The state of the search.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Search {
     /// The text that the user typed.
@@ -9,8 +8,8 @@ pub struct Search {
     pub at: usize,
 }
 
-/// How well `text` matches what the user typed; absent if a word is missing. A match at the start
-/// of a word ranks higher than one inside.
+/// Scores `text` against the query: the number of words that match only inside a word, so lower is
+/// better. Returns `None` if a word is missing.
 #[must_use]
 pub fn fit(typed: &str, text: &str) -> Option<usize> {
     let text = text.to_ascii_lowercase();
@@ -30,7 +29,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_word_must_fit_and_its_beginning_fits_best() {
+    fn all_words_must_match_and_prefixes_rank_first() {
         assert_eq!(fit("snap", "Send a snapshot S2"), Some(0));
         assert_eq!(fit("s2 SEND", "Send a snapshot S2"), Some(0));
         assert_eq!(fit("shot", "Send a snapshot S2"), Some(1));

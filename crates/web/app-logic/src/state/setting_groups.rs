@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn the_manual_lists_every_setting_as_it_is() {
+    fn docs_list_every_setting() {
         const HEAD: &str = "| Name | Description | Values | Default | Changeable at runtime |\n\
             | --- | --- | --- | --- | --- |\n";
         let mut words = english();
@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn every_setting_is_in_one_group_but_for_stores_and_preset() {
+    fn settings_except_stores_and_preset_have_one_group() {
         let mut grouped: Vec<&str> = GROUPS
             .iter()
             .flat_map(|group| group.settings)

@@ -1,8 +1,8 @@
-//! The settings form while the user types.
+//! Unsaved input of the settings form.
 
 use types::settings::{SettingSpec, Settings};
 
-/// The settings form while the user types. A text may not be a valid number yet.
+/// The raw input of the settings form, which may not be valid yet.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SettingsForm {
     /// The name and text of each setting that the user changed.
@@ -10,7 +10,7 @@ pub struct SettingsForm {
 }
 
 impl SettingsForm {
-    /// Takes what was typed.
+    /// Records the input for a setting.
     pub fn edit(&mut self, name: String, text: String) {
         self.touched.retain(|(other, _)| *other != name);
         self.touched.push((name, text));

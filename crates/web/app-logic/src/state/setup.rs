@@ -1,4 +1,4 @@
-//! The parameters in the page's address.
+//! Parses and builds the page's URL parameters.
 
 use protocol::{BadClusterName, ClusterName, NEW_CLUSTER, OtherRun};
 use types::settings::{SettingError, SettingSpec, Settings, TABLE};
@@ -12,49 +12,49 @@ use crate::{
     },
 };
 
-/// The parameters in the page's address.
+/// The parsed URL parameters.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Setup {
     /// The cluster to open.
     pub cluster: ClusterName,
-    /// The cluster that the address names. An embed opens its own cluster, and derives its name
-    /// from this one.
+    /// The cluster named in the URL. An embed opens its own cluster, with a name derived from this
+    /// one.
     pub named: ClusterName,
     /// The settings for a new cluster.
     pub settings: Settings,
-    /// The names of the settings in the address.
+    /// The names of the settings given in the URL.
     pub asked: Vec<&'static str>,
-    /// Whether the page is embedded in another one. It then has only stage and transport, and a
-    /// cluster of its own.
+    /// Whether the page is embedded in another one. An embed has a reduced layout and its own
+    /// cluster.
     pub embed: bool,
-    /// What an embed shows, and how it begins.
+    /// The content and initial state of an embed.
     pub options: Options,
-    /// Whether the cluster is simulated; absent if the address does not say.
+    /// Whether the cluster is simulated, if the URL specifies it.
     pub simulated: Option<bool>,
     /// Whether the cluster should be new. If one with this name exists, the page asks what to do.
     pub is_new: bool,
     /// Whether the page takes the cluster over from another tab. The link from an embed to its own
     /// tab does that.
     pub take_over: bool,
-    /// Whether the hooks for tests are on.
+    /// Whether test hooks are enabled.
     pub hooks: bool,
-    /// The language in the address; absent if it names none.
+    /// The language, if the URL specifies it.
     pub lang: Option<Lang>,
-    /// The theme in the address; absent if it names none.
+    /// The theme, if the URL specifies it.
     pub theme: Option<Theme>,
-    /// Whether to show the welcome; absent if the address does not say.
+    /// Whether to show the welcome, if the URL specifies it.
     pub welcome: Option<bool>,
-    /// The other run that the address leads to.
+    /// The scene or recording to open.
     pub run: Option<OtherRun>,
-    /// The id or the address of the lesson to open; absent if the address names none.
+    /// The id or URL of the lesson to open.
     pub lesson: Option<String>,
     /// The first step of a lesson or the first chapter of a playlist to show, counted from 0.
     pub step: usize,
-    /// The name of the course test to play; absent if the address names none, or once it plays.
+    /// The name of the course test to play. Cleared once it starts.
     pub test: Option<String>,
-    /// The text for the symptom finder, which then opens at once.
+    /// If set, the symptom finder opens with this text.
     pub symptom: Option<String>,
-    /// The injected bug that a run shows at once, by its name; absent as soon as the run opens.
+    /// The name of the injected bug to demonstrate. Cleared once its run opens.
     pub bug: Option<String>,
     /// Whether the page shows *Run your own Raft* instead of the cluster.
     pub own_raft: bool,
@@ -62,34 +62,32 @@ pub struct Setup {
     pub own_raft_lesson: bool,
     /// Unknown parameters that resemble no known one.
     pub ignored: Vec<String>,
-    /// The invalid parts of the address.
+    /// Errors found in the URL.
     pub errors: Vec<SetupError>,
 }
 
-/// An invalid part of the address.
+/// An invalid URL parameter.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SetupError {
-    /// The text is no valid name of a cluster.
+    /// An invalid cluster name.
     Cluster(String),
     /// A setting has an invalid value.
     Setting(SettingError),
     /// The parameter is unknown, but resembles a known one.
     Misspelt {
-        /// The parameter.
         name: String,
         /// The known parameter that it resembles.
         meant: &'static str,
     },
     /// A parameter of the page has an unknown value.
     Choice {
-        /// The parameter.
         name: String,
         /// The text of the value.
         text: String,
         /// The known values.
         choices: String,
     },
-    /// The parameter is there twice.
+    /// A duplicate parameter.
     Twice(String),
     /// The first parameter has no effect without the second one.
     Without(&'static str, &'static str),
@@ -103,9 +101,9 @@ impl Default for Setup {
     }
 }
 
-/// The cluster that opens if the address names none.
+/// The cluster to open if the URL names none.
 pub const DEFAULT_CLUSTER: &str = "default";
-/// The parameters that are no settings, and that embeds do not need.
+/// Parameters that are neither settings nor embed options.
 const OWN: [&str; 10] = [
     "bug",
     "cluster",
@@ -120,7 +118,7 @@ const OWN: [&str; 10] = [
 ];
 
 impl Setup {
-    /// Reads the parameters of the address.
+    /// Parses the URL's query parameters.
     pub fn from_pairs(pairs: impl IntoIterator<Item = (String, String)>) -> Self {
         let named = cluster_named(DEFAULT_CLUSTER).unwrap_or_else(|error| panic!("{error}"));
         let mut setup = Self {
@@ -194,9 +192,9 @@ impl Setup {
         setup
     }
 
-    /// The cluster that a page like this one opens if its address names `cluster` with `settings`.
+    /// The cluster that this kind of page opens for a URL with `cluster` and `settings`.
     fn opens(&self, cluster: &ClusterName, settings: Settings) -> ClusterName {
-        // The conductor has chosen a name that begins like this.
+        // Names with this prefix were already chosen by the conductor.
         let is_chosen = cluster.as_str().starts_with(EMBED);
         match self.embed && !is_chosen {
             true => embedded(cluster.as_str(), settings),
@@ -204,14 +202,14 @@ impl Setup {
         }
     }
 
-    /// How the name begins of a cluster that continues from a moment of this page.
+    /// The name prefix for clusters that continue from a moment of this page.
     #[must_use]
     pub fn stem(&self) -> ClusterName {
         let stem = if self.embed { EMBED } else { "cluster" };
         cluster_named(stem).unwrap_or_else(|error| panic!("{error}"))
     }
 
-    /// A page shows a scene as a film and keeps its own cluster. In an embed the scene is live.
+    /// A full page plays a scene as a recording and keeps its own cluster. An embed runs it live.
     fn film_scene(&mut self) {
         if !self.embed {
             let scene = self.options.scenario.take();
@@ -219,16 +217,15 @@ impl Setup {
         }
     }
 
-    /// Whether the whole cluster runs in one worker, with its disks in memory. This is so in
-    /// lessons and branches, and in embeds unless the address asks for real disks. `early.js`
-    /// decides the same.
+    /// Whether the whole cluster runs in one worker with in-memory disks. This applies to lessons,
+    /// branches, and embeds that do not request real disks. Must match `early.js`.
     #[must_use]
     pub fn is_simulated(&self) -> bool {
         self.lesson.is_some() || self.cluster.is_branch() || self.simulated.unwrap_or(self.embed)
     }
 
-    /// Whether the cluster goes on with a recorded run. An embed has no other cluster to go back
-    /// to. `early.js` decides the same.
+    /// Whether the cluster continues a recorded run. Embeds do this because they have no other
+    /// cluster to return to. Must match `early.js`.
     #[must_use]
     pub fn is_continued(&self) -> bool {
         let is_recorded = matches!(self.run, Some(OtherRun::Recording(_)));
@@ -303,8 +300,7 @@ impl Setup {
         self.choice(name, text, read, "0, 1").unwrap_or(false)
     }
 
-    /// The address that opens `cluster` with `settings` in a page like this one. It leaves out what
-    /// was invalid.
+    /// The URL that opens `cluster` with `settings` in this kind of page. Omits invalid parameters.
     #[must_use]
     pub fn address(&self, cluster: &ClusterName, settings: Settings) -> String {
         let mut text = address(cluster.as_str(), settings);
@@ -333,8 +329,8 @@ impl Setup {
         text
     }
 
-    /// The address of a lesson, or that of the default cluster. A lesson restarts its cluster
-    /// several times, so it has a cluster of its own.
+    /// The URL of a lesson, or of the default cluster for `None`. Lessons restart their cluster, so
+    /// they use a separate one.
     #[must_use]
     pub fn lesson_address(&self, lesson: Option<&str>) -> String {
         match lesson {
@@ -343,7 +339,7 @@ impl Setup {
         }
     }
 
-    /// The address of the cluster of lessons, without a lesson.
+    /// The URL of the lesson cluster, with no lesson open.
     #[must_use]
     pub fn lessons_address(&self) -> String {
         self.plain_address("lesson")
@@ -354,13 +350,13 @@ impl Setup {
         self.without_exercise().address(&cluster, usual())
     }
 
-    /// The address that plays a course test.
+    /// The URL that plays a course test.
     #[must_use]
     pub fn test_address(&self, name: &str) -> String {
         format!("{}&test={name}", self.address(&self.named, usual()))
     }
 
-    /// The settings in the address that differ from `in_force`, each with the value in the address.
+    /// The settings in the URL that differ from `in_force`, with their values from the URL.
     #[must_use]
     pub fn ignored_settings(&self, in_force: Settings) -> Vec<(&'static SettingSpec, u64)> {
         let named = self.asked.iter().filter_map(|name| {
@@ -371,8 +367,8 @@ impl Setup {
         named.collect()
     }
 
-    /// The name of another cluster with the settings of the address. The same address always gives
-    /// the same name.
+    /// A name for another cluster with the URL's settings. The same URL always yields the same
+    /// name.
     #[must_use]
     pub fn beside(&self) -> ClusterName {
         if self.is_new {
@@ -384,8 +380,8 @@ impl Setup {
         cluster_named(&name).unwrap_or_else(|_| hashed("cluster", text))
     }
 
-    /// Switches an embed to its next cluster, because the present one is open elsewhere. Returns
-    /// false if there is none left.
+    /// Switches an embed to its next cluster because the current one is open elsewhere. Returns
+    /// `false` if none is left.
     pub fn next_place(&mut self) -> bool {
         if !self.embed {
             return false;
@@ -407,7 +403,7 @@ impl Setup {
     }
 }
 
-/// Whether the parameter `disks` asks for a simulated cluster; absent for an unknown value.
+/// Parses the `disks` parameter: `true` for simulated, `None` for an unknown value.
 fn simulated(text: &str) -> Option<bool> {
     match text {
         "simulated" => Some(true),
@@ -421,24 +417,24 @@ const fn disks(is_simulated: bool) -> &'static str {
     if is_simulated { "simulated" } else { "real" }
 }
 
-/// The address of a lesson, or a valid id. An id becomes part of a file's address.
+/// Accepts a lesson URL or a valid id. The id becomes part of a file's URL.
 fn lesson_id(text: &str) -> Option<String> {
     let is_plain = |sign: char| sign.is_ascii_lowercase() || sign == '-';
     let is_id = !text.is_empty() && text.chars().all(is_plain);
     (is_id || is_file(text)).then(|| text.to_owned())
 }
 
-/// A text that can be the name of an injected bug. The symptom finder says if there is none.
+/// Checks the syntax of a bug name. The symptom finder reports unknown names.
 fn bug_name(text: &str) -> Option<String> {
     let is_plain = |sign: char| sign.is_ascii_lowercase() || sign == '_';
     let is_name = !text.is_empty() && text.chars().all(is_plain);
     is_name.then(|| text.to_owned())
 }
 
-/// How many embeds with the same address can be open at once.
+/// Maximum number of embeds with the same URL that can be open at once.
 const PLACES: u32 = 16;
 
-/// The start of the names of clusters that belong to embeds.
+/// The name prefix of embed clusters.
 const EMBED: &str = "embed";
 
 /// The cluster of an embed. Its own name keeps it apart from the clusters of tabs, and from embeds
@@ -466,7 +462,8 @@ pub(super) fn resembled(name: &str) -> Option<&'static str> {
     (count <= known.len() / 3).then_some(known)
 }
 
-/// The edit distance of two words: letters to add, remove or replace, or neighbours to swap.
+/// The edit distance between two words, counting insertions, deletions, substitutions and adjacent
+/// transpositions.
 fn distance(one: &str, other: &str) -> usize {
     let (one, other): (Vec<char>, Vec<char>) = (one.chars().collect(), other.chars().collect());
     // Known names are short, so the start of a longer text is enough.
@@ -496,7 +493,7 @@ pub fn usual() -> Settings {
 /// The setting for the number of replicas of a region.
 pub(crate) const REPLICAS: &str = "replicas";
 
-/// Lets the conductor choose a name.
+/// A placeholder name that makes the conductor generate one.
 #[must_use]
 pub fn a_new_one() -> ClusterName {
     cluster_named(NEW_CLUSTER).unwrap_or_else(|error| panic!("{error}"))
@@ -506,11 +503,11 @@ pub(super) fn cluster_named(text: &str) -> Result<ClusterName, BadClusterName> {
     ClusterName::try_from(text.to_owned())
 }
 
-/// Changes one setting without checking it against the others.
+/// Changes one setting without validating it against the others.
 ///
 /// # Errors
 ///
-/// [`SettingError`] if there is no such setting, or if the text is no valid value.
+/// Returns [`SettingError`] if the setting is unknown or the value is invalid.
 pub fn put(settings: &mut Settings, name: &str, text: &str) -> Result<(), SettingError> {
     let spec = SettingSpec::named(name)?;
     spec.set(settings, spec.parse(text)?)
@@ -544,7 +541,7 @@ pub fn changes(mut from: Settings, to: Settings) -> Vec<(&'static str, u64)> {
     changes
 }
 
-/// The address parameters that open `cluster` with `settings`. They name only what differs from
+/// The query string that opens `cluster` with `settings`. Only includes settings that differ from
 /// [`usual`].
 #[must_use]
 pub fn address(cluster: &str, settings: Settings) -> String {

@@ -1,14 +1,13 @@
-//! Notices when virtual time runs slower than requested for a while. Short delays are normal, and a
-//! number that changes all the time would not help.
+//! Detects when virtual time runs slower than requested for a sustained period. Short delays are
+//! normal and are not reported.
 
 use types::frame::{Frame, Owed};
 
 use crate::state::State;
 
-/// How long the speed must be too low, or right again, before the page shows it, in real
-/// milliseconds.
+/// How long the speed must stay low, or recovered, before the page shows it, in real milliseconds.
 const LASTS_MS: f64 = 1_500.0;
-/// The shown speed changes at most once in this time, in real milliseconds.
+/// Minimum interval between updates of the shown speed, in real milliseconds.
 const TOLD_MS: f64 = 1_000.0;
 
 /// Virtual time runs slower than requested.
@@ -16,7 +15,7 @@ const TOLD_MS: f64 = 1_000.0;
 pub struct Slow {
     /// The measured speed, in thousandths of real time.
     pub permille: u32,
-    /// What virtual time waits for; absent if it runs.
+    /// What is blocking virtual time, if anything.
     pub held_by: Option<Owed>,
     told_ms: f64,
 }
@@ -57,7 +56,7 @@ impl SpeedMonitor {
 }
 
 impl State {
-    /// The speed and its reason while virtual time is too slow; absent otherwise.
+    /// The measured speed and its cause, or `None` unless virtual time is too slow.
     #[must_use]
     pub fn slow(&self) -> Option<Slow> {
         self.speed_monitor.slow.filter(|_| self.running())
@@ -74,7 +73,7 @@ mod tests {
     use crate::state::tests::frame;
 
     #[test]
-    fn a_short_delay_is_not_told_and_a_long_one_is() {
+    fn only_sustained_slowdown_is_reported() {
         let mut watch = SpeedMonitor::default();
         let mut slow = frame(1_000);
         slow.pace.reached_permille = 400;

@@ -20,7 +20,7 @@ fn side((from, to): PartitionLine, at: Point) -> f64 {
     (to.x - from.x) * (at.y - from.y) - (to.y - from.y) * (at.x - from.x)
 }
 
-/// A box: its centre, and its width and height.
+/// A rectangle: its center and its size.
 #[derive(Debug, Clone, Copy)]
 struct Rect(Point, Point);
 
@@ -61,8 +61,8 @@ impl Geometry {
         polygon
     }
 
-    /// The centre of a label for `stores`. It is on their side of the line, near them, and covers
-    /// no store. Absent if there is no space.
+    /// The center of a label for `stores`: near them, on their side of the line, and not covering
+    /// any store. Returns `None` if there is no space.
     #[must_use]
     pub fn spot(&self, line: PartitionLine, stores: &[StoreId]) -> Option<Point> {
         let sign = self.sign(line, stores);
@@ -135,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn a_label_stands_on_the_side_of_its_stores_and_covers_none() {
+    fn label_is_on_its_side_and_covers_no_store() {
         let geometry = geometry(5);
         let line = (Point::new(380.0, 30.0), Point::new(540.0, 470.0));
         let (one, other) = geometry.sides(line.0, line.1);
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn the_two_sides_of_a_line_are_the_whole_stage() {
+    fn two_sides_cover_whole_stage() {
         let geometry = geometry(5);
         let line = (Point::new(300.0, 0.0), Point::new(300.0, 100.0));
         let (one, other) = geometry.sides(line.0, line.1);

@@ -31,7 +31,6 @@ pub struct Stall {
     pub region: RegionId,
     /// The store that has the replica, or should have it.
     pub store: StoreId,
-    /// What it needs.
     pub need: Need,
     /// The virtual time of the last change.
     pub since: VirtualTime,
@@ -40,14 +39,14 @@ pub struct Stall {
     last: LogIndex,
 }
 
-/// The replicas of the shown region that wait for something.
+/// Tracks the lagging replicas of the shown region.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Stalls {
     waiting: SortedMap<StoreId, Stall>,
 }
 
 impl Stalls {
-    /// Takes a frame of the live run.
+    /// Updates the tracker from a frame of the live run.
     pub fn take(&mut self, frame: &Frame) {
         let before = std::mem::take(&mut self.waiting);
         let leaders = frame.stores.iter();
@@ -79,7 +78,7 @@ impl Stalls {
         }
     }
 
-    /// The replica that has waited longest; absent if none has waited long enough to be reported.
+    /// The replica that has been stalled longest, if it is past the reporting threshold.
     #[must_use]
     pub fn longest(&self, now: VirtualTime) -> Option<&Stall> {
         let longest = self.waiting.values().min_by_key(|stall| stall.since)?;
@@ -142,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replica_is_reported_after_four_seconds_without_progress() {
+    fn stall_is_reported_after_four_seconds() {
         let mut stalls = Stalls::default();
         for (now, last, is_reported) in [
             (1_000_000, 5, false),
@@ -159,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_waits_who_is_down_cut_off_or_complete() {
+    fn down_partitioned_or_current_replica_is_not_stalled() {
         let reported = |change: &dyn Fn(&mut Frame)| {
             let mut stalls = Stalls::default();
             for now in [1_000_000, 9_000_000] {

@@ -22,16 +22,15 @@ use crate::{
     state::feed::{Feed, Line, What},
 };
 
-/// So many samples of a workload are kept: those of 20 minutes.
+/// Maximum number of workload samples kept (20 minutes).
 const SAMPLES_MAX: usize = 2_400;
-/// At most this many changes of one kind are kept.
+/// Maximum number of changes kept per track.
 const CHANGES: usize = 256;
-/// At most this many messages are kept.
+/// Maximum number of messages kept.
 const TRACES: usize = 1_500;
-/// At most this many marks are kept.
+/// Maximum number of marks kept.
 const MARKS: usize = 160;
-/// After this many frames with all their messages, the history of messages counts as complete
-/// again.
+/// Number of consecutive complete frames after which the message history counts as complete.
 const CALM: u32 = 8;
 
 /// The history of a value. Each value holds until the next one.
@@ -58,13 +57,13 @@ impl<T: PartialEq> Track<T> {
         }
     }
 
-    /// The present value; absent before the first change.
+    /// The current value, or `None` if it was never set.
     #[must_use]
     pub fn newest(&self) -> Option<&T> {
         self.0.back().map(|(_, value)| value)
     }
 
-    /// Each value with its start and its end. The end is absent for the present value.
+    /// Each value with its start and end time. The current value has no end.
     pub fn spans(&self) -> impl Iterator<Item = (VirtualTime, Option<VirtualTime>, &T)> {
         let end = |at: usize| self.0.get(at + 1).map(|(next, _)| *next);
         let spans = self.0.iter().enumerate();
@@ -79,11 +78,9 @@ pub enum RegionRole {
     Unknown,
     /// The store has no peer of the region.
     None,
-    /// Its peer has this role in this term.
+    /// The store's peer has this role in this term.
     Peer {
-        /// The role.
         role: Role,
-        /// The term.
         term: Term,
         /// Whether the peer is a learner, which has no vote.
         learns: bool,
@@ -93,22 +90,18 @@ pub enum RegionRole {
 /// The process state of a store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ProcessState {
-    /// It is running.
     Runs,
-    /// It is paused.
     Paused,
-    /// It is starting.
     Starts,
-    /// It is down.
+    /// Crashed or stopped.
     Down,
 }
 
 /// A message, and whether it arrived.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Trace {
-    /// The message.
     pub message: MessageFrame,
-    /// When it arrived or was lost; absent while it is in flight.
+    /// When it arrived or was lost, or `None` while it is in flight.
     pub end: Option<VirtualTime>,
     /// Whether it was lost at `end`.
     pub is_lost: bool,
@@ -122,7 +115,7 @@ pub struct Timeline {
     roles: SortedMap<(RegionId, StoreId), Track<RegionRole>>,
     processes: SortedMap<StoreId, Track<ProcessState>>,
     region: Option<RegionId>,
-    /// For this many more frames, the history of messages counts as incomplete.
+    /// Number of frames until the message history counts as complete again.
     missed: u32,
     traces: VecDeque<Trace>,
     marks: VecDeque<Line>,
@@ -132,7 +125,7 @@ pub struct Timeline {
 }
 
 impl Timeline {
-    /// Adds what a frame contains.
+    /// Records a frame.
     pub fn take(&mut self, frame: &Frame) {
         let (_, before) = self.seen.unwrap_or((frame.event, frame.now));
         if frame.facts_skipped > 0 {
@@ -176,12 +169,11 @@ impl Timeline {
         self.next_line = feed.lines.front().map_or(0, |line| line.number + 1);
     }
 
-    /// Forgets everything.
     pub fn reset(&mut self) {
         *self = Self::default();
     }
 
-    /// What workloads have achieved, oldest first.
+    /// Workload samples, oldest first.
     #[must_use]
     pub const fn load(&self) -> &VecDeque<LoadSample> {
         &self.load
@@ -204,7 +196,7 @@ impl Timeline {
         self.roles.get(&(region, store))
     }
 
-    /// When a store became leader of a region last; absent if it never did.
+    /// When the store last became leader of the region, if ever.
     #[must_use]
     pub fn elected(&self, region: RegionId, store: StoreId) -> Option<VirtualTime> {
         let leads = |role: &RegionRole| {
@@ -227,8 +219,8 @@ impl Timeline {
         self.processes.get(&store)
     }
 
-    /// The first instant from `begin` on at which a store was down; absent if there is none. Frames
-    /// show the last role of a store that is down, so a role can seem to begin after the crash.
+    /// The first time at or after `begin` when the store was down, if any. Frames show the last
+    /// role of a crashed store, so a role can appear to begin after the crash.
     #[must_use]
     pub fn down_from(&self, store: StoreId, begin: VirtualTime) -> Option<VirtualTime> {
         let mut spans = self.process(store)?.spans();
@@ -282,7 +274,7 @@ impl Timeline {
             CALM
         };
         let (event, before) = self.seen.unwrap_or((frame.event, frame.now));
-        // Frames contain lost messages several times.
+        // A lost message appears in several consecutive frames.
         let is_new = |lost: &LostMessage| lost.at > before || lost.message.id.event > event;
         let told = Flight::told(frame).filter(|flight| flight.message.region == region);
         let mut told: SortedMap<MessageKey, Flight> =
@@ -374,7 +366,7 @@ const fn process_state(life: &Life) -> ProcessState {
     }
 }
 
-/// A store's role in a region after a fact; absent if the fact does not change it.
+/// A store's role in a region after a fact, or `None` if the fact does not affect it.
 fn role_after(before: Option<&RegionRole>, body: &FactBody) -> Option<RegionRole> {
     let (old, learns) = match before {
         Some(RegionRole::Peer { role, learns, .. }) => (*role, *learns),
@@ -440,7 +432,7 @@ mod tests {
     }
 
     #[test]
-    fn roles_change_when_the_facts_say_so_and_not_when_a_frame_comes() {
+    fn role_changes_use_fact_timestamps() {
         let mut timeline = Timeline::default();
         timeline.take(&frame(1_000));
         let mut next = frame(50_000);
@@ -467,7 +459,7 @@ mod tests {
     }
 
     #[test]
-    fn where_facts_are_missing_a_role_that_changed_leaves_a_gap() {
+    fn skipped_facts_leave_gap_if_role_changed() {
         let mut timeline = Timeline::default();
         timeline.take(&frame(1_000));
         let mut next = frame(90_000);
@@ -480,7 +472,7 @@ mod tests {
     }
 
     #[test]
-    fn a_planned_crash_is_marked_at_its_own_instant() {
+    fn scheduled_crash_is_marked_at_exact_time() {
         let (mut timeline, mut feed) = (Timeline::default(), Feed::default());
         timeline.take(&frame(1_000));
         let mut next = frame(90_000);
@@ -496,7 +488,7 @@ mod tests {
     }
 
     #[test]
-    fn a_role_that_is_first_seen_after_a_crash_has_ended_already() {
+    fn role_first_seen_after_crash_has_ended() {
         let mut timeline = Timeline::default();
         for (now, region) in [(1_000, 2), (5_000, 1)] {
             let mut next = frame(now);
@@ -517,7 +509,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_is_traced_until_it_arrives_or_is_lost() {
+    fn message_is_traced_until_arrival_or_loss() {
         let mut timeline = Timeline::default();
         timeline.take(&flying(1_000, Vec::new()));
         let both = [message(1, 2_000, 20_000), message(2, 3_000, 22_000)];
@@ -540,7 +532,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_stays_when_appends_fill_the_list() {
+    fn votes_survive_eviction_by_appends() {
         let mut timeline = Timeline::default();
         timeline.take(&flying(1_000, Vec::new()));
         for tenth in 1..=10 {
@@ -562,7 +554,7 @@ mod tests {
     }
 
     #[test]
-    fn messages_that_came_and_went_between_two_frames_are_traced_unless_they_were_too_many() {
+    fn messages_between_frames_are_traced_up_to_limit() {
         let mut timeline = Timeline::default();
         timeline.take(&flying(1_000, Vec::new()));
         let mut next = flying(101_000, Vec::new());
@@ -578,7 +570,7 @@ mod tests {
     }
 
     #[test]
-    fn commands_and_turning_points_are_marked_once() {
+    fn milestones_are_marked_once() {
         let mut timeline = Timeline::default();
         let mut feed = Feed::default();
         let mut now = frame(5_000);

@@ -9,7 +9,7 @@ use types::{
 use super::State;
 
 impl State {
-    /// The events to choose from, by their locale keys. Terms and indexes begin with the next one.
+    /// The selectable events with their locale keys. Term and index default to the next value.
     #[must_use]
     pub fn until_events(&self) -> [(&'static str, UntilEvent); 8] {
         let highest = |of: fn(&StoreFrame) -> u64| {
@@ -43,8 +43,8 @@ impl State {
         }
     }
 
-    /// Whether it can still happen after the shown moment: each term and each index is reached only
-    /// once.
+    /// Whether the event can still occur after the shown moment. Each term and index is reached
+    /// only once.
     #[must_use]
     pub fn can_happen(&self, until: Until) -> bool {
         let stores = self.frame.iter().flat_map(|frame| &frame.stores);
@@ -65,7 +65,7 @@ mod tests {
     use crate::{commands::tests::page, state::tests::frame};
 
     #[test]
-    fn a_term_that_a_region_has_reached_cannot_be_waited_for_but_at_a_store_that_is_behind() {
+    fn reached_term_can_be_awaited_only_on_lagging_store() {
         let mut now = frame(900);
         let terms = [7, 7, 6];
         for (store, term) in now.stores.iter_mut().zip(terms) {

@@ -10,7 +10,7 @@ const SCALES: (f64, f64) = (2.0, 50_000.0);
 /// Microseconds in a second.
 const SECOND: f64 = 1e6;
 
-/// How the user moves or scales the timeline.
+/// A pan or zoom of the timeline.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum ViewportChange {
     /// Zooms by a factor around a point this many pixels left of the right edge.
@@ -26,9 +26,9 @@ pub enum ViewportChange {
 /// The visible part of the timeline.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub struct Viewport {
-    /// Pixels per second of virtual time; absent for the default scale.
+    /// Pixels per second of virtual time, or `None` for the default scale.
     scale: Option<f64>,
-    /// The moment at the right edge; absent while it follows the newest moment.
+    /// The time at the right edge, or `None` while following the latest time.
     end: Option<VirtualTime>,
 }
 
@@ -40,7 +40,7 @@ impl Viewport {
         self.scale.unwrap_or(usual).clamp(SCALES.0, SCALES.1)
     }
 
-    /// The moment at the right edge; absent while it follows the newest moment.
+    /// The time at the right edge, or `None` while following the latest time.
     #[must_use]
     pub const fn end(&self) -> Option<VirtualTime> {
         self.end
@@ -57,7 +57,7 @@ impl Viewport {
         self.scale = (scale > USUAL).then(|| scale.min(SCALES.1));
     }
 
-    /// Shows the last `length_us` microseconds on `width` pixels, whatever the speed is.
+    /// Fits the last `length_us` microseconds into `width` pixels, regardless of speed.
     pub fn fit(&mut self, length_us: u64, width: f64) {
         let scale = width / (length_us.max(1) as f64 / SECOND);
         self.scale = Some(scale.clamp(SCALES.0, USUAL * 10.0));
@@ -68,8 +68,8 @@ impl Viewport {
         self.end = None;
     }
 
-    /// Centres a moment on a timeline of `width` pixels, unless it is visible already. It shows
-    /// nothing after the newest moment, which is `now`.
+    /// Centers `at` on a timeline of `width` pixels unless it is already visible. Never scrolls
+    /// past `now`.
     pub fn keep_in_sight(&mut self, at: VirtualTime, now: VirtualTime, speed: u32, width: f64) {
         let Some(end) = self.end else {
             return;
@@ -128,7 +128,7 @@ mod tests {
     const NOW: VirtualTime = VirtualTime::new(10_000_000);
 
     #[test]
-    fn slow_time_is_shown_larger_until_a_person_chooses_a_size() {
+    fn scale_follows_speed_until_user_zooms() {
         let mut viewport = Viewport::default();
         assert_eq!(
             (viewport.scale(1_000), viewport.scale(100)),
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_under_the_pointer_stays_there_when_the_size_changes() {
+    fn zoom_is_anchored_at_pointer() {
         let mut viewport = Viewport::default();
         // At the default scale, 300 pixels are 3 seconds. At twice the scale they are 1.5 seconds.
         viewport.apply(ViewportChange::Zoom(2.0, 300.0), NOW, 1_000);
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_lies_beyond_the_newest_moment_or_before_the_first() {
+    fn panning_is_clamped_to_run() {
         let mut viewport = Viewport::default();
         viewport.apply(ViewportChange::Back(200.0), NOW, 1_000);
         assert_eq!(viewport.end(), Some(VirtualTime::new(8_000_000)));
@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_is_followed_to_its_end_and_not_beyond() {
+    fn keep_in_sight_stops_at_end_of_run() {
         let mut viewport = Viewport::default();
         viewport.hold(VirtualTime::new(2_000_000));
         for (at, end) in [(3_000_000, 5_000_000), (9_000_000, 10_000_000)] {
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn marks_on_the_axis_are_round_and_apart() {
+    fn axis_ticks_are_round_and_spaced() {
         assert_eq!(tick(100.0, 80.0), 1_000_000);
         assert_eq!(tick(1_000.0, 80.0), 100_000);
         assert_eq!(tick(30.0, 80.0), 5_000_000);

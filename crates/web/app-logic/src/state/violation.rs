@@ -1,4 +1,4 @@
-//! What the page knows of an invariant violation, besides the report of the checker.
+//! Context that the page derives for an invariant violation, in addition to the checker's report.
 
 use types::{
     action::Action,
@@ -17,7 +17,7 @@ use super::{
     log::{Slot, slot},
 };
 
-/// At most this many events are shown as the reasons of a violation.
+/// Maximum number of events shown as causes of a violation.
 const REASONS: usize = 6;
 
 /// Why a store is marked on the stage.
@@ -25,12 +25,12 @@ const REASONS: usize = 6;
 pub enum Mark {
     /// It violated an invariant.
     Violation,
-    /// It is in another state than in the other run, while two runs are compared.
+    /// Its state differs from the other run in a comparison.
     Difference,
 }
 
 impl Line {
-    /// When its newest event happened.
+    /// The time of the line's latest event.
     #[must_use]
     pub fn newest(&self) -> VirtualTime {
         match &self.what {
@@ -51,7 +51,7 @@ impl State {
         (has_happened && is_shown).then_some(violation)
     }
 
-    /// Why a store is marked; absent if it is not.
+    /// Why a store is marked, if it is.
     #[must_use]
     pub fn mark_of(&self, store: StoreId) -> Option<Mark> {
         let violation = self.visible_violation();
@@ -66,8 +66,7 @@ impl State {
             .then_some(Mark::Difference)
     }
 
-    /// The index of the entry that the visible violation is about; absent if it is about none in
-    /// the region that is shown.
+    /// The log index of the visible violation, if it concerns an entry of the shown region.
     #[must_use]
     pub fn broken_index(&self) -> Option<LogIndex> {
         let violation = self.visible_violation()?;
@@ -75,8 +74,8 @@ impl State {
         (is_shown && violation.index > LogIndex::ZERO).then_some(violation.index)
     }
 
-    /// How many voters had the entry of the violation on disk when it happened, and how many
-    /// voters there are. Absent if no known frame contains that.
+    /// The number of voters that had persisted the entry at the time of the violation, and the
+    /// total number of voters. Returns `None` if no available frame has that information.
     #[must_use]
     pub fn holders_at_violation(&self) -> Option<(usize, usize)> {
         let violation = self.violation.as_deref()?;
@@ -210,21 +209,21 @@ mod tests {
     }
 
     #[test]
-    fn a_violation_is_visible_from_its_own_event_on() {
+    fn violation_is_visible_from_its_event() {
         assert_eq!(violated(3_999).visible_violation(), None);
         assert!(violated(4_000).visible_violation().is_some());
-        // The live run went on.
+        // The live run has continued past the violation.
         assert_eq!(violated(5_000).visible_violation(), None);
     }
 
     #[test]
-    fn only_disks_with_the_same_entry_hold_it() {
+    fn holders_count_only_matching_entries() {
         assert_eq!(violated(4_000).holders_at_violation(), Some((1, 5)));
         assert_eq!(violated(3_999).holders_at_violation(), None);
     }
 
     #[test]
-    fn actions_elections_and_commits_led_to_a_violation_but_no_roles_of_followers() {
+    fn reasons_exclude_follower_role_changes() {
         let mut state = violated(4_000);
         let role = |store, at, role| FactFrame {
             store: StoreId::new(store),

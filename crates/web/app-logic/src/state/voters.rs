@@ -15,16 +15,15 @@ use super::{
     store_state,
 };
 
-/// What needs two majorities, and who gave its part.
+/// Progress toward the two majorities of a joint configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JointProgress {
-    /// What needs them.
     pub of: JointSubject,
     /// The old voters, and then the new ones.
     pub sets: [VoterSet; 2],
 }
 
-/// What needs two majorities.
+/// A decision that needs both majorities.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum JointSubject {
     /// The leader's last entry.
@@ -33,22 +32,21 @@ pub enum JointSubject {
     Election(StoreId),
 }
 
-/// One of two sets of voters, in order, and whether each has the entry on its disk, or gave its
-/// vote.
+/// The old or the new voters of a joint configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VoterSet {
-    /// The voters.
+    /// Each voter, and whether it has persisted the entry or granted its vote.
     pub voters: Vec<(StoreId, bool)>,
 }
 
 impl VoterSet {
-    /// How many gave their part.
+    /// The number of voters that have persisted the entry or granted their vote.
     #[must_use]
     pub fn count(&self) -> usize {
         self.voters.iter().filter(|(_, has)| *has).count()
     }
 
-    /// How many more are needed for a majority.
+    /// The number of additional voters needed for a majority.
     #[must_use]
     pub fn missing(&self) -> usize {
         (self.voters.len() / 2 + 1).saturating_sub(self.count())
@@ -56,14 +54,14 @@ impl VoterSet {
 }
 
 impl State {
-    /// The voters while two configurations count.
+    /// The old and new voters during joint consensus.
     #[must_use]
     pub fn joint(&self) -> Option<&JointVoters> {
         self.reported()?.joint.as_ref()
     }
 
-    /// While two configurations count: how many of `stores` run and are old voters, of how many,
-    /// and the same for new voters.
+    /// During joint consensus, `(running voters among stores, voters)` for the old and the new
+    /// configuration.
     #[must_use]
     pub fn joint_votes(&self, stores: &[StoreId]) -> Option<[(usize, usize); 2]> {
         let joint = self.joint()?;
@@ -74,7 +72,7 @@ impl State {
         }))
     }
 
-    /// The old and the new voters: while both count, or while the user chooses new ones.
+    /// The old and new voters, during joint consensus or while the user selects new voters.
     #[must_use]
     pub fn shown_voters(&self) -> Option<JointVoters> {
         match self.partition.tool {
@@ -95,7 +93,7 @@ impl State {
         }
     }
 
-    /// What needs two majorities now, and how far it is.
+    /// The pending commit or election during joint consensus, and its progress.
     #[must_use]
     pub fn joint_progress(&self) -> Option<JointProgress> {
         self.joint()?;
@@ -113,7 +111,7 @@ impl State {
             .max_by_key(|store| store.term);
         let candidate =
             candidate.filter(|candidate| leader.is_none_or(|leader| leader.term < candidate.term));
-        // Each peer counts by the configuration that it has applied.
+        // Each peer uses the configuration that it has applied.
         let joint = store_state::joint(candidate.or(leader)?)?;
         let (of, holds): (_, &dyn Fn(StoreId) -> bool) = match (candidate, leader) {
             (Some(candidate), _) => (JointSubject::Election(candidate.id), &|voter| {
@@ -134,8 +132,8 @@ impl State {
         })
     }
 
-    /// Which of the two majorities the leader's entry at `index` still lacks: that of the old and
-    /// that of the new voters. Absent unless two configurations count and it is not committed.
+    /// Whether the leader's entry at `index` lacks the old and the new majority. Returns `None`
+    /// outside joint consensus or if the entry is committed.
     #[must_use]
     pub fn lacks(&self, index: LogIndex) -> Option<(bool, bool)> {
         let leader = self.joint().and(self.leader())?;

@@ -5,31 +5,30 @@ use types::{id::StoreId, raft::LogIndex, time::VirtualTime};
 
 use super::{Phase, State};
 
-/// The run.
 #[derive(Debug, Clone, PartialEq)]
 pub struct WatchedRun {
     /// The query that opens it. This query and all later ones end with the run.
     pub(crate) ask: AskId,
-    /// The moments that explain it.
+    /// The key moments that explain the run.
     pub moments: Vec<WatchedMoment>,
-    /// The index of the entry that they are about; 0 for none.
+    /// The log index that the moments refer to, or 0 for none.
     pub(crate) entry: u64,
     /// Whether the user can act on its servers.
     pub(crate) can_act: bool,
-    /// Whether the servers are driven by hand already. Then the run goes on after its end.
+    /// Whether the servers are under manual control, in which case the run continues past its end.
     pub(crate) is_live: bool,
-    /// The command for a server that he types.
+    /// The server command that the user is typing.
     pub command: String,
-    /// The moment with which it opens.
+    /// The time at which the run opens.
     pub(crate) first: VirtualTime,
     /// The connection to the cluster. The run needs none, so the page works as if it were open.
     pub(crate) phase: Phase,
-    /// Where playing ends; absent for the end of the run.
+    /// Where playback stops. `None` plays to the end.
     pub(crate) until: Option<VirtualTime>,
 }
 
 impl State {
-    /// The moment that is shown; absent between two of them.
+    /// The key moment at the shown time, if any.
     #[must_use]
     pub fn watched_moment(&self) -> Option<&WatchedMoment> {
         let (run, frame) = (self.watched.as_ref()?, self.frame.as_ref()?);
@@ -44,7 +43,7 @@ impl State {
         (run.entry > 0 && begin <= frame.now && frame.now <= end).then(|| LogIndex::new(run.entry))
     }
 
-    /// Whether a server does now what cannot be right.
+    /// Whether the shown moment proves that `server` misbehaved.
     pub(super) fn is_caught(&self, server: StoreId) -> bool {
         let moment = self.watched_moment().filter(|moment| moment.is_proof);
         moment.is_some_and(|moment| moment.server == Some(server))
@@ -62,7 +61,7 @@ impl State {
         self.shows_watched() && self.watched.as_ref().is_some_and(|run| run.can_act)
     }
 
-    /// Whether the shown run goes on after its end.
+    /// Whether the shown run continues past its end.
     #[must_use]
     pub fn has_live_servers(&self) -> bool {
         self.shows_watched() && self.watched.as_ref().is_some_and(|run| run.is_live)
@@ -81,5 +80,5 @@ impl WatchedRun {
     }
 }
 
-/// At least so much time is shown around the moments, in microseconds.
+/// Minimum margin around the key moments, in microseconds.
 const MARGIN_US: u64 = 20_000;

@@ -1,4 +1,4 @@
-//! The welcome of a first visit. It proposes one action that fits the state of the cluster.
+//! The first-visit welcome, which suggests an action based on the cluster's state.
 
 use types::{frame::Life, id::StoreId};
 
@@ -13,7 +13,7 @@ pub enum FirstStep {
     Play,
     /// Crash this leader.
     Crash(StoreId),
-    /// Restart this store, because the others are no quorum.
+    /// Restart this store, because the others do not form a quorum.
     Restart(StoreId),
 }
 

@@ -1,4 +1,4 @@
-//! Why something is as it is: the question, and the answer of the replay worker.
+//! A *Why?* query and the replay worker's response.
 
 use protocol::AskId;
 use types::{
@@ -8,21 +8,20 @@ use types::{
 
 use super::{State, feed::What};
 
-/// The question, and its answer as soon as it is known.
+/// A *Why?* query and, once available, its answer.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Why {
-    /// What the question is about.
     pub topic: WhyTopic,
-    /// The store in question as it was then; absent if the question is about an operation.
+    /// The store's state at the time of the query, or `None` for a query about an operation.
     pub store: Option<Box<StoreFrame>>,
-    /// The reasons, oldest first; absent until the replay worker has answered.
+    /// The causes, oldest first, or `None` until the replay worker responds.
     pub reasons: Option<Vec<Happening>>,
     pub(crate) ask: AskId,
 }
 
 impl State {
-    /// The event that made a store answer with this message, if a report of it is still known. The
-    /// answer itself may have left later, after the store's disk.
+    /// The event that caused a store to send this response, if it is still in the feed. The
+    /// response may have been sent later, after a disk write.
     #[must_use]
     pub fn cause_of(&self, answer: &MessageFrame) -> Option<EventId> {
         let causes = self.feed.lines.iter().filter_map(|line| match &line.what {

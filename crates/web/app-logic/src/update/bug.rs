@@ -1,4 +1,5 @@
-//! Updates the run that shows an injected bug: other schedules, and the bug in the address.
+//! Handles runs that demonstrate an injected bug: alternative schedules and the `bug` URL
+//! parameter.
 
 use protocol::{Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor};
 use types::{frame::Happening, id::StoreId};
@@ -10,7 +11,7 @@ use crate::state::{
 };
 
 impl State {
-    /// Whether the search for another schedule is still going on.
+    /// Whether a search for another schedule is in progress.
     #[must_use]
     pub fn is_searching_schedule(&self) -> bool {
         let mut purposes = self.queries.values();
@@ -31,13 +32,13 @@ impl State {
         vec![Effect::send(ToConductor::Replay { ask, job })]
     }
 
-    /// Shows the schedule that was found instead of the last one.
+    /// Replaces the shown run with the schedule that was found.
     pub(super) fn found_schedule(
         &mut self,
         result: Result<ReplayResult, ReplayError>,
         real_ms: f64,
     ) -> Vec<Effect> {
-        // Otherwise the user has closed the run meanwhile.
+        // The user may have closed the run in the meantime.
         let shown = self.past.as_ref().filter(|past| past.is_file());
         let (Some(resumes), Some(bug)) = (shown.map(|past| past.resumes), &mut self.shown_bug)
         else {
@@ -64,7 +65,7 @@ impl State {
         }
     }
 
-    /// Opens the run of the bug that the address names, once the symptom finder has its steps.
+    /// Opens the run for the bug named in the URL, once the symptom finder has provided its steps.
     pub(super) fn open_named_bug(&mut self) -> Vec<Effect> {
         let demo = self.finder.cause().and_then(|cause| cause.demo.clone());
         let demo = demo.filter(|demo| self.setup.bug.as_ref() == Some(&demo.bug));
@@ -80,8 +81,8 @@ impl State {
         Vec::new()
     }
 
-    /// Plays the run of a bug, because the bug is visible in the course of events. A link leads to
-    /// the moment before the last action, so that the user sees what follows from it.
+    /// Starts playing a bug's run. A run opened from a link seeks to just before the last action
+    /// instead, so that the user can watch its consequences.
     pub(super) fn begin_bug(
         &mut self,
         bug: &ShownBug,
@@ -166,7 +167,7 @@ mod tests {
         sent.collect()
     }
 
-    /// A run from 1,000 to 901,000 with one action at 500,000, in which an invariant is violated.
+    /// A run from 1,000 to 901,000 µs that has one action at 500,000 µs and violates an invariant.
     fn shown(demo: Demo) -> ReplayResult {
         let film = vec![frame(1_000), frame(901_000)];
         let (event, at) = (film[1].event, film[1].now);
@@ -192,7 +193,7 @@ mod tests {
         }
     }
 
-    /// A page whose address names a bug, with the question for the run of the bug.
+    /// A page whose URL names a bug, with the id of the request for the bug's run.
     fn linked() -> (State, protocol::AskId, Demo) {
         let setup = Setup::from_pairs([("bug".to_owned(), BUG.to_owned())]);
         let mut state = State::new(setup, Theme::Auto, Lang::En);
@@ -226,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_leads_to_the_moment_before_the_last_action() {
+    fn bug_link_seeks_before_last_action() {
         let (mut state, ask, demo) = linked();
         let result = Ok(shown(demo));
         let sent = receive(&mut state, FromConductor::Replay { ask, result });
@@ -242,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_opens_with_the_store_and_the_panel_that_show_its_effect() {
+    fn bug_run_selects_affected_store_and_panel() {
         let (mut state, ask, demo) = linked();
         let bug = state.shown_bug.as_mut().expect("a run was opened");
         (bug.demo.store, bug.demo.panel) = (2, "client".to_owned());
@@ -257,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn another_schedule_takes_the_place_of_the_run_and_closing_it_leads_to_the_own_cluster() {
+    fn other_schedule_replaces_run_until_closed() {
         let (mut state, ask, demo) = linked();
         let result = Ok(shown(demo.clone()));
         receive(&mut state, FromConductor::Replay { ask, result });
@@ -285,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn a_search_without_success_leaves_the_run_and_says_so() {
+    fn failed_schedule_search_keeps_run_and_notifies() {
         let (mut state, ask, demo) = linked();
         receive(
             &mut state,

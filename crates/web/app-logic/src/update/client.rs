@@ -6,7 +6,7 @@ use crate::state::{
     client::{CommandKind, Field},
 };
 
-/// What the user does with the client's form.
+/// A user action in the client form.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ClientMsg {
     /// Types into a field.

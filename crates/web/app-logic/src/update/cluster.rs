@@ -1,4 +1,4 @@
-//! Updates settings and clusters: the forms, the address, and the start of a cluster.
+//! Handles settings and the cluster lifecycle: forms, the URL and starting clusters.
 
 use protocol::{ClusterName, Query, ToConductor};
 use types::{
@@ -16,37 +16,37 @@ use crate::state::{
     setup::{self, usual},
 };
 
-/// What the user does with settings and clusters.
+/// A user action on settings or clusters.
 #[derive(Debug, Clone, PartialEq)]
 pub enum ClusterMsg {
     /// Types into a field of the settings form: the name of the setting, and the text.
     EditSetting(String, String),
-    /// Leaves a field: the name of the setting, and its final text. A live setting takes effect.
+    /// Commits a field on blur: the setting's name and its final text. A live setting takes effect.
     ApplySetting(String, String),
     /// Changes settings of the running cluster.
     Set(Vec<(&'static str, u64)>),
-    /// Keeps a cluster although its settings differ from the address.
+    /// Keeps a cluster even though its settings differ from the URL.
     KeepSettings,
-    /// Opens another cluster with the settings of the address.
+    /// Opens another cluster with the URL's settings.
     OpenBeside,
     /// Types the name of a new cluster.
     Name(String),
-    /// Whether to keep the present cluster when a new one starts.
+    /// Sets whether to keep the current cluster when a new one starts.
     KeepCurrent(bool),
     /// Starts a cluster with the settings of the form.
     Start,
-    /// Wipes every disk and starts the cluster again.
+    /// Wipes every disk and restarts the cluster.
     Reset {
-        /// Whether it gets the settings of the address instead of its present ones.
+        /// Whether to use the URL's settings instead of the current ones.
         as_asked: bool,
     },
     /// Takes the cluster over from the other tab.
     TakeOver,
-    /// Starts the conductor's worker again.
+    /// Restarts the conductor's worker.
     Restart,
-    /// Loads the page again.
+    /// Reloads the page.
     Reload,
-    /// Opens the cluster without the settings in the address.
+    /// Opens the cluster without the URL's settings.
     PlainAddress,
     /// Chooses another cluster to delete, or none.
     Choose(Option<ClusterName>),
@@ -62,7 +62,7 @@ impl State {
     pub(crate) fn update_cluster(&mut self, msg: ClusterMsg) -> Vec<Effect> {
         match msg {
             ClusterMsg::EditSetting(name, text) => {
-                // Takes effect only when the user leaves the field: half a number is a number, too.
+                // Applied only on blur, because a partially typed number would also be valid.
                 self.forms.settings.edit(name, text);
                 Vec::new()
             }
@@ -118,7 +118,7 @@ impl State {
     fn save(&mut self, asked: Purpose, query: Query) -> Vec<Effect> {
         self.overlay = None;
         let ask = self.ask(asked);
-        // The recording of the page's own cluster also holds the past that is shown.
+        // The live cluster's recording already includes the past moment being shown.
         let is_live = query == Query::Recording && !self.shows_recording();
         vec![match is_live {
             true => Effect::send(ToConductor::Query { ask, query }),
@@ -130,7 +130,7 @@ impl State {
     ///
     /// # Errors
     ///
-    /// The first invalid setting.
+    /// Returns the error for the first invalid setting.
     pub fn form_settings(&self) -> Result<Settings, SettingError> {
         let mut settings = self.settings();
         for (name, text) in &self.forms.settings.touched {
@@ -156,7 +156,7 @@ impl State {
         self.forms.settings.text(name, settings)
     }
 
-    /// The settings in the address that this cluster does not have, because it existed before.
+    /// The settings in the URL that were not applied because the cluster already existed.
     #[must_use]
     pub fn ignored_settings(&self) -> Vec<(&'static SettingSpec, u64)> {
         match &self.frame {
@@ -168,8 +168,8 @@ impl State {
         }
     }
 
-    /// Which setting keeps the region that is shown without a leader; absent if none does. In
-    /// lessons and scenes that is so on purpose, until the reader takes part.
+    /// The setting that prevents the shown region from electing a leader, if any. Lessons and
+    /// scenes do this deliberately, so they get no warning until the reader intervenes.
     #[must_use]
     pub fn leaderless(&self) -> Option<ElectionWarning> {
         let is_scene = self.past.is_some() || self.host.part.is_some();
@@ -199,7 +199,7 @@ impl State {
         effects
     }
 
-    /// The name of the cluster that the form starts; absent while the typed text is no valid name.
+    /// The name of the cluster to start, or `None` if the entered name is invalid.
     #[must_use]
     pub fn new_cluster(&self) -> Option<ClusterName> {
         match self.forms.new_name.as_str() {
@@ -208,8 +208,7 @@ impl State {
         }
     }
 
-    /// Starts a cluster with the settings of the form. It is added to the present cluster or
-    /// replaces it.
+    /// Starts a cluster with the form's settings, alongside or in place of the current one.
     pub(crate) fn start_cluster(&mut self) -> Vec<Effect> {
         if !self.setup.options.allows(Permission::Settings) {
             self.notify(PageNotice::NotAllowed);
@@ -237,7 +236,7 @@ impl State {
         }
     }
 
-    /// Wipes every disk and starts the cluster again with `settings`.
+    /// Wipes every disk and restarts the cluster with `settings`.
     pub(crate) fn reset_with(&mut self, settings: Settings) -> Vec<Effect> {
         self.overlay = None;
         self.inspector.forget();
@@ -263,14 +262,14 @@ impl State {
         std::iter::once(renew).chain(address).collect()
     }
 
-    /// Keeps the cluster as it is, and changes the address to match.
+    /// Keeps the cluster's settings and updates the URL to match.
     pub(crate) fn keep_settings(&mut self) -> Vec<Effect> {
         self.setup.settings = self.settings();
         self.setup.is_new = false;
         self.update_address().into_iter().collect()
     }
 
-    /// Changes a setting in the address after the user chose another value.
+    /// Updates a setting in the URL after the user changed it.
     pub(crate) fn remember_setting(&mut self, name: &str, value: u64) -> Option<Effect> {
         let named = self.setup.asked.contains(&name);
         let spec = SettingSpec::named(name).ok().filter(|_| named)?;
@@ -278,8 +277,8 @@ impl State {
         self.update_address()
     }
 
-    /// Changes the address to match the user's choice, so that a reload keeps it. The address of an
-    /// embed stays, because it identifies the embed's cluster.
+    /// Updates the URL so that a reload keeps the user's choices. An embed's URL is left unchanged
+    /// because it identifies the embed's cluster.
     pub(crate) fn update_address(&self) -> Option<Effect> {
         let setup = &self.setup;
         let options = &setup.options;
@@ -299,7 +298,7 @@ impl State {
         (!setup.embed).then(|| Effect::Address(address()))
     }
 
-    /// Opens another cluster with the settings of the address, and keeps this one.
+    /// Opens another cluster with the URL's settings and keeps this one.
     pub(crate) fn open_beside(&self) -> Vec<Effect> {
         let cluster = self.setup.beside();
         vec![Effect::Go(

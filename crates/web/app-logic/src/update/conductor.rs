@@ -27,14 +27,14 @@ use crate::state::{
 
 /// How long a store must be late before the page shows it, in real milliseconds.
 const LATE_MS: f64 = 1_000.0;
-/// At most this many notices are open at once.
+/// Maximum number of open notices.
 const TOLD_MAX: usize = 4;
 
 impl State {
     /// The effects of a page that has just loaded.
     pub fn first(&mut self) -> Vec<Effect> {
         match self.phase {
-            // The worker may have started before the address was read.
+            // The worker may have started before the URL was parsed.
             Phase::BadUrl => vec![Effect::StopWorker],
             _ if self.overlay == Some(Overlay::Finder) => {
                 let asked = self.ask_finder();
@@ -63,7 +63,7 @@ impl State {
             return self.lose_exercise(error);
         }
         if self.setup.is_continued() && !self.host.is_ready {
-            // A store of the recorded run may have ended its worker.
+            // A store in the recorded run may have crashed the worker.
             self.lose_run(error);
             return self.boot();
         }
@@ -89,7 +89,7 @@ impl State {
     fn take_message(&mut self, message: FromConductor, real_ms: f64) -> Vec<Effect> {
         match message {
             FromConductor::Hello { build } if build == BUILD => {
-                // Only once: if another tab takes the cluster back, it keeps it.
+                // Take over only once, so that another tab can take the cluster back.
                 let take_over = std::mem::take(&mut self.setup.take_over);
                 self.open(take_over)
             }
@@ -137,7 +137,7 @@ impl State {
             FromConductor::Scripted(result) if self.setup.lesson.is_none() => {
                 self.begin_after(result)
             }
-            // The lesson's own worker goes on.
+            // The lesson worker handles this.
             FromConductor::Scripted(_) => Vec::new(),
             FromConductor::Notice(Notice::CannotOpen(error)) => {
                 self.phase = Phase::CannotOpen(error);
@@ -167,8 +167,8 @@ impl State {
         effects
     }
 
-    /// Puts the name that the conductor chose for a new cluster into the address, so that a reload
-    /// opens the same one.
+    /// Writes the name that the conductor chose for a new cluster to the URL, so that a reload
+    /// opens the same cluster.
     fn name_cluster(&mut self, cluster: ClusterName) -> Option<Effect> {
         let is_chosen = self.setup.cluster != cluster;
         if is_chosen {
@@ -180,7 +180,7 @@ impl State {
         (is_chosen || is_made).then(|| self.update_address())?
     }
 
-    /// Forgets what belongs to the previous run.
+    /// Clears the state of the previous run.
     pub(crate) fn begin_anew(&mut self) {
         self.feed.reset();
         self.timeline.reset();
@@ -216,7 +216,7 @@ impl State {
         })]
     }
 
-    /// Drops what belongs to removed stores, and selects the leader if no store is selected.
+    /// Drops references to removed stores, and selects the leader if no store is selected.
     fn follow_stores(&mut self) {
         let stores = self.stores();
         self.ring.take(&stores);
@@ -316,8 +316,8 @@ impl State {
         }
     }
 
-    /// On a busy computer, any store may be late for a moment. The stage shows it if it lasts. The
-    /// feed shows it if the other stores may have elected a new leader because of it.
+    /// Tracks late stores. On a busy machine any store can be briefly late, so the stage shows it
+    /// only if it persists, and the feed only if it lasts long enough to trigger an election.
     fn note_lateness(&mut self, frame: &Frame, real_ms: f64) {
         let (now, settings) = (frame.now, frame.settings);
         let timeout = settings.election_ticks * settings.tick_ms * US_PER_MS;
@@ -392,10 +392,10 @@ impl State {
         }
     }
 
-    /// A new id for a query, which is remembered with its purpose.
+    /// Allocates a query id and records its purpose.
     pub(crate) fn ask(&mut self, asked: Purpose) -> AskId {
         let ask = self.next_ask;
-        // The hooks of tests use the upper half of the ids.
+        // Test hooks use the upper half of the id range.
         self.next_ask = (ask + 1) & 0x7fff_ffff;
         self.queries.insert(ask, asked);
         ask
@@ -416,7 +416,7 @@ impl State {
     pub(crate) fn act(&mut self, action: Action) -> Vec<Effect> {
         self.overlay = None;
         if matches!(action, Action::Workload(Some(_))) && self.dock.panel == Panel::Client {
-            // Its graphs are there.
+            // The timeline shows the workload's graphs.
             self.dock.panel = Panel::Timeline;
         }
         self.order(action, Purpose::Act)
@@ -444,7 +444,7 @@ impl State {
             false if self.shows_moment_before_reload() => self.go_live(),
             false => self.turn_away(),
         };
-        // From here on, it is the reader's run.
+        // The run now diverges from the scene.
         self.host.part = None;
         if let Some(now) = self.frame.as_ref().map(|frame| frame.now) {
             let blocked = self.blocked().to_vec();
@@ -469,7 +469,7 @@ impl State {
         turned.into_iter().chain(order).collect()
     }
 
-    /// Remembers which stores the scheduler is draining, because frames do not contain that.
+    /// Tracks which stores the scheduler is draining, because frames do not report it.
     fn note_draining(&mut self, request: &OperatorRequest) {
         match request {
             OperatorRequest::TakeOffline { store } => drop(self.draining.insert(*store)),

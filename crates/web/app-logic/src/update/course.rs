@@ -35,8 +35,8 @@ impl State {
         self.begin_test()
     }
 
-    /// Plays the test in the address, as soon as there are a cluster and the list of tests. If the
-    /// name is unknown, the search shows similar ones.
+    /// Plays the test named in the URL once the cluster and the test list are available. An unknown
+    /// name opens the search with similar tests.
     pub(super) fn begin_test(&mut self) -> Vec<Effect> {
         let Some(name) = self.setup.test.clone().filter(|_| self.frame.is_some()) else {
             return Vec::new();
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn the_tests_are_fetched_for_an_address_that_names_one() {
+    fn tests_are_fetched_if_url_names_one() {
         for address in [Some("TestBasic2B"), None] {
             let mut state = page(address);
             let opened = FromConductor::Opened {
@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn the_test_in_the_address_is_played_whether_list_or_cluster_is_there_first() {
+    fn url_test_plays_regardless_of_load_order() {
         let mut state = page(Some("TestBasic2B"));
         assert_eq!(played(&framed(&mut state)), None);
         let effects = arrived(&mut state, &["TestUnreliable2B", "TestBasic2B"]);
@@ -166,14 +166,14 @@ mod tests {
         let shown = state.shown_test().map(|(_, test)| test.name.as_str());
         assert_eq!(shown, Some("TestBasic2B"));
 
-        // Another year calls the same test by another lab.
+        // Other years of the course use a different lab number for the same test.
         let mut state = page(Some("TestBasic3B"));
         assert_eq!(played(&arrived(&mut state, &["TestBasic2B"])), None);
         assert_eq!(played(&framed(&mut state)), Some("TestBasic2B"));
         assert_eq!(played(&framed(&mut state)), None, "only once");
     }
 
-    /// The answer of the replay worker: a test that failed in its second step.
+    /// A replay result for a test that failed in its second step.
     fn failed(ask: protocol::AskId) -> Event {
         let begins = vec![VirtualTime::new(1_000), VirtualTime::new(500_000)];
         let film = vec![frame(1_000), frame(901_000)];
@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn a_test_that_fails_is_played_from_the_step_that_fails() {
+    fn failing_test_plays_from_failing_step() {
         let mut state = page(Some("TestBasic2B"));
         framed(&mut state);
         let ask = asked(&arrived(&mut state, &["TestBasic2B"])).expect("it is carried out");
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_leaves_a_test_before_it_can_be_played_does_not_see_it_later() {
+    fn test_left_while_loading_is_not_shown() {
         let mut state = page(Some("TestBasic2B"));
         framed(&mut state);
         let ask = asked(&arrived(&mut state, &["TestBasic2B"])).expect("it is carried out");
@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_test_in_the_address_opens_the_search_once_all_tests_are_known() {
+    fn unknown_url_test_opens_search_after_loading() {
         let mut state = page(Some("TestBasic"));
         framed(&mut state);
         arrived(&mut state, &["TestBasic2B"]);
@@ -236,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn the_tests_are_fetched_once_when_somebody_searches() {
+    fn search_fetches_tests_once() {
         let mut state = page(None);
         let mut typed = |text: &str| {
             let msg = Msg::Search(SearchMsg::Type(text.to_owned()));

@@ -5,14 +5,14 @@ use types::workload::WORKLOAD_PARAMETERS;
 use super::Effect;
 use crate::state::{State, feed::Filter, page::Panel, viewport::ViewportChange};
 
-/// What the user does with the dock.
+/// A user action in the dock.
 #[derive(Debug, Clone, PartialEq)]
 pub enum DockMsg {
-    /// Chooses a number in the form of a workload, by its place in the list of parameters.
+    /// Sets a workload parameter, identified by its index in the parameter list.
     Workload(usize, String),
     /// Opens a panel.
     Panel(Panel),
-    /// Folds or unfolds the dock.
+    /// Collapses or expands the dock.
     Fold(bool),
     /// Moves or scales the timeline.
     Viewport(ViewportChange),

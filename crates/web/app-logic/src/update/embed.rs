@@ -1,4 +1,4 @@
-//! Updates an embed: how it begins, what it does out of view, and what the page around it asks for.
+//! Handles an embed's startup, its visibility and requests from the host page.
 
 use protocol::{
     AskId, FromConductor, Goal, OtherRun, ReplayError, ReplayJob, Run, ToConductor,
@@ -14,7 +14,7 @@ use crate::state::{
     past::ScenePart,
 };
 
-/// The speed after a scenario was prepared, in thousandths of real time. Messages can be followed.
+/// The default speed for a scenario, in thousandths of real time. Slow enough to follow messages.
 const WATCHING_SPEED: u32 = 100;
 
 impl State {
@@ -36,7 +36,7 @@ impl State {
         }
     }
 
-    /// Shows that the cluster of an embed is still on its way to the end of its recorded run.
+    /// Marks the run as loading while an embed's cluster replays its recording.
     pub(super) fn wait_for_run(&mut self) {
         let is_continued = self.setup.is_continued() || self.reload.replays_exercise;
         if is_continued && !self.is_opening_run() {
@@ -44,8 +44,8 @@ impl State {
         }
     }
 
-    /// Takes the recording that the address names. A page shows it; the cluster of an embed goes on
-    /// with it.
+    /// Handles the recording named in the URL. A full page shows it; an embed continues from its
+    /// end.
     pub(super) fn take_recording(&mut self, result: Result<Vec<u8>, String>) -> Vec<Effect> {
         let is_continued = self.setup.is_continued();
         match result {
@@ -59,8 +59,8 @@ impl State {
         }
     }
 
-    /// Says that the recorded run cannot be continued. The goal was about it, and not about the
-    /// cluster that opens instead.
+    /// Reports that the recorded run cannot be continued. Also drops the goal, which does not apply
+    /// to the fallback cluster.
     pub(super) fn lose_run(&mut self, reason: String) {
         let options = &mut self.setup.options;
         (self.setup.run, options.recording, options.goal) = (None, None, None);
@@ -68,7 +68,7 @@ impl State {
         self.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
     }
 
-    /// Takes the file of the scene, and opens its cluster.
+    /// Handles the loaded scene file and opens its cluster.
     pub(super) fn take_scene(&mut self, text: &str) -> Vec<Effect> {
         let Some(scene) = Scene::read(text) else {
             // The cluster opens without it.
@@ -91,13 +91,13 @@ impl State {
         self.host.scene.is_some() || self.setup.options.is_paused || was_paused
     }
 
-    /// Whether the cluster is still on its way to its scene. A step or an action at this time would
-    /// give the run another start than that of its exercise.
+    /// Whether the cluster is still being prepared for its scene. A step or an action now would
+    /// change the starting state of the exercise.
     pub(super) const fn awaits_scene(&self) -> bool {
         self.host.scene.is_some() && self.setup.lesson.is_none() && !self.host.is_ready
     }
 
-    /// Brings a new cluster to its scene, or begins at once.
+    /// Runs the scene's script on a new cluster, or starts immediately if there is none.
     pub(super) fn begin_embed(&mut self) -> Vec<Effect> {
         (self.host.is_ready, self.host.is_reached) = (false, None);
         self.wait_for_run();
@@ -115,8 +115,8 @@ impl State {
         }
     }
 
-    /// Begins as soon as the cluster is in its situation. `result` says whether that is after the
-    /// moment that the scene is about.
+    /// Starts once the script has finished. `result` is `Ok(true)` if the cluster is past the
+    /// scene's key moment.
     pub(super) fn begin_after(&mut self, result: Result<bool, String>) -> Vec<Effect> {
         if self.setup.cluster.is_branch() {
             self.reload.is_replayed = true;
@@ -145,13 +145,13 @@ impl State {
             Err(reason) => self.lose_scene(&reason),
         }
         match self.host.is_ready {
-            // The scene has come to its moment meanwhile.
+            // The scene has reached its key moment in the meantime.
             true => Vec::new(),
             false => self.begin_as_asked(),
         }
     }
 
-    /// Says which line of the scene failed. The goal was about the situation that it leads to.
+    /// Reports which line of the scene failed, and drops the goal that depended on it.
     fn lose_scene(&mut self, reason: &str) {
         self.setup.options.goal = None;
         let name = self
@@ -162,7 +162,7 @@ impl State {
         self.notify(PageNotice::File(format!("{name}, {reason}")));
     }
 
-    /// Begins as the address says: with this region, speed and goal, paused or not.
+    /// Starts with the region, speed, goal and pause state from the URL.
     fn begin_as_asked(&mut self) -> Vec<Effect> {
         let options = self.options_to_begin();
         let restored = self
@@ -176,7 +176,7 @@ impl State {
         if let Some(region) = options.region {
             effects.push(Effect::send(ToConductor::Show(region)));
         }
-        // The reader of an exercise waits for timeouts, and can choose another speed.
+        // Exercises keep the normal speed, because the reader has to wait for timeouts.
         let is_watched =
             options.scenario.is_some() || (self.files.live.is_some() && options.goal.is_none());
         let usual = is_watched.then_some(WATCHING_SPEED);
@@ -201,7 +201,7 @@ impl State {
         effects
     }
 
-    /// From now on the page around the embed can ask for something.
+    /// Marks the embed as ready for requests from the host page.
     fn get_ready(&mut self) -> Option<Effect> {
         self.host.told.clear();
         let was_ready = std::mem::replace(&mut self.host.is_ready, true);
@@ -209,14 +209,14 @@ impl State {
         self.report_ready()
     }
 
-    /// Waits for a frame, because without one the state has no stores.
+    /// Sends the `ready` event once there is a frame. Before that, the state has no stores.
     pub(super) fn report_ready(&mut self) -> Option<Effect> {
         let can = self.host.is_ready && self.frame.is_some();
         let is_due = can && std::mem::take(&mut self.host.owes_ready);
         is_due.then(|| Effect::Tell(self.event("ready", "{}")))
     }
 
-    /// Pauses virtual time while nobody can see the embed.
+    /// Pauses virtual time while the embed is not visible.
     pub(super) fn come_into_view(&mut self, is_seen: bool) -> Vec<Effect> {
         self.host.is_away = !is_seen;
         match (is_seen, self.host.resumes.take()) {
@@ -234,7 +234,7 @@ impl State {
         }
     }
 
-    /// Takes a message of the page around the embed.
+    /// Handles a message from the host page.
     pub(super) fn on_host(&mut self, message: &str, real_ms: f64) -> Vec<Effect> {
         let Some(request) = host::read(message) else {
             return Vec::new();
@@ -260,9 +260,9 @@ impl State {
         }
     }
 
-    /// Tells the reader that the page around the embed made a mistake.
+    /// Shows a notice for an invalid request from the host page.
     fn refuse(&mut self, reason: &str) -> Vec<Effect> {
-        // One mistake at a time is enough, and leaves the stage visible.
+        // Show only the latest error, so that notices do not cover the stage.
         self.notices
             .retain(|notice| !matches!(notice.what, PageNotice::Host(_)));
         self.notify(PageNotice::Host(reason.to_owned()));
@@ -327,13 +327,13 @@ impl State {
         let job = ReplayJob::Share { is_live };
         effects.push(Effect::send(ToConductor::Replay { ask, job }));
         if at.is_some() && self.past.is_some() {
-            // The next jobs are about the moment that is shown.
+            // Seek back, because later jobs refer to the shown moment.
             effects.push(go(self.ask(Purpose::Act), Goal::Event(frame.event)));
         }
         effects
     }
 
-    /// Answers the page around the embed if this message is about one of its requests.
+    /// Responds to the host page if `message` completes one of its requests.
     pub(super) fn answer_host(&mut self, message: &FromConductor) -> Vec<Effect> {
         let (FromConductor::Acted { ask, .. } | FromConductor::Replay { ask, .. }) = message else {
             return Vec::new();
@@ -355,7 +355,7 @@ impl State {
         vec![answer]
     }
 
-    /// Tells the page around the embed what changed in the cluster.
+    /// Sends the cluster's state to the host page if it changed.
     pub(super) fn report_changes(&mut self) -> Option<Effect> {
         if !self.setup.embed || !self.host.is_ready {
             return None;
@@ -367,7 +367,7 @@ impl State {
         event
     }
 
-    /// Tells the page around the embed which answer the reader chose.
+    /// Reports the reader's answer to the host page.
     pub(super) fn report_answer(&self, nth: usize) -> Option<Effect> {
         let view = self.lessons.open.as_ref().filter(|_| self.setup.embed)?;
         let is_right = view.answers.get(nth)?.right;
@@ -396,7 +396,7 @@ impl State {
         self.get_ready().into_iter().chain(event).collect()
     }
 
-    /// Takes what a line or a goal of the page around the embed led to.
+    /// Handles the lesson worker's result for a command or goal from the host page.
     pub(super) fn on_host_result(&mut self, message: FromLesson) -> Vec<Effect> {
         match message {
             FromLesson::Line { ask, result } => match result {
@@ -414,7 +414,7 @@ impl State {
         }
     }
 
-    /// Carries out the actions of one request. The answer to the last one answers the request.
+    /// Executes the actions of one request. The result of the last one becomes the response.
     fn act_for_host(&mut self, host: AskId, mut actions: Vec<Action>) -> Vec<Effect> {
         let Some(last) = actions.pop() else {
             return vec![Effect::Tell(host::answer(host, Ok("null")))];
@@ -447,7 +447,7 @@ mod tests {
     }
 
     #[test]
-    fn out_of_view_time_is_paused_and_then_goes_on_to_the_same_event() {
+    fn hidden_embed_pauses_and_resumes_run_until() {
         let mut state = page(frame(1_000));
         let until = Run::Until(UntilEvent::Leader.anywhere());
         state.run(until);
@@ -458,9 +458,9 @@ mod tests {
     }
 
     #[test]
-    fn what_was_paused_stays_paused() {
+    fn paused_embed_stays_paused_when_visible() {
         let mut state = page(frame(1_000));
-        // The page around the embed can do so while the embed is out of view.
+        // The host page can pause while the embed is out of view.
         state.come_into_view(false);
         state.update(Event::Host("raft-playground/1 7 pause".to_owned()), 0.0);
         assert_eq!(runs(state.come_into_view(true)), []);
@@ -471,7 +471,7 @@ mod tests {
     }
 
     #[test]
-    fn no_other_run_opens_beside_that_of_an_embed() {
+    fn embed_cannot_open_another_run() {
         let mut state = page(frame(1_000));
         state.setup.embed = true;
         let scene = OtherRun::Scene("figure-8".to_owned());
@@ -480,7 +480,7 @@ mod tests {
     }
 
     #[test]
-    fn every_request_has_an_answer_and_only_one_mistake_is_shown() {
+    fn every_request_is_answered_and_one_error_shown() {
         let mut state = page(frame(1_000));
         let mut ask = |line: &str, real_ms: f64| {
             let message = format!("raft-playground/1 7 {line}");
@@ -497,7 +497,7 @@ mod tests {
     }
 
     #[test]
-    fn an_embed_goes_on_with_its_recording_and_sets_the_goal_only_there() {
+    fn embed_sets_goal_only_if_recording_replays() {
         for result in [Ok(true), Err("it is damaged".to_owned())] {
             let mut state = page(frame(1_000));
             let pairs = [("embed", "1"), ("recording", "a"), ("goal", "leads(S1)")];
@@ -525,7 +525,7 @@ mod tests {
     }
 
     #[test]
-    fn an_embed_is_ready_when_it_knows_its_stores() {
+    fn embed_is_ready_after_first_frame() {
         let mut state = page(frame(1_000));
         state.setup.embed = true;
         let first = state.frame.take();
@@ -537,7 +537,7 @@ mod tests {
     }
 
     #[test]
-    fn a_scene_gives_its_cluster_the_settings_and_is_prepared_before_anything_else() {
+    fn scene_sets_settings_and_runs_script_first() {
         let mut state = page(frame(1_000));
         state.setup.embed = true;
         state.setup.options.scenario = Some("figure-8");

@@ -1,4 +1,4 @@
-//! Opens a lecturer's files. The lesson worker reads them, because only it has a parser for TOML.
+//! Opens custom scenario files. The lesson worker parses them, because only it has a TOML parser.
 
 use std::rc::Rc;
 
@@ -16,7 +16,7 @@ impl State {
         Effect::FetchFile(address)
     }
 
-    /// Fetches the film or the playlist of the page's address, once.
+    /// Fetches the scenario or playlist named in the URL, once.
     pub(super) fn fetch_named_file(&mut self) -> Option<Effect> {
         if self.setup.is_scenario_live() || std::mem::replace(&mut self.files.has_asked, true) {
             return None;
@@ -29,7 +29,7 @@ impl State {
     /// Opens a file that the user dropped or chose.
     pub(super) fn open_scenario(&mut self, text: String) -> Vec<Effect> {
         if self.setup.embed {
-            // It has one run.
+            // An embed has only one run.
             self.notify(PageNotice::NotAllowed);
             return Vec::new();
         }
@@ -39,14 +39,14 @@ impl State {
         vec![Effect::Lesson(Box::new(ToLesson::Read { address, text }))]
     }
 
-    /// Whether the cluster does not open before the file of its scenario is there.
+    /// Whether the cluster is waiting for its scenario file before opening.
     fn waits_for_file(&self) -> bool {
         self.phase == Phase::Opening && self.setup.is_scenario_live()
     }
 
     pub(super) fn take_file(&mut self, file: ScenarioFile) -> Vec<Effect> {
         let Some(awaited) = self.files.awaited.checked_sub(1) else {
-            // Another file of its playlist was refused.
+            // Another file in the playlist was rejected.
             return Vec::new();
         };
         self.files.awaited = awaited;
@@ -73,7 +73,7 @@ impl State {
         }
     }
 
-    /// Opens the cluster of an embed or an exercise. The address overrides the file.
+    /// Opens the cluster of an embed or an exercise. URL parameters override the file.
     fn begin_with(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
         let options = &mut self.setup.options;
         options.goal = options.goal.take().or_else(|| file.goal.clone());
@@ -95,8 +95,8 @@ impl State {
         effects
     }
 
-    /// Says why a file cannot be used. A cluster that waits for it opens without it, and without
-    /// the goal.
+    /// Reports an unusable file. A cluster that was waiting for it opens without the file or the
+    /// goal.
     pub(super) fn refuse_file(&mut self, reason: String) -> Vec<Effect> {
         (self.files.awaited, self.files.chapters) = (0, Vec::new());
         self.notify(PageNotice::File(reason));
@@ -107,7 +107,7 @@ impl State {
         self.open(false)
     }
 
-    /// Fetches all chapters at once, so that a mistake shows before the lecture.
+    /// Fetches all chapters up front, so that errors surface before the lecture.
     pub(super) fn take_playlist(&mut self, names: Vec<String>) -> Vec<Effect> {
         if self.waits_for_file() || !self.files.chapters.is_empty() {
             return self.refuse_file("a playlist is no scenario".to_owned());
@@ -136,7 +136,7 @@ impl State {
         self.begin_lecture()
     }
 
-    /// Shows the chapter of the address in the presenter view, as soon as all files are there.
+    /// Opens the URL's chapter in the presenter view once all files have loaded.
     fn begin_lecture(&mut self) -> Vec<Effect> {
         if self.files.awaited > 0 {
             return Vec::new();

@@ -1,4 +1,4 @@
-//! Updates the symptom finder: questions to it, and the steps that demonstrate an injected bug.
+//! Handles symptom finder queries and the steps that demonstrate an injected bug.
 
 use bytes::Bytes;
 use protocol::{OtherRun, Run};
@@ -17,8 +17,7 @@ use crate::{
     update::{Effect, Event, Msg, NetworkMsg, StoreMsg, TimeMsg},
 };
 
-/// How many keys a step writes. A store on its own gets more, so that its log becomes the longer
-/// one.
+/// The number of keys that a step writes. An isolated store gets more, so that its log is longer.
 const KEYS: u64 = 3;
 const KEYS_HERE: u64 = 6;
 /// Speeds in thousandths of real time. At the slow one, a message that takes 10 ms is in flight for
@@ -26,7 +25,7 @@ const KEYS_HERE: u64 = 6;
 const SLOW: u32 = 100;
 const USUAL: u32 = 1_000;
 
-/// What happens to the finder.
+/// A user action in the finder.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum FinderMsg {
     /// The user pasted or typed a text, which replaces the old one.
@@ -45,11 +44,11 @@ pub enum FinderMsg {
     RuleOut(String, bool),
     /// Injects the bug of the selected cause and shows the steps of its demonstration.
     Show,
-    /// Opens a recorded run in which the bug of the selected cause does harm.
+    /// Opens a recorded run that demonstrates the bug of the selected cause.
     Watch,
-    /// Opens such a run for one of the causes, and asks which one it is.
+    /// Opens a run for one of the causes and asks the user to guess which.
     Guess,
-    /// Carries out a step, by its position.
+    /// Runs the step at this index.
     Do(usize),
     /// Removes the injected bug.
     Remove,
@@ -68,7 +67,7 @@ impl State {
         })]
     }
 
-    /// Takes the worker's answer, or the error if there is no worker.
+    /// Handles the worker's response, or its failure to start.
     pub(crate) fn finder_answered(&mut self, answer: Result<Answer, String>) {
         match answer {
             Ok(answer) if answer.number == self.finder.asked => self.finder.set_answer(answer),
@@ -153,7 +152,7 @@ impl State {
     ///
     /// # Errors
     ///
-    /// Why there is none now.
+    /// Fails if there is no leader or no suitable follower.
     pub fn store_for(&self, target: Target) -> Result<StoreId, DisabledReason> {
         let leader = self.leader().ok_or(DisabledReason::NoLeader)?.id;
         if target == Target::Leader {
@@ -187,9 +186,9 @@ impl State {
     }
 
     fn demonstrate(&mut self, (title, demo): (String, Demo), real_ms: f64) -> Vec<Effect> {
-        // A run that is shown cannot be changed. The bug is for the user's own cluster.
+        // A recording cannot be changed, so inject the bug into the live cluster.
         let mut effects = self.go_live();
-        // Without time there is no election, and steps have no effect.
+        // Elections and steps make no progress while virtual time is paused.
         if !self.running() {
             effects.extend(self.run(Run::Play));
         }
@@ -266,7 +265,7 @@ impl State {
         )
     }
 
-    /// Starts an election that only the leader hears, while its answers wait.
+    /// Starts an election whose vote requests reach only the leader, and holds back its replies.
     fn hold_vote(&self, store: StoreId, leader: StoreId) -> Result<Vec<Msg>, DisabledReason> {
         if store == leader {
             return Err(DisabledReason::Leads);
@@ -288,8 +287,8 @@ impl State {
         ])
     }
 
-    /// Sends a command about the peer of each of these stores directly to the leader. The scheduler
-    /// would carry them out one after the other.
+    /// Sends one command per store's peer directly to the leader. The scheduler would serialize
+    /// them.
     fn ask_leader(
         &self,
         stores: impl IntoIterator<Item = StoreId>,
@@ -314,7 +313,7 @@ impl State {
         effects
     }
 
-    /// What a step of the demonstration does now, or why it is disabled; absent if there is no such
+    /// The messages for a demo step, or why it is disabled. Returns `None` if there is no such
     /// step.
     #[must_use]
     pub fn step(&self, nth: usize) -> Option<Result<Vec<Msg>, DisabledReason>> {
@@ -369,7 +368,7 @@ fn key(nth: u64) -> Bytes {
     Bytes::from(format!("k{}", nth + 1))
 }
 
-/// Writes the same keys each time with new values, so that old values can be recognised.
+/// Writes the same keys each time with new values, so that stale values are recognizable.
 fn writes(count: u64, written: u64, via: Option<StoreId>) -> Vec<Msg> {
     let put = |nth| Command::Put {
         cf: ColumnFamily::Default,
@@ -414,7 +413,7 @@ mod tests {
         state.update(Event::Msg(msg), 0.0)
     }
 
-    /// Sends the page's question, and answers like the worker.
+    /// Dispatches `msg` and responds to the resulting query as the worker would.
     fn query(state: &mut State, msg: Msg) {
         let effects = does(state, msg);
         let [Effect::Finder(question)] = &effects[..] else {
@@ -476,7 +475,7 @@ mod tests {
     }
 
     #[test]
-    fn a_late_answer_does_not_replace_a_newer_question() {
+    fn stale_answer_is_ignored() {
         let mut state = open();
         ask(&mut state, "request timeout");
         let old = state.finder.answer.clone().expect("it was answered");
@@ -489,7 +488,7 @@ mod tests {
     }
 
     #[test]
-    fn showing_a_cause_injects_its_bug_and_ending_it_removes_the_bug() {
+    fn demo_injects_and_removes_bug() {
         let mut state = open();
         does(&mut state, Msg::Open(Overlay::Finder));
         expand_cause(
@@ -514,7 +513,7 @@ mod tests {
     }
 
     #[test]
-    fn a_click_before_the_first_election_shows_the_bug_after_it() {
+    fn demo_waits_for_first_leader() {
         let mut state = open();
         let mut early = frame(1_000);
         early.stores[0].role = Role::Follower;
@@ -534,7 +533,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_run_with_a_bug_it_can_be_injected_into_the_own_cluster() {
+    fn bug_can_be_injected_after_watching_run() {
         let mut state = open();
         expand_cause(
             &mut state,
@@ -563,7 +562,7 @@ mod tests {
     }
 
     #[test]
-    fn the_quiz_tells_nothing_before_it_is_answered_and_then_that_the_answer_is_right() {
+    fn quiz_hides_bug_until_guessed() {
         let mut state = open();
         ask(&mut state, "find no region");
         does(&mut state, Msg::Finder(FinderMsg::Guess));
@@ -587,7 +586,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_is_held_back_while_only_the_leader_hears_the_election() {
+    fn hold_vote_clogs_leader_reply() {
         let mut state = open();
         expand_cause(&mut state, "term 3 has 2 (>1) leaders", "late-vote-counted");
         does(&mut state, Msg::Finder(FinderMsg::Show));
@@ -609,7 +608,7 @@ mod tests {
     }
 
     #[test]
-    fn a_step_that_cannot_be_done_says_why() {
+    fn disabled_step_has_reason() {
         let mut state = open();
         ask(&mut state, "heartbeat_tells_the_raw_commit");
         does(&mut state, Msg::Finder(FinderMsg::Show));

@@ -1,5 +1,5 @@
-//! Jobs of the replay worker that the user waits for. Each can be cancelled, and none changes what
-//! the page shows after the user has turned to something else.
+//! Replay jobs that the user is waiting for. Each can be canceled, and none changes the view after
+//! the user has navigated away.
 
 use protocol::{AskId, Goal, ToConductor};
 
@@ -39,7 +39,7 @@ impl State {
         self.queries.values().any(Purpose::changes_view)
     }
 
-    /// Cancels what would replace the view, because the user turns to something else.
+    /// Cancels jobs that would replace the view, because the user is navigating away.
     pub(crate) fn turn_away(&mut self) -> Vec<Effect> {
         match self.awaits_view() {
             true => self.cancel_jobs(),
@@ -47,7 +47,7 @@ impl State {
         }
     }
 
-    /// Cancels all jobs. Whoever waits for a run or a moment returns to the present.
+    /// Cancels all jobs. If a seek was pending, the page returns to the present.
     pub(crate) fn cancel_jobs(&mut self) -> Vec<Effect> {
         let mut effects = self.end_jobs();
         let shown = self.frame.as_ref().filter(|_| self.past.is_some());
@@ -55,13 +55,13 @@ impl State {
         if self.is_moving() {
             effects.extend(self.go_live());
         } else if let Some((moment, region)) = shown {
-            // The next worker has to go there first.
+            // The next worker has to seek to the shown moment first.
             effects.extend(self.ask_for_moment(moment, region));
         }
         effects
     }
 
-    /// Ends the replay worker and forgets what the user has waited for.
+    /// Terminates the replay worker and drops the pending jobs.
     pub(crate) fn end_jobs(&mut self) -> Vec<Effect> {
         let opens_run = self.is_opening_run();
         let is_sharing = self.queries.values().any(|job| *job == Purpose::Share);

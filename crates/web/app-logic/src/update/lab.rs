@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn the_cluster_rests_meanwhile_and_goes_on_afterwards() {
+    fn cluster_pauses_in_lab_and_resumes_after() {
         let open = || Msg::Run(commands::OWN_RAFT.command());
         let mut state = page(frame(1_000));
         assert_eq!(does(&mut state, open()), [Run::Pause]);
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn what_concerns_the_cluster_leads_back_to_it_and_no_key_changes_it_unseen() {
+    fn lab_ignores_shortcuts_and_exits_on_cluster_command() {
         let mut state = page(frame(1_000));
         does(&mut state, Msg::Lab(LabMsg::Open(None)));
         for key in [" ", "f", "c", "Enter", "Escape"] {

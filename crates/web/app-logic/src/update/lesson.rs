@@ -15,7 +15,7 @@ use crate::state::{
     setup::SetupError,
 };
 
-/// What the reader does with lessons.
+/// A user action on lessons.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LessonMsg {
     /// Opens the list of all lessons.
@@ -51,7 +51,7 @@ impl State {
         }
     }
 
-    /// Names a number in the address that the cluster or the lesson does not have.
+    /// Reports a numeric URL parameter that does not exist in the cluster or lesson.
     fn name_wrong(&mut self, name: &str, number: impl Display, choices: String) {
         self.notify(PageNotice::Value(SetupError::Choice {
             name: name.to_owned(),
@@ -60,7 +60,7 @@ impl State {
         }));
     }
 
-    /// Names the region in the address, if the cluster does not have it.
+    /// Reports the URL's region if the cluster does not have it.
     pub(super) fn check_region(&mut self, frame: &Frame) {
         let is_known = self.host.is_ready && !frame.regions.is_empty();
         let asked = self.setup.options.region.filter(|_| is_known);
@@ -80,8 +80,8 @@ impl State {
         }
     }
 
-    /// Starts the lesson in the address when its cluster is open. This happens only once, because a
-    /// lesson opens new clusters itself.
+    /// Starts the URL's lesson once its cluster is open. Runs only once, because a lesson opens new
+    /// clusters itself.
     pub(super) fn begin_lesson(&mut self) -> Vec<Effect> {
         if !self.shows_lesson() || std::mem::replace(&mut self.has_begun_lesson, true) {
             return Vec::new();
@@ -107,7 +107,7 @@ impl State {
         }
     }
 
-    /// Shows the store that a text names first in the inspector. Its buttons are those that the
+    /// Selects the first store mentioned in `text`, so that the inspector has the buttons that the
     /// reader needs.
     fn inspect_named(&mut self, text: &str, real_ms: f64) -> Vec<Effect> {
         let store_of = |word: &str| {
@@ -167,12 +167,12 @@ impl State {
             }
             FromLesson::Refused(reason) => {
                 self.lessons.failure = Some(reason);
-                // The list says why the test in the address cannot be played.
+                // The list shows why the URL's test cannot be played.
                 if self.setup.test.take().is_some() {
                     self.overlay = Some(Overlay::Lessons);
                 }
             }
-            // The page has passed this message on already.
+            // The page has already forwarded this message.
             FromLesson::Tell(_) => {}
         }
         Vec::new()
@@ -201,7 +201,7 @@ mod tests {
     };
 
     #[test]
-    fn the_lesson_of_the_address_begins_once_however_often_its_cluster_starts_again() {
+    fn url_lesson_starts_only_once() {
         let pairs = [("lesson", "partition"), ("step", "3")];
         let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));
         let mut state = State::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_step_and_a_region_of_the_address_are_named_if_there_are_none() {
+    fn unknown_step_and_region_are_reported() {
         let mut state = in_lesson(StepState::Reading);
         let view = state.lessons.open.clone().expect("a lesson");
         state.setup.step = 98;
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lesson_that_the_search_found_is_opened() {
+    fn lesson_opens_by_index() {
         let text = |en: &str| Text {
             en: en.to_owned(),
             zh: String::new(),
@@ -275,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn the_timeline_of_a_prepared_step_shows_more_than_the_last_heartbeats() {
+    fn timeline_fits_time_since_election() {
         let mut state = in_lesson(StepState::Preparing);
         let now = Rc::new(frame(3_001_000));
         state.frame = Some(now);
@@ -296,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn a_new_step_shows_the_store_that_it_names_first() {
+    fn new_step_selects_first_mentioned_store() {
         let mut state = in_lesson(StepState::Preparing);
         state.selected = None;
         let mut view = state.lessons.open.clone().expect("a lesson");
@@ -306,14 +306,14 @@ mod tests {
         view.state = StepState::Reading;
         state.on_lesson(FromLesson::Show(view.clone()), 0.0);
         assert_eq!(state.selected.map(StoreId::get), Some(2));
-        // The reader may look at another one meanwhile.
+        // The reader may change the selection during the step.
         state.selected = None;
         state.on_lesson(FromLesson::Show(view), 0.0);
         assert_eq!(state.selected, None);
     }
 
     #[test]
-    fn whoever_does_a_step_in_another_panel_hears_that_it_is_done() {
+    fn step_change_is_flagged_in_other_panel() {
         let is_open = StepState::Open {
             is_done_for_you: false,
             is_late: false,
@@ -334,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lesson_has_a_cluster_of_its_own_and_leaving_it_leads_back() {
+    fn lesson_url_uses_lesson_cluster() {
         let setup = Setup::default();
         let address = setup.lesson_address(Some("partition"));
         assert!(address.starts_with("?cluster=lesson"), "{address}");

@@ -10,12 +10,12 @@ use crate::{
     state::{State, few, page::Overlay},
 };
 
-/// What the user does with messages in flight.
+/// A user action on in-flight messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MessageMsg {
     /// Selects a message.
     Select(MessageKey),
-    /// Selects the message that is due next or previous.
+    /// Selects the next or previous message in delivery order.
     SelectBeside {
         /// Whether to select the next one.
         next: bool,

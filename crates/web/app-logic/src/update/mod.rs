@@ -72,14 +72,14 @@ use crate::{
     },
 };
 
-/// Something that happens to the page.
+/// An input to the update function.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Event {
-    /// The user did something.
+    /// A user action.
     Msg(Msg),
     /// A message from the conductor.
     Conductor(Box<FromConductor>),
-    /// The conductor ended, with this error message.
+    /// The conductor terminated with this error.
     Died(String),
     /// No worker could be started.
     NoWorker(String),
@@ -91,17 +91,17 @@ pub enum Event {
     PlayOn,
     /// The symptom finder's answer, or why it could not be loaded.
     Finder(Result<Answer, String>),
-    /// What is known of the user's log, or why it cannot be read.
+    /// The analysis of the user's log, or why it could not be read.
     OwnLog(Result<Box<log_check::Answer>, String>),
     /// Replies of the lab worker, or why it failed.
     Lab(Result<Vec<FromLab>, String>),
     /// A message from the lesson worker.
     Lesson(FromLesson),
-    /// The file of a scene has arrived; empty if that failed.
+    /// The content of a scene file. Empty if loading failed.
     Scene(String),
-    /// The recording that the address names has arrived, or why there is none.
+    /// The recording named in the URL, or why it could not be fetched.
     Recording(Result<Vec<u8>, String>),
-    /// A message from the page around an embed, or from the embed itself.
+    /// A message from the host page, or from the embed itself.
     Host(String),
     /// The browser puts the page into its back-forward cache.
     Hidden,
@@ -109,12 +109,12 @@ pub enum Event {
     Restored,
 }
 
-/// Something that the user does.
+/// A user action.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Msg {
     /// Runs a command, if it is still available.
     Run(Command),
-    /// Runs a command about the store that is selected now.
+    /// Runs a command on the currently selected store.
     RunOnSelected(Command),
     /// Runs a command that the user has confirmed.
     Confirm(Command),
@@ -122,7 +122,7 @@ pub enum Msg {
     Act(Action),
     /// Opens a dialog or menu, or closes it if it is open.
     Open(Overlay),
-    /// Closes what is open, the topmost first: see [`Layer`].
+    /// Closes the topmost open [`Layer`].
     Close,
     /// Changes the speed of virtual time.
     Time(TimeMsg),
@@ -150,7 +150,7 @@ pub enum Msg {
     Lesson(LessonMsg),
     /// Plays a course test.
     CourseTest(PlayTest),
-    /// Reads a log of the user.
+    /// Reads the user's log.
     OwnLog(OwnLogMsg),
     /// Uses *Run your own Raft*.
     Lab(LabMsg),
@@ -186,16 +186,16 @@ msg_from! {
     Search: SearchMsg;
 }
 
-/// Something that the page must do outside its state.
+/// A side effect for the page to perform.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Effect {
     /// Send a message to the conductor.
     Send(Box<ToConductor>),
-    /// Start the conductor's worker. An older worker ends first.
+    /// Start the conductor's worker, terminating any previous one.
     StartWorker,
-    /// End the conductor's worker.
+    /// Terminate the conductor's worker.
     StopWorker,
-    /// Send a question to the symptom finder.
+    /// Send a query to the symptom finder.
     Finder(Question),
     /// Read these files as a log. Without any, read the example.
     ReadLog(Array),
@@ -215,48 +215,48 @@ pub enum Effect {
     FetchLessons,
     /// Fetch the course tests.
     FetchTests,
-    /// Fetch the lesson with this id or address, and start it at this step.
+    /// Fetch the lesson with this id or URL, and start it at this step.
     FetchLesson(String, usize),
     /// Fetch the scene with this id.
     FetchScene(&'static str),
-    /// Fetch a lecturer's file at this address, for the lesson worker.
+    /// Fetch a custom file from this URL for the lesson worker.
     FetchFile(String),
-    /// Fetch the recording at this address.
+    /// Fetch the recording from this URL.
     FetchRecording(String),
-    /// Send this message to the page around an embed.
+    /// Send this message to the host page.
     Tell(String),
-    /// Refuse a request of that page, for this reason.
+    /// Reject a request from the host page.
     TellRefusal(AskId, PageNotice),
-    /// Answer a request of that page with a link, whose fragment this is.
+    /// Respond to the host page with a link that has this URL fragment.
     TellLink(AskId, String),
-    /// Load the page again.
+    /// Reload the page.
     Reload,
-    /// Open another address.
+    /// Navigate to a URL.
     Go(String),
-    /// The same, but *Back* does not lead to the present address, which only leads on.
+    /// Navigate to a URL and replace the current history entry, which only redirects.
     GoInstead(String),
     /// Remember the text of a file, for [`OWN_FILE`](crate::state::files::OWN_FILE).
     KeepFile(String),
     /// Copy this text.
     Copy(String),
-    /// Replace the address of this page without loading it.
+    /// Replace the page's URL without reloading.
     Address(String),
     /// Save a file.
     Save {
-        /// The name of the file.
+        /// The suggested file name.
         name: String,
-        /// The content of the file.
+        /// The file's content.
         bytes: Vec<u8>,
     },
-    /// Apply and remember this theme.
+    /// Apply and persist the theme.
     Theme(Theme),
-    /// Apply and remember this language.
+    /// Apply and persist the language.
     Lang(Lang),
-    /// Remember whether letters are shortcuts.
+    /// Persist whether single-character shortcuts are enabled.
     Letters(bool),
-    /// Apply and remember whether the page is enlarged for a projector.
+    /// Apply and persist projector mode.
     Projector(bool),
-    /// Remember that the welcome was closed.
+    /// Persist that the welcome was dismissed.
     Welcomed,
 }
 
@@ -269,8 +269,8 @@ impl Effect {
 }
 
 impl State {
-    /// Handles an event at the real instant `real_ms`, in milliseconds, and returns the effects to
-    /// carry out.
+    /// Handles an event at real time `real_ms`, in milliseconds, and returns the effects to
+    /// perform.
     pub fn update(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
         let mut effects = self.handle(event, real_ms);
         // The worker must know the selected server before it answers a seek.
@@ -318,7 +318,7 @@ impl State {
             Event::PlayOn => self.play_on(real_ms),
             Event::Lesson(message) => self.on_lesson(message, real_ms),
             Event::Scene(text) => self.take_scene(&text),
-            // Otherwise the user has not waited for it.
+            // The user has canceled loading.
             Event::Recording(_) if !self.is_opening_run() => Vec::new(),
             Event::Recording(result) => self.take_recording(result),
             Event::Host(message) => self.on_host(&message, real_ms),
@@ -396,7 +396,7 @@ impl State {
             Some(Layer::Explanation) => self.explanation = None,
             Some(Layer::Job) => return self.cancel_jobs(),
             Some(Layer::Past) => return self.go_live(),
-            // Every first action closes it.
+            // The welcome is closed by `leave_welcome`.
             Some(Layer::Welcome) | None => {}
         }
         Vec::new()

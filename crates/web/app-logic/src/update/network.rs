@@ -11,7 +11,7 @@ use crate::state::{
     partition::is_drawn,
 };
 
-/// What the user does with the network.
+/// A user action on the network.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum NetworkMsg {
     /// Blocks all links between a store and all others.
@@ -36,8 +36,7 @@ pub enum NetworkMsg {
     },
     /// Discards the line.
     CancelLine,
-    /// Gives links a property, or that of the settings if they have it already. Without a property,
-    /// they follow the settings again.
+    /// Toggles a property on the links. `None` resets them to the cluster settings.
     ChangeLinks(Links, Option<LinkChange>),
 }
 
@@ -80,7 +79,7 @@ impl State {
         Vec::new()
     }
 
-    /// Selects `tool` and discards what was begun with the last one.
+    /// Selects `tool` and discards the previous tool's state.
     pub(crate) fn select_tool(&mut self, tool: Tool) {
         self.partition.tool = tool;
         self.partition.far_side.clear();

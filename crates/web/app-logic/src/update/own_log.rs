@@ -7,12 +7,12 @@ use protocol::OtherRun;
 use super::Effect;
 use crate::state::{ShownBug, State, own_log::OwnLog, page::Overlay};
 
-/// What the user does with a log.
+/// A user action in the log dialog.
 #[derive(Debug, Clone, PartialEq)]
 pub enum OwnLogMsg {
     /// Reads these files. Without any, reads the example.
     Read(Array),
-    /// Stops reading. What was found in a part of the log is no verdict, so it is forgotten.
+    /// Stops reading and discards the partial result.
     Cancel,
     /// Opens a run with a bug that breaks the same rule. Carries the translated likely cause.
     Watch(String),
@@ -22,7 +22,7 @@ impl State {
     pub(crate) fn update_own_log(&mut self, msg: OwnLogMsg) -> Vec<Effect> {
         match msg {
             OwnLogMsg::Read(_) if self.setup.embed => Vec::new(),
-            // It says why this is not the right file.
+            // The lab reports why this is the wrong kind of file.
             OwnLogMsg::Read(files) if self.setup.own_raft && self.overlay.is_none() => {
                 self.open_own_raft(Some(Effect::LabFile(files)))
             }
@@ -42,7 +42,7 @@ impl State {
         }
     }
 
-    /// Takes the worker's answer, or the error if there is no worker.
+    /// Handles the worker's response, or its failure to start.
     pub(crate) fn own_log_answered(&mut self, answer: Result<Box<Answer>, String>) {
         match answer {
             Ok(answer) => {
@@ -80,7 +80,7 @@ impl State {
     }
 }
 
-/// A cause may name another one in its second sentence.
+/// The first sentence of a cause. The second one may mention a different cause.
 fn first_sentence(text: &str) -> &str {
     let ends = [". ", "。"].into_iter();
     let end = ends.filter_map(|end| Some(text.find(end)? + end.trim_end().len()));
@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn the_bug_of_the_broken_rule_can_be_watched() {
+    fn watch_opens_bug_for_violated_rule() {
         let mut state = page(frame(1_000));
         let cause = "The vote is cleared. Or it is not.";
         let watch = || Event::Msg(Msg::OwnLog(OwnLogMsg::Watch(cause.to_owned())));

@@ -8,7 +8,7 @@ use crate::state::{
     page::{Forms, Overlay, Tool, Verdict},
 };
 
-/// What the user changes about the page.
+/// A user action on the page's layout or appearance.
 #[derive(Debug, Clone, PartialEq)]
 pub enum PageMsg {
     /// Opens the details of a verdict, or closes them.
@@ -17,7 +17,7 @@ pub enum PageMsg {
     ToggleVerdict(Verdict),
     /// Opens the explanation of the term under the pointer or with the focus, or closes it.
     Explain(Option<Explanation>),
-    /// Shows or hides the key space, the scheduler and the numbers of the run.
+    /// Shows or hides the key space, the scheduler and the run statistics.
     Details(bool),
     /// Changes the theme.
     Theme(Theme),
@@ -25,7 +25,7 @@ pub enum PageMsg {
     NextTheme,
     /// Changes the language.
     Lang(Lang),
-    /// Sets whether letters, digits and signs are shortcuts.
+    /// Enables or disables single-character shortcuts.
     Letters(bool),
     /// Sets whether the page is enlarged for a projector.
     Projector(bool),
@@ -80,7 +80,7 @@ impl State {
             self.overlay = None;
             return Vec::new();
         }
-        // A question comes from a dialog, and may be about what the user typed there.
+        // A confirmation may depend on what the user entered in the previous dialog.
         if !matches!(overlay, Overlay::Confirm(_)) {
             self.forms = Forms::default();
         }

@@ -1,4 +1,4 @@
-//! Updates which moment and which run is shown: the past, forks, recordings, links and reasons.
+//! Handles time travel, branches, recordings, share links and *Why?* queries.
 
 use std::rc::Rc;
 
@@ -24,12 +24,12 @@ use crate::state::{
     why::Why,
 };
 
-/// The speed at which another run begins, in thousandths of real time. In a scene each message
+/// Initial playback speeds, in thousandths of real time. Scenes are slower because every message
 /// matters.
 const USUAL_SPEED: u32 = 1_000;
 const SCENE_SPEED: u32 = 100;
 
-/// What the user does with other moments and other runs.
+/// A user action on past moments or other runs.
 #[derive(Debug, Clone, PartialEq)]
 pub enum PastMsg {
     /// Shows another moment.
@@ -39,13 +39,13 @@ pub enum PastMsg {
     Click(VirtualTime),
     /// Returns to the present.
     GoLive,
-    /// Continues from the shown moment in another cluster, with everything as it was.
+    /// Continues from the shown moment in a new cluster with the same state.
     Branch,
     /// Starts another cluster from copies of the disks, each store in a worker of its own.
     OnRealDisks,
     /// Opens another run.
     Open(OtherRun),
-    /// Shows the run of an injected bug again with the correct rules, or the other way round.
+    /// Reruns a bug's run with the bug toggled on or off.
     SwitchBug,
     /// Compares the run of an injected bug with the same run without it.
     Compare,
@@ -55,11 +55,11 @@ pub enum PastMsg {
     EndCompare,
     /// Searches for another schedule on which the bug violates the same invariant.
     OtherSchedule,
-    /// Answers the question which bug the shown run has, with the guess at this position.
+    /// Submits the guess at this index for the shown run's bug.
     Guess(usize),
     /// Explains why the selected store has its role.
     Why,
-    /// Explains why something else is as it is.
+    /// Explains another topic.
     WhyThis(WhyTopic),
     /// Creates a link to the moment that is shown.
     Share,
@@ -87,7 +87,7 @@ pub struct Picture {
 impl State {
     pub(crate) fn update_past(&mut self, msg: PastMsg) -> Vec<Effect> {
         let mut effects = match msg {
-            // The first ones return to the present, which ends all jobs.
+            // These either cancel all jobs themselves or leave the view unchanged.
             PastMsg::GoLive
             | PastMsg::Open(_)
             | PastMsg::SwitchBug
@@ -162,7 +162,7 @@ impl State {
         self.go_to_region(goal, None)
     }
 
-    /// Shows a moment with `region` in front, or with the region that is shown.
+    /// Seeks to `goal` and shows `region`, or keeps the current region for `None`.
     pub(super) fn go_to_region(&mut self, goal: Goal, region: Option<RegionId>) -> Vec<Effect> {
         self.comparison = None;
         let Some(frame) = self.frame.clone().filter(|_| self.phase == Phase::Open) else {
@@ -313,11 +313,11 @@ impl State {
             name: spec.name.to_owned(),
             value: spec.get(&settings),
         };
-        // Stores have promised leases for the old timeout.
+        // Outstanding leases rely on the old timeout.
         let may_change = settings.read_mode != ReadMode::Lease;
         let actions = changed.filter(|_| may_change).map(set).collect();
         let job = match self.setup.embed {
-            // An embed keeps nothing, and goes on in place.
+            // An embed saves nothing and continues in place.
             true => ReplayJob::Share { is_live: false },
             false => ReplayJob::Branch { actions },
         };
@@ -372,7 +372,7 @@ impl State {
     /// Opens another run: a recording, a scene or a bug.
     pub(crate) fn open_run(&mut self, run: OtherRun) -> Vec<Effect> {
         if self.setup.embed {
-            // It has one run.
+            // An embed has only one run.
             self.notify(PageNotice::NotAllowed);
             return Vec::new();
         }
@@ -380,7 +380,7 @@ impl State {
             return Vec::new();
         }
         let opened_from = match self.overlay.take() {
-            // The same run with or without its bug.
+            // Toggling the bug reopens the run, so keep its origin.
             None if self.shows_recording() => self.opened_from.take(),
             over => over.filter(|over| matches!(over, Overlay::Finder | Overlay::OwnLog)),
         };
@@ -422,7 +422,7 @@ impl State {
         let Some(demo) = self.shown_bug.as_ref().map(|bug| bug.demo.clone()) else {
             return Vec::new();
         };
-        // The run would go on below the comparison.
+        // Stop playback, which would otherwise continue behind the comparison.
         if let Some(past) = &mut self.past {
             past.played_ms = None;
         }
@@ -523,7 +523,8 @@ impl State {
         }
     }
 
-    /// Keeps a frame of the live run while a recording from a file is shown; returns it otherwise.
+    /// Stores a live frame in the background while a recording is shown. Otherwise returns the
+    /// frame.
     pub(crate) fn keep_own(&mut self, frame: Frame) -> Option<Frame> {
         let own = self.past.as_mut().and_then(|past| past.own.as_mut());
         let Some(own) = own else {
@@ -547,7 +548,7 @@ impl State {
         })
     }
 
-    /// Takes the result of a replay job.
+    /// Handles the result of a replay job.
     pub(crate) fn replayed(
         &mut self,
         ask: AskId,
@@ -657,7 +658,7 @@ impl State {
         effects
     }
 
-    /// Shows the requested moment. If the user has asked for another one since, requests that.
+    /// Shows the requested moment, and requests the next one if another seek is queued.
     fn arrived(
         &mut self,
         ask: AskId,
@@ -707,7 +708,7 @@ impl State {
         self.frame = Some(Rc::new(frame));
     }
 
-    /// Asks why something is as it is.
+    /// Sends a *Why?* query.
     fn ask_why(&mut self, topic: WhyTopic) -> Vec<Effect> {
         let Some(region) = self.frame.as_ref().map(|frame| frame.region.id) else {
             return Vec::new();

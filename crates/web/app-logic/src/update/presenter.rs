@@ -43,7 +43,8 @@ impl State {
                 let next = self.lecture_steps().filter(|at| *at > now).min();
                 match next {
                     Some(at) => self.go_to(Goal::Time(at)),
-                    // Without another chapter it stays: one step too many must not end a recording.
+                    // Without a next chapter this does nothing, so an extra key press cannot close
+                    // a recording.
                     None if self.shows_recording() => self.open_chapter(chapter + 1),
                     None => self.go_live(),
                 }
@@ -56,7 +57,7 @@ impl State {
         }
     }
 
-    /// Pauses virtual time when the sentence that the lecturer waits for appears.
+    /// Pauses virtual time when the presenter's next headline appears.
     pub(crate) fn stop_at_headline(&mut self) -> Vec<Effect> {
         let newest = self.headlines().next().map(|line| line.number);
         match self.presenter.until {
@@ -110,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slide_remote_goes_back_to_the_moment_of_the_sentence_before() {
+    fn page_up_seeks_to_previous_headline() {
         let mut state = lecture();
         assert_eq!(
             press("PageUp", &state),
@@ -122,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn after_the_newest_sentence_time_passes_until_there_is_another() {
+    fn next_runs_until_new_headline() {
         let mut state = lecture();
         let sent = state.update_presenter(Present::Next);
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Play))]);
@@ -137,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn these_keys_mean_something_else_outside_of_the_view() {
+    fn presenter_keys_apply_only_in_presenter() {
         let mut state = lecture();
         assert_eq!(press("b", &state), Some(Msg::Time(TimeMsg::PlayOrPause)));
         state.update_presenter(Present::Leave);

@@ -9,7 +9,7 @@ use types::{
 use super::Effect;
 use crate::state::{Phase, State, page::Tool};
 
-/// What the user does with regions.
+/// A user action on regions.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RegionMsg {
     /// Shows another region.
@@ -23,7 +23,7 @@ pub enum RegionMsg {
     TypeKey(String),
     /// Splits the region that is shown at the typed key.
     Split,
-    /// Lets the chosen stores vote, and pauses while the old voters count, too.
+    /// Makes the selected stores the voters, and pauses in the joint configuration.
     ChangeVoters,
 }
 
@@ -53,8 +53,8 @@ impl State {
         };
         self.select_tool(Tool::Select);
         let acted = self.act(action);
-        // Both configurations count only until the first entry after the change is committed, which
-        // nobody would see. The pause is asked for first: time can pass between two messages.
+        // The joint configuration lasts only until the next entry commits, which is too short to
+        // see. Request the pause first, because time can pass between the two messages.
         let mut effects = self.run(Run::Until(Until {
             region: self.region().map(|region| region.id),
             ..UntilEvent::Members.anywhere()
@@ -76,7 +76,7 @@ impl State {
             .frame
             .as_ref()
             .map(|frame| match self.shows_moment_before_reload() {
-                // The restart has the same time.
+                // The restart has the same timestamp, so identify the moment by its event.
                 true => Goal::Moment(ReplayMoment {
                     event: frame.event,
                     now: Some(frame.now),

@@ -6,7 +6,7 @@ use crate::{
     update::FinderMsg,
 };
 
-/// What happens to the search.
+/// A user action in the search.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SearchMsg {
     /// The user typed a text.
@@ -19,7 +19,7 @@ pub enum SearchMsg {
     Lookup(String),
 }
 
-/// The finder is asked from this many characters on. A single letter matches half of all symptoms.
+/// Minimum query length for the finder. A single letter matches half of all symptoms.
 const ASK_FROM: usize = 2;
 
 impl State {

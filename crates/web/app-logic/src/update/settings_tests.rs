@@ -1,4 +1,4 @@
-//! Tests of the settings forms, and of the settings in the address.
+//! Tests of the settings forms and of settings in the URL.
 
 use protocol::{DiskKind, FromConductor, ToConductor};
 use types::{
@@ -42,7 +42,7 @@ fn with(settings: Settings) -> Frame {
     }
 }
 
-/// The page at an address. `resumed` says whether its cluster existed before; `settings` are the
+/// A page opened at a URL. `resumed` is whether its cluster already existed, and `settings` are the
 /// cluster's.
 fn opened(address: &str, resumed: bool, settings: Settings) -> State {
     let mut state = page(address);
@@ -94,7 +94,7 @@ fn typed(state: &mut State, name: &str, text: &str) -> Vec<Effect> {
 }
 
 #[test]
-fn a_live_setting_takes_effect_when_its_field_is_left() {
+fn live_setting_applies_on_blur() {
     let mut state = opened("", false, usual());
     msg(&mut state, Msg::Open(Overlay::Settings));
     assert_eq!(typed(&mut state, "loss_permille", "2000"), []);
@@ -106,7 +106,7 @@ fn a_live_setting_takes_effect_when_its_field_is_left() {
 }
 
 #[test]
-fn a_range_that_moves_up_moves_as_a_whole() {
+fn range_applies_once_both_ends_are_valid() {
     let mut state = opened("", false, usual());
     msg(&mut state, Msg::Open(Overlay::Settings));
     assert_eq!(typed(&mut state, "latency_ms_min", "50"), []);
@@ -117,7 +117,7 @@ fn a_range_that_moves_up_moves_as_a_whole() {
 }
 
 #[test]
-fn the_form_goes_by_what_is_in_force() {
+fn form_shows_effective_value() {
     let mut state = opened("", false, usual());
     msg(&mut state, Msg::Open(Overlay::Settings));
     let shown = |state: &State| state.forms.settings.text("loss_permille", state.settings());
@@ -150,7 +150,7 @@ fn the_form_goes_by_what_is_in_force() {
 }
 
 #[test]
-fn who_follows_a_link_to_an_older_cluster_learns_what_differs() {
+fn existing_cluster_reports_ignored_url_settings() {
     let address = "stores=3&preset=etcd";
     let names = |state: &State| {
         let ignored_settings = state.ignored_settings();
@@ -168,7 +168,7 @@ fn who_follows_a_link_to_an_older_cluster_learns_what_differs() {
 }
 
 #[test]
-fn an_older_cluster_is_replaced_only_by_who_was_asked_twice() {
+fn reset_to_url_settings_requires_confirmation() {
     let mut state = opened("stores=3&lang=zh", true, usual());
     let first = state
         .command(commands::RESET_AS_ASKED.command())
@@ -194,7 +194,7 @@ fn an_older_cluster_is_replaced_only_by_who_was_asked_twice() {
 }
 
 #[test]
-fn an_older_cluster_can_be_kept_and_another_one_opened() {
+fn existing_cluster_can_be_kept_or_bypassed() {
     let mut state = opened("stores=3", true, usual());
     let go = msg(&mut state, Msg::Cluster(ClusterMsg::OpenBeside));
     let beside = "?cluster=default-stores-3&stores=3".to_owned();
@@ -205,7 +205,7 @@ fn an_older_cluster_can_be_kept_and_another_one_opened() {
 }
 
 #[test]
-fn a_setting_that_is_chosen_by_hand_is_not_held_against_the_address() {
+fn changed_setting_updates_url() {
     let mut state = opened(
         "loss_permille=10&stores=3",
         false,
@@ -218,7 +218,7 @@ fn a_setting_that_is_chosen_by_hand_is_not_held_against_the_address() {
 }
 
 #[test]
-fn colours_and_language_that_are_chosen_by_hand_outlast_a_reload() {
+fn theme_and_language_survive_reload() {
     let mut state = page("lang=zh&stores=3");
     let chosen = msg(&mut state, Msg::Page(PageMsg::Lang(Lang::En)));
     let address = "?cluster=default&stores=3&lang=en".to_owned();
@@ -228,7 +228,7 @@ fn colours_and_language_that_are_chosen_by_hand_outlast_a_reload() {
 }
 
 #[test]
-fn plain_settings_are_those_of_the_same_cluster_in_the_same_page() {
+fn plain_url_keeps_cluster_and_page_options() {
     let mut state = page("cluster=lesson&stores=99&embed=1&lang=tlh&theme=dark");
     assert_eq!(state.phase, Phase::BadUrl);
     let plain = "?cluster=lesson&embed=1&theme=dark".to_owned();
@@ -239,7 +239,7 @@ fn plain_settings_are_those_of_the_same_cluster_in_the_same_page() {
 }
 
 #[test]
-fn what_others_add_to_a_link_is_noted_and_stops_nothing() {
+fn tracking_parameter_is_reported_but_harmless() {
     let mut state = page("utm_source=mail&stores=3");
     assert_eq!(state.first(), [Effect::StartWorker]);
     let ignored = PageNotice::Ignored(vec!["utm_source".to_owned()]);

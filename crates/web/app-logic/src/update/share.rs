@@ -9,7 +9,7 @@ use protocol::{
 use super::Effect;
 use crate::state::{PageNotice, Purpose, State, page::Overlay};
 
-/// The address fragment that holds a run; absent if it is too long.
+/// The URL fragment that encodes a run, or `None` if it is too long.
 pub(super) fn link(run: &[u8]) -> Option<String> {
     Some(fragment(run)).filter(|link| link.len() <= LENGTH_MAX)
 }
@@ -20,7 +20,7 @@ impl State {
         (self.share.link, self.share.copied) = (None, None);
         self.overlay = Some(Overlay::Share);
         if self.scene_moment().is_some() {
-            // Its id is link enough.
+            // The scene's id is enough for a link.
             return Vec::new();
         }
         // An older link would lead to another moment.
@@ -54,7 +54,7 @@ impl State {
     }
 
     pub(crate) fn shared(&mut self, result: Result<ReplayResult, ReplayError>) {
-        // Otherwise the user has closed the dialog, and may have opened another one.
+        // The user may have closed the dialog, or opened another one.
         if self.overlay != Some(Overlay::Share) {
             return;
         }

@@ -11,16 +11,16 @@ use crate::state::{
     page::{Overlay, Panel, Tool},
 };
 
-/// What the user does with single stores.
+/// A user action on a store.
 #[derive(Debug, Clone, PartialEq)]
 pub enum StoreMsg {
-    /// Selects a store, or none. With another tool it chooses the store for that.
+    /// Selects a store. With the partition or voters tool, toggles it in that tool's selection.
     Select(Option<StoreId>),
     /// Crashes a running store, or starts one that is down.
     CrashOrStart(StoreId),
     /// Injects a bug into a store by its name, or removes it.
     InjectBug(StoreId, Option<String>),
-    /// The same for the store of the open menu. Without a menu, it is the selected store.
+    /// Like `InjectBug`, for the store whose menu is open, or else the selected store.
     InjectBugHere(Option<String>),
     /// Opens a tab of the inspector.
     Tab(Tab),

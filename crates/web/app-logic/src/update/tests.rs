@@ -80,7 +80,7 @@ fn action(effects: &[Effect]) -> Option<&Action> {
 }
 
 #[test]
-fn the_page_opens_its_cluster_once_the_worker_says_hello() {
+fn cluster_opens_after_hello() {
     let mut state = page();
     assert_eq!(state.first(), [Effect::StartWorker]);
     let build = BUILD.to_owned();
@@ -96,7 +96,7 @@ fn the_page_opens_its_cluster_once_the_worker_says_hello() {
 }
 
 #[test]
-fn a_worker_of_another_build_is_ended() {
+fn worker_of_other_build_is_stopped() {
     let mut state = page();
     let build = "another".to_owned();
     let effects = receive(&mut state, FromConductor::Hello { build });
@@ -105,7 +105,7 @@ fn a_worker_of_another_build_is_ended() {
 }
 
 #[test]
-fn an_address_that_cannot_be_used_starts_nothing() {
+fn invalid_url_starts_nothing() {
     let setup = Setup::from_pairs([("stores".to_owned(), "99".to_owned())]);
     let mut state = State::new(setup, Theme::Auto, Lang::En);
     assert_eq!(state.phase, Phase::BadUrl);
@@ -114,7 +114,7 @@ fn an_address_that_cannot_be_used_starts_nothing() {
 }
 
 #[test]
-fn a_cluster_that_is_open_elsewhere_can_be_taken_over() {
+fn cluster_open_elsewhere_can_be_taken_over() {
     let mut state = page();
     receive(&mut state, FromConductor::OpenElsewhere);
     assert_eq!(state.phase, Phase::Elsewhere);
@@ -134,7 +134,7 @@ fn a_cluster_that_is_open_elsewhere_can_be_taken_over() {
 }
 
 #[test]
-fn a_panic_of_the_conductor_shows_its_words_and_a_restart_starts_a_new_one() {
+fn conductor_panic_is_shown_and_restartable() {
     let mut state = opened();
     let message = "planted".to_owned();
     receive(&mut state, FromConductor::Fatal { message });
@@ -148,7 +148,7 @@ fn a_panic_of_the_conductor_shows_its_words_and_a_restart_starts_a_new_one() {
 }
 
 #[test]
-fn play_follows_what_the_frame_says() {
+fn play_toggle_follows_frame() {
     let mut state = opened();
     let effects = msg(&mut state, Msg::Time(TimeMsg::PlayOrPause));
     assert_eq!(sent(&effects), [&ToConductor::Run(Run::Pause)]);
@@ -160,7 +160,7 @@ fn play_follows_what_the_frame_says() {
 }
 
 #[test]
-fn two_keys_at_once_are_two_steps() {
+fn rapid_speed_commands_accumulate() {
     let mut state = opened();
     for (person_, run) in [
         (Msg::Time(TimeMsg::PlayOrPause), Run::Pause),
@@ -180,7 +180,7 @@ fn two_keys_at_once_are_two_steps() {
 }
 
 #[test]
-fn speeds_stop_at_both_ends() {
+fn speed_is_clamped() {
     let mut state = opened();
     let mut fast = frame(2_000);
     fast.pace.asked_permille = 10_000;
@@ -191,7 +191,7 @@ fn speeds_stop_at_both_ends() {
 }
 
 #[test]
-fn a_partition_cuts_between_the_sides_that_were_clicked() {
+fn partition_separates_selected_stores() {
     let mut state = opened();
     msg(
         &mut state,
@@ -226,7 +226,7 @@ fn a_partition_cuts_between_the_sides_that_were_clicked() {
 }
 
 #[test]
-fn one_button_crashes_what_runs_and_starts_what_is_down() {
+fn crash_or_start_toggles_store() {
     let store = StoreId::new(2);
     let mut state = opened();
     let effects = msg(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
@@ -239,7 +239,7 @@ fn one_button_crashes_what_runs_and_starts_what_is_down() {
 }
 
 #[test]
-fn a_refused_command_is_told_at_the_form() {
+fn rejected_command_shows_error_in_form() {
     let mut state = opened();
     msg(
         &mut state,
@@ -261,7 +261,7 @@ fn a_refused_command_is_told_at_the_form() {
 }
 
 #[test]
-fn the_inspector_follows_the_leader_at_first_and_asks_also_while_time_stands() {
+fn inspector_selects_leader_and_polls_when_idle() {
     let mut state = opened();
     assert_eq!(state.selected, Some(StoreId::new(1)));
     state.overlay = Some(Overlay::StoreMenu(StoreId::new(1), 0.0, 0.0));
@@ -287,7 +287,7 @@ fn the_inspector_follows_the_leader_at_first_and_asks_also_while_time_stands() {
 }
 
 #[test]
-fn a_new_cluster_starts_beside_the_present_one_unless_that_is_to_go() {
+fn new_cluster_keeps_or_replaces_current() {
     let mut state = opened();
     msg(&mut state, Msg::Open(Overlay::NewCluster));
     let stores = |count: &str| {
@@ -320,7 +320,7 @@ fn a_new_cluster_starts_beside_the_present_one_unless_that_is_to_go() {
 }
 
 #[test]
-fn the_address_gets_the_name_that_the_conductor_chose_for_a_new_cluster() {
+fn url_gets_generated_cluster_name() {
     let open = |query: &str, named: &str, resumed: bool| {
         let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
         let pairs = pairs.map(|(name, value)| (name.to_owned(), value.to_owned()));
@@ -345,7 +345,7 @@ fn the_address_gets_the_name_that_the_conductor_chose_for_a_new_cluster() {
 }
 
 #[test]
-fn a_tab_of_the_small_layout_puts_a_verdict_aside() {
+fn small_layout_tab_closes_verdict() {
     let mut state = opened();
     for small in [false, true] {
         state.window.small = small;
@@ -374,7 +374,7 @@ fn files_are_named_after_the_cluster() {
 }
 
 #[test]
-fn downloaded_disks_are_what_the_disk_check_reads() {
+fn downloaded_disks_decode() {
     let mut state = opened();
     let effects = msg(&mut state, Msg::Cluster(ClusterMsg::SaveDisks));
     let [ToConductor::Query { ask, .. }] = sent(&effects)[..] else {
@@ -390,14 +390,14 @@ fn downloaded_disks_are_what_the_disk_check_reads() {
 }
 
 #[test]
-fn a_page_that_comes_back_starts_a_new_conductor() {
+fn restored_page_starts_new_conductor() {
     let mut state = opened();
     assert_eq!(state.update(Event::Hidden, 0.0), [Effect::StopWorker]);
     assert_eq!(state.update(Event::Restored, 0.0), [Effect::StartWorker]);
 }
 
 #[test]
-fn who_has_replicas_replaced_does_not_wait_for_half_an_hour() {
+fn repair_shortens_default_store_down_timeout() {
     let settings = |state: &mut State| -> Vec<(String, u64)> {
         let effects = msg(state, Msg::Run(commands::REPAIR.command()));
         let set = |message| match message {
@@ -502,7 +502,7 @@ fn whoever_closes_the_verdict_is_still_told_why_time_stands() {
 }
 
 #[test]
-fn only_outside_lessons_the_page_says_that_a_setting_keeps_leaders_away() {
+fn leaderless_warning_is_hidden_in_lessons() {
     let mut state = opened();
     let mut slow = frame(2_000);
     slow.settings.election_ticks = 1_000;

@@ -28,10 +28,9 @@ pub enum TimeMsg {
     Slower,
     /// Sets the next higher speed, or the lowest one after the highest.
     NextSpeed,
-    /// Starts virtual time, and pauses it when this happens. In the past it shows the next time
-    /// when it happened.
+    /// Runs until the event occurs. In the past, seeks to its next occurrence.
     Until(Until),
-    /// Shows the last time when it happened.
+    /// Seeks to the event's previous occurrence.
     Last(Until),
     /// Chooses the event of the menu's last row.
     ChooseUntil(Until),
@@ -75,15 +74,15 @@ impl State {
         }
     }
 
-    /// Starts virtual time in the present, and pauses it when this happens.
+    /// Returns to the present and runs until the event occurs.
     fn run_on(&mut self, until: Until) -> Vec<Effect> {
         let mut effects = self.go_live();
         effects.extend(self.run(Run::Until(until)));
         effects
     }
 
-    /// The last time when something happened, or the next one, seen from the shown moment. The
-    /// replay worker searches for it, unless the page knows it.
+    /// The seek target for the previous or next occurrence of an event. If the page has no record
+    /// of it, the replay worker searches for it.
     fn moment_of(&self, until: Until, is_later: bool) -> Goal {
         let now = self.frame.as_ref().map(|frame| frame.now);
         let is_beyond = |at| match is_later {
@@ -95,7 +94,7 @@ impl State {
                 let moment = self.violation.as_ref().map(|found| found.moment);
                 moment.filter(|moment| is_beyond(moment.at))
             }
-            // Only rare events have a line of their own in the list of events.
+            // Only rare events get their own feed line.
             UntilEvent::Leader | UntilEvent::Members | UntilEvent::Split if !is_later => {
                 let before = Default::default();
                 let lines = self.feed.lines.iter();
@@ -117,8 +116,7 @@ impl State {
         })
     }
 
-    /// Handles that the replay worker cannot show a moment. `next` is the one that the user asked
-    /// for since.
+    /// Handles a failed seek. `next` is the seek that was queued in the meantime.
     pub(super) fn on_no_moment(&mut self, error: ReplayError, next: Option<Goal>) -> Vec<Effect> {
         let is_file = self.shows_recording();
         let mut stays = false;
@@ -126,7 +124,7 @@ impl State {
             if let Some(next) = next {
                 return self.go_to(next);
             }
-            // It may still happen.
+            // The event may still occur in the live run.
             if is_later && !is_file {
                 return self.run_on(until);
             }
@@ -215,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn what_happened_last_is_found_among_the_events_and_what_is_to_come_is_waited_for() {
+    fn back_to_uses_feed_and_run_until_waits() {
         let mut now = frame(900);
         now.facts = vec![elected(100), elected(500)];
         let mut state = page(now);
@@ -232,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_page_does_not_know_is_searched_for_in_the_recording() {
+    fn unknown_event_is_searched_in_recording() {
         let mut now = frame(900);
         now.facts = vec![elected(500)];
         let state = page(now.clone());
@@ -248,7 +246,7 @@ mod tests {
         assert!(!is_searched(&state, leader));
         assert!(is_searched(&state, Until { store, ..leader }));
         assert!(is_searched(&state, UntilEvent::Vote.anywhere()));
-        // Among the facts that did not fit there may be a later election.
+        // The skipped facts may include a later election.
         now.facts_skipped = 1;
         now.facts.clear();
         let mut state = state;
@@ -257,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn what_did_not_happen_again_before_the_present_is_waited_for_there() {
+    fn failed_forward_search_runs_live_until_event() {
         let mut state = page(frame(900));
         state.go_to(Goal::Time(VirtualTime::new(100)));
         let until = UntilEvent::Operation.anywhere();

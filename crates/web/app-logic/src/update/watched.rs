@@ -1,4 +1,4 @@
-//! Shows runs of the user's own servers on the stage. *Run your own Raft* asks for it.
+//! Shows runs of the user's own servers on the stage, for *Run your own Raft*.
 
 use std::rc::Rc;
 
@@ -17,17 +17,17 @@ use types::{
 use super::Effect;
 use crate::state::{PageNotice, Phase, Purpose, State, watched::WatchedRun};
 
-/// Playing the moments that explain a run takes at least so many real seconds.
+/// Minimum playback time for a run's key moments, in real seconds.
 const PLAY_S: u64 = 5;
 /// The speeds to choose from, in thousandths.
 const SPEEDS: [u32; 3] = [10, 100, 1_000];
-/// Shorter runs are enlarged, in microseconds.
+/// Runs shorter than this are zoomed in, in microseconds.
 const ENLARGED_US: u64 = 480_000;
-/// The timeline is at least so wide, in pixels.
+/// Minimum timeline width, in pixels.
 const TIMELINE: f64 = 480.0;
-/// So much of the timeline is shown at first if servers have no test, in microseconds.
+/// The initially visible time span for servers that run without a test, in microseconds.
 const LIVE_US: u64 = 5_000_000;
-/// The tests of the labs give numbers to their servers.
+/// The labs' tests use numbers as commands.
 const FIRST_COMMAND: &str = "101";
 
 impl State {
@@ -89,7 +89,7 @@ impl State {
         }
     }
 
-    /// Shows no run of the user's servers any more.
+    /// Closes the run of the user's servers.
     pub(super) fn close_watched(&mut self) -> Vec<Effect> {
         let Some(run) = self.watched.take() else {
             return Vec::new();
@@ -106,7 +106,7 @@ impl State {
         effects
     }
 
-    /// Takes an answer of the worker that shows the run.
+    /// Handles a response from the worker that serves the run.
     pub(super) fn watched_answered(&mut self, answer: FromConductor, real_ms: f64) -> Vec<Effect> {
         // One worker serves all runs, so an answer may belong to an earlier one.
         let is_stale = |run: &WatchedRun| ask_of(&answer).is_some_and(|ask| ask < run.ask);
@@ -121,7 +121,7 @@ impl State {
         effects
     }
 
-    /// After an action, what came later in the run has not happened.
+    /// Requests the run again, because an action discards everything after it.
     fn ask_again(&mut self) -> Option<Effect> {
         let now = self.frame.as_ref()?.now;
         let run = self.watched.as_mut()?;
@@ -144,7 +144,7 @@ impl State {
         }
     }
 
-    /// Servers that are driven by hand have run on, or a broken rule has stopped them.
+    /// Handles a frame from manually controlled servers, and pauses on a new violation.
     pub(super) fn follow_servers(&mut self, frame: &Frame, broken: Option<Box<Violation>>) {
         let end = self.past.as_ref().map(|past| past.live.now);
         if self.has_live_servers() && end.is_some_and(|end| frame.now > end) {
@@ -156,7 +156,7 @@ impl State {
         let Some(broken) = broken else {
             return;
         };
-        // The servers can go on, but this is said only once.
+        // The servers can keep running, so report each violation only once.
         if self.violation.as_deref() != Some(&*broken) {
             self.violation = Some(Rc::from(broken));
             if let Some(past) = &mut self.past {
@@ -165,7 +165,7 @@ impl State {
         }
     }
 
-    /// The servers have run on, so the run is longer.
+    /// Extends the run to `frame` while the servers are live.
     pub(super) fn extend_run(&mut self, frame: &Frame) {
         if !self.has_live_servers() {
             return;
@@ -177,7 +177,7 @@ impl State {
         }
     }
 
-    /// Gives the command that the user has typed to the newest leader. Numbers count on.
+    /// Submits the typed command to the latest leader. A numeric command is then incremented.
     fn send_command(&mut self) -> Vec<Effect> {
         let Some(run) = self.watched.as_mut().filter(|run| !run.command.is_empty()) else {
             return Vec::new();
@@ -193,7 +193,7 @@ impl State {
         self.act(Action::Submit { command, via: None })
     }
 
-    /// Changes the command that the user types, or gives it to his servers.
+    /// Updates the typed command, or submits it if `text` is `None`.
     pub(super) fn update_command(&mut self, text: Option<String>) -> Vec<Effect> {
         match (text, &mut self.watched) {
             (None, _) => return self.send_command(),
@@ -203,7 +203,8 @@ impl State {
         Vec::new()
     }
 
-    /// What concerns the cluster finds the connection to it as it is.
+    /// Runs `update` with the cluster's real connection phase, which a watched run otherwise
+    /// overrides.
     pub(super) fn beside_watched<T>(&mut self, update: impl FnOnce(&mut Self) -> T) -> T {
         self.swap_phase();
         let result = update(self);
@@ -217,8 +218,7 @@ impl State {
         }
     }
 
-    /// Shows the part of the timeline with the moments that explain the run, at a speed at which
-    /// one can follow them.
+    /// Fits the timeline to the run's key moments and picks a speed slow enough to follow them.
     pub(super) fn frame_watched(&mut self) {
         let Some((begin, end)) = self.watched.as_ref().map(WatchedRun::span) else {
             return;
@@ -230,7 +230,7 @@ impl State {
         if let Some(past) = &mut self.past {
             self.dock.viewport.follow();
             self.dock.viewport.hold(end.min(past.live.now));
-            // The first one decides for long runs, and the second one for short ones.
+            // `fit` sets the scale for long runs, and `enlarge` for short ones.
             self.dock.viewport.fit(length, TIMELINE);
             if length < ENLARGED_US {
                 self.dock.viewport.enlarge(length, TIMELINE);
@@ -297,7 +297,7 @@ mod tests {
         reply(state, FromLab::Watch(watch, Box::new(result)))
     }
 
-    /// An answer with moments in milliseconds: the film, and the shown one.
+    /// A replay result with frames at the times in `film`, showing the frame at `shown`.
     fn film(ask: AskId, film: &[u64], shown: u64) -> FromConductor {
         let result = Ok(ReplayResult {
             film: film.iter().map(|now| frame(*now)).collect(),
@@ -323,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn an_action_on_a_watched_run_replaces_what_came_later_and_the_run_goes_on() {
+    fn action_truncates_and_continues_watched_run() {
         let mut state = watching(Some((3, 7)));
         let store = state.stores()[0];
         let crash = Msg::Run(commands::CRASH.on(store));
@@ -346,7 +346,7 @@ mod tests {
         hears(&mut state, film(ask, &[1_000, 2_000], 2_001));
         let end = |state: &State| state.past.as_ref().map(|past| past.live.now);
         assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
-        // Time goes on although this is the end.
+        // Playback continues past the end of the run.
         state.update(Event::Msg(Msg::Time(TimeMsg::PlayOrPause)), 0.0);
         let asked = sent(state.update(Event::PlayOn, 100.0));
         let [ToConductor::Replay { ask, .. }] = asked[..] else {
@@ -358,7 +358,7 @@ mod tests {
     }
 
     #[test]
-    fn the_entry_in_question_is_marked_only_around_the_moments() {
+    fn entry_is_marked_only_near_key_moments() {
         let mut state = watching(None);
         Rc::make_mut(state.frame.as_mut().expect("a frame")).now = VirtualTime::new(2_000);
         assert_eq!(
@@ -370,7 +370,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_the_users_servers_can_do_is_offered() {
+    fn unsupported_commands_are_disabled() {
         let reason = |state: &State, command: commands::Command| state.availability(command).err();
         let crash = commands::CRASH.on(StoreId::new(1));
         let wipe = commands::FILL_DISK.on(StoreId::new(1));
@@ -379,7 +379,7 @@ mod tests {
         let state = watching(Some((3, 7)));
         assert_eq!(reason(&state, crash), None);
         assert_eq!(reason(&state, wipe), Some(DisabledReason::OwnServers));
-        // Only a TinyKV has regions.
+        // Only TinyKV has regions.
         let (mut state, split) = (state, commands::SPLIT.command());
         assert_eq!(reason(&state, split), Some(DisabledReason::OwnServers));
         let shown = Rc::make_mut(state.frame.as_mut().expect("a frame"));
@@ -388,7 +388,7 @@ mod tests {
     }
 
     #[test]
-    fn a_held_message_can_be_released_and_no_other_arrives_early() {
+    fn only_held_messages_can_be_delivered() {
         let mut state = watching(Some((3, 7)));
         let mut deliver = |held| {
             let message = types::frame::MessageFrame {
@@ -405,7 +405,7 @@ mod tests {
     }
 
     #[test]
-    fn a_command_for_the_servers_is_a_number_that_counts_on() {
+    fn numeric_command_increments() {
         let mut state = watching(Some((3, 7)));
         let asked = does(&mut state, Msg::Lab(LabMsg::SendCommand));
         let is_command = |message: &ToConductor| {

@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn the_welcome_proposes_what_can_be_done_now() {
+    fn welcome_suggests_available_action() {
         assert_eq!(first_visit(frame(1_000)).first_step(), FirstStep::Crash(S1));
         let mut still = frame(1_000);
         still.pace.running = false;
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn an_action_and_escape_put_the_welcome_away_for_good_and_a_look_around_does_not() {
+    fn welcome_closes_only_on_action_or_escape() {
         for msg in [Msg::Run(commands::CRASH.on(S1)), Msg::Close] {
             let mut state = first_visit(frame(1_000));
             assert!(does(&mut state, msg.clone()).contains(&Effect::Welcomed));

@@ -11,7 +11,7 @@ fn parse(text: &str) -> Setup {
 }
 
 #[test]
-fn an_address_opens_a_cluster_with_its_settings() {
+fn url_sets_cluster_and_settings() {
     let setup = parse("cluster=lecture-7&stores=9&latency_ms_min=50&latency_ms_max=80");
     assert_eq!(setup.errors, []);
     assert_eq!(setup.cluster.as_str(), "lecture-7");
@@ -20,7 +20,7 @@ fn an_address_opens_a_cluster_with_its_settings() {
 }
 
 #[test]
-fn a_cluster_saved_for_a_page_is_the_one_that_its_address_opens() {
+fn generated_url_opens_saved_cluster() {
     for text in [
         "",
         "embed=1",
@@ -41,7 +41,7 @@ fn a_cluster_saved_for_a_page_is_the_one_that_its_address_opens() {
 }
 
 #[test]
-fn every_unusable_part_of_an_address_is_named() {
+fn all_invalid_parameters_are_reported() {
     let setup = parse("cluster=A/b&stroes=3&seed=x");
     assert_eq!(setup.errors.len(), 3);
     let setup = parse("stores=12");
@@ -52,7 +52,7 @@ fn every_unusable_part_of_an_address_is_named() {
 }
 
 #[test]
-fn what_resembles_no_setting_is_ignored_and_what_does_is_an_error() {
+fn unknown_parameter_is_ignored_unless_misspelled() {
     let setup = parse("utm_source=mail&fbclid=x&gclid=1&ref=moodle&id=4&v=2&source=a&stores=3");
     assert_eq!(setup.errors, []);
     let ignored = ["utm_source", "fbclid", "gclid", "ref", "id", "v", "source"];
@@ -78,7 +78,7 @@ fn what_resembles_no_setting_is_ignored_and_what_does_is_an_error() {
 }
 
 #[test]
-fn an_address_that_is_made_from_a_faulty_one_has_no_faults() {
+fn generated_url_omits_invalid_parameters() {
     let faulty = "cluster=lesson&stores=99&stroes=1&lang=tlh&theme=dark&hooks=yes&embed=1&x=&y";
     let setup = parse(faulty);
     assert!(!setup.errors.is_empty());
@@ -94,7 +94,7 @@ fn an_address_that_is_made_from_a_faulty_one_has_no_faults() {
 }
 
 #[test]
-fn settings_of_the_address_that_are_not_in_force_are_known() {
+fn ignored_settings_lists_differences() {
     let setup = parse("cluster=x&stores=3&preset=etcd&replicas=9");
     assert_eq!(setup.ignored_settings(setup.settings).len(), 0);
     let in_force = Settings {
@@ -110,7 +110,7 @@ fn settings_of_the_address_that_are_not_in_force_are_known() {
         names,
         [("stores", "3".to_owned()), ("preset", "etcd".to_owned())]
     );
-    // This also holds if the address asks for a default value.
+    // This also applies if the URL specifies a default value.
     let five = parse("stores=5").ignored_settings(Settings {
         stores: 7,
         ..usual()
@@ -119,7 +119,7 @@ fn settings_of_the_address_that_are_not_in_force_are_known() {
 }
 
 #[test]
-fn a_cluster_beside_is_named_after_its_settings() {
+fn alternate_cluster_name_derives_from_settings() {
     let beside = |text: &str| parse(text).beside().as_str().to_owned();
     assert_eq!(
         beside("stores=3&preset=etcd"),
@@ -134,7 +134,7 @@ fn a_cluster_beside_is_named_after_its_settings() {
 }
 
 #[test]
-fn settings_change_one_by_one_through_valid_states_only() {
+fn changes_keep_intermediate_settings_valid() {
     let wanted = Settings {
         latency_ms_min: 50,
         latency_ms_max: 80,
@@ -151,7 +151,7 @@ fn settings_change_one_by_one_through_valid_states_only() {
 }
 
 #[test]
-fn hostile_values_of_the_pages_own_parameters_are_named_and_shortened() {
+fn invalid_values_are_reported_and_truncated() {
     let setup = parse("embed=<script>&hooks=yes&lang=tlh&theme=pink");
     let names: Vec<&str> = setup
         .errors
@@ -171,7 +171,7 @@ fn hostile_values_of_the_pages_own_parameters_are_named_and_shortened() {
 }
 
 #[test]
-fn an_embed_has_a_cluster_of_its_own_and_takes_the_next_one_where_that_is_open() {
+fn embed_uses_own_cluster_with_fallbacks() {
     let name = |text: &str| parse(text).cluster.as_str().to_owned();
     let plain = name("embed=1");
     assert!(plain.starts_with("embed-"), "{plain}");
@@ -197,7 +197,7 @@ fn an_embed_has_a_cluster_of_its_own_and_takes_the_next_one_where_that_is_open()
 }
 
 #[test]
-fn lessons_are_simulated_and_embeds_unless_the_address_asks_for_real_disks() {
+fn lessons_and_embeds_default_to_simulated() {
     let is_simulated = |text: &str| parse(text).is_simulated();
     assert!(!is_simulated("stores=3"));
     assert!(is_simulated("embed=1") && is_simulated("lesson=partition"));
@@ -220,7 +220,7 @@ fn lessons_are_simulated_and_embeds_unless_the_address_asks_for_real_disks() {
 }
 
 #[test]
-fn an_address_names_its_preset_or_gives_its_number() {
+fn preset_accepts_name_or_number() {
     for text in ["preset=etcd", "preset=2"] {
         let setup = parse(text);
         assert_eq!(setup.errors, []);
@@ -234,7 +234,7 @@ fn an_address_names_its_preset_or_gives_its_number() {
 }
 
 #[test]
-fn where_members_are_fixed_each_store_has_a_replica() {
+fn fixed_membership_replicates_on_all_stores() {
     let replicas = |more| {
         parse(&format!("stores=5&preset=mit6824{more}"))
             .settings
@@ -244,7 +244,7 @@ fn where_members_are_fixed_each_store_has_a_replica() {
 }
 
 #[test]
-fn an_address_that_says_nothing_of_regions_has_a_scheduler_and_replicas_everywhere() {
+fn default_has_scheduler_and_full_replication() {
     let settings = parse("cluster=x").settings;
     assert_eq!((settings.scheduler, settings.replicas), (true, 9));
     let settings = parse("scheduler=off&replicas=5").settings;
@@ -257,7 +257,7 @@ fn an_address_that_says_nothing_of_regions_has_a_scheduler_and_replicas_everywhe
 }
 
 #[test]
-fn an_address_made_from_settings_reads_back() {
+fn settings_round_trip_through_url() {
     let settings = Settings {
         stores: 7,
         seed: 99,

@@ -71,7 +71,7 @@ fn attributes_override_the_file() {
 }
 
 #[test]
-fn a_reset_begins_with_the_settings_of_the_file_although_its_script_changed_them() {
+fn reset_restores_file_settings() {
     let mut state = embed("");
     hear(&mut state, FromLesson::File(Box::new(exercise())));
     state.phase = Phase::Open;
@@ -85,7 +85,7 @@ fn a_reset_begins_with_the_settings_of_the_file_although_its_script_changed_them
 }
 
 #[test]
-fn nothing_happens_between_a_reset_and_the_start_of_the_exercise() {
+fn input_is_ignored_until_exercise_restarts() {
     let mut state = embed("");
     hear(&mut state, FromLesson::File(Box::new(exercise())));
     state.phase = Phase::Open;
@@ -107,7 +107,7 @@ fn nothing_happens_between_a_reset_and_the_start_of_the_exercise() {
 }
 
 #[test]
-fn no_goal_can_be_reached_from_another_start_than_that_of_the_file() {
+fn goal_is_dropped_if_file_fails() {
     let mut unread = embed("goal=whole");
     let opened = hear(&mut unread, FromLesson::Refused("line 3".to_owned()));
     assert!(matches!(opened[..], [Effect::Send(_)]), "{opened:?}");
@@ -122,7 +122,7 @@ fn no_goal_can_be_reached_from_another_start_than_that_of_the_file() {
 }
 
 #[test]
-fn a_page_opens_an_exercise_in_a_cluster_of_its_own_and_leads_back() {
+fn exercise_opens_in_its_own_cluster() {
     let mut state = page_at(&format!("scenario={ADDRESS}"));
     assert!(state.fetch_named_file().is_some() && state.fetch_named_file().is_none());
     let query = "cluster=exercise&disks=simulated&scenario=https://uni.example/a%20b.toml";
@@ -135,7 +135,7 @@ fn a_page_opens_an_exercise_in_a_cluster_of_its_own_and_leads_back() {
 }
 
 #[test]
-fn a_lecture_begins_when_all_its_files_are_there_and_not_with_one_that_is_wrong() {
+fn playlist_starts_only_if_all_files_are_valid() {
     for is_wrong in [false, true] {
         let mut state = page_at("playlist=week5.toml&step=2");
         state.fetch_named_file();

@@ -1,4 +1,4 @@
-//! What the page shows of the past, and of other runs.
+//! Tests of time travel and recordings.
 
 use protocol::{Compared, FromConductor, lesson::StepState};
 use types::{action::Action, id::StoreId, time::VirtualTime};
@@ -51,7 +51,7 @@ fn goals(sent: &[ToConductor]) -> Vec<(AskId, Goal)> {
     sent.iter().filter_map(goal).collect()
 }
 
-/// The answer of the replay worker: the moment at `now`.
+/// A replay result for the moment at `now`.
 fn found(ask: AskId, now: u64) -> FromConductor {
     let result = Ok(ReplayResult {
         frame: Some(Box::new(frame(now))),
@@ -69,7 +69,7 @@ const fn at(now: u64) -> Goal {
 }
 
 #[test]
-fn whoever_looks_back_pauses_the_cluster_and_goes_on_with_it_later() {
+fn seek_pauses_cluster_and_go_live_resumes() {
     let mut state = open(9_000);
     let sent = does(&mut state, Msg::Past(PastMsg::GoTo(at(4_000))));
     assert_eq!(sent[0], ToConductor::Run(Run::Pause));
@@ -86,7 +86,7 @@ fn whoever_looks_back_pauses_the_cluster_and_goes_on_with_it_later() {
 }
 
 #[test]
-fn of_many_wishes_only_the_newest_is_carried_out_next() {
+fn only_latest_queued_seek_runs() {
     let mut state = open(9_000);
     let asked = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(at(1_000)))));
     for wish in [2_000, 3_000, 4_000] {
@@ -99,7 +99,7 @@ fn of_many_wishes_only_the_newest_is_carried_out_next() {
 }
 
 #[test]
-fn a_step_back_from_the_present_begins_at_its_event() {
+fn step_back_starts_from_current_event() {
     let mut state = open(9_000);
     let event = state.frame.as_ref().expect("a frame is shown").event;
     let first = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(Goal::Back))));
@@ -109,7 +109,7 @@ fn a_step_back_from_the_present_begins_at_its_event() {
 }
 
 #[test]
-fn nothing_can_be_changed_in_the_past() {
+fn past_is_read_only() {
     let mut state = open(9_000);
     let asked = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(at(4_000)))));
     receive(&mut state, found(asked[0].0, 4_000));
@@ -125,7 +125,7 @@ fn nothing_can_be_changed_in_the_past() {
 }
 
 #[test]
-fn keys_lead_on_and_back_in_the_past_as_in_the_present() {
+fn shortcuts_work_in_past() {
     let mut state = open(9_000);
     let asked = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(at(4_000)))));
     receive(&mut state, found(asked[0].0, 4_000));
@@ -141,7 +141,7 @@ fn keys_lead_on_and_back_in_the_past_as_in_the_present() {
 }
 
 #[test]
-fn a_moment_that_cannot_be_shown_is_told_and_the_present_stays() {
+fn failed_seek_notifies_and_stays_live() {
     let mut state = open(9_000);
     let asked = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(at(4_000)))));
     let reason = "another engine".to_owned();
@@ -158,7 +158,7 @@ fn watching() -> State {
     watching_from(901_000)
 }
 
-/// The same run, opened at a moment.
+/// Like `watching`, but opened at `moment`.
 fn watching_from(moment: u64) -> State {
     let mut state = open(9_000);
     let run = OtherRun::Scene("election".to_owned());
@@ -176,7 +176,7 @@ fn watching_from(moment: u64) -> State {
 }
 
 #[test]
-fn a_run_from_elsewhere_is_played_from_its_beginning_to_its_end_and_stays() {
+fn recording_plays_to_end_and_stays_open() {
     let mut state = watching();
     assert_eq!(shown(&state), 901_000);
     let play = Msg::Time(TimeMsg::PlayOrPause);
@@ -185,7 +185,7 @@ fn a_run_from_elsewhere_is_played_from_its_beginning_to_its_end_and_stays() {
     let begun = Event::Conductor(Box::new(found(asked[0].0, 1_000)));
     assert!(state.update(begun, 0.0).contains(&Effect::PlayOn));
     assert!(state.running());
-    // After a tenth of a real second, the run has advanced by a tenth of that.
+    // Scenes play at 0.1×, so 100 ms of real time advance the run by 10 ms.
     let asked = goals(&sent(state.update(Event::PlayOn, 100.0)));
     assert_eq!(asked[0].1, at(11_000));
     let end = Event::Conductor(Box::new(found(asked[0].0, 901_000)));
@@ -196,7 +196,7 @@ fn a_run_from_elsewhere_is_played_from_its_beginning_to_its_end_and_stays() {
 }
 
 #[test]
-fn a_scene_opens_at_its_moment_and_plays_on_from_there() {
+fn scene_opens_and_plays_from_key_moment() {
     let mut state = watching_from(400_000);
     assert_eq!(shown(&state), 400_000);
     let play = Event::Msg(Msg::Time(TimeMsg::PlayOrPause));
@@ -206,7 +206,7 @@ fn a_scene_opens_at_its_moment_and_plays_on_from_there() {
 }
 
 #[test]
-fn the_logs_are_visible_in_a_scene_about_them_however_low_the_window_is() {
+fn log_scene_expands_dock_in_short_window() {
     let mut state = watching();
     state.window.low = true;
     for (scene, is_folded) in [("election", true), ("figure-8", false)] {
@@ -224,7 +224,7 @@ fn the_logs_are_visible_in_a_scene_about_them_however_low_the_window_is() {
 }
 
 #[test]
-fn the_end_on_the_timeline_of_a_recording_does_not_leave_it() {
+fn jump_to_end_stays_in_recording() {
     let mut state = watching();
     let asked = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(at(1_000)))));
     receive(&mut state, found(asked[0].0, 1_000));
@@ -235,7 +235,7 @@ fn the_end_on_the_timeline_of_a_recording_does_not_leave_it() {
 }
 
 #[test]
-fn the_speed_of_a_recording_is_not_that_of_the_own_cluster() {
+fn recording_speed_is_independent_of_cluster() {
     let mut state = watching();
     assert_eq!(state.speed(), 100, "a scene has its own");
     assert_eq!(does(&mut state, Msg::Time(TimeMsg::Speed(500))), []);
@@ -245,7 +245,7 @@ fn the_speed_of_a_recording_is_not_that_of_the_own_cluster() {
 }
 
 #[test]
-fn a_recording_ends_by_its_button_and_not_by_escape() {
+fn escape_does_not_close_recording() {
     let mut state = watching();
     does(&mut state, Msg::Close);
     assert!(state.shows_recording());
@@ -254,14 +254,14 @@ fn a_recording_ends_by_its_button_and_not_by_escape() {
 }
 
 #[test]
-fn a_scene_that_goes_on_as_a_cluster_elects_its_leaders_as_usual() {
+fn continued_scene_uses_default_timeouts() {
     let mut state = watching();
     let usual = state.settings();
     let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
     frame.settings.election_ticks = 1_000;
     frame.settings.client_timeout_ms = 60_000;
     assert_eq!(state.settings_to_continue(), Some(usual));
-    // Who chose such settings for the own cluster wants them.
+    // Settings that the user chose for their own cluster are kept.
     does(&mut state, Msg::Past(PastMsg::GoLive));
     let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
     frame.settings.election_ticks = 1_000;
@@ -270,7 +270,7 @@ fn a_scene_that_goes_on_as_a_cluster_elects_its_leaders_as_usual() {
 }
 
 #[test]
-fn a_scene_says_what_its_moment_shows_and_then_how_it_goes_on() {
+fn scene_part_follows_shown_moment() {
     let mut state = watching_from(400_000);
     assert_eq!(state.scene_part(), Some(ScenePart::Subject));
     assert_eq!(state.scene_moment(), Some(("election", None)));
@@ -282,7 +282,7 @@ fn a_scene_says_what_its_moment_shows_and_then_how_it_goes_on() {
 }
 
 #[test]
-fn one_step_too_many_does_not_end_a_lecture_about_a_scene() {
+fn next_at_end_keeps_scene_open() {
     let mut state = watching_from(400_000);
     state.update_presenter(Present::Enter);
     for to in [901_000, 400_000, 901_000] {
@@ -298,7 +298,7 @@ fn one_step_too_many_does_not_end_a_lecture_about_a_scene() {
     assert!(state.shows_recording());
 }
 
-/// The answer of the replay worker to a run that was opened.
+/// A replay result for a newly opened run.
 fn filmed(ask: AskId) -> FromConductor {
     let film = vec![frame(1_000), frame(901_000)];
     let result = Ok(ReplayResult {
@@ -309,7 +309,7 @@ fn filmed(ask: AskId) -> FromConductor {
 }
 
 #[test]
-fn a_run_that_comes_late_does_not_replace_what_the_user_turned_to() {
+fn late_run_is_ignored_after_navigation() {
     let scenario = || Msg::Past(PastMsg::Open(OtherRun::Scenario(String::new())));
     let crash = Action::Crash {
         store: StoreId::new(1),
@@ -339,7 +339,7 @@ fn a_run_that_comes_late_does_not_replace_what_the_user_turned_to() {
 }
 
 #[test]
-fn a_comparison_stays_although_the_run_was_playing() {
+fn playback_does_not_close_comparison() {
     let mut state = watching_from(400_000);
     state.shown_bug = Some(ShownBug {
         title: String::new(),
