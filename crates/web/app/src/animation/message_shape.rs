@@ -21,12 +21,12 @@ const DOT: &str = r#"<g class="carry" data-testid="pill"><circle r="4.2"/></g>"#
 /// The width of a character in a label, in pixels.
 const SIGN: f64 = 7.3;
 
-/// The texts of labels, and the regions that they refer to.
+/// The label texts, and the regions needed to style a message.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct Labels {
     /// The texts for a granted and a rejected vote.
     pub(super) yes_no: [String; 2],
-    /// The text for a campaign that starts at once.
+    /// The label of a `TimeoutNow` message.
     pub(super) now: String,
     /// The region that is shown. Messages of other regions are dots.
     pub(super) shown: Option<RegionId>,

@@ -28,13 +28,13 @@ use crate::{
     view::context::yes,
 };
 
-/// From this share of its duration on, a timer is drawn as about to expire.
+/// The elapsed fraction above which a timer is drawn as about to expire.
 const HOT: f64 = 0.78;
 /// How long a message's flash takes to fade, in real milliseconds.
 const FADE_MS: f64 = 200.0;
-/// At most this many lost messages are marked at once.
+/// Maximum number of lost messages marked at once.
 const LOST_MAX: usize = 40;
-/// A message is new for so many virtual microseconds.
+/// How long a message counts as new, in virtual microseconds.
 const NEW_US: u64 = 1_000;
 
 /// The path of a message, outside both dials.
@@ -81,7 +81,7 @@ struct Drawn {
     trail: Option<Element>,
     carry: Element,
     path: MessagePath,
-    /// The share of the path at each end that the pill leaves free.
+    /// The fraction of the path that the pill leaves clear at each end.
     clear: f64,
 }
 
@@ -90,14 +90,14 @@ struct Flash {
     line: Element,
     /// When the last message lit it up, in real milliseconds.
     lit_ms: f64,
-    /// When the next message lights it up, in real milliseconds; absent if none is planned.
+    /// When the next message will light it up, in real milliseconds, if one is scheduled.
     next_ms: Option<f64>,
 }
 
 /// A keyframe: its offset in the animation (0 to 1), the position, and the opacity.
 type Stop = (f64, f64, f64);
 
-/// The stretch of time that is played, and its animations.
+/// The interval being played, and its animations.
 struct Scene<'a> {
     document: &'a Document,
     play: Play,
@@ -122,7 +122,8 @@ impl Scene<'_> {
 
     /// Moves `element`, and shows it only between its stops.
     fn travel(&mut self, element: &Element, stops: &[Stop], transform: impl Fn(f64) -> String) {
-        // An animation would give each message a layer of its own, although nothing moves.
+        // Nothing moves, so skip the animation, which would give each message its own compositor
+        // layer.
         if let [.., (_, at, opacity)] = *stops
             && self.play.from == self.play.to
         {
@@ -151,7 +152,7 @@ impl Scene<'_> {
     }
 }
 
-/// Draws and animates what moves.
+/// Draws and animates messages, timers and the clock.
 #[derive(Default)]
 pub struct Painter {
     /// The messages and timers that move.
@@ -164,14 +165,14 @@ pub struct Painter {
     flashes: SortedMap<(StoreId, StoreId), Flash>,
     /// Messages sent up to this instant have flashed already.
     flashed: VirtualTime,
-    /// What was lost up to this instant led to the step of a lesson, and is no longer shown.
+    /// Losses up to this time happened while preparing a lesson step and are hidden.
     prepared: VirtualTime,
     playing: Vec<Animation>,
 }
 
 impl Painter {
-    /// Takes the current geometry and texts, and whether the user prefers reduced motion. The texts
-    /// are for a granted vote, a rejected vote, and a campaign that starts at once.
+    /// Updates the geometry, the labels and the reduced-motion preference. `words` are the labels
+    /// for a granted vote, a rejected vote and `TimeoutNow`.
     pub fn arrange(&mut self, geometry: Geometry, words: [String; 3], reduced: bool) {
         let [yes, no, now] = words;
         let frame = self.motion.newest();
@@ -198,7 +199,7 @@ impl Painter {
         self.reduced
     }
 
-    /// Notes that the newest frame shows the preparation of a lesson's step.
+    /// Hides message losses up to the latest frame. Called while a lesson step is being prepared.
     pub fn forget_losses(&mut self) {
         self.prepared = self
             .motion
@@ -237,7 +238,7 @@ impl Painter {
             self.timers(&mut scene, &frame);
             self.messages(&mut scene, &frame);
         }
-        // The old animations end only now. Otherwise elements would jump back in between.
+        // Cancel the old animations only now, or elements would briefly jump back.
         let past = std::mem::replace(&mut self.playing, scene.playing);
         past.iter().for_each(Animation::cancel);
     }
@@ -519,7 +520,7 @@ fn lanes(scene: &mut Scene<'_>) {
     let Some(ground) = scene.document.get_element_by_id("lanes-ground") else {
         return;
     };
-    // The browser reads numbers, because the tables for that would be a part of this program.
+    // Parse with the browser to keep the float parser's tables out of the binary.
     let number = |name: &str| {
         ground
             .get_attribute(name)
@@ -531,8 +532,8 @@ fn lanes(scene: &mut Scene<'_>) {
     };
     let x = |shown: VirtualTime| (origin - shown.get() as f64) / 1e6 * scale;
     let (from, to) = (x(scene.play.from), x(scene.play.to));
-    // Browsers copy so large a layer if it moves by whole pixels, and redraw it otherwise. It moves
-    // slowly, so every second picture is enough.
+    // Browsers can reuse a layer this large only if it moves by whole pixels. It moves slowly, so
+    // updating it on every other step is enough.
     let pictures = scene.span.pictures();
     let stop = |nth: u32| {
         let share = |nth: u32| f64::from(nth) / pictures;

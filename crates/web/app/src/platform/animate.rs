@@ -1,4 +1,4 @@
-//! The browser's Web Animations. `web-sys` offers them only with a compiler flag.
+//! Bindings for the Web Animations API, which `web-sys` exposes only behind a compiler flag.
 
 use js_sys::{Array, Object, Reflect};
 use wasm_bindgen::prelude::*;
@@ -17,7 +17,7 @@ extern "C" {
     #[derive(Debug)]
     pub type Animation;
 
-    /// Ends it. The element then looks as if it had never been animated.
+    /// Cancels the animation and removes its effects.
     #[wasm_bindgen(method)]
     pub fn cancel(this: &Animation);
 
@@ -34,12 +34,12 @@ pub struct Span {
     pub ms: f64,
 }
 
-/// Real milliseconds between two pictures. Each picture costs time, and about thirty a second look
-/// smooth.
+/// Real milliseconds between animation steps. Each step costs a repaint, and about 30 per second
+/// look smooth.
 const PICTURE_MS: f64 = 32.5;
 
 impl Span {
-    /// The number of pictures in this span. They are evenly spaced.
+    /// The number of evenly spaced animation steps in this span.
     #[must_use]
     pub fn pictures(self) -> f64 {
         (self.ms / PICTURE_MS).round().max(1.0)
@@ -49,12 +49,12 @@ impl Span {
 /// A property, and its value at each keyframe.
 pub type Values<'a> = (&'static str, &'a [String]);
 
-/// An animation lasts longer than its changes, by this factor. At its end a script runs, and by
-/// then a new animation has usually replaced it.
+/// The factor by which an animation outlasts its changes. Finishing runs a script, so this lets the
+/// next animation replace it first.
 const LASTS: f64 = 2.0;
 
-/// Changes properties of `element` during `span`. The last values then stay until the animation is
-/// cancelled. `offsets` are the positions of the keyframes in the span, 0 to 1.
+/// Animates properties of `element` during `span`. The final values persist until the animation is
+/// canceled. `offsets` are the keyframe positions, from 0 to 1.
 #[must_use]
 pub fn animate(element: &Element, values: &[Values<'_>], offsets: &[f64], span: Span) -> Animation {
     let keyframes = Object::new();

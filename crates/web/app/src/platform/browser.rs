@@ -1,5 +1,4 @@
-//! Small wrappers around browser functions. The browser may refuse each of them, and the page must
-//! go on then.
+//! Thin wrappers around browser APIs. Any of them may fail, and the page must keep working.
 
 use js_sys::{Array, Promise, Uint8Array};
 use protocol::OtherRun;
@@ -25,21 +24,21 @@ const LETTERS: &str = "raft-playground-letters";
 const PROJECTOR: &str = "raft-playground-projector";
 const WELCOME: &str = "raft-playground-welcome";
 const LESSON: &str = "raft-playground-lesson";
-/// The longest recording that is opened, in bytes.
+/// Maximum size of a recording, in bytes.
 const RECORDING_MAX: f64 = 64e6;
-/// The first bytes of every recording, and of every WebAssembly module.
+/// The magic bytes of a recording and of a WebAssembly module.
 const RECORDING_MAGIC: &[u8] = b"RPrc";
 const MODULE_MAGIC: &[u8] = b"\0asm";
-/// A run that *Run your own Raft* has saved begins with this.
+/// The magic bytes of a run saved by *Run your own Raft*.
 const RUN_MAGIC: &[u8] = b"RPrn";
 
 #[wasm_bindgen]
 extern "C" {
-    /// `fetch`, but an embed also gets the files beside its course page (`www/boot.js`).
+    /// Like `fetch`, but an embed can also load files relative to its host page (`www/boot.js`).
     #[wasm_bindgen(js_name = fetchFile)]
     fn request(address: &str) -> Promise;
 
-    /// A `Response`, with only what we need.
+    /// A minimal binding for `Response`.
     type Fetched;
 
     #[wasm_bindgen(method, getter)]
@@ -51,7 +50,7 @@ extern "C" {
     #[wasm_bindgen(method)]
     fn blob(this: &Fetched) -> Promise;
 
-    /// A `ClipboardEvent` with its data, with only what we need.
+    /// A minimal binding for `ClipboardEvent`.
     pub type Pasting;
     type Clip;
 
@@ -61,13 +60,13 @@ extern "C" {
     #[wasm_bindgen(method, js_name = getData)]
     fn get_data(this: &Clip, kind: &str) -> String;
 
-    /// A file input, with only what we need.
+    /// A minimal binding for a file input.
     type FileField;
 
     #[wasm_bindgen(method, getter)]
     fn files(this: &FileField) -> Option<Array>;
 
-    /// A `DragEvent`, with only what we need. What it carries has a list of files as a field has.
+    /// A minimal binding for `DragEvent`. Its `dataTransfer` has `files`, like a file input.
     #[wasm_bindgen(extends = web_sys::Event)]
     pub type Drag;
 
@@ -77,27 +76,27 @@ extern "C" {
     #[wasm_bindgen(method, getter)]
     fn types(this: &FileField) -> Array;
 
-    /// Takes a recording of another engine to that engine (`www/versions.js`). The promise is
-    /// fulfilled only if this page should open it.
+    /// Redirects to the engine version that made the recording (`www/versions.js`). The promise
+    /// resolves only if this page should open it.
     #[wasm_bindgen(js_name = forwardRun)]
     fn forward_run(recording: &Blob) -> Promise;
 }
 
-/// The window.
+/// The global `window`.
 ///
 /// # Panics
 ///
-/// Outside a page.
+/// Panics if not running in a page.
 #[must_use]
 pub fn window() -> Window {
     web_sys::window().expect("the app runs in a page")
 }
 
-/// The document.
+/// The page's `document`.
 ///
 /// # Panics
 ///
-/// Outside a page.
+/// Panics if not running in a page.
 #[must_use]
 pub fn document() -> Document {
     window().document().expect("a page has a document")
@@ -109,7 +108,7 @@ pub fn now_ms() -> f64 {
     window().performance().map_or(0.0, |clock| clock.now())
 }
 
-/// The browser's own text for an error.
+/// The message of a JavaScript error.
 #[must_use]
 pub fn words(error: &JsValue) -> String {
     let message = js_sys::Reflect::get(error, &JsValue::from_str("message"))
@@ -121,24 +120,24 @@ pub fn words(error: &JsValue) -> String {
         .unwrap_or_else(|| format!("{error:?}"))
 }
 
-/// The absolute address of a file next to the page.
+/// Resolves `file` against the page's base URL.
 ///
 /// # Errors
 ///
-/// The browser's error if the page has no usable address.
+/// Returns the browser's error if the URL cannot be resolved.
 pub fn address_of(file: &str) -> Result<String, JsValue> {
     let base = document().base_uri()?.unwrap_or_default();
     Ok(Url::new_with_base(file, &base)?.href())
 }
 
-/// The page's own address with `part` as its query; absent if it has no address.
+/// The page's URL with `part` appended, or `None` if it cannot be resolved.
 #[must_use]
 pub fn address_with(part: &str) -> Option<String> {
     address_of(&format!("./{part}")).ok()
 }
 
-/// The address of a tab that shows the run in this page's address: in the fragment, or the
-/// `recording` at another address.
+/// A relative URL that opens this page's run, from the current fragment or from the `recording`
+/// URL.
 #[must_use]
 pub fn address_of_run(recording: Option<&str>) -> String {
     let named = recording.map(|address| {
@@ -149,7 +148,7 @@ pub fn address_of_run(recording: Option<&str>) -> String {
     format!("?{}{run}", named.unwrap_or_default())
 }
 
-/// The parameters of the page's address.
+/// Parses the page's URL parameters.
 #[must_use]
 pub fn setup() -> Setup {
     let search = window().location().search().unwrap_or_default();
@@ -186,7 +185,7 @@ fn keep(key: &str, value: &str) {
     }
 }
 
-/// The theme at the start.
+/// The initial theme: from the URL, the saved preference, or the default.
 #[must_use]
 pub fn first_theme(setup: &Setup) -> Theme {
     setup
@@ -195,7 +194,7 @@ pub fn first_theme(setup: &Setup) -> Theme {
         .unwrap_or_default()
 }
 
-/// The language at the start.
+/// The initial language: from the URL, the saved preference, or the browser.
 #[must_use]
 pub fn first_lang(setup: &Setup) -> Lang {
     let system = || Lang::tagged(&window().navigator().language()?);
@@ -206,28 +205,28 @@ pub fn first_lang(setup: &Setup) -> Lang {
         .unwrap_or_default()
 }
 
-/// Whether single letters are shortcuts, as the user chose last.
+/// The saved preference for single-character shortcuts.
 #[must_use]
 pub fn first_letters() -> bool {
     kept(LETTERS).as_deref() != Some("off")
 }
 
-/// Whether the page is enlarged for a projector, as the user chose last.
+/// The saved preference for projector mode.
 #[must_use]
 pub fn first_projector() -> bool {
     kept(PROJECTOR).as_deref() == Some("on")
 }
 
-/// Whether the user has never closed the welcome in this browser. Tests see it only if they ask for
-/// it.
+/// Whether to show the welcome: by default, until the user dismisses it in this browser. Tests must
+/// opt in.
 #[must_use]
 pub fn first_welcome(setup: &Setup) -> bool {
     let is_new = || !setup.hooks && kept(WELCOME).is_none();
     setup.welcome.unwrap_or_else(is_new)
 }
 
-/// Fetches a lecturer's file, or takes the one that the user dropped last. `then` gets nothing if
-/// there is none.
+/// Fetches a custom file, or loads the one that the user last dropped. `then` receives `None` on
+/// failure.
 pub fn fetch_file(address: &str, then: impl FnOnce(Option<String>) + 'static) {
     match address == OWN_FILE {
         true => then(kept(LESSON)),
@@ -249,7 +248,7 @@ pub fn mark(name: &str, value: &str) {
     }
 }
 
-/// Fetches the styles that the first picture does not need: the disabled links of `index.html`.
+/// Enables the disabled stylesheets in `index.html`, which the first paint does not need.
 pub fn enable_styles() {
     while let Ok(Some(link)) = document().query_selector("link[disabled]") {
         let _ = link.remove_attribute("disabled");
@@ -261,7 +260,7 @@ pub fn apply_theme(theme: Theme) {
     mark("data-theme", theme.name());
 }
 
-/// Carries out effects that need only the browser.
+/// Performs effects that need only the browser.
 pub fn run_effects(effect: &Effect) {
     match effect {
         Effect::Theme(theme) => {
@@ -289,7 +288,7 @@ pub fn run_effects(effect: &Effect) {
             let _ = window().location().replace(address);
         }
         Effect::Address(address) => {
-            // A sandboxed frame cannot change its address.
+            // A sandboxed frame cannot change its URL.
             if let Ok(history) = window().history() {
                 let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(address));
             }
@@ -310,7 +309,7 @@ pub fn run_effects(effect: &Effect) {
             });
         }
         Effect::Save { name, bytes } => {
-            // A frame that may not download ignores the click.
+            // A frame without download permission ignores the click.
             let _ = save(name, bytes);
         }
         Effect::Send(_)
@@ -335,8 +334,7 @@ pub fn run_effects(effect: &Effect) {
     }
 }
 
-/// Adds a script that is needed only now. After the first time it comes from the browser's cache.
-/// `prepare` gives it what it needs.
+/// Loads a script on demand. `prepare` passes arguments to it through the element's attributes.
 fn run_script(
     file: &str,
     prepare: impl FnOnce(&Element) -> Result<(), JsValue>,
@@ -380,7 +378,7 @@ pub enum Chosen {
     Recording(Vec<u8>),
     /// The text of a scenario. Its name ends with `.toml`.
     Scenario(String),
-    /// A WebAssembly module: perhaps the user's own Raft. Or a saved run of one.
+    /// A WebAssembly module, presumably the user's own Raft, or a saved run of one.
     Program(Array),
     /// Any other files.
     Logs(Array),
@@ -400,7 +398,7 @@ pub fn read_chosen(event: &web_sys::Event, then: impl FnOnce(Chosen) + 'static) 
     }
 }
 
-/// Reads files that the user drops anywhere, for as long as the page exists.
+/// Listens for files dropped anywhere on the page.
 pub fn listen_for_files(then: impl Fn(Chosen) + Clone + 'static) {
     listen_for_drops(Box::new(move |files| open(&files, then.clone())));
 }
@@ -425,14 +423,15 @@ pub fn listen_for_drops(then: Box<dyn Fn(Array)>) {
     });
 }
 
-/// The first four bytes of a file, which tell its format.
+/// The first four bytes of a file, which identify its format.
 async fn magic(file: &Blob) -> Result<Vec<u8>, JsValue> {
     let start = file.slice_with_f64_and_f64(0.0, 4.0)?;
     let start = JsFuture::from(start.array_buffer()).await?;
     Ok(Uint8Array::new(&start).to_vec())
 }
 
-/// The bytes of a recording; absent for any other file. Never returns if another engine opens it.
+/// The bytes of a recording, or `None` for any other file. Never resolves if another engine version
+/// opens it.
 async fn recording_of(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
     if file.size() > RECORDING_MAX {
         return Ok(None);
@@ -445,8 +444,8 @@ async fn recording_of(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
     Ok(Some(Uint8Array::new(&bytes).to_vec()))
 }
 
-/// Fetches a recording from an address, which may belong to another site. `then` gets the reason if
-/// there is none.
+/// Fetches a recording from a URL, which may be cross-origin. On failure, `then` receives the
+/// reason.
 pub fn fetch_recording(address: String, then: impl FnOnce(Result<Vec<u8>, String>) + 'static) {
     let fetched = async move {
         let response = JsFuture::from(request(&address_of(&address)?)).await?;
@@ -464,7 +463,7 @@ pub fn fetch_recording(address: String, then: impl FnOnce(Result<Vec<u8>, String
 }
 
 fn open(files: &Array, then: impl FnOnce(Chosen) + 'static) {
-    // The list is like an array, and it changes with the field.
+    // The file list is live and only array-like, so copy it.
     let files = Array::from(files);
     let Ok(first) = files.get(0).dyn_into::<Blob>() else {
         return;
@@ -489,7 +488,7 @@ fn open(files: &Array, then: impl FnOnce(Chosen) + 'static) {
     });
 }
 
-/// Fetches a text file beside the page; `then` gets nothing where there is none to be had.
+/// Fetches a text file relative to the page. `then` receives `None` on failure.
 pub fn fetch(file: impl Into<String>, then: impl FnOnce(Option<String>) + 'static) {
     let file = file.into();
     spawn_local(async move { then(text_of(&file).await.ok().flatten()) });
@@ -523,8 +522,7 @@ pub fn later(ms: i32, action: impl FnOnce() + 'static) {
         window().set_timeout_with_callback_and_timeout_and_arguments_0(action.unchecked_ref(), ms);
 }
 
-/// Calls `action` at every event of this name, before other listeners of the page, for as long as
-/// the page exists.
+/// Adds a permanent capturing listener on `window`, which runs before the page's other listeners.
 pub fn listen<E: FromWasmAbi + 'static>(name: &str, action: impl Fn(E) + 'static) {
     let action = Closure::<dyn Fn(E)>::new(action).into_js_value();
     let _ = window().add_event_listener_with_callback_and_bool(name, action.unchecked_ref(), true);

@@ -1,5 +1,5 @@
-//! Messages to and from the page around an embed. `www/embed.frame.js` sends that page the height
-//! that the embed needs and the keys that it does not use, and tells us when nobody can see it.
+//! Messaging between an embed and its host page. `www/embed.frame.js` also sends the host the
+//! required height and unhandled keys, and reports when the embed is out of view.
 
 use wasm_bindgen::prelude::*;
 use web_sys::{MessageEvent, Window};
@@ -7,13 +7,12 @@ use yew::Callback;
 
 use crate::{platform::browser, state::host::MARK, update::Event};
 
-/// The window around the embed.
+/// The host page's window.
 #[derive(Debug)]
 pub struct Around(Window);
 
 impl Around {
-    /// Listens for as long as the page exists; returns nothing if there is no window around this
-    /// one.
+    /// Installs a permanent message listener. Returns `None` if the page is not in a frame.
     #[must_use]
     pub fn listen(events: &Callback<Event>) -> Option<Self> {
         let page = browser::window();
@@ -31,7 +30,7 @@ impl Around {
         (window != browser::window()).then_some(Self(window))
     }
 
-    /// Sends a message. Only that window gets it, but it may belong to any site.
+    /// Posts a message to the host window, which may have any origin.
     pub fn tell(&self, message: &str) {
         let _ = self.0.post_message(&JsValue::from_str(message), "*");
     }

@@ -30,7 +30,7 @@ pub fn listen(explain: Callback<Option<Explanation>>) {
     }
 }
 
-/// What the user clicked, if it has an explanation.
+/// The topic of the clicked element, if it has an explanation.
 #[must_use]
 pub fn clicked(event: &Event) -> Option<Topic> {
     let target: Element = event.target()?.dyn_into().ok()?;

@@ -1,5 +1,5 @@
-//! The keyboard focus. Dialogs and menus take it, keep it and give it back. Arrow keys move it
-//! inside menus, tabs and radio groups.
+//! Keyboard focus management. Dialogs and menus trap the focus and restore it on close. Arrow keys
+//! move it within menus, tabs and radio groups.
 
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, KeyboardEvent, MouseEvent, NodeList};
@@ -32,7 +32,7 @@ impl Before {
         }
     }
 
-    /// Gives the focus back after the last dialog or menu closed.
+    /// Restores the focus after the last dialog or menu closes.
     pub fn leave(&mut self) {
         if let Some(element) = self.0.take().filter(|element| element.is_connected()) {
             let _ = element.focus();
@@ -72,7 +72,7 @@ fn active() -> Option<HtmlElement> {
 /// Removes the focus from a button after a click with a pointer. Otherwise Space would press it
 /// again.
 pub fn release_focus(click: &MouseEvent) {
-    // Browsers report clicks by key with the count 0.
+    // Keyboard-triggered clicks have a `detail` of 0.
     if click.detail() > 0
         && let Some(button) = active().filter(|element| element.tag_name() == "BUTTON")
     {
@@ -80,7 +80,7 @@ pub fn release_focus(click: &MouseEvent) {
     }
 }
 
-/// Moves the focus if the key asks for it; returns whether it did.
+/// Handles focus navigation keys. Returns whether the key was handled.
 #[must_use]
 pub fn walk(event: &KeyboardEvent) -> bool {
     if event.alt_key() || event.ctrl_key() || event.meta_key() {

@@ -1,5 +1,5 @@
-//! The workers that help the page: the symptom finder, the reader of logs, and the lessons. Each is
-//! fetched when the user needs it for the first time.
+//! Auxiliary workers, such as the symptom finder, the log reader and the lesson worker. Each is
+//! loaded on first use.
 
 use port::Client;
 use serde::{Serialize, de::DeserializeOwned};
@@ -8,18 +8,18 @@ use yew::Callback;
 
 use crate::platform::worker::spawn;
 
-/// A worker that starts with the first message to it.
+/// A worker that starts lazily on the first message.
 pub struct Helper<Req, Resp> {
     role: &'static str,
     answers: Callback<Result<Resp, String>>,
     client: Option<Client<Req, Resp>>,
-    /// Whether a question has no answer yet.
+    /// Whether a request is in flight.
     is_busy: bool,
     next: Option<Req>,
 }
 
 impl<Req: Serialize, Resp: DeserializeOwned + 'static> Helper<Req, Resp> {
-    /// Starts no worker yet. Its responses and errors go to `answers`.
+    /// Creates the handle without starting the worker. Responses and errors go to `answers`.
     #[must_use]
     pub const fn new(role: &'static str, answers: Callback<Result<Resp, String>>) -> Self {
         Self {
@@ -44,8 +44,8 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> Helper<Req, Resp> {
         }
     }
 
-    /// Sends a question, or keeps it until the last one is answered. It replaces an older waiting
-    /// question, so that fast typing never fills a queue.
+    /// Sends a request, or queues it until the previous one completes. Only the latest request is
+    /// queued, so fast typing cannot build a backlog.
     pub fn ask(&mut self, question: Req) {
         self.next = Some(question);
         if !self.is_busy {
@@ -53,19 +53,19 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> Helper<Req, Resp> {
         }
     }
 
-    /// The worker has answered: sends it the newest question.
+    /// Marks the request in flight as complete and sends the queued one, if any.
     pub fn answered(&mut self) {
         let next = self.next.take().inspect(|question| self.send(question));
         self.is_busy = next.is_some() && self.client.is_some();
     }
 
-    /// Gives up what the worker does, and sends this to a new one.
+    /// Terminates the worker and sends `message` to a new one.
     pub fn restart(&mut self, message: &JsValue) {
         self.end();
         self.send_value(message);
     }
 
-    /// Ends the worker.
+    /// Terminates the worker.
     pub fn end(&mut self) {
         self.client = None;
     }

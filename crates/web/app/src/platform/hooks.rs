@@ -9,7 +9,7 @@ use yew::Callback;
 
 use crate::platform::browser;
 
-/// The ids of the hooks' questions start here. The page uses lower ids.
+/// The first request id used by hooks. The page uses lower ids.
 pub const FIRST: AskId = 0x8000_0000;
 /// The property of `window` that both sides share. It has `send` and `receive`, which take bytes,
 /// and `frame`, the bytes of the newest frame.
@@ -30,8 +30,8 @@ impl Hooks {
         hooks
     }
 
-    /// Passes on a message that answers a hook; returns false if it belongs to the page. `bytes`
-    /// are the encoded `message`.
+    /// Forwards a response to a hook's request. Returns `false` if the message is for the page.
+    /// `bytes` is the encoded `message`.
     #[must_use]
     pub fn take(&self, message: &FromConductor, bytes: &JsValue) -> bool {
         let ask = match message {

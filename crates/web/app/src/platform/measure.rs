@@ -27,7 +27,7 @@ fn zoom() -> f64 {
     ratio.filter(|ratio| *ratio > 0.0).unwrap_or(1.0)
 }
 
-/// The area of the element with this id; absent if there is none.
+/// The area of the element with this id, if it exists.
 #[must_use]
 pub fn area(id: &str) -> Option<Area> {
     let element = browser::document().get_element_by_id(id)?;

@@ -1,5 +1,5 @@
-//! Scrolls a panel to what the user reads next. An element asks for it with the attribute
-//! `data-reveal`, once for each value.
+//! Scrolls a panel to reveal new content. Elements opt in with `data-reveal`, and are revealed once
+//! per value.
 
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -11,12 +11,12 @@ const PANEL: &str = ".ls-body";
 /// The space around a revealed element, in pixels.
 const GAP: f64 = 8.0;
 
-/// What the panels have been scrolled to.
+/// The `data-reveal` values already handled.
 #[derive(Debug, Default)]
 pub struct Revealed(Vec<String>);
 
 impl Revealed {
-    /// Scrolls to each element that asks for it and did not at the last rendering.
+    /// Scrolls to each element whose `data-reveal` value is new since the last render.
     pub fn update(&mut self) {
         let found = browser::document().query_selector_all("[data-reveal]");
         let found = found
@@ -48,8 +48,8 @@ fn show(element: &Element) {
     panel.set_scroll_top(panel.scroll_top() + by.round() as i32);
 }
 
-/// How far a panel scrolls down until an element is inside. Both are given by their upper and lower
-/// edges. The beginning of a long element is more important than its end.
+/// The downward scroll needed to bring an element into a panel. Both are `(top, bottom)`. If the
+/// element does not fit, its top takes priority.
 fn distance(panel: (f64, f64), element: (f64, f64)) -> f64 {
     let (above, below) = (element.0 - GAP - panel.0, element.1 + GAP - panel.1);
     below.max(0.0).min(above)
@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_panel_scrolls_only_as_far_as_needed() {
+    fn panel_scrolls_only_as_far_as_needed() {
         let panel = (100.0, 300.0);
         assert_eq!(distance(panel, (120.0, 160.0)), 0.0, "it is visible");
         assert_eq!(distance(panel, (320.0, 360.0)), 68.0, "it is below");

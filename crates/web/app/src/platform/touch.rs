@@ -8,25 +8,24 @@ use web_sys::{Element, Event, EventTarget, MouseEvent, MouseEventInit, PointerEv
 
 use crate::platform::browser;
 
-/// How long a finger must rest, in milliseconds.
+/// The duration of a long press, in milliseconds.
 const REST_MS: i32 = 400;
-/// How far it may move meanwhile, in pixels.
+/// Maximum movement during a long press, in pixels.
 const SLACK: i32 = 10;
-/// What a long press works on. With the partition tool, a finger draws a line instead.
+/// The selector for long-press targets. With the partition tool, a touch draws a line instead.
 const STORE: &str = ".stage:not(.is-partitioning) .store";
 
-/// The state of the touch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum TouchState {
-    /// No finger rests on a store.
+    /// No store is being pressed.
     Away,
-    /// The touch with this number rests on a store, at these pixels.
+    /// A store is being pressed: the touch's sequence number and its position in pixels.
     Rests(u32, i32, i32),
     /// The menu is open, and the finger is still down.
     Done,
 }
 
-/// Listens for as long as the page exists.
+/// Installs permanent listeners that detect long presses.
 pub fn listen() {
     let finger = Rc::new(Cell::new(TouchState::Away));
     let count = Rc::new(Cell::new(0));

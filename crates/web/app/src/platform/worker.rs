@@ -17,8 +17,8 @@ use crate::{
 /// The property of the window with the worker that `early.js` started.
 const EARLY: &str = "conductor";
 const SCRIPT: &str = "worker.js";
-/// After so many messages, the page lets the browser collect garbage. It draws after each message,
-/// and leaves about a quarter of a megabyte behind.
+/// Number of messages between garbage collections. Rendering each one leaves about 250 KB of
+/// garbage.
 const MESSAGES_KEPT: u32 = 30;
 /// The event that makes the page send [`ToConductor::Seen`].
 const SEEN: &str = "visibilitychange";
@@ -33,14 +33,15 @@ pub struct Link {
     running: Option<Running>,
     events: Callback<Event>,
     hooks: Option<Hooks>,
-    /// Also receives the bytes of every message; absent if not needed.
+    /// An optional subscriber to the raw bytes of every message.
     tap: Tap,
 }
 
 type Tap = Rc<RefCell<Option<Callback<ArrayBuffer>>>>;
 
 impl Link {
-    /// Starts no worker yet. Its messages go to `events`, except those for the hooks.
+    /// Creates the link without starting the worker. Messages go to `events`, except those for the
+    /// hooks.
     #[must_use]
     pub fn new(events: Callback<Event>, hooks: Option<Hooks>) -> Self {
         memory::collect_garbage_every(MESSAGES_KEPT);
@@ -52,7 +53,7 @@ impl Link {
         }
     }
 
-    /// Starts the worker with this role. An older worker ends first.
+    /// Starts a worker with this role, terminating any previous one.
     pub fn start(&mut self, role: &str) {
         let early = started_early(role);
         self.stop();
@@ -62,7 +63,7 @@ impl Link {
         }
     }
 
-    /// Ends the worker, and with it its stores.
+    /// Terminates the worker and its stores.
     pub fn stop(&mut self) {
         // The worker that `early.js` started may no longer be wanted.
         started_early("");
@@ -77,20 +78,20 @@ impl Link {
         self.tap.replace(Some(receiver));
     }
 
-    /// Whether somebody receives the bytes of every message.
+    /// Whether a tap is installed.
     #[must_use]
     pub fn is_tapped(&self) -> bool {
         self.tap.borrow().is_some()
     }
 
-    /// Sends a message if the worker runs.
+    /// Sends a message if the worker is running.
     pub fn send(&self, message: &ToConductor) {
         if let Some(running) = &self.running {
             running.client.send(message);
         }
     }
 
-    /// Sends an encoded message if the worker runs.
+    /// Sends an encoded message if the worker is running.
     pub fn send_bytes(&self, message: &[u8]) {
         if let Some(running) = &self.running {
             running.client.send_encoded(message);
@@ -131,8 +132,8 @@ impl Link {
     }
 }
 
-/// The worker that `early.js` started, so that the engine compiles at the same time as the page. It
-/// ends if it has another role.
+/// Takes the worker that `early.js` started to compile the engine in parallel with the page.
+/// Terminates it if its role differs.
 fn started_early(role: &str) -> Option<Worker> {
     let name = JsValue::from_str(EARLY);
     let worker = Reflect::get(&browser::window(), &name).ok()?;
@@ -153,7 +154,7 @@ fn early_messages(worker: &Worker) -> Vec<JsValue> {
     heard.map(|heard| heard.to_vec()).unwrap_or_default()
 }
 
-/// Starts a worker with this role from the script of all workers.
+/// Spawns a worker with this role from the shared worker script.
 pub(crate) fn spawn(role: &str) -> Result<Worker, port::Error> {
     port::spawn(role, &browser::address_of(SCRIPT)?)
 }

@@ -36,26 +36,25 @@ use crate::{
 /// [`crate::animation`] moves things in between, and each frame contains everything since the last
 /// one.
 const FRAME_MS: i32 = 145;
-/// The same with reduced motion, where nothing moves between two frames.
+/// The frame interval with reduced motion, where nothing moves between frames.
 const REDUCED_MS: i32 = 290;
-/// The same while a new cluster has no leader yet, or when a frame is too small for all events.
+/// The frame interval while a new cluster has no leader, or when a frame overflowed with events.
 const EAGER_MS: i32 = 28;
-/// After a failure, texts are fetched again after so many real milliseconds.
+/// Delay before retrying a failed locale download, in real milliseconds.
 const RETRY_MS: i32 = 3_000;
 /// A cluster counts as new for this many real milliseconds.
 const NEW_MS: u64 = 5_000;
-/// While virtual time is paused, the page checks what is due this many times, with this many real
-/// milliseconds in between. A disk may still finish its work.
+/// The interval in real milliseconds and the number of polls while virtual time is paused. A disk
+/// may still finish a write.
 const LOOK_MS: i32 = 1_000;
 const LOOKS: u32 = 3;
-/// How long the page waits before it lets time pass again, in real milliseconds.
+/// The interval between playback steps, in real milliseconds.
 const PLAY_ON_MS: i32 = 100;
 /// Narrower windows get the small layout, in pixels.
 const SMALL: f64 = 1_024.0;
-/// The same for an embed. Its stage has the whole width.
+/// The same threshold for an embed, whose stage takes the full width.
 const SMALL_EMBED: f64 = 600.0;
-/// In a window of at most this height, in pixels, the dock starts folded to leave space for the
-/// stage.
+/// Maximum window height at which the dock starts collapsed, in pixels.
 const LOW: f64 = 740.0;
 
 /// An event of the component.
@@ -66,8 +65,7 @@ pub enum AppMsg {
     Key(KeyboardEvent),
     /// The page may ask for the next frame, if the frame with this number is still the newest.
     Credit(u32),
-    /// Virtual time has been paused since the frame with this number. The page checks this many
-    /// more times what is due.
+    /// A poll while paused: the number of the last frame, and the remaining polls.
     Look(u32, u32),
     /// The size of the window or the stage changed.
     Measure,
@@ -75,9 +73,9 @@ pub enum AppMsg {
     Seen,
     /// The locale file of a language has arrived; `None` if that failed.
     Locale(Lang, Option<String>),
-    /// The texts that are not needed at first have arrived; `None` if that failed.
+    /// The deferred texts have arrived; `None` if that failed.
     More(Lang, Option<String>),
-    /// It is time to fetch them again.
+    /// Retry fetching the deferred texts.
     FetchMore,
     /// The explanations of terms in a language have arrived; `None` if that failed.
     Terms(Lang, Option<String>),
@@ -93,7 +91,7 @@ pub enum AppMsg {
 pub struct App {
     state: State,
     words: Locale,
-    /// Whether `words` has all texts, or the others are on their way.
+    /// Whether the deferred texts have been requested.
     has_more: bool,
     /// Whether the checkers' texts were requested in the current language.
     has_checker_texts: bool,
@@ -111,9 +109,9 @@ pub struct App {
     lab: lab::Worker,
     lab_assets: lab::Assets,
     lab_focus: lab::Focus,
-    /// The page around an embed; absent if there is none.
+    /// The host page, if this is an embed.
     around: Option<Around>,
-    /// The number of the last notice that the console has.
+    /// The number of the last notice logged to the console.
     warned: u64,
     painter: Painter,
     stage: measure::Watched,
@@ -314,7 +312,7 @@ impl Component for App {
 }
 
 impl App {
-    /// Takes in an event of the page, and returns whether the page must be drawn again.
+    /// Handles a page event. Returns whether to re-render.
     fn on_page(&mut self, ctx: &Context<Self>, event: PageEvent) -> bool {
         match &event {
             PageEvent::Finder(_) => self.finder.answered(),
@@ -336,7 +334,7 @@ impl App {
         true
     }
 
-    /// Moves what is drawn to the frame of a moment that was asked for.
+    /// Animates to the frame that a seek returned.
     fn move_to_frame(&mut self, ctx: &Context<Self>) {
         if let Some(frame) = self.state.frame.clone() {
             let before = self.painter.motion.newest().map(|before| before.now);
@@ -346,7 +344,7 @@ impl App {
             self.painter.motion.take(frame, browser::now_ms());
         }
         if !self.state.running() {
-            // No frame follows that would show the last time on the clock.
+            // No further frame will arrive to update the clock.
             self.check_later(ctx, PLAY_MS as i32 + 1, 1);
         }
     }
@@ -498,7 +496,7 @@ impl App {
         }
     }
 
-    /// Sends a message to the conductor, or to the worker that takes its place.
+    /// Sends a message to the conductor, or to the lab worker while it serves the shown run.
     fn send(&mut self, message: &ToConductor) {
         let is_about_run = matches!(
             message,
@@ -526,7 +524,7 @@ impl App {
         });
     }
 
-    /// Fetches a lecturer's file, and gives it to the lesson worker.
+    /// Fetches a custom file and passes it to the lesson worker.
     fn read_file(&self, address: &str) {
         let to_lesson = self.to_lesson.clone();
         let named = (address != OWN_FILE).then(|| address.to_owned());
@@ -554,7 +552,7 @@ impl App {
         });
     }
 
-    /// From now on the lesson worker gets the messages of the conductor.
+    /// Starts forwarding the conductor's messages to the lesson worker.
     fn follow_cluster(&mut self) {
         if self.link.is_tapped() {
             return;
@@ -568,7 +566,7 @@ impl App {
         }
     }
 
-    /// Sends a message to the page around an embed.
+    /// Sends a message to the host page.
     fn tell(&self, message: &str) {
         if let Some(around) = &self.around {
             around.tell(message);
@@ -692,7 +690,7 @@ impl App {
     }
 
     fn paint(&mut self) {
-        // The stages of compared runs stand still.
+        // The stages of compared runs are not animated.
         if self.state.comparison.is_some() {
             return;
         }
@@ -728,7 +726,7 @@ fn focus(event: &KeyboardEvent) -> Focus {
     }
 }
 
-/// Listens for as long as the page exists.
+/// Installs the page's permanent event listeners.
 fn listen(ctx: &Context<App>) {
     let window = browser::window();
     let key = ctx.link().callback(AppMsg::Key);

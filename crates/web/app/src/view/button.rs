@@ -7,7 +7,7 @@ use crate::{
     view::{context::ViewContext, icons::icon},
 };
 
-/// A button with a label, which is given by its key. The icon may be empty.
+/// A button labeled with the text for `key`. The icon name may be empty.
 pub fn button(
     cx: ViewContext<'_>,
     class: &'static str,
@@ -19,7 +19,7 @@ pub fn button(
     button_unless(cx, false, class, id, sign, key, msg)
 }
 
-/// The same, but it may be disabled.
+/// Like `button`, but can be disabled.
 pub fn button_unless(
     cx: ViewContext<'_>,
     disabled: bool,
@@ -38,7 +38,7 @@ pub fn button_unless(
     )
 }
 
-/// A button with only an icon. `words` say what it does.
+/// An icon-only button. `words` is its tooltip and accessible name.
 pub fn icon_button(
     cx: ViewContext<'_>,
     class: &'static str,

@@ -38,7 +38,7 @@ pub fn entries(cx: ViewContext<'_>, commands: &[Command]) -> Html {
     commands.iter().map(|command| entry(cx, *command)).collect()
 }
 
-/// Menu entries of commands that are about no single store.
+/// Menu entries for global commands.
 pub fn global(cx: ViewContext<'_>, commands: &[&'static Definition]) -> Html {
     let entry = |one: &&'static Definition| entry(cx, one.command());
     commands.iter().map(entry).collect()
@@ -82,7 +82,7 @@ pub fn tool(cx: ViewContext<'_>, command: Command, on: bool) -> Html {
     }
 }
 
-/// Nothing in an embed names what its address never permits.
+/// An embed hides the commands that it does not allow.
 fn is_hidden(view: &CommandView) -> bool {
     view.availability == Err(DisabledReason::NotAllowed)
 }
@@ -97,7 +97,7 @@ fn title(cx: ViewContext<'_>, view: &CommandView) -> String {
     }
 }
 
-/// The common commands, with the other ones folded.
+/// A group of commands, with the less common ones collapsed.
 fn group(cx: ViewContext<'_>, title: String, usual: &[Command], more: &[Command]) -> Html {
     // Another store may have been selected since the last rendering.
     let here = |command: &Command| button_for(cx, *command, Msg::RunOnSelected(*command));
@@ -116,7 +116,7 @@ fn group(cx: ViewContext<'_>, title: String, usual: &[Command], more: &[Command]
     }
 }
 
-/// The commands about a store, below the inspector's *Store* tab.
+/// The store commands below the inspector's *Store* tab.
 pub fn on_store(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let id = store.id;
     let title = cx.tr("commands-store", [("store", id.to_string().into())]);
@@ -126,7 +126,7 @@ pub fn on_store(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     group(cx, title, &usual.map(|one| one.on(id)), &more)
 }
 
-/// The commands about the region that is shown, and about its peer on a store.
+/// The commands for the shown region and its peer on a store.
 pub fn on_region(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(region) = cx.state.region() else {
         return Html::default();
@@ -139,7 +139,7 @@ pub fn on_region(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     group(cx, title, &commands, &more)
 }
 
-/// The commands about a region on a store, the common ones first.
+/// The region commands for a store, most common first.
 pub fn on_peer(region: &Region, store: StoreId) -> Vec<Command> {
     let commands = match region.peer_on(store) {
         Some(_) => commands::WITH_PEER,

@@ -11,7 +11,7 @@ use crate::{
     view::{button::button, context::ViewContext, dock::lanes, icons::icon, stage},
 };
 
-/// The view while it is open.
+/// Renders the comparison, if one is open.
 pub fn compare(cx: ViewContext<'_>) -> Option<Html> {
     let comparison = cx.state.comparison.as_deref()?;
     let [with_bug, correct] = &comparison.runs;

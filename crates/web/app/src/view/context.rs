@@ -1,4 +1,4 @@
-//! What every component gets: the state, the texts, and a callback for the user's actions.
+//! The rendering context: state, localized text, and a callback for user actions.
 
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
@@ -11,18 +11,18 @@ use crate::{
     update::Msg,
 };
 
-/// What every component gets.
+/// The context passed to every view function.
 #[derive(Clone, Copy)]
 pub struct ViewContext<'a> {
     /// The state to show.
     pub state: &'a State,
     /// The texts in the current language.
     pub words: &'a Locale,
-    /// The explanations of terms; absent until the user opens the first one.
+    /// The term explanations, or `None` until the user first opens one.
     pub terms: Option<&'a Locale>,
     /// The style sheet and texts of *Run your own Raft*.
     pub lab: &'a Assets,
-    /// Receives what the user does.
+    /// Dispatches user actions.
     pub send: &'a Callback<Msg>,
 }
 
@@ -39,13 +39,14 @@ impl ViewContext<'_> {
         self.words.tr(key, args)
     }
 
-    /// The text of a sentence.
+    /// Localizes a message.
     #[must_use]
     pub fn say(&self, sentence: &Message) -> String {
         self.words.say(sentence)
     }
 
-    /// Who acted in the shown run. Others prepared recordings and the beginning of lessons.
+    /// The name of the actor in the shown run. Actions in recordings and lessons are not attributed
+    /// to the user.
     #[must_use]
     pub fn actor(&self) -> String {
         let is_prepared = self.state.shows_recording() || self.state.shows_lesson();
@@ -126,7 +127,7 @@ impl ViewContext<'_> {
     }
 }
 
-/// The class with a term's colour.
+/// The CSS class for a term's color.
 #[must_use]
 pub fn term_class(term: types::raft::Term) -> &'static str {
     ["t0", "t1", "t2", "t3", "t4", "t5"][(term.get() % 6) as usize]

@@ -18,7 +18,7 @@ use crate::{
     update::{LessonMsg, Msg, PastMsg, PlayTest},
 };
 
-/// What the test checks, its steps, and the bug with which it fails.
+/// Renders the test's description, its steps, and the bug that makes it fail.
 pub fn panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest) -> Html {
     let now = cx.state.test_step();
     let begins = open.run.as_ref().map(|run| run.begins.as_slice());
@@ -76,7 +76,8 @@ pub fn panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest) -> Html {
     }
 }
 
-/// The message of a test. If it begins with a quoted append, each copy of that is marked.
+/// Renders a test's failure message. If it starts with a quoted append, each occurrence of that is
+/// highlighted.
 fn message(why: &str) -> Html {
     let quoted = why.strip_prefix('"').and_then(|why| why.split_once('"'));
     let Some((append, _)) = quoted else {

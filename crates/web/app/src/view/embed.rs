@@ -1,4 +1,4 @@
-//! The layout inside another page (`?embed=1`): the stage, and the parts that the address names.
+//! The embedded layout (`?embed=1`): the stage and the parts selected in the URL.
 
 use yew::prelude::*;
 
@@ -35,10 +35,10 @@ const SPEEDS: [u32; 3] = [100, 500, 1_000];
 /// How many entries of each log are shown.
 const ENTRIES: u64 = 14;
 
-/// The whole page.
+/// Renders the embedded page.
 pub fn embed(cx: ViewContext<'_>) -> Html {
     let options = &cx.state.setup.options;
-    // What the course page does not say, the scene says itself.
+    // The title and caption default to those of the scene.
     let scene = options.scenario.or(cx.state.scene);
     let of_scene = || Some(cx.t(&format!("scene-{}", scene?)));
     let of_file = || Some(cx.state.text(&cx.state.shown_file()?.title).to_owned());
@@ -74,7 +74,7 @@ pub fn embed(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// What is beside the stage, or below it in a narrow embed.
+/// The panels beside the stage, or below it in a narrow embed.
 fn side(cx: ViewContext<'_>) -> Html {
     let shows = |part| cx.state.setup.options.shows(part);
     let (has_client, has_inspector) = (shows(Part::Client), shows(Part::Inspector));
@@ -178,8 +178,8 @@ fn open_full(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// Writes what the embed shows as an error to the console, too, where the author of the course page
-/// looks. `last` is the number of the last notice there; returns the new one.
+/// Logs new errors to the console for the host page's author. `last` is the number of the last
+/// notice logged, and the updated value is returned.
 pub fn warn(state: &State, words: &Locale, last: u64) -> u64 {
     if state.phase == Phase::BadUrl && last == 0 {
         let errors = state.setup.errors.iter().map(variants::setup);

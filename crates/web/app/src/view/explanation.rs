@@ -1,5 +1,4 @@
-//! Explanations in place: one sentence about the term under the pointer, and its name in other
-//! systems.
+//! Inline explanations: one sentence about the hovered term, and its name in other systems.
 
 use yew::prelude::*;
 
@@ -16,7 +15,7 @@ pub fn term(cx: ViewContext<'_>, key: &'static str) -> Html {
     named(key, cx.t(key))
 }
 
-/// The same with another text for the term.
+/// Like `term`, with a custom label.
 pub fn named(key: &'static str, words: String) -> Html {
     html! {
         <span class="term" tabindex="0" data-about={key} aria-describedby="about">{ words }</span>
@@ -54,7 +53,7 @@ fn explain(cx: ViewContext<'_>, topic: &Topic) -> Option<(String, Option<String>
     }
 }
 
-/// Who holds an entry, and whether it is committed or what it still needs.
+/// Describes how many voters hold an entry, and whether it is committed or what it still needs.
 pub fn entry(cx: ViewContext<'_>, story: &EntryExplanation) -> String {
     let index = ("index", story.entry.index.to_string().into());
     let term = ("term", story.entry.term.get().to_string().into());

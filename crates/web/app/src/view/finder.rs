@@ -20,7 +20,7 @@ use crate::{
     },
 };
 
-/// The dialog.
+/// Renders the finder dialog.
 pub fn finder(cx: ViewContext<'_>) -> Html {
     let finder = &cx.state.finder;
     let typed = cx.send.reform(|event: InputEvent| {
@@ -321,7 +321,7 @@ fn failing_test(cx: ViewContext<'_>, cause: &Cause) -> Html {
     }
 }
 
-/// Text in which backquotes mark code.
+/// Renders text with backtick-delimited code spans.
 pub fn prose(text: &str) -> Html {
     let part = |(nth, part): (usize, &str)| match nth % 2 {
         0 => html! { { part.to_owned() } },

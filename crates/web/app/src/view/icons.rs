@@ -24,7 +24,6 @@ pub fn role_icon(role: types::raft::Role) -> Html {
     }
 }
 
-/// The logo.
 pub fn logo() -> Html {
     html! {
         <svg class="logo" viewBox="0 0 24 24" width="24" height="24" aria-hidden="true">

@@ -1,4 +1,4 @@
-//! What a lecturer's files add to the page: title and task, the goal, and the chapters.
+//! Views for custom scenario files: the title and task, the goal, and the chapters.
 
 use protocol::scene::ScenarioFile;
 use yew::prelude::*;
@@ -38,7 +38,7 @@ pub fn heading(cx: ViewContext<'_>, file: &ScenarioFile) -> Html {
     }
 }
 
-/// Whether the reader has reached the goal, and then the way to the link that proves it.
+/// The goal's status and, once it is reached, the button that creates a submission link.
 pub fn goal(cx: ViewContext<'_>) -> Html {
     let Some(is_reached) = cx.state.host.is_reached else {
         return Html::default();
@@ -59,7 +59,7 @@ pub fn goal(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The chapters of the playlist; nothing without one.
+/// The playlist's chapters. Empty without a playlist.
 pub fn chapters(cx: ViewContext<'_>) -> Html {
     let files = &cx.state.files;
     if files.chapters.is_empty() {

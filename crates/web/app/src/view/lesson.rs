@@ -161,7 +161,7 @@ fn question(cx: ViewContext<'_>, view: &LessonView) -> Html {
     }
 }
 
-/// What the script did for the reader.
+/// Lists the actions that the script performed for the reader.
 fn done(cx: ViewContext<'_>, view: &LessonView) -> Html {
     if view.done.is_empty() {
         return Html::default();

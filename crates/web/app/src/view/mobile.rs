@@ -18,7 +18,7 @@ use crate::{
     },
 };
 
-/// The whole page.
+/// Renders the mobile page.
 pub fn mobile(cx: ViewContext<'_>) -> Html {
     let card = verdict::card(cx).or_else(|| welcome::welcome(cx));
     html! {
@@ -73,7 +73,7 @@ fn panels(cx: ViewContext<'_>, shown: bool) -> Html {
     }
 }
 
-/// The way back to the lesson, once its step is done in another panel.
+/// A prompt to return to the lesson after its step was completed in another panel.
 fn news(cx: ViewContext<'_>) -> Html {
     html! {
         <p class="ls-news" role="status">

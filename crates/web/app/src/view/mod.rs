@@ -56,7 +56,7 @@ pub fn start() {
     }
 }
 
-/// The whole page.
+/// Renders the page in the current layout.
 pub fn page(cx: ViewContext<'_>) -> Html {
     let layout = match (cx.state.setup.embed, cx.state.window.small) {
         _ if cx.state.presenter.on => "presenter",

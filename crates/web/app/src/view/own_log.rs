@@ -32,7 +32,7 @@ pub fn open_button(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// What to do with files that the user chose or dropped.
+/// The handler for files that the user selected or dropped.
 pub fn open_files(send: &Callback<Msg>) -> impl Fn(Chosen) + Clone + 'static {
     let send = send.clone();
     move |chosen| {
@@ -45,7 +45,7 @@ pub fn open_files(send: &Callback<Msg>) -> impl Fn(Chosen) + Clone + 'static {
     }
 }
 
-/// The dialog.
+/// Renders the log dialog.
 pub fn own_log(cx: ViewContext<'_>) -> Html {
     let open = open_files(cx.send);
     let chosen = Callback::from(move |event: Event| browser::read_chosen(&event, open.clone()));
@@ -84,7 +84,7 @@ pub fn own_log(cx: ViewContext<'_>) -> Html {
     dialog::frame(cx, "own-log", cx.t("own-log-title"), content)
 }
 
-/// Whether the rest of the log cannot change the verdict. A broken rule stays broken.
+/// Whether the verdict is final. The rest of the log cannot undo a violation.
 fn is_known(answer: &Answer) -> bool {
     answer.percent == 100 || matches!(answer.report.verdict, Verdict::Broken(_))
 }

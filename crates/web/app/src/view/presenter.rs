@@ -23,7 +23,7 @@ use crate::{
 /// How many entries of each log fit beside the timeline.
 const COLUMNS: u64 = 8;
 
-/// The whole page.
+/// Renders the presenter view.
 pub fn presenter(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="app presents" data-testid="presenter"
@@ -50,7 +50,7 @@ pub fn presenter(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The answer to a question, the point of a scene, or else the newest event.
+/// The headline: a *Why?* answer, the scene's main point, or else the latest event.
 fn said(cx: ViewContext<'_>) -> Html {
     if let Some(answer) = why::conclusion(cx) {
         return answer.into();

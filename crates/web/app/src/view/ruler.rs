@@ -44,7 +44,7 @@ fn ends(region: &Region) -> (String, String) {
     (clip(&start, 16), clip(&end, 16))
 }
 
-/// The whole key space.
+/// Renders the key space with its header and the scheduler.
 pub fn ruler(cx: ViewContext<'_>) -> Html {
     let Some(frame) = &cx.state.frame else {
         return html! { <section class="ruler" aria-label={cx.t("ruler-title")}></section> };
@@ -58,8 +58,7 @@ pub fn ruler(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The key space alone, where only several regions make it worth its place: in embeds and in the
-/// presenter view.
+/// The bare key space for embeds and the presenter view, shown only if there are several regions.
 pub fn regions(cx: ViewContext<'_>) -> Html {
     let frame = cx.state.frame.as_ref();
     let Some(frame) = frame.filter(|frame| frame.regions.len() > 1) else {
@@ -250,7 +249,7 @@ fn scheduler(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// At most this many bars fit below a store card on a crowded stage.
+/// Maximum number of bars below a store card on a crowded stage.
 const BARS: usize = 16;
 
 /// The regions that have a peer on a store, as chips; none if there is only one region. On a
@@ -313,7 +312,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fewer_chips_are_shown_where_they_are_wide() {
+    fn fewer_wide_chips_fit() {
         let count = |chip| fitting(std::iter::repeat_n(chip, 30));
         assert_eq!((count((1, false)), count((2, false))), (7, 5));
         assert_eq!((count((2, true)), count((4, true))), (4, 2));

@@ -16,7 +16,8 @@ use crate::{
     update::{Msg, PastMsg},
 };
 
-/// The heading; without a run from elsewhere, the steps that demonstrate an injected bug.
+/// Renders the run's heading. For the live cluster, renders the steps of the active bug demo, if
+/// any.
 pub fn heading(cx: ViewContext<'_>) -> Html {
     if let Some(file) = cx.state.shown_file() {
         return lecture::heading(cx, file);
@@ -47,7 +48,7 @@ pub fn heading(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// What the shown part of a scene shows; absent without a scene, and before its moment.
+/// The text for the current part of the scene, or `None` without a scene or before its key moment.
 pub fn scene_text(cx: ViewContext<'_>) -> Option<String> {
     if let Some(file) = cx.state.shown_file() {
         let caption = file
@@ -68,7 +69,7 @@ pub fn scene_text(cx: ViewContext<'_>) -> Option<String> {
     Some(cx.t(&format!("scene-{scene}-{end}")))
 }
 
-/// What the run with an injected bug shows, and the way to the same run without it.
+/// The heading of a run with an injected bug, with a button to toggle the bug.
 fn shown_bug(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
     let (text, other) = match bug.has_bug {
         true => (
@@ -106,7 +107,7 @@ fn look_at(cx: ViewContext<'_>, bug: &ShownBug) -> String {
     store.map(say).unwrap_or_default()
 }
 
-/// The question which bug the run has. A wrong guess shows what would be seen instead.
+/// The quiz about which bug the run has. A wrong guess shows that bug's effect.
 fn guesses(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
     let guess = |(nth, guess): (usize, &Guess)| {
         html! {
@@ -131,13 +132,13 @@ fn guesses(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
     }
 }
 
-/// The way back to the dialog that led to the shown run.
+/// A button back to the dialog that opened the shown run.
 pub fn back_to_causes(cx: ViewContext<'_>) -> Html {
     let from = cx.state.opened_from.as_ref();
     from.map_or_else(Html::default, |from| back(cx, from))
 }
 
-/// The way back to the symptom finder or to the user's own log, which still have their text.
+/// A button back to the symptom finder or the log dialog, which keep their content.
 pub fn back(cx: ViewContext<'_>, to: &Overlay) -> Html {
     let key = match to {
         Overlay::OwnLog => "own-log-back",

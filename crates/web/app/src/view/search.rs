@@ -18,7 +18,7 @@ use crate::{
     },
 };
 
-/// At most this many commands, lessons, course tests and symptoms are listed.
+/// Maximum numbers of commands, lessons, course tests and symptoms listed.
 const COMMANDS: usize = 7;
 const LESSONS: usize = 4;
 const TESTS: usize = 6;
@@ -56,11 +56,11 @@ pub fn open_button(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The search.
+/// Renders the search dialog.
 pub fn search(cx: ViewContext<'_>) -> Html {
     let (commands, lessons, symptoms) = (commands(cx), lessons(cx), symptoms(cx));
     let (scenes, tests) = match cx.state.setup.embed {
-        // They are other runs.
+        // These would open another run, which an embed cannot do.
         true => Default::default(),
         false => (scenes(cx), tests(cx)),
     };
@@ -300,7 +300,7 @@ fn symptoms(cx: ViewContext<'_>) -> Vec<Hit> {
     }
 }
 
-/// Closes the search and carries out the selected result.
+/// Closes the search and runs the selected result.
 fn choose(cx: ViewContext<'_>, msg: Option<Msg>) -> Callback<()> {
     let send = cx.send.clone();
     Callback::from(move |()| {

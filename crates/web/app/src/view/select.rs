@@ -14,16 +14,15 @@ pub struct SelectProps {
     /// Its classes.
     #[prop_or("in")]
     pub class: &'static str,
-    /// Its ARIA label; absent if another element labels it.
+    /// Its ARIA label, or `None` if another element labels it.
     #[prop_or_default]
     pub label: Option<AttrValue>,
     /// Called when the user chooses an option.
     pub onchange: Callback<Event>,
-    /// The options.
     pub children: Html,
 }
 
-/// The component.
+/// A controlled `<select>` element.
 #[derive(Debug, Default)]
 pub struct Select {
     list: NodeRef,

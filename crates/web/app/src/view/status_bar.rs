@@ -9,7 +9,7 @@ use crate::{
     view::{context::ViewContext, explanation, icons::icon, verdict},
 };
 
-/// The whole status bar.
+/// Renders the status bar.
 pub fn status_bar(cx: ViewContext<'_>) -> Html {
     let Some(frame) = &cx.state.frame else {
         return html! { <footer class="status-bar"></footer> };

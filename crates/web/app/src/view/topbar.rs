@@ -24,7 +24,7 @@ use crate::{
 /// others.
 const OFFERED: [u32; 4] = [100, 500, 1_000, 4_000];
 
-/// The whole bar.
+/// Renders the top bar.
 pub fn topbar(cx: ViewContext<'_>) -> Html {
     html! {
         <header class="topbar">
@@ -140,7 +140,7 @@ pub fn step(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The speeds, in thousandths, as buttons side by side. The present one is always among them.
+/// Buttons for the `offered` speeds, in thousandths. The current speed is always included.
 pub fn speeds(cx: ViewContext<'_>, offered: &[u32]) -> Html {
     let now = cx.state.speed();
     let mut all = offered.to_vec();
@@ -170,10 +170,10 @@ pub fn speed_button(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// Virtual time.
+/// The virtual time display.
 pub fn clock(cx: ViewContext<'_>) -> Html {
     html! {
-        // The painter writes the text, so that it matches the picture.
+        // The painter writes the text, so that it stays in sync with the animation.
         <span class="clock" title={cx.t("clock-virtual")}>
             <b id="clock" data-testid="clock"></b><span>{ "s" }</span>
         </span>

@@ -22,7 +22,7 @@ use crate::{
     },
 };
 
-/// The chips.
+/// Renders the status chips of the checks.
 pub fn chips(cx: ViewContext<'_>) -> Html {
     let Some(frame) = &cx.state.frame else {
         return Html::default();

@@ -1,4 +1,4 @@
-//! The panel of an invariant violation: what happened, what led there, and all details.
+//! The violation panel: what happened, the events that led to it, and the details.
 
 use protocol::Goal;
 use types::{
@@ -20,10 +20,10 @@ use crate::{
     update::{PastMsg, StoreMsg, TimeMsg},
 };
 
-/// At most this many steps of the trace are shown.
+/// Maximum number of trace steps shown.
 const STEPS_SHOWN: usize = 60;
 
-/// The panel.
+/// Renders the violation panel.
 pub fn card(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
     let key = verdicts::invariant(violation.invariant);
     let at = seconds(violation.moment.at.get());

@@ -1,4 +1,4 @@
-//! The welcome of a first visit. It is beside the running cluster and never covers it.
+//! The first-visit welcome. It sits beside the running cluster and never covers it.
 
 use protocol::{OtherRun, SCENES};
 use yew::prelude::*;
@@ -10,7 +10,7 @@ use crate::{
     view::{context::ViewContext, icons::icon, lab, own_log},
 };
 
-/// The welcome; absent unless this is a first visit.
+/// Renders the welcome, or returns `None` if it is not shown.
 pub fn welcome(cx: ViewContext<'_>) -> Option<Html> {
     if !cx.state.shows_welcome() {
         return None;

@@ -1,4 +1,4 @@
-//! Why something is as it is, or was done: a chain of events, each with its moment.
+//! The *Why?* panel: the chain of events that led to a state or an action.
 
 use protocol::Goal;
 use types::{
@@ -24,7 +24,7 @@ use crate::{
     },
 };
 
-/// The button that asks.
+/// The *Why?* button for `topic`.
 pub fn ask(cx: ViewContext<'_>, topic: WhyTopic) -> Html {
     html! {
         <button type="button" class="why-ask" data-testid="why-this"
@@ -132,8 +132,7 @@ fn question(cx: ViewContext<'_>, frame: &Frame, why: &Why) -> String {
     )
 }
 
-/// How the subject stands at the shown moment: who holds an entry, and what it still needs, or on
-/// which stores the region is.
+/// The subject's status at the shown moment: an entry's commit status, or a store's membership.
 fn standing(
     cx: ViewContext<'_>,
     frame: &Frame,
@@ -172,7 +171,7 @@ fn first_term(cx: ViewContext<'_>, frame: &Frame) -> Option<String> {
     (!begins_at_one).then(|| cx.t("why-first-term"))
 }
 
-/// The leader that took an operation into its log, and the place there.
+/// The leader that appended an operation, and its log position.
 fn proposed(reason: &Happening) -> Option<(StoreId, LogPosition)> {
     match reason {
         Happening::Fact(fact) => match fact.fact.body {
@@ -202,7 +201,7 @@ fn logs(cx: ViewContext<'_>, body: &FactBody) -> String {
     }
 }
 
-/// Who did what, when, and the moment to show.
+/// An event's actor, description, time and seek target.
 fn sentence(
     cx: ViewContext<'_>,
     frame: &Frame,

@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// The form.
+/// Renders the client form.
 pub fn client(cx: ViewContext<'_>) -> Html {
     // A recording takes no commands, and a phone needs the space for the operations.
     if cx.state.window.small && cx.state.shows_recording() {

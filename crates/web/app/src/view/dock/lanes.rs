@@ -38,7 +38,7 @@ const STRIDE: f64 = 800.0;
 const BEYOND: f64 = STRIDE + 160.0;
 /// The height of the axis and the row of leaders, in pixels.
 const TOP: f64 = 36.0;
-/// The width of the time of the shown moment, in pixels, with some distance.
+/// The width of the playhead's time label including its margin, in pixels.
 const TAG: f64 = 64.0;
 /// The minimum distance from a labeled tick to the playhead, in pixels.
 const TICK_GAP: f64 = 48.0;
@@ -46,7 +46,7 @@ const TICK_GAP: f64 = 48.0;
 const HEARTBEATS_FROM: f64 = 120.0;
 const MESSAGES_FROM: f64 = 40.0;
 
-/// The visible part of the timeline, and how to place things in it.
+/// The visible part of the timeline and its coordinate mapping.
 pub(super) struct View<'a> {
     frame: &'a Frame,
     edge: VirtualTime,
@@ -88,14 +88,14 @@ impl<'a> View<'a> {
         (right > left).then_some((left, right))
     }
 
-    /// The y coordinate of the centre of a store's lane.
+    /// The y coordinate of the center of a store's lane.
     pub(super) fn y(&self, store: StoreId) -> Option<f64> {
         let mut stores = self.frame.stores.iter();
         let at = stores.position(|one| one.id == store)?;
         Some(TOP + at as f64 * self.lane + self.lane / 2.0 - 3.0)
     }
 
-    /// Whether the time of the shown moment takes the place of the time at the right edge.
+    /// Whether the playhead's time label would overlap the one at the right edge.
     fn covers_edge(&self, cx: ViewContext<'_>) -> bool {
         let distance = self.x(self.edge) - self.x(self.frame.now);
         cx.state.past.is_some() && (0.0..TAG).contains(&distance)
@@ -145,7 +145,7 @@ fn live(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The lanes.
+/// Renders the timeline's lanes.
 pub fn lanes(cx: ViewContext<'_>) -> Html {
     let Some(view) = View::new(cx) else {
         return html! { <p class="empty">{ cx.t("log-empty") }</p> };
@@ -201,7 +201,7 @@ fn svg(cx: ViewContext<'_>, height: f64, content: Html) -> Html {
     }
 }
 
-/// Everything that happened.
+/// Draws the axis, leader bands, lanes, messages and marks.
 fn drawing(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
     let [below, above] = messages(cx, view);
     html! {
@@ -407,7 +407,7 @@ fn leader_now(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     html! { <span class={classes!("ln-reign", term_class(reign.term))}>{ words }</span> }
 }
 
-/// The time of a store as the leader of a term.
+/// The period in which a store led a term.
 struct LeaderBand {
     term: Term,
     store: StoreId,
@@ -427,7 +427,7 @@ impl LeaderBand {
             })
     }
 
-    /// Its name; absent if the band is too short.
+    /// The label, or `None` if the band is too short.
     fn words(&self, cx: ViewContext<'_>, width: f64) -> Option<String> {
         let term = self.term.get().to_string();
         match width {
@@ -536,7 +536,7 @@ fn bar(class: Classes, thick: f64, y: f64, (left, right): (f64, f64)) -> Html {
     }
 }
 
-/// The line style of a kind of message, and the scale from which on it is drawn.
+/// The line style of a message kind, and the minimum scale at which it is drawn.
 const fn stroke(kind: MessageKind) -> (usize, f64) {
     match kind {
         MessageKind::Append => (0, MESSAGES_FROM),

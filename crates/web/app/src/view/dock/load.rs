@@ -17,10 +17,10 @@ use crate::{
 const HEIGHT: f64 = 64.0;
 /// The height of one of them, without the distance to the other.
 const GRAPH: f64 = 28.0;
-/// The latency graph is logarithmic. It has room for so many doublings of a millisecond: 4 s.
+/// The range of the logarithmic latency graph, in doublings of 1 ms (about 4 s).
 const DOUBLINGS: f64 = 12.0;
 
-/// The room that the graphs take, in pixels; none before the first workload.
+/// The height of the graphs in pixels, or 0 before the first workload.
 #[must_use]
 pub fn height(cx: ViewContext<'_>) -> f64 {
     match cx.state.timeline.load().is_empty() {
@@ -57,7 +57,7 @@ pub(super) fn labels(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// What each graph shows, over its oldest bars. `top` is where the lanes end.
+/// The graph titles, drawn over the oldest bars. `top` is the bottom edge of the lanes.
 pub(super) fn names(cx: ViewContext<'_>, top: f64) -> Html {
     let name = |key: &str, y: f64| {
         html! { <span class="ld-name" style={format!("top:{}px", px(y))}>{ cx.t(key) }</span> }
@@ -87,7 +87,8 @@ pub(super) fn graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> Html {
             view.x(begin(sample.number + 1)),
         );
         let bar = |path: &mut String, bottom: f64, share: f64| {
-            // A sample without an answer stays a thin line: the workload ran.
+            // A sample with no completed operations still gets a thin line, to show that the
+            // workload ran.
             let y = px(bottom - (GRAPH * share).max(1.0));
             let _ = write!(
                 path,
@@ -119,7 +120,8 @@ pub(super) fn graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> Html {
     }
 }
 
-/// About the binary logarithm of so many milliseconds: exact at powers of two, straight between.
+/// A piecewise linear approximation of log2 of the duration in milliseconds, exact at powers of
+/// two.
 fn doublings(us: u64) -> f64 {
     let ms = (us / 1_000).max(1);
     let whole = ms.ilog2();

@@ -27,7 +27,7 @@ use crate::{
     },
 };
 
-/// The width of a column, in pixels: usually, and if there is room for the values.
+/// The normal column width and the width when values are shown, in pixels.
 const CELL: f64 = 26.0;
 const WIDE_CELL: f64 = 60.0;
 /// The width available for a value in a wide column, in pixels.
@@ -35,7 +35,7 @@ const VALUE_WIDTH: u32 = 33;
 const LEFT: f64 = 75.0;
 const TOP: f64 = 36.0;
 
-/// The visible columns, and what every row needs to know of the other rows.
+/// The visible columns, and the data shared by all rows.
 struct Window {
     first: u64,
     last: u64,
@@ -168,7 +168,7 @@ fn broken(cx: ViewContext<'_>, terms: &SortedMap<u64, Term>) -> Option<(Option<S
     if violation.invariant != Invariant::LogMatching {
         return Some((Some(violation.store), index.get()));
     }
-    // It is noticed at an entry that both logs have. They differ before it.
+    // The violation is detected at an entry that both logs share. They differ before it.
     let differs = |entry: &&EntryBrief| {
         let other = terms.get(&entry.index.get());
         entry.index <= index && other.is_some_and(|term| *term != entry.term)
@@ -190,7 +190,7 @@ pub fn lane(cx: ViewContext<'_>) -> f64 {
     }
 }
 
-/// The header of the panel, which explains the cells of a matrix with so many columns.
+/// The panel's header with the legend, for a matrix of `columns` columns.
 pub fn head(cx: ViewContext<'_>, columns: u64) -> Html {
     let mark = |class: &'static str, key: &'static str| {
         html! {
@@ -260,8 +260,8 @@ pub fn matrix(cx: ViewContext<'_>, columns: u64) -> Html {
     }
 }
 
-/// A listener for the whole matrix: a click on an entry asks why it is there. The inspector has a
-/// button for each entry.
+/// A click listener for the whole matrix that sends a *Why?* query for the clicked entry. The
+/// inspector has a button for each entry.
 fn ask_why(cx: ViewContext<'_>) -> Callback<MouseEvent> {
     let send = cx.send.clone();
     Callback::from(move |event: MouseEvent| {
@@ -389,8 +389,8 @@ fn row(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
     }
 }
 
-/// What came before the first column. Compacted entries are hatched, even inside the columns,
-/// because a snapshot replaced them.
+/// Renders the entries before the first column. Compacted entries are hatched, even inside the
+/// visible columns, because a snapshot replaced them.
 fn before(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
     let compacted = store.truncated.index.get().min(window.last);
     let earlier = (window.first - 1).min(store.last.index.get());

@@ -21,12 +21,12 @@ use crate::{
     view::{context::ViewContext, dock::lanes::View},
 };
 
-/// The y coordinate for marks about no single store, above the lanes.
+/// The y coordinate of cluster-wide marks, above the lanes.
 const ABOVE: f64 = 25.0;
 /// The width of the disc of a moment, in pixels.
 const DISC: f64 = 18.0;
 
-/// How an event is marked.
+/// The position and icon of an event's mark.
 struct Mark {
     store: Option<StoreId>,
     region: Option<RegionId>,
@@ -40,14 +40,13 @@ pub(super) fn marks(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     in_sight.filter_map(|line| disc(cx, view, line)).collect()
 }
 
-/// The moments that explain a run of the user's own servers, with their numbers. Red ones cannot
-/// all be right.
+/// The numbered key moments of a run of the user's servers. Red ones contradict each other.
 pub(super) fn moments(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     let moments = cx.state.watched.iter().flat_map(|run| &run.moments);
     let mut later = (0.0, 0.0);
     let moment = |moment: &WatchedMoment| {
         let y = moment.server.map_or(Some(ABOVE), |server| view.y(server))?;
-        // A disc steps back from the right edge, and from the next one in its lane.
+        // Shift the disc left to clear the right edge and the next disc in its lane.
         let x = view.x(moment.at);
         let x = if x > 0.0 { x } else { x.min(-DISC / 2.0) };
         let x = if (later.1 - y).abs() < 1.0 {
@@ -126,7 +125,7 @@ fn turn(body: &FactBody) -> &'static str {
     }
 }
 
-/// A mark about no single store.
+/// A cluster-wide mark.
 const fn above(sign: &'static str) -> Mark {
     Mark {
         store: None,

@@ -24,7 +24,7 @@ use crate::{
 /// How many entries of each log are shown.
 const LOG_COLUMNS: u64 = 16;
 
-/// The whole dock.
+/// Renders the dock.
 pub fn dock(cx: ViewContext<'_>) -> Html {
     let folded = cx.state.is_folded();
     let lanes = cx.state.stores().len();

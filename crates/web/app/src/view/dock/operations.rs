@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-/// At most this many characters of a scan's result are shown.
+/// Maximum number of characters shown of a scan result.
 const PAIRS_SHOWN: usize = 4_000;
 
 /// The list, newest first.

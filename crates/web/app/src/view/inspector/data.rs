@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// The tab.
+/// Renders the *Data* tab.
 pub fn data(cx: ViewContext<'_>, view: &StoreView) -> Html {
     let Some(peer) = shown_peer(cx, view) else {
         return absent(cx);

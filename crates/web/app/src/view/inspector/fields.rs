@@ -1,4 +1,4 @@
-//! Names with their values.
+//! Name-value lists for the inspector.
 
 use types::frame::WhyTopic;
 use yew::prelude::*;
@@ -8,7 +8,7 @@ use crate::{
     view::{context::ViewContext, explanation},
 };
 
-/// One name with its value.
+/// A name-value pair.
 pub struct Field {
     /// Its id in attributes.
     pub id: &'static str,
@@ -18,7 +18,7 @@ pub struct Field {
     pub value: String,
     /// The value as HTML.
     pub shown: Html,
-    /// The question that a click on the value asks; absent for a value without reasons.
+    /// The *Why?* topic for a click on the value, if any.
     pub topic: Option<WhyTopic>,
 }
 
@@ -61,7 +61,7 @@ impl Field {
         }
     }
 
-    /// The same field, with a value that explains itself on a click.
+    /// Makes the value a button that asks *Why?* about `topic`.
     #[must_use]
     pub const fn explained(mut self, topic: WhyTopic) -> Self {
         self.topic = Some(topic);

@@ -68,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_rows_around_the_view_are_in_the_page() {
+    fn window_covers_only_rows_near_viewport() {
         assert_eq!(window(10, 0.0), 0..10);
         assert_eq!(window(1_000, 0.0), 0..48);
         let far = window(1_000, 500.0 * ROW);

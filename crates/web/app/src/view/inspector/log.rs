@@ -26,7 +26,7 @@ use crate::{
     },
 };
 
-/// The tab.
+/// Renders the *Log* tab.
 pub fn log(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
     let Some(peer) = shown_peer(cx, view) else {
         return absent(cx);
@@ -110,8 +110,8 @@ fn operand(command: &Command) -> String {
         .unwrap_or_else(|| shown(command.key()))
 }
 
-/// A tick if the entry is committed. Otherwise, how many voters have it as far as this leader
-/// knows.
+/// A check mark if the entry is committed. Otherwise, the number of voters that this leader knows
+/// to have it.
 fn held(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView, index: LogIndex) -> Html {
     if index <= peer.hard_state.commit {
         return html! { <span class="ok-t">{ icon("check") }</span> };

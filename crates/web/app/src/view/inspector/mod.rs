@@ -28,7 +28,7 @@ use crate::{
     },
 };
 
-/// The whole inspector.
+/// Renders the inspector.
 pub fn inspector(cx: ViewContext<'_>) -> Html {
     let Some(id) = cx.state.selected else {
         return html! {
@@ -137,7 +137,7 @@ fn body(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let content = match (inspector.tab, view) {
         (Tab::Store, view) => store::store(cx, store, view),
         (Tab::Storage, view) => storage::storage(cx, store, view),
-        // A store that is down sends no answer.
+        // A store that is down does not respond.
         (Tab::Raft | Tab::Log | Tab::Data, None) if inspector.silent.is_some() => Html::default(),
         (Tab::Raft, view) => raft::raft(cx, store, view),
         (Tab::Log, Some(view)) => log::log(cx, store, view),
@@ -153,7 +153,7 @@ fn body(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-/// The commands about the store or the region, below the tabs.
+/// The store or region commands below the tabs.
 fn foot(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     match cx.state.inspector.tab {
         Tab::Store => command_buttons::on_store(cx, store),
@@ -180,7 +180,7 @@ fn silent(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-/// A note for a store that does not answer: the page shows its last answer, or only its disk.
+/// A note for an unresponsive store, for which the page shows its last response or only its disk.
 fn left(cx: ViewContext<'_>, spoke: bool) -> Html {
     let inspector = &cx.state.inspector;
     if inspector.silent.is_none() || inspector.tab == Tab::Storage {
@@ -199,7 +199,7 @@ fn left(cx: ViewContext<'_>, spoke: bool) -> Html {
     }
 }
 
-/// The store's peer of the region that is shown; absent if it has none.
+/// The store's peer of the shown region, if any.
 fn shown_peer<'a>(cx: ViewContext<'_>, view: &'a StoreView) -> Option<&'a PeerView> {
     let shown = cx.state.region()?.id;
     view.peers.iter().find(|peer| peer.region.id == shown)

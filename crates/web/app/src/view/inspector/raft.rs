@@ -24,7 +24,7 @@ use crate::{
     },
 };
 
-/// The tab.
+/// Renders the *Raft* tab.
 pub fn raft(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
     let Some(view) = view else { return waiting() };
     let Some(peer) = shown_peer(cx, view) else {
@@ -119,7 +119,7 @@ fn state(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -> Vec<Field>
         Field::plain("peer", "field-peer", &peer.peer.get()),
     ];
     if !is_alive(&frame.life) {
-        // What was only in memory is gone.
+        // Volatile state is lost in a crash.
         all.retain(|field| !["role", "leader", "heartbeat", "election"].contains(&field.id));
     }
     all
@@ -298,7 +298,7 @@ fn votes(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Html {
     }
 }
 
-/// How many voters the store's peer needs.
+/// Describes the quorum that the store's peer needs.
 fn needed(cx: ViewContext<'_>, store: &StoreFrame, key: &str) -> String {
     if store_state::joint(store).is_some() {
         return cx.t("joint-majorities");
@@ -308,8 +308,8 @@ fn needed(cx: ViewContext<'_>, store: &StoreFrame, key: &str) -> String {
     cx.tr(key, [quorum, ("voters", voters.to_string().into())])
 }
 
-/// How many entries up to `last` a follower lacks, as far as its leader knows. Absent for a new
-/// leader: it starts with `match` 0, whatever the follower has.
+/// How many entries up to `last` a follower lacks, as far as its leader knows. Returns `None` while
+/// `match` is 0, which is a new leader's initial value for every follower.
 fn known_lag(last: LogIndex, matched: LogIndex) -> Option<u64> {
     (matched > LogIndex::ZERO).then(|| last.since(matched))
 }

@@ -21,7 +21,7 @@ use crate::{
     },
 };
 
-/// The tab.
+/// Renders the *Storage* tab.
 pub fn storage(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
     let rows = cx
         .state

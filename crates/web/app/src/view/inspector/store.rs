@@ -22,7 +22,7 @@ use crate::{
     },
 };
 
-/// The tab.
+/// Renders the *Store* tab.
 pub fn store(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
     let life = cx.state.life(store.id);
     let life = life.unwrap_or_else(|| store.life.clone());

@@ -33,7 +33,7 @@ static ON_SERVER: [&commands::StoreCommand; 6] = [
     &commands::REMOVE_PEER,
 ];
 
-/// The row that opens it.
+/// The row that opens *Run your own Raft*.
 pub fn open_button(cx: ViewContext<'_>) -> Html {
     html! {
         <button type="button" class="wl-row" data-testid="own-raft-open"
@@ -45,7 +45,7 @@ pub fn open_button(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The whole route.
+/// Renders the route.
 pub fn route(cx: ViewContext<'_>) -> Html {
     let back = cx.t("past-close");
     let lab = with_texts(cx);
@@ -70,7 +70,7 @@ pub fn route(cx: ViewContext<'_>) -> Html {
                 { lab.map(page).or_else(|| cx.lab.has_failed.then(offline)) }
             </div>
             if watches {
-                // Only a TinyKV has one.
+                // Only TinyKV has a key space.
                 if cx.state.scheduler().is_some() { { ruler::ruler(cx) } }
                 { stage::stage(cx) }
                 { hand(cx) }
@@ -81,7 +81,7 @@ pub fn route(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// What the user can do to their servers.
+/// Controls for the user's servers.
 fn hand(cx: ViewContext<'_>) -> Html {
     let Some(run) = cx
         .state
@@ -132,7 +132,7 @@ fn hand(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// Plays the run.
+/// The playback controls.
 fn transport(cx: ViewContext<'_>) -> Html {
     let step = |id, sign, key, to| icon_button(cx, "ib", id, sign, cx.t(key), PastMsg::GoTo(to));
     html! {

@@ -27,7 +27,7 @@ use crate::{
     },
 };
 
-/// At most this many other clusters are offered for deletion at once.
+/// Maximum number of other clusters offered for deletion.
 const OTHERS_SHOWN: usize = 5;
 
 /// The banner below the top bar.
@@ -66,14 +66,13 @@ pub fn banner(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// How much the browser says is used.
+/// The storage usage reported by the browser.
 fn megabytes(used: &StorageUse) -> String {
     let megabytes = |bytes: u64| format!("{} MB", bytes.div_ceil(1 << 20));
     used.bytes.map(megabytes).unwrap_or_default()
 }
 
-/// The other clusters, which can be deleted to free space, or the question whether to delete the
-/// chosen one.
+/// Buttons to delete other clusters to free space, or the confirmation for the selected one.
 fn others(cx: ViewContext<'_>, used: &StorageUse, chosen: Option<&ClusterName>) -> Html {
     let button = |class, id, key: &str, cluster: &ClusterName, msg: ClusterMsg| {
         html! {
@@ -101,8 +100,8 @@ fn others(cx: ViewContext<'_>, used: &StorageUse, chosen: Option<&ClusterName>) 
     }
 }
 
-/// An invariant was violated and virtual time is paused. If the details are closed, only this
-/// banner explains why no store answers.
+/// The banner for a violation that paused virtual time. With the details closed, only this explains
+/// why no store responds.
 fn stopped(cx: ViewContext<'_>, violation: &Violation) -> Html {
     let name = cx.t(verdicts::invariant(violation.invariant));
     html! {
@@ -119,7 +118,7 @@ fn stopped(cx: ViewContext<'_>, violation: &Violation) -> Html {
     }
 }
 
-/// The region has no leader because of the settings.
+/// The banner for settings that prevent an election.
 fn no_leader(cx: ViewContext<'_>, warning: ElectionWarning) -> Html {
     html! {
         <div class="banner warn" data-testid="banner-no-leader" role="status">
@@ -131,10 +130,10 @@ fn no_leader(cx: ViewContext<'_>, warning: ElectionWarning) -> Html {
     }
 }
 
-/// The cluster existed before this page, and its settings differ from the address.
+/// The banner for an existing cluster whose settings differ from the URL.
 fn other_settings(cx: ViewContext<'_>) -> Html {
     let ignored_settings = cx.state.ignored_settings();
-    // The user has given a new cluster this name.
+    // The user asked for a new cluster, but the name is taken.
     let is_taken = cx.state.setup.is_new && cx.state.resumed;
     if ignored_settings.is_empty() && !is_taken {
         return Html::default();
@@ -194,11 +193,12 @@ pub fn notices(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The progress of a job that takes long.
+/// The progress of a long-running job.
 fn job(cx: ViewContext<'_>, ask: AskId) -> Html {
     let at = cx.state.job_at.map(|at| seconds(at.get()));
     html! {
-        // A new element for each job: it appears late, so most jobs never show it.
+        // Key by job so that each gets a new element. It appears after a delay, so most jobs never
+        // show it.
         <div class="toast is-job" key={format!("job-{ask}")} data-testid="job" role="status">
             { icon("hourglass") }
             <span>

@@ -1,4 +1,4 @@
-//! The dialog that asks the user to confirm a command with consequences.
+//! The confirmation dialog for destructive commands.
 
 use yew::prelude::*;
 

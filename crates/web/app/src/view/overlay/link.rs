@@ -1,4 +1,4 @@
-//! The menu of links: what is one click away, and each property.
+//! The link menu: presets and individual properties.
 
 use types::link::LinkPlan;
 use yew::prelude::*;
@@ -84,7 +84,7 @@ pub fn menu(cx: ViewContext<'_>, links: Links, at: (f64, f64)) -> Html {
     menu::at(at, cx.t("links-title"), content)
 }
 
-/// These links, and others that the user may mean.
+/// The alternative link selections to offer for `links`.
 fn beside(cx: ViewContext<'_>, links: Links) -> Vec<Links> {
     match links {
         Links::One(a, b) | Links::Both(a, b) => {
@@ -115,7 +115,7 @@ fn name(cx: ViewContext<'_>, links: Links) -> String {
     }
 }
 
-/// One property with its values. The present one is pressed, and another press ends it.
+/// A row of toggle buttons for one property's values.
 fn values(
     cx: ViewContext<'_>,
     links: Links,
@@ -144,12 +144,12 @@ fn amount(change: LinkChange) -> String {
         LinkChange::Latency(ms @ 1_000..) => format!("{} s", decimals(ms as f64 / 1e3, 1)),
         LinkChange::Latency(ms) => format!("{ms} ms"),
         LinkChange::Loss(share) | LinkChange::Reorder(share) => percent(share),
-        // A byte each millisecond is a kilobyte each second.
+        // One byte per millisecond is one kilobyte per second.
         LinkChange::Bandwidth(bytes) => format!("{bytes} KB/s"),
     }
 }
 
-/// What differs from the settings.
+/// Describes how `plan` differs from the cluster settings.
 pub fn words(cx: ViewContext<'_>, plan: LinkPlan) -> Vec<String> {
     let usual = LinkPlan::of(&cx.state.settings());
     let latency = |plan: &LinkPlan| (plan.latency_ms_min, plan.latency_ms_max);

@@ -30,7 +30,7 @@ pub fn at((x, y): (f64, f64), name: String, content: Html) -> Html {
     }
 }
 
-/// A folded group of rarely used entries. Only one group of a menu is open at a time.
+/// A collapsed group of rarely used entries. Only one group per menu is open at a time.
 pub fn group(sign: &'static str, words: String, content: Html) -> Html {
     html! {
         <details class="mn-group" name="menu-group">

@@ -1,4 +1,4 @@
-//! The form of a new cluster: a preset and a number of stores, with all other settings folded.
+//! The new cluster form: a preset and a store count, with the other settings collapsed.
 
 use types::{raft::Preset, settings::SettingSpec};
 use yew::prelude::*;
@@ -20,7 +20,7 @@ use crate::{
 const STORES: &str = "stores";
 const PRESET: &str = "preset";
 
-/// The form.
+/// Renders the new cluster dialog.
 pub fn new_cluster(cx: ViewContext<'_>) -> Html {
     let plain = |spec: &SettingSpec| ![STORES, PRESET].contains(&spec.name);
     let content = html! {
@@ -61,7 +61,7 @@ fn start(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The choice whether the present cluster stays in this browser.
+/// The checkbox for keeping the current cluster in this browser.
 fn keep(cx: ViewContext<'_>) -> Html {
     let key = match cx.state.is_saved() {
         true => "dialog-keep",
@@ -76,7 +76,7 @@ fn keep(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The name of the new cluster, which is also in its address.
+/// The field for the new cluster's name, which also appears in its URL.
 fn name(cx: ViewContext<'_>) -> Html {
     html! {
         <label class="setting-field is-name">

@@ -67,7 +67,7 @@ fn choice(cx: ViewContext<'_>, shown: RegionId, one: &RegionFrame) -> Html {
     }
 }
 
-/// The commands about the shown region on a store, for the store's menu.
+/// The shown region's commands for a store's menu.
 pub fn on_store(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(region) = cx.state.region() else {
         return Html::default();

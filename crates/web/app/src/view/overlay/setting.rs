@@ -1,4 +1,4 @@
-//! Fields of settings in folded groups, each with a summary.
+//! Setting fields in collapsible groups, each with a summary.
 
 use types::settings::{Scope, SettingSpec, Settings};
 use yew::prelude::*;
@@ -163,7 +163,7 @@ fn option(cx: ViewContext<'_>, spec: &SettingSpec, choice: &'static str) -> Html
     html! { <option value={choice}>{ words }</option> }
 }
 
-/// Whether the preset turns a setting on that follows the preset.
+/// Whether the preset enables this setting.
 fn of_preset(spec: &SettingSpec, mut settings: Settings) -> bool {
     // The last choice means "as the preset", which is always valid.
     let _ = spec.set(&mut settings, spec.max());
@@ -181,7 +181,7 @@ fn of_preset(spec: &SettingSpec, mut settings: Settings) -> bool {
     }
 }
 
-/// What is invalid about the settings in the form, or a warning about their effect.
+/// The form's validation error, or a warning about the settings' effect.
 pub fn advice(cx: ViewContext<'_>) -> Html {
     match cx.state.form_settings() {
         Ok(settings) => match settings.election_warning() {

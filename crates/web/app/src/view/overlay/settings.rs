@@ -15,7 +15,7 @@ use crate::{
     },
 };
 
-/// The dialog.
+/// Renders the settings dialog.
 pub fn settings(cx: ViewContext<'_>) -> Html {
     let live = |spec: &SettingSpec| spec.scope == Scope::Live;
     let content = html! {

@@ -1,4 +1,4 @@
-//! The link to a moment.
+//! The *Share* dialog.
 
 use yew::prelude::*;
 
@@ -11,7 +11,7 @@ use crate::{
 /// The elements of the page that can be saved as pictures, by their ids.
 const PARTS: [&str; 2] = ["stage", "dock"];
 
-/// The link and the line of HTML, as soon as they exist.
+/// Renders the share link and the embed snippet once they are ready.
 pub fn share(cx: ViewContext<'_>) -> Html {
     if cx.state.can_hand_in() {
         return hand_in(cx);
@@ -39,7 +39,7 @@ pub fn share(cx: ViewContext<'_>) -> Html {
     dialog::frame(cx, "share", cx.t("share-title"), content)
 }
 
-/// The link is all that a student needs.
+/// The submission dialog, which shows only the link.
 fn hand_in(cx: ViewContext<'_>) -> Html {
     let content = html! {
         <div class="dg-body">
@@ -50,15 +50,15 @@ fn hand_in(cx: ViewContext<'_>) -> Html {
     dialog::frame(cx, "share", cx.t("hand-in"), content)
 }
 
-/// The link to the run that the replay worker wrote, and the attribute with it.
+/// The link to the run from the replay worker, and the matching embed attribute.
 fn run(cx: ViewContext<'_>) -> Option<(String, String)> {
     let link = browser::address_with(cx.state.share.link.as_deref()?)?;
     let attribute = format!("link=\"{link}\"");
     Some((link, attribute))
 }
 
-/// The link to a moment of a scene, and the attributes that lead there. A scene brings its text
-/// along, and goes on after the moment.
+/// The link to a moment of a scene, and the matching embed attributes. Unlike a recording, a scene
+/// includes its text and continues past the moment.
 fn scene(cx: ViewContext<'_>) -> Option<(String, String)> {
     let (scene, at) = cx.state.scene_moment()?;
     let (parameter, attribute) = match at {
@@ -69,7 +69,7 @@ fn scene(cx: ViewContext<'_>) -> Option<(String, String)> {
     Some((link, format!("scenario=\"{scene}\" {attribute}")))
 }
 
-/// What shows the moment inside another page.
+/// The HTML snippet that embeds the moment in another page.
 fn element(cx: ViewContext<'_>, what: &str) -> String {
     let script = browser::address_with("embed.js").unwrap_or_default();
     let show = match cx.state.is_about_logs() {
@@ -99,7 +99,7 @@ fn to_copy(cx: ViewContext<'_>, id: &'static str, class: &'static str, text: Str
     }
 }
 
-/// The pictures of a part, if the page has it now.
+/// The image download buttons for a part, if it is currently on the page.
 fn pictures(cx: ViewContext<'_>, part: &'static str) -> Html {
     match measure::area(part) {
         Some(_) => html! { <>{ picture(cx, part, "svg") }{ picture(cx, part, "png") }</> },

@@ -7,7 +7,7 @@ use crate::{
     view::{context::ViewContext, overlay::dialog, stage},
 };
 
-/// The keys that are no shortcuts of commands.
+/// Keys that are not command shortcuts.
 const KEYS: [(&str, &str); 10] = [
     ("← →", "key-present-steps"),
     ("1 … 9", "key-pick"),

@@ -14,7 +14,7 @@ use crate::{
     view::{command_buttons, context::ViewContext, icons::icon, select::Select},
 };
 
-/// The menu: the common events, and a row for any.
+/// Renders the menu: common events, and a row for a custom one.
 pub fn menu(cx: ViewContext<'_>) -> Html {
     let entries = |commands: &[&'static Definition]| {
         let commands: Vec<Command> = commands.iter().map(|one| one.command()).collect();
@@ -31,7 +31,7 @@ pub fn menu(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// Any event: a store, what it does, and the kind of the message or the number.
+/// The row for a custom event: a store, an event type, and a message kind or number.
 fn any_event(cx: ViewContext<'_>) -> Html {
     let until = cx.state.until;
     let events = cx.state.until_events();
@@ -102,7 +102,7 @@ fn detail(cx: ViewContext<'_>, label: &str, until: Until) -> Html {
             let event = event(text.parse::<u32>().unwrap_or_default().into());
             TimeMsg::ChooseUntil(Until { event, ..until })
         };
-        // An empty field stays empty. A zero would become a part of the next number.
+        // Keep an empty field empty. A zero would become part of the next number typed.
         let shown = (number > 0).then(|| number.to_string());
         html! {
             <input type="number" class="in" min="1" data-testid="until-number"

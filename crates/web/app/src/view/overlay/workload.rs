@@ -19,7 +19,7 @@ const LABELS: [&str; 5] = [
     "workload-clients",
 ];
 
-/// The dialog.
+/// Renders the workload dialog.
 pub fn workload(cx: ViewContext<'_>) -> Html {
     let field = |(nth, parameter): (usize, &WorkloadParameter)| {
         let option =

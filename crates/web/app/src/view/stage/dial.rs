@@ -1,5 +1,5 @@
-//! A store's dial. The shape shows the role, the colour shows the term, and the outer ring shows
-//! the election timer.
+//! A store's dial. The shape shows the role, the color shows the term, and the outer ring shows the
+//! election timer.
 
 use types::{
     frame::{Life, StoreFrame},

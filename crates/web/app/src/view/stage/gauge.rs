@@ -1,4 +1,4 @@
-//! The commit gauge in the centre: the commit index, and which stores have it.
+//! The commit gauge in the center: the commit index, and which stores have it.
 
 use types::{id::StoreId, raft::Term};
 use yew::prelude::*;
@@ -34,7 +34,7 @@ pub fn ground(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
 
 /// The gauge. It is drawn above the messages, so that it stays legible.
 pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
-    // An embed is plain, but a joint phase cannot be understood without its two majorities.
+    // Embeds omit the gauge, except during joint consensus, where the two majorities are essential.
     if cx.state.window.small || cx.state.setup.embed && cx.state.joint_progress().is_none() {
         return Html::default();
     }

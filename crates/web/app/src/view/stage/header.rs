@@ -44,7 +44,7 @@ pub fn title(cx: ViewContext<'_>) -> Html {
         return title;
     }
     if !cx.state.shows_details() {
-        // A lesson says itself what to look at, and a recording may be about an exception.
+        // A lesson has its own instructions, and a recording may show an exception to the rule.
         return match cx.state.shows_lesson() || cx.state.shows_recording() {
             true => Html::default(),
             false => rule(cx),
@@ -68,7 +68,7 @@ pub fn title(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// What the drawing shows, if there is only one region.
+/// The caption that explains the stage when there is only one region.
 fn rule(cx: ViewContext<'_>) -> Html {
     let (title, more) = match cx.state.leader() {
         Some(_) => ("stage-writes", "stage-writes-more"),
@@ -108,7 +108,7 @@ fn small_title(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The tools.
+/// Renders the stage toolbar.
 pub fn tools(cx: ViewContext<'_>) -> Html {
     let on = |tool| cx.state.partition.tool == tool;
     html! {

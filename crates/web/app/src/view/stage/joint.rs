@@ -29,7 +29,7 @@ fn names(stores: impl Iterator<Item = StoreId>) -> String {
     names.join(" ")
 }
 
-/// A band below each of the two groups of voters. It joins stores that are beside each other.
+/// A band behind each voter set, connecting adjacent stores.
 pub fn bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let Some(joint) = cx.state.shown_voters() else {
         return Html::default();
@@ -100,7 +100,7 @@ fn subject(cx: ViewContext<'_>, of: JointSubject, entry: &str, election: &str) -
     }
 }
 
-/// What needs two majorities.
+/// The caption that names the commit or election that needs both majorities.
 pub fn title(cx: ViewContext<'_>) -> Option<Html> {
     let progress = cx.state.joint_progress()?;
     let need = |set: &VoterSet| (set.voters.len() / 2 + 1).to_string().into();
@@ -129,7 +129,7 @@ fn missing(cx: ViewContext<'_>, set: &VoterSet) -> String {
     }
 }
 
-/// The same as [`gauge()`] for small windows.
+/// A text version of [`gauge()`] for small windows.
 pub fn small_title(cx: ViewContext<'_>, progress: &JointProgress) -> Html {
     let row = |(set, name): (&VoterSet, &'static str)| {
         html! {
@@ -216,7 +216,7 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry, progress: &JointProgress)
     }
 }
 
-/// What changes with the chosen voters, and the buttons.
+/// The preview of the voter change, with its buttons.
 pub fn preview(cx: ViewContext<'_>) -> Html {
     let Some(joint) = cx.state.shown_voters() else {
         return Html::default();

@@ -73,18 +73,18 @@ pub fn links(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     html! { <><g class="links">{ for lines }</g>{ own }</> }
 }
 
-/// How far beside its link a label stands, in pixels. Messages would cover one that is closer.
+/// The offset of a label from its link, in pixels. Messages would cover a closer one.
 const LABEL_LANE: f64 = 4.0 * LANE;
 
-/// What differs from the settings, beside the sender of each direction. It stands there once if
-/// both directions are alike.
+/// Labels for link overrides, next to the sender of each direction. Identical directions share one
+/// label.
 fn differences(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId) -> Vec<Html> {
     let [there, back] = [(a, b), (b, a)].map(|way| cx.state.own_plan(way));
     let is_same = there == back;
     let label = |from: StoreId, to: StoreId, plan: Option<LinkPlan>| {
         let mut words = link::words(cx, plan?);
         let (begin, end) = geometry.way(from, to, LABEL_LANE)?;
-        // A small stage has room for one of them, but no gauge in its centre.
+        // A small stage fits only one property, but has no gauge in its center.
         let share = if geometry.room.small { 0.5 } else { 0.3 };
         words.truncate(if geometry.room.small { 1 } else { words.len() });
         let at = begin.towards(end, share);

@@ -25,7 +25,7 @@ use crate::{
     view::context::ViewContext,
 };
 
-/// The whole stage.
+/// Renders the stage.
 pub fn stage(cx: ViewContext<'_>) -> Html {
     let geometry = cx.state.geometry();
     let torn = !geometry.islands.is_empty();
@@ -34,7 +34,7 @@ pub fn stage(cx: ViewContext<'_>) -> Html {
     let crowded = geometry.places.len() > CROWD;
     let has_gauge = !torn && !is_partitioning;
     let is_drawing = cx.state.partition.line.is_some();
-    // A run of the user's own servers has no present that it could differ from.
+    // A run of the user's servers has no live present, so it is never styled as the past.
     let is_past = cx.state.past.is_some() && cx.state.watched.is_none();
     html! {
         <main id="stage" class={classes!(
@@ -71,7 +71,7 @@ pub fn stage(cx: ViewContext<'_>) -> Html {
             { header::gone(cx, &geometry) }
             { header::islands(cx, &geometry) }
             if !cx.state.setup.embed { { header::title(cx) } }
-            // A small embed has them below the stage.
+            // A small embed shows the tools below the stage.
             if !(cx.state.window.small && cx.state.setup.embed || cx.state.watched.is_some()) {
                 { header::tools(cx) }
             }

@@ -20,7 +20,7 @@ use crate::{
     },
 };
 
-/// The line that is being drawn; absent until it separates stores.
+/// The line being drawn, or `None` until it separates stores.
 fn drawn(cx: ViewContext<'_>) -> Option<PartitionLine> {
     let line = cx.state.drawn_line();
     line.filter(|_| cx.state.partition_groups().is_some())
@@ -37,7 +37,7 @@ pub fn far_side(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     html! { <polygon class="far-side" points={corners.join(" ")} /> }
 }
 
-/// The line itself.
+/// Renders the partition line being drawn.
 pub fn line(cx: ViewContext<'_>) -> Html {
     let Some((from, to)) = cx.state.drawn_line() else {
         return Html::default();

@@ -17,7 +17,7 @@ pub fn bar(cx: ViewContext<'_>) -> Html {
     let (Some(past), Some(frame)) = (&cx.state.past, &cx.state.frame) else {
         return Html::default();
     };
-    // The top bar has its buttons, and the cluster cannot go on from there.
+    // For the user's servers, the top bar has these buttons and branching is not possible.
     if cx.state.watched.is_some() {
         return Html::default();
     }
@@ -28,7 +28,7 @@ pub fn bar(cx: ViewContext<'_>) -> Html {
     } else {
         "past-note"
     };
-    // A narrow bar has only space for the distance.
+    // A narrow bar only has space for the time offset.
     let (title, live) = match (past.is_file(), cx.state.window.small) {
         (true, true) if ago == 0 => ("timeline-end", "close"),
         (true, true) => ("past-ago", "close"),

@@ -108,8 +108,8 @@ const fn mark_class(mark: Mark) -> &'static str {
     }
 }
 
-/// The entry of the visible violation, on each store that has one at its index. The colour of its
-/// term shows which of them are the same.
+/// Shows the store's entry at the index of the visible violation. The term's color shows which
+/// stores agree.
 fn broken_entry(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
     let index = cx.state.broken_index();
     let Some(Slot::Entry(entry)) = store.zip(index).map(|(store, index)| slot(store, index)) else {
@@ -214,7 +214,7 @@ fn card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
                     }
                 </span>
             }
-            // Nothing is known of disks elsewhere.
+            // The disks of the user's servers are not tracked.
             if let Some(store) = frame.filter(|_| cx.state.watched.is_none()) {
                 <span class="p-more" aria-hidden="true">
                     { ruler::chips(cx, store) }
@@ -252,7 +252,7 @@ fn status(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Option<(&'static s
     Some((class, cx.t(variants::life_key(&life))))
 }
 
-/// A crash that waits for its moment, or else a wrong clock.
+/// A note about a scheduled crash or, failing that, clock drift.
 fn fault(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
     match store.crashes_at {
         Some(moment) => Some(("bad", cx.t(waits_for(moment)))),
@@ -260,7 +260,7 @@ fn fault(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, Strin
     }
 }
 
-/// The locale key that says for which moment a crash waits.
+/// The locale key that describes a scheduled crash's trigger.
 const fn waits_for(moment: CrashMoment) -> &'static str {
     match moment {
         CrashMoment::BeforeVote => "store-card-crash-vote",
@@ -269,7 +269,7 @@ const fn waits_for(moment: CrashMoment) -> &'static str {
     }
 }
 
-/// Whether a store's clock runs too slowly or too fast; absent if it is correct.
+/// A note about a slow or fast clock, or `None` if it runs at normal speed.
 fn clock(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
     let ClockRate { ahead, of } = store.clock_rate;
     let key = match ahead.cmp(&of) {
