@@ -1,5 +1,4 @@
-//! Names the messages between page and conductor, so that a page and a conductor that would
-//! misunderstand each other notice it.
+//! Derives the protocol version, so that the page and the conductor can detect a mismatch.
 
 mod source_hash;
 

@@ -1,4 +1,4 @@
-//! A hash over the sources of some of our crates, for the build scripts that name what must agree.
+//! Hashes crate sources. Build scripts use the hash as a compatibility version.
 
 use std::{
     fs,
@@ -36,7 +36,8 @@ fn sources(folder: &Path, found: &mut Vec<PathBuf>) -> std::io::Result<()> {
     Ok(())
 }
 
-/// Sets `variable` for the crate that is compiled. `crates` are paths under `crates/`.
+/// Sets the compile-time environment variable `variable` to the source hash of `crates`, which are
+/// paths under `crates/`.
 pub(crate) fn set(variable: &str, crates: &[&str]) -> std::io::Result<()> {
     let mut found = Vec::new();
     for name in crates {

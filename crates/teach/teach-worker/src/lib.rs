@@ -4,7 +4,7 @@
 mod finder;
 mod lesson;
 
-/// Runs the role in the worker's name.
+/// Runs the role selected by the worker's name.
 pub fn start() {
     match port::role().as_str() {
         "lesson" => lesson::run(),

@@ -5,27 +5,27 @@ use types::time::VirtualTime;
 
 use crate::lesson::Text;
 
-/// A test of a course, with all that is needed to carry it out and to explain it.
+/// A course test, with the data needed to run and explain it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CourseTest {
-    /// Its name in the course, for example `TestBasicConfChange3B`.
+    /// The test's name in the course, for example `TestBasicConfChange3B`.
     pub name: String,
-    /// Its names in other years of the course, which differ in the number of the lab.
+    /// Names used in other years of the course, which differ in the lab number.
     pub other_names: Vec<String>,
-    /// The course.
+    /// The course that the test belongs to.
     pub course: String,
-    /// What it checks.
+    /// What the test checks.
     pub checks: Text,
-    /// The settings of its cluster that differ from the default ones: name and value.
+    /// Non-default cluster settings, as name-value pairs.
     pub settings: Vec<(String, String)>,
-    /// Its steps, in order.
+    /// The steps, in order.
     pub steps: Vec<CourseStep>,
-    /// An injected bug with which it fails; absent if none is known.
+    /// An injected bug that makes the test fail, or `None` if none is known.
     pub bug: Option<CourseBug>,
 }
 
 impl CourseTest {
-    /// Its name with the labs of other years: `TestFigure82C / 3C`.
+    /// The name followed by the lab numbers of other years, for example `TestFigure82C / 3C`.
     #[must_use]
     pub fn title(&self) -> String {
         let lab = |name: &String| name.get(name.len().saturating_sub(2)..).map(str::to_owned);
@@ -40,11 +40,11 @@ impl CourseTest {
 pub struct CourseStep {
     /// What happens, and what is checked.
     pub text: Text,
-    /// The same for the machine; `docs/reference/course-tests.md` lists the lines.
+    /// The script for this step. See `docs/reference/course-tests.md` for the syntax.
     pub lines: Vec<String>,
 }
 
-/// An injected bug with which a course test fails.
+/// An injected bug that makes a course test fail.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CourseBug {
@@ -52,15 +52,15 @@ pub struct CourseBug {
     pub name: String,
     /// The seed with which the test fails.
     pub seed: u64,
-    /// The step that fails, counted from 1.
+    /// The failing step, 1-based.
     pub step: usize,
 }
 
-/// How a course test went.
+/// The outcome of a course test.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct CourseRun {
-    /// When each step began. There are fewer than the test has if it failed.
+    /// Start time of each step. Steps after a failure are omitted.
     pub begins: Vec<VirtualTime>,
-    /// Why the last of these steps failed, in English, as tests print it; absent if none did.
+    /// Why the last step failed, in English, or `None` if the test passed.
     pub failure: Option<String>,
 }

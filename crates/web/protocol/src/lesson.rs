@@ -1,7 +1,7 @@
-//! The messages between the page and the lesson worker.
+//! Messages between the page and the lesson worker.
 //!
-//! The worker reads the file of a lesson and follows a live cluster. The page passes messages
-//! between the worker and the conductor without reading them.
+//! The worker parses a lesson file and observes a live cluster. The page forwards messages between
+//! the worker and the conductor without decoding them.
 
 use std::fmt;
 
@@ -13,13 +13,13 @@ use types::action::Action;
 
 use crate::{AskId, course::CourseTest, scene::ScenarioFile};
 
-/// A text in both languages. If a file has only one, as `text = "…"` or `text.zh = "…"`, it stands
-/// for both.
+/// Text in English and Chinese. If a file provides only one language, as `text = "…"` or `text.zh =
+/// "…"`, it is used for both.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Text {
     /// English.
     pub en: String,
-    /// 简体中文.
+    /// Simplified Chinese.
     pub zh: String,
 }
 
@@ -66,18 +66,18 @@ impl<'de> Visitor<'de> for TextVisitor {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Lesson {
-    /// Its name.
+    /// The display title.
     pub title: Text,
     /// The main idea of the lesson.
     pub idea: Text,
-    /// Its duration in minutes.
+    /// Estimated duration in minutes.
     pub minutes: u64,
-    /// Whether the reader needs the logs, so that they are visible from the start.
+    /// Whether the logs are visible from the start.
     #[serde(default)]
     pub logs: bool,
-    /// Where the reader finds more about it.
+    /// Further reading.
     pub paper: Text,
-    /// An exercise for afterwards.
+    /// A follow-up exercise.
     pub alone: Text,
 }
 
@@ -98,7 +98,7 @@ pub struct Index {
 pub struct Chapter {
     /// The subject.
     pub title: Text,
-    /// Its lessons, in order.
+    /// The chapter's lessons, in order.
     pub lessons: Vec<Entry>,
 }
 
@@ -106,13 +106,13 @@ pub struct Chapter {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Entry {
-    /// Its id.
+    /// The lesson's file name without `.toml`.
     pub id: String,
-    /// Its name.
+    /// The display title.
     pub title: Text,
-    /// Its duration in minutes.
+    /// Estimated duration in minutes.
     pub minutes: u64,
-    /// Where to read about it.
+    /// Further reading.
     pub paper: Text,
 }
 
@@ -120,7 +120,7 @@ pub struct Entry {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Path {
-    /// A description of the reader.
+    /// The intended audience.
     pub who: Text,
     /// The ids of the lessons, in order.
     pub lessons: Vec<String>,
@@ -130,11 +130,11 @@ pub struct Path {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Answer {
-    /// The answer.
+    /// The text of this choice.
     pub text: Text,
-    /// The reply to a reader who chooses it.
+    /// Feedback shown when the reader chooses this answer.
     pub reply: Text,
-    /// Whether it is correct.
+    /// Whether this answer is correct.
     #[serde(default)]
     pub right: bool,
 }
@@ -144,25 +144,25 @@ pub struct Answer {
 pub enum ToLesson {
     /// Starts a lesson.
     Open {
-        /// The name of its file, for error messages.
+        /// The file name, for error messages.
         file: String,
         /// The content of the file.
         text: String,
-        /// The first step to show, counted from 0.
+        /// The first step to show, 0-based.
         step: usize,
     },
-    /// A lecturer's file: a scenario or a playlist.
+    /// Parses an instructor's scenario or playlist file.
     Read {
-        /// Where it is from; absent if the user dropped it or chose it.
+        /// The file's URL, or `None` for a local file.
         address: Option<String>,
-        /// Absent if it did not load.
+        /// The content of the file, or `None` if loading failed.
         text: Option<String>,
     },
     /// The text of `scenarios/index.toml`.
     List(String),
     /// A file of course tests.
     Tests {
-        /// Its name, for error messages.
+        /// The file name, for error messages.
         file: String,
         /// The content of the file.
         text: String,
@@ -171,28 +171,27 @@ pub enum ToLesson {
     Heard(Vec<u8>),
     /// The reader pressed a button.
     Press(Press),
-    /// The page around an embed asks for something, in a line as in a script.
+    /// A script line sent by the host page of an embed.
     Line {
         /// Returned in [`FromLesson::Line`].
         ask: AskId,
         /// For example `crash S2`.
         line: String,
     },
-    /// What the reader of an embed should reach: conditions, with semicolons between them.
+    /// Sets the goal of an embed, as semicolon-separated conditions.
     Goal(String),
 }
 
 /// A button of a lesson.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Press {
-    /// Go to the next step. If the present step is not done, its script first does it at full
-    /// speed.
+    /// Go to the next step. If the current step is incomplete, its script runs first at full speed.
     Next,
-    /// "Do it for me": the script does the present step while the reader watches.
+    /// "Do it for me": run the current step's script while the reader watches.
     DoIt,
-    /// Choose an answer to the question, counted from 0.
+    /// Choose the answer with this 0-based index.
     Answer(usize),
-    /// Go to the start of a step, counted from 0. This also restarts the present step.
+    /// Go to the start of the step with this 0-based index, which may be the current step.
     Go(usize),
 }
 
@@ -203,21 +202,21 @@ pub enum FromLesson {
     Refused(String),
     /// The scenario of a [`ToLesson::Read`].
     File(Box<ScenarioFile>),
-    /// The chapters of the playlist of a [`ToLesson::Read`]: ids of scenes, and addresses of files.
+    /// The playlist chapters from a [`ToLesson::Read`], as scene IDs and file URLs.
     Playlist(Vec<String>),
     /// The list of all lessons.
     Index(Index),
     /// The course tests of a file.
     Tests(Vec<CourseTest>),
-    /// What to show from now on.
+    /// The updated view.
     Show(Box<LessonView>),
     /// A message for the conductor: an encoded [`ToConductor`](crate::ToConductor).
     Tell(Vec<u8>),
-    /// What a [`ToLesson::Line`] led to.
+    /// The result of a [`ToLesson::Line`].
     Line {
         /// The id from [`ToLesson::Line`].
         ask: AskId,
-        /// The actions to carry out; none if the line only waited. Or why it was refused.
+        /// The actions to execute (empty if the line only waited), or why the line was rejected.
         result: Result<Vec<Action>, String>,
     },
     /// The result of a [`ToLesson::Goal`].
@@ -229,9 +228,9 @@ pub enum FromLesson {
 pub enum GoalResult {
     /// Every condition holds.
     Reached,
-    /// A condition broke that must always hold. Only a new cluster can reach the goal.
+    /// A condition that must always hold was violated. The reader has to start a new cluster.
     Missed,
-    /// The text is no goal, for this reason.
+    /// The goal could not be parsed. Contains the reason.
     Unreadable(String),
 }
 
@@ -242,32 +241,32 @@ pub struct LessonView {
     pub lesson: Lesson,
     /// The number of steps.
     pub steps: usize,
-    /// The step that is shown, counted from 0.
+    /// The current step, 0-based.
     pub step: usize,
-    /// What to read.
+    /// The text of the current step.
     pub text: Text,
     /// The state of the step.
     pub state: StepState,
     /// The answers to choose from; empty if there is no question.
     pub answers: Vec<Answer>,
-    /// The answer that the reader chose, in this step or shortly before; absent if there is none.
+    /// The answer that the reader chose in this step or a recent one, if any.
     pub prediction: Option<Text>,
-    /// What [`Press::DoIt`] did in this step, or in the one before.
+    /// The actions that [`Press::DoIt`] executed in this step or the previous one.
     pub done: Vec<Action>,
 }
 
 /// The state of a step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StepState {
-    /// The script brings the cluster to the start of the step.
+    /// The script is advancing the cluster to the start of the step.
     Preparing,
     /// The reader reads, and chooses an answer if there is a question. [`Press::Next`] continues.
     Reading,
-    /// The reader must do something, or wait for the cluster. The step then ends by itself.
+    /// Waiting for the reader to act or for the cluster to progress. The step ends automatically.
     Open {
-        /// Whether the script is doing the step now.
+        /// Whether the script is currently performing the step.
         is_done_for_you: bool,
-        /// Whether the step takes longer than it should. The reader may want to restart it.
+        /// Whether the step is taking longer than expected, so the reader may want to restart it.
         is_late: bool,
     },
 }

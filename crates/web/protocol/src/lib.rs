@@ -27,17 +27,17 @@ use types::{
     view::{RowsView, StoreView},
 };
 
-/// The version of the messages: a hash over the sources of this crate and of `types`. The page's
-/// other code can change without a new conductor.
+/// The protocol version: a hash of the sources of the crates that define the messages. The rest of
+/// the page can change without requiring a new conductor.
 pub const BUILD: &str = env!("RAFT_PLAYGROUND_BUILD");
 
-/// The name of a cluster: 1 to 64 characters of `a-z`, `0-9` and `-`. Its database and its lock
-/// contain the name.
+/// A cluster name: 1 to 64 characters from `a-z`, `0-9` and `-`. It is part of the cluster's
+/// database name and lock name.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct ClusterName(String);
 
-/// A text that is no valid name of a cluster.
+/// The error returned for an invalid cluster name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} cannot name a cluster; use 1 to 64 of a-z, 0-9 and -")]
 pub struct BadClusterName {
@@ -46,14 +46,14 @@ pub struct BadClusterName {
 }
 
 impl ClusterName {
-    /// The name as text.
+    /// Returns the name as a string slice.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// Whether the cluster goes on from a moment of another run. One worker simulates it, and the
-    /// browser keeps its recording instead of disks. `early.js` decides the same.
+    /// Whether the cluster was branched from another run. A branch is simulated in a single worker
+    /// and persisted as a recording instead of disks. `early.js` has the same check.
     #[must_use]
     pub fn is_branch(&self) -> bool {
         let number = self
@@ -64,7 +64,7 @@ impl ClusterName {
     }
 }
 
-/// How the names of branches begin: `branch-2`, `branch-3`, …
+/// The prefix of branch names: `branch-2`, `branch-3`, …
 pub const BRANCH: &str = "branch";
 
 impl TryFrom<String> for ClusterName {
@@ -86,11 +86,11 @@ impl From<ClusterName> for String {
     }
 }
 
-/// The name under which the page opens a cluster that has none yet. The conductor gives it the
-/// first free name `cluster-2`, `cluster-3`, …
+/// Placeholder name for opening a new cluster. The conductor assigns the first unused name of
+/// `cluster-2`, `cluster-3`, …
 pub const NEW_CLUSTER: &str = "new";
 
-/// The id of a question. The page chooses it to recognise the answer.
+/// A request ID, chosen by the page to match responses to requests.
 pub type AskId = u32;
 
 /// A message from the page to the conductor.
@@ -106,30 +106,30 @@ pub enum ToConductor {
         settings: Settings,
         /// Whether to take the cluster over from another tab.
         take_over: bool,
-        /// Whether virtual time stands from the start. A [`Run::Pause`] could come too late.
+        /// Whether to start paused. A separate [`Run::Pause`] could arrive too late.
         is_paused: bool,
-        /// A recording, or the bytes of a link. The cluster goes on with that run, from its last
-        /// moment, and so does a renewed one. Its stores run in the conductor's worker.
-        /// [`FromConductor::Scripted`] tells when that moment is reached.
+        /// A recording, or the payload of a share link. The cluster resumes from the end of that
+        /// run, also after a reset, and its stores run in the conductor's worker.
+        /// [`FromConductor::Scripted`] is sent once the end is reached.
         recording: Option<Vec<u8>>,
     },
-    /// Carries out an action on the cluster.
+    /// Executes an action on the cluster.
     Act {
         /// Returned in [`FromConductor::Acted`].
         ask: AskId,
-        /// The action to carry out.
+        /// The action to execute.
         action: Action,
     },
-    /// Changes how virtual time passes.
+    /// Controls virtual time.
     Run(Run),
-    /// Reads something. This never changes the cluster, and works while virtual time is paused.
+    /// A read-only query. It also works while virtual time is paused.
     Query {
         /// Returned in [`FromConductor::Answer`].
         ask: AskId,
         /// What to read.
         query: Query,
     },
-    /// Frames show this region from now on. If it does not exist, they show the first region.
+    /// Selects the region shown in frames. Falls back to the first region if it does not exist.
     Show(RegionId),
     /// The page has processed a frame, and the conductor may send the next one.
     Credit,
@@ -140,49 +140,48 @@ pub enum ToConductor {
         /// As in [`ToConductor::Open`].
         is_paused: bool,
     },
-    /// Gives the replay worker a job. It uses only the recording of this cluster and its own
-    /// memory. The live run continues meanwhile.
+    /// Submits a job to the replay worker, which uses only this cluster's recording and its own
+    /// memory. The live run continues in the meantime.
     Replay {
         /// Returned in [`FromConductor::Replay`].
         ask: AskId,
-        /// The job to do.
+        /// The job to run.
         job: ReplayJob,
     },
-    /// Ends the replay worker and loses its jobs. The next job starts a new one.
+    /// Terminates the replay worker and drops its jobs. The next job starts a new worker.
     EndReplay,
-    /// Gives the replay worker another run. Its jobs are about that run until
-    /// [`ToConductor::EndWatch`]. The answer has frames from the run's whole length.
+    /// Loads another run into the replay worker. Jobs refer to that run until
+    /// [`ToConductor::EndWatch`]. The response contains frames spanning the whole run.
     Watch {
         /// Returned in [`FromConductor::Replay`].
         ask: AskId,
         /// The run to open.
         run: OtherRun,
     },
-    /// The replay worker's jobs are about this cluster again.
+    /// Switches the replay worker back to this cluster.
     EndWatch,
     /// Deletes another cluster from this browser, unless it is open. Answered by
     /// [`FromConductor::StorageFull`].
     Delete(ClusterName),
-    /// A fault for tests; only with `?hooks=1`.
+    /// Injects a fault for tests. Requires `?hooks=1`.
     Hook(Hook),
-    /// Whether the page is visible. A hidden page gets few frames.
+    /// Whether the page is visible. Frames are throttled while it is hidden.
     Seen(bool),
-    /// Carries out the lines of a scenario as fast as possible, and pauses virtual time. Only for
-    /// simulated clusters.
+    /// Runs a scenario script as fast as possible, then pauses. Only for simulated clusters.
     Script {
-        /// What leads to the moment that the scenario is about.
+        /// The lines that lead up to the scenario's key moment.
         lines: Vec<String>,
-        /// What follows that moment.
+        /// The lines that follow the key moment.
         sequel: Vec<String>,
         /// For errors: see [`Scene::line_numbers`](scene::Scene::line_numbers).
         line_numbers: Vec<u32>,
-        /// Where virtual time pauses; absent for the end of `lines`. What is left is carried out
-        /// while virtual time passes. An action of the reader ends it.
+        /// When to pause, or `None` to pause at the end of `lines`. The rest of the script runs as
+        /// virtual time advances, until a user action cancels it.
         at: Option<VirtualTime>,
     },
 }
 
-/// The ids of the prepared runs, in the order in which the page lists them.
+/// IDs of the built-in scenes, in display order.
 pub const SCENES: [&str; 9] = [
     "election",
     "split-vote",
@@ -202,131 +201,131 @@ pub enum OtherRun {
     Recording(Vec<u8>),
     /// One of [`SCENES`].
     Scene(String),
-    /// The text of a scenario's file.
+    /// The content of a scenario file.
     Scenario(String),
-    /// A run of the user's own servers. A worker of its own shows it, not the conductor.
+    /// A run of the user's own servers. The lab worker handles it instead of the conductor.
     Trace {
-        /// Its trace.
+        /// The raw trace.
         lines: Vec<u8>,
-        /// The moment that it is about.
+        /// The time at which the run opens.
         at: VirtualTime,
-        /// The server that did something then.
+        /// The server that acted at that time.
         server: Option<StoreId>,
-        /// The index of the entry that it is about; 0 for none.
+        /// The log index to focus on, or 0 for none.
         entry: u64,
-        /// Which run of which test it is: the place of the test, and the number of the schedule.
-        /// Without it, nobody can act on the servers.
+        /// The test index and schedule number of the run. If `None`, the user cannot control the
+        /// servers.
         schedule: Option<(u16, u32)>,
     },
-    /// The user's own servers, driven by hand. No test uses them.
+    /// The user's own servers, controlled interactively without a test.
     Servers {
-        /// How many; 1 to 9.
+        /// Number of servers, 1 to 9.
         servers: u32,
-        /// How long a message travels at most, in microseconds.
+        /// Maximum message delay in microseconds.
         delay_us: u32,
-        /// Decides all chance.
+        /// The RNG seed.
         seed: u32,
     },
     /// The demonstration of an injected bug, or the same run with the correct rules.
     Bug {
-        /// The steps.
+        /// The demo to run.
         demo: Box<Demo>,
         /// Whether the bug is injected.
         has_bug: bool,
     },
     /// A course test, with its bug or with the correct rules.
     Test {
-        /// The test.
+        /// The test to run.
         test: Box<CourseTest>,
         /// Whether its bug is injected.
         has_bug: bool,
     },
 }
 
-/// A job of the replay worker. It uses the recording of the cluster since its start.
+/// A job for the replay worker. It operates on the cluster's full recording.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReplayJob {
     /// Replays a segment up to an event, and returns a frame and the hashes of that moment.
     Replay(ReplayMoment),
-    /// Replays what is new in the recording, so that its moments are known when the user asks for
-    /// them. The conductor gives itself this job.
+    /// Replays newly recorded events ahead of time, so that later seeks are fast. The conductor
+    /// submits this job itself.
     Follow,
-    /// Goes to a moment and returns a frame of it.
+    /// Seeks to a moment and returns its frame.
     Go {
-        /// Which moment.
+        /// The seek target.
         to: Goal,
         /// The region to show, if it existed at that moment.
         region: RegionId,
     },
-    /// Saves a moment as another cluster with real disks: the present, or that of the last frame.
-    /// Its stores start as after a power failure: they have their disks, but messages in flight are
+    /// Saves the live state, or the state at the last frame, as a new cluster with persistent
+    /// disks. Its stores start as after a power failure: disks are kept, in-flight messages are
     /// lost.
     OnRealDisks {
-        /// How the name of the new cluster begins. The first free number follows.
+        /// Name prefix of the new cluster. The first unused number is appended.
         stem: ClusterName,
-        /// Its settings.
+        /// The settings of the new cluster.
         settings: Box<Settings>,
-        /// Whether it continues from the present.
+        /// Whether to use the live state instead of the last frame.
         is_live: bool,
     },
     /// Saves the run up to the moment of the last frame as a [branch](ClusterName::is_branch).
     Branch {
-        /// What is done there first.
+        /// Actions to execute at the branch point.
         actions: Vec<Action>,
     },
-    /// Makes a link to a moment: the present, or that of the last frame.
+    /// Creates a share link to the live state or to the last frame.
     Share {
-        /// Whether the question is about the present.
+        /// Whether to use the live state instead of the last frame.
         is_live: bool,
     },
-    /// Writes the run as a scenario: up to the present, or up to the moment of the last frame.
+    /// Exports the run as a scenario, up to the live state or the last frame.
     Write {
-        /// Whether the question is about the present.
+        /// Whether to use the live state instead of the last frame.
         is_live: bool,
     },
-    /// Returns frames from the whole length of the recording.
+    /// Returns frames spanning the whole recording.
     Film,
-    /// Carries out one of [`SCENES`], and returns frames from its whole length.
+    /// Runs one of [`SCENES`] and returns frames spanning the whole run.
     Scene(String),
-    /// Carries out the scenario of this file, and returns frames from its whole length.
+    /// Runs the given scenario and returns frames spanning the whole run.
     Scenario(String),
-    /// Carries out [`OtherRun::Bug`], and returns frames from the whole length of that run.
+    /// Runs [`OtherRun::Bug`] and returns frames spanning the whole run.
     Bug {
-        /// The steps.
+        /// The demo to run.
         demo: Box<Demo>,
         /// Whether the bug is injected.
         has_bug: bool,
     },
-    /// Carries out [`OtherRun::Bug`] with the bug and with the correct rules, and compares the
-    /// runs. The moment of the last frame stays.
+    /// Runs [`OtherRun::Bug`] with and without the bug and compares the runs. The current replay
+    /// position is unchanged.
     Compare {
-        /// The steps.
+        /// The demo to run.
         demo: Box<Demo>,
     },
     /// Searches for another schedule on which an injected bug violates the same invariant, and
-    /// returns frames from the whole length of that run.
+    /// returns frames spanning that run.
     OtherSchedule {
         /// The demonstration that is shown.
         demo: Box<Demo>,
-        /// What it violates.
+        /// The invariant that the demo violates.
         invariant: Invariant,
     },
-    /// Carries out [`OtherRun::Test`], and returns frames from the whole length of that run.
+    /// Runs [`OtherRun::Test`] and returns frames spanning the whole run.
     Test {
-        /// The test.
+        /// The test to run.
         test: Box<CourseTest>,
         /// Whether its bug is injected.
         has_bug: bool,
     },
-    /// Answers a query about the moment to which [`ReplayJob::Go`] went last.
+    /// Answers a query at the position of the last [`ReplayJob::Go`].
     Look(Query),
-    /// Explains why something in a region is as it is: now, or at the moment of the last frame.
+    /// Explains part of a region's state, either live or at the last frame.
     Why {
-        /// What the question is about.
+        /// What to explain.
         topic: WhyTopic,
-        /// The region in question.
+        /// The region to inspect.
         region: RegionId,
-        /// Whether the question is about the present.
+        /// Whether to use the live state instead of the last frame.
         is_live: bool,
     },
 }
@@ -336,10 +335,10 @@ pub enum ReplayJob {
 pub enum Goal {
     /// This instant, after all of its events.
     Time(VirtualTime),
-    /// The same, but a message that takes no time is shown on its way first. Only for runs of the
-    /// user's own servers; elsewhere it is the same as [`Goal::Time`].
+    /// Like [`Goal::Time`], but first shows each zero-latency message in flight. The two differ
+    /// only for runs of the user's own servers.
     Toward(VirtualTime),
-    /// The instant at which this server did something, right after it.
+    /// Immediately after this server's step at this time.
     AfterStep(VirtualTime, StoreId),
     /// The end of the round that contains this event.
     Event(EventId),
@@ -349,11 +348,11 @@ pub enum Goal {
     Back,
     /// One round forward.
     Forward,
-    /// The last moment before this one at which something happened, or the next one.
+    /// The previous or next moment that matches a condition.
     Search {
-        /// What happened.
+        /// The condition to match.
         until: Until,
-        /// Whether it is the next one.
+        /// Whether to search forward.
         is_later: bool,
     },
 }
@@ -361,9 +360,9 @@ pub enum Goal {
 /// A moment of a recording.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplayMoment {
-    /// The event. If its round has later events, the last of them counts.
+    /// The event. It resolves to the last event of its round.
     pub event: EventId,
-    /// The virtual time, if it continued after the event. It is never before the event.
+    /// The virtual time, if it advanced past the event. Never earlier than the event.
     pub now: Option<VirtualTime>,
 }
 
@@ -372,14 +371,14 @@ pub struct ReplayMoment {
 pub struct ReplayResult {
     /// For [`ReplayJob::Replay`]: the hashes that a live cluster has there.
     pub hashes: Option<Hashes>,
-    /// The frame of the moment; absent if the job asked for none. [`ReplayJob::Scene`] and
-    /// [`ReplayJob::Scenario`] return the moment that the scene is about.
+    /// The resulting frame, or `None` if the job produces none. [`ReplayJob::Scene`] and
+    /// [`ReplayJob::Scenario`] return the scene's key moment.
     pub frame: Option<Box<Frame>>,
     /// For [`ReplayJob::Bug`] and [`ReplayJob::Test`]: the first invariant violation.
     pub violation: Option<Box<Violation>>,
     /// For [`ReplayJob::OtherSchedule`]: the demonstration that was found.
     pub demo: Option<Box<Demo>>,
-    /// For [`ReplayJob::Test`]: how it went.
+    /// For [`ReplayJob::Test`]: the outcome.
     pub test: Option<Box<CourseRun>>,
     /// For [`ReplayJob::OnRealDisks`] and [`ReplayJob::Branch`]: the name of the new cluster.
     pub cluster: Option<Box<ClusterName>>,
@@ -397,21 +396,21 @@ pub struct ReplayResult {
     pub compared: Option<Box<Compared>>,
 }
 
-/// A run with an injected bug beside the same run with the correct rules.
+/// A comparison of the same run with and without an injected bug.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Compared {
     /// Frames of the run with the bug, and of the run without it, oldest first.
     pub films: [Vec<Frame>; 2],
-    /// Where the runs begin to differ; absent if they do not.
+    /// Where the runs first diverge, or `None` if they do not.
     pub difference: Option<Difference>,
 }
 
-/// The first difference of two runs.
+/// The first difference between two runs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Difference {
-    /// When it happened.
+    /// When the runs diverge.
     pub at: VirtualTime,
-    /// What happened then in each run; absent if nothing did.
+    /// What happened in each run at that time, if anything.
     pub facts: [Option<FactFrame>; 2],
 }
 
@@ -424,13 +423,13 @@ pub enum ReplayError {
         /// The reason.
         reason: String,
     },
-    /// A scenario or another prepared run cannot be carried out.
+    /// A scenario or another prepared run failed to execute.
     #[error("{reason}")]
     Prepared {
         /// The reason.
         reason: String,
     },
-    /// The replay did not give the recorded result.
+    /// The replay diverged from the recording.
     #[error("the recording does not come out again: {reason}")]
     Diverged {
         /// Where it differs, and how.
@@ -442,12 +441,12 @@ pub enum ReplayError {
         /// The missing event.
         event: EventId,
     },
-    /// What [`Goal::Search`] looks for did not happen there.
+    /// [`Goal::Search`] found no match.
     #[error("the recording has no such moment")]
     NotFound {
-        /// What was looked for.
+        /// The search condition.
         until: Until,
-        /// Whether it was looked for after the shown moment.
+        /// Whether the search went forward.
         is_later: bool,
     },
     /// The moment cannot be saved as another cluster.
@@ -459,7 +458,7 @@ pub enum ReplayError {
     /// No other schedule was found on which the same invariant is violated.
     #[error("no other schedule was found")]
     NoSchedule,
-    /// The replay worker was ended, could not start, or panicked.
+    /// The replay worker was terminated, failed to start, or panicked.
     #[error("the replay worker ended: {reason}")]
     Ended {
         /// The reason.
@@ -467,26 +466,26 @@ pub enum ReplayError {
     },
 }
 
-/// How virtual time passes.
+/// Commands that control virtual time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Run {
     /// Start virtual time.
     Play,
-    /// Pause it at the end of the round.
+    /// Pause at the end of the current round.
     Pause,
     /// Deliver exactly one event.
     Step,
     /// Set the speed, in thousandths of real time: 10 to 10,000, or to 1,000,000 if the cluster is
     /// simulated.
     Speed(u32),
-    /// Start virtual time, and pause it when this happens.
+    /// Run until this condition is met, then pause.
     Until(Until),
 }
 
-/// Something that the page wants to read.
+/// A read-only request from the page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Query {
-    /// A store's whole state. There is no answer while the store is down or late.
+    /// A store's full state. Fails while the store is down or unresponsive.
     Store(StoreId),
     /// The rows on a store's disk, also while the store is down.
     Rows(StoreId),
@@ -513,7 +512,7 @@ pub enum Answer {
     Disks(Vec<(StoreId, DiskImage)>),
 }
 
-/// Hashes at one moment. A replay gives the same ones.
+/// State hashes at one moment. A replay reproduces them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hashes {
     /// The last event before the hashes.
@@ -531,27 +530,27 @@ pub struct Hashes {
 /// One store's hash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreHash {
-    /// The store.
+    /// The store that was hashed.
     pub store: StoreId,
-    /// The store's incarnation, which grows at each start.
+    /// The store's incarnation, which increases on every start.
     pub incarnation: Incarnation,
-    /// The hash of its memory.
+    /// The hash of the store's in-memory state.
     pub state: u64,
 }
 
-/// Why a [`Query`] has no answer.
+/// Why a [`Query`] failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum QueryError {
     /// There is no such store.
     #[error("there is no {store}")]
     NoSuchStore {
-        /// The store in question.
+        /// The requested store.
         store: StoreId,
     },
-    /// The store is down, starting or late.
+    /// The store is down, starting or unresponsive.
     #[error("{store} does not answer now")]
     Silent {
-        /// The missing store.
+        /// The requested store.
         store: StoreId,
     },
     /// The disk cannot be read.
@@ -562,26 +561,26 @@ pub enum QueryError {
     },
 }
 
-/// Faults for tests, which imitate what browsers do to workers.
+/// Test-only faults that simulate worker failures in browsers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Hook {
-    /// Keeps a store's worker busy, like an endless computation.
+    /// Blocks a store's worker with a busy loop.
     BusyLoop {
-        /// The store in question.
+        /// The target store.
         store: StoreId,
-        /// For how long, in real milliseconds.
+        /// Duration in wall-clock milliseconds.
         ms: u32,
         /// Whether to write a marker row (`meta`, key `hook`) right after it.
         then_write: bool,
     },
     /// Makes a store's worker panic.
     PanicStore {
-        /// The store in question.
+        /// The target store.
         store: StoreId,
     },
     /// Keeps the replay worker busy, like a long job.
     BusyReplay {
-        /// For how long, in real milliseconds.
+        /// Duration in wall-clock milliseconds.
         ms: u32,
     },
     /// Makes the replay worker panic.
@@ -595,8 +594,8 @@ pub enum Hook {
 pub enum DiskKind {
     /// In IndexedDB.
     IndexedDb,
-    /// In memory, because IndexedDB or Web Locks are missing or refused, or the browser's storage
-    /// is full. The saved disks of the cluster are unchanged then, and those in memory are copies.
+    /// In memory, because IndexedDB or Web Locks are unavailable or browser storage is full. The
+    /// in-memory disks are copies, and the cluster's saved disks are left unchanged.
     Memory {
         /// The browser's error.
         reason: String,
@@ -605,10 +604,10 @@ pub enum DiskKind {
     Simulated,
 }
 
-/// What uses the page's storage in this browser.
+/// The page's browser storage usage.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StorageUse {
-    /// How many bytes are used in all; absent if the browser does not say.
+    /// Total bytes used, or `None` if the browser does not report it.
     pub bytes: Option<u64>,
     /// The other clusters that could be deleted.
     pub others: Vec<ClusterName>,
@@ -617,26 +616,26 @@ pub struct StorageUse {
 /// A message from the conductor to the page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromConductor {
-    /// The worker runs. This is always its first message.
+    /// The worker has started. This is always its first message.
     Hello {
         /// The conductor's [`BUILD`].
         build: String,
     },
     /// The cluster is open, and frames follow.
     Opened {
-        /// Its name. It differs from the requested one only for [`NEW_CLUSTER`].
+        /// The cluster's name. It differs from the requested one only for [`NEW_CLUSTER`].
         cluster: ClusterName,
         /// Whether it existed before.
         resumed: bool,
         /// Where its disks are stored.
         disks: DiskKind,
     },
-    /// The browser's storage is full, and this uses it. Absent as soon as there is space again.
+    /// Browser storage is full, with the current usage. `None` once space is available again.
     StorageFull(Option<StorageUse>),
     /// The cluster is open in another tab. `Open` with `take_over` takes it over.
     OpenElsewhere,
-    /// Another tab took the cluster over. The stores here have ended, and this worker does nothing
-    /// more.
+    /// Another tab took over the cluster. The local stores have stopped, and this worker is now
+    /// idle.
     TakenOver,
     /// The page and the conductor are different builds, so the page should reload.
     WrongBuild {
@@ -656,7 +655,7 @@ pub enum FromConductor {
     Answer {
         /// The id from [`ToConductor::Query`].
         ask: AskId,
-        /// The answer, or why there is none.
+        /// The answer, or why the query failed.
         result: Result<Answer, QueryError>,
     },
     /// The result of a replay job.
@@ -666,49 +665,49 @@ pub enum FromConductor {
         /// The result, or why the job failed.
         result: Result<ReplayResult, ReplayError>,
     },
-    /// How far the replay worker is with its present job, in virtual time.
+    /// Progress of the current replay job, in virtual time.
     ReplayAt(VirtualTime),
-    /// An invariant was violated. Virtual time is paused since the end of that round.
+    /// An invariant was violated. Virtual time was paused at the end of that round.
     Violated(Box<Violation>),
-    /// The cluster is in its situation and virtual time is paused, or why that is impossible. Says
-    /// whether it is past the end of `lines` in [`ToConductor::Script`]. It comes once more if the
-    /// cluster gets there later.
+    /// The script has reached its pause point, or has failed with this error. The flag is whether
+    /// the cluster is past the end of `lines` in [`ToConductor::Script`]. If not, the message is
+    /// sent again when it gets there.
     Scripted(Result<bool, String>),
-    /// Something that the user should know.
+    /// A notice to show to the user.
     Notice(Notice),
-    /// The conductor panicked because of a bug in our code. It sends nothing more. The disks are
-    /// intact, and a new conductor can open the cluster.
+    /// The conductor panicked because of an internal bug and sends no further messages. The disks
+    /// are intact, and a new conductor can open the cluster.
     Fatal {
-        /// The message of the panic.
+        /// The panic message.
         message: String,
     },
 }
 
-/// Something that the user should know.
+/// A notice to show to the user.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Notice {
     /// The cluster could not be opened.
     CannotOpen(OpenError),
-    /// A store's disk refused a write. The store tries again.
+    /// A disk write failed. The store will retry.
     DiskRefused {
-        /// The store in question.
+        /// The affected store.
         store: StoreId,
         /// The browser's error.
         reason: String,
     },
-    /// The cluster cannot be saved, although its stores still run. The conductor tries again.
+    /// Saving the cluster failed. The stores keep running, and the conductor will retry.
     Unsaved {
         /// The browser's error.
         reason: String,
     },
     /// A store stopped itself.
     StoreStopped {
-        /// The store in question.
+        /// The affected store.
         store: StoreId,
         /// Why it stopped.
         stop: Stop,
     },
-    /// A message from the page could not be read.
+    /// A message from the page could not be decoded.
     Refused {
         /// The reason.
         reason: String,
@@ -721,16 +720,16 @@ pub enum OpenError {
     /// The settings are invalid.
     #[error(transparent)]
     Settings(#[from] SettingError),
-    /// A newer version saved the cluster, so this page is old.
+    /// The cluster was saved by a newer version, so this page is outdated.
     #[error("the cluster was saved by a newer version: {reason}")]
     Newer {
-        /// What was found.
+        /// Details of the version mismatch.
         reason: String,
     },
     /// An older version saved the cluster, and the page was updated since.
     #[error("the cluster was saved by an older version: {reason}")]
     Older {
-        /// What was found.
+        /// Details of the version mismatch.
         reason: String,
     },
     /// The saved cluster cannot be read.
@@ -739,7 +738,7 @@ pub enum OpenError {
         /// What is wrong with it.
         reason: String,
     },
-    /// The browser refused.
+    /// A browser API call failed.
     #[error("the browser refused: {reason}")]
     Browser {
         /// The browser's error.
@@ -752,7 +751,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_cluster_name_is_safe_in_a_database_name_and_in_a_url() {
+    fn cluster_name_allows_only_safe_characters() {
         for good in ["default", "lecture-7"] {
             assert!(ClusterName::try_from(good.to_owned()).is_ok(), "{good}");
         }
@@ -762,7 +761,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hostile_message_with_a_bad_cluster_name_does_not_decode() {
+    fn decode_rejects_invalid_cluster_name() {
         let good = types::codec::encode(&"default".to_owned());
         assert!(types::codec::decode::<ClusterName>(&good).is_ok());
         let bad = types::codec::encode(&"../x".to_owned());

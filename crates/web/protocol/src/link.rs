@@ -1,19 +1,21 @@
-//! A run in the fragment of an address: `#run=…`.
+//! Encodes a run in a URL fragment: `#run=…`.
 
 use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
 
-/// The start of the address fragment that holds a run.
+/// Prefix of a URL fragment that contains a run.
 pub const START: &str = "#run=";
-/// The longest run in a link, in characters. Many chat and mail programs cut longer links.
+/// Maximum length of an encoded run, in characters. Many chat and email clients truncate longer
+/// links.
 pub const LENGTH_MAX: usize = 8_000;
 
-/// The address fragment that holds a run.
+/// Encodes a run as a URL fragment.
 #[must_use]
 pub fn fragment(run: &[u8]) -> String {
     format!("{START}{}", BASE64_URL_SAFE_NO_PAD.encode(run))
 }
 
-/// The run in an address fragment; empty if it is damaged, and absent if there is none.
+/// Decodes the run in a URL fragment. Returns `None` if the fragment contains no run, and an empty
+/// vector if the encoding is invalid.
 #[must_use]
 pub fn run_of(fragment: &str) -> Option<Vec<u8>> {
     let text = fragment.strip_prefix(START)?;
@@ -25,7 +27,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_leads_back_to_the_run_that_it_was_made_of() {
+    fn fragment_round_trips() {
         let run: Vec<u8> = (0..=255).collect();
         assert_eq!(run_of(&fragment(&run)), Some(run));
         assert_eq!(run_of(""), None);

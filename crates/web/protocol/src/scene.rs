@@ -1,11 +1,11 @@
-//! Scenes as the page knows them: our own, and those of a lecturer.
+//! Built-in and instructor-provided scenes, as used by the page.
 
 use serde::{Deserialize, Serialize};
 use types::{permission::Permission, settings::Settings};
 
 use crate::lesson::Text;
 
-/// The settings of a cluster without a scene, unless its address names others.
+/// Default settings for a cluster without a scene. URL parameters can override them.
 #[must_use]
 pub fn usual_settings() -> Settings {
     Settings {
@@ -14,46 +14,47 @@ pub fn usual_settings() -> Settings {
     }
 }
 
-/// A lecturer's scenario, as the lesson worker has read it.
+/// An instructor's scenario, as parsed by the lesson worker.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScenarioFile {
-    /// Where it is from; absent if the user dropped it or chose it.
+    /// The file's URL, or `None` for a local file.
     pub address: Option<String>,
-    /// Its name without folders, for messages.
+    /// The base name of the file, for messages.
     pub name: String,
-    /// The whole file.
+    /// The content of the file.
     pub text: String,
-    /// By default the name of the file without `.toml`.
+    /// Defaults to the file name without `.toml`.
     pub title: Text,
     /// What to notice, or the task.
     pub caption: Option<Text>,
-    /// What the reader should reach; present only in an exercise.
+    /// The goal that the reader should reach. Only exercises have one.
     pub goal: Option<String>,
-    /// What the reader may do; absent for everything.
+    /// What the reader may do. `None` allows everything.
     pub allowed: Option<Vec<Permission>>,
-    /// Absent in a lesson, which prepares its cluster itself.
+    /// `None` for a lesson, which sets up its own cluster.
     pub scene: Option<Scene>,
 }
 
-/// What a cluster needs to get into a scene.
+/// The settings and script that set up a scene.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Scene {
-    /// The settings of its cluster.
+    /// The cluster settings.
     pub settings: Settings,
-    /// The lines of its script, up to the moment that it is about.
+    /// The script up to the scene's key moment.
     pub lines: Vec<String>,
-    /// How it goes on.
+    /// The script after the key moment.
     pub sequel: Vec<String>,
-    /// Where each of `lines` and then of `sequel` is in the file, counted from 1. Empty for our
-    /// scenes, because tests carry them out.
+    /// The 1-based line number in the file of each item of `lines`, then of `sequel`. Empty for
+    /// built-in scenes, which are covered by tests.
     pub line_numbers: Vec<u32>,
 }
 
 impl Scene {
-    /// Reads a file in the form of our scenes: settings on one line, and one line of the script on
-    /// each of the others. Returns nothing for other texts.
+    /// Parses the TOML subset used by built-in scenes: all settings on one line, then one script
+    /// line per line. Returns `None` for other input.
     ///
-    /// A parser for TOML would be larger than all scenes. A test compares the results of both.
+    /// A full TOML parser would be larger than all scenes combined. A test checks that both parsers
+    /// agree.
     #[must_use]
     pub fn read(text: &str) -> Option<Self> {
         let mut scene = Self {

@@ -3,19 +3,19 @@
 use serde::{Deserialize, Serialize};
 use types::{id::StoreId, time::VirtualTime};
 
-/// A run that plays goes on by at most so many microseconds at a time. More is a jump, and nothing
-/// of what it skips is shown.
+/// Maximum playback step in microseconds. A larger step counts as a jump, and the skipped events
+/// are not shown.
 pub const JUMP_US: u64 = 300_000;
 
-/// A moment of a run that explains it.
+/// A moment that helps explain the outcome of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WatchedMoment {
-    /// Its number in the list beside the stage.
+    /// The moment's number in the list next to the stage.
     pub number: u32,
     /// When it happened.
     pub at: VirtualTime,
-    /// The server that did something then; absent if it was none, or if it is unknown.
+    /// The server that acted, or `None` if there is none or it is unknown.
     pub server: Option<StoreId>,
-    /// Whether it is one of those that cannot all be right.
+    /// Whether this is one of the conflicting moments that prove the violation.
     pub is_proof: bool,
 }
