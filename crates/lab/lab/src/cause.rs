@@ -1,4 +1,4 @@
-//! Why a run is bad, and how this is said.
+//! Causes of failed runs and their user-facing descriptions.
 
 use i18n::{Arg, Message};
 use log_check::trace::{BrokenRule, Code, Moment, Standstill};
@@ -6,31 +6,31 @@ use serde::{Deserialize, Serialize};
 
 use crate::go_output::{Crash, KEEPS_LOCK, Waiting};
 
-/// What is wrong with a run.
+/// Why a run failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Cause {
-    /// A rule of Raft was broken. The test may have passed.
+    /// A Raft invariant was violated. The test itself may have passed.
     Rule(Box<BrokenRule>),
-    /// A server sends this request without a pause. Such a run is ended early.
+    /// A server sends this RPC in a tight loop. The run is aborted early.
     Flood(String),
-    /// The program fell, or its test did not end.
+    /// The program crashed, or the test timed out.
     Crash(Crash),
-    /// A function called itself until the stack was full. Absent if it is unknown.
+    /// Stack overflow, with the recursive function if it is known.
     StackFull(Option<Code>),
-    /// The program took too much memory.
+    /// The program exceeded its memory limit.
     MemoryFull,
-    /// A goroutine never lets others run, so nothing is known of the run.
+    /// A goroutine never yields, so the run produced no result.
     Hangs,
-    /// No rule was broken, but the servers did not go on.
+    /// No invariant was violated, but the servers stopped making progress.
     Standstill(Box<Standstill>),
-    /// The test failed, and nothing more is known.
+    /// The test failed for an unknown reason.
     Failed,
-    /// The program printed more at once than can be kept.
+    /// The program's output overflowed the buffer.
     OutputFull,
 }
 
 impl Cause {
-    /// The same text for all runs of one bug: `A server votes twice in one term`.
+    /// A description shared by all runs of the same bug: `A server votes twice in one term`.
     #[must_use]
     pub fn kind(&self) -> Message {
         let key = match self {
@@ -64,7 +64,7 @@ impl Cause {
         }
     }
 
-    /// More about it; empty if the title says all.
+    /// Additional detail, or an empty message if the title is sufficient.
     #[must_use]
     pub fn detail(&self) -> Message {
         let verbatim = |text: &str| Message::new("text-verbatim").with("text", text);
@@ -102,7 +102,7 @@ impl Cause {
         }
     }
 
-    /// The student's line behind it; absent if none is known.
+    /// The responsible line of the student's code, if known.
     #[must_use]
     pub fn code(&self) -> Option<&Code> {
         match self {
@@ -115,7 +115,7 @@ impl Cause {
         }
     }
 
-    /// What led there, one after the other; empty if that is unknown.
+    /// The events that led to the failure, in order. Empty if unknown.
     #[must_use]
     pub fn moments(&self) -> &[Moment] {
         match self {
@@ -125,14 +125,14 @@ impl Cause {
         }
     }
 
-    /// Whether both are the same bug: the same thing happened in the same line.
+    /// Whether both causes are the same bug: the same kind of failure on the same line.
     #[must_use]
     pub fn is_same_bug(&self, other: &Self) -> bool {
         let line = |cause: &Self| cause.code().map(|code| (code.file.clone(), code.line));
         self.rank() == other.rank() && line(self) == line(other) && self.kind() == other.kind()
     }
 
-    /// Which bugs are shown first: those that say most.
+    /// Sort key for bugs. More informative causes have lower ranks and are listed first.
     #[must_use]
     pub const fn rank(&self) -> u8 {
         match self {
@@ -148,7 +148,7 @@ impl Cause {
         }
     }
 
-    /// Whether a correct solution cannot cause it, however late messages are.
+    /// Whether this cause is impossible for a correct solution, regardless of message delays.
     #[must_use]
     pub const fn is_certain(&self) -> bool {
         match self {
@@ -160,7 +160,7 @@ impl Cause {
 }
 
 impl Waiting {
-    /// Who waits, and for what: `Snapshot waits for a lock`.
+    /// Describes what the goroutine is blocked on: `Snapshot waits for a lock`.
     #[must_use]
     pub fn title(&self) -> Message {
         let key = match self.state.as_str() {
@@ -185,7 +185,7 @@ mod tests {
 
     use super::*;
 
-    /// Every cause that is no broken rule, with a line where there can be one.
+    /// Every cause other than an invariant violation, with a source line where applicable.
     fn causes() -> Vec<Cause> {
         let code = Code {
             file: "raft.go".to_owned(),
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn every_end_has_a_sentence_of_its_own_in_both_languages() {
+    fn causes_have_distinct_text_in_both_languages() {
         for lang in [Lang::En, Lang::Zh] {
             let mut kinds: Vec<String> = causes()
                 .iter()
@@ -243,13 +243,13 @@ mod tests {
     }
 
     #[test]
-    fn without_a_list_of_goroutines_no_line_is_acquitted() {
+    fn timeout_without_goroutine_dump_rules_out_no_line() {
         let detail = locale(Lang::En).say(&Cause::Crash(Crash::NoEnd(Vec::new())).detail());
         assert!(detail.contains("unknown"), "{detail}");
     }
 
     #[test]
-    fn a_flood_of_a_tinykv_is_not_blamed_on_a_sleep() {
+    fn tinykv_flood_is_not_attributed_to_sleep() {
         let sleeps = |call: &str| {
             locale(Lang::En)
                 .say(&Cause::Flood(call.to_owned()).detail())
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn a_port_that_cannot_be_opened_here_accuses_no_server() {
+    fn socket_error_is_not_attributed_to_server() {
         let cause = Cause::Crash(Crash::Panic {
             message: "listen tcp: lookup localhost: no such host".to_owned(),
             code: Some(Code::default()),

@@ -1,11 +1,11 @@
-//! Notices servers that send without a pause. `time.Sleep(150)` waits for 150 nanoseconds, and a
-//! run with such a heartbeat would take longer than anybody waits. So would one of a TinyKV in
-//! which each answer causes several new appends.
+//! Detects servers that send requests in a tight loop. For example, `time.Sleep(150)` sleeps for
+//! 150 nanoseconds, and a run with that heartbeat interval would practically never finish. The same
+//! goes for a TinyKV in which each response triggers several new appends.
 
 use trace::{Line, Request, Timed};
 
-/// More requests than this in a virtual second are a flood. Servers that send each command at once
-/// stay below 5,000, and five servers with a heartbeat every 10 ms send 400.
+/// Flood threshold in requests per virtual second. Servers that send each command immediately stay
+/// below 5,000, and five servers with a 10 ms heartbeat send 400.
 const PER_SECOND_MAX: u32 = 20_000;
 
 /// Counts the requests in each virtual second.
@@ -32,7 +32,7 @@ impl FloodGauge {
         }
     }
 
-    /// The call of the flood; absent if there is none.
+    /// The RPC that exceeded the threshold, if any.
     pub(crate) fn call(&self) -> Option<&str> {
         self.call.as_deref()
     }
@@ -56,14 +56,14 @@ mod tests {
     }
 
     #[test]
-    fn only_a_heartbeat_without_a_pause_is_a_flood() {
+    fn flood_is_detected_only_above_threshold() {
         let line = br#"{"us":0,"rpc":7,"from":0,"to":2,"call":"AppendEntries","args":{}}"#;
         assert_eq!(send(line, 25).as_deref(), Some("AppendEntries"));
         assert_eq!(send(line, 200), None);
     }
 
     #[test]
-    fn the_messages_of_a_region_can_be_a_flood() {
+    fn region_messages_count_toward_flood() {
         let line = br#"{"us":0,"group":12,"rpc":7,"from":3,"to":2,"call":"MsgAppend","args":{}}"#;
         assert_eq!(send(line, 25).as_deref(), Some("MsgAppend"));
         let to_nobody = br#"{"us":0,"group":12,"rpc":7,"from":3,"to":-1,"call":"MsgAppend"}"#;

@@ -1,4 +1,4 @@
-//! Reads what Go prints: the results of tests, panics, and the goroutines that it lists then.
+//! Parses Go's output: test results, panics and goroutine dumps.
 
 use log_check::trace::Code;
 use serde::{Deserialize, Serialize};
@@ -6,35 +6,34 @@ use serde::{Deserialize, Serialize};
 use crate::Program;
 use crate::holders::Holders;
 
-/// The longest message that is kept, in characters.
+/// Maximum message length, in characters.
 const MESSAGE_MAX: usize = 300;
-/// So many goroutines that wait are kept.
+/// Maximum number of blocked goroutine locations to keep.
 const WAITING_MAX: usize = 8;
-/// The state of a [`Waiting`] that stands for the line which took a lock. Go has no such state.
+/// Synthetic [`Waiting`] state for the line that acquired a lock. Go has no such state.
 pub(crate) const KEEPS_LOCK: &str = "keeps a lock";
 
-/// How a program of Go fell.
+/// How the Go program crashed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Crash {
-    /// A panic, or an error that Go cannot recover from. `code` is the student's line in it; absent
-    /// if there is none.
+    /// A panic or a fatal runtime error.
     Panic {
         /// Go's message.
         message: String,
-        /// Where it happened.
+        /// The innermost stack frame in the student's code, if any.
         code: Option<Code>,
     },
-    /// The test did not end. These goroutines wait in the student's code; those that explain it
-    /// best come first.
+    /// The test timed out. Lists the goroutines blocked in the student's code, most relevant first.
     NoEnd(Vec<Waiting>),
-    /// There was no more memory, and this line of the student asked for some.
+    /// Out of memory, with the allocating line of the student's code if known.
     NoMemory(Option<Code>),
-    /// The scheduler of a TinyKV got a new epoch with the old peers, before any store saved it.
+    /// The TinyKV scheduler received a new epoch with the old peers before any store persisted it.
     EpochRefused,
 }
 
 impl Crash {
-    /// Whether it is a panic about an error of Go's package `net`. No program has sockets here.
+    /// Whether this is a panic caused by an error from Go's `net` package. The sandbox has no
+    /// sockets.
     pub(crate) fn wants_network(&self) -> bool {
         let Self::Panic { message, .. } = self else {
             return false;
@@ -44,21 +43,21 @@ impl Crash {
     }
 }
 
-/// A place at which goroutines wait.
+/// A source location at which goroutines are blocked.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Waiting {
-    /// What Go says of them, for example `sync.Mutex.Lock` or `chan send`.
+    /// The goroutine state reported by Go, for example `sync.Mutex.Lock` or `chan send`.
     pub state: String,
-    /// The student's line.
+    /// The location in the student's code.
     pub code: Code,
-    /// How many goroutines wait here.
+    /// Number of goroutines blocked here.
     pub count: u32,
-    /// Whether the test waits for one of them: it has called this code, or has asked it long ago.
+    /// Whether the test is blocked on one of them, through a direct call or a long-pending request.
     pub is_test: bool,
 }
 
 impl Waiting {
-    /// Whether they wait for a lock.
+    /// Whether the goroutines are waiting for a lock.
     #[must_use]
     pub fn wants_lock(&self) -> bool {
         is_lock(&self.state)
@@ -68,8 +67,9 @@ impl Waiting {
         (&self.code, &self.state) == (&other.code, &other.state)
     }
 
-    /// The order of the list. Whoever sends while others want a lock probably holds it. Many
-    /// requests wait for it, too, so a rare place says more. Without a lock, the test says most.
+    /// Sort key. A goroutine blocked on a send while others wait for a lock probably holds that
+    /// lock. Many requests queue on the lock too, so rare locations are more informative. Without
+    /// lock contention, the goroutines that block the test come first.
     fn order(&self, has_lock: bool) -> (u8, bool, u32) {
         let rank = match self.state.as_str() {
             _ if !has_lock => 0,
@@ -91,57 +91,58 @@ fn is_lock(state: &str) -> bool {
     state.contains("Lock") || state.starts_with("semacquire")
 }
 
-/// How the line of the function that calls a test begins. Functions inside of it, as
-/// `testing.tRunner.func1.2`, take over a panic and stand above the line that caused it.
+/// Prefix of the stack frame that calls a test. Its closures, such as `testing.tRunner.func1.2`,
+/// re-raise a panic and appear above the frame that caused it.
 const TEST_RUNNER: &str = "testing.tRunner(";
-/// A line of a test, in a stack.
+/// Marks a stack frame in a test file.
 const TEST_FILE: &str = "_test.go:";
-/// The function of `labrpc` that calls a server. Since 2026, the test calls it like this, too.
+/// The `labrpc` function that calls a server. Since the 2026 labs, the test also calls servers
+/// through it.
 const DISPATCH: &str = "(*Service).dispatch";
-/// How the last function of a goroutine's stack begins. It belongs to another goroutine.
+/// Prefix of the last frame in a goroutine's stack, which belongs to the parent goroutine.
 const CREATOR: &str = "created by ";
-/// A function of TinyKV's tester. Its clients are goroutines of their own.
+/// Marks a frame in TinyKV's test harness, whose clients run in separate goroutines.
 const TINYKV_TESTER: &str = "/test_raftstore.";
-/// A function of the rest of the course.
+/// Marks a frame in the rest of TinyKV.
 const TINYKV_STORE: &str = "/kv/";
-/// The tester's panics with this word are about a wrong answer, which no late message explains.
+/// Harness panics containing this string report a wrong response, which delays cannot explain.
 const WRONG_ANSWER: &str = "resp.";
-/// These functions of the tester always have an answer, so a nil pointer is a missing part of it.
-/// Others read an answer that may not have come in time.
+/// These harness functions always have a response, so a nil pointer means that a field is missing.
+/// Other functions may read a response that did not arrive in time.
 const ANSWER_READERS: [&str; 2] = ["CF(", "Scan("];
-/// Go says this when it gets no more memory.
+/// Go's out-of-memory messages.
 const NO_MEMORY: [&str; 2] = ["out of memory", "cannot allocate memory"];
-/// The scheduler of TinyKV's tests says this if `ConfVer` has risen by one for the same peers.
+/// Error from TinyKV's mock scheduler when `ConfVer` increased by one but the peers are unchanged.
 const SAME_PEERS: &str = "unmatched version";
-/// Go adds this to a panic that the test has seen.
+/// Go appends this to a panic that the test runner recovered.
 const RECOVERED: &str = " [recovered";
 
-/// Takes in the output of one test, line by line.
+/// Parses the output of one test, line by line.
 #[derive(Debug, Default)]
 pub(crate) struct GoOutput {
     has_passed: bool,
     has_failed: bool,
     is_skipped: bool,
-    /// The newest line that may say why a test fails.
+    /// The most recent line that may explain a failure.
     reason: Option<String>,
-    /// The newest line of all.
+    /// The most recent line.
     last: Option<String>,
     crash: Option<Crash>,
-    /// What the goroutine in the list waits for; absent outside of the list.
+    /// State of the current goroutine in the dump, or `None` outside a dump.
     state: Option<String>,
-    /// Where this goroutine is in the list of those that wait.
+    /// Index of the current goroutine in the list of blocked goroutines.
     place: Option<usize>,
-    /// The function in the line before.
+    /// The function named on the previous line.
     function: String,
     /// Whether this goroutine has waited for a minute or more.
     is_long: bool,
-    /// The number that Go gives to this goroutine.
+    /// ID of the current goroutine.
     id: u64,
     pub(crate) holders: Holders,
-    /// How many goroutines the list has so far. The first one has panicked.
+    /// Number of goroutines seen in the dump so far. The first one is the one that panicked.
     goroutines: u32,
-    /// Whether the test itself has panicked, outside of the student's code. Absent until a function
-    /// in the stack decides it.
+    /// Whether the test itself panicked, outside the student's code. `None` until a stack frame
+    /// determines it.
     gives_up: Option<bool>,
 }
 
@@ -164,7 +165,7 @@ impl GoOutput {
                     code: None,
                 },
             });
-        // A student may print without an end of line before it.
+        // The student's output may precede this without a newline.
         } else if text.contains("--- PASS: Test") {
             self.has_passed = true;
         } else if text.contains("--- SKIP: Test") {
@@ -179,7 +180,8 @@ impl GoOutput {
                 .as_ref()
                 .and_then(|it| it.strip_prefix("Error Trace:"))
         {
-            // TinyKV asserts with testify, and goes on. Later failures follow from the first one.
+            // TinyKV's testify assertions do not abort the test. Later failures follow from the
+            // first one.
             let reason = format!("{}: {}", place.trim(), error.trim());
             self.reason.get_or_insert(short(&reason));
         }
@@ -188,13 +190,13 @@ impl GoOutput {
         }
     }
 
-    /// A line of the list of goroutines, which follows a panic.
+    /// Parses a line of the goroutine dump that follows a panic.
     fn goroutine(&mut self, program: &Program, line: &str) {
         if let Some(rest) = line.strip_prefix("goroutine ") {
             let state = rest
                 .split_once('[')
                 .and_then(|(_, state)| state.split_once(']'));
-            // For example "sync.Mutex.Lock, 2 minutes". A shorter wait for a lock is usual.
+            // For example "sync.Mutex.Lock, 2 minutes". Shorter lock waits are normal.
             let (state, time) = state.map_or(("", ""), |(state, _)| {
                 state.split_once(", ").unwrap_or((state, ""))
             });
@@ -234,10 +236,10 @@ impl GoOutput {
         if is_lock_helper(&self.function) {
             return;
         }
-        // The first line of the student tells where his goroutine is.
+        // The first frame in the student's code is the goroutine's location.
         self.state = None;
         match &mut self.crash {
-            // After a fatal error Go lists all goroutines. Only the first one has caused it.
+            // After a fatal error, Go dumps all goroutines. Only the first one caused it.
             Some(Crash::Panic { code: found, .. } | Crash::NoMemory(found))
                 if self.goroutines <= 1 =>
             {
@@ -264,7 +266,7 @@ impl GoOutput {
         }
     }
 
-    /// The tester of a TinyKV gives up if one of its own functions panics.
+    /// Detects whether the panic came from TinyKV's test harness, which aborts tests that way.
     fn read_tester(&mut self, line: &str) {
         let Some(Crash::Panic { message, code }) = &self.crash else {
             return;
@@ -282,7 +284,7 @@ impl GoOutput {
         }
     }
 
-    /// The student's line, if this is one: `/home/a/raft/raft.go:271 +0x1f`.
+    /// Parses a frame such as `/home/a/raft/raft.go:271 +0x1f`, if it is in the student's code.
     fn code(&self, program: &Program, line: &str) -> Option<Code> {
         let place = line.trim().split(' ').next()?;
         let (path, number) = place.rsplit_once(':')?;
@@ -308,8 +310,8 @@ impl GoOutput {
         self.is_skipped && !self.has_failed
     }
 
-    /// Why the test failed, in the words of the lab or of Go. The last line counts only if the
-    /// program has ended by itself, as after `log.Fatalf`.
+    /// The failure message from the test or from Go. The last line of output is used only if the
+    /// program exited on its own, for example after `log.Fatalf`.
     pub(crate) fn reason(&self, has_exited: bool) -> Option<String> {
         let of_crash = match &self.crash {
             Some(Crash::Panic { message, .. }) => Some(format!("panic: {message}")),
@@ -321,17 +323,17 @@ impl GoOutput {
             .or_else(|| self.last.clone().filter(|_| has_exited))
     }
 
-    /// Whether the tester ended the test by a panic. Those of TinyKV do so after a `request
+    /// Whether the harness aborted the test by panicking, as TinyKV's does after a `request
     /// timeout`.
     pub(crate) const fn gives_up(&self) -> bool {
         matches!(self.gives_up, Some(true))
     }
 
-    /// How the program fell, if it did. It ended after `end_us` virtual microseconds.
+    /// How the program crashed, if it did. `end_us` is the end of the run in virtual microseconds.
     pub(crate) fn into_crash(mut self, end_us: u64) -> Option<Crash> {
         if let Some(Crash::NoEnd(all)) = &mut self.crash {
             let has_lock = all.iter().any(Waiting::wants_lock);
-            // Each server has goroutines that wait for a timer or for work. They are no reason.
+            // Every server has goroutines that wait for timers or work. Ignore them.
             let has_test = all.iter().any(|one| one.is_test);
             all.retain(|one| has_lock || one.is_test || !has_test && one.state == "chan send");
             all.sort_by_key(|one| one.order(has_lock));
@@ -347,7 +349,7 @@ impl GoOutput {
     }
 }
 
-/// Whether a function only locks or unlocks, as `doLock` does. Who calls it says more.
+/// Whether a function only locks or unlocks, like `doLock`. Its caller is more informative.
 fn is_lock_helper(function: &str) -> bool {
     let name = function.trim_matches('_').to_ascii_lowercase();
     let verbs = ["do", "acquire", "release"];
@@ -361,7 +363,7 @@ fn is_lock_helper(function: &str) -> bool {
     )
 }
 
-/// Whether a test wrote this by `t.Fatalf` or `t.Errorf`: `config.go:609: failed to …`.
+/// Whether this line came from `t.Fatalf` or `t.Errorf`: `config.go:609: failed to …`.
 fn says_line_of_test(text: &str) -> bool {
     let place = text.split_once(".go:").and_then(|(file, rest)| {
         let (number, _) = rest.split_once(": ")?;
@@ -384,13 +386,13 @@ fn function(line: &str) -> &str {
         .filter(|_| line.ends_with(')'))
         .map_or(line, |at| &line[..at]);
     let name = name.rsplit('/').next().unwrap_or(name);
-    // Anonymous functions are named after the one around them.
+    // Anonymous functions are named after the enclosing function.
     let ends = [".func", ".gowrap", ".deferwrap", "-range", "-fm"];
     let end = ends.iter().filter_map(|end| name.find(end)).min();
     let name = end.map_or(name, |end| &name[..end]);
     let name = name.strip_suffix("[...]").unwrap_or(name);
     let name = name.rsplit('.').next().unwrap_or(name);
-    // The kit calls the student's function by another name.
+    // The kit renames the student's functions with this prefix.
     name.strip_prefix("raftkit").unwrap_or(name)
 }
 
@@ -421,7 +423,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failed_test_says_why_in_the_words_of_the_lab() {
+    fn failure_reason_is_test_message() {
         let output = read(
             "=== RUN   TestBackup3B\nTest (3B): backup ...\n    info.go:1: a note\n    \
              config.go:609: one(4037) failed to reach agreement\n--- FAIL: TestBackup3B (10.1s)\n\
@@ -435,7 +437,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tester_that_ends_the_program_is_heard() {
+    fn early_exit_reports_harness_message() {
         let output = read("=== RUN TestA\n2024/01/01 apply error: commit index=1 200 != 100\n");
         assert_eq!(
             output.reason(true).as_deref(),
@@ -444,7 +446,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_of_go_is_not_taken_for_one_of_the_student_with_its_name() {
+    fn stdlib_file_is_not_mistaken_for_student_file() {
         let marked = |function: &str| {
             let output = read(&format!(
                 "panic: oh\n\ngoroutine 9 [running]:\n{function}(0xc0)\n\tlog/log.go:310 +0x5\n\
@@ -462,7 +464,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tester_that_panics_gives_up() {
+    fn harness_panic_counts_as_abort() {
         let request =
             "tinykv/kv/test_raftstore.(*Cluster).Request(0xc0)\n\t/home/a/cluster.go:83\n";
         let runner = "testing.tRunner(0xc0)\n\t/go/testing.go:2036\n";
@@ -475,7 +477,7 @@ mod tests {
         let (lab, other) = ("raft.one(0xc0)\n", "\ngoroutine 9 [sleep]:\n");
         assert!(read(&(panic.clone() + lab + runner)).gives_up());
         assert!(!read(&(panic.clone() + lab + other + runner)).gives_up());
-        // The clients of a TinyKV are goroutines of their own.
+        // TinyKV clients run in separate goroutines.
         assert!(read(&(panic.clone() + request)).gives_up());
         let reader = "tinykv/kv/storage.(*RegionIterator).Seek(0xc0)\n";
         assert!(!read(&(panic.clone() + reader + request + runner)).gives_up());
@@ -484,7 +486,7 @@ mod tests {
     }
 
     #[test]
-    fn a_panic_names_the_students_line() {
+    fn panic_reports_student_line() {
         let output = read(
             "panic: runtime error: index out of range [4] with length 4\n\n\
              goroutine 21 [running]:\n\
@@ -501,7 +503,7 @@ mod tests {
     }
 
     #[test]
-    fn a_test_without_end_names_who_waits() {
+    fn timeout_lists_blocked_goroutines() {
         let one = |state: &str, line: u32| {
             format!(
                 "goroutine 7 [{state}, 4 minutes]:\nsync.(*Mutex).Lock(0xc0)\n\
@@ -532,7 +534,7 @@ mod tests {
     }
 
     #[test]
-    fn the_test_explains_more_than_other_goroutines_that_wait() {
+    fn goroutine_blocking_test_takes_priority() {
         let sleeps = |line: u32, caller: &str| {
             format!(
                 "goroutine 7 [sleep]:\nraft.(*Raft).wait(0xc0)\n\t/home/raft/raft.go:{line} +0x1\n\
@@ -558,7 +560,7 @@ mod tests {
     }
 
     #[test]
-    fn full_memory_names_the_line_that_asked_for_more() {
+    fn out_of_memory_reports_allocating_line() {
         let output = read(
             "runtime: out of memory: cannot allocate 6291456-byte block (511934464 in use)\n\
              fatal error: out of memory\n\ngoroutine 7 gp=0xc0 m=0 mp=0x1 [running]:\n\
@@ -572,7 +574,7 @@ mod tests {
     }
 
     #[test]
-    fn full_memory_in_the_tester_names_no_line_of_another_goroutine() {
+    fn harness_out_of_memory_ignores_other_goroutines() {
         let output = read(
             "fatal error: out of memory\n\ngoroutine 7 [running]:\n\
              runtime.throw({0x2e, 0xd})\n\t/go/src/runtime/panic.go:1229 +0x3\n\n\

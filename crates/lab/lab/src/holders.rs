@@ -1,28 +1,28 @@
-//! Who has the lock that others wait for. Go lists only those who wait, so the kit tells it.
+//! Tracks lock holders. Go's goroutine dump shows only waiters, so the kit reports the holders.
 
 use trace::{Code, Line, Timed};
 
 use crate::go_output::{KEEPS_LOCK, Waiting};
 
-/// The kit looks at all locks after each such time, in microseconds.
+/// Interval at which the kit polls all locks, in microseconds.
 const LOOK_US: u64 = 20_000_000;
 /// A server has few locks, and a test has few servers.
 const HOLDERS_MAX: usize = 16;
 
-/// A goroutine that keeps a lock.
+/// A goroutine that holds a lock.
 #[derive(Debug)]
 pub(crate) struct Holder {
     goroutine: u64,
-    /// Where it took the lock.
+    /// Where the goroutine acquired the lock.
     locked: Code,
-    /// Where it waits at the end; absent if it has ended.
+    /// Where the goroutine is blocked at the end of the run, or `None` if it has exited.
     waits: Option<Waiting>,
-    /// Whether it is still in the function that took the lock.
+    /// Whether the goroutine is still in the function that acquired the lock.
     is_inside: bool,
 }
 
 impl Holder {
-    /// Its stack has this function.
+    /// Records that `function` is on the goroutine's stack.
     pub(crate) fn is_in(&mut self, function: &str) {
         self.is_inside |= function == self.locked.function;
     }
@@ -31,7 +31,8 @@ impl Holder {
         self.waits.get_or_insert_with(|| place.clone());
     }
 
-    /// Why it keeps the lock: it waits, or it has returned without unlocking.
+    /// Locations that explain why the lock is still held: the goroutine is blocked, or it returned
+    /// without unlocking.
     fn places(self) -> impl Iterator<Item = Waiting> {
         let keeps = Waiting {
             state: KEEPS_LOCK.to_owned(),
@@ -44,7 +45,7 @@ impl Holder {
     }
 }
 
-/// Those who had a lock at the kit's newest look.
+/// The lock holders at the kit's most recent poll.
 #[derive(Debug, Default)]
 pub(crate) struct Holders {
     us: u64,
@@ -75,10 +76,10 @@ impl Holders {
         all.filter(move |holder| holder.goroutine == goroutine)
     }
 
-    /// The places that explain a run that has ended at `end_us`, the best first. A lock that the
-    /// last look did not find was opened after all.
+    /// Locations that explain a run that ended at `end_us`, most relevant first. A lock that the
+    /// last poll did not report has been released.
     pub(crate) fn places(self, end_us: u64) -> impl Iterator<Item = Waiting> {
-        // A test can end right before the next look.
+        // A test can end just before the next poll.
         let is_kept = end_us <= self.us.saturating_add(LOOK_US + LOOK_US / 10);
         let all = self.all.into_iter().filter(move |_| is_kept);
         all.flat_map(Holder::places)

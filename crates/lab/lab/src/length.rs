@@ -1,22 +1,22 @@
-//! How much a reader must follow until a run shows its bug.
+//! Measures how much of a run the user has to follow before the bug appears.
 
 use log_check::trace::TestActions;
 use serde::{Deserialize, Serialize};
 
 use crate::Cause;
 
-/// The part of a run before its bug shows. Fewer faults are shorter, whatever the time: each fault
-/// is one more thing to keep in mind.
+/// The length of a run up to its bug. Ordered by fault count first, because each fault is one more
+/// thing to keep in mind.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Length {
-    /// How often the test crashed servers, cut links or made the network unreliable.
+    /// Number of times the test crashed servers, cut links or made the network unreliable.
     pub faults: u32,
     /// Virtual milliseconds.
     pub ms: u64,
 }
 
 impl Length {
-    /// Up to the last moment that explains the cause, or else to the end of the run.
+    /// Measures up to the last moment of `cause`, or to the end of the run if there is none.
     pub(crate) fn of(cause: Option<&Cause>, actions: &TestActions, end_ms: u64) -> Self {
         let moments = cause.map_or(&[][..], Cause::moments);
         let last = moments.iter().map(|moment| moment.us).max();

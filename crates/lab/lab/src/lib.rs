@@ -1,9 +1,9 @@
 //! Runs the tests of a student's own Raft over many schedules, and finds the bugs behind failures.
 //!
-//! A [`Program`] is the student's folder, built by `raftkit.go`. A [`Schedule`] is one run of one
-//! test: it decides all random numbers, the delays of messages and the order of goroutines, so
-//! equal schedules give equal runs. [`Search`] chooses the schedules and collects the results.
-//! The program `runner` carries out one run after the other, in a worker or in Node.
+//! A [`Program`] is the student's directory, built by `raftkit.go`. A [`Schedule`] identifies one
+//! run of one test. It determines all random numbers, message delays and goroutine ordering, so
+//! runs are reproducible. [`Search`] chooses schedules and collects the results. The `runner`
+//! executes runs sequentially, in a web worker or in Node.
 
 #![deny(clippy::float_arithmetic)]
 

@@ -1,7 +1,8 @@
-//! A student's servers, driven by hand: the user cuts links, crashes servers and gives commands.
+//! Interactive control of a student's servers: the user cuts links, crashes servers and submits
+//! commands.
 //!
-//! A run follows from where it begins and from the orders with their times. So to go back is to run
-//! it again, up to a moment.
+//! A run is determined by its starting point and its timestamped orders, so rewinding is
+//! implemented by replaying from the start.
 
 use log_check::trace::{BrokenRule, Judge};
 use serde::{Deserialize, Serialize};
@@ -16,26 +17,26 @@ mod order;
 
 pub use self::order::{COMMAND_MAX, MessageOrder, Order, RefusedOrder};
 
-/// Orders are carried out at whole multiples of this time. So a run does not depend on how often
-/// somebody looked at it.
+/// Orders execute at multiples of this interval, so that a run does not depend on how often it is
+/// polled.
 const GRID_US: u64 = 1_000;
-/// So many servers are known.
+/// Maximum number of servers tracked.
 const SERVERS_MAX: u32 = 16;
-/// The longest run, in bytes of its lines. This is about half an hour of virtual time.
+/// Maximum trace size in bytes, about half an hour of virtual time.
 const LINES_MAX: usize = 64 << 20;
-/// So much of what the program printed last is kept, to find out why it ended.
+/// Maximum bytes of recent program output kept to diagnose an exit.
 const PRINTED_MAX: usize = 1 << 20;
 
-/// What runs the program. It is the `wasi_host::Program`, except in tests.
+/// Executes the program. Implemented by `wasi_host::Program` and by test doubles.
 pub trait Machine: std::fmt::Debug {
-    /// Begins a new run. An earlier one is forgotten.
+    /// Starts a new run, discarding the previous one.
     fn start(&mut self, settings: &Settings);
 
-    /// Lets the program run for so many virtual microseconds, or a little longer. Returns how it
-    /// ended; absent if it can go on.
+    /// Runs the program for at least `us` virtual microseconds. Returns how it ended, or `None` if
+    /// it is still running.
     fn step(&mut self, us: u32) -> Option<End>;
 
-    /// Gives orders to the kit in the program.
+    /// Sends orders to the kit inside the program.
     fn order(&mut self, lines: &str) -> Option<End>;
 
     /// Virtual time since the start, in microseconds.
@@ -90,81 +91,80 @@ impl Machine for wasi_host::Program {
     }
 }
 
-/// Where a person begins.
+/// The starting point of an interactive session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Begin {
-    /// With servers that no test uses.
+    /// Fresh servers without a test.
     Servers {
-        /// Decides all chance.
+        /// The RNG seed.
         seed: u32,
-        /// 1 to 9.
+        /// Number of servers, 1 to 9.
         servers: u32,
-        /// How long a message travels at most, in microseconds.
+        /// Maximum message delay in microseconds.
         delay_us: u32,
     },
-    /// With the servers of a test. The run is the same up to this moment. Then the test does
-    /// nothing more.
+    /// The servers of a test. The run is replayed up to `us`, and then the test is suspended.
     Test {
-        /// The run.
+        /// The run to replay.
         schedule: Schedule,
-        /// The moment, in microseconds.
+        /// The takeover time in microseconds.
         us: u64,
     },
 }
 
-/// Why a run does not go on.
+/// Why a run has stopped.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Stopped {
-    /// A rule of Raft is broken. The run can go on, but is not judged any more.
+    /// A Raft invariant was violated. The run can continue, but is no longer checked.
     Broken {
-        /// How many lines there are up to the one that proves it.
+        /// The 1-based number of the trace line that proves the violation.
         line: usize,
-        /// What is broken.
+        /// The violation.
         rule: Box<BrokenRule>,
     },
-    /// The program has ended, because a server panics, for example.
+    /// The program exited, for example because a server panicked.
     Ended(Box<Cause>),
-    /// There is no memory for a longer run.
+    /// The trace reached its size limit.
     TooLong,
 }
 
-/// Servers that are driven by hand.
+/// An interactive session with the student's servers.
 #[derive(Debug)]
 pub struct Live<M> {
     machine: M,
     program: Program,
     begin: Begin,
-    /// In order of time, in microseconds.
+    /// Orders with their times in microseconds, in chronological order.
     orders: Vec<(u64, Order)>,
-    /// How many of them are carried out.
+    /// Number of orders executed so far.
     given: usize,
     run: Run,
 }
 
-/// What is known of a run so far.
+/// The state of the current run.
 #[derive(Debug, Default)]
 struct Run {
     judge: Judge,
-    /// Those that nobody has taken.
+    /// Output not yet returned by `take_lines`.
     lines: Vec<u8>,
-    /// How many bytes and lines there were in all.
+    /// Total output so far, in bytes and in lines.
     size: usize,
     count: usize,
-    /// What the program printed last.
+    /// The program's most recent output.
     printed: Vec<u8>,
-    /// The line that proves the first broken rule, counted from 1.
+    /// The 1-based number of the line that proves the first violation.
     broken_at: Option<usize>,
-    /// Whether each server runs.
+    /// Whether each server is running.
     is_up: Vec<bool>,
-    /// Whether the servers are driven by hand. Before that, a test uses them.
+    /// Whether the user has taken over the servers from the test.
     is_ours: bool,
-    /// Whether the first broken rule still stops the run.
+    /// Whether the next violation stops the run.
     is_judged: bool,
     stopped: Option<Stopped>,
 }
 
 impl<M: Machine> Live<M> {
-    /// Starts the program. It stands at the begin of its run.
+    /// Starts the program, paused at the beginning of its run.
     #[must_use]
     pub fn new(machine: M, program: Program, begin: Begin) -> Self {
         let mut live = Self {
@@ -179,14 +179,14 @@ impl<M: Machine> Live<M> {
         live
     }
 
-    /// The program, for another run.
+    /// Returns the machine and the program for reuse in another run.
     #[must_use]
     pub fn into_machine(self) -> (M, Program) {
         (self.machine, self.program)
     }
 
-    /// Goes back to a moment in microseconds: the run begins again, and [`Live::step`] leads there.
-    /// Orders come at their times, and those after the moment are forgotten.
+    /// Rewinds to `to_us` by restarting the run. Call [`Live::step`] to advance to that time.
+    /// Earlier orders are replayed at their original times, and later ones are discarded.
     pub fn go_back(&mut self, to_us: u64) {
         self.orders.retain(|(at, _)| *at <= to_us);
         if let Begin::Test { us, .. } = &mut self.begin {
@@ -219,35 +219,35 @@ impl<M: Machine> Live<M> {
         self.machine.now_us()
     }
 
-    /// Whether the servers are driven by hand. Before that, a test uses them.
+    /// Whether the user has taken over the servers from the test.
     #[must_use]
     pub const fn is_ours(&self) -> bool {
         self.run.is_ours
     }
 
-    /// Takes the lines that came since the last call: of the trace, and what the program printed.
+    /// Takes the trace lines and program output produced since the last call.
     pub fn take_lines(&mut self) -> Vec<u8> {
         std::mem::take(&mut self.run.lines)
     }
 
-    /// Why the run does not go on; absent if it can.
+    /// Why the run has stopped, or `None` if it can continue.
     #[must_use]
     pub const fn stopped(&self) -> Option<&Stopped> {
         self.run.stopped.as_ref()
     }
 
-    /// Goes on after a broken rule. What follows is not judged.
+    /// Resumes after an invariant violation. The rest of the run is not checked.
     pub fn ignore_broken_rule(&mut self) {
         if matches!(self.run.stopped, Some(Stopped::Broken { .. })) {
             self.run.stopped = None;
         }
     }
 
-    /// Gives an order. It is carried out when the run goes on.
+    /// Submits an order, which takes effect when the run continues.
     ///
     /// # Errors
     ///
-    /// Why this is not possible now.
+    /// Fails if the test still controls the servers, the run has ended, or the order is invalid.
     pub fn order(&mut self, order: Order) -> Result<(), RefusedOrder> {
         if !self.run.is_ours {
             return Err(RefusedOrder::OfTest);
@@ -261,8 +261,8 @@ impl<M: Machine> Live<M> {
         Ok(())
     }
 
-    /// Lets the servers run for a moment: a millisecond, or longer until they take orders. Returns
-    /// whether the run can go on.
+    /// Advances by one millisecond, or by a larger slice before the takeover. Returns whether the
+    /// run can continue.
     pub fn step(&mut self) -> bool {
         if self.run.stopped.is_some() {
             return false;
@@ -284,7 +284,7 @@ impl<M: Machine> Live<M> {
         self.run.stopped.is_none()
     }
 
-    /// Lets the test do nothing more if its moment is there.
+    /// Suspends the test once the takeover time is reached.
     fn take_over(&mut self) {
         let Begin::Test { us, .. } = self.begin else {
             return;
@@ -294,13 +294,13 @@ impl<M: Machine> Live<M> {
             if self.program.is_tinykv() {
                 self.run.judge.judge_answers();
             }
-            // A rule that was broken before does not stop what comes.
+            // A violation from before the takeover does not stop the session.
             self.run.is_judged = !self.run.judge.is_broken();
             self.tell("take-over");
         }
     }
 
-    /// Carries out the orders whose time has come.
+    /// Executes the orders that are due.
     fn give_orders(&mut self) {
         let now = self.now_us();
         while self.run.is_ours
@@ -318,7 +318,7 @@ impl<M: Machine> Live<M> {
         self.end(end.as_ref());
     }
 
-    /// Finds out why the program has ended, if it has.
+    /// Records the cause if the program has ended.
     fn end(&mut self, end: Option<&End>) {
         if let Some(end) = end {
             self.read();
@@ -331,7 +331,7 @@ impl<M: Machine> Live<M> {
         }
     }
 
-    /// Takes in what was written.
+    /// Processes new output.
     fn read(&mut self) {
         let lines = self.machine.take_output();
         for line in lines.split_inclusive(|byte| *byte == b'\n') {
@@ -354,7 +354,7 @@ impl<M: Machine> Live<M> {
 }
 
 impl Run {
-    /// Takes in one line without its end.
+    /// Processes one line, without its newline.
     fn read(&mut self, line: &[u8]) {
         self.count += 1;
         let event = self.judge.read(line).map(|timed| (timed.group, timed.line));
@@ -373,7 +373,7 @@ impl Run {
         if self.broken_at.is_none() && self.judge.is_broken() {
             self.broken_at = Some(self.count);
         }
-        // The peers of a TinyKV do not tell whether their store runs.
+        // In TinyKV, peer events do not indicate whether the store is running.
         let (server, is_up, size) = match event {
             Some((0, Line::Start { server, size, .. })) => (server, true, size.min(SERVERS_MAX)),
             Some((0, Line::Crash { server, .. })) => (server, false, 0),

@@ -1,39 +1,39 @@
-//! The messages between a runner and whoever started it.
+//! Messages between a runner and its parent.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{Program, RunResult, Schedule};
 
-/// An order to a runner. Before the first one, it gets the compiled module.
+/// A request to a runner. The compiled module must be sent before the first request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ToRunner {
-    /// The run to carry out.
+    /// The run to execute.
     pub schedule: Schedule,
-    /// Whether the result has all lines of the run.
+    /// Whether to include the full trace and output in the result.
     pub wants_lines: bool,
 }
 
-/// What a runner tells.
+/// A message from a runner.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromRunner {
-    /// It has the module, and what is packed into it.
+    /// The result of loading the module: its embedded metadata, or why it was rejected.
     Opened(Result<Program, Refusal>),
-    /// The run goes on, and came to this virtual time in milliseconds. A runner that says nothing
-    /// for long has a program that never lets go.
+    /// A heartbeat with the current virtual time in milliseconds. Missing heartbeats indicate a
+    /// program that never yields.
     Alive(u64),
     /// The run has ended.
     Done(Box<RunResult>),
 }
 
-/// Why a file is not run.
+/// Why a file was rejected.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
-    /// It is no WebAssembly.
+    /// The file is not a WebAssembly module.
     NoModule,
-    /// The kit did not build it.
+    /// The module was not built by the kit.
     NoKit,
-    /// Another version of the kit built it.
+    /// The module was built by a different version of the kit.
     OtherKit,
-    /// It asks for a function that it may not have. This is its name.
+    /// The module imports this forbidden function.
     Forbidden(String),
 }

@@ -1,17 +1,17 @@
-//! The limit of a program's memory.
+//! Limits the memory of a WebAssembly module.
 
-/// A run takes at most this much memory, in bytes. Correct solutions need 10 to 150 MB.
+/// Memory limit per run, in bytes. Correct solutions need 10 to 150 MB.
 pub(crate) const MEMORY_MAX: u32 = 512 << 20;
-/// The size of a page of WebAssembly, in bytes.
+/// WebAssembly page size in bytes.
 const PAGE: u32 = 64 << 10;
-/// The magic number and the version.
+/// Size of the header: the magic number and the version.
 const HEAD: usize = 8;
-/// The number of the section that describes the memory.
+/// ID of the memory section.
 const MEMORY: u8 = 5;
 
-/// Gives a WebAssembly module a limit for its memory. The engine enforces it, also while the
-/// program never lets go. Returns the bytes as they are if they are no module with one memory: then
-/// the engine refuses them, or there is nothing to limit.
+/// Sets the maximum memory of a WebAssembly module. The engine enforces it even if the program
+/// never yields. Input that is not a module with exactly one memory is returned unchanged: either
+/// the engine rejects it or there is nothing to limit.
 #[must_use]
 pub fn limit_memory(module: &[u8]) -> Vec<u8> {
     limited(module).unwrap_or_else(|| module.to_vec())
@@ -25,7 +25,7 @@ fn limited(module: &[u8]) -> Option<Vec<u8>> {
         let end = begin.checked_add(usize::try_from(size).ok()?)?;
         let content = module.get(begin..end)?;
         if kind == MEMORY {
-            // One memory, flags, and the size at the start.
+            // Layout: memory count (1), flags, initial size.
             let flags = *content.get(1).filter(|_| content[0] == 1)?;
             let (pages, _) = read_number(content, 2)?;
             let mut limited = vec![1, flags | 1];
@@ -41,7 +41,7 @@ fn limited(module: &[u8]) -> Option<Vec<u8>> {
     }
 }
 
-/// The number at a place (LEB128), and the place after it.
+/// Reads a LEB128 number at `from`, and returns it with the offset of the next byte.
 fn read_number(bytes: &[u8], from: usize) -> Option<(u32, usize)> {
     let mut number = 0;
     for nth in 0..5 {
@@ -79,11 +79,11 @@ mod tests {
     }
 
     #[test]
-    fn a_memory_gets_a_limit_and_nothing_else_changes() {
+    fn limit_changes_only_memory_section() {
         // 8,192 pages are 512 MB.
         let limited = module(&[1, 1, 0xf0, 1, 0x80, 0x40]);
         assert_eq!(limit_memory(&module(&[1, 0, 0xf0, 1])), limited);
-        // A program may not choose a higher one.
+        // A program cannot declare a higher limit.
         assert_eq!(
             limit_memory(&module(&[1, 1, 0xf0, 1, 0x80, 0x80, 4])),
             limited
@@ -92,7 +92,7 @@ mod tests {
     }
 
     #[test]
-    fn other_bytes_stay_as_they_are() {
+    fn invalid_module_is_unchanged() {
         let good = module(&[1, 0, 2]);
         for length in 0..good.len() - 4 {
             assert_eq!(limit_memory(&good[..length]), good[..length]);

@@ -7,11 +7,11 @@ use wasm_bindgen::JsCast;
 
 use crate::{Program, Refusal, SECTION};
 
-/// Gives what runs the module, and what the kit packed into it.
+/// Returns an executor for the module and the metadata that the kit embedded in it.
 ///
 /// # Errors
 ///
-/// Why it is not run.
+/// Fails if the module was not built by this version of the kit, or imports a forbidden function.
 pub fn open(module: &Module) -> Result<(wasi_host::Program, Program), Refusal> {
     let running = wasi_host::Program::new(module.clone()).map_err(|refused| match refused {
         Refused::NoKit => Refusal::NoKit,

@@ -1,56 +1,56 @@
-//! What the kit packs into a program besides its code.
+//! Metadata that the kit embeds in a compiled program.
 
 use log_check::trace::Code;
 use serde::{Deserialize, Serialize};
 
 /// The name of the custom section with the [`Program`], as JSON.
 pub const SECTION: &str = "raftkit";
-/// The version of the kit that this playground understands.
+/// The supported kit version.
 const KIT: u32 = 1;
-/// The test that the kit adds to those of a TinyKV.
+/// The test that the kit adds to TinyKV's tests.
 const POWER_TEST: &str = "TestPowerFails";
-/// Files of the course in the student's folder. A line there is no bug of his.
+/// Course-provided files in the student's directory. Bugs are never attributed to them.
 const OF_COURSE: [&str; 3] = ["config.go", "persister.go", "util.go"];
 
-/// A student's folder, as the kit has packed it.
+/// A student's directory, as packaged by the kit.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Program {
     /// The version of the kit.
     pub kit: u32,
     /// The version of Go, for example `go1.26.8`.
     pub go: String,
-    /// The name of the folder.
+    /// The directory name.
     pub folder: String,
     /// The course, if it is not MIT 6.824: `tinykv`.
     #[serde(default)]
     pub course: String,
     /// The names of all tests, in the order of the files.
     pub tests: Vec<String>,
-    /// Whether a person can have the servers, see [`Live`](crate::Live).
+    /// Whether the program supports interactive control. See [`Live`](crate::Live).
     #[serde(default)]
     pub hand: bool,
-    /// The source, to show lines of it.
+    /// The source files, used to quote lines.
     #[serde(with = "files")]
     pub files: Vec<SourceFile>,
 }
 
-/// A file of the student's folder.
+/// A source file in the student's directory.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SourceFile {
-    /// Its name without folders.
+    /// The base name of the file.
     pub name: String,
-    /// Its text.
+    /// The content of the file.
     pub text: String,
 }
 
 impl Program {
-    /// Whether these are tests of a TinyKV.
+    /// Whether this is a TinyKV program.
     #[must_use]
     pub fn is_tinykv(&self) -> bool {
         self.course == "tinykv"
     }
 
-    /// Reads the section of a module. `None` if it is damaged, or from another version of the kit.
+    /// Parses the custom section. Returns `None` if it is corrupt or from another kit version.
     #[must_use]
     pub fn read(section: &[u8]) -> Option<Self> {
         let program: Self = serde_json::from_slice(section).ok()?;
@@ -58,22 +58,23 @@ impl Program {
         (program.kit == KIT && fits && !program.tests.is_empty()).then_some(program)
     }
 
-    /// The place of the test that the kit has added.
+    /// Index of the test added by the kit, if any.
     #[must_use]
     pub fn added_test(&self) -> Option<u16> {
         let place = self.tests.iter().position(|test| test == POWER_TEST)?;
         u16::try_from(place).ok()
     }
 
-    /// Whether the student wrote this file. The course brings tests and some helpers.
+    /// Whether the student wrote this file, as opposed to the course's tests and helpers.
     #[must_use]
     pub fn is_own(&self, file: &str) -> bool {
         let is_there = self.files.iter().any(|own| own.name == file);
         is_there && !file.ends_with("_test.go") && !OF_COURSE.contains(&file)
     }
 
-    /// Whether a function in a stack can be in this file of the student. Go's library has a
-    /// `log.go`, too. A file that declares none can still have functions without a name.
+    /// Whether a stack frame for `function` can belong to the student's `file`. The name alone is
+    /// ambiguous: Go's standard library also has a `log.go`. A file without function declarations
+    /// can still contain anonymous functions.
     pub(crate) fn has_function(&self, file: &str, function: &str) -> bool {
         let own = self.files.iter().filter(|own| own.name == file);
         let lines = own.flat_map(|own| own.text.lines());
@@ -84,8 +85,8 @@ impl Program {
         self.is_own(file) && (heads.peek().is_none() || heads.any(declares))
     }
 
-    /// The student's newest function in the stack trace of a JavaScript engine. It has the names of
-    /// Go in it, such as `raft.__Raft_.persist`.
+    /// Finds the innermost student function in a JavaScript stack trace, which contains mangled Go
+    /// names such as `raft.__Raft_.persist`.
     #[must_use]
     pub fn function_in(&self, stack: &str) -> Option<Code> {
         stack.lines().find_map(|line| {
@@ -95,7 +96,7 @@ impl Program {
         })
     }
 
-    /// Where the student declares a function.
+    /// Finds the declaration of a function in the student's code.
     fn declaration(&self, function: &str) -> Option<Code> {
         let begin = format!(" {function}(");
         let own = self.files.iter().filter(|file| self.is_own(&file.name));
@@ -112,7 +113,7 @@ impl Program {
         })
     }
 
-    /// A line of the source, counted from 1, without the spaces around it.
+    /// Returns a source line (1-based) with surrounding whitespace trimmed.
     #[must_use]
     pub fn line(&self, file: &str, line: u32) -> Option<&str> {
         let file = self.files.iter().find(|own| own.name == file)?;
@@ -121,7 +122,7 @@ impl Program {
     }
 }
 
-/// In JSON, the files are an object: names with texts.
+/// Serializes the files as a JSON object that maps names to contents.
 mod files {
     use std::collections::BTreeMap;
 
@@ -154,7 +155,7 @@ mod tests {
         "files":{"raft.go":"package raft\n\n\tx := 1\n","test_test.go":"","config.go":""}}"#;
 
     #[test]
-    fn a_section_has_the_source_and_the_tests() {
+    fn section_contains_sources_and_tests() {
         let program = Program::read(SECTION.as_bytes()).expect("a good section");
         assert_eq!(program.tests, ["TestA3A"]);
         assert_eq!(program.line("raft.go", 3), Some("x := 1"));
@@ -165,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stack_trace_of_any_browser_names_the_students_function() {
+    fn finds_student_function_in_browser_stack_traces() {
         let file = |name: &str, text: &str| SourceFile {
             name: name.to_owned(),
             text: text.to_owned(),
@@ -191,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn damaged_and_other_sections_are_refused() {
+    fn corrupt_or_incompatible_section_is_rejected() {
         for text in ["", "{}", "[1]", &SECTION.replace("\"kit\":1", "\"kit\":2")] {
             assert_eq!(Program::read(text.as_bytes()), None, "{text}");
         }

@@ -1,4 +1,4 @@
-//! What is learned from one run.
+//! Derives the result of a run from its output.
 
 use log_check::trace::{BrokenRule, Judge, TestActions};
 use serde::{Deserialize, Serialize};
@@ -11,36 +11,37 @@ use crate::flood::FloodGauge;
 use crate::go_output::{Crash, GoOutput, Waiting};
 use crate::{Length, Program, Schedule};
 
-/// A program runs for so many virtual microseconds at a time.
+/// Length of one execution slice, in virtual microseconds.
 pub const SLICE_US: u32 = 100_000;
-/// So many bytes of all lines are kept on request.
+/// Maximum bytes of output kept when the lines are requested.
 const LINES_MAX: usize = 64 << 20;
-/// A test still makes progress if a client had an answer within so many virtual milliseconds.
+/// A test counts as making progress if a client got a response within this many virtual
+/// milliseconds.
 const PROGRESS_MS: u64 = 60_000;
 
 /// The result of one run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunResult {
-    /// Which run.
+    /// The schedule that was run.
     pub schedule: Schedule,
-    /// The lab's own verdict.
+    /// Whether the lab's test passed.
     pub has_passed: bool,
-    /// What is wrong; absent for a good run.
+    /// Why the run failed, or `None` if no bug was found.
     pub cause: Option<Cause>,
-    /// Why the test failed, in the words of the lab or of Go.
+    /// The failure message from the test or from Go.
     pub reason: Option<String>,
     /// How long the run took in virtual time, in milliseconds.
     pub virtual_ms: u64,
-    /// How long it is until its bug shows.
+    /// The length of the run up to its bug.
     pub length: Length,
-    /// The hash of all lines. It is equal for equal schedules, in every browser and in Node.
+    /// Hash of all lines. The same schedule yields the same hash in every browser and in Node.
     pub hash: u64,
-    /// All lines of the trace and of the program's output, in order. Empty unless they were wanted.
+    /// The trace interleaved with the program's output. Empty unless requested.
     #[serde(with = "serde_bytes")]
     pub lines: Vec<u8>,
 }
 
-/// Watches a run.
+/// Consumes the output of a run and computes its result.
 #[derive(Debug)]
 pub struct Observer<'a> {
     program: &'a Program,
@@ -49,14 +50,14 @@ pub struct Observer<'a> {
     go: GoOutput,
     flood: FloodGauge,
     actions: TestActions,
-    /// When a client last got an answer, in virtual milliseconds.
+    /// When a client last received a response, in virtual milliseconds.
     answered_ms: Option<u64>,
     hash: u64,
     lines: Option<Vec<u8>>,
 }
 
 impl<'a> Observer<'a> {
-    /// Before the first line. With `wants_lines`, the result has all of them.
+    /// Creates an observer. If `wants_lines` is set, the result includes all lines.
     #[must_use]
     pub fn new(program: &'a Program, schedule: Schedule, wants_lines: bool) -> Self {
         Self {
@@ -72,7 +73,7 @@ impl<'a> Observer<'a> {
         }
     }
 
-    /// Takes in whole lines.
+    /// Processes complete lines.
     pub fn read(&mut self, lines: &[u8]) {
         for line in trace::lines(lines).filter(|line| !line.is_empty()) {
             self.hash = codec::chain(self.hash, line);
@@ -92,13 +93,13 @@ impl<'a> Observer<'a> {
         }
     }
 
-    /// Whether it makes no sense to go on with the run.
+    /// Whether the run should be aborted early because of a request flood.
     #[must_use]
     pub fn is_enough(&self) -> bool {
         self.flood.call().is_some()
     }
 
-    /// The run has ended.
+    /// Computes the result after the run has ended.
     #[must_use]
     pub fn finish(self, end: &End, virtual_ms: u64) -> RunResult {
         let has_passed = *end == End::Exit(0) && self.go.has_passed();
@@ -128,7 +129,7 @@ impl<'a> Observer<'a> {
             End::TimeOver => Some(Cause::Crash(Crash::NoEnd(Vec::new()))),
             End::Exit(_) => None,
         };
-        // After a panic, Go ends the program by a trap. What it printed says more.
+        // After a panic, Go exits with a trap. The printed output is more informative.
         let gives_up = self.go.gives_up();
         let crash = self.go.into_crash(virtual_ms.saturating_mul(1_000));
         let fell = crash.map(Cause::Crash).or(by_end).filter(|_| !gives_up);
@@ -142,7 +143,7 @@ impl<'a> Observer<'a> {
         let stuck = verdict
             .standstill
             .map(|still| Cause::Standstill(Box::new(still)));
-        // A tester that gives up may panic. Why it has to, says more.
+        // The harness may panic when it aborts a test. Prefer the underlying cause.
         let is_of_tester = |crash: &Cause| match crash {
             Cause::Crash(Crash::Panic { code, .. }) => code.is_none(),
             Cause::Crash(Crash::NoEnd(_)) => true,
@@ -153,7 +154,7 @@ impl<'a> Observer<'a> {
         let mild = mild.filter(|_| !is_known);
         let failed = has_failed.then_some(Cause::Failed);
         let cause = rule.or(flood).or(fell).or(mild).or(stuck).or(failed);
-        // Late messages can exceed the lab's limits of time. That is no bug.
+        // Injected delays can exceed the lab's time limits, which is not a bug.
         let cause = cause.filter(|cause| cause.is_certain() || !self.schedule.has_delays());
         RunResult {
             schedule: self.schedule,
@@ -168,7 +169,7 @@ impl<'a> Observer<'a> {
     }
 }
 
-/// The names and texts of a program's files.
+/// The name and content of each source file.
 pub(crate) fn files_of(program: &Program) -> Vec<(String, String)> {
     let files = program.files.iter();
     files
@@ -176,18 +177,18 @@ pub(crate) fn files_of(program: &Program) -> Vec<(String, String)> {
         .collect()
 }
 
-/// Whether the test ran out of time without a deadlock.
+/// Whether the test timed out without a deadlock.
 fn is_timeout(cause: &Cause) -> bool {
     matches!(cause, Cause::Crash(Crash::NoEnd(all)) if !all.iter().any(Waiting::wants_lock))
 }
 
-/// Whether this is how Chromium, Node, Safari or Firefox say it.
+/// Whether this is the stack overflow message of Chromium, Node, Safari or Firefox.
 fn is_stack_full(message: &str) -> bool {
     message.contains("call stack") || message.contains("recursion")
 }
 
 impl RunResult {
-    /// The result of a run that had to be ended from outside.
+    /// The result of a run that hung and had to be terminated.
     #[must_use]
     pub const fn of_hanging(schedule: Schedule, virtual_ms: u64) -> Self {
         Self {
@@ -205,8 +206,8 @@ impl RunResult {
         }
     }
 
-    /// What the program printed, each line with its virtual time in microseconds. This is the time
-    /// of the trace's line before it.
+    /// The program's output lines, each with the time of the preceding trace line in virtual
+    /// microseconds.
     pub fn output(&self) -> impl Iterator<Item = (u64, &[u8])> {
         let mut us = 0;
         let lines = trace::lines(&self.lines).filter(|line| !line.is_empty());
@@ -243,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn the_output_has_the_time_of_the_trace() {
+    fn output_uses_trace_timestamps() {
         let lines = "=== RUN TestA\n{\"us\":1500,\"id\":0}\nhello\n--- PASS: TestA\n";
         let result = run(1, lines, &End::Exit(0));
         assert!(result.has_passed && result.cause.is_none());
@@ -252,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_line_of_a_program_that_was_ended_is_no_reason() {
+    fn last_line_of_killed_program_is_not_reason() {
         let reason = |end| run(1, "2024/01/01 00:00:03 apply error\n", &end).reason;
         assert!(reason(End::Exit(1)).is_some());
         assert_eq!(reason(End::MemoryFull), None);
@@ -265,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn late_messages_excuse_a_failed_test_and_no_panic() {
+    fn delays_excuse_test_failure_but_not_panic() {
         let failed = "    config.go:609: no agreement\n--- FAIL: TestA\n";
         assert!(run(1, failed, &End::Exit(1)).cause.is_some());
         assert_eq!(run(2, failed, &End::Exit(1)).cause, None);
@@ -274,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn late_messages_excuse_a_test_that_runs_out_of_time_while_its_clients_get_answers() {
+    fn delays_excuse_timeout_while_clients_progress() {
         let lines = "{\"us\":290000000,\"answer\":7}\npanic: test timed out after 5m\n";
         let cause = |end_ms, number| run_until(end_ms, number, lines, &End::Exit(2)).cause;
         assert_eq!(cause(300_000, 2), None);
@@ -282,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lock_that_stays_closed_is_named_where_it_was_taken_or_where_its_holder_waits() {
+    fn deadlock_reports_lock_site_or_blocked_holder() {
         let waits = |id: u32, state: &str, function: &str, line: u32| {
             format!(
                 "goroutine {id} [{state}, 2 minutes]:\nraft.(*Raft).{function}(0xc0)\n\
@@ -308,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fatal_error_blames_no_goroutine_that_only_waits() {
+    fn fatal_error_ignores_blocked_goroutines() {
         let cause = |message: &str| {
             let stacks = "goroutine 3 [running]:\ngoroutine 9 [sleep]:\nraft.f()\n\traft.go:7\n";
             let cause = run(2, &format!("{message}\n{stacks}"), &End::Exit(2)).cause;
@@ -322,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn late_messages_excuse_a_tester_that_reads_an_answer_which_has_not_come() {
+    fn delays_excuse_harness_panic_on_missing_response() {
         let cause = |function: &str| {
             let lines = format!(
                 "panic: runtime error: nil pointer dereference\ngoroutine 8 [running]:\n\
@@ -334,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_failed_assertion_is_the_reason() {
+    fn first_failed_assertion_is_reason() {
         let failed = |line| format!("\tError Trace:\ta_test.go:{line}\n\tError: \tNot equal\n");
         let lines = failed(7) + &failed(9) + "--- FAIL: TestA\n";
         let reason = run(1, &lines, &End::Exit(1)).reason;
@@ -342,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn ends_of_programs_have_causes_of_their_own() {
+    fn abnormal_exits_map_to_distinct_causes() {
         let cause = |end| run(2, "", &end).cause;
         assert_eq!(cause(End::MemoryFull), Some(Cause::MemoryFull));
         assert_eq!(cause(End::OutputFull), Some(Cause::OutputFull));
@@ -354,7 +355,7 @@ mod tests {
         assert_eq!(message, "oh");
         let deep = End::Trap("Maximum call stack size exceeded".to_owned());
         assert_eq!(cause(deep), Some(Cause::StackFull(None)));
-        // Firefox has other words.
+        // Firefox uses a different message.
         let deep = End::Trap("too much recursion".to_owned());
         assert_eq!(cause(deep), Some(Cause::StackFull(None)));
     }

@@ -1,6 +1,5 @@
-//! A run in a file, to show it to others. It has the states and messages of the run, and which
-//! lines of the code were at work, but neither the code nor where it lies. What the program printed
-//! is in it only if its owner wants that.
+//! The file format for sharing a run. A file contains states, messages and source line numbers, but
+//! no source code or paths. Program output is included only if the user opts in.
 
 use serde::{Deserialize, Serialize};
 use trace::Timed;
@@ -8,7 +7,7 @@ use types::codec;
 
 use crate::{RunResult, SourceFile};
 
-/// How such a file begins.
+/// The magic number at the start of the file.
 pub const RUN_MAGIC: &[u8] = b"RPrn";
 /// The version of the format.
 const VERSION: u8 = 1;
@@ -20,23 +19,23 @@ pub struct SavedRun {
     pub test: String,
     /// The run, with its trace.
     pub result: RunResult,
-    /// The code. Empty, unless the run is an example for everybody.
+    /// The source code. Empty except in public examples.
     pub files: Vec<SourceFile>,
 }
 
-/// Why a file with a run cannot be opened.
+/// Why a saved run cannot be opened.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadableRun {
-    /// Another version of the playground has saved it.
+    /// The file was saved by a different version of the playground.
     #[error("another version of the playground has saved this run")]
     OtherVersion,
-    /// The file is damaged.
+    /// The file is corrupt.
     #[error("the file is damaged")]
     Damaged,
 }
 
 impl SavedRun {
-    /// The content of the file.
+    /// Serializes the run. Program output is included only if `has_output` is set.
     #[must_use]
     pub fn write(&self, has_output: bool) -> Vec<u8> {
         let mut run = self.clone();
@@ -52,11 +51,11 @@ impl SavedRun {
         [RUN_MAGIC, &[VERSION], &codec::encode(&run)].concat()
     }
 
-    /// Reads a file.
+    /// Parses a saved run.
     ///
     /// # Errors
     ///
-    /// [`UnreadableRun`].
+    /// Returns [`UnreadableRun`] if the file is corrupt or has a different format version.
     pub fn read(bytes: &[u8]) -> Result<Self, UnreadableRun> {
         let rest = bytes
             .strip_prefix(RUN_MAGIC)
@@ -75,7 +74,7 @@ mod tests {
     use crate::Schedule;
 
     #[test]
-    fn a_saved_run_has_no_output_unless_its_owner_wants_that() {
+    fn saved_run_omits_output_unless_requested() {
         let mut result = RunResult::of_hanging(Schedule { test: 3, number: 2 }, 500);
         result.lines = b"=== RUN TestA\n{\"us\":5,\"kill\":1}\nmy secret\n".to_vec();
         result.reason = Some("my secret".to_owned());
@@ -96,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_or_foreign_file_is_refused() {
+    fn corrupt_or_incompatible_file_is_rejected() {
         assert_eq!(SavedRun::read(b"RPrn"), Err(UnreadableRun::Damaged));
         assert_eq!(
             SavedRun::read(b"RPrn\x01\xff\xff"),

@@ -6,15 +6,15 @@ use wasi_host::Settings;
 use crate::module::MEMORY_MAX;
 use crate::program::Program;
 
-/// The longest run, in virtual time. No test of the labs takes longer than two minutes.
+/// Maximum virtual duration of a run. No lab test takes longer than two minutes.
 const TIME_MAX_NS: u64 = 600_000_000_000;
-/// Go's own limit for a test comes earlier, because it prints what every goroutine waits for. The
-/// lab gives each test two minutes. With delays, correct solutions can take longer.
+/// Go's test timeout, which fires first so that we get a goroutine dump. The lab allows two minutes
+/// per test, but correct solutions can take longer under injected delays.
 const TEST_SECONDS_MAX: u32 = 130;
 const TEST_SECONDS_MAX_DELAYED: u32 = 300;
-/// TinyKV has no limit for a test. Some delete all keys one after the other.
+/// TinyKV has no per-test time limit, and some of its tests delete all keys one at a time.
 const TEST_SECONDS_MAX_TINYKV: u32 = 580;
-/// What disturbs every second run, in turn.
+/// Disturbances applied in rotation to every second run.
 const DISTURBANCES: [Disturbance; 5] = [
     Disturbance::busy(5_000),
     Disturbance::delay(20_000),
@@ -22,8 +22,8 @@ const DISTURBANCES: [Disturbance; 5] = [
     Disturbance::delay(100_000),
     Disturbance::busy(5_000),
 ];
-/// The same for a TinyKV. Its messages keep their order, so a late one holds up all behind it.
-/// Longer delays would exceed its election timeout, and correct solutions would fail their tests.
+/// Disturbances for TinyKV. Its messages are delivered in order, so a delayed one blocks all later
+/// ones. Longer delays would exceed the election timeout and fail correct solutions.
 const DISTURBANCES_TINYKV: [Disturbance; 5] = [
     Disturbance::busy(5_000),
     Disturbance::delay(12_000),
@@ -31,27 +31,26 @@ const DISTURBANCES_TINYKV: [Disturbance; 5] = [
     Disturbance::delay(2_000),
     Disturbance::busy(5_000),
 ];
-/// A person may go on for so long, in virtual seconds. The limits have equally many digits, because
-/// another length of the arguments would change the run.
+/// Time limit of an interactive session, in virtual seconds. All limits have the same number of
+/// digits, because changing the length of the arguments would change the run.
 const LIVE_SECONDS_MAX: u32 = 999;
-/// The test whose servers are driven by hand from the start.
+/// The test that starts servers for interactive control.
 const LIVE_TEST: &str = "TestByHand";
-/// So many times of 100, another goroutine goes first at a lock.
+/// Probability, in percent, of yielding to another goroutine at a lock.
 const SHUFFLE_PERCENT: u32 = 10;
-/// In one of four runs of a TinyKV, a write takes only so many microseconds. Then clients send many
-/// more requests, and some bugs need a crowd.
+/// Write latency in microseconds for one in four TinyKV runs. Fast writes let clients send many
+/// more requests, and some bugs appear only under load.
 const QUICK_WRITE_US: u32 = 2_000;
 
 /// How a run differs from one on the lab's own network.
 struct Disturbance {
-    /// A message takes at most so many microseconds. One of eight takes up to 12 times as long, so
-    /// that later ones overtake it.
+    /// Maximum message delay in microseconds. One in eight messages takes up to 12 times as long,
+    /// which causes reordering.
     delay_us: u32,
-    /// Whoever lets another goroutine go first waits at most so many microseconds, as if his
-    /// processor were slow.
+    /// Maximum pause of a yielding goroutine, in microseconds. This simulates a slow CPU.
     pause_us: u32,
-    /// One reply of eight is late by at most so many microseconds. Its sender can have led another
-    /// term meanwhile.
+    /// Maximum extra delay for one in eight replies, in microseconds. The caller may have become
+    /// leader of another term in the meantime.
     late_us: u32,
 }
 
@@ -64,7 +63,7 @@ impl Disturbance {
         }
     }
 
-    /// The machines have too much to do.
+    /// Simulates overloaded machines.
     const fn busy(delay_us: u32) -> Self {
         Self {
             delay_us,
@@ -74,31 +73,30 @@ impl Disturbance {
     }
 }
 
-/// One run of one test. Equal schedules of one program give equal runs.
+/// Identifies one run of one test. The same program and schedule always produce the same run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Schedule {
-    /// The test, as its place in [`Program::tests`].
+    /// Index into [`Program::tests`].
     pub test: u16,
-    /// Counts from 1. Every second run has delays and another order of goroutines: the lab's own
-    /// network alone misses bugs that real networks show.
+    /// Starts at 1. Even-numbered runs add delays and reorder goroutines, because the lab's network
+    /// alone misses bugs that real networks expose.
     pub number: u32,
 }
 
 impl Schedule {
-    /// Whether messages are delayed beyond what the lab does. Then a test may run out of time
-    /// although the solution is correct.
+    /// Whether extra message delays are injected. If so, even a correct solution may time out.
     #[must_use]
     pub const fn has_delays(self) -> bool {
         self.number.is_multiple_of(2)
     }
 
-    /// Whether the writes of a TinyKV are quick, with delays and without. Such a run costs several
-    /// others, so the first two runs of each test are not.
+    /// Whether TinyKV writes are fast. This covers runs with and without delays. Such runs are
+    /// several times as expensive, so the first two runs of each test are excluded.
     const fn has_quick_writes(self) -> bool {
         matches!(self.number % 8, 3 | 6)
     }
 
-    /// The world of this run.
+    /// The sandbox settings for this run.
     #[must_use]
     pub fn settings(self, program: &Program) -> Settings {
         let seconds_max = match self.has_delays() {
@@ -134,7 +132,7 @@ impl Schedule {
         settings(self.number, name, seconds_max, environment)
     }
 
-    /// The same world, in which a person goes on at some moment. Until then the run is the same.
+    /// Settings for taking over this run interactively. The run is identical until the takeover.
     pub(crate) fn live_settings(self, program: &Program) -> Settings {
         let settings = self.settings(program);
         let mut arguments = settings.arguments;
@@ -148,7 +146,7 @@ impl Schedule {
     }
 }
 
-/// The world of servers without a test.
+/// Settings for running servers without a test.
 pub(crate) fn settings_without_test(seed: u32, servers: u32, delay_us: u32) -> Settings {
     let environment = vec![
         ("RAFTKIT_SERVERS".to_owned(), servers.to_string()),
@@ -202,14 +200,14 @@ mod tests {
     }
 
     #[test]
-    fn the_slowest_round_trip_in_a_tinykv_is_shorter_than_its_election_timeout() {
+    fn tinykv_round_trip_stays_below_election_timeout() {
         let delays = (1..=20).filter_map(|number| setting_of_tinykv(number, "RAFTKIT_DELAY"));
         let slowest_us = 12 * delays.max().expect("some runs have delays");
         assert!(2 * slowest_us < 500_000);
     }
 
     #[test]
-    fn the_first_runs_of_a_tinykv_are_cheap() {
+    fn first_tinykv_runs_are_cheap() {
         let is_quick = |number: &u32| setting_of_tinykv(*number, "RAFTKIT_WRITE").is_some();
         assert_eq!((1..=12).filter(is_quick).collect::<Vec<_>>(), [3, 6, 11]);
     }
@@ -231,7 +229,7 @@ mod tests {
         let delays: Vec<Option<String>> = (1..=12).map(delay).collect();
         let delays: Vec<&str> = delays.iter().flatten().map(String::as_str).collect();
         assert_eq!(delays, ["5000", "20000", "20000", "100000", "5000", "5000"]);
-        // A hostile order may have the number 0.
+        // An untrusted request may use number 0.
         assert!(delay(0).is_some());
         assert_eq!(settings(1).arguments[1], "-test.run=^TestReElection3A$");
     }

@@ -1,4 +1,4 @@
-//! Which run comes next, and what all runs together say.
+//! Chooses the next schedule to run and aggregates the results.
 
 use std::collections::VecDeque;
 
@@ -7,120 +7,120 @@ use types::sorted::SortedSet;
 
 use crate::{Cause, Length, Program, RunResult, Schedule, Verdict};
 
-/// So many runs are planned at first. On eight cores this takes some minutes.
+/// Number of runs planned initially. They take a few minutes on eight cores.
 const RUNS_FIRST: u32 = 600;
-/// So many further runs look for a shorter schedule of a bug.
+/// Number of extra runs per bug spent looking for a shorter schedule.
 const RUNS_SHORTER: u32 = 40;
-/// So many schedules of a bug are remembered for each test.
+/// Maximum schedules recorded per bug and test.
 const SCHEDULES_MAX: usize = 100;
 
 /// The results of one test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct TestCount {
-    /// Runs in which the test passed and no rule was broken.
+    /// Runs in which the test passed and no invariant was violated.
     pub passed: u32,
     /// Runs in which the test failed.
     pub failed: u32,
-    /// Runs in which the test passed, although a rule was broken.
+    /// Runs in which the test passed although an invariant was violated.
     pub broken: u32,
     /// Inconclusive runs: the test was skipped, or failed only under injected delays.
     pub unclear: u32,
 }
 
 impl TestCount {
-    /// All runs of the test.
+    /// Total number of runs.
     #[must_use]
     pub const fn runs(self) -> u32 {
         self.passed + self.failed + self.broken + self.unclear
     }
 }
 
-/// Runs with the same cause in the same line.
+/// A group of runs that failed with the same cause on the same line.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bug {
     /// What happened in the first of these runs.
     pub cause: Cause,
-    /// The lab's own message in the first run that failed.
+    /// The test's failure message from the first run that failed.
     pub reason: Option<String>,
     /// The first of these runs.
     pub first: Schedule,
     /// The one of these runs that is easiest to follow.
     pub shortest: (Length, Schedule),
-    /// The tests that show the bug.
+    /// The tests that expose the bug.
     pub tests: Vec<BugTest>,
 }
 
-/// How often a test shows a bug.
+/// How often a test exposes a bug.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BugTest {
-    /// The test, as its place in [`Program::tests`].
+    /// Index into [`Program::tests`].
     pub test: u16,
-    /// In how many runs.
+    /// Number of runs that exposed the bug.
     pub runs: u32,
-    /// In how many of them the test passed.
+    /// Number of those runs in which the test still passed.
     pub passed: u32,
-    /// The numbers of the first schedules that show it.
+    /// Numbers of the first schedules that exposed the bug.
     pub schedules: Vec<u32>,
 }
 
-/// How far the search is.
+/// The progress and results of a search.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Progress {
     /// Finished runs.
     pub runs: u32,
-    /// Planned runs, the finished ones among them.
+    /// Planned runs, including finished ones.
     pub planned: u32,
-    /// How many runs that showed a bug in an earlier build have not ended yet.
+    /// Number of runs that failed in an earlier build and have not been rerun yet.
     pub again: u32,
-    /// The runs that showed a bug in an earlier build and pass in this one.
+    /// Runs that failed in an earlier build and pass in this one.
     pub fixed: Vec<Schedule>,
-    /// Whether the planned runs are done, and further ones look for shorter schedules of the bugs.
+    /// Whether the planned runs are done and the search is looking for shorter schedules.
     pub is_shortening: bool,
     /// How long the tests would take with `go test`, in milliseconds.
     pub virtual_ms: u64,
-    /// The time that all runs took on one core, in milliseconds.
+    /// Total wall-clock time of all runs, summed over cores, in milliseconds.
     pub spent_ms: u64,
     /// The results of each test, parallel to [`Program::tests`].
     pub tests: Vec<TestCount>,
-    /// Those that say most come first.
+    /// The bugs found, most informative first.
     pub bugs: Vec<Bug>,
-    /// The test that the kit has added, as its place in [`Program::tests`]. It begins when all
-    /// others pass.
+    /// Index into [`Program::tests`] of the test added by the kit. It runs only once all other
+    /// tests pass.
     pub added: Option<u16>,
 }
 
-/// A test, as the search sees it.
+/// Scheduling state of a test.
 #[derive(Debug, Default)]
 struct Test {
-    /// Of tests that had equal time, the one with the lowest turn runs first.
+    /// Tiebreaker among tests with equal run time. The lowest value runs first.
     turn: usize,
-    /// How many schedules it had, without those out of turn.
+    /// Position in the test's regular sequence of schedules.
     count: u32,
-    /// How many of its runs are under way.
+    /// Number of runs in progress.
     running: u32,
-    /// The real time of its runs, in milliseconds.
+    /// Total wall-clock time of the test's runs, in milliseconds.
     spent_ms: u64,
 }
 
-/// Chooses runs, and collects their results. Each test runs once, then all tests get equal time: so
-/// frequent bugs are found in seconds, and rare ones later.
+/// Chooses runs and collects their results. Each test runs once, and then all tests get equal time,
+/// so frequent bugs are found within seconds and rare ones later.
 #[derive(Debug)]
 pub struct Search {
     tests: Vec<Test>,
-    /// These runs come first: they failed in an earlier build.
+    /// Runs to execute first, initially those that failed in an earlier build.
     again: VecDeque<Schedule>,
-    /// All of these runs. Their numbers are skipped later.
+    /// Runs that failed in an earlier build. The regular sequence skips them.
     out_of_turn: SortedSet<Schedule>,
-    /// Those that have not ended.
+    /// The subset of `out_of_turn` that has not finished.
     awaited: SortedSet<Schedule>,
-    /// The bugs, by their first runs, for which shorter schedules were planned.
+    /// Bugs, identified by their first run, for which shorter schedules were planned.
     shortened: SortedSet<Schedule>,
     progress: Progress,
 }
 
-/// When a test has its first run: lower numbers come first. One round of a TinyKV takes minutes,
-/// and only its last tests split regions and change members. So its short tests begin, and the
-/// others follow from both ends to the middle.
+/// Priority of a test's first run (lowest first). One pass over TinyKV's tests takes minutes, and
+/// only the last ones cover splits and membership changes. Short tests therefore run first, and the
+/// rest follow from both ends toward the middle.
 fn first_turn(program: &Program, nth: usize) -> usize {
     const SHORT: [&str; 3] = ["TestOne", "TestTransferLeader", "TestBasicConfChange"];
     if !program.is_tinykv() {
@@ -136,8 +136,8 @@ fn first_turn(program: &Program, nth: usize) -> usize {
 }
 
 impl Search {
-    /// A search through the tests of `program`. With an earlier build and its search, the runs that
-    /// showed a bug come first.
+    /// Creates a search over the tests of `program`. Runs that exposed a bug in the `earlier` build
+    /// are scheduled first.
     #[must_use]
     pub fn new(program: &Program, earlier: Option<(&Program, &Self)>) -> Self {
         let count = program.tests.len();
@@ -184,13 +184,13 @@ impl Search {
         }
     }
 
-    /// What is known so far.
+    /// The results so far.
     #[must_use]
     pub const fn progress(&self) -> &Progress {
         &self.progress
     }
 
-    /// Plans so many runs in all.
+    /// Sets the total number of planned runs.
     pub const fn plan(&mut self, runs: u32) {
         self.progress.planned = runs;
     }
@@ -201,16 +201,16 @@ impl Search {
         self.progress.is_shortening &= runs == 0;
     }
 
-    /// If all planned runs are done, plans some that may show each bug sooner or with fewer faults.
-    /// They are further schedules of the test that has the shortest one so far. Returns whether
-    /// there are any.
+    /// Once all planned runs are done, plans extra runs that may expose each bug sooner or with
+    /// fewer faults. They use the test with the shortest schedule so far. Returns whether any runs
+    /// were added.
     pub fn plan_shorter(&mut self) -> bool {
         if self.progress.runs < self.progress.planned {
             return false;
         }
         let bugs = self.progress.bugs.iter();
         let new = bugs.filter(|bug| !self.shortened.contains(&bug.first));
-        // Each run that hangs takes a worker for half a minute, and has nothing to watch.
+        // A hanging run blocks a worker for 30 seconds and produces no trace.
         let new = new.filter(|bug| bug.cause != Cause::Hangs);
         let new: Vec<_> = new.map(|bug| (bug.first, bug.shortest.1.test)).collect();
         for (first, test) in &new {
@@ -225,7 +225,7 @@ impl Search {
         self.progress.is_shortening
     }
 
-    /// The next run; absent if all planned runs are done or under way.
+    /// The next run, or `None` if all planned runs are finished or in progress.
     pub fn next_run(&mut self) -> Option<Schedule> {
         let running: u32 = self.tests.iter().map(|test| test.running).sum();
         if self.progress.runs + running >= self.progress.planned {
@@ -236,7 +236,7 @@ impl Search {
         Some(schedule)
     }
 
-    /// The next schedule of the test that had the least time.
+    /// The next schedule of the test with the least run time so far.
     fn fair(&mut self) -> Option<Schedule> {
         let counts = &self.progress.tests;
         let cost = |(nth, test): &(usize, &Test)| {
@@ -270,7 +270,7 @@ impl Search {
         }
     }
 
-    /// A run was given up, for example because its worker ended. It comes again.
+    /// Requeues an abandoned run, for example after its worker was terminated.
     pub fn give_back(&mut self, schedule: Schedule) {
         if let Some(test) = self.tests.get_mut(usize::from(schedule.test)) {
             test.running = test.running.saturating_sub(1);
@@ -278,7 +278,7 @@ impl Search {
         }
     }
 
-    /// Takes in a result. `real_ms` is the time that the run took on its core.
+    /// Records a result. `real_ms` is the wall-clock duration of the run.
     pub fn take(&mut self, result: RunResult, real_ms: u64) {
         let Schedule { test: place, .. } = result.schedule;
         let Some(test) = self.tests.get_mut(usize::from(place)) else {
@@ -306,8 +306,9 @@ impl Search {
     }
 }
 
-/// The number of a test's schedule, by how many it had. Odd numbers have no delays. Half of the
-/// tests begin with an even one, so that the first minute shows both, also if some tests take long.
+/// The number of a test's next schedule after `count` earlier ones. Odd numbers have no delays.
+/// Half of the tests start with an even number, so the first minute covers both kinds even if some
+/// tests are slow.
 const fn number_of(test: usize, count: u32) -> u32 {
     match test.is_multiple_of(2) {
         true => count + 1,
@@ -316,7 +317,7 @@ const fn number_of(test: usize, count: u32) -> u32 {
 }
 
 impl Progress {
-    /// Whether a test may run. The one that the kit has added waits until all others pass.
+    /// Whether a test may run. The test added by the kit waits until all others pass.
     fn is_due(&self, test: usize) -> bool {
         let added = self.added.map(usize::from);
         let others = self.tests.iter().enumerate();
@@ -324,7 +325,7 @@ impl Progress {
         added != Some(test) || others.all(|(_, count)| count.verdict() == Verdict::Passed)
     }
 
-    /// Counts a run for its bug, if it shows one.
+    /// Attributes a failed run to its bug.
     fn add(&mut self, result: RunResult) {
         let (Some(cause), of) = (result.cause, result.schedule) else {
             return;
@@ -398,7 +399,7 @@ mod tests {
         })
     }
 
-    /// Runs `count` runs, which take as long as `ms` says.
+    /// Executes `count` runs, with durations given by `ms`.
     fn run(search: &mut Search, count: u32, ms: impl Fn(Schedule) -> u64) -> Vec<Schedule> {
         let one = |_| {
             let schedule = search.next_run().expect("more is planned");
@@ -409,7 +410,7 @@ mod tests {
     }
 
     #[test]
-    fn each_test_runs_once_and_then_all_get_equal_time() {
+    fn tests_run_once_then_share_time_equally() {
         let mut search = Search::new(&program(&["A", "B", "C"]), None);
         let ms = |schedule: Schedule| [100, 900, 300][usize::from(schedule.test)];
         let runs = run(&mut search, 300, ms);
@@ -425,7 +426,7 @@ mod tests {
     }
 
     #[test]
-    fn the_test_of_the_kit_waits_until_the_others_pass() {
+    fn kit_test_waits_until_others_pass() {
         let tests = ["TestBasic2B", "TestSplit3B", "TestPowerFails"];
         let mut search = Search::new(&program(&tests), None);
         let runs = run(&mut search, 6, |_| 10);
@@ -440,7 +441,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_round_of_a_tinykv_begins_with_short_tests_and_then_at_both_ends() {
+    fn tinykv_starts_with_short_tests_then_both_ends() {
         let mut program = program(&["A", "B", "TestOneSplit3B", "D"]);
         "tinykv".clone_into(&mut program.course);
         let runs = run(&mut Search::new(&program, None), 4, |_| 10);
@@ -472,7 +473,7 @@ mod tests {
     }
 
     #[test]
-    fn the_search_ends_as_planned_and_can_go_on() {
+    fn search_stops_at_plan_and_can_be_extended() {
         let mut search = Search::new(&program(&["A"]), None);
         run(&mut search, RUNS_FIRST, |_| 1);
         assert_eq!(search.next_run(), None);
@@ -486,7 +487,7 @@ mod tests {
     }
 
     #[test]
-    fn runs_with_one_cause_are_one_bug() {
+    fn runs_with_same_cause_are_grouped() {
         let mut search = Search::new(&program(&["A", "B"]), None);
         for _ in 0..8 {
             let schedule = search.next_run().expect("planned");
@@ -505,7 +506,7 @@ mod tests {
     }
 
     #[test]
-    fn idle_workers_look_for_a_schedule_with_fewer_faults_and_then_for_an_earlier_one() {
+    fn shortening_prefers_fewer_faults_then_less_time() {
         let mut search = Search::new(&program(&["A", "B"]), None);
         search.plan(4);
         let run_all = |search: &mut Search| {
@@ -530,7 +531,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_new_build_the_failed_runs_come_first() {
+    fn new_build_reruns_failures_first() {
         let old = program(&["A", "B"]);
         let mut search = Search::new(&old, None);
         for _ in 0..8 {

@@ -1,5 +1,4 @@
-//! What the trace of a TinyKV tells besides Raft: which stores run, what a person asked of them,
-//! and the rows of their databases.
+//! TinyKV-specific trace data: store status, user operations and database rows.
 
 mod disks;
 pub(crate) mod operation;
@@ -14,22 +13,22 @@ pub use self::disks::{DiskHistory, DiskRow};
 pub struct LifeChange {
     /// When, in virtual microseconds.
     pub us: u64,
-    /// The store.
+    /// The store ID.
     pub store: u32,
-    /// Whether it runs from now on.
+    /// Whether the store is running after this change.
     pub is_up: bool,
 }
 
-/// What a person has asked of the stores, or of their scheduler.
+/// A user request to the stores or the scheduler.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Operation {
     /// The action on the stage.
     pub action: Action,
-    /// When it began, in virtual microseconds.
+    /// Start time in virtual microseconds.
     pub begun_us: u64,
-    /// Each request that it has sent: when, and to which store.
+    /// The time and target store of each request sent.
     pub sendings: Vec<(u64, u32)>,
-    /// Absent while it is open.
+    /// `None` while the operation is pending.
     pub end: Option<OperationEnd>,
 }
 
@@ -38,20 +37,20 @@ pub struct Operation {
 pub struct OperationEnd {
     /// When, in virtual microseconds.
     pub us: u64,
-    /// How it ended.
+    /// How the operation ended.
     pub outcome: Outcome,
     /// The error in the store's last response; empty if there was none.
     pub error: String,
-    /// The keys and values that it has read.
+    /// The key-value pairs that were read.
     pub rows: Vec<DiskRow>,
 }
 
-/// The starts and stops of the stores in one run, and the operations of a person.
+/// Store starts and stops, and user operations, in one run.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StoreHistory {
-    /// In order of time. Empty unless the run is of a TinyKV.
+    /// In chronological order. Empty unless this is a TinyKV run.
     pub lives: Vec<LifeChange>,
-    /// In the order of their beginnings.
+    /// Ordered by start time.
     pub operations: Vec<Operation>,
 }
 
@@ -98,7 +97,7 @@ impl StoreHistory {
         }
     }
 
-    /// Whether a store runs at a moment in microseconds; absent until its first start has ended.
+    /// Whether a store is running at time `us`, or `None` until its first start has completed.
     #[must_use]
     pub fn is_up(&self, store: u32, us: u64) -> Option<bool> {
         let mut past = self.lives.iter().rev();
@@ -106,7 +105,7 @@ impl StoreHistory {
         last.map(|change| change.is_up)
     }
 
-    /// The stores that have started in this run, in the order of their numbers.
+    /// IDs of the stores that have started in this run, in ascending order.
     #[must_use]
     pub fn stores(&self) -> Vec<u32> {
         let mut stores: Vec<u32> = self.lives.iter().map(|change| change.store).collect();
@@ -129,7 +128,7 @@ mod tests {
 {"us":9,"store":2,"up":false,"at":"test_test.go:7"}"#;
 
     #[test]
-    fn an_operation_has_its_requests_and_its_answer() {
+    fn operation_records_requests_and_response() {
         let mut history = StoreHistory::default();
         trace::events(RUN.as_bytes()).for_each(|timed| history.take(&timed));
         let [get, transfer] = &history.operations[..] else {

@@ -15,7 +15,7 @@ pub enum Verdict {
     /// No run passed and none showed a bug: each was skipped, or failed under injected delays that
     /// can also make a correct Raft fail.
     Inconclusive,
-    /// A run failed or broke a rule.
+    /// A run failed or violated an invariant.
     Failed,
 }
 

@@ -1,4 +1,4 @@
-//! What a person wants of a student's servers.
+//! Orders that the user can send to a student's servers.
 
 use std::fmt::Write as _;
 
@@ -7,60 +7,60 @@ use types::action::Action;
 
 use crate::stores::operation;
 
-/// The longest command, in bytes.
+/// Maximum command length in bytes.
 pub const COMMAND_MAX: usize = 100;
-/// The longest delay of messages, in microseconds.
+/// Maximum message delay in microseconds.
 const DELAY_US_MAX: u32 = 600_000_000;
 
-/// An order to the servers, which have the numbers of the lab.
+/// An order for the servers, which are numbered as in the lab.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Order {
-    /// Messages are lost on exactly these ways, each from one server to another. All others are
-    /// open again.
+    /// Blocks exactly these directed `(from, to)` links and restores all others.
     Cut(Vec<(u32, u32)>),
-    /// Crashes a server. Its disk stays.
+    /// Crashes a server. Its disk is preserved.
     Crash(u32),
     /// Starts a crashed server from its disk.
     Start(u32),
     /// Calls the student's `Start` with this command. A number becomes an `int`, as in the tests.
     Command {
-        /// Absent for the newest leader. If there is none, the command waits for one.
+        /// The target server, or `None` for the latest leader. If there is no leader, the command
+        /// waits for one.
         server: Option<u32>,
-        /// The command.
+        /// The command text.
         text: String,
     },
-    /// Asks the stores of a TinyKV, or their scheduler. [`Order::operation`] makes the text.
+    /// A request to TinyKV's stores or scheduler, built by [`Order::operation`].
     Operation(String),
-    /// From now on, a message travels up to so many microseconds.
+    /// Sets the maximum message delay in microseconds.
     Delay(u32),
-    /// Whether the lab's network loses some messages.
+    /// Sets whether the lab's network randomly drops messages.
     Unreliable(bool),
-    /// Changes the fate of a message that is on its way.
+    /// Holds, releases, drops or delays an in-flight message.
     Message {
         /// The number of the request in the trace. Its reply has the same number.
         request: u64,
-        /// What to do with it.
+        /// What to do with the message.
         order: MessageOrder,
     },
 }
 
-/// An order about one message.
+/// An action on a single message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MessageOrder {
-    /// Holds it until it is released.
+    /// Holds the message until it is released.
     Hold,
-    /// Releases it.
+    /// Releases a held message.
     Release,
-    /// Loses it.
+    /// Drops the message.
     Drop,
-    /// Delays it by so many microseconds.
+    /// Delays the message by this many microseconds.
     Delay(u32),
 }
 
-/// Why an order is not carried out.
+/// Why an order was rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum RefusedOrder {
-    /// The run has not come to its moment.
+    /// The run has not reached the takeover time.
     #[error("a test still uses these servers; wait until the run has come to your moment")]
     OfTest,
     /// The run has ended.
@@ -69,40 +69,40 @@ pub enum RefusedOrder {
     /// There is no such server.
     #[error("there is no S{0}")]
     NoSuchServer(u32),
-    /// It runs already.
+    /// The server is already running.
     #[error("S{0} is running already")]
     IsUp(u32),
-    /// It is down.
+    /// The server is down.
     #[error("S{0} is not running; start it first")]
     IsDown(u32),
     /// The command is empty, too long, or has several lines.
     #[error("a command has 1 to {COMMAND_MAX} bytes in one line, not {bytes}")]
     BadCommand {
-        /// Its length.
+        /// The length of the command.
         bytes: u64,
     },
-    /// A TinyKV has no such operation.
+    /// TinyKV does not support this operation.
     #[error("a TinyKV cannot do that")]
     NoOperation,
     /// The delay is too long.
     #[error("a message can be delayed by at most {} s, not {ms} ms", DELAY_US_MAX / 1_000_000)]
     BadDelay {
-        /// The delay.
+        /// The requested delay.
         ms: u64,
     },
 }
 
 impl Order {
-    /// The order for a client's command, or for a request about a region of a TinyKV.
+    /// Builds the order for a TinyKV client command or region operation.
     ///
     /// # Errors
     ///
-    /// Why a TinyKV cannot carry it out.
+    /// Fails if TinyKV cannot execute the action.
     pub fn operation(action: &Action) -> Result<Self, RefusedOrder> {
         operation::text(action).map(Self::Operation)
     }
 
-    /// Checks whether servers can do this. `is_up` says which of them run.
+    /// Validates the order. `is_up` indicates which servers are running.
     pub(super) fn check(&self, is_up: &[bool]) -> Result<(), RefusedOrder> {
         let runs = |server: u32| {
             let known = usize::try_from(server).ok().and_then(|nth| is_up.get(nth));
@@ -136,7 +136,7 @@ impl Order {
         }
     }
 
-    /// The lines that the kit reads. There are so many servers.
+    /// Encodes the order for the kit. `servers` is the cluster size.
     pub(super) fn lines(&self, servers: usize) -> String {
         match self {
             Self::Cut(ways) => {
@@ -147,7 +147,7 @@ impl Order {
                     .flat_map(|from| all.clone().map(move |to| (from, to)))
                 {
                     let order = if ways.contains(&way) { "cut" } else { "mend" };
-                    // Writing to a text cannot fail.
+                    // Writing to a `String` cannot fail.
                     let _ = writeln!(lines, "{order} {} {}", way.0, way.1);
                 }
                 lines
@@ -176,7 +176,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn impossible_and_hostile_orders_are_refused() {
+    fn invalid_orders_are_rejected() {
         let is_up = [true, false, true];
         let command = |server, text: &str| Order::Command {
             server,
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn all_ways_that_are_not_named_are_open() {
+    fn cut_restores_unlisted_links() {
         let lines = Order::Cut(vec![(1, 0)]).lines(2);
         assert_eq!(lines, "mend 0 0\nmend 0 1\ncut 1 0\nmend 1 1\n");
     }

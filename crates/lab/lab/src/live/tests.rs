@@ -1,11 +1,11 @@
 use super::*;
 
-/// Writes down what it is asked, and tells of three servers.
+/// A fake machine with three servers that records the calls it receives.
 #[derive(Debug, Default)]
 struct Double {
     now_us: u64,
     output: Vec<u8>,
-    /// What it tells at which time.
+    /// Lines to emit, with their times.
     script: Vec<(u64, &'static str)>,
     steps: Vec<u32>,
 }
@@ -33,7 +33,7 @@ impl Machine for Double {
     fn step(&mut self, us: u32) -> Option<End> {
         self.steps.push(us);
         let before = self.now_us;
-        // Real sleeps are late, too.
+        // Real sleeps also overshoot.
         self.now_us += u64::from(us) + 7;
         for (at, text) in self.script.clone() {
             if (before..self.now_us).contains(&at) {
@@ -68,14 +68,14 @@ const SERVERS: Begin = Begin::Servers {
     delay_us: 0,
 };
 
-/// Runs up to a moment, and returns what is new.
+/// Runs until `us` and returns the new output.
 fn until(live: &mut Live<Double>, us: u64) -> String {
     while live.now_us() < us && live.step() {}
     String::from_utf8(live.take_lines()).expect("text")
 }
 
 #[test]
-fn going_back_repeats_the_orders_and_a_new_one_replaces_later_ones() {
+fn rewind_replays_orders_and_discards_later_ones() {
     let mut live = Live::new(Double::default(), Program::default(), SERVERS);
     let mut before = until(&mut live, 5_000);
     assert_eq!(live.order(Order::Crash(0)), Ok(()));
@@ -97,7 +97,7 @@ fn going_back_repeats_the_orders_and_a_new_one_replaces_later_ones() {
 }
 
 #[test]
-fn a_test_runs_as_in_the_search_up_to_the_moment() {
+fn test_run_matches_search_until_takeover() {
     let program = Program {
         tests: vec!["TestPersist3C".to_owned()],
         ..Program::default()
@@ -120,7 +120,7 @@ fn a_test_runs_as_in_the_search_up_to_the_moment() {
 }
 
 #[test]
-fn the_first_broken_rule_stops_the_run() {
+fn first_violation_stops_run() {
     let new = "\"id\":0,\"life\":1,\"term\":3,\"vote\":0,\"leads\":false,\"log\":[]";
     let old = "\"id\":0,\"life\":1,\"term\":2,\"vote\":0,\"leads\":false,\"log\":[]";
     let double = Double {
@@ -133,7 +133,7 @@ fn the_first_broken_rule_stops_the_run() {
         panic!("{lines}");
     };
     assert!(live.now_us() < 9_000 && rule.moments.len() >= 2);
-    // A state is judged once time goes on.
+    // A state is checked once time advances.
     assert_eq!(lines.lines().count(), line);
     live.ignore_broken_rule();
     until(&mut live, 20_000);
@@ -141,7 +141,7 @@ fn the_first_broken_rule_stops_the_run() {
 }
 
 #[test]
-fn a_program_that_has_ended_takes_no_more_orders() {
+fn exited_program_rejects_orders() {
     let mut live = Live::new(Double::default(), Program::default(), SERVERS);
     until(&mut live, 2_000);
     assert_eq!(live.order(Order::Crash(2)), Ok(()));
@@ -151,7 +151,7 @@ fn a_program_that_has_ended_takes_no_more_orders() {
 }
 
 #[test]
-fn a_stale_answer_of_a_store_stops_the_run() {
+fn stale_read_stops_run() {
     let script = vec![
         (1_500, r#""store":4,"up":true"#),
         (

@@ -7,16 +7,16 @@ use trace::{Line, Row, Timed, from_hex};
 /// A row of a database.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DiskRow {
-    /// Its key.
+    /// The raw key.
     pub key: Box<[u8]>,
-    /// Its value. Of a long one, the trace has only the beginning.
+    /// The value. The trace truncates long values.
     pub value: Box<[u8]>,
     /// The size of the whole value, in bytes.
     pub size: u64,
 }
 
 impl DiskRow {
-    /// Absent if the row is deleted.
+    /// Returns `None` for a deletion.
     pub(super) fn of((key, value, size): &Row<'_>) -> Option<Self> {
         Some(Self {
             key: from_hex(key).into(),
@@ -25,16 +25,16 @@ impl DiskRow {
         })
     }
 
-    /// Whether the trace has all of its value.
+    /// Whether the value is complete, as opposed to truncated.
     #[must_use]
     pub fn is_whole(&self) -> bool {
         self.value.len() as u64 >= self.size
     }
 }
 
-/// What one key was: since when in microseconds, and the row unless it was deleted.
+/// The history of one key: the time in microseconds and the row, or `None` for a deletion.
 type Versions = Vec<(u64, Option<DiskRow>)>;
-/// A key, and whether it is in the database for logs.
+/// A key, and whether it is in the Raft log database.
 type DiskKey = (Box<[u8]>, bool);
 
 /// How the rows of all stores change in a run.
@@ -66,8 +66,8 @@ impl DiskHistory {
         }
     }
 
-    /// The rows of a store at a moment in microseconds, in the order of their keys. Each says
-    /// whether it is in the database for logs. Absent if the trace tells nothing of this store.
+    /// The rows of a store at time `us`, ordered by key, each with whether it is in the Raft log
+    /// database. Returns `None` if the trace has no data for the store.
     #[must_use]
     pub fn at(&self, store: u32, us: u64) -> Option<Vec<(&DiskRow, bool)>> {
         let keys = self.stores.get(&store)?.iter();
@@ -90,7 +90,7 @@ mod tests {
 {"us":5,"disk":2,"raft":false,"rows":[],"whole":true}"#;
 
     #[test]
-    fn each_moment_has_the_rows_that_were_written_until_then() {
+    fn rows_reflect_writes_up_to_given_time() {
         let mut history = DiskHistory::default();
         trace::events(RUN.as_bytes()).for_each(|timed| history.take(&timed));
         let at = |us| {

@@ -1,6 +1,6 @@
-//! An action on the stage as the kit reads it: `VERB REGION STORE OTHER FAMILY KEY VALUE`.
+//! Encodes UI actions for the kit as `VERB REGION STORE OTHER FAMILY KEY VALUE`.
 //!
-//! The kit repeats this text in the trace, so it can be read again.
+//! The kit echoes this text in the trace, so it can be decoded again.
 
 use std::fmt::Write as _;
 
@@ -14,12 +14,12 @@ use types::{
 
 use crate::{COMMAND_MAX, RefusedOrder};
 
-/// The parts of the text. Those that a verb does not use are zero or empty.
+/// The fields of an encoded action. Unused fields are zero or empty.
 #[derive(Default)]
 struct Words<'a> {
     verb: &'a str,
     region: u64,
-    /// The store that it is about, or the only one that a client asks.
+    /// The target store, or the only store that a client may contact.
     store: u64,
     /// The limit of a scan, or the store to which a peer moves.
     other: u64,
@@ -29,7 +29,7 @@ struct Words<'a> {
     value: &'a [u8],
 }
 
-/// The text of an action.
+/// Encodes an action.
 pub(crate) fn text(action: &Action) -> Result<String, RefusedOrder> {
     let words = match action {
         Action::Submit { command, via } => Words {
@@ -108,13 +108,13 @@ fn about(verb: &str, region: RegionId, store: StoreId) -> Words<'_> {
 
 fn hex(bytes: &[u8]) -> String {
     bytes.iter().fold(String::new(), |mut digits, byte| {
-        // Writing to a text cannot fail.
+        // Writing to a `String` cannot fail.
         let _ = write!(digits, "{byte:02x}");
         digits
     })
 }
 
-/// The action with this text; absent if there is none.
+/// Decodes an action, or returns `None` if the text is invalid.
 pub(super) fn action(text: &str) -> Option<Action> {
     let words: Vec<&str> = text.split(' ').collect();
     let [verb, region, store, other, cf, key, value] = words[..] else {
@@ -164,7 +164,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_text_of_an_action_gives_the_same_action() {
+    fn action_encoding_round_trips() {
         for words in [
             "put 0 0 0 default 6b0a 7620",
             "get 0 3 0 lock 6b ",
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_tinykv_cannot_do_is_refused() {
+    fn unsupported_action_is_rejected() {
         let submit = |command| text(&Action::Submit { command, via: None });
         let get = |key: Vec<u8>| Command::Get {
             cf: ColumnFamily::Default,
