@@ -1,4 +1,4 @@
-//! What the test did: crashes, starts and cuts. The timeline marks them.
+//! The crashes, restarts and link cuts of a run, which are marked on the timeline.
 
 use trace::Line;
 use types::{action::Action, frame::Happening, sorted::SortedSet};
@@ -8,11 +8,11 @@ use crate::{
     run::{Place, TraceRun},
 };
 
-/// At most so many are told. The newest ones count.
+/// Maximum number of actions reported. The most recent ones are kept.
 const ACTIONS_MAX: usize = 400;
 
 impl TraceRun {
-    /// All of them, oldest first. The first start of each server is none.
+    /// Returns the actions, oldest first. The initial start of a server is not an action.
     pub(crate) fn actions(&self) -> Vec<Happening> {
         let mut actions = Vec::new();
         let mut blocked = SortedSet::new();

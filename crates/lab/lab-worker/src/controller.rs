@@ -48,7 +48,7 @@ impl Controller {
         self.player.take_program(program);
     }
 
-    /// Handles a request of the page, and returns what the caller must do.
+    /// Handles a request from the page and returns a task for the caller, if any.
     pub fn request(&mut self, request: ToLab) -> Option<Task> {
         match request {
             ToLab::Command(Command::Why(topic)) => self.state.ask(topic, self.player.trace()),
@@ -69,7 +69,7 @@ impl Controller {
         None
     }
 
-    /// Handles an event, and returns what the caller must do.
+    /// Handles an event and returns a task for the caller, if any.
     pub fn handle(&mut self, event: Event) -> Option<Task> {
         let mut task = None;
         for effect in self.state.update(event) {
@@ -154,7 +154,8 @@ impl Controller {
         shown.stage_us = Some(frame.now.get());
         shown.region = frame.region.id.get().try_into().unwrap_or(1);
         if self.player.is_live() {
-            // The page requests a new film after each action, which may have rewritten the run.
+            // The page requests new timeline frames after each action, which may have rewritten the
+            // run.
             if !result.film.is_empty() || !shown.is_by_hand {
                 shown.take_over();
             }

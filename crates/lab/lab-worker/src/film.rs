@@ -1,4 +1,4 @@
-//! Frames from the whole length of a run, from which the page draws the timeline.
+//! Frames spanning a whole run, from which the page draws the timeline.
 
 use std::ops::Range;
 
@@ -9,18 +9,18 @@ use crate::{
     world::World,
 };
 
-/// A film has at most so many frames.
+/// Maximum number of timeline frames.
 const FRAMES_MAX: usize = 3_000;
-/// The timeline keeps so many messages. These are the ones around the moment that the run is about.
+/// Number of messages kept before and after the run's key moment.
 const MESSAGES_BEFORE: usize = 1_000;
 const MESSAGES_AFTER: usize = 400;
-/// So many other groups can be shown.
+/// Maximum number of other Raft groups included.
 const OTHERS_MAX: usize = 7;
 
 impl TraceRun {
-    /// The film, with the messages around a moment of a group. It begins when all servers have
-    /// started. Before it come the other groups, without their messages: the timeline shows each of
-    /// them on request.
+    /// Returns the timeline frames of `group`, with the messages near `about`. They begin once all
+    /// servers have started. Frames of the other groups come first, without messages, so that the
+    /// timeline can show them on demand.
     pub(crate) fn film(&self, about: Place, group: u32) -> Vec<Frame> {
         let groups = self.world(self.end()).groups;
         let others = groups.keys().filter(|other| **other != group);
@@ -55,8 +55,8 @@ impl TraceRun {
         film
     }
 
-    /// The moments of the film: each change that the timeline shows, and often enough in between
-    /// that no frame has more messages than it can hold.
+    /// The positions to sample: every change that the timeline shows, plus enough positions in
+    /// between that no frame exceeds its message limit.
     fn places(&self, about: Place, near: &Range<usize>) -> Vec<Place> {
         let begin = self
             .changes
@@ -77,7 +77,7 @@ impl TraceRun {
     }
 }
 
-/// Leaves out moments far from `about` until they are few enough.
+/// Drops the positions farthest from `about` until at most `FRAMES_MAX` remain.
 fn thin(places: &mut Vec<Place>, about: Place) {
     let surplus = places.len().saturating_sub(FRAMES_MAX);
     if surplus == 0 {

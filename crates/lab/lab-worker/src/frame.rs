@@ -1,4 +1,4 @@
-//! Frames: what the page draws of one moment.
+//! Builds frames, the snapshots of a run that the page draws.
 
 use bytes::Bytes;
 use trace::from_hex;
@@ -23,10 +23,10 @@ use crate::{
     world::{Group, Server, World},
 };
 
-/// A frame has so many entries on each side of the one that its run is about.
+/// Number of entries included on each side of the run's focused entry.
 const AROUND: u64 = 9;
 
-/// A moment of a run: its place among the lines, and its time. There may be time without lines.
+/// A moment of a run: a trace position and a time. Time can advance without new trace lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct At {
     pub(crate) place: Place,
@@ -42,13 +42,14 @@ impl TraceRun {
         }
     }
 
-    /// The frame of a moment, with the messages that arrived since another one.
+    /// The frame at `at`, including the messages that arrived after `since`.
     pub(crate) fn frame(&self, at: At, since: Place, group: u32) -> Frame {
         let world = self.world(at.place);
         let mut frame = self.draw(&world, at, group);
         self.draw_messages(&mut frame, &world, at, since);
         self.draw_entries(&mut frame, &world, group);
-        // The page moves a message by its times, and these have none.
+        // The page animates a message from its send and due times, so give instant messages a
+        // duration.
         for message in &mut frame.messages {
             if message.due.since(message.sent) < QUICK_US {
                 let half = QUICK_US / 2;
@@ -59,7 +60,7 @@ impl TraceRun {
         frame
     }
 
-    /// Adds the messages in flight, the lost ones, and those that arrived since another moment.
+    /// Adds in-flight messages, lost messages, and those that arrived after `since`.
     pub(crate) fn draw_messages(&self, frame: &mut Frame, world: &World, at: At, since: Place) {
         let ways = world.flying.iter().map(|way| &self.ways[*way]);
         frame.messages = ways.filter_map(|way| self.flying(way, at)).collect();
@@ -95,7 +96,7 @@ impl TraceRun {
             frame.regions = count(world, *id, |server| server.starts > 0);
             frame.roles = roles(world, *id);
             if frame.life == Life::Starting && frame.regions > 0 {
-                // It runs, but has no peer of this region.
+                // The store is running but has no peer of this region.
                 frame.peer = None;
                 frame.life = match count(world, *id, |server| server.is_up) {
                     0 => Life::Crashed,
@@ -138,7 +139,7 @@ impl TraceRun {
         frame
     }
 
-    /// The messages that ended between two moments, in that order.
+    /// The messages that arrived or were lost between two positions, in order.
     fn ended(&self, from: Place, to: Place) -> impl DoubleEndedIterator<Item = &MessageWay> {
         let first = self.ends.partition_point(|(place, _)| *place < from);
         let last = self.ends.partition_point(|(place, _)| *place < to);
@@ -157,9 +158,9 @@ impl TraceRun {
     fn lost_before(&self, at: At) -> Vec<LostMessage> {
         let first = at.now.get().saturating_sub(LOST_SHOWN_US);
         let lost = self.ended(0, at.place).rev();
-        // They are in the order of their lines, and so in the order of time.
+        // Trace order is chronological.
         let lost = lost.take_while(|way| way.end.is_some_and(|(_, us)| us >= first));
-        // The losses on one link would lie on top of each other.
+        // Multiple losses on one link would overlap on screen.
         let mut links = SortedSet::new();
         let lost = lost.filter(|way| way.loss.is_some() && links.insert((way.from, way.to)));
         let mut lost: Vec<_> = lost.filter_map(|way| self.lost(way)).collect();
@@ -168,19 +169,19 @@ impl TraceRun {
     }
 }
 
-/// How many regions have such a peer on a store.
+/// Counts the peers on `store` that match a predicate.
 fn count(world: &World, store: u32, is_it: impl Fn(&Server) -> bool) -> u64 {
     let groups = world.groups.values();
     let peers = groups.filter_map(|group| group.servers.get(store as usize));
     peers.filter(|server| is_it(server)).count() as u64
 }
 
-/// The servers of a lab are no region. They are drawn as the first one.
+/// Maps a Raft group to a region ID. The servers of a lab are shown as region 1.
 pub(crate) fn region_id(group: u32) -> RegionId {
     RegionId::new(u64::from(group.max(1)))
 }
 
-/// A group of which nothing is known yet.
+/// A placeholder region for a group without metadata.
 fn no_region(group: u32) -> Region {
     Region {
         id: region_id(group),
@@ -292,7 +293,7 @@ fn draw_server(id: u32, server: &Server) -> StoreFrame {
     }
 }
 
-/// The newest entries of a log, and before them those around the index `about`, unless it is 0.
+/// The latest log entries, preceded by those around index `about` unless it is 0.
 fn entries(server: &Server, about: u64) -> Vec<EntryBrief> {
     let newest = server.log.last.saturating_sub(ENTRIES_SHOWN as u64 - 1);
     let first = newest.max(server.first());
@@ -305,7 +306,7 @@ fn entries(server: &Server, about: u64) -> Vec<EntryBrief> {
             kind: EntryKind::Normal,
         })
     };
-    // A file may say anything, but only so many are drawn.
+    // The file is untrusted, so cap the number of entries.
     let all = (first..=server.log.last).take(ENTRIES_SHOWN);
     around.chain(all).filter_map(entry).collect()
 }

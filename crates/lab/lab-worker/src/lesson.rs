@@ -5,42 +5,42 @@ use lab_protocol::view::SourceLine;
 
 use crate::source::function;
 
-/// The run, beside the page. `docs/internals/own-raft.md` says how to record it again.
+/// The recorded run, served next to the page. `docs/internals/own-raft.md` explains how to regenerate it.
 pub(crate) const FILE: &str = "own-raft.lesson.run";
-/// The functions among which the reader looks.
+/// The functions that the reader searches for the bug.
 const FUNCTIONS: [&str; 3] = ["becomeFollower", "RequestVote", "startElection"];
-/// How the wrong line begins, and the line that the trace names.
+/// The prefix of the buggy line, and the line that the trace points to.
 const WRONG: &str = "isUpToDate :=";
 const NAMED: &str = "rf.votedFor = args.CandidateId";
-/// What the wrong line should be.
+/// The corrected line.
 pub(crate) const CORRECT: &str = "isUpToDate := args.LastLogTerm > rf.lastTerm() ||
     args.LastLogTerm == rf.lastTerm() &&
     args.LastLogIndex >= rf.lastIndex()";
 
-/// How far the reader is.
+/// The reader's progress.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Lesson {
-    /// The numbers of the lines that the reader has chosen, the newest last.
+    /// The line numbers that the reader has chosen, oldest first.
     pub guesses: Vec<u32>,
 }
 
-/// What a chosen line is.
+/// How close a guess is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Guess {
-    /// The wrong line.
+    /// The buggy line.
     Found,
-    /// It gives the vote that breaks the rule, but does not decide.
+    /// A line that grants the invalid vote but does not make the decision.
     Near,
-    /// It has nothing to do with the bug.
+    /// A line unrelated to the bug.
     Missed,
 }
 
-/// The code to look at, one list for each function.
+/// The source lines to show, grouped by function.
 pub(crate) fn listing(program: &Program) -> Vec<Vec<SourceLine>> {
     FUNCTIONS.map(|name| function(program, name)).into()
 }
 
-/// The number of the wrong line.
+/// The line number of the bug.
 pub(crate) fn answer(program: &Program) -> Option<u32> {
     let mut lines = listing(program).into_iter().flatten();
     let wrong = lines.find(|line| line.text.trim().starts_with(WRONG));
@@ -48,7 +48,7 @@ pub(crate) fn answer(program: &Program) -> Option<u32> {
 }
 
 impl Lesson {
-    /// The newest chosen line, and what it is.
+    /// The most recently chosen line and how close it is.
     pub(crate) fn guess(&self, program: &Program) -> Option<(u32, Guess)> {
         let number = *self.guesses.last()?;
         let mut lines = listing(program).into_iter().flatten();
@@ -71,7 +71,7 @@ mod tests {
     const RUN: &[u8] = include_bytes!("../../../../www/own-raft.lesson.run");
 
     #[test]
-    fn the_run_shows_the_bug_and_only_the_wrong_line_is_the_answer() {
+    fn only_buggy_line_is_accepted_as_answer() {
         let run = SavedRun::read(RUN).expect("record it again, as docs/internals/own-raft.md says");
         let cause = run.result.cause.expect("it breaks a rule");
         assert_eq!(cause.kind().key, "summary-older-log");

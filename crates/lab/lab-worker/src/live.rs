@@ -1,4 +1,4 @@
-//! Servers that are driven by hand: actions on the stage become orders to the user's program.
+//! Interactive control of the user's servers: translates UI actions into orders for the program.
 
 use lab::{Begin, COMMAND_MAX, Live, Machine, MessageOrder, Order, Program, RefusedOrder, Stopped};
 use types::{
@@ -17,28 +17,27 @@ use crate::{
     run::{Place, TraceRun},
 };
 
-/// The settings of the playground that the user's servers follow: the longest latency, and how many
-/// messages are lost.
+/// The playground settings that apply to the user's servers: maximum latency and message loss rate.
 const LATENCY: &str = "latency_ms_max";
 const LOSS: &str = "loss_permille";
 
-/// After an action, the servers run for so long that its first effects are seen.
+/// How long the servers run after an action, so that its first effects are visible.
 const AFTER_US: u64 = 1_000;
-/// A step ends after so much time if nothing happens.
+/// Maximum duration of a step in which nothing happens.
 const STEP_US_MAX: u64 = 2_000_000;
-/// The stores of a TinyKV get so much time to start or to stop.
+/// Timeout for a TinyKV store to start or stop.
 const STORE_US_MAX: u64 = 5_000_000;
 
-/// A program with the user's servers.
+/// The user's compiled program.
 #[derive(Debug)]
 pub struct UserProgram {
-    /// What runs it.
+    /// Executes the program.
     pub machine: Box<dyn Machine>,
-    /// What the kit has packed into it.
+    /// The metadata embedded by the kit.
     pub program: Program,
 }
 
-/// The user's servers while they are driven by hand.
+/// An interactive session with the user's servers.
 #[derive(Debug)]
 pub(crate) struct Session {
     live: Live<Box<dyn Machine>>,
@@ -46,7 +45,7 @@ pub(crate) struct Session {
 }
 
 impl Session {
-    /// Starts the servers, and lets them run up to the moment from which they take orders.
+    /// Starts the servers and runs them until they accept orders.
     pub(crate) fn new(program: UserProgram, begin: Begin, run: &mut TraceRun) -> Self {
         let UserProgram { machine, program } = program;
         let stores = match begin {
@@ -63,7 +62,7 @@ impl Session {
         session
     }
 
-    /// Lets the servers run as long as stores are about to start or to stop.
+    /// Runs the servers until pending store starts and stops have completed.
     fn await_stores(&mut self, run: &mut TraceRun, is_changing: impl Fn(&TraceRun) -> bool) {
         let until = self.now().plus(STORE_US_MAX);
         while is_changing(run) && self.now() < until && self.stopped().is_none() {
@@ -71,18 +70,18 @@ impl Session {
         }
     }
 
-    /// Ends it. The program can run again.
+    /// Ends the session and returns the program for reuse.
     pub(crate) fn end(self) -> UserProgram {
         let (machine, program) = self.live.into_machine();
         UserProgram { machine, program }
     }
 
-    /// Where the servers are.
+    /// The current virtual time of the servers.
     pub(crate) fn now(&self) -> VirtualTime {
         VirtualTime::new(safe(self.live.now_us()))
     }
 
-    /// The newest moment. Some lines of a TinyKV belong to no moment, so its clock counts.
+    /// The latest moment. Some TinyKV trace lines are not indexed, so the clock is used as well.
     pub(crate) fn present(&self, run: &TraceRun) -> At {
         let mut at = run.moment(run.end());
         if run.has_stores() {
@@ -91,18 +90,18 @@ impl Session {
         at
     }
 
-    /// What stops the servers.
+    /// Why the servers have stopped, if they have.
     pub(crate) const fn stopped(&self) -> Option<&Stopped> {
         self.live.stopped()
     }
 
-    /// Lets the servers run up to an instant, unless something stops them before.
+    /// Runs the servers up to `until`, unless they stop earlier.
     pub(crate) fn run(&mut self, run: &mut TraceRun, until: VirtualTime) {
         while !(self.live.is_ours() && self.live.now_us() >= until.get()) && self.live.step() {}
         run.extend(self.live.take_lines());
     }
 
-    /// Lets the servers run until something is seen. Returns the moment.
+    /// Runs the servers until the next visible event, and returns its position.
     pub(crate) fn step(&mut self, run: &mut TraceRun) -> Place {
         let (end, until) = (run.end(), self.now().plus(STEP_US_MAX));
         while self.now() < until && self.stopped().is_none() {
@@ -115,7 +114,7 @@ impl Session {
         run.end()
     }
 
-    /// Makes an earlier moment the present, and carries out an action there.
+    /// Executes an action at `now`, rewinding first if that is in the past.
     pub(crate) fn act(
         &mut self,
         run: &mut TraceRun,
@@ -141,7 +140,7 @@ impl Session {
     }
 }
 
-/// The first broken rule, as the page shows it. Absent if nothing stops the servers.
+/// Converts the first invariant violation for the page. Returns `None` if there is none.
 pub(crate) fn violation(stopped: Option<&Stopped>) -> Option<Violation> {
     let Some(Stopped::Broken { rule, .. }) = stopped else {
         return None;
@@ -164,7 +163,7 @@ pub(crate) fn violation(stopped: Option<&Stopped>) -> Option<Violation> {
     })
 }
 
-/// What the user's servers must do for an action on the stage.
+/// Translates a UI action into an order for the user's servers.
 pub(crate) fn order(run: &TraceRun, action: &Action) -> Result<Order, Misuse> {
     if let Some(order) = run.store_order(action) {
         return order;
@@ -214,7 +213,7 @@ fn server(store: StoreId) -> Result<u32, Misuse> {
     u32::try_from(store.get()).map_err(|_| Misuse::NoSuchStore { store })
 }
 
-/// All ways from one group to another.
+/// All directed links between different groups.
 fn between(groups: &[Vec<StoreId>]) -> Result<Vec<(u32, u32)>, Misuse> {
     let mut ways = Vec::new();
     for from in groups {
@@ -230,8 +229,8 @@ fn between(groups: &[Vec<StoreId>]) -> Result<Vec<(u32, u32)>, Misuse> {
     Ok(ways)
 }
 
-/// The command for the student's `Start`. A Raft knows no keys, so what has no value is the whole
-/// command.
+/// The command for the student's `Start`. Raft has no notion of keys, so a key without a value is
+/// used as the whole command.
 fn text(command: &Command) -> Result<String, Misuse> {
     let Command::Put { key, value, .. } = command else {
         return Err(Misuse::OwnServers);
@@ -269,7 +268,7 @@ pub(crate) fn misuse(refused: RefusedOrder) -> Misuse {
 }
 
 impl TraceRun {
-    /// The number of the request to which a message belongs, if it is on its way.
+    /// The request number of a message, if the message is in flight.
     fn request_of(&self, id: MadeBy) -> Option<u64> {
         let place = usize::try_from(id.event.seq).ok()?;
         let way = self

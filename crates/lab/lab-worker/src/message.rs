@@ -14,12 +14,12 @@ use crate::{
     run::{MessageWay, Place, TraceRun},
 };
 
-/// On the reliable network of the labs a message takes no time. Those that take less than this, in
-/// microseconds, are drawn in the middle of their way, as long as their arrival is not shown.
+/// Messages take no time on the labs' reliable network. A message faster than this, in
+/// microseconds, is drawn halfway along its link until its arrival is shown.
 pub(crate) const QUICK_US: u64 = 1_000;
 
 impl MessageWay {
-    /// Whether it takes almost no time.
+    /// Whether the message arrives almost instantly.
     pub(crate) fn is_quick(&self) -> bool {
         let took = self.end.map(|(_, us)| us.saturating_sub(self.sent.1));
         took.is_some_and(|us| us < QUICK_US)
@@ -27,7 +27,7 @@ impl MessageWay {
 }
 
 impl TraceRun {
-    /// A message as it is drawn, absent if its request cannot be read.
+    /// The frame data of a message, or `None` if its request cannot be parsed.
     pub(crate) fn message(&self, way: &MessageWay) -> Option<MessageFrame> {
         let request = self.request(way)?;
         let reply = way.end.filter(|_| way.is_answer && way.loss.is_none());
@@ -43,7 +43,7 @@ impl TraceRun {
         let says_yes = reply.as_ref().and_then(|fields| fields.says_yes(kind));
         let term = reply.as_ref().and_then(Fields::term);
         let term = term.or_else(|| request.fields.term()).unwrap_or(0);
-        // After the end of a run, nobody knows when a message arrives.
+        // The arrival time is unknown if the run ended first.
         let takes_us = way.takes_us.unwrap_or(QUICK_US);
         let due = way.end.map_or(way.sent.1 + takes_us, |(_, us)| us);
         Some(MessageFrame {
@@ -72,7 +72,7 @@ impl TraceRun {
                 .message(way)
                 .filter(|_| self.is_on_its_way(way, at.now));
         };
-        // It stays where it was, whenever it arrives.
+        // A held message stays in place, regardless of when it arrives.
         let mut message = self.message(&MessageWay { end: None, ..*way })?;
         message.held = Some(Held {
             since: VirtualTime::new(since),
@@ -81,11 +81,11 @@ impl TraceRun {
         Some(message)
     }
 
-    /// A lost message.
+    /// The frame data of a lost message.
     pub(crate) fn lost(&self, way: &MessageWay) -> Option<LostMessage> {
         let mut message = self.message(way)?;
         let (_, at) = way.end?;
-        // It would have gone on.
+        // Extend the due time, so that the message is lost partway along its link.
         message.due = message.due.plus(at - way.sent.1).plus(QUICK_US);
         Some(LostMessage {
             message,
@@ -131,7 +131,7 @@ fn detail(
     }
 }
 
-/// A number that the page can hold. A file may say anything.
+/// Clamps a number from an untrusted file to a range that is safe in JavaScript.
 pub(crate) fn safe(number: u64) -> u64 {
     number.min(types::id::MAX_SAFE / 2)
 }
@@ -140,12 +140,12 @@ pub(crate) fn index(number: u64) -> LogIndex {
     LogIndex::new(safe(number))
 }
 
-/// The server, or the store of a peer.
+/// The store ID of a server or peer.
 pub(crate) fn store(server: u32) -> StoreId {
     StoreId::new(u64::from(store_of(server)))
 }
 
-/// The event of a line.
+/// The event ID of a trace line.
 pub(crate) const fn event(place: Place) -> EventId {
     EventId {
         segment: 1,

@@ -1,4 +1,4 @@
-//! Answers the page's questions about a run, in the words of the conductor.
+//! Serves the page's requests about a trace, using the conductor's protocol.
 
 use lab::{Begin, Schedule};
 use protocol::{
@@ -23,7 +23,7 @@ use crate::{
 
 const NO_TRACE: &str = "this is no trace of servers; run your program with the newest raftkit.go";
 
-/// Shows one run after the other. With the user's program, he can act on the servers.
+/// Replays one run at a time. If the user's program is loaded, they can also control the servers.
 #[derive(Debug, Default)]
 pub struct Player {
     run: Option<TraceRun>,
@@ -31,15 +31,15 @@ pub struct Player {
     at: At,
     /// The shown Raft group.
     group: u32,
-    /// The shown run, if it can go on by hand.
+    /// The schedule of the shown run, if the user can take it over.
     schedule: Option<Schedule>,
-    /// Absent while its servers are driven by hand.
+    /// `None` while an interactive session owns the program.
     program: Option<UserProgram>,
     session: Option<Session>,
 }
 
 impl Player {
-    /// The next runs are of this program.
+    /// Sets the program for subsequent runs.
     pub fn take_program(&mut self, program: UserProgram) {
         self.session = None;
         self.program = Some(program);
@@ -55,7 +55,7 @@ impl Player {
         self.session.is_some()
     }
 
-    /// Answers a message. Most of the conductor's messages mean nothing for such a run.
+    /// Handles a message. Most conductor messages do not apply to a trace and are ignored.
     pub fn answer(&mut self, message: ToConductor) -> Option<FromConductor> {
         let (ask, result) = match message {
             ToConductor::Watch { ask, run } => (ask, self.watch(run)),
@@ -118,10 +118,11 @@ impl Player {
         }
     }
 
-    /// Carries out an action at the shown moment. From there on, no test drives the servers.
+    /// Executes an action at the current moment. From then on, the test no longer drives the
+    /// servers.
     fn act(&mut self, action: &Action) -> Result<Acted, Misuse> {
         let run = self.run.as_mut().ok_or(Misuse::OwnServers)?;
-        // To repeat a run takes time, so this comes first. What is on its way is known later.
+        // Validate first, because replaying is slow. In-flight messages are known only afterward.
         match live::order(run, action) {
             Ok(_) | Err(Misuse::NoSuchMessage { .. }) => {}
             Err(misuse) => return Err(misuse),
@@ -166,7 +167,7 @@ impl Player {
         })
     }
 
-    /// Lets servers that are driven by hand run on, if somebody wants to see what comes.
+    /// Advances an interactive session if `to` lies beyond the end of its trace.
     fn run_on(&mut self, to: Goal) -> Goal {
         let (Some(session), Some(run)) = (&mut self.session, &mut self.run) else {
             return to;
@@ -215,7 +216,7 @@ impl Player {
             }
         };
         self.at.place = self.at.place.min(run.end());
-        // Only what arrived while time went on is new. What a jump skips is not shown.
+        // Show arrivals only during normal playback, not those skipped by a jump.
         let is_jump = !matches!(to, Goal::Event(_)) && self.at.now.since(before.now) > JUMP_US;
         let since = match self.at.place >= before.place && !is_jump {
             true => before.place,
@@ -231,7 +232,7 @@ fn refusal(reason: &str) -> ReplayError {
     }
 }
 
-/// All that the page needs to show a run.
+/// Everything the page needs to show a newly opened run.
 fn opened(run: &TraceRun, at: At, group: u32) -> ReplayResult {
     ReplayResult {
         film: run.film(at.place, group),
@@ -242,9 +243,8 @@ fn opened(run: &TraceRun, at: At, group: u32) -> ReplayResult {
 }
 
 impl TraceRun {
-    /// The moment at which a server did something: right after its last state at that instant, with
-    /// the answer that it sends then. Without a server, or if it did nothing, all of the instant
-    /// counts.
+    /// The moment right after a server's last state change at time `at`, including the reply that
+    /// it sends. If `server` is `None` or did nothing, returns the end of that instant.
     fn after_step(&self, at: VirtualTime, server: Option<StoreId>) -> At {
         let end = self.after(at);
         let is_it = |place: &Place| {
@@ -263,21 +263,21 @@ impl TraceRun {
         At { place, now: at }
     }
 
-    /// The Raft group of the last line before a moment that is about one.
+    /// The Raft group of the last state line before `place`.
     fn group_at(&self, place: Place) -> u32 {
         let states = (0..place).rev();
         let mut states = states.filter(|line| matches!(self.line(*line), Some(Line::State(_))));
         states.next().map_or(0, |line| self.group(line))
     }
 
-    /// Whether a message leaves with this line.
+    /// Whether this line sends a message.
     fn is_sent_by(&self, place: Place) -> bool {
         self.ways
             .binary_search_by_key(&place, |way| way.sent.0)
             .is_ok()
     }
 
-    /// The next message that takes no time, up to an instant: the moment at which it is on its way.
+    /// The position at which the next instant message is in flight, if it is sent by `until`.
     fn next_quick(&self, from: Place, until: VirtualTime) -> Option<Place> {
         let first = self.ways.partition_point(|way| way.sent.0 < from);
         let mut later = self.ways[first..].iter();
@@ -285,7 +285,7 @@ impl TraceRun {
         (next.sent.1 <= until.get()).then_some(next.sent.0 + 1)
     }
 
-    /// Whether something is seen right after this line.
+    /// Whether this line causes a visible change.
     fn is_step(&self, line: Place) -> bool {
         match self.line(line) {
             Some(Line::State(_) | Line::Request(_) | Line::Start { .. } | Line::Crash { .. }) => {
@@ -298,7 +298,7 @@ impl TraceRun {
         }
     }
 
-    /// The next moment at which something is seen.
+    /// The position after the next visible change.
     pub(crate) fn next_step(&self, place: Place) -> Option<Place> {
         let next = (place..self.end()).find(|line| self.is_step(*line));
         next.map(|line| line + 1)

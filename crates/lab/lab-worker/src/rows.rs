@@ -1,18 +1,18 @@
-//! The meaning of the rows in a TinyKV's databases, by the keys and protocol buffers of the course.
+//! Decodes TinyKV database rows, using the course's key layout and protobuf messages.
 
 use i18n::format::{ends, shown};
 use lab::DiskRow;
 
-/// A row in words.
+/// A human-readable row.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct DecodedRow {
-    /// What it is, for example `R1 raft log 7`.
+    /// A description, for example `R1 raft log 7`.
     pub meaning: String,
-    /// Its fields, with the names of the course. Empty if its value cannot be read.
+    /// The fields, named as in the course. Empty if the value cannot be decoded.
     pub fields: Vec<(&'static str, String)>,
 }
 
-/// What the key of a row stands for. Most have the id of a region.
+/// The kind of a row, derived from its key. Most variants contain a region ID.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RowKind {
     /// The ids of the cluster and of the store.
@@ -21,11 +21,11 @@ pub(crate) enum RowKind {
     RaftLog(u64, u64),
     /// Term, vote, commit index and last entry.
     RaftState(u64),
-    /// The applied index, and where the log begins.
+    /// The applied index and the truncated state.
     ApplyState(u64),
-    /// Keys, epoch and peers.
+    /// Key range, epoch and peers.
     RegionState(u64),
-    /// A key of a client, or one that the course does not have.
+    /// A client key, or a key that the course does not define.
     Other,
 }
 
@@ -46,7 +46,7 @@ impl RowKind {
         }
     }
 
-    /// The region whose raft, apply or region state it is.
+    /// The region ID, if this is a Raft, apply or region state.
     pub(crate) const fn state_of(self) -> Option<u64> {
         match self {
             Self::RaftState(region) | Self::ApplyState(region) | Self::RegionState(region) => {
@@ -60,7 +60,7 @@ impl RowKind {
 /// The state of a peer that was removed.
 const TOMBSTONE: u64 = 2;
 
-/// Reads a row.
+/// Decodes a row.
 pub(crate) fn decode(row: &DiskRow) -> DecodedRow {
     let value = Message::read(&row.value);
     let (meaning, fields) = match RowKind::of(&row.key) {
@@ -91,13 +91,13 @@ pub(crate) fn decode(row: &DiskRow) -> DecodedRow {
         RowKind::RegionState(region) => (format!("R{region} region state"), region_fields(&value)),
         RowKind::Other => return data(row),
     };
-    // A field that is left out is zero, but only in a message that can be read to its end.
+    // Omitted fields default to zero, but only if the whole message could be parsed.
     let is_read = value.is_whole && row.is_whole();
     let fields = if is_read { fields } else { Vec::new() };
     DecodedRow { meaning, fields }
 }
 
-/// A value, with a sign if the trace has only its beginning.
+/// Formats a value, with an ellipsis if the trace truncated it.
 pub(crate) fn shown_value(row: &DiskRow) -> String {
     shown(&row.value) + if row.is_whole() { "" } else { "…" }
 }
@@ -125,12 +125,12 @@ fn region_fields(state: &Message<'_>) -> Vec<(&'static str, String)> {
     fields
 }
 
-/// A peer as its id and its store.
+/// Formats a peer as its ID and its store.
 fn peer(peer: &Message<'_>) -> String {
     format!("{}@S{}", peer.number(1), peer.number(2))
 }
 
-/// The fields of an entry. Students choose what its data are, and most choose a `RaftCmdRequest`.
+/// The fields of a log entry. Students define the data format, and most use `RaftCmdRequest`.
 fn entry(entry: &Message<'_>, row: &DiskRow) -> Vec<(&'static str, String)> {
     let term = ("term", entry.number(2).to_string());
     if !(entry.is_whole && row.is_whole()) {
@@ -156,7 +156,7 @@ fn change(change: &Message<'_>) -> &'static str {
     }
 }
 
-/// A `RaftCmdRequest`; absent if these bytes are something else.
+/// Describes a `RaftCmdRequest`, or returns `None` if the bytes are something else.
 fn request(request: &Message<'_>) -> Option<String> {
     let command = |one: Message<'_>| {
         let key = |field| shown(one.message(field).bytes(2));
@@ -186,9 +186,9 @@ fn request(request: &Message<'_>) -> Option<String> {
     })
 }
 
-/// A message of protocol buffers, as far as it can be read.
+/// A protobuf message, parsed up to the first error.
 struct Message<'a> {
-    /// The number of each field, and its value: a number, or bytes.
+    /// Each field's number, integer value and bytes.
     fields: Vec<(u64, u64, &'a [u8])>,
     is_whole: bool,
 }
@@ -216,7 +216,7 @@ impl<'a> Message<'a> {
         self.get(number).map_or(0, |field| field.1)
     }
 
-    /// The fields from 1 on, which are numbers with these names.
+    /// Reads consecutive integer fields, starting at field 1, and pairs them with `names`.
     fn numbers(&self, names: &[&'static str]) -> Vec<(&'static str, String)> {
         let named = |(nth, name): (u64, &&'static str)| (*name, self.number(nth).to_string());
         (1..).zip(names).map(named).collect()
@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn states_have_the_fields_of_the_course() {
+    fn states_use_course_field_names() {
         let raft = [inner(1, &[8, 6, 24, 0xac, 2]), vec![16, 9, 24, 6]].concat();
         assert_eq!(
             words(&key(2, &[2]), &raft, 0),
@@ -307,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_names_its_command_and_guesses_nothing() {
+    fn entry_shows_command_only_when_recognized() {
         let log = key(2, &[1, 0, 0, 0, 0, 0, 0, 0, 9]);
         let entry = |kind, data: &[u8]| [vec![8, kind, 16, 6, 24, 9], inner(4, data)].concat();
         let put = inner(4, &[inner(2, b"k"), inner(3, b"v")].concat());

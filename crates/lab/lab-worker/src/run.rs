@@ -1,4 +1,4 @@
-//! A run by the lines of its trace, and how to get to any moment of it.
+//! An indexed trace that supports seeking to any moment.
 
 use lab::StoreHistory;
 use trace::{
@@ -12,41 +12,41 @@ use types::{
 
 use crate::{message::safe, world::World};
 
-/// The state is kept after every so many lines, so that each moment is a short way from one.
+/// Number of lines between state checkpoints, which keep seeks fast.
 const KEPT_EVERY: usize = 512;
 
-/// A moment of a run: how many lines of the trace lie before it.
+/// A position in a run: the number of trace lines before it.
 pub(crate) type Place = usize;
 
-/// A line of the trace in the text.
+/// The byte range and time of a trace line.
 #[derive(Debug, Clone, Copy)]
 struct LineAt {
     begin: usize,
     end: usize,
     us: u64,
-    /// Whether it can change a server or a link. If not, it is never parsed again to find a moment.
+    /// Whether the line can change a server or a link. If not, seeking does not parse it again.
     is_heeded: bool,
 }
 
-/// The way of a request or of its answer.
+/// The lifecycle of one request or reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct MessageWay {
     /// The line of the request.
     pub(crate) request: Place,
-    /// What the request is for, and its term if that is certain.
+    /// The kind of the request, and its term if known.
     pub(crate) asks: (Kind, Option<u64>),
     pub(crate) is_answer: bool,
     pub(crate) from: u32,
     pub(crate) to: u32,
     /// The line that sends it, and its time in microseconds.
     pub(crate) sent: (Place, u64),
-    /// How long it will take, in microseconds, if somebody watches the run as it happens.
+    /// The expected latency in microseconds. Known only in interactive runs.
     pub(crate) takes_us: Option<u64>,
-    /// Since when a person held it last, in microseconds, and between which lines.
+    /// The most recent hold: its start time in microseconds and its range of lines.
     pub(crate) held: Option<(u64, Place, Place)>,
-    /// The line at which it arrives or is lost. Absent if the run ended before.
+    /// The line and time at which it arrives or is lost, or `None` if the run ended first.
     pub(crate) end: Option<(Place, u64)>,
-    /// Present if it is lost.
+    /// Why the message was lost, if it was.
     pub(crate) loss: Option<LossReason>,
 }
 
@@ -56,18 +56,18 @@ pub(crate) struct TraceRun {
     text: Vec<u8>,
     lines: Vec<LineAt>,
     pub(crate) ways: Vec<MessageWay>,
-    /// The ends of messages: the line, and the place in `ways`. In order.
+    /// Message arrivals and losses, in order: the line and the index into `ways`.
     pub(crate) ends: Vec<(Place, usize)>,
     reader: Reader,
     /// The state before each [`KEPT_EVERY`]th line.
     kept: Vec<World>,
     /// The state after the last line.
     newest: World,
-    /// The moments after which the timeline shows something else of a server.
+    /// The positions at which a server's state on the timeline changes.
     pub(crate) changes: Vec<Place>,
-    /// The index of the entry that the run is about; 0 for none. Frames have the entries around it.
+    /// The log index to focus on, or 0 for none. Frames include the entries around it.
     pub(crate) entry: u64,
-    /// What the other lines tell about the stores of a TinyKV.
+    /// Store status and user operations of a TinyKV run.
     pub(crate) history: StoreHistory,
 }
 
@@ -133,23 +133,23 @@ impl TraceRun {
         self.lines.len()
     }
 
-    /// The time of a moment: that of the last line before it, in microseconds.
+    /// The time of the last line before `place`, in microseconds.
     pub(crate) fn us(&self, place: Place) -> u64 {
         let last = place.checked_sub(1).and_then(|last| self.lines.get(last));
         last.map_or(0, |line| line.us)
     }
 
-    /// The moment after everything that happened up to an instant.
+    /// The position after all events up to and including time `at`.
     pub(crate) fn after(&self, at: VirtualTime) -> Place {
         self.lines.partition_point(|line| line.us <= at.get())
     }
 
-    /// What a line tells.
+    /// Parses the line at `place`.
     pub(crate) fn line(&self, place: Place) -> Option<Line<'_>> {
         self.timed(place).map(|timed| timed.line)
     }
 
-    /// The Raft group that a line is about.
+    /// The Raft group that a line belongs to.
     pub(crate) fn group(&self, place: Place) -> u32 {
         self.timed(place).map_or(0, |timed| timed.group)
     }
@@ -178,7 +178,7 @@ impl TraceRun {
         world
     }
 
-    /// Carries out one line.
+    /// Applies one line to `world`.
     pub(crate) fn carry_out(&self, place: Place, world: &mut World) {
         let is_heeded = self.lines.get(place).is_some_and(|line| line.is_heeded);
         match is_heeded.then(|| self.timed(place)).flatten() {
@@ -193,7 +193,7 @@ impl TraceRun {
             }
             Some(Timed { group, line, .. }) => {
                 if let (0, Line::Crash { server, .. }) = (group, &line) {
-                    // The trace tells nothing more of the calls of a crashed server.
+                    // The trace has no further events for the calls of a crashed server.
                     let is_of_other = |way: &usize| self.ways[*way].caller() != *server;
                     world.flying.retain(is_of_other);
                 }
@@ -210,7 +210,7 @@ impl TraceRun {
             .extend(sent.ok().filter(|way| !self.ways[*way].is_lost_at_once()));
     }
 
-    /// The messages that end or leave with a line.
+    /// The messages that end or are sent at this line.
     fn ways_at(&self, place: Place) -> impl Iterator<Item = usize> {
         let ended = self.ends.binary_search_by_key(&place, |(place, _)| *place);
         let sent = self.ways.binary_search_by_key(&place, |way| way.sent.0);
@@ -220,7 +220,7 @@ impl TraceRun {
 }
 
 impl MessageWay {
-    /// Takes in what a line tells of a message that stays on its way.
+    /// Applies a latency or hold update to an in-flight message.
     fn travel(&mut self, step: &Step<'_>, (place, now): (Place, u64)) {
         match *step {
             Step::Takes(us) => self.takes_us = Some(safe(us)),
@@ -231,7 +231,7 @@ impl MessageWay {
         }
     }
 
-    /// Since when a person holds it at a moment, in microseconds; absent if nobody does.
+    /// When the user's hold began, in microseconds, or `None` if the message is not held at `at`.
     pub(crate) fn held_since(&self, at: Place) -> Option<u64> {
         let (since, from, to) = self.held?;
         (from < at && at <= to).then_some(since)
@@ -242,21 +242,21 @@ impl MessageWay {
         if self.is_answer { self.to } else { self.from }
     }
 
-    /// Whether it never left, because its link was cut.
+    /// Whether the message was dropped when sent, because its link was cut.
     fn is_lost_at_once(&self) -> bool {
         self.end == Some(self.sent)
     }
 }
 
-/// Reads the lines once, from the first to the last.
+/// Indexes the trace in a single pass.
 #[derive(Debug, Default)]
 struct Reader {
-    /// The first of the new lines. What was read before is settled.
+    /// The first line of the current batch. Results for earlier lines are final.
     first: Place,
-    /// The ends of messages in these lines: the line, and the place in the list of messages.
+    /// Message arrivals and losses in this batch: the line and the message index.
     ends: Vec<(Place, usize)>,
-    /// The newest message of each request, as its place in `ways`, and whether its link was cut
-    /// when it left.
+    /// The latest message of each request: its index into `ways`, and whether its link was cut when
+    /// it was sent.
     open: SortedMap<u64, (usize, bool)>,
     vote_encoding: VoteEncoding,
     stores: SortedSet<u32>,
@@ -269,7 +269,7 @@ struct Reader {
 
 impl Reader {
     fn take(&mut self, timed: &Timed<'_>, place: Place, ways: &mut Vec<MessageWay>) {
-        // Time never goes back, whatever a file says.
+        // Keep time monotonic, even for a malformed file.
         self.us = self.us.max(safe(timed.us));
         let here = (place, self.us);
         match &timed.line {
@@ -319,7 +319,7 @@ impl Reader {
                 };
                 self.send(request.rpc, way, ways);
             }
-            // A message of a TinyKV that has arrived is not lost. It only gets no answer.
+            // A delivered TinyKV message is not lost. It just gets no reply.
             Line::Progress {
                 rpc,
                 step: Step::Lost,
@@ -373,8 +373,8 @@ impl Reader {
                     (false, true) => LossReason::Down,
                     (false, false) => LossReason::Chance,
                 };
-                // The caller hears of it later, but the message never left. If somebody has seen it
-                // on its way, it is lost now.
+                // The caller sees the failure later, but the message was never sent. If an earlier
+                // batch already showed it in flight, it is lost now instead.
                 let never_left = (is_cut || is_down) && way.sent.0 >= self.first;
                 (if never_left { way.sent } else { here }, Some(loss))
             }

@@ -1,18 +1,18 @@
-//! Lines of the user's code, as the page quotes them.
+//! Source excerpts of the user's code.
 
 use lab::Program;
 use lab_protocol::view::SourceLine;
 use trace::Code;
 
-/// A tab in Go is as wide as this.
+/// Replacement for a tab character.
 const TAB: &str = "    ";
-/// Longer lines are cut, in characters.
+/// Maximum line length in characters. Longer lines are truncated.
 const LINE_MAX: usize = 200;
-/// A quote goes up so many lines at most to show the condition of its line.
+/// Maximum number of lines to search upward for the enclosing `if`.
 const CONDITION_MAX: usize = 7;
 
-/// The line of `code`, with so many lines around it, and then also with its condition if that is
-/// near. Empty if the program has no such line.
+/// The line of `code` with `around` lines of context, extended to a nearby enclosing `if` unless
+/// `around` is 0. Empty if the program has no such line.
 pub(crate) fn quote(program: &Program, code: &Code, around: u32) -> Vec<SourceLine> {
     let Some(file) = program.files.iter().find(|file| file.name == code.file) else {
         return Vec::new();
@@ -47,7 +47,7 @@ pub(crate) fn quote(program: &Program, code: &Code, around: u32) -> Vec<SourceLi
     lines
 }
 
-/// The line with the `if` whose block has line `number`.
+/// The line number of the `if` whose block contains line `number`.
 fn condition(text: &str, number: u32) -> Option<u32> {
     let lines = (1..=number).zip(text.lines());
     let mut lines: Vec<_> = lines.filter(|(_, text)| !text.trim().is_empty()).collect();
@@ -61,7 +61,7 @@ fn indentation(line: &str) -> usize {
     line.len() - line.trim_start().len()
 }
 
-/// The lines of a method, from its head to its last brace. Empty if the program has none.
+/// The lines of a method, from its signature to its closing brace. Empty if it does not exist.
 pub(crate) fn function(program: &Program, name: &str) -> Vec<SourceLine> {
     let head = format!(") {name}(");
     let mut lines = Vec::new();
@@ -88,7 +88,7 @@ mod tests {
     use crate::tests::{code, program};
 
     #[test]
-    fn a_line_is_quoted_with_its_surroundings_and_without_what_they_share() {
+    fn quote_includes_context_and_is_dedented() {
         let program = program();
         let quoted = quote(&program, &code(4), 1);
         let texts: Vec<_> = quoted
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn a_quote_goes_up_to_the_condition_of_its_line() {
+    fn quote_extends_to_enclosing_condition() {
         let first = |head: &str, between: usize| {
             let mut program = program();
             let steps = "\t\tstep()\n".repeat(between);
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn no_other_line_is_shown_for_one_that_is_not_there() {
+    fn quote_of_missing_line_is_empty() {
         let program = program();
         assert_eq!(quote(&program, &code(0), 2), []);
         assert_eq!(quote(&program, &code(99), 2), []);

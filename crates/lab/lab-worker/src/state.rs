@@ -26,75 +26,75 @@ pub(crate) use self::{
 /// A file that the user chose.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct File {
-    /// Its name.
+    /// The file name.
     pub name: String,
-    /// When it was built, for example `23:41`.
+    /// The modification time, for example `23:41`.
     pub time: String,
 }
 
-/// Why nothing runs.
+/// Why a file could not be opened.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Failure {
-    /// The file with this name is not a program of the kit.
+    /// The named file is not a valid program built by the kit.
     Refused(String, Refusal),
-    /// The file with this name is a run that cannot be shown.
+    /// The named file is a saved run that cannot be read.
     BadRun(String, UnreadableRun),
-    /// The browser started no worker, with this message.
+    /// The browser failed to start a worker, with this error.
     NoWorker(String),
 }
 
-/// How far the runs are.
+/// The status of the search.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Search {
-    /// What is known so far.
+    /// The results so far.
     pub progress: Progress,
-    /// Whether runs are under way.
+    /// Whether any runs are in progress.
     pub is_running: bool,
-    /// How many workers there are.
+    /// Number of workers.
     pub workers: u32,
-    /// Whether the browser had no memory for another worker.
+    /// Whether the browser ran out of memory for workers.
     pub is_memory_full: bool,
 }
 
 /// A build of the user's program.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Build {
-    /// Where it came from.
+    /// The file that the build was loaded from.
     pub file: File,
-    /// The user's folder.
+    /// The program's metadata and sources.
     pub program: Rc<Program>,
-    /// Its runs.
+    /// The search over this build.
     pub search: Search,
-    /// The bugs of the build before; absent for the first one.
+    /// The results of the previous build, or `None` for the first build.
     pub earlier: Option<Earlier>,
 }
 
 /// The run that is shown.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Shown {
-    /// Which run.
+    /// The schedule of the run.
     pub schedule: Schedule,
-    /// What is wrong with it; absent until it ran again, unless the search has kept it.
+    /// Why the run failed. `None` until the rerun finishes, unless the search recorded the cause.
     pub cause: Option<Cause>,
-    /// The result without its lines; absent until the run has ended.
+    /// The result without its lines, or `None` until the run has finished.
     pub result: Option<Box<RunResult>>,
     /// What the program printed, each line with its time in microseconds.
     pub output: Vec<(u64, String)>,
-    /// The time that the playground's stage shows, in microseconds; absent if it shows no run.
+    /// The time shown on the stage in microseconds, or `None` if no run is shown there.
     pub stage_us: Option<u64>,
-    /// The server that is selected there.
+    /// The selected server.
     pub server: Option<u32>,
-    /// The region that is shown there. The servers of a lab are region 1.
+    /// The selected region. The servers of a lab are region 1.
     pub region: u32,
-    /// The moment that the newest question is about, and its answer.
+    /// The time of the most recent *Why?* question, and its answer.
     pub why: Option<(u64, Explanation)>,
     /// The number of questions asked.
     pub questions: u32,
-    /// The faults that the test caused.
+    /// The faults that the test injected.
     pub actions: TestActions,
-    /// What the trace shows of each moment of the cause.
+    /// The trace evidence for each moment of the cause.
     pub evidence: Vec<Option<Evidence>>,
-    /// What the servers' fields were.
+    /// The history of the servers' fields.
     pub fields: FieldHistory,
     /// The starts, stops and operations of the stores of a TinyKV.
     pub stores: StoreHistory,
@@ -102,13 +102,13 @@ pub(crate) struct Shown {
     pub disks: DiskHistory,
     /// How much of the trace the histories cover, or `None` while the run is loading.
     pub bytes_read: Option<usize>,
-    /// The test and perhaps the code, if the run comes from a file.
+    /// The test name and any source code, if the run was loaded from a file.
     pub saved: Option<SavedProgram>,
-    /// What the lines of a log prove, if the run comes from one.
+    /// The run reconstructed from a log, if it was loaded from one.
     pub log: Option<Rc<LoggedRun>>,
-    /// How far the reader is, if the run is that of the lesson.
+    /// The reader's progress, if this is the lesson's run.
     pub lesson: Option<Lesson>,
-    /// Whether the user has acted on the servers. Then the test does nothing more.
+    /// Whether the user has taken over the servers, which suspends the test.
     pub is_by_hand: bool,
     /// Whether the run was sent to the stage. Only such a run receives the stage's events.
     pub(crate) is_staged: bool,
@@ -116,7 +116,7 @@ pub(crate) struct Shown {
     pub first_row: u32,
 }
 
-/// What a file with a run tells of its program.
+/// Program metadata from a saved run.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct SavedProgram {
     /// The name of the test.
@@ -126,7 +126,7 @@ pub(crate) struct SavedProgram {
 }
 
 impl Shown {
-    /// A run of which nothing is known yet.
+    /// Creates the state for a run that has not loaded yet.
     pub(crate) fn new(schedule: Schedule) -> Self {
         Self {
             schedule,
@@ -158,19 +158,19 @@ impl Shown {
 pub(crate) struct State {
     /// The file that is being opened.
     pub opening: Option<File>,
-    /// Why the newest file does not run.
+    /// Why the most recent file could not be opened.
     pub failure: Option<Failure>,
-    /// The newest build that runs.
+    /// The most recent valid build.
     pub build: Option<Build>,
-    /// The run that is shown; absent while all tests are.
+    /// The open run, or `None` while the test list is shown.
     pub shown: Option<Shown>,
-    /// The lists that are shown whole.
+    /// The expanded lists.
     pub unfolded: SortedSet<Fold>,
-    /// The servers without a test that the stage shows; absent if it shows none.
+    /// The interactive session without a test, if the stage shows one.
     pub servers: Option<Shown>,
     /// Whether the page shows the cluster instead.
     pub is_hidden: bool,
-    /// Whether the runs go on when the user returns from the cluster.
+    /// Whether to resume the search when the user returns from the cluster.
     pub(crate) resumes: bool,
 }
 
@@ -190,7 +190,7 @@ impl State {
         shown.filter(|shown| shown.is_staged)
     }
 
-    /// The bug that a run shows.
+    /// The bug that a run exposes.
     pub(crate) fn bug_of(&self, run: Schedule) -> Option<&Bug> {
         let bugs = &self.build.as_ref()?.search.progress.bugs;
         bugs.iter().find(|bug| shows(bug, run))
@@ -205,8 +205,8 @@ impl State {
         Some(bug.shortest).filter(|(shortest, _)| *shortest < length)
     }
 
-    /// The failure after the one that is shown: another bug, as long as there is one that was not
-    /// shown as often. Absent if there is no other failure.
+    /// The next failing run to show, cycling through the bugs in round-robin order. Returns `None`
+    /// if there is no other failure.
     pub(crate) fn next_failure(&self) -> Option<Schedule> {
         let bugs = &self.build.as_ref()?.search.progress.bugs;
         let runs = |bug: &Bug| -> Vec<Schedule> { runs_of(bug).collect() };
@@ -223,7 +223,7 @@ impl State {
 }
 
 impl Search {
-    /// How long the planned runs still take, in real milliseconds; absent before the first result.
+    /// Estimated wall-clock milliseconds remaining, or `None` before the first result.
     pub(crate) fn left_ms(&self) -> Option<u64> {
         let Progress {
             runs,
@@ -254,12 +254,12 @@ pub(crate) const fn id(schedule: Schedule) -> ScheduleId {
     (schedule.test, schedule.number)
 }
 
-/// Whether this run shows the bug.
+/// Whether this run exposes the bug.
 fn shows(bug: &Bug, run: Schedule) -> bool {
     bug.first == run || bug.shortest.1 == run || runs_of(bug).any(|one| one == run)
 }
 
-/// The runs that show a bug.
+/// The runs that expose a bug.
 fn runs_of(bug: &Bug) -> impl Iterator<Item = Schedule> {
     bug.tests.iter().flat_map(|of| {
         let test = of.test;

@@ -6,24 +6,24 @@ use log_check::trace::{Code, Moment};
 use protocol::watched::WatchedMoment;
 use types::{id::StoreId, time::VirtualTime};
 
-/// A part of the explanation.
+/// One step of the explanation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Step {
     /// What happened.
     pub title: Text,
-    /// When, in virtual microseconds; absent if it is unknown.
+    /// The time in virtual microseconds, if known.
     pub us: Option<u64>,
-    /// The server that did it; absent if it is unknown.
+    /// The server that acted, if known.
     pub server: Option<u32>,
-    /// Whether it is one of the moments that cannot both be right.
+    /// Whether this is one of the conflicting moments that prove the violation.
     pub is_proof: bool,
-    /// The user's code behind it.
+    /// The responsible line of the user's code.
     pub code: Option<Code>,
-    /// Its place among the moments of the cause; absent if it is none of them.
+    /// Index into the moments of the cause, or `None` if the step is not one of them.
     pub moment: Option<usize>,
 }
 
-/// All steps, in the order of time.
+/// All steps, in chronological order.
 pub(crate) fn steps(cause: &Cause) -> Vec<Step> {
     let at = |title: Text, code: &Code| Step {
         title,
@@ -67,8 +67,8 @@ pub(crate) fn steps(cause: &Cause) -> Vec<Step> {
     steps
 }
 
-/// The step that a run opens with: the one that breaks the rule. Without a broken rule it is the
-/// one to blame, or else the last one whose time is known.
+/// The step at which a run opens: the violation if there is one, otherwise the step at the
+/// responsible line, otherwise the last step with a known time.
 pub(crate) fn first(steps: &[Step], cause: &Cause) -> Option<usize> {
     let last = |is_it: &dyn Fn(&Step) -> bool| {
         let mut steps = steps.iter();
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_opens_where_the_rule_breaks_or_else_at_the_step_to_blame() {
+    fn run_opens_at_violation_or_responsible_step() {
         let panic = |line| {
             Cause::Crash(Crash::Panic {
                 message: String::new(),

@@ -1,4 +1,4 @@
-//! What only the run of a TinyKV has: a scheduler, stores without peers, and operations.
+//! TinyKV-specific parts of a run: the scheduler, stores without peers, and operations.
 
 use lab::Order;
 use types::{
@@ -17,19 +17,19 @@ use crate::{
 };
 
 impl TraceRun {
-    /// Whether it is a run of a TinyKV.
+    /// Whether this is a TinyKV run.
     pub(crate) fn has_stores(&self) -> bool {
         !self.history.lives.is_empty()
     }
 
-    /// Completes a frame of a TinyKV. A store runs or not, whichever peers it has.
+    /// Adds TinyKV state to a frame. A store's status is independent of its peers.
     pub(crate) fn draw_stores(&self, frame: &mut Frame, world: &World) {
         if !self.has_stores() {
             return;
         }
         frame.scheduler = Some(Life::Up);
         frame.settings.preset = Preset::TinyKv;
-        // The trace does not tell at which size a region splits.
+        // The trace does not include the split threshold.
         frame.settings.region_max_bytes = 0;
         let regions = &mut frame.regions;
         regions.sort_by(|one, other| one.region.start.cmp(&other.region.start));
@@ -53,14 +53,14 @@ impl TraceRun {
         }
     }
 
-    /// Whether a message is still between two stores. A store discards some messages before a peer
-    /// sees them, and the trace does not tell that.
+    /// Whether a message is still in flight. A store discards some messages before they reach a
+    /// peer, which the trace does not record.
     pub(crate) fn is_on_its_way(&self, way: &MessageWay, now: VirtualTime) -> bool {
         let due = way.sent.1 + way.takes_us.unwrap_or(QUICK_US);
         !self.has_stores() || way.end.is_some() || now.get() <= due
     }
 
-    /// The crashes and restarts of stores, and what the user asked of regions, in no order.
+    /// Store crashes and restarts, and the user's region operations, in no particular order.
     pub(crate) fn store_actions(&self) -> impl Iterator<Item = Happening> {
         let lives = self.history.lives.iter().filter_map(|change| {
             let before = self
@@ -83,7 +83,7 @@ impl TraceRun {
         })
     }
 
-    /// The order for an action that a TinyKV takes in another way than the servers of a lab.
+    /// Translates the actions that TinyKV handles differently from the servers of a lab.
     pub(crate) fn store_order(&self, action: &Action) -> Option<Result<Order, Misuse>> {
         match action {
             _ if !self.has_stores() => None,
@@ -94,7 +94,7 @@ impl TraceRun {
         }
     }
 
-    /// Whether a store has yet to stop or to start after this action.
+    /// Whether the store start or stop requested by `action` is still pending.
     pub(crate) fn awaits_store(&self, action: &Action) -> bool {
         let (store, is_up) = match action {
             Action::Crash { store } => (store, false),
@@ -105,7 +105,7 @@ impl TraceRun {
         self.history.is_up(store, u64::MAX) == Some(!is_up)
     }
 
-    /// Names the store that gave a wrong answer. The judge knows only the client that got it.
+    /// Attributes a wrong response to the store that sent it. The checker knows only the client.
     pub(crate) fn blame_store(&self, mut violation: Violation) -> Violation {
         let is_it = |us: u64| us == violation.moment.at.get();
         let mut operations = self.history.operations.iter();

@@ -1,4 +1,4 @@
-//! From a file to its bugs, and to the next build. And the texts: both languages are complete.
+//! Tests of the flow from a file to its bugs and the next build, and of locale completeness.
 
 use std::{cell::RefCell, collections::BTreeSet, fs, path::Path, rc::Rc};
 
@@ -55,7 +55,7 @@ const fn run(test: u16, number: u32) -> Schedule {
     Schedule { test, number }
 }
 
-/// A panic in this line, in these schedules of one test.
+/// A bug that panics on `line` in the given schedules of one test.
 fn bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
     Bug {
         cause: Cause::Crash(Crash::Panic {
@@ -74,7 +74,7 @@ fn bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
     }
 }
 
-/// A search that has done so many of 600 runs.
+/// A search that has finished `runs` of 600 runs.
 fn search(runs: u32, bugs: Vec<Bug>) -> Search {
     let mut search = Search {
         is_running: true,
@@ -133,7 +133,7 @@ fn with(state: &mut State, found: Search) {
 }
 
 #[test]
-fn an_unusable_file_says_why_and_changes_nothing_else() {
+fn invalid_file_reports_error_and_keeps_state() {
     let mut state = State::default();
     let refuse = |state: &mut State| {
         state.update(Event::Chosen(file("lab.wasm")));
@@ -152,7 +152,7 @@ fn an_unusable_file_says_why_and_changes_nothing_else() {
 }
 
 #[test]
-fn the_title_is_the_state() {
+fn title_summarizes_search_state() {
     let words = english();
     let say = |search: &Search| words.say(&title(search));
     assert_eq!(say(&Search::default()), "Running the first schedules");
@@ -189,7 +189,7 @@ fn title_does_not_count_unknown_results_as_success() {
 }
 
 #[test]
-fn the_next_failure_is_another_bug_while_there_is_one() {
+fn next_failure_cycles_through_bugs() {
     let mut state = State::default();
     with(
         &mut state,
@@ -214,7 +214,7 @@ fn the_next_failure_is_another_bug_while_there_is_one() {
 }
 
 #[test]
-fn a_shorter_run_of_the_shown_bug_is_offered() {
+fn shorter_run_of_shown_bug_is_offered() {
     let (mut state, mut bug) = (State::default(), bug(4, 0, &[3, 5]));
     let length = |faults| Length { faults, ms: 900 };
     bug.shortest = (length(1), run(0, 5));
@@ -231,7 +231,7 @@ fn a_shorter_run_of_the_shown_bug_is_offered() {
 }
 
 #[test]
-fn after_a_new_build_each_old_bug_is_gone_or_stays() {
+fn new_build_reports_status_of_old_bugs() {
     let mut state = State::default();
     with(
         &mut state,
@@ -256,7 +256,7 @@ fn after_a_new_build_each_old_bug_is_gone_or_stays() {
 }
 
 #[test]
-fn nothing_runs_while_the_cluster_is_shown() {
+fn search_pauses_while_cluster_is_shown() {
     let mut state = State::default();
     with(&mut state, search(90, Vec::new()));
     assert_eq!(
@@ -267,7 +267,7 @@ fn nothing_runs_while_the_cluster_is_shown() {
         state.update(Event::Visible(true)),
         [Effect::Task(Task::Resume(0))]
     );
-    // The user had stopped it.
+    // A search that the user stopped does not resume.
     let mut stopped = search(90, Vec::new());
     stopped.is_running = false;
     state.update(Event::Searched(stopped));
@@ -529,7 +529,7 @@ fn read(folder: &Path, text: &mut String) {
 }
 
 #[test]
-fn both_languages_have_every_text_and_no_other() {
+fn locales_have_no_missing_or_unused_keys() {
     assert_eq!(keys(EN), keys(ZH));
     for text in [EN, ZH] {
         assert!(

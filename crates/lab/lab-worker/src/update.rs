@@ -1,4 +1,4 @@
-//! Changes the state: an event comes in, the state changes, and effects go out.
+//! State transitions: each event updates the state and produces effects.
 
 use std::rc::Rc;
 
@@ -23,11 +23,11 @@ use crate::lesson::{self, Lesson};
 use crate::state::{Build, Earlier, Failure, File, SavedProgram, Search, Shown, State, id};
 use crate::steps;
 
-/// So many runs follow when the planned ones found nothing.
+/// Number of runs added when the user asks for more.
 pub(crate) const MORE_RUNS: u32 = 1_000;
-/// Longer lines of the program's output are cut, in characters.
+/// Maximum length of an output line in characters. Longer lines are truncated.
 const LINE_MAX: usize = 300;
-/// Stands for the schedule of a run that has no test.
+/// Placeholder schedule for a run without a test.
 const NO_SCHEDULE: Schedule = Schedule { test: 0, number: 1 };
 
 /// An input to the state.
@@ -37,19 +37,19 @@ pub enum Event {
     Command(Command),
     /// The user chose or dropped a file, which is being opened.
     Chosen(File),
-    /// The file is a program of the kit, and its tests run.
+    /// The file is a valid program, and its tests are running.
     Opened(Rc<Program>),
-    /// The file is not run.
+    /// The file was rejected.
     Refused(Refusal),
-    /// The browser started no worker.
+    /// The browser failed to start a worker.
     NoWorker(String),
-    /// More is known of the runs.
+    /// The search made progress.
     Searched(Search),
     /// The run that is shown has ended.
     Ran(Box<RunResult>),
-    /// The user chose a file with a run.
+    /// The user chose a saved run.
     Read(Result<Box<SavedRun>, UnreadableRun>),
-    /// The run of the lesson has arrived.
+    /// The lesson's run has loaded.
     Lesson(Result<Box<SavedRun>, UnreadableRun>),
     /// The user opened the run in their log. `None` if it cannot be decoded.
     Log(Option<Rc<LoggedRun>>),
@@ -89,7 +89,7 @@ impl Shown {
         }
     }
 
-    /// Discards all that was read from the trace, because a user action has rewritten it.
+    /// Discards everything read from the trace, because a user action has rewritten it.
     pub(crate) fn take_over(&mut self) {
         self.is_by_hand = true;
         (self.why, self.evidence) = (None, Vec::new());
@@ -120,7 +120,7 @@ impl Shown {
 }
 
 impl State {
-    /// Handles an event, and returns what must be done.
+    /// Handles an event and returns the resulting effects.
     ///
     /// The stage is closed here whenever its run is dropped, so no handler has to do that.
     pub(crate) fn update(&mut self, event: Event) -> Vec<Effect> {
@@ -199,7 +199,7 @@ impl State {
         Effect::Task(Task::Fetch(name))
     }
 
-    /// Shows a run from a file. The tests of a program go on.
+    /// Shows a saved run. Any active search continues.
     fn read(&mut self, run: Result<Box<SavedRun>, UnreadableRun>) -> Option<Effect> {
         let name = self
             .opening
@@ -228,7 +228,7 @@ impl State {
         }
     }
 
-    /// Shows the run in a log, at the second line of its proof or else at its end.
+    /// Shows a run reconstructed from a log, at the second line of its proof or else at its end.
     fn show_log(&mut self, mut log: Rc<LoggedRun>) -> Effect {
         let moments = (1..).zip(&log.moments).filter_map(|(number, moment)| {
             Some(WatchedMoment {
@@ -283,7 +283,7 @@ impl State {
         let mut result = shown.result.as_deref()?.clone();
         result.lines = trace.to_vec();
         if shown.is_by_hand {
-            // The verdict belongs to the run that the test had made.
+            // The verdict applied to the original test run.
             (result.cause, result.reason, result.has_passed) = (None, None, false);
         }
         let name = format!("{test}-{}.run", shown.schedule.number);

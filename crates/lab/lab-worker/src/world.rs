@@ -1,46 +1,46 @@
-//! The state of all servers after a part of the trace.
+//! The state of all servers at a position in the trace.
 
 use trace::{Applied, Kind, Line, Log, Saved, State, Step, StoreLine, VoteEncoding, store_of};
 use types::sorted::{SortedMap, SortedSet};
 
 use crate::{message::safe, run::MessageWay};
 
-/// The state of a server, as its newest line told it.
+/// The most recently traced state of a server.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Server {
-    /// Counts its starts, from 1. Zero before the first one.
+    /// Number of times the server has started.
     pub(crate) starts: u64,
     pub(crate) is_up: bool,
     pub(crate) term: u64,
     pub(crate) vote: Option<u32>,
     pub(crate) leads: bool,
-    /// The term in which it asked for votes last, in this life.
+    /// The last term in which it campaigned since it started.
     campaign: Option<u64>,
     /// The leader that it follows, and that leader's term.
     follows: Option<(u32, u64)>,
-    /// The answers to its campaign: who, and whether it got the vote.
+    /// The responses to its campaign: the voter, and whether the vote was granted.
     pub(crate) votes: Vec<(u32, bool)>,
     pub(crate) commit: u64,
     pub(crate) applied: u64,
     pub(crate) log: Log,
-    /// The last entry that it has saved; absent if the trace does not tell it.
+    /// The last persisted index, or `None` if the trace does not report it.
     pub(crate) saved: Option<u64>,
 }
 
 impl Server {
-    /// Whether it asks for votes. The trace tells only whether a server leads.
+    /// Whether it is campaigning. This is inferred, because the trace reports only leadership.
     pub(crate) fn is_candidate(&self) -> bool {
         let has_leader = self.follows.is_some_and(|(_, term)| term == self.term);
         !self.leads && !has_leader && self.campaign == Some(self.term)
     }
 
-    /// The leader that it knows in its term.
+    /// The known leader of its current term.
     pub(crate) fn leader(&self) -> Option<u32> {
         let known = self.follows.filter(|(_, term)| *term == self.term);
         known.map(|(leader, _)| leader)
     }
 
-    /// The first index in its log. Those before it are in its snapshot.
+    /// The first index in its log. Earlier entries are covered by its snapshot.
     pub(crate) fn first(&self) -> u64 {
         let first = self.log.terms.first().map(|(index, _)| *index);
         first.unwrap_or(self.log.last + 1).max(1)
@@ -65,7 +65,7 @@ impl Server {
         if is_new && vote == Some(id) {
             self.campaign(state.term);
         } else if !is_new && !self.leads && state.leads == Some(false) && self.has_grown(state) {
-            // Only a leader gives entries. A log has no messages that would tell it.
+            // Only a leader sends entries. A user's log file has no messages to infer this from.
             self.campaign = None;
         }
         (self.term, self.vote) = (state.term, vote);
@@ -90,17 +90,17 @@ impl Server {
     }
 }
 
-/// The first key and the one after the last, as hexadecimal digits.
+/// The start key and the exclusive end key, hex-encoded.
 type Keys = (String, String);
-/// The versions of a region's members and of its keys.
+/// A region's configuration version and key range version.
 type Epoch = (u64, u64);
 
 /// A Raft group: the servers of a lab, or a region of a TinyKV.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Group {
-    /// By the numbers of their stores. Some never start.
+    /// Indexed by store ID. Some slots are never started.
     pub(crate) servers: Vec<Server>,
-    /// Its range, if it is a region.
+    /// The key range, if the group is a region.
     pub(crate) keys: Keys,
     pub(crate) epoch: Epoch,
 }
@@ -109,17 +109,17 @@ pub(crate) struct Group {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct World {
     pub(crate) groups: SortedMap<u32, Group>,
-    /// The keys that a region gave away last, and its new epoch. The region that gets them does not
-    /// always tell it.
+    /// The range split off most recently, and its new epoch. The new region does not always report
+    /// them.
     split: Option<(Keys, Epoch)>,
-    /// Links that let nothing through: who sends, and who receives.
+    /// Blocked links as `(from, to)`.
     pub(crate) blocked: SortedSet<(u32, u32)>,
-    /// The messages in flight, as places in the list of the run.
+    /// In-flight messages, as indexes into the run's message list.
     pub(crate) flying: SortedSet<usize>,
 }
 
 impl World {
-    /// What the timeline shows of each server: whether it runs, leads or asks for votes, and its
+    /// What the timeline shows for each server: whether it is up, leader or candidate, and its
     /// term.
     pub(crate) fn roles(&self) -> impl Iterator<Item = (bool, bool, bool, u64)> {
         let role = |one: &Server| (one.is_up, one.leads, one.is_candidate(), one.term);
@@ -136,7 +136,7 @@ impl World {
         &mut servers[store]
     }
 
-    /// Whether [`World::take`] or [`World::progress`] may need a line. Most lines only move a
+    /// Whether [`World::take`] or [`World::progress`] may need this line. Most lines only advance a
     /// message.
     pub(crate) fn heeds(line: &Line<'_>) -> bool {
         match line {
@@ -146,13 +146,13 @@ impl World {
         }
     }
 
-    /// Carries out a line.
+    /// Applies a trace line.
     pub(crate) fn take(&mut self, group: u32, line: &Line<'_>, encoding: VoteEncoding) {
         match line {
             Line::State(state) => {
                 let server = self.server(group, state.server);
                 server.take(state.server, state, encoding);
-                // The log of a peer begins with the end of its snapshot, which is no entry.
+                // A peer's log starts with a dummy entry for the end of its snapshot.
                 server.log.terms.retain(|(_, term)| group == 0 || *term > 0);
             }
             Line::Start { server, .. } => {
@@ -194,7 +194,7 @@ impl World {
         }
     }
 
-    /// A store of a TinyKV saves something about a region.
+    /// Applies region state that a TinyKV store persisted.
     fn saves(&mut self, group: u32, id: u32, saved: &Saved<'_>) {
         match *saved {
             Saved::Region {
@@ -223,11 +223,11 @@ impl World {
         }
     }
 
-    /// A request has come this far. `way` is the message that arrives or leaves then.
+    /// Applies a step of an RPC. `way` is the message that arrives or is sent in this step.
     pub(crate) fn progress(&mut self, group: u32, way: &MessageWay, step: &Step<'_>) {
         let (kind, term) = way.asks;
         match step {
-            // Whoever takes entries of a leader follows it.
+            // A server that accepts entries from a leader is its follower.
             Step::Answered if kind != Kind::Vote && way.is_answer => {
                 let server = self.server(group, way.from);
                 if let Some(term) = term.filter(|term| *term == server.term)

@@ -1,4 +1,4 @@
-//! A short run of three servers, written by hand as the kit would.
+//! Replays short handwritten traces in the kit's format.
 
 use lab_worker::Player;
 use protocol::{FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, ToConductor};
@@ -10,8 +10,8 @@ use types::{
     time::VirtualTime,
 };
 
-/// S0 wins an election on a network that takes no time. It is cut off, and S1 leads the next term,
-/// on one that takes 10 ms. S2 crashes.
+/// S0 wins an election with zero network latency. It is then isolated, and S1 leads the next term
+/// with 10 ms latency. S2 crashes.
 const RUN: &str = include_str!("election.jsonl");
 
 fn ask(player: &mut Player, message: ToConductor) -> ReplayResult {
@@ -45,7 +45,7 @@ fn roles(frame: &Frame) -> Vec<(Role, u64)> {
 }
 
 #[test]
-fn the_stage_shows_roles_votes_logs_and_links_as_the_trace_tells_them() {
+fn frame_shows_roles_votes_logs_and_links() {
     let mut player = Player::default();
     let opened = open(&mut player, 300_004, Some(0));
     let frame = opened.frame.expect("the moment of the run");
@@ -63,7 +63,7 @@ fn the_stage_shows_roles_votes_logs_and_links_as_the_trace_tells_them() {
 }
 
 #[test]
-fn the_calls_of_a_crashed_server_do_not_stay_on_the_stage() {
+fn crash_removes_pending_calls() {
     let lines = br#"{"us":1,"start":0,"life":1,"of":3}
 {"us":10,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":1}}
 {"us":10,"rpc":2,"from":0,"to":2,"call":"AppendEntries","args":{"Term":1}}
@@ -90,7 +90,7 @@ fn the_calls_of_a_crashed_server_do_not_stay_on_the_stage() {
 }
 
 #[test]
-fn a_message_that_takes_no_time_is_shown_on_its_way_while_the_clock_stands() {
+fn instant_message_is_shown_without_advancing_time() {
     let mut player = Player::default();
     open(&mut player, 200_000, None);
     let to = Goal::Toward(VirtualTime::new(350_000));
@@ -115,7 +115,7 @@ fn a_message_that_takes_no_time_is_shown_on_its_way_while_the_clock_stands() {
 }
 
 #[test]
-fn messages_fly_between_the_times_of_the_trace_and_a_cut_link_lets_none_leave() {
+fn messages_follow_trace_times_and_cut_links() {
     let mut player = Player::default();
     open(&mut player, 605_000, None);
     let frame = go(&mut player, Goal::Time(VirtualTime::new(605_000)));
@@ -127,7 +127,7 @@ fn messages_fly_between_the_times_of_the_trace_and_a_cut_link_lets_none_leave() 
 }
 
 #[test]
-fn steps_lead_back_and_forth_over_the_same_moments() {
+fn stepping_visits_same_moments_in_both_directions() {
     let mut player = Player::default();
     open(&mut player, 300_000, Some(0));
     let mut seen = vec![go(&mut player, Goal::Time(VirtualTime::new(300_000)))];
@@ -142,7 +142,7 @@ fn steps_lead_back_and_forth_over_the_same_moments() {
 }
 
 #[test]
-fn the_film_has_every_change_of_a_role_and_what_the_test_did() {
+fn timeline_includes_role_changes_and_test_actions() {
     let mut player = Player::default();
     let opened = open(&mut player, 620_001, Some(1));
     let mut leaders: Vec<_> = opened
@@ -168,7 +168,7 @@ fn the_film_has_every_change_of_a_role_and_what_the_test_did() {
 }
 
 #[test]
-fn what_is_no_trace_is_refused_and_odd_numbers_harm_nobody() {
+fn rejects_non_trace_and_tolerates_extreme_numbers() {
     let mut player = Player::default();
     let watch = |lines: &str| ToConductor::Watch {
         ask: 1,
@@ -198,12 +198,12 @@ fn what_is_no_trace_is_refused_and_odd_numbers_harm_nobody() {
     assert!(result.frame.is_some_and(|frame| frame.stores.len() == 16));
 }
 
-/// Two regions of a TinyKV on three stores. Region 2 has no peer on store 3 any more, and its
-/// second peer on store 1 is number 17.
+/// Two TinyKV regions on three stores. Region 2 no longer has a peer on store 3, and its second
+/// peer on store 1 has ID 17.
 const REGIONS: &str = include_str!("regions.jsonl");
 
 #[test]
-fn each_region_of_a_tinykv_has_its_peers_and_its_leader() {
+fn tinykv_regions_have_own_peers_and_leaders() {
     let mut player = Player::default();
     let run = OtherRun::Trace {
         lines: REGIONS.as_bytes().to_vec(),
@@ -214,7 +214,7 @@ fn each_region_of_a_tinykv_has_its_peers_and_its_leader() {
     };
     let opened = ask(&mut player, ToConductor::Watch { ask: 1, run });
     let frame = opened.frame.expect("the moment of the run");
-    // The moment is about the second region.
+    // The event at this time belongs to the second region.
     assert_eq!(frame.region.id, RegionId::new(2));
     assert_eq!(frame.region.start.as_ref(), b"k");
     let leaders = frame.regions.iter().map(|one| one.leader.map(StoreId::get));
@@ -236,7 +236,7 @@ fn each_region_of_a_tinykv_has_its_peers_and_its_leader() {
     assert_eq!(roles(&first)[2], (Role::Leader, 6));
 }
 
-/// Store 2 of a TinyKV gets a snapshot and gives no answer. It loses its only peer, and crashes.
+/// TinyKV store 2 receives a snapshot and does not reply. It loses its only peer, then crashes.
 const STORES: &str = include_str!("stores.jsonl");
 
 fn open_stores(player: &mut Player) -> ReplayResult {
@@ -251,13 +251,13 @@ fn open_stores(player: &mut Player) -> ReplayResult {
 }
 
 #[test]
-fn a_snapshot_is_on_its_way_until_it_arrives_and_is_not_lost_without_an_answer() {
+fn unanswered_snapshot_is_delivered_not_lost() {
     let mut player = Player::default();
     let frame = open_stores(&mut player).frame.expect("a frame");
     let kinds = |all: &[types::frame::MessageFrame]| -> Vec<_> {
         all.iter().map(|message| message.kind).collect()
     };
-    // Nothing is known of the heartbeat.
+    // The trace does not record what happened to the heartbeat.
     assert_eq!(kinds(&frame.messages), [MessageKind::Snapshot]);
     assert_eq!(frame.stores[0].truncated.index.get(), 5);
     let later = go(&mut player, Goal::Time(VirtualTime::new(9_500)));
@@ -266,7 +266,7 @@ fn a_snapshot_is_on_its_way_until_it_arrives_and_is_not_lost_without_an_answer()
 }
 
 #[test]
-fn a_store_runs_and_crashes_whichever_peers_it_has() {
+fn store_status_is_independent_of_peers() {
     let mut player = Player::default();
     let happenings = open_stores(&mut player).happenings;
     let name = |happening: &Happening| match happening {
@@ -284,7 +284,7 @@ fn a_store_runs_and_crashes_whichever_peers_it_has() {
 }
 
 #[test]
-fn a_frame_has_the_entry_in_question_of_a_long_log_and_one_loss_on_each_link() {
+fn frame_has_focused_entry_and_one_loss_per_link() {
     let lines = r#"{"us":1,"start":0,"life":1,"of":2}
 {"us":2,"id":0,"life":1,"term":2,"leads":true,"last":200,"log":[[1,1],[50,2]]}
 {"us":3,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":2}}
@@ -314,7 +314,7 @@ fn a_frame_has_the_entry_in_question_of_a_long_log_and_one_loss_on_each_link() {
 }
 
 #[test]
-fn a_message_is_shown_as_held_until_its_release_and_a_delayed_one_is_due_later() {
+fn frame_reflects_held_and_delayed_messages() {
     let lines = r#"{"us":1,"start":0,"life":1,"of":2}
 {"us":1000,"rpc":1,"from":0,"to":1,"call":"AppendEntries","args":{"Term":2}}
 {"us":1000,"rpc":1,"takes":8000}
@@ -343,7 +343,7 @@ fn a_message_is_shown_as_held_until_its_release_and_a_delayed_one_is_due_later()
 }
 
 #[test]
-fn a_jump_skips_the_messages_on_its_way_and_a_short_step_has_them() {
+fn jump_skips_arrivals_but_short_step_shows_them() {
     let mut player = Player::default();
     let mut arrived = |from, to| {
         open(&mut player, from, None);

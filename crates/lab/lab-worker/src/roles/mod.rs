@@ -10,7 +10,7 @@ mod reader;
 mod runner;
 mod trace;
 
-/// Runs the role in the worker's name.
+/// Runs the role selected by the worker's name.
 pub fn start() {
     match port::role().as_str() {
         "runner" => runner::run(),

@@ -13,29 +13,29 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use lab::{FromRunner, Program, Refusal, RunResult, Schedule, Search, ToRunner, limit_memory};
 
 const ROLE: &str = "runner";
-/// At most so many workers, because each one takes up to 150 MB.
+/// Maximum number of workers. Each one uses up to 150 MB.
 const WORKERS_MAX: usize = 8;
-/// How often the pool looks for silent workers, in real milliseconds.
+/// Interval between checks for unresponsive workers, in wall-clock milliseconds.
 const LOOK_MS: u32 = 1_000;
-/// A worker that says nothing between so many looks is ended. A clock would blame the worker when a
-/// laptop has slept.
+/// A worker that stays silent for this many checks is terminated. Counting checks instead of
+/// elapsed time avoids false timeouts after the computer sleeps.
 const LOOKS_MAX: u32 = 30;
 
 #[derive(Debug)]
 pub(super) enum Event {
-    /// The file is good, and the search runs.
+    /// The file is valid, and the search has started.
     Opened(Rc<Program>, Module),
-    /// The file is not run.
+    /// The file was rejected.
     Refused(Refusal),
-    /// A run has ended, or the search has.
+    /// A run or the whole search has finished.
     Progress,
-    /// The run that the page wanted to see.
+    /// The run that the page requested.
     Shown(Box<RunResult>),
     /// A worker did not start, or a message could not be decoded.
     NoWorker(String),
 }
 
-/// Workers that run the tests of one program. They end with the last handle.
+/// Workers that run the tests of one program. They are terminated when the last handle is dropped.
 #[derive(Clone)]
 pub(super) struct Pool(Rc<Inner>);
 
@@ -49,21 +49,21 @@ struct State {
     module: Option<Module>,
     program: Option<Rc<Program>>,
     search: Option<Search>,
-    /// The pool of the build before this one. It goes on until this one is opened.
+    /// The pool of the previous build. It keeps running until this one has opened.
     earlier: Option<Pool>,
-    /// Whether a worker has ended by itself: the browser had no memory for it.
+    /// Whether a worker has died because the browser ran out of memory.
     is_memory_full: bool,
     is_stopped: bool,
-    /// A run that the page wants to see, and which comes next.
+    /// A run requested by the page. It is scheduled next.
     wanted: Option<Schedule>,
     workers: Vec<Worker>,
     watch: Option<Interval>,
 }
 
-/// A worker, and what it does.
+/// A worker and its current run.
 struct Worker {
     client: Client<ToRunner, FromRunner>,
-    /// Distinguishes workers that had the same place.
+    /// Distinguishes workers that have occupied the same slot.
     id: u32,
     run: Option<Running>,
 }
@@ -72,14 +72,14 @@ struct Worker {
 struct Running {
     order: ToRunner,
     began_ms: f64,
-    /// How often the pool has looked since the worker's last word.
+    /// Number of checks since the worker's last message.
     looks: u32,
     virtual_ms: u64,
 }
 
 impl Pool {
-    /// Opens a file. With an `earlier` pool, the runs that showed a bug come first. That pool ends
-    /// when this file turns out to be good.
+    /// Opens a file. Runs that exposed a bug in the `earlier` pool are scheduled first. That pool
+    /// is closed once this file has been validated.
     pub(super) fn open(
         file: &[u8],
         earlier: Option<&Self>,
@@ -109,7 +109,7 @@ impl Pool {
         Self(inner)
     }
 
-    /// Ends all workers. Returns what the next build needs of this one.
+    /// Terminates all workers and returns the state that the next build needs.
     fn close(&self) -> Option<(Rc<Program>, Search)> {
         let mut state = self.0.state.borrow_mut();
         state.workers.clear();
@@ -129,12 +129,12 @@ impl Pool {
         }
     }
 
-    /// Ends the runs of the search that are under way, and begins no more.
+    /// Cancels the search's active runs and starts no new ones.
     pub(super) fn stop(&self) {
         {
             let mut state = self.0.state.borrow_mut();
             state.is_stopped = true;
-            // The page still waits for the run that it wanted to see.
+            // The page is still waiting for the run that it requested.
             let is_wanted = |worker: &Worker| worker.run.is_some_and(|run| run.order.wants_lines);
             let workers = std::mem::take(&mut state.workers);
             let (wanted, ended): (Vec<Worker>, Vec<Worker>) =
@@ -148,7 +148,7 @@ impl Pool {
         (self.0.emit)(Event::Progress);
     }
 
-    /// Goes on, with so many more runs than were planned.
+    /// Resumes the search and plans `more` additional runs.
     pub(super) fn go_on(&self, more: u32) {
         {
             let mut state = self.0.state.borrow_mut();
@@ -160,7 +160,7 @@ impl Pool {
         self.0.fill();
     }
 
-    /// Runs a schedule again, to show it. The result comes as [`Event::Shown`].
+    /// Reruns a schedule for display. The result arrives as [`Event::Shown`].
     pub(super) fn show(&self, schedule: Schedule) {
         self.0.state.borrow_mut().wanted = Some(schedule);
         self.0.fill();
@@ -168,7 +168,7 @@ impl Pool {
 }
 
 impl Inner {
-    /// Starts workers up to the number of cores but one, and gives work to all that have none.
+    /// Starts up to one worker per core, leaving one core free, and assigns work to idle workers.
     fn fill(self: &Rc<Self>) {
         let cores = port::scope().navigator().hardware_concurrency();
         let wanted = (cores as usize).saturating_sub(1).clamp(1, WORKERS_MAX);
@@ -181,7 +181,7 @@ impl Inner {
         idle.into_iter().for_each(|id| self.give_work(id));
     }
 
-    /// Returns whether the browser started it.
+    /// Returns whether the worker was started.
     fn add_worker(self: &Rc<Self>) -> bool {
         let Some(module) = self.state.borrow().module.clone() else {
             return false;
@@ -259,7 +259,7 @@ impl Inner {
         self.fill();
     }
 
-    /// Gives the next run to a worker that has none.
+    /// Assigns the next run to an idle worker.
     fn give_work(&self, id: u32) {
         let state = &mut *self.state.borrow_mut();
         let Some(search) = state.search.as_mut() else {
@@ -323,7 +323,7 @@ impl Inner {
         (self.emit)(event);
     }
 
-    /// A worker has ended by itself: the browser had no memory for it. Its run comes again.
+    /// Handles a worker that died because the browser ran out of memory. Its run is requeued.
     fn lose(self: &Rc<Self>, id: u32) {
         let state = &mut *self.state.borrow_mut();
         let lost = state.workers.iter().position(|worker| worker.id == id);
@@ -340,7 +340,7 @@ impl Inner {
         }
     }
 
-    /// Ends workers whose program never lets go. That is a result, too.
+    /// Terminates workers whose program never yields, and records those runs as hangs.
     fn end_silent_workers(self: &Rc<Self>) {
         let now = Date::now();
         let silent: Vec<Running> = {

@@ -8,16 +8,16 @@ use web_sys::Blob;
 /// Files cannot be encoded, so the request is a plain array.
 const PAGE: port::Server<(), Answer> = port::Server::NEW;
 
-/// The log that shows what this does.
+/// The example log.
 const EXAMPLE: &str = include_str!("../../../log-check/data/example.log");
-/// So many bytes are read at once.
+/// Bytes read at a time.
 const SLICE: f64 = 1_048_576.0;
-/// The page gets an answer this often, in real milliseconds.
+/// Interval between progress updates, in wall-clock milliseconds.
 const ANSWER_MS: f64 = 200.0;
 
 #[wasm_bindgen]
 extern "C" {
-    /// Reads files without waiting, which only workers may do.
+    /// Reads files synchronously. Available only in workers.
     type FileReaderSync;
 
     #[wasm_bindgen(constructor)]
@@ -54,7 +54,7 @@ fn read_example() {
     });
 }
 
-/// Reads all files, and answers now and then.
+/// Reads all files and reports progress periodically.
 fn read(logs: &[Blob]) {
     let mut check = LogCheck::new();
     let all: f64 = logs.iter().map(Blob::size).sum();
@@ -82,7 +82,7 @@ fn name(file: &Blob) -> String {
     name.and_then(|name| name.as_string()).unwrap_or_default()
 }
 
-/// A part of a file. One that cannot be read counts as empty.
+/// Reads a byte range of a file. Returns an empty vector on error.
 fn bytes(file: &Blob, from: f64, to: f64) -> Vec<u8> {
     let slice = file.slice_with_f64_and_f64(from, to.min(file.size()));
     let buffer = slice.and_then(|slice| FileReaderSync::new().read(&slice));

@@ -7,16 +7,16 @@ use wasi_host::End;
 use wasm_bindgen::JsCast;
 
 const OWNER: port::Server<ToRunner, FromRunner> = port::Server::NEW;
-/// A run tells this often that it goes on, in real milliseconds.
+/// Heartbeat interval during a run, in wall-clock milliseconds.
 const ALIVE_MS: f64 = 500.0;
 
-/// A program that can run.
+/// A loaded program.
 struct Opened {
     module: wasi_host::Program,
     program: Program,
 }
 
-/// Waits for the module, and then for orders.
+/// Waits for the module, then serves run requests.
 pub(crate) fn run() {
     let mut opened = None;
     port::listen(move |data| {

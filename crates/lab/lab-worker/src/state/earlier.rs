@@ -1,4 +1,4 @@
-//! What became of the bugs of the build before.
+//! Tracks whether the bugs of the previous build are fixed.
 
 use std::rc::Rc;
 
@@ -6,39 +6,39 @@ use lab::{Bug, Program, Progress, Schedule};
 
 use super::{Build, runs_of, shows};
 
-/// The build before, and what it showed.
+/// The previous build and its results.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Earlier {
     pub(crate) program: Rc<Program>,
     pub(crate) progress: Progress,
 }
 
-/// A bug of the build before.
+/// A bug found in the previous build.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct OldBug<'a> {
-    /// What it was.
+    /// The bug as originally reported.
     pub bug: &'a Bug,
-    /// How many of its runs are repeated.
+    /// Number of its runs that are rerun.
     pub runs: usize,
-    /// What became of it.
+    /// Its status in the current build.
     pub fate: Fate,
 }
 
-/// What became of a bug.
+/// The status of an old bug in the current build.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Fate {
-    /// Some of its runs are not repeated yet, and none has failed so far.
+    /// Some reruns are pending, and none has failed so far.
     Open,
-    /// All of its runs pass now.
+    /// All reruns pass.
     Gone,
-    /// None of its runs fails now, but so many are inconclusive.
+    /// No rerun fails, but this many are inconclusive.
     Inconclusive(usize),
-    /// So many of its runs still fail.
+    /// This many reruns still fail.
     Stays(usize),
 }
 
 impl Build {
-    /// The bugs of the build before. Those whose tests are gone are left out.
+    /// The bugs of the previous build, except those whose tests no longer exist.
     pub(crate) fn old_bugs(&self) -> Vec<OldBug<'_>> {
         let Some(earlier) = &self.earlier else {
             return Vec::new();

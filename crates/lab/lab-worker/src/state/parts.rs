@@ -1,25 +1,25 @@
-//! The parts of the lab, as the names of its tests tell them.
+//! Groups tests into lab parts by name.
 
 use lab::Program;
 
 /// The tests of one part of the lab.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Part {
-    /// Its name, for example `3A`; empty for tests of no part.
+    /// The part's name, for example `3A`. Empty for tests that belong to no part.
     pub name: String,
-    /// The locale key of what it is about; absent if that is unknown.
+    /// The locale key of the part's title, if known.
     pub title: Option<&'static str>,
-    /// Its tests, as their places in the program.
+    /// Indexes of the part's tests in the program.
     pub tests: Vec<usize>,
 }
 
-/// This test begins the lab about Raft. The labs on top of it have parts with the same names.
+/// The first test of the Raft lab. Later labs reuse the same part names.
 const FIRST_TEST: &str = "TestInitialElection";
 
-/// The tests of a key/value service have this one, in the part about snapshots.
+/// Identifies the snapshot part of a key/value service lab.
 const SNAPSHOT_TEST: &str = "TestSnapshotRPC";
 
-/// The end of a name that tells the part, for example `3A`. TinyKV divides 2A into `2AA` to `2AC`.
+/// The part suffix of a test name, for example `3A`. TinyKV divides 2A into `2AA` to `2AC`.
 fn suffix_of(test: &str) -> &str {
     let ends = |length: usize| {
         let at = test.len().checked_sub(length)?;
@@ -43,7 +43,7 @@ pub(crate) fn short_name(test: &str) -> &str {
     if name.is_empty() { test } else { name }
 }
 
-/// The parts of the lab, in the order of their first tests. Tests of no part come last.
+/// The parts of the lab, ordered by their first test. Tests without a part come last.
 pub(crate) fn parts(program: &Program) -> Vec<Part> {
     let tests = &program.tests;
     let added = program.added_test().map(usize::from);
@@ -92,7 +92,7 @@ pub(crate) fn parts(program: &Program) -> Vec<Part> {
     parts
 }
 
-/// What a project of TinyKV is about.
+/// The locale key of a TinyKV project's title.
 fn title_of_project(name: &str) -> Option<&'static str> {
     match name {
         "2A" => Some("project-raft"),
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn tests_are_grouped_by_the_part_in_their_names() {
+    fn tests_are_grouped_by_part_suffix() {
         let found = named(&[
             "TestInitialElection3A",
             "TestMine",
@@ -139,13 +139,13 @@ mod tests {
     }
 
     #[test]
-    fn parts_of_another_lab_get_no_wrong_title() {
+    fn unknown_lab_parts_have_no_title() {
         let found = named(&["TestBasic4A", "TestSpeed4A"]);
         assert_eq!(found, [("4A".to_owned(), None, vec![0, 1])]);
     }
 
     #[test]
-    fn projects_of_tinykv_have_their_own_titles() {
+    fn tinykv_projects_have_titles() {
         let tests = [
             "TestPowerFails",
             "TestDifferentDBPath",
@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn a_service_has_its_own_parts_in_all_editions() {
+    fn service_parts_are_recognized_in_all_editions() {
         for (first, second) in [("3A", "3B"), ("4B", "4C")] {
             let tests = [
                 format!("TestBasic{first}"),
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_short_name_has_neither_the_word_test_nor_the_part() {
+    fn short_name_strips_prefix_and_part() {
         for (test, short) in [
             ("TestFigure8Unreliable3C", "Figure8Unreliable"),
             ("TestFigure8", "Figure8"),

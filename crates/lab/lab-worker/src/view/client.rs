@@ -11,7 +11,7 @@ use types::{action::Action, store::Command};
 use super::{server_name, t, tr};
 use crate::{rows::shown_value, state::Shown};
 
-/// Operations listed, and characters shown of each result.
+/// Maximum operations listed, and maximum characters shown per result.
 const OPERATIONS_SHOWN: usize = 50;
 const RESULT_SHOWN: usize = 2_000;
 /// Go prints at most this many lines after the message of a panic.
@@ -32,7 +32,7 @@ pub(super) fn client(program: &Program, shown: &Shown) -> Option<Panel> {
     }))
 }
 
-/// The line with which Go ended the program after the user's actions.
+/// The panic or fatal error line, if the program crashed after the user's actions.
 fn panic_line(shown: &Shown, now: u64) -> Option<String> {
     let is_end = |line: &str| line.starts_with("panic: ") || line.starts_with("fatal error: ");
     let lines = shown.output.iter().rev().take(LAST_LINES);

@@ -8,9 +8,9 @@ use log_check::trace::{
 
 use super::{server_name, t, tr};
 
-/// Terms shown of a log. The entries of a message show one more.
+/// Number of terms shown for a log. The entries of a message show one more.
 const TERMS: usize = 2;
-/// A message at least this old shows when its request was sent, in microseconds.
+/// Messages at least this old, in microseconds, also show when their request was sent.
 const LATE_US: u64 = 100_000;
 
 pub(super) fn evidence(evidence: &Evidence, us: u64) -> view::Evidence {
@@ -178,7 +178,7 @@ fn applied_name(message: Option<&Applied>) -> Text {
     }
 }
 
-/// What the service receives at this step, and what it received before and afterwards.
+/// What the service receives at this step, and what it received before and after.
 fn applied(all: &[Applied], now: usize) -> Vec<Span> {
     let group = |key, some: Option<&[Applied]>| {
         let names = some.filter(|some| !some.is_empty())?.iter();

@@ -9,7 +9,7 @@ use log_check::trace::{Fault, TestAction};
 use super::{event, quote, server_name, t, tr};
 use crate::state::Shown;
 
-/// Faults shown.
+/// Maximum number of faults shown.
 const ACTIONS: usize = 4;
 
 pub(super) fn faults(shown: &Shown, program: &Program) -> Option<Panel> {
@@ -39,7 +39,7 @@ fn names(servers: impl Iterator<Item = u32>) -> String {
     names.join(" ")
 }
 
-/// Links by the server that has most of them: `S1 – S0 S2, S3 – S4`.
+/// Formats links grouped by the server that has the most: `S1 – S0 S2, S3 – S4`.
 fn between(links: &BTreeSet<(u32, u32)>) -> String {
     let (mut links, mut parts) = (links.clone(), Vec::new());
     let has = |link: &(u32, u32), server: u32| link.0 == server || link.1 == server;
@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn links_are_named_by_the_server_that_has_most_of_them() {
+    fn links_are_grouped_by_most_connected_server() {
         let links = [(0, 1), (1, 2), (3, 4)].into();
         assert_eq!(between(&links), "S1 – S0 S2, S3 – S4");
     }

@@ -1,4 +1,4 @@
-//! One run: what broke first, in which lines of the student's code, and what the program printed.
+//! The view of one run: the first failure, the responsible source lines, and the program's output.
 
 use i18n::{Arg, Message};
 use lab::{Cause, Crash, Program};
@@ -115,7 +115,7 @@ fn test_card(state: &State, shown: &Shown, program: &Program) -> Card {
     let last_us = steps.iter().rev().find_map(|step| step.us);
     let is_staged = shown.stage_us.is_some();
     let advice = match cause {
-        // The steps say the same.
+        // The steps already contain this information.
         None | Some(Cause::Crash(Crash::Panic { .. } | Crash::NoEnd(_))) => None,
         Some(cause) => Some(cause.detail().into()),
     };
@@ -133,7 +133,7 @@ fn test_card(state: &State, shown: &Shown, program: &Program) -> Card {
     }
 }
 
-/// The steps that led to the bug. They quote no code without a `program`.
+/// The steps that led to the bug. Source lines are included only if `program` is given.
 fn explanation(shown: &Shown, program: Option<&Program>) -> Vec<Step> {
     let Some(cause) = &shown.cause else {
         return Vec::new();

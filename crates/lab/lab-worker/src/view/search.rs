@@ -13,10 +13,10 @@ use crate::{
     update::MORE_RUNS,
 };
 
-/// Schedules and tests shown of a bug until the user expands the list.
+/// Number of schedules and tests shown per bug until the user expands the list.
 const SCHEDULES: usize = 4;
 const TESTS: usize = 3;
-/// Blocked goroutines shown of a deadlock.
+/// Number of blocked goroutines shown for a deadlock.
 const WAITING: usize = 2;
 
 pub(super) fn tests(state: &State, build: &Build) -> Tests {

@@ -7,7 +7,7 @@ use log_check::trace::{LogEntry, ServerField, why::Reason};
 use super::{event, location, quote};
 use crate::state::Shown;
 
-/// Log entries shown.
+/// Maximum number of log entries shown.
 const ENTRIES: u64 = 6;
 
 pub(super) fn fields(shown: &Shown) -> Option<Panel> {
