@@ -1,11 +1,10 @@
 // Loads the app. If something fails earlier, early.js and the page itself report it.
 import init from "./app.js";
 
-// The copy for visits without a network is made when the visitor has stayed for a while, in
-// milliseconds. Who only has a look does not download what the page does not show.
+// Delay in milliseconds before the page is cached for offline use. Brief visits skip the download.
 const COPY_AFTER = 35_000;
 
-// An embed may not read the files of its course page, unless their server allows it. The page may.
+// Without CORS, an embed cannot fetch files from its host page's origin, so it asks the host page.
 self.fetchFile = (address) =>
   fetch(address).catch(async (error) => {
     if (parent === self || address.startsWith(`${origin}/`)) throw error;
@@ -21,7 +20,7 @@ if (!root.dataset.failed) {
   try {
     await init({ module_or_path: new URL("./app_bg.wasm", import.meta.url) });
   } catch (error) {
-    // A panic has set the reason already. After any other error the module did not start.
+    // A panic has already set the reason. Any other error means that the module failed to start.
     root.dataset.failed ??= "no-module";
     document.getElementById("failed-detail").textContent = String(error);
     throw error;
@@ -29,11 +28,11 @@ if (!root.dataset.failed) {
   if (location.pathname.includes(`/e${root.dataset.engine}/`)) versions().then((it) => it?.tell());
   const query = new URLSearchParams(location.search);
   if (query.get("embed") === "1") import("./embed.frame.js");
-  // Only the server of the end-to-end tests has this module.
+  // Only the end-to-end test server provides this module.
   if (query.get("hooks") === "1") {
     const hooks = await import("./hooks.js");
     await hooks.default({ module_or_path: new URL("./hooks_bg.wasm", import.meta.url) });
   }
 }
-// A frame needs the page around it, and this one cannot be copied.
+// Skip offline caching in frames, because the host page cannot be cached.
 if (parent === self) setTimeout(() => import("./offline.start.js").catch(() => {}), COPY_AFTER);

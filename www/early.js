@@ -1,5 +1,5 @@
-// Runs before everything else. It is a classic script, because browsers never block these for their
-// origin. It sets the theme before the first paint, and reports missing features.
+// Runs before everything else, as a classic script because those are not subject to CORS. It sets
+// the theme before the first paint and reports missing features.
 (function () {
   "use strict";
   var root = document.documentElement;
@@ -20,7 +20,7 @@
   } else if (typeof Worker !== "function") {
     fail("no-worker");
   }
-  // If the browser blocks a module for its origin, the module itself cannot report it.
+  // A module that is blocked by CORS cannot report the failure itself.
   addEventListener(
     "error",
     function (event) {
@@ -40,10 +40,10 @@
     return;
   }
 
-  // The engine compiles at the same time as the page. Its messages are kept until the page listens.
-  // A frame with an opaque origin cannot start a worker by address, so the page does it later.
+  // Compile the engine in parallel with the page, and buffer its messages until the page listens. A
+  // frame with an opaque origin cannot start a worker from a URL, so the page starts it later.
   if (!root.dataset.failed && self.origin !== "null") {
-    // The page decides the same from its address (`Setup::role`).
+    // Keep in sync with `Setup::role`.
     var embed = query.get("embed") === "1";
     var simulated = query.has("disks") ? query.get("disks") === "simulated" : embed;
     var role = simulated ? "simulated" : "conductor";

@@ -1,43 +1,43 @@
-// Types for embed.js, all of them global. docs/reference/embed-api.md explains each attribute,
-// request and event.
+// Global types for embed.js. See docs/reference/embed-api.md for all attributes,
+// requests and events.
 
-/** The attributes of <raft-playground>. Settings of the cluster, such as `stores`, work, too. */
+/** Attributes of <raft-playground>. Cluster settings such as `stores` are also accepted. */
 interface RaftPlaygroundAttributes {
-  /** What the reader and this page may do, for example `crash restart`; `none` for nothing. */
+  /** Commands that the reader and the host page may run, such as `crash restart`, or `none`. */
   allow?: string;
-  /** Another moment of the scenario, in seconds. It shows a recording. */
+  /** The time at which to open the scenario, in seconds. */
   at?: number | string;
-  /** A sentence below the title. By default a scenario says what to notice; "" hides that. */
+  /** A caption below the title. Defaults to the scenario's caption; "" hides it. */
   caption?: string;
   disks?: "real" | "simulated";
-  /** What the reader should reach, for example `leads(S3); always up(S1 S2 S3)`. */
+  /** The reader's goal, for example `leads(S3); always up(S1 S2 S3)`. */
   goal?: string;
   lang?: "en" | "zh";
-  /** The id of a lesson, or the address of a `.toml` file with one. */
+  /** A lesson ID, or the URL of a `.toml` lesson file. */
   lesson?: string;
   paused?: boolean | "";
-  /** The address of a recording. Another site than the playground's must allow it by CORS. */
+  /** The URL of a recording. Origins other than the playground's must allow CORS. */
   recording?: string;
-  /** The number of the region to show. */
+  /** The ID of the region to show. */
   region?: number | string;
-  /** The id of a prepared situation, for example `figure-8`, or the address of a `.toml` file. */
+  /** A built-in scenario ID such as `figure-8`, or the URL of a `.toml` file. */
   scenario?: string;
   /** Any of `stage timeline log client inspector controls`. */
   show?: string;
-  /** A factor of real time, 0.01 to 10. */
+  /** Speed relative to real time, from 0.01 to 10. */
   speed?: number | string;
-  /** The step of the lesson, counted from 1. */
+  /** The lesson step, starting at 1. */
   step?: number | string;
   /** An error message for the symptom finder. */
   symptom?: string;
   text?: "normal" | "large";
   theme?: "auto" | "light" | "dark";
   title?: string;
-  /** Time pauses when this happens for the first time. */
+  /** Pauses on the first occurrence of this event. */
   until?: "leader" | "vote" | "commit" | "snapshot" | "members" | "split";
   /** A link from "Share". */
   link?: string;
-  /** The address of the playground, if embed.js is elsewhere. */
+  /** The URL of the playground, if embed.js is hosted elsewhere. */
   src?: string;
 }
 
@@ -58,11 +58,11 @@ interface RaftPlaygroundState {
   }[];
 }
 
-/** What every event has. */
+/** Fields common to all events. */
 interface RaftPlaygroundMoment {
   /** Seconds of virtual time. */
   time: number;
-  /** Makes a link that replays the run up to this moment. */
+  /** Creates a link that replays the run up to this moment. */
   link(): Promise<string>;
 }
 
@@ -76,9 +76,9 @@ interface RaftPlaygroundEvents {
 }
 
 interface RaftPlaygroundElement extends HTMLElement {
-  /** The address of the frame. A plain iframe with it shows the same. */
+  /** The URL of the frame. It also works in a plain iframe. */
   readonly address: string;
-  /** Asks the cluster for something, such as `crash S2`. Resolves when it is done. */
+  /** Sends a command such as `crash S2` to the cluster. Resolves when it completes. */
   ask(line: "state"): Promise<RaftPlaygroundState>;
   ask(line: string): Promise<unknown>;
   addEventListener<Name extends keyof RaftPlaygroundEvents>(

@@ -1,21 +1,20 @@
-// What an embed tells the page around it: the height that it needs, and the keys that it does not
-// use. It asks that page for the files beside it. It also tells the embed itself when nobody can
-// see it. `boot.js` loads this in embeds.
+// Runs inside an embed, loaded by `boot.js`. It reports the required height and unhandled keys to
+// the host page, fetches files through that page, and notifies the app when it is not visible.
 
 const MARK = "raft-playground/1";
-// The height of the stage as a part of its width, and its limits in pixels.
+// The stage height as a fraction of its width, and its limits in pixels.
 const [PART, LEAST, MOST] = [0.55, 260, 420];
-// At most this often the height is measured, in milliseconds.
+// Minimum interval between height measurements, in milliseconds.
 const PAUSE = 150;
 
-// Around a plain iframe no element answers. After this many milliseconds that is assumed.
+// Timeout in milliseconds for the host element's response. A plain iframe never gets one.
 const PATIENCE = 5_000;
 
 const tell = (message, ports) => {
   if (parent !== self) parent.postMessage(`${MARK} ${JSON.stringify(message)}`, "*", ports);
 };
 
-/** Lets the element fetch a file that one of its attributes names. Otherwise fails with `error`. */
+/** Fetches a file named in an attribute through the host element, or rejects with `error`. */
 export function fetchThroughPage(address, error) {
   return new Promise((resolve, reject) => {
     const { port1, port2 } = new MessageChannel();
@@ -29,8 +28,7 @@ export function fetchThroughPage(address, error) {
   });
 }
 
-// The height does not depend on the present one, so the two windows never answer each other
-// forever.
+// The result does not depend on the current height, which prevents a resize loop with the host.
 function neededHeight() {
   const embed = document.querySelector(".app.embed");
   if (!embed) return 0;
@@ -40,10 +38,10 @@ function neededHeight() {
   const boxes = [...embed.querySelectorAll(":scope > :not(.card, .em-side), .em-side > *")];
   const height = (box) => {
     if (box === stage) return wanted;
-    // Its own box is as high as the stage beside it.
+    // The lesson's own box stretches to the height of the stage, so measure its children.
     return box.matches(".lesson") ? sum([...box.children]) : box.offsetHeight;
   };
-  // Boxes of the whole width, and those in the left and the right column.
+  // Heights of the full-width boxes, the left column and the right column.
   const columns = [0, 0, 0];
   for (const box of boxes) {
     const isWhole = box.offsetWidth > embed.clientWidth - 2;
@@ -76,7 +74,7 @@ new MutationObserver(measureSoon).observe(document.getElementById("app"), change
 measureSoon();
 addEventListener("resize", measureSoon);
 
-// Browsers compare with the window of the outermost page, even from a frame of another site.
+// Intersection is computed against the top-level viewport, even in a cross-origin frame.
 let [isInside, wasSeen] = [true, true];
 function see() {
   const isSeen = isInside && !document.hidden;
@@ -89,19 +87,19 @@ new IntersectionObserver((entries) => {
   see();
 }).observe(document.documentElement);
 
-// The app has seen each key before this, and prevents the default of those that it uses. The
-// browser uses others itself: to press a button, and to type.
+// The app handles each key first and calls `preventDefault` on those that it uses. The browser
+// needs some others to activate buttons and to type.
 const USED = { "button, a, summary": /^(Enter| )$/, "input, select, textarea": /./ };
 function isUsed({ target, key, defaultPrevented, isComposing }) {
   const uses = ([elements, keys]) => target.matches?.(elements) && keys.test(key);
   return defaultPrevented || isComposing || key === "Tab" || Object.entries(USED).some(uses);
 }
 
-// The keys that are down, and that the page around the embed got.
+// Keys that are currently down and were forwarded to the host page.
 const passed = new Set();
 function passOn(event) {
   const { type, key, code, keyCode, repeat, shiftKey, ctrlKey, altKey, metaKey } = event;
-  // Whoever got the begin of a press gets its repetitions and its end.
+  // Repeats and the keyup go to the same recipient as the initial keydown.
   if (type === "keydown" && !repeat) {
     if (isUsed(event)) passed.delete(code);
     else passed.add(code);

@@ -1,27 +1,28 @@
-// The element <raft-playground>: a running cluster inside any page. It is a frame with the
-// playground that this file belongs to. docs/reference/embed-api.md tells how to use it.
+// The <raft-playground> element: a running cluster on any page. It wraps an iframe with the
+// playground that serves this file. See docs/reference/embed-api.md.
 //
-// It works as a classic script, which any host can serve, and as a module.
+// This file works both as a classic script, which any host can serve, and as a module.
 {
   const MARK = "raft-playground/";
   const VERSION = "1 ";
-  // The same list as in crates/web/app-logic/src/state/embed.rs. Settings of the cluster are attributes, too.
+  // Keep in sync with crates/web/app-logic/src/state/embed.rs. Cluster settings are also
+  // attributes.
   const PARAMETERS = [
     "allow", "at", "caption", "disks", "goal", "lang", "lesson", "paused", "recording", "region",
     "scenario", "show", "speed", "step", "symptom", "text", "theme", "title", "until",
   ];
-  // These name one of ours by its id, or a file by its address.
+  // These take either a built-in ID or a file URL.
   const SCENARIOS = ["lesson", "scenario"];
   // Attributes of the element itself.
   const OWN = /^(id|class|style|slot|part|is|hidden|role|dir|tabindex|link|src|(on|aria-|data-).*)$/;
-  // Pixels, until the frame tells the height that it needs; and its limits.
+  // Initial height in pixels, used until the frame reports its own, and the height limits.
   const HEIGHT = 420;
   const [LEAST, MOST] = [100, 2000];
   const EVENTS = ["ready", "state", "goal", "answer", "step"];
-  // A module does not know its own element.
+  // `document.currentScript` is null in a module.
   const SCRIPT = document.currentScript ?? document.querySelector('script[src*="embed.js"]');
 
-  /** An address, or nothing if the text is none. */
+  /** Parses a URL, or returns nothing if it is invalid. */
   function parse(text, base) {
     try {
       return new URL(text, base);
@@ -30,13 +31,13 @@
     }
   }
 
-  /** The address of the file that an attribute names: beside this page, not beside the playground. */
+  /** The URL of the file that an attribute names, relative to this page, not the playground. */
   function fileOf({ name, value }) {
     const isFile = name === "recording" || (SCENARIOS.includes(name) && value.includes(".toml"));
     return isFile && value ? parse(value, document.baseURI)?.href : undefined;
   }
 
-  // The distance of the lower edge from the top of the page, without transformations: slides are
+  // Offset of the bottom edge from the top of the page. Ignores transforms, because slides are
   // scaled.
   function bottom(element) {
     let edge = element.offsetHeight;
@@ -55,18 +56,18 @@
     #isReady = false;
     #isSeen = false;
     #last = 0;
-    // Requests without an answer, by number. They are sent when the cluster is ready.
+    // Pending requests by ID. They are sent once the cluster is ready.
     #waiting = new Map();
     #view = new IntersectionObserver((entries) => this.#see(entries.at(-1).isIntersecting), {
       rootMargin: "100px",
     });
     #hear = (event) => this.#take(event);
-    // Our own events are not trusted.
+    // Ignore the synthetic events that we dispatch ourselves.
     #resized = (event) => event.isTrusted && this.#fit();
 
     connectedCallback() {
       if (!this.style.display) this.style.display = "block";
-      // Keeps the place until the frame is there.
+      // Reserve space until the frame is created.
       this.style.minHeight = `${HEIGHT}px`;
       addEventListener("message", this.#hear);
       addEventListener("resize", this.#resized);
@@ -88,16 +89,16 @@
       this.#frame.src = this.address;
     }
 
-    /** The address of the frame. A plain iframe with it shows the same. */
+    /** The URL of the frame. It also works in a plain iframe. */
     get address() {
       const home = SCRIPT?.src || location.href;
       const url = parse(this.getAttribute("src") || "./", home) ?? new URL("./", home);
-      // A link from "Share" names a scene, or has its run after the #.
+      // A share link either names a scene or contains its run in the fragment.
       const link = this.getAttribute("link");
       const { hash, searchParams } = parse(link ?? "about:blank", document.baseURI) ?? {};
       searchParams?.forEach((value, name) => url.searchParams.set(name, value));
       url.hash = hash ?? "";
-      // The playground says that this is no such link.
+      // Let the playground report the invalid link.
       if (link !== null && !hash && !searchParams?.size) url.searchParams.set("link", link);
       url.searchParams.set("embed", "1");
       for (const { name, value } of this.attributes) {
@@ -107,7 +108,7 @@
       return url.href;
     }
 
-    /** Asks the cluster for something, such as "crash S2". Resolves when it is done. */
+    /** Sends a command such as "crash S2" to the cluster. Resolves when it completes. */
     ask(line) {
       return new Promise((resolve, reject) => {
         this.#last += 1;
@@ -128,13 +129,13 @@
         this.style.minHeight = "";
         this.#fit();
       } else if (this.#isReady) {
-        // A frame on a hidden slide does not notice by itself that nobody sees it.
+        // A frame on a hidden slide cannot detect that it is invisible.
         this.#send(0, isSeen ? "back" : "away");
         if (isSeen) this.#fit();
       }
     }
 
-    // Gives the frame the height that it needs, or what there is room for: a slide does not scroll.
+    // Sizes the frame to its content, limited to the available space because slides do not scroll.
     #fit() {
       if (!this.#frame || !this.getClientRects().length) return;
       const { style } = this.#frame;
@@ -146,14 +147,14 @@
         return this.#excess((box) => box.offsetHeight !== heights.get(box));
       };
       if (excess() === null) return;
-      // A deck that centres its slides moves this one up, and then back.
+      // A deck that centers its slides moves this one up, and then back.
       dispatchEvent(new Event("resize"));
       style.height = `${Math.max(this.#height - excess(), LEAST)}px`;
       dispatchEvent(new Event("resize"));
     }
 
-    // How many pixels of the frame are cut off, or cover what follows; null if the page scrolls.
-    // `grows` tells whether a box is as high as what is in it.
+    // How many pixels of the frame are clipped or overlap later content, or null if the page
+    // scrolls. `grows` returns whether a box grows with its content.
     #excess(grows) {
       let inner = this.#frame;
       for (let box = this; box; box = box.parentElement) {
@@ -161,12 +162,12 @@
         const isCut = overflowY !== "visible";
         const isRoot = box === document.documentElement;
         if (/auto|scroll/.test(overflowY) || (isRoot && !isCut)) return null;
-        // Browsers apply what the body says to the window.
+        // Browsers propagate the body's overflow to the viewport.
         const edge = isCut && box.contains(document.body) ? innerHeight : bottom(box);
-        // What follows the embed on the same slide needs room, too.
+        // Content after the embed on the same slide also needs room.
         const rest = box === this.parentElement ? box.scrollHeight - box.clientHeight : 0;
         const excess = Math.max(bottom(inner) - edge, rest);
-        // Nothing follows a box that is as high as the window: the whole page scrolls.
+        // A window-height box with nothing after it means that the whole page scrolls.
         const isPage = box.offsetHeight === innerHeight && !box.nextElementSibling?.offsetHeight;
         if (excess > 0 && (isCut || !isPage)) return excess;
         if (excess <= 0 && !grows(box)) return 0;
@@ -188,7 +189,7 @@
 
     #take({ source, origin, data, ports }) {
       if (!this.#frame || source !== this.#frame.contentWindow) return;
-      // The frame may have gone to another site.
+      // The frame may have navigated to another origin.
       if (origin !== new URL(this.#frame.src).origin) return;
       if (typeof data !== "string" || !data.startsWith(MARK)) return;
       const text = data.slice(MARK.length);
@@ -217,7 +218,7 @@
       }
     }
 
-    // The frame gets the files that the attributes name, and no others of this site.
+    // The frame may fetch only the files named in the attributes.
     async #lend(address, port) {
       const isNamed = address && [...this.attributes].map(fileOf).includes(address);
       port.postMessage("fetching");
@@ -225,13 +226,13 @@
       port.postMessage(response?.ok ? await response.blob().catch(() => null) : null);
     }
 
-    // A key that the cluster does not use belongs to this page: a presenter's remote control goes
-    // on to the next slide. It is not for another element of this page that has the focus. Firefox
-    // says that none has it while a hidden slide comes back, or right after the click.
+    // Forward keys that the cluster does not handle to this page, so that a presentation remote
+    // still advances the slides. Skip this if another element has focus. Firefox reports no focused
+    // element while a hidden slide reappears or right after a click.
     #press({ event, key, code, keyCode, repeat, shiftKey, ctrlKey, altKey, metaKey }) {
       if (![this.#frame, document.body].includes(document.activeElement)) return;
       const modifiers = { shiftKey, ctrlKey, altKey, metaKey };
-      // Older decks look at the number of the key.
+      // Older slide frameworks read the numeric key code.
       const press = { key, code, keyCode, which: keyCode, repeat, ...modifiers };
       this.dispatchEvent(new KeyboardEvent(event, { ...press, bubbles: true, cancelable: true }));
     }

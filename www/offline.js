@@ -1,14 +1,14 @@
-// Opens the page without a network, from a copy of all files of one build. offline.start.js starts
-// it. In a release each engine has its own, and so has the front page.
+// Service worker that serves the page offline from a cached copy of one build. It is registered by
+// offline.start.js. In a release, each engine and the front page have their own.
 //
-// files.json lists the files of the build on the host, with their hashes. All open windows get
-// their files from the same build: from its copy, or from the host until the copy is complete.
-// A host that sends `Cache-Control: no-store` with that list gets no copies. So a page that
-// somebody works on is always the newest one.
+// files.json lists the files of the deployed build with their hashes. All open windows load from
+// the same build: from its cache, or from the host until the cache is complete. Caching is disabled
+// if the host sends `Cache-Control: no-store` with that list, so that a development server always
+// serves the latest page.
 const PAGE = registration.scope;
-// One cache for each copy. The cache without a build has the name of the build that is shown.
+// One cache per build. The cache named by the bare prefix stores the ID of the active build.
 const OURS = `raft-playground ${PAGE} `;
-// If the host does not answer for so long, in milliseconds, the page opens from the copy.
+// Network timeout in milliseconds, after which the page loads from the cache.
 const PATIENCE = 3000;
 
 const address = ({ url }) => url.split(/[?#]/)[0];
@@ -17,7 +17,7 @@ const find = (url, build) => caches.match(url, { cacheName: OURS + build });
 const shown = async () => (await (await find(PAGE, ""))?.text()) ?? null;
 const show = async (build) => (await caches.open(OURS)).put(PAGE, new Response(build));
 
-/** Loads a file from the host. The browser must not use it again for another build. */
+/** Fetches a file from the host, preventing the browser from reusing it for another build. */
 async function load(request, integrity) {
   const { body, status, headers } = await fetch(request, { cache: "no-cache", integrity });
   const fresh = new Headers(headers);
@@ -25,53 +25,53 @@ async function load(request, integrity) {
   return new Response(body, { status, headers: fresh });
 }
 
-/** The builds with a copy, also an incomplete one, the newest last. */
+/** The cached builds, including incomplete ones, oldest first. */
 async function copies() {
   const ours = (await caches.keys()).filter((name) => name.startsWith(OURS) && name !== OURS);
   return ours.map((name) => name.slice(OURS.length));
 }
 
-/** The build on the host, or null if the host wants no copies. Throws if it does not answer. */
+/** The deployed build, or null if the host disables caching. Throws if the host is unavailable. */
 async function latest() {
   const signal = AbortSignal.timeout(PATIENCE);
   const answer = await fetch("./files.json", { cache: "no-cache", signal });
-  // Too many requests, or an error of the host.
+  // Rate limiting or a server error.
   if (answer.status >= 429) throw new Error(`the host answered ${answer.status}`);
   if (!answer.ok || answer.headers.get("Cache-Control")?.includes("no-store")) return null;
-  // Another page at this address may have a file with this name, or answers with itself.
+  // Another site at this URL may have an unrelated files.json, or respond with its index page.
   const list = await answer.json().catch(() => null);
   return list?.build && list.files ? list : null;
 }
 
-/** Removes the copies of all builds but one. */
+/** Deletes all cached builds except one. */
 async function forget(except) {
   const old = (await copies()).filter((build) => build !== except);
   await Promise.all(old.map((build) => caches.delete(OURS + build)));
 }
 
-/** Leaves this address to the host. */
+/** Stops serving this scope, so that requests go to the host. */
 async function leave() {
   await forget();
   await caches.delete(OURS);
   await registration.unregister();
 }
 
-/** Copies the build on the host, unless there is a copy. */
+/** Caches the deployed build, unless it is already cached. */
 async function copy() {
   const list = await latest();
   if (!list) return leave();
   if (!(await find(PAGE, list.build))) {
     const cache = await caches.open(OURS + list.build);
-    // With the hash, a browser refuses errors and files of another build.
+    // The integrity hash makes the browser reject error pages and files from another build.
     const add = async ([name, hash]) => cache.put(name, await load(name, hash));
     await Promise.all(Object.entries(list.files).map(add));
-    // A copy with the page is complete.
+    // The page is cached last and marks the copy as complete.
     await add(["./", list.page]);
   }
   if ([null, list.build].includes(await shown())) await forget(list.build);
 }
 
-/** Chooses the build for a window that opens. */
+/** Chooses the build for a newly opened window. */
 async function choose(isReload) {
   const now = await shown();
   let next = null;
@@ -82,7 +82,7 @@ async function choose(isReload) {
   } catch {
     for (const build of await copies()) if (await find(PAGE, build)) next = build;
   }
-  // Other windows still load files of their build. A window that is loaded again counts, too.
+  // Other windows still load files from their build. A reloading window is also in this list.
   const windows = (await clients.matchAll()).filter((client) => isPage(address(client)));
   const isAlone = windows.length <= Number(isReload);
   if (next && next !== now && (isAlone || !(await find(PAGE, now)))) await show(next);
@@ -90,12 +90,12 @@ async function choose(isReload) {
 
 const answer = async (url, request) => (await find(url, await shown())) ?? load(request);
 
-// Several windows that open at once, such as embeds, get the same build.
+// Windows that open at the same time, such as embeds, get the same build.
 let choosing = null;
 async function open(request) {
-  // Only a window that is loaded again makes such a request.
+  // Only a reload uses this cache mode.
   const choice = (choosing ??= choose(request.cache === "no-cache"));
-  // Without storage, for example, everything still comes from the host.
+  // If this fails, for example without storage, everything is still served from the host.
   await choice.catch(console.warn);
   choosing = null;
   return answer(PAGE, request);
@@ -107,7 +107,7 @@ addEventListener("fetch", (event) => {
   const { request } = event;
   const url = address(request);
   if (request.method !== "GET" || !url.startsWith(PAGE)) return;
-  // The folder of an engine, below the front page of a release.
+  // An engine's directory below the front page of a release.
   if (/^e\d+\//.test(url.slice(PAGE.length))) return;
   if (isPage(url) && request.mode === "navigate") event.respondWith(open(request));
   if (request.mode === "navigate") return;

@@ -1,6 +1,6 @@
-// Starts a worker, as a module or imported by a classic script from a blob. Browsers drop messages
-// that arrive before there is a listener, so this script keeps them for the worker's program. The
-// first message is the compiled program, or null if the worker must compile it.
+// Worker entry point, loaded as a module or imported by a classic script from a blob. Browsers drop
+// messages that arrive before there is a listener, so this script buffers them. The first message
+// is the compiled WebAssembly module, or null if the worker must compile it.
 const role = self.name.split("|")[0];
 const ROLES = {
   "cluster-worker": ["conductor", "simulated", "store"],
