@@ -28,7 +28,7 @@ async fn newest_is_done(page: &Page, kind: &str) -> Result<()> {
 }
 
 #[tokio::test]
-async fn stores_elect_a_leader_and_a_key_that_was_put_is_read_back() -> Result<()> {
+async fn elects_leader_and_reads_back_put() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         let leader = page.leader().await?;
@@ -58,7 +58,7 @@ async fn stores_elect_a_leader_and_a_key_that_was_put_is_read_back() -> Result<(
 }
 
 #[tokio::test]
-async fn three_and_nine_stores_work_as_well_as_five() -> Result<()> {
+async fn cluster_works_with_three_and_nine_stores() -> Result<()> {
     beside(|bench| async move {
         let session = bench.browser(&tests::harness::Options::default()).await?;
         for stores in [3, 9] {

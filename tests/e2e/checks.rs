@@ -50,7 +50,8 @@ async fn choose_rules(page: &Page, store: StoreId, rule: &str) -> Result<()> {
     .await
 }
 
-/// Separates the leader and one follower of four stores from the others, and lets the leader write.
+/// Partitions the leader and one follower from the other two stores, then writes through the
+/// leader.
 async fn write_on_one_half(page: &Page, leader: &StoreFrame) -> Result<()> {
     page.put("before", "1").await?;
     let others: Vec<StoreId> = (1..=4)
@@ -70,8 +71,7 @@ async fn four(bench: &Bench) -> Result<(Page, StoreFrame)> {
 }
 
 #[tokio::test]
-async fn a_rule_that_is_broken_in_the_page_is_named_there_with_invariant_store_and_event()
--> Result<()> {
+async fn violation_reports_invariant_store_and_event() -> Result<()> {
     beside(|bench| async move {
         let (page, leader) = four(&bench).await?;
         choose_rules(&page, leader.id, "half_commits").await?;
@@ -107,7 +107,7 @@ async fn a_rule_that_is_broken_in_the_page_is_named_there_with_invariant_store_a
         );
         page.data_is(&by("check-invariants"), "state", "broken")
             .await?;
-        // A user who selects a store can still see why no store answers.
+        // After selecting a store, the user can still see why no store responds.
         page.click(&store_card).await?;
         page.find(&by("inspector")).await?;
         page.click(&by("banner-stopped").inside("banner-why"))
@@ -128,7 +128,7 @@ async fn a_rule_that_is_broken_in_the_page_is_named_there_with_invariant_store_a
 }
 
 #[tokio::test]
-async fn a_replica_that_ignores_its_snapshot_is_named_as_waiting() -> Result<()> {
+async fn replica_ignoring_snapshot_is_reported_as_stalled() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         let leader = page.leader().await?.id;
@@ -166,7 +166,7 @@ async fn a_replica_that_ignores_its_snapshot_is_named_as_waiting() -> Result<()>
 }
 
 #[tokio::test]
-async fn the_same_faults_with_the_correct_rules_show_no_verdict() -> Result<()> {
+async fn same_faults_without_bug_report_no_violation() -> Result<()> {
     beside(|bench| async move {
         let (page, leader) = four(&bench).await?;
         choose_rules(&page, leader.id, "half_commits").await?;
@@ -194,7 +194,7 @@ async fn the_same_faults_with_the_correct_rules_show_no_verdict() -> Result<()> 
 }
 
 #[tokio::test]
-async fn reloads_and_crashes_of_correct_stores_show_no_verdict() -> Result<()> {
+async fn reloads_and_crashes_report_no_violation() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         for round in 0..2 {
@@ -224,8 +224,7 @@ async fn judged(page: &Page, operations: u64) -> Result<Frame> {
 }
 
 #[tokio::test]
-async fn what_the_pages_client_sees_is_judged_by_the_replay_worker_also_by_a_new_one() -> Result<()>
-{
+async fn client_history_is_checked_across_worker_restarts() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
@@ -251,7 +250,7 @@ async fn what_the_pages_client_sees_is_judged_by_the_replay_worker_also_by_a_new
 }
 
 #[tokio::test]
-async fn a_new_replay_worker_goes_on_with_a_long_history() -> Result<()> {
+async fn new_replay_worker_resumes_long_history() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
@@ -263,7 +262,7 @@ async fn a_new_replay_worker_goes_on_with_a_long_history() -> Result<()> {
         };
         page.act(Action::Workload(Some(workload))).await?;
         page.run(Run::Speed(5_000)).await?;
-        // By now the judge was saved, and the conductor has forgotten the first events.
+        // By now the checker state has been saved, and the conductor has dropped the first events.
         let before = |frame: &Frame| (frame.checks.history.judged >= 1_100).then_some(());
         page.frame_with("the history is long", before).await?;
         page.end_replay().await?;
@@ -324,8 +323,7 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_replay_worker_that_is_killed_in_the_midst_of_a_job_leaves_the_live_cluster_alone()
--> Result<()> {
+async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
     alone(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;

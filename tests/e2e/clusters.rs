@@ -1,4 +1,4 @@
-//! Tests of several clusters in one browser: none of them ever loses its data to another.
+//! Tests that multiple clusters in one browser never overwrite each other's data.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use types::frame::StoreFrame;
 
 use crate::rows::press;
 
-/// Opens another tab of the same browser. Its window is the current one afterwards.
+/// Opens another tab in the same browser and switches to it.
 async fn tab(page: &Page, address: &str) -> Result<Page> {
     let driver = &page.session.driver;
     let window = driver.new_tab().await?;
@@ -22,12 +22,12 @@ async fn tab(page: &Page, address: &str) -> Result<Page> {
     Ok(page)
 }
 
-/// The address of the page. Firefox gives none while another one opens.
+/// The page URL. Firefox returns `None` during navigation.
 async fn url(page: &Page) -> Result<Option<String>> {
     page.script("return location.href", &[]).await
 }
 
-/// Continues from the moment that is shown, and returns the address of the new cluster.
+/// Branches from the shown moment and returns the URL of the new cluster.
 async fn branch(page: &Page) -> Result<String> {
     let before = url(page).await?;
     page.click(&by("past-branch")).await?;
@@ -38,13 +38,13 @@ async fn branch(page: &Page) -> Result<String> {
 }
 
 #[tokio::test]
-async fn tabs_that_continue_from_a_moment_each_get_a_cluster_of_their_own() -> Result<()> {
+async fn branching_tabs_get_separate_clusters() -> Result<()> {
     beside(|bench| async move {
         let first = bench.live_page("&scenario=election").await?;
         let driver = &first.session.driver;
         let window = driver.window().await?;
         first.find(&by("past-branch")).await?;
-        // This tab was open before the first one continues.
+        // Open this tab before the first one branches.
         let scene = first.url.replace("cluster=c", "cluster=d");
         let second = tab(&first, &scene).await?;
         second.find(&by("past-branch")).await?;
@@ -57,7 +57,7 @@ async fn tabs_that_continue_from_a_moment_each_get_a_cluster_of_their_own() -> R
         driver.switch_to_window(other.clone()).await?;
         let beside = branch(&second).await?;
         driver.switch_to_window(window).await?;
-        // It replays its recording.
+        // The branch replays its recording.
         driver.goto(at.as_str()).await?;
         first.opened().await?;
         first.leader().await?;
@@ -75,7 +75,7 @@ async fn tabs_that_continue_from_a_moment_each_get_a_cluster_of_their_own() -> R
 }
 
 #[tokio::test]
-async fn a_branch_keeps_leader_term_and_log_also_over_a_reload() -> Result<()> {
+async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("&stores=3").await?;
         page.put("before", "1").await?;
@@ -102,7 +102,7 @@ async fn a_branch_keeps_leader_term_and_log_also_over_a_reload() -> Result<()> {
     .await
 }
 
-/// Puts a later segment than any other into the database `a[0]` of a cluster.
+/// Writes a newer segment to the cluster database `a[0]`, as another tab would.
 const CONTINUE_ELSEWHERE: &str = "
     const database = await new Promise((done, fail) => {
         const request = indexedDB.open(a[0]);
@@ -129,7 +129,7 @@ const SAVED_SEGMENT: &str = "
     return row.segment;";
 
 #[tokio::test]
-async fn a_tab_that_hung_saves_nothing_over_a_cluster_that_another_tab_continued() -> Result<()> {
+async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
@@ -146,7 +146,7 @@ async fn a_tab_that_hung_saves_nothing_over_a_cluster_that_another_tab_continued
     .await
 }
 
-/// Lets every write of a worker fail as in a browser without free storage.
+/// Makes every write in a worker fail as if browser storage were full.
 pub(crate) const FULL: &str = "
     const { put } = IDBObjectStore.prototype;
     IDBObjectStore.prototype.put = function (...row) {
@@ -158,8 +158,7 @@ pub(crate) const FULL: &str = "
     };\n";
 
 #[tokio::test]
-async fn while_the_browsers_storage_is_full_a_cluster_can_be_read_and_saved_as_files() -> Result<()>
-{
+async fn full_storage_allows_reads_and_exports() -> Result<()> {
     beside(|bench| async move {
         let server = bench.host(Hosting::default()).await?;
         let address = |cluster: &str| {
@@ -218,7 +217,7 @@ async fn while_the_browsers_storage_is_full_a_cluster_can_be_read_and_saved_as_f
 }
 
 #[tokio::test]
-async fn a_new_cluster_with_the_name_of_another_one_asks_what_to_do() -> Result<()> {
+async fn duplicate_cluster_name_prompts_user() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;

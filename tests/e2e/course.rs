@@ -1,4 +1,4 @@
-//! Tests of the course tests that can be watched: one is found by its name, and played.
+//! Tests finding a course test by name and playing it.
 
 use anyhow::Result;
 use tests::harness::{PATIENCE, Page, beside, by, until};
@@ -9,8 +9,7 @@ async fn shows_step(page: &Page, step: &str) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_course_test_is_found_by_its_name_stepped_through_and_played_with_its_bug() -> Result<()>
-{
+async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
@@ -18,7 +17,7 @@ async fn a_course_test_is_found_by_its_name_stepped_through_and_played_with_its_
         page.fill(&by("search-text"), "BasicConf").await?;
         let hit = by("search-hit").with("hit", "TestBasicConfChange3B");
         page.click(&hit).await?;
-        // On a busy machine the test takes its time before it can be played.
+        // On a busy machine, preparing the test can be slow.
         until("the test can be played", PATIENCE * 3, || async {
             let is_there = page.shows(&by("course-caption")).await?;
             Ok(is_there.then_some(()))
@@ -45,7 +44,7 @@ async fn a_course_test_is_found_by_its_name_stepped_through_and_played_with_its_
 }
 
 #[tokio::test]
-async fn an_address_plays_a_course_test() -> Result<()> {
+async fn url_opens_course_test() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&test=TestReElection2A").await?;
         until("the test can be played", PATIENCE * 3, || async {

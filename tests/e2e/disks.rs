@@ -102,7 +102,7 @@ async fn shown_rows(page: &Page, store: StoreId) -> Result<Vec<ShownRow>> {
 }
 
 #[tokio::test]
-async fn the_inspector_shows_row_for_row_what_indexeddb_holds() -> Result<()> {
+async fn inspector_rows_match_indexeddb() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
@@ -174,7 +174,7 @@ async fn put_all(page: &Page, pairs: &[(String, String)]) -> Result<()> {
 }
 
 #[tokio::test]
-async fn after_the_browser_was_killed_every_acknowledged_key_is_read_again() -> Result<()> {
+async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
     beside(|bench| async move {
         let profile = Profile::new()?;
         let options = Options {
@@ -212,7 +212,7 @@ async fn after_the_browser_was_killed_every_acknowledged_key_is_read_again() -> 
     .await
 }
 
-/// How often to look for an open transaction before any moment counts.
+/// Number of polls for an open transaction before crashing at an arbitrary moment.
 const LOOKS: usize = 10;
 
 /// Crashes one store, if possible during a transaction. Returns the store and that transaction.
@@ -236,7 +236,7 @@ async fn crash_one(page: &Page, leader: bool, number: usize) -> Result<(StoreId,
     Ok((victim, dead.writing))
 }
 
-/// How many of the open transactions are missing on the disks of the restarted stores.
+/// Counts the open transactions that are missing from the disks of the restarted stores.
 async fn aborted(page: &Page, crashes: &[(StoreId, Option<Cycle>)]) -> Result<usize> {
     let recording = Recording::decode(&page.recording().await?)?;
     let segment = recording.segments.last().context("nothing was recorded")?;
@@ -267,13 +267,13 @@ async fn aborted(page: &Page, crashes: &[(StoreId, Option<Cycle>)]) -> Result<us
 }
 
 #[tokio::test]
-async fn crashes_lose_nothing_that_was_acknowledged() -> Result<()> {
+async fn acknowledged_writes_survive_crashes() -> Result<()> {
     crash_while_writing(4, 2).await
 }
 
 #[tokio::test]
 #[ignore = "further crashes"]
-async fn twenty_crashes_lose_nothing_that_was_acknowledged() -> Result<()> {
+async fn twenty_crashes_lose_no_acknowledged_writes() -> Result<()> {
     crash_while_writing(20, 5).await
 }
 

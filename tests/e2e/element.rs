@@ -8,10 +8,10 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{Bench, Hosting, Options, PATIENCE, Page, Server, beside, by, until};
 
-/// Embeds on one page.
+/// Number of embeds on one page.
 const MANY: usize = 10;
 
-/// Asks for the state until another store than `a[0]` leads.
+/// Polls the state until a store other than `a[0]` is the leader.
 const NEXT_LEADER: &str = "
     const cluster = document.querySelector('raft-playground');
     for (;;) {
@@ -20,10 +20,10 @@ const NEXT_LEADER: &str = "
         await new Promise((resolve) => setTimeout(resolve, 50));
     }";
 
-/// Asks for `a[0]`.
+/// Sends the command `a[0]`.
 const ASK: &str = "return await document.querySelector('raft-playground').ask(a[0]);";
 
-/// Replaces the embed by one with the attributes `a[0]`, and notes what it says of its goal.
+/// Replaces the embed with one that has the attributes `a[0]`, and records its goal events.
 const REPLACE: &str = "
     const cluster = document.createElement('raft-playground');
     for (const [name, value] of Object.entries(a[0])) cluster.setAttribute(name, value);
@@ -33,20 +33,20 @@ const REPLACE: &str = "
     cluster.addEventListener('state', (event) => window.times.push(event.detail.time));
     document.querySelector('raft-playground').replaceWith(cluster);";
 
-/// Lets 3 s pass, or less if the goal is decided. Returns what was decided.
+/// Runs for 3 s or until the goal is decided, and returns the outcome.
 const WATCH_GOAL: &str = "
     const cluster = document.querySelector('raft-playground');
     const decided = new Promise((resolve) => cluster.addEventListener('goal', resolve));
     if (!window.goals.length) await Promise.race([cluster.ask('run 3000 ms'), decided]);
     return window.goals;";
 
-/// Sends each of `a[0]` and returns the refusals.
+/// Sends each command in `a[0]` and returns the errors.
 const REFUSALS: &str = "
     const cluster = document.querySelector('raft-playground');
     const send = (line) => cluster.ask(line).then(() => null, String);
     return await Promise.all(a[0].map(send));";
 
-/// Sends messages as careless and hostile pages do, past the element.
+/// Posts malformed and malicious messages directly to the frame, bypassing the element.
 const FLOOD: &str = "
     const frame = document.querySelector('raft-playground iframe').contentWindow;
     for (const message of [null, 7, {}, { event: 'x' }, '', '{', 'raft-playground/', [[]],
@@ -64,13 +64,13 @@ const FLOOD: &str = "
     send(frame);
     await new Promise((resolve) => setTimeout(resolve, 1200));";
 
-/// Notes when each embed is ready, in milliseconds since navigation.
+/// Records when each embed is ready, in milliseconds since navigation.
 const NOTE_READY: &str = "<script>
     window.ready = [];
     addEventListener('ready', () => ready.push(performance.now()), true);
     </script>";
 
-/// A recording that every course page has beside it.
+/// A recording served next to every course page.
 const RECORDING: &[u8] = include_bytes!("../fixtures/run.recording");
 
 /// Opens a course page on another origin with this body.
@@ -96,7 +96,7 @@ pub(crate) async fn course(bench: &Bench, body: &str, options: &Options) -> Resu
 }
 
 #[tokio::test]
-async fn a_course_page_follows_its_cluster_and_crashes_the_leader() -> Result<()> {
+async fn host_page_observes_cluster_and_crashes_leader() -> Result<()> {
     beside(|bench| async move {
         let body = "<raft-playground stores=\"3\" goal=\"down(S1); always up(S2 S3)\">\
             </raft-playground><script>
@@ -123,7 +123,7 @@ async fn a_course_page_follows_its_cluster_and_crashes_the_leader() -> Result<()
 }
 
 #[tokio::test]
-async fn a_hostile_course_page_is_refused_with_reasons_and_harms_nothing() -> Result<()> {
+async fn malicious_host_messages_are_rejected() -> Result<()> {
     beside(|bench| async move {
         let body = "<raft-playground stores=\"3\"></raft-playground>";
         let (_outer, page) = course(&bench, body, &Options::default()).await?;
@@ -138,7 +138,7 @@ async fn a_hostile_course_page_is_refused_with_reasons_and_harms_nothing() -> Re
         let refusals: Vec<Option<String>> = page.task(REFUSALS, &[lines]).await?;
         ensure!(refusals.iter().all(Option::is_some), "{refusals:?}");
         page.task::<Value>(FLOOD, &[]).await?;
-        // A slow browser may still be reading the flood, and refuses more requests meanwhile.
+        // A slow browser may still be processing the flood, and rejects requests until then.
         let runs = "const cluster = document.querySelector('raft-playground');
             for (;;) {
                 const state = await cluster.ask('state').catch(() => null);
@@ -155,8 +155,7 @@ async fn a_hostile_course_page_is_refused_with_reasons_and_harms_nothing() -> Re
 }
 
 #[tokio::test]
-async fn a_scenario_opens_paused_at_its_moment_and_its_frame_has_the_height_of_its_parts()
--> Result<()> {
+async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
     beside(|bench| async move {
         let body = "<raft-playground scenario=\"figure-8\" show=\"stage log\" paused>\
             </raft-playground>";
@@ -175,7 +174,7 @@ async fn a_scenario_opens_paused_at_its_moment_and_its_frame_has_the_height_of_i
             Ok((height > 500.0).then_some(()))
         })
         .await?;
-        // The paper goes on: S1 crashes, and S5 replaces the entry.
+        // The rest of the paper's figure: S1 crashes, and S5 overwrites the entry.
         let play = "const cluster = document.querySelector('raft-playground');
             await cluster.ask('speed 2');
             await cluster.ask('play');";
@@ -190,7 +189,7 @@ async fn a_scenario_opens_paused_at_its_moment_and_its_frame_has_the_height_of_i
 }
 
 #[tokio::test]
-async fn everything_in_an_embed_with_a_link_is_about_the_run_of_that_link() -> Result<()> {
+async fn link_embed_operates_on_linked_run() -> Result<()> {
     beside(|bench| async move {
         let body = "<raft-playground stores=\"5\"></raft-playground>";
         let (_outer, page) = course(&bench, body, &Options::default()).await?;
@@ -228,7 +227,7 @@ async fn everything_in_an_embed_with_a_link_is_about_the_run_of_that_link() -> R
         ask("state").await?;
         let again = hashes().await?;
         ensure!(again == shared, "{again:?} is not {shared:?}");
-        // Another moment of a scenario is live, too. It is that of the film in other pages.
+        // A scenario opened at another time is also live, and matches the recorded scene.
         let scene = "figure-8";
         replace(json!({ "scenario": scene, "at": 0.5, "paused": "", "hooks": 1 })).await?;
         ask("state").await?;
@@ -250,7 +249,7 @@ async fn everything_in_an_embed_with_a_link_is_about_the_run_of_that_link() -> R
 }
 
 #[tokio::test]
-async fn an_embed_does_only_what_its_address_allows() -> Result<()> {
+async fn embed_enforces_allow_list() -> Result<()> {
     beside(|bench| async move {
         let body = "<raft-playground stores=\"3\" allow=\"crash\"></raft-playground>";
         let (_outer, page) = course(&bench, body, &Options::default()).await?;
@@ -271,7 +270,7 @@ async fn an_embed_does_only_what_its_address_allows() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_embed_goes_on_with_a_recording_that_is_beside_the_course_page() -> Result<()> {
+async fn embed_resumes_recording_from_host_page() -> Result<()> {
     beside(|bench| async move {
         let body = "<raft-playground recording=\"unit.raftrec\"></raft-playground>\
             <raft-playground recording=\"course.html\"></raft-playground>";
@@ -298,7 +297,7 @@ async fn an_embed_goes_on_with_a_recording_that_is_beside_the_course_page() -> R
 }
 
 #[tokio::test]
-async fn a_phone_shows_the_whole_text_of_a_lesson_the_tools_and_the_key_space() -> Result<()> {
+async fn phone_shows_full_lesson_tools_and_key_space() -> Result<()> {
     beside(|bench| async move {
         let body = "<div style=\"width: 390px\">\
             <raft-playground lesson=\"three-of-five\" show=\"stage client controls\">\
@@ -336,9 +335,9 @@ async fn a_phone_shows_the_whole_text_of_a_lesson_the_tools_and_the_key_space() 
 }
 
 #[tokio::test]
-async fn ten_embeds_on_one_page_each_answer_a_request() -> Result<()> {
+async fn ten_embeds_on_one_page_all_respond() -> Result<()> {
     beside(|bench| async move {
-        // Static hosts let browsers use a file again, so the ten frames load it once.
+        // Static hosts allow caching, so the ten frames download each file once.
         let playground = Hosting {
             copies: true,
             ..Hosting::default()

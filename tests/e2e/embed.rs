@@ -1,4 +1,4 @@
-//! Tests of the page inside another one.
+//! Tests of the page embedded in an iframe.
 
 use std::collections::BTreeMap;
 
@@ -44,7 +44,7 @@ async fn cluster(page: &Page) -> Result<String> {
 }
 
 #[tokio::test]
-async fn the_leader_of_an_embed_on_another_origin_is_crashed_by_its_own_keyboard() -> Result<()> {
+async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
     beside(|bench| async move {
         let outer = course(&bench).await?;
         let session = bench.browser(&Options::default()).await?;
@@ -91,7 +91,7 @@ async fn the_leader_of_an_embed_on_another_origin_is_crashed_by_its_own_keyboard
 }
 
 #[tokio::test]
-async fn an_embed_locks_nobody_out_and_comes_back_as_it_was() -> Result<()> {
+async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
     beside(|bench| async move {
         let outer = course(&bench).await?;
         let session = bench.browser(&Options::default()).await?;
@@ -134,8 +134,7 @@ async fn an_embed_locks_nobody_out_and_comes_back_as_it_was() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_address_with_hostile_values_is_answered_by_sentences_and_starts_nothing() -> Result<()>
-{
+async fn malicious_url_values_show_errors_and_start_nothing() -> Result<()> {
     beside(|bench| async move {
         let session = bench.browser(&Options::default()).await?;
         let hostile =

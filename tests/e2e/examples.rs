@@ -1,5 +1,5 @@
-//! Tests of the examples of embeds. Each was built by its real tool, and is on another origin than
-//! the playground.
+//! Tests of the example embeds. Each is built by its real tool and served from a different origin
+//! than the playground.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -10,12 +10,12 @@ use tests::harness::{Bench, Hosting, Options, PATIENCE, Page, Server, beside, by
 
 use crate::rows::press;
 
-/// Keys of a presenter's remote control, as WebDriver names them.
+/// WebDriver codes of the keys that a presentation remote sends.
 const PAGE_DOWN: &str = "\u{e00f}";
 const PAGE_UP: &str = "\u{e00e}";
 const ARROW_LEFT: &str = "\u{e012}";
 
-/// Stands for the playground in the built examples.
+/// Placeholder for the playground URL in the built examples.
 const YOURS: &str = "https://your.host/playground/";
 
 /// Waits until the cluster of the element `a[0]` is ready, and returns its number of stores.
@@ -23,7 +23,7 @@ const STORES: &str = "
     await customElements.whenDefined('raft-playground');
     return (await document.querySelector(a[0]).ask('state')).stores.length;";
 
-/// All files in a folder, by their paths below it.
+/// Collects all files under a directory, keyed by relative path.
 fn files(folder: &Path, above: &str, found: &mut BTreeMap<String, Vec<u8>>) -> Result<()> {
     for entry in std::fs::read_dir(folder)? {
         let path = entry?.path();
@@ -61,7 +61,7 @@ async fn example(bench: &Bench, path: &str) -> Result<(Server, Page)> {
 }
 
 #[tokio::test]
-async fn plain_html_has_running_clusters() -> Result<()> {
+async fn plain_html_example_runs() -> Result<()> {
     beside(|bench| async move {
         let (_site, page) = example(&bench, "/course.html").await?;
         ensure!(page.task::<u64>(STORES, &[json!("#election")]).await? == 3);
@@ -82,8 +82,7 @@ async fn plain_html_has_running_clusters() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_slide_of_reveal_js_has_room_for_the_whole_cluster_and_gets_the_keys_of_the_presenter()
--> Result<()> {
+async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
     beside(|bench| async move {
         let (_site, page) = example(&bench, "/slides.html#/1").await?;
         ensure!(
@@ -104,7 +103,7 @@ async fn a_slide_of_reveal_js_has_room_for_the_whole_cluster_and_gets_the_keys_o
         let slides = driver.current_url().await?;
         for (key, wanted) in [(PAGE_UP, 0), (PAGE_DOWN, 2), (ARROW_LEFT, 0)] {
             driver.enter_frame(0).await?;
-            // A click of Firefox's driver sometimes misses in a frame that the deck has scaled.
+            // Firefox's driver sometimes misses a click in a frame that the deck has scaled.
             let store = by("store").with("store", "3");
             page.find(&store).await?;
             let focus = "window.focus(); document.querySelector(arguments[0]).focus(); return null";
@@ -116,8 +115,8 @@ async fn a_slide_of_reveal_js_has_room_for_the_whole_cluster_and_gets_the_keys_o
                 Ok((page.script::<u64>(slide, &[]).await? == wanted).then_some(()))
             })
             .await?;
-            // The next key gets a new embed. A reload could find the other slide in the address,
-            // because the deck writes it there with a delay.
+            // Use a fresh embed for the next key. A reload could open the other slide, because the
+            // deck updates the URL after a delay.
             driver.goto("about:blank").await?;
             driver.goto(slides.as_str()).await?;
             page.task::<u64>(STORES, &[json!("raft-playground")])
@@ -129,7 +128,7 @@ async fn a_slide_of_reveal_js_has_room_for_the_whole_cluster_and_gets_the_keys_o
 }
 
 #[tokio::test]
-async fn an_exported_notebook_shows_the_figure_of_the_manual() -> Result<()> {
+async fn notebook_example_shows_manual_figure() -> Result<()> {
     let notebook: Value = serde_json::from_str(include_str!("../../www/examples/notebook.ipynb"))?;
     let lines: Vec<String> = serde_json::from_value(notebook["cells"][1]["source"].clone())?;
     let code = lines.concat().replace("../", YOURS);
@@ -148,7 +147,7 @@ async fn an_exported_notebook_shows_the_figure_of_the_manual() -> Result<()> {
 
 #[tokio::test]
 #[ignore = "needs mdBook"]
-async fn a_chapter_of_mdbook_has_a_running_cluster() -> Result<()> {
+async fn mdbook_example_runs() -> Result<()> {
     beside(|bench| async move {
         let (_site, page) = example(&bench, "/book/election.html").await?;
         ensure!(
@@ -162,7 +161,7 @@ async fn a_chapter_of_mdbook_has_a_running_cluster() -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_form_for_embeds_writes_the_line_of_the_cluster_that_it_shows() -> Result<()> {
+async fn embed_form_generates_matching_snippet() -> Result<()> {
     beside(|bench| async move {
         let (_site, page) = example(&bench, "/build.html").await?;
         let choose = "const [name, value] = arguments;

@@ -1,7 +1,7 @@
-//! Measures how long a visitor waits, and what an open page costs. Times are never asserted.
+//! Measures load times and the resource usage of an open page. Timings are never asserted.
 //!
-//! `cargo xtask figures` prints them beside their goals. In other runs, these tests check only
-//! counts, which have limits, and run at the same time as others.
+//! `cargo xtask figures` prints the results next to their targets. In other runs, these tests check
+//! only counts against their limits, and run in parallel with other tests.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -24,20 +24,20 @@ use crate::own_raft;
 const TIMES: usize = 10;
 /// How many keys are written while memory is measured.
 const KEYS: usize = 50;
-/// How many moments of each kind are looked at.
+/// Number of seeks measured for each kind of moment.
 const LOOKS: u64 = 40;
-/// How long processor use is measured, and how long layouts are counted in other runs.
+/// How long CPU usage is measured, and how long layouts are counted in other runs.
 const SPAN: Duration = Duration::from_secs(6);
 const SHORT_SPAN: Duration = Duration::from_secs(2);
-/// The same for a hidden page. An idle cluster rests there after ten seconds.
+/// Measurement time for a hidden page, where an idle cluster is suspended after ten seconds.
 const HIDDEN_SPAN: Duration = Duration::from_secs(20);
-/// By then, a first visit has made its copy of the page.
+/// Time by which a first visit has cached the page for offline use.
 const COPIED: Duration = Duration::from_secs(40);
-/// Every request until this long after the first leader counts as fetched.
+/// Requests are counted until this long after the first leader is elected.
 const FETCHED: Duration = Duration::from_secs(30);
-/// A visit needs at most this many requests until then.
+/// Maximum number of requests in that period.
 const REQUESTS_MAX: usize = 50;
-/// The most layouts and style recalculations of a paused page, per second.
+/// Maximum layouts and style recalculations per second on a paused page.
 const PAUSED_MAX: f64 = 5.0;
 
 /// Waits in the page until it shows a leader. Returns the milliseconds since navigation, and what
@@ -88,10 +88,10 @@ const WRITE: &str = "
     };
     await next();";
 
-/// What [`COUNT_FRAMES`] has counted.
+/// Returns the count from [`COUNT_FRAMES`].
 const FRAMES: &str = "return window.frames_drawn ?? 0";
 
-/// Goes to the moments `a[0]`, one after the other, and returns how long each took.
+/// Seeks to each moment in `a[0]` and returns how long each seek took.
 const LOOK_BACK: &str = "
     const times = [];
     for (const to of a[0]) {
@@ -103,7 +103,7 @@ const LOOK_BACK: &str = "
     return times;";
 
 /// Drops a log of `a[0]` megabytes on the page: state lines with many elections, and free text.
-/// Returns the milliseconds until all of it is judged.
+/// Returns the milliseconds until it is fully checked.
 const READ_LOG: &str = "
     const parts = [];
     for (let nth = 0, size = 0; size < a[0] * 1e6; nth += 9) {
@@ -133,7 +133,7 @@ const READ_LOG: &str = "
         await new Promise((resolve) => setTimeout(resolve, 20));
     }";
 
-/// The tasks of more than 50 ms between the first and the tenth second, in milliseconds.
+/// Durations of tasks longer than 50 ms between the first and the tenth second, in milliseconds.
 const LONG_TASKS: &str = "
     const tasks = [];
     const observer = new PerformanceObserver((list) => tasks.push(...list.getEntries()));
@@ -143,7 +143,7 @@ const LONG_TASKS: &str = "
     const early = (task) => task.startTime > 1000 && task.startTime < 10000;
     return tasks.filter(early).map((task) => task.duration);";
 
-/// Sets `window.opened` to the milliseconds from the choice of a file to the picture of its run.
+/// Sets `window.opened` to the milliseconds from choosing a file until its run is drawn.
 const TIME_OPENING: &str = "
     window.opened = new Promise((resolve) => document.addEventListener('change', async () => {
         const started = performance.now();
@@ -152,8 +152,8 @@ const TIME_OPENING: &str = "
         setTimeout(() => resolve(performance.now() - started));
     }, { capture: true }));";
 
-/// Zooms the timeline out to 2 pixels per second, and clicks it at the distances `a[0]` from its
-/// end, in seconds. Returns how long each moment took until it was drawn.
+/// Zooms the timeline out to 2 pixels per second, and clicks it at the offsets `a[0]` from its end,
+/// in seconds. Returns how long each moment took to draw.
 const GO_ON_STAGE: &str = "
     for (let nth = 0; nth < 15; nth++) {
         document.querySelector('[data-testid=timeline-smaller]').click();
@@ -185,13 +185,13 @@ struct Opening {
     fetched: Vec<String>,
 }
 
-/// How long a cluster takes writes before its memory is measured; absent if times are not measured.
+/// How long to write before measuring memory, or `None` if timings are not measured.
 pub(crate) fn writing_time() -> Option<Duration> {
     let seconds = std::env::var("E2E_WRITING_SECONDS").ok()?;
     seconds.parse().ok().map(Duration::from_secs)
 }
 
-/// Runs a test alone if times are measured.
+/// Runs a test in isolation if timings are measured.
 async fn measure<F, Fut>(body: F) -> Result<()>
 where
     F: FnOnce(Arc<Bench>) -> Fut,
@@ -257,7 +257,7 @@ fn keep(name: &str, value: &Value) -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_way_to_a_leader_and_the_restart_of_a_store_are_measured() -> Result<()> {
+async fn measure_first_election_and_store_restart() -> Result<()> {
     measure(|bench| async move {
         let times = writing_time().map_or(1, |_| TIMES);
         let session = bench.browser(&Options::default()).await?;
@@ -301,9 +301,9 @@ async fn the_way_to_a_leader_and_the_restart_of_a_store_are_measured() -> Result
 
 /// The work of the browser's main thread and of all its processes during a measurement.
 struct Work {
-    /// Processor use of all processes, in percent of one core.
+    /// CPU usage of all processes, in percent of one core.
     load: f64,
-    /// Milliseconds of the main thread for each drawn frame.
+    /// Main thread time per drawn frame, in milliseconds.
     frame: f64,
     /// Frames, layouts and style recalculations per second.
     frames: f64,
@@ -332,8 +332,8 @@ impl Work {
     }
 }
 
-/// A Chromium that slows background pages down, and a server for only this page. `None` for
-/// Firefox: it does not report its layouts, and its processes are shared by all pages.
+/// Starts a Chromium with background throttling, and a dedicated server. Returns `None` for
+/// Firefox, which does not report layouts and shares its processes between pages.
 async fn measured(bench: &Bench) -> Result<Option<(Arc<Session>, Server)>> {
     if bench.kind != Kind::Chromium {
         return Ok(None);
@@ -382,7 +382,7 @@ fn is_for_visitors(path: &str) -> bool {
 }
 
 #[tokio::test]
-async fn a_visit_begins_with_few_requests() -> Result<()> {
+async fn initial_load_makes_few_requests() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
@@ -395,7 +395,7 @@ async fn a_visit_begins_with_few_requests() -> Result<()> {
 
 #[tokio::test]
 #[ignore = "half a minute of a visit"]
-async fn what_an_open_page_fetches_and_costs_is_measured() -> Result<()> {
+async fn measure_open_page_requests_and_cost() -> Result<()> {
     measure(|bench| async move {
         let Some(place) = measured(&bench).await? else {
             return Ok(());
@@ -449,8 +449,8 @@ async fn work_of_a_shown_page(page: &Page, session: &Session) -> Result<Vec<Meas
     ])
 }
 
-/// How long the replay worker needs for a moment of the past. The cluster is paused, as always when
-/// somebody looks back. Of repeated looks, 95 of 100 take at most as long as the result.
+/// Measures the replay worker's 95th percentile seek time. The cluster is paused, as it is whenever
+/// the user views the past.
 async fn looks_back(page: &Page) -> Result<Vec<Measured>> {
     page.task::<Value>("window.is_written = true;", &[]).await?;
     page.pause().await?;
@@ -492,7 +492,7 @@ async fn write_for(page: &Page, time: Duration) -> Result<()> {
 }
 
 #[tokio::test]
-async fn what_a_paused_a_hidden_and_a_large_cluster_cost_is_measured() -> Result<()> {
+async fn measure_paused_hidden_and_large_cluster_cost() -> Result<()> {
     measure(|bench| async move {
         let Some(place) = measured(&bench).await? else {
             return Ok(());
@@ -539,9 +539,9 @@ async fn what_a_paused_a_hidden_and_a_large_cluster_cost_is_measured() -> Result
     .await
 }
 
-/// Memory is sampled for so many seconds, because garbage comes and goes.
+/// Number of seconds over which memory is sampled, to average out garbage collection.
 const MEMORY_SAMPLES: u64 = 20;
-/// Garbage is collected so often in a row: some objects go only after those that name them.
+/// Number of consecutive garbage collections. Some objects are freed only after their referrers.
 const COLLECTIONS: usize = 3;
 
 async fn mean_memory(session: &Session) -> f64 {
@@ -553,7 +553,7 @@ async fn mean_memory(session: &Session) -> f64 {
     sum / MEMORY_SAMPLES as f64
 }
 
-/// The memory that the page cannot give back, in MB. Unlike garbage, a leak would show here.
+/// Memory retained after garbage collection, in MB. A leak would show up here.
 async fn kept_memory(session: &Session) -> Result<f64> {
     let mut least = f64::MAX;
     for _ in 0..COLLECTIONS {
@@ -565,7 +565,7 @@ async fn kept_memory(session: &Session) -> Result<f64> {
 }
 
 #[tokio::test]
-async fn ten_minutes_of_a_workload_are_measured() -> Result<()> {
+async fn measure_ten_minute_workload() -> Result<()> {
     measure(|bench| async move {
         let (Some(_), Some(place)) = (writing_time(), measured(&bench).await?) else {
             return Ok(());
@@ -604,7 +604,7 @@ async fn ten_minutes_of_a_workload_are_measured() -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_frames_while_a_students_tests_run_are_measured() -> Result<()> {
+async fn measure_frame_rate_during_student_tests() -> Result<()> {
     measure(|bench| async move {
         if writing_time().is_none() || bench.kind != Kind::Chromium {
             return Ok(());
@@ -627,8 +627,8 @@ async fn the_frames_while_a_students_tests_run_are_measured() -> Result<()> {
     .await
 }
 
-/// Saves a run of five servers that lasts so many virtual seconds. It is the busiest test of our
-/// lab, with more rounds: a command every few milliseconds, cuts, and an unreliable network.
+/// Saves a five-server run that lasts `seconds` virtual seconds. It is our lab's busiest test with
+/// extra rounds: a command every few milliseconds, partitions, and an unreliable network.
 async fn long_run(folder: &Path, seconds: u32) -> Result<PathBuf> {
     let rounds = format!(
         "for round, end := 0, time.Now().Add({seconds} * time.Second); time.Now().Before(end); \
@@ -651,10 +651,10 @@ async fn long_run(folder: &Path, seconds: u32) -> Result<PathBuf> {
     Ok(file)
 }
 
-/// Opens a saved run in a new browser. It takes the same way as a run whose schedule has just
-/// ended. Returns the page, and the milliseconds until the run is drawn.
+/// Opens a saved run in a new browser, using the same code path as a run that has just finished.
+/// Returns the page and the milliseconds until the run is drawn.
 async fn open_run(bench: &Bench, file: &Path) -> Result<(Page, f64)> {
-    // A browser of other tests still has some of their memory.
+    // A shared browser would retain memory from other tests.
     let (session, _) = measured(bench)
         .await?
         .context("only Chromium is measured")?;
@@ -667,7 +667,7 @@ async fn open_run(bench: &Bench, file: &Path) -> Result<(Page, f64)> {
     Ok((page, opened))
 }
 
-/// How long the stage needs for a moment anywhere in a run of so many seconds.
+/// Measures the time to seek to arbitrary moments in a run that lasts `seconds`.
 async fn jumps(page: &Page, seconds: u64) -> Result<f64> {
     let go = |nth: u64| seconds - nth * 79_190 % (seconds * 1_000) / 1_000;
     let moments: Vec<_> = (1..=LOOKS).map(go).collect();
@@ -677,7 +677,7 @@ async fn jumps(page: &Page, seconds: u64) -> Result<f64> {
 }
 
 #[tokio::test]
-async fn long_runs_of_a_students_servers_on_the_stage_are_measured() -> Result<()> {
+async fn measure_long_student_runs_on_stage() -> Result<()> {
     measure(|bench| async move {
         if writing_time().is_none() || bench.kind != Kind::Chromium {
             return Ok(());

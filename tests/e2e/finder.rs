@@ -50,7 +50,7 @@ async fn pasted_line_opens_checklist_and_bug_can_be_tried() -> Result<()> {
 }
 
 #[tokio::test]
-async fn show_me_plays_a_run_with_the_bug_up_to_the_broken_invariant() -> Result<()> {
+async fn show_me_plays_bug_until_violation() -> Result<()> {
     beside(|bench| async move {
         let line = "lastIndex%209%20%3C%20appliedIndex%2026";
         let page = bench.page(&format!("&stores=5&symptom={line}")).await?;
@@ -62,7 +62,7 @@ async fn show_me_plays_a_run_with_the_bug_up_to_the_broken_invariant() -> Result
         page.find(&card).await?;
         page.data_is(&by("check-invariants"), "state", "broken")
             .await?;
-        // The same run with the correct rules breaks nothing.
+        // With the correct rules, the same run violates no invariant.
         page.click(&by("bug-switch")).await?;
         page.data_is(&by("shown-bug"), "hasBug", "false").await?;
         page.data_is(&by("past"), "moving", "false").await?;
@@ -82,7 +82,7 @@ async fn show_me_plays_a_run_with_the_bug_up_to_the_broken_invariant() -> Result
 }
 
 #[tokio::test]
-async fn the_user_guesses_which_of_the_causes_a_run_shows() -> Result<()> {
+async fn user_can_guess_cause_of_run() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&symptom=find%20no%20region").await?;
         page.click(&by("finder-guess")).await?;

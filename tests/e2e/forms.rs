@@ -1,5 +1,5 @@
-//! Tests of forms: the last input counts, however fast it was, and the page shows the true state.
-//! No test here waits between two keys.
+//! Tests that forms use the latest input, however fast it is typed, and show the actual state.
+//! These tests never wait between keystrokes.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use crate::rows::{MANY, at, choose, is_bare, led, members, press, select};
 
 const ENTER: &str = "\u{e007}";
 
-/// Chooses an option of a list, like a user. Returns what the list shows directly afterwards.
+/// Selects an option in a dropdown, like a user.
 pub(crate) async fn pick(page: &Page, list: &Selector, value: &str) -> Result<()> {
     page.unfold(list).await?;
     let choose = "const list = document.querySelector(arguments[0]);
@@ -56,7 +56,7 @@ async fn a_region_is_split_at_the_key_that_was_typed_without_a_pause() -> Result
 }
 
 #[tokio::test]
-async fn two_stores_that_are_cut_off_at_once_are_both_cut_off() -> Result<()> {
+async fn two_stores_can_be_isolated_at_once() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&stores=5").await?;
         page.leader().await?;
@@ -101,7 +101,7 @@ async fn the_list_of_injected_bugs_shows_that_of_the_selected_store() -> Result<
 }
 
 #[tokio::test]
-async fn the_form_of_a_new_cluster_shows_what_follows_from_its_preset() -> Result<()> {
+async fn new_cluster_form_reflects_preset() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&stores=5&preset=mit6824").await?;
         page.leader().await?;
@@ -121,7 +121,7 @@ async fn the_form_of_a_new_cluster_shows_what_follows_from_its_preset() -> Resul
 }
 
 #[tokio::test]
-async fn settings_that_elect_no_leader_are_told_in_the_form_and_on_the_page() -> Result<()> {
+async fn warns_about_settings_that_prevent_election() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&stores=3&loss_permille=1000").await?;
         page.find(&by("banner-no-leader")).await?;
@@ -146,7 +146,7 @@ async fn places(page: &Page) -> Result<BTreeMap<String, String>> {
 }
 
 #[tokio::test]
-async fn a_wiped_store_returns_to_its_place_and_its_lost_vote_stays_in_sight() -> Result<()> {
+async fn wiped_store_keeps_position_and_shows_lost_vote() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page(MANY).await?;
         let leader = led(&page).await?;

@@ -1,4 +1,4 @@
-//! Tests of commands about single messages.
+//! Tests of commands on individual messages.
 
 use anyhow::{Context, Result, ensure};
 use protocol::Run;
@@ -10,8 +10,7 @@ use types::store::Command;
 
 use crate::rows::press;
 
-/// All messages take about the same time. So the leader can only send again after all of them have
-/// arrived.
+/// Nearly uniform latency, so that all messages arrive before the leader sends again.
 const SLOW: &str = "&latency_ms_min=40&latency_ms_max=45";
 
 /// The appends that contain this entry.
@@ -49,7 +48,7 @@ fn last_of(frame: &Frame, store: StoreId) -> LogIndex {
 }
 
 #[tokio::test]
-async fn an_append_that_is_dropped_by_hand_never_arrives_and_all_others_do() -> Result<()> {
+async fn dropping_append_affects_only_that_message() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page(SLOW).await?;
         let leader = page.leader().await?.id;
@@ -97,7 +96,7 @@ async fn an_append_that_is_dropped_by_hand_never_arrives_and_all_others_do() -> 
 }
 
 #[tokio::test]
-async fn a_message_is_found_delayed_held_and_let_go_by_keys() -> Result<()> {
+async fn keyboard_selects_delays_holds_and_releases_message() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page(SLOW).await?;
         page.leader().await?;
@@ -124,7 +123,7 @@ async fn a_message_is_found_delayed_held_and_let_go_by_keys() -> Result<()> {
         let drawn = || by("message").with("name", &held.to_string());
         page.data_is(&drawn(), "held", "hand").await?;
         page.press_on(&drawn().inside("pill")).await?;
-        // The disabled command says why.
+        // The disabled command shows the reason.
         page.find(&by("menu-delay")).await?;
         page.click(&by("menu-release")).await?;
         page.frame_with("it is let go", |frame| {

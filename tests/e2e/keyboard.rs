@@ -1,4 +1,4 @@
-//! Tests of the keyboard focus, and of keys after a click.
+//! Tests of keyboard focus, and of shortcuts after a click.
 
 use anyhow::Result;
 use tests::harness::{PATIENCE, Page, beside, by, until};
@@ -28,7 +28,7 @@ async fn focus(page: &Page, id: &str) -> Result<()> {
 }
 
 #[tokio::test]
-async fn space_after_a_click_on_a_button_pauses_and_does_not_click_again() -> Result<()> {
+async fn space_after_click_pauses_without_clicking_again() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
@@ -44,7 +44,7 @@ async fn space_after_a_click_on_a_button_pauses_and_does_not_click_again() -> Re
 }
 
 #[tokio::test]
-async fn a_dialog_takes_the_focus_keeps_it_and_gives_it_back() -> Result<()> {
+async fn dialog_traps_and_restores_focus() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         focus(&page, "settings-open").await?;
@@ -52,8 +52,7 @@ async fn a_dialog_takes_the_focus_keeps_it_and_gives_it_back() -> Result<()> {
         focused(&page, "dialog").await?;
         press(&page, TAB).await?;
         focused(&page, "dialog-close").await?;
-        // Going backwards from the first element leads to the last one in the dialog, and then
-        // forwards to the first.
+        // Focus wraps from the dialog's first element to its last, and back.
         let back = "const all = [...document.querySelectorAll('.dialog button')];
             all[all.length - 1].focus();";
         let _: serde_json::Value = page.script(back, &[]).await?;
@@ -66,7 +65,7 @@ async fn a_dialog_takes_the_focus_keeps_it_and_gives_it_back() -> Result<()> {
 }
 
 #[tokio::test]
-async fn arrows_choose_among_speeds_and_tabs() -> Result<()> {
+async fn arrow_keys_select_speeds_and_tabs() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;

@@ -1,7 +1,7 @@
-// Returns the problems of the text on the page, one line each. Text must not be smaller than
+// Returns the text layout problems on the page, one per line. Text must not be smaller than
 // `arguments[0]` pixels, clipped, wider than its frame, covered by other text, a control or a dial,
-// or crossed by a link of the stage. No message may pass over the name of a store. An ellipsis is
-// allowed if a `title` has the full text.
+// or crossed by a link on the stage. No message may pass over a store name. An ellipsis is allowed
+// if a `title` has the full text.
 const least = arguments[0];
 const found = new Set();
 // Dialogs and menus cover the page on purpose. So do the label of the newest moment, and the
@@ -51,7 +51,7 @@ function visible(element, box) {
   return { left, top, right, bottom, lost };
 }
 
-// How many screen pixels one pixel of the element takes.
+// The number of screen pixels per CSS pixel of the element.
 function scale(element) {
   if (element instanceof SVGElement) {
     const matrix = element.getScreenCTM?.();
@@ -117,7 +117,7 @@ for (let node = walker.nextNode(); node; node = walker.nextNode()) {
     if (edge && isLarge(part) && Math.max(edge.left - part.left, part.right - edge.right) > 1.5) {
       found.add(`wider than its frame: ${what}`);
     }
-    // Lines are higher than their letters.
+    // Line boxes are taller than their glyphs.
     const slack = (part.bottom - part.top) * 0.18;
     const item = { element, what, ...part, top: part.top + slack, bottom: part.bottom - slack };
     // Two SVG labels that touch read as one word.

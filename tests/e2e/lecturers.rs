@@ -1,5 +1,5 @@
-//! Tests of what `docs/guide/instructors.md` says, with its own snippets. The course is on another
-//! origin than the playground.
+//! Tests the snippets in `docs/lecturers.md`. The course page is on a different origin than the
+//! playground.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ pub(crate) const MANUAL: &str = include_str!("../../docs/guide/instructors.md");
 const PLAYGROUND: &str = "https://your.host/playground/";
 const COURSE: &str = "https://your.course/";
 
-/// Keys of a presenter's remote control, as WebDriver names them.
+/// WebDriver codes of the keys that a presentation remote sends.
 const PAGE_DOWN: &str = "\u{e00f}";
 const PAGE_UP: &str = "\u{e00e}";
 
@@ -68,16 +68,16 @@ async fn visit(bench: &Bench, address: &str) -> Result<Page> {
     Ok(page)
 }
 
-/// The `nth` address of the manual, counted from 0.
+/// The `nth` URL in the manual, 0-based.
 pub(crate) fn address(bench: &Bench, nth: usize) -> String {
     let address = snippets("text")[nth].trim();
     address.replace(PLAYGROUND, &bench.server.url("/"))
 }
 
-/// Opens that address, with the files of `course`.
+/// Opens the `nth` URL in the manual, using the files of `course`.
 async fn visit_snippet(bench: &Bench, nth: usize, course: &Server) -> Result<Page> {
     let address = address(bench, nth);
-    // The cluster behind it is not shared with other tests, and needs only one worker.
+    // Use a private cluster that needs only one worker.
     let own = format!("&cluster={}&disks=simulated&welcome=0", bench.cluster("c"));
     visit(
         bench,
@@ -92,8 +92,7 @@ async fn ask(page: &Page, line: &str) -> Result<Value> {
     page.task(ask, &[json!(line)]).await
 }
 
-/// Waits until the first element that matches has this in its text. The page may be replaced
-/// meanwhile.
+/// Waits until the first matching element contains `wanted`. Tolerates navigation.
 async fn reads(page: &Page, selector: &str, wanted: &str) -> Result<()> {
     let text = "return document.querySelector(arguments[0])?.textContent ?? ''";
     until(
@@ -110,7 +109,7 @@ async fn reads(page: &Page, selector: &str, wanted: &str) -> Result<()> {
     .await
 }
 
-/// Goes into the frame of the embed.
+/// Switches the driver to the embed's frame.
 async fn enter(page: &Page) -> Result<()> {
     let driver = &page.session.driver;
     until("the embed has a frame", PATIENCE, || async {
@@ -120,7 +119,7 @@ async fn enter(page: &Page) -> Result<()> {
 }
 
 #[test]
-fn the_examples_have_the_files_of_the_manual() {
+fn example_files_match_manual() {
     for file in [
         include_str!("../../www/examples/week5.toml"),
         include_str!("../../www/examples/lecture.toml"),
@@ -130,7 +129,7 @@ fn the_examples_have_the_files_of_the_manual() {
 }
 
 #[tokio::test]
-async fn a_figure_opens_by_its_address_and_in_a_course_page() -> Result<()> {
+async fn figure_opens_by_url_and_in_course_page() -> Result<()> {
     beside(|bench| async move {
         let site = course(&bench, snippets("html")[0], &[], false).await?;
         let page = visit_snippet(&bench, 0, &site).await?;
@@ -145,7 +144,7 @@ async fn a_figure_opens_by_its_address_and_in_a_course_page() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_exercise_is_solved_beside_a_server_that_lets_no_other_site_read() -> Result<()> {
+async fn exercise_works_on_host_without_cors() -> Result<()> {
     beside(|bench| async move {
         let site = course(&bench, snippets("html")[1], &[("grades.toml", "")], false).await?;
         let page = visit(&bench, &site.url("/course.html")).await?;
@@ -161,7 +160,7 @@ async fn an_exercise_is_solved_beside_a_server_that_lets_no_other_site_read() ->
         page.click(&by("hand-in")).await?;
         let link = page.find(&by("share-link")).await?.value().await?;
         ensure!(link.is_some_and(|link| link.contains("#run=")));
-        // The element lends only the files that it names.
+        // The element fetches only the files named in its attributes.
         let borrow = "return await fetchFile(a[0]).then(() => true, () => false)";
         for (file, is_lent) in [("/week5.toml", true), ("/grades.toml", false)] {
             ensure!(page.task::<bool>(borrow, &[json!(site.url(file))]).await? == is_lent);
@@ -172,7 +171,7 @@ async fn an_exercise_is_solved_beside_a_server_that_lets_no_other_site_read() ->
 }
 
 #[tokio::test]
-async fn an_embed_takes_a_lesson_from_a_file_and_names_each_mistake() -> Result<()> {
+async fn embed_loads_lesson_file_and_reports_errors() -> Result<()> {
     beside(|bench| async move {
         let stuck = format!("{LESSON}setup = [\n'restart S1']");
         let files = [
@@ -216,7 +215,7 @@ async fn an_embed_takes_a_lesson_from_a_file_and_names_each_mistake() -> Result<
 }
 
 #[tokio::test]
-async fn a_saved_scenario_becomes_an_exercise_in_the_page() -> Result<()> {
+async fn saved_scenario_becomes_exercise() -> Result<()> {
     beside(|bench| async move {
         let folder = tempfile::tempdir()?;
         let options = Options {
@@ -272,7 +271,7 @@ async fn a_saved_scenario_becomes_an_exercise_in_the_page() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_remote_control_goes_through_the_chapters_of_a_playlist() -> Result<()> {
+async fn remote_control_navigates_playlist() -> Result<()> {
     const CHAPTER: &str = "[data-testid=chapter][aria-current=true]";
     const WHERE: &str = "const busy = document.querySelector('[data-testid=presenter]').ariaBusy;
         return busy === 'true' ? null : document.querySelector(arguments[0]).textContent;";

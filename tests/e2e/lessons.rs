@@ -13,7 +13,7 @@ struct Step {
 
 /// Waits until the script has prepared this step, and returns its state.
 pub(crate) async fn prepared(page: &Page, step: usize) -> Result<String> {
-    // On a busy machine the script takes its time.
+    // On a busy machine, the script can be slow.
     until(format!("step {step} is ready"), PATIENCE * 3, || async {
         let shown: Vec<Step> = page.data(&by("lesson-step")).await?;
         let ready = shown
@@ -26,11 +26,11 @@ pub(crate) async fn prepared(page: &Page, step: usize) -> Result<String> {
 }
 
 #[tokio::test]
-async fn a_reader_completes_a_lesson_and_the_next_one_is_offered() -> Result<()> {
+async fn completing_lesson_offers_next_one() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&lesson=three-of-five").await?;
         ensure!(prepared(&page, 0).await? == "open", "nothing to do");
-        // The first write is the reader's own.
+        // The reader performs the first write.
         page.click(&by("dock-client")).await?;
         page.fill(&by("client-key"), "drink").await?;
         page.fill(&by("client-value"), "tea").await?;
@@ -59,7 +59,7 @@ async fn a_reader_completes_a_lesson_and_the_next_one_is_offered() -> Result<()>
 }
 
 #[tokio::test]
-async fn the_timeline_shows_when_a_store_crashed_before_the_step() -> Result<()> {
+async fn timeline_shows_crash_from_before_step() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&lesson=four-disks&step=3").await?;
         prepared(&page, 2).await?;
@@ -101,7 +101,7 @@ async fn every_lesson_in_the_list_opens() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_unknown_lesson_is_named_and_the_cluster_runs() -> Result<()> {
+async fn unknown_lesson_shows_error_and_cluster_runs() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&lesson=no-such-lesson").await?;
         let reason = page.text(&by("lesson-failure")).await?;
@@ -113,7 +113,7 @@ async fn an_unknown_lesson_is_named_and_the_cluster_runs() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_scene_plays_and_is_left_for_the_own_cluster() -> Result<()> {
+async fn scene_plays_and_returns_to_own_cluster() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;

@@ -7,8 +7,7 @@ use types::frame::Frame;
 use crate::rows::press;
 
 #[tokio::test]
-async fn a_link_to_an_older_cluster_says_what_differs_and_makes_a_new_one_when_told_to()
--> Result<()> {
+async fn link_to_existing_cluster_shows_diff_and_offers_reset() -> Result<()> {
     beside(|bench| async move {
         let old = bench.live_page("").await?;
         old.put("apple", "1").await?;
@@ -37,7 +36,7 @@ async fn a_link_to_an_older_cluster_says_what_differs_and_makes_a_new_one_when_t
 }
 
 #[tokio::test]
-async fn a_range_of_latencies_moves_once_both_of_its_ends_are_typed() -> Result<()> {
+async fn latency_range_applies_after_both_ends_are_typed() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.click(&by("settings-open")).await?;

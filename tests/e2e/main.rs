@@ -1,7 +1,7 @@
-//! End-to-end tests: the built page in a real browser, controlled from outside.
+//! End-to-end tests that drive the built page in a real browser.
 //!
-//! `cargo xtask test --only e2e-chromium` builds the page and runs them. Firefox runs only those in
-//! which browsers can differ.
+//! `cargo xtask test --only e2e-chromium` builds the page and runs them. Firefox runs only the
+//! tests whose behavior can differ between browsers.
 
 mod basics;
 mod checks;

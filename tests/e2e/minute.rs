@@ -1,5 +1,5 @@
-//! Tests of the first minute of a visit: the welcome, the search, a new cluster, and the list of
-//! events.
+//! Tests of the first minute of a visit: the welcome card, search, a new cluster, and the event
+//! list.
 
 use anyhow::{Result, ensure};
 use serde_json::json;
@@ -21,7 +21,7 @@ async fn gone(page: &Page, id: &str) -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_welcome_proposes_to_crash_the_leader_and_leaves_with_the_first_action() -> Result<()> {
+async fn welcome_suggests_crash_and_closes_on_first_action() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&welcome=1").await?;
         page.data_is(&by("welcome-step"), "step", "crash").await?;
@@ -34,7 +34,7 @@ async fn the_welcome_proposes_to_crash_the_leader_and_leaves_with_the_first_acti
 }
 
 #[tokio::test]
-async fn only_a_first_visit_has_a_welcome() -> Result<()> {
+async fn welcome_shows_only_on_first_visit() -> Result<()> {
     beside(|bench| async move {
         let with_hooks = bench.page("").await?;
         ensure!(!with_hooks.shows(&by("welcome")).await?);
@@ -58,7 +58,7 @@ async fn only_a_first_visit_has_a_welcome() -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_key_space_appears_with_the_second_region() -> Result<()> {
+async fn key_space_appears_with_second_region() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&scheduler=on").await?;
         page.leader().await?;
@@ -76,7 +76,7 @@ async fn the_key_space_appears_with_the_second_region() -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_search_finds_a_command_and_does_it() -> Result<()> {
+async fn search_finds_and_runs_command() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
@@ -91,7 +91,7 @@ async fn the_search_finds_a_command_and_does_it() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_error_line_that_is_pasted_into_the_search_opens_the_finder() -> Result<()> {
+async fn error_pasted_into_search_opens_finder() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.click(&by("search-open")).await?;
@@ -111,7 +111,7 @@ async fn an_error_line_that_is_pasted_into_the_search_opens_the_finder() -> Resu
 }
 
 #[tokio::test]
-async fn a_new_cluster_starts_beside_the_old_one() -> Result<()> {
+async fn new_cluster_keeps_old_one() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
@@ -136,7 +136,7 @@ async fn a_new_cluster_starts_beside_the_old_one() -> Result<()> {
 }
 
 #[tokio::test]
-async fn repeated_campaigns_are_one_line_that_leads_to_its_moment() -> Result<()> {
+async fn repeated_campaigns_collapse_into_one_linked_event() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         let leader = page.leader().await?.id;

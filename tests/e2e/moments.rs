@@ -1,5 +1,5 @@
-//! Tests of what the page says about a run: what happened to an operation, why an entry waits, and
-//! where a run with a bug begins to differ. Also of simulated clusters.
+//! Tests of the page's explanations: what happened to an operation, why an entry is waiting, and
+//! where a run with a bug diverges. Also covers simulated clusters.
 
 use anyhow::{Context as _, Result, ensure};
 use tests::harness::{PATIENCE, Page, beside, by, until};
@@ -21,7 +21,7 @@ async fn reasons(page: &Page, wanted: &[&str]) -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_page_tells_what_happened_to_a_write_and_what_another_one_waits_for() -> Result<()> {
+async fn page_explains_finished_and_pending_writes() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&stores=3&replicas=3").await?;
         let leader = page.leader().await?.id;
@@ -52,7 +52,7 @@ async fn the_page_tells_what_happened_to_a_write_and_what_another_one_waits_for(
 }
 
 #[tokio::test]
-async fn a_vote_and_a_disabled_command_lead_to_the_crash_behind_them() -> Result<()> {
+async fn vote_and_disabled_command_link_to_causing_crash() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&stores=3&replicas=3").await?;
         let first = page.leader().await?.id;
@@ -77,9 +77,9 @@ async fn a_vote_and_a_disabled_command_lead_to_the_crash_behind_them() -> Result
 }
 
 #[tokio::test]
-async fn a_run_with_a_bug_is_compared_with_the_correct_one() -> Result<()> {
+async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
     beside(|bench| async move {
-        // The own cluster has no leader yet.
+        // The user's own cluster has no leader yet.
         let page = bench
             .page("&bug=vote_given_before_it_is_durable&paused=1")
             .await?;
@@ -88,7 +88,7 @@ async fn a_run_with_a_bug_is_compared_with_the_correct_one() -> Result<()> {
         ensure!(told.contains("First difference at 2."), "{told}");
         page.click(&by("compare-close")).await?;
         page.find(&by("past")).await?;
-        // The bug can then be tried in the own cluster.
+        // The user can then inject the bug into their own cluster.
         page.click(&by("bug-back")).await?;
         page.click(&by("finder-show")).await?;
         page.find(&by("guide")).await.map(drop)
@@ -97,7 +97,7 @@ async fn a_run_with_a_bug_is_compared_with_the_correct_one() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_simulated_cluster_goes_on_with_real_disks() -> Result<()> {
+async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&stores=3&replicas=3").await?;
         let leader = page.leader().await?.id;

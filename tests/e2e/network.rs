@@ -35,7 +35,7 @@ fn of(frame: &Frame, store: StoreId) -> Result<StoreFrame> {
         .ok_or_else(|| anyhow::anyhow!("{store} vanished"))
 }
 
-/// Waits until the far side has its own leader in a newer term.
+/// Waits until the other side of the partition has elected a leader in a newer term.
 async fn elected_beyond(page: &Page, old: &StoreFrame, far: &[StoreId]) -> Result<StoreFrame> {
     page.frame_with("the majority elects a leader of its own", |frame| {
         let leads = |store: &&StoreFrame| {
@@ -49,7 +49,7 @@ async fn elected_beyond(page: &Page, old: &StoreFrame, far: &[StoreId]) -> Resul
     .await
 }
 
-/// Puts a key and gets another one through a store that cannot answer.
+/// Sends a put and a get through a store that cannot respond.
 async fn ask_without_answer(page: &Page, via: StoreId) -> Result<()> {
     let put = Command::put("lost", "2");
     let get = Command::get("before");
@@ -88,7 +88,7 @@ async fn all_logs_are_equal(page: &Page) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_cut_off_leader_answers_nothing_and_after_healing_all_logs_are_equal() -> Result<()> {
+async fn isolated_leader_stalls_and_logs_converge_after_heal() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&client_timeout_ms=1000").await?;
         let old = page.leader().await?;
@@ -153,8 +153,7 @@ async fn asks_first(page: &Page, store: StoreId, since: VirtualTime) -> Result<S
 }
 
 #[tokio::test]
-async fn a_cluster_of_the_etcd_preset_names_it_and_a_store_cut_off_stays_in_its_term() -> Result<()>
-{
+async fn etcd_preset_keeps_term_of_isolated_store() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&preset=etcd").await?;
         page.data_is(&by("preset"), "value", "etcd").await?;
@@ -202,7 +201,7 @@ async fn a_cluster_of_the_etcd_preset_names_it_and_a_store_cut_off_stays_in_its_
 }
 
 #[tokio::test]
-async fn a_click_on_a_link_leads_to_its_latency() -> Result<()> {
+async fn clicking_link_opens_its_latency() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;

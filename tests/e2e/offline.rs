@@ -1,4 +1,4 @@
-//! Tests of the copy that a browser keeps of the page.
+//! Tests of the offline cache.
 
 use std::collections::BTreeMap;
 
@@ -7,12 +7,12 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{Hosting, Options, PATIENCE, Page, SUB_PATH, Server, beside, until};
 
-/// Makes the copy now. `boot.js` does it later, when a visitor has stayed for a while.
+/// Caches the page immediately. `boot.js` would do so only after a delay.
 const COPY: &str = "
     await navigator.serviceWorker.register('./offline.js');
     (await navigator.serviceWorker.ready).active.postMessage(null);";
 
-/// Waits until there is a copy of the build on the host.
+/// Waits until the deployed build is cached.
 pub(crate) const COPIED: &str = "
     const list = await (await fetch('./files.json', { cache: 'no-store' })).json();
     for (;;) {
@@ -22,8 +22,8 @@ pub(crate) const COPIED: &str = "
         await new Promise((resolve) => setTimeout(resolve, 100));
     }";
 
-/// Makes another build: the page and a script name it, and the list has their new hashes. `a[1]` is
-/// code that runs first in the script.
+/// Creates another build: tags the page and a script with its name, and updates their hashes in the
+/// file list. `a[1]` is code to prepend to the script.
 const NEXT_BUILD: &str = "
     const hash = async (text) => {
         const bytes = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text));
@@ -39,8 +39,7 @@ const NEXT_BUILD: &str = "
     list.files['boot.js'] = await hash(script);
     return { page, script, list: JSON.stringify(list) };";
 
-/// Makes the timers of a script a hundred times faster. `boot.js` makes the copy when a visitor has
-/// stayed for a while.
+/// Speeds up a script's timers by 100 times, because `boot.js` caches the page only after a delay.
 const FAST_TIMERS: &str = "const setTimeout = (task, ms) => self.setTimeout(task, ms / 100);";
 
 /// The builds of the page and of its script; empty for the first one.
@@ -56,7 +55,7 @@ struct Build {
 }
 
 impl Build {
-    /// Hosts this build. Without its script, it is a host in the middle of an upload.
+    /// Hosts this build. Omitting its script simulates a partial upload.
     fn hosted(&self, with_script: bool) -> Hosting {
         let mut pages = BTreeMap::from([
             (SUB_PATH.to_owned(), self.page.clone().into_bytes()),
@@ -85,8 +84,8 @@ fn static_host() -> Hosting {
     }
 }
 
-/// Loads the page again, and returns the builds of the page and of its script. The driver's own
-/// command would bypass the copy in Firefox.
+/// Reloads the page and returns the builds of the page and of its script. The driver's reload
+/// command would bypass the service worker in Firefox.
 async fn again(page: &Page) -> Result<[String; 2]> {
     let reload = "window.isOld = true; location.reload(); return null;";
     page.script::<Value>(reload, &[]).await?;
@@ -103,7 +102,7 @@ async fn again(page: &Page) -> Result<[String; 2]> {
     page.script(SHOWN, &[]).await
 }
 
-/// Loads the page again until it is this build. While the host is too slow, it stays the old one.
+/// Reloads until the page is this build. The old build is served while the host is too slow.
 async fn turns_into(page: &Page, build: &str) -> Result<()> {
     until(
         format!("the page is the {build} build"),
@@ -120,7 +119,7 @@ async fn turns_into(page: &Page, build: &str) -> Result<()> {
     .await
 }
 
-/// Loads the page again without a network.
+/// Reloads the page while offline.
 async fn without_network(page: &Page, server: &Server) -> Result<[String; 2]> {
     server.change(Hosting {
         is_down: true,
@@ -130,12 +129,12 @@ async fn without_network(page: &Page, server: &Server) -> Result<[String; 2]> {
 }
 
 #[tokio::test]
-async fn after_one_visit_the_page_opens_without_a_network() -> Result<()> {
+async fn page_opens_offline_after_one_visit() -> Result<()> {
     beside(|bench| async move {
         let server = bench.host(static_host()).await?;
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, &server.url(&format!("{SUB_PATH}?stores=3")));
-        // Any file of the host will do to make a build.
+        // Any file on the host works as a context for creating a build.
         let file = server.url(&format!("{SUB_PATH}offline.js"));
         page.session.driver.goto(file.as_str()).await?;
         let fast = [json!("fast"), json!(FAST_TIMERS)];
@@ -157,7 +156,7 @@ async fn after_one_visit_the_page_opens_without_a_network() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_new_build_replaces_the_old_one_whole_at_the_next_visit() -> Result<()> {
+async fn new_build_replaces_cached_build_atomically() -> Result<()> {
     beside(|bench| async move {
         let server = bench.host(static_host()).await?;
         let session = bench.browser(&Options::default()).await?;
@@ -169,7 +168,7 @@ async fn a_new_build_replaces_the_old_one_whole_at_the_next_visit() -> Result<()
         let second: Build = page.task(NEXT_BUILD, &[json!("second"), json!("")]).await?;
         let third: Build = page.task(NEXT_BUILD, &[json!("third"), json!("")]).await?;
 
-        // While only a part of a build is on the host, the copy stays that of the first one.
+        // While a build is only partially uploaded, the first one stays cached.
         server.change(second.hosted(false));
         again(&page).await?;
         ensure!(without_network(&page, &server).await? == ["", ""]);
@@ -180,7 +179,7 @@ async fn a_new_build_replaces_the_old_one_whole_at_the_next_visit() -> Result<()
         page.task::<Value>(COPIED, &[]).await?;
         ensure!(without_network(&page, &server).await? == ["second", "second"]);
 
-        // Somebody works on the page at the same address.
+        // Simulate a development server at the same URL.
         server.change(Hosting {
             copies: false,
             ..third.hosted(true)

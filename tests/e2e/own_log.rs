@@ -1,5 +1,5 @@
-//! Tests of the user's own log: from a dropped file to the broken rule, and to a run with such a
-//! bug.
+//! Tests of the log checker: from a dropped file to the violated invariant, and on to a run that
+//! demonstrates such a bug.
 
 use anyhow::{Result, ensure};
 use serde_json::json;
@@ -30,12 +30,12 @@ const LOG: &str = r#"
 {"id":1,"life":1,"term":2,"vote":2}
 "#;
 
-/// Two leaders of one term, in the words of a student.
+/// A student's free-form log with two leaders in one term.
 pub(crate) const FREE_TEXT: &str = "S0 becomes leader in term 2\nS1 becomes leader in term 2\n\
     --- FAIL: TestReElection3A (5.01s)\n    config.go:400: term 2 has 2 (>1) leaders\n";
 
 #[tokio::test]
-async fn a_dropped_log_leads_to_its_broken_rule_and_to_a_run_with_such_a_bug() -> Result<()> {
+async fn dropped_log_shows_violation_and_example_run() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
@@ -51,7 +51,7 @@ async fn a_dropped_log_leads_to_its_broken_rule_and_to_a_run_with_such_a_bug() -
 }
 
 #[tokio::test]
-async fn a_log_that_cannot_be_judged_leads_to_the_kit() -> Result<()> {
+async fn uncheckable_log_suggests_kit() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
@@ -65,7 +65,7 @@ async fn a_log_that_cannot_be_judged_leads_to_the_kit() -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_example_shows_what_a_log_can_prove() -> Result<()> {
+async fn example_log_shows_violation() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
@@ -81,7 +81,7 @@ async fn the_example_shows_what_a_log_can_prove() -> Result<()> {
         says(&page, "own-fields", "vote").await?;
         check(&page, bench.kind, "the run in a log").await?;
         page.click(&by("own-back")).await?;
-        // The tester's line leads to the symptom finder.
+        // The test's failure message links to the symptom finder.
         page.click(&by("own-log-finder")).await?;
         page.find(&by("dialog").with("dialog", "finder")).await?;
         press(&page, "\u{e00c}").await

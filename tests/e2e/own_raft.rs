@@ -1,4 +1,4 @@
-//! Tests of *Run your own Raft*: from the first screen to the first broken rule, and back.
+//! Tests of *Run your own Raft*: from the first screen to the first invariant violation, and back.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -11,14 +11,14 @@ use types::frame::Frame;
 
 use crate::{rows::press, screens::check};
 
-/// A server votes for everybody who asks.
+/// A server grants its vote to every candidate.
 const BUG: (&str, &str) = (
     "canVote := rf.votedFor == -1 || rf.votedFor == args.CandidateId",
     "canVote := true",
 );
 /// The line that such a server should not reach.
 const LINE: &str = "rf.votedFor = args.CandidateId";
-/// What `tests/lab/failures` shows: the titles of its cards, and what each one must name.
+/// The expected cards for `tests/lab/failures`: each title, and text that the card must contain.
 const ENDS: [(&str, &str); 8] = [
     ("A server panics", "return rf.log[len(rf.log)+3].Term"),
     (
@@ -47,7 +47,7 @@ const ENDS: [(&str, &str); 8] = [
     ),
     ("The test does not end", "spin does not end"),
 ];
-/// Go compiles the lab, and its tests run until one of them shows the bug.
+/// Timeout for compiling the lab and running its tests until one exposes the bug.
 const SEARCH: Duration = Duration::from_secs(180);
 
 /// Drops a file with the name `a[0]` and the bytes `a[1]` on the page.
@@ -61,7 +61,7 @@ pub(crate) const DROP: &str = "
 /// A module without any function.
 const EMPTY: &[u8] = b"\0asm\x01\0\0\0";
 
-/// A section of a module. All of ours are short.
+/// Encodes a short WebAssembly section.
 fn section(kind: u8, content: &[u8]) -> Vec<u8> {
     let length = u8::try_from(content.len()).expect("a short section");
     assert!(length < 0x80, "its length would need two bytes");
@@ -80,7 +80,7 @@ fn importing(module: &str, function: &str) -> Vec<u8> {
     [EMPTY.to_vec(), of_type, section(2, &import)].concat()
 }
 
-/// A module of another version of the kit.
+/// A module built by a different kit version.
 fn of_other_kit() -> Vec<u8> {
     let packed = [name("raftkit"), br#"{"kit":0,"tests":["TestA"]}"#.to_vec()].concat();
     [importing("raftkit", "trace"), section(0, &packed)].concat()
@@ -104,7 +104,7 @@ pub(crate) async fn build(folder: &Path, change: Option<(&str, &str)>) -> Result
     build_changed(folder, "mutex/raft.go", change).await
 }
 
-/// Builds the folder of a file of our lab, with one change in this file.
+/// Builds the directory that contains a file of our lab, with one change to that file.
 pub(crate) async fn build_changed(
     folder: &Path,
     file: &str,
@@ -122,7 +122,7 @@ pub(crate) async fn build_changed(
     run_kit(&lab, &format!("./{solution}")).await
 }
 
-/// Runs the kit as a student does, and returns what it has built.
+/// Runs the kit as a student would, and returns the path of its output.
 async fn run_kit(lab: &Path, solution: &str) -> Result<PathBuf> {
     let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
     let kit = Path::new(&page).join("raftkit.go");
@@ -140,7 +140,7 @@ pub(crate) async fn choose_file(page: &Page, file: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Leaves the processors to other tests. A search would take one of them for minutes.
+/// Stops the search, which would otherwise take a CPU core from other tests for minutes.
 pub(crate) async fn stop_search(page: &Page) -> Result<()> {
     page.find_within(&by("own-stop"), PATIENCE * 4).await?;
     page.click(&by("own-stop")).await
@@ -151,7 +151,7 @@ async fn drop_file(page: &Page, name: &str, bytes: &[u8]) -> Result<()> {
     Ok(())
 }
 
-/// Waits until an element has this text in it.
+/// Waits until an element contains `text`.
 pub(crate) async fn says(page: &Page, id: &str, text: &str) -> Result<()> {
     until(format!("{id} says {text}"), PATIENCE, || async {
         let shown = page.find(&by(id)).await?.text().await.unwrap_or_default();
@@ -161,7 +161,7 @@ pub(crate) async fn says(page: &Page, id: &str, text: &str) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_hostile_or_wrong_file_is_refused_in_one_sentence() -> Result<()> {
+async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&own_raft=1").await?;
         let cases = [
@@ -192,7 +192,7 @@ async fn a_hostile_or_wrong_file_is_refused_in_one_sentence() -> Result<()> {
             says(&page, "own-refused", text).await?;
         }
         check(&page, bench.kind, "a refused file").await?;
-        // The other language, without a reload.
+        // Switch the language without a reload.
         page.click(&by("settings-open")).await?;
         page.click(&by("lang-zh")).await?;
         says(&page, "own-refused", "js.wasm 没有启动").await
@@ -201,7 +201,7 @@ async fn a_hostile_or_wrong_file_is_refused_in_one_sentence() -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_cluster_rests_while_the_page_is_open_and_goes_on_afterwards() -> Result<()> {
+async fn cluster_pauses_while_lab_is_open() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&welcome=1").await?;
         let leader = page.leader().await?;
@@ -210,7 +210,7 @@ async fn the_cluster_rests_while_the_page_is_open_and_goes_on_afterwards() -> Re
         page.find(&by("own-kit")).await?;
         let stands = |frame: &Frame| (!frame.pace.running).then_some(frame.now);
         let now = page.frame_with("time stands", stands).await?;
-        // No key changes the cluster that nobody sees.
+        // Shortcuts do not affect the hidden cluster.
         press(&page, " ").await?;
         ensure!(page.frame().await?.now == now);
         page.click(&by("own-raft-leave")).await?;
@@ -224,7 +224,7 @@ async fn the_cluster_rests_while_the_page_is_open_and_goes_on_afterwards() -> Re
 }
 
 #[tokio::test]
-async fn every_end_of_a_run_has_a_card_with_its_line() -> Result<()> {
+async fn every_failure_kind_has_card_with_source_line() -> Result<()> {
     beside(|bench| async move {
         let folder = tempfile::tempdir()?;
         copy(&root().join("tests/lab"), folder.path())?;
@@ -253,7 +253,7 @@ async fn every_end_of_a_run_has_a_card_with_its_line() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_bug_is_named_with_its_line_and_a_new_build_without_it_says_so() -> Result<()> {
+async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
     beside(|bench| async move {
         let folder = tempfile::tempdir()?;
         let (bad, good) = (
@@ -267,14 +267,14 @@ async fn a_bug_is_named_with_its_line_and_a_new_build_without_it_says_so() -> Re
         page.find_within(&by("own-watch"), SEARCH).await?;
         page.click(&by("own-watch")).await?;
         says(&page, "own-run", LINE).await?;
-        // The stage shows the run at the second vote, with the server that gives it.
+        // The stage shows the run at the second vote and marks the voter.
         page.find(&by("store").with("mark", "is-broken")).await?;
         says(&page, "own-output", "=== RUN").await?;
         check(&page, bench.kind, "a run").await?;
         page.click(&by("own-moment")).await?;
         says(&page, "own-output", "0.").await?;
         says(&page, "own-fields", "votedFor").await?;
-        // The clicks belong to the run, not to the cluster behind it.
+        // Clicks control the run, not the background cluster.
         page.click(&by("own-play")).await?;
         page.find(&by("transport-play").with("running", "true"))
             .await?;
@@ -309,7 +309,7 @@ async fn cli_does_not_pass_tests_that_never_passed() -> Result<()> {
         "if true {\n\t\treturn -1",
     );
     let program = build(folder.path(), Some(skeleton)).await?;
-    // Even schedules have delays, so a failure there proves nothing.
+    // Even-numbered schedules have delays, so a failure there is inconclusive.
     for (arguments, code, text) in [
         (
             ["InitialElection", "--schedules", "1"],

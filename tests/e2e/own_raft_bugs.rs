@@ -1,5 +1,5 @@
-//! The usual mistakes of students, put into a solution of our lab. Each must be named, with its
-//! line. A wrong answer to a client has none.
+//! Injects common student mistakes into a solution of our lab. Each must be reported with its
+//! source line, except for wrong responses to clients, which have none.
 
 use std::path::Path;
 
@@ -16,17 +16,17 @@ struct Mistake {
     file: &'static str,
     /// Tests with this in their name must find it: a part of the lab, or one test.
     part: &'static str,
-    /// So many runs are enough.
+    /// Number of runs needed to find it.
     runs: u32,
-    /// Texts of the solution, each with what stands there instead.
+    /// Replacements to apply to the solution, as `(old, new)`.
     changes: &'static [(&'static str, &'static str)],
-    /// What all runs of the bug have in common.
+    /// The expected kind of the bug.
     kind: &'static str,
-    /// A part of the line that is named; empty if none is.
+    /// A substring of the reported line, or empty if no line is reported.
     line: &'static str,
 }
 
-/// What `check-raft --json` says of a bug.
+/// A bug as reported by `check-raft --json`.
 #[derive(Debug, Deserialize)]
 struct Said {
     kind: String,
@@ -194,7 +194,7 @@ const CLIENTS_FORGOTTEN_AT_SNAPSHOT: Mistake = Mistake {
     line: "",
 };
 
-/// Searches for the mistake as a student does, and compares what is said.
+/// Searches for the mistake as a student would, and checks the report.
 async fn is_named(folder: &Path, mistake: &Mistake) -> Result<()> {
     let code = std::fs::read_to_string(root().join("tests/lab").join(mistake.file))?;
     let mut source = code.clone();
@@ -208,7 +208,7 @@ async fn is_named(folder: &Path, mistake: &Mistake) -> Result<()> {
     let mut command = Command::new(tools);
     command.arg("check-raft").arg(&program);
     command.args(["--json", "--runner", &page, "--test", mistake.part]);
-    // Each job compiles the program for itself.
+    // Each job compiles the program separately.
     command.args(["--schedules", &mistake.runs.to_string(), "--jobs", "1"]);
     let output = command.output().await.context("the tools do not start")?;
     let answer = serde_json::from_slice::<Answer>(&output.stdout);
@@ -244,13 +244,13 @@ async fn are_named(mistakes: &[Mistake]) -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_answer_that_cannot_be_right_is_named() -> Result<()> {
+async fn impossible_client_response_is_reported() -> Result<()> {
     beside(|_| async { are_named(&[REQUESTS_HAPPEN_TWICE]).await }).await
 }
 
 #[tokio::test]
 #[ignore = "further bugs"]
-async fn the_other_usual_mistakes_are_named_with_their_lines() -> Result<()> {
+async fn common_mistakes_are_reported_with_source_lines() -> Result<()> {
     beside(|_| async {
         are_named(&[
             OLD_TERM_COMMITTED,

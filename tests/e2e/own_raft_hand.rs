@@ -1,5 +1,5 @@
-//! A student's servers, by hand. The worker that the page asks runs here in Node, with the
-//! same messages.
+//! Tests interactive control of a student's servers. The lab worker runs in Node and receives the
+//! same messages as in the page.
 
 use std::path::Path;
 use std::process::Stdio;
@@ -31,7 +31,7 @@ use crate::{
 const LAUNCHER: &str = include_str!("../../crates/dev/cli/src/check_raft/launcher.mjs");
 /// A leader keeps its role when it learns of a newer term.
 const NO_STEP_DOWN: (&str, &str) = ("\trf.state = follower\n\tif term", "\tif term");
-/// A test of our lab, and its place in the list of all.
+/// A test of our lab, and its index in the test list.
 const TEST: &str = "TestFailAgree3B";
 const TEST_PLACE: u16 = 4;
 const SERVERS: OtherRun = OtherRun::Servers {
@@ -40,7 +40,7 @@ const SERVERS: OtherRun = OtherRun::Servers {
     seed: 1,
 };
 
-/// The worker, in a process that ends with this value.
+/// The worker, in a process that is killed on drop.
 struct Stage {
     _process: Child,
     questions: ChildStdin,
@@ -98,7 +98,7 @@ impl Stage {
         }
     }
 
-    /// The moment after so many virtual milliseconds, and the rule that was broken until then.
+    /// Seeks to `ms` virtual milliseconds. Returns the frame and any invariant violated by then.
     async fn go(&mut self, ms: u64) -> Result<(Frame, Option<Invariant>)> {
         let job = ReplayJob::Go {
             to: Goal::Time(VirtualTime::new(ms * 1_000)),
@@ -110,7 +110,7 @@ impl Stage {
     }
 }
 
-/// The newest leader that runs.
+/// The running leader with the highest term.
 fn leader(frame: &Frame) -> Result<StoreId> {
     let leads =
         |store: &&types::frame::StoreFrame| store.role == Role::Leader && store.life == Life::Up;
@@ -139,7 +139,7 @@ fn command(text: &'static str) -> Action {
     }
 }
 
-/// Cuts the leader off, crashes the next one, and starts it again. Returns all that is seen.
+/// Isolates the leader, then crashes and restarts the next one. Returns the observed frames.
 async fn play(stage: &mut Stage) -> Result<Vec<Frame>> {
     let run = SERVERS;
     stage.replay(ToConductor::Watch { ask: 1, run }).await?;
@@ -174,7 +174,7 @@ async fn play(stage: &mut Stage) -> Result<Vec<Frame>> {
     Ok(vec![begin, parted, written, crashed, whole])
 }
 
-/// The user crashes the leader in the middle of a test. Up to there, the run stays as it was.
+/// The user crashes the leader in the middle of a test. The run is unchanged up to that point.
 async fn goes_on_from_a_test(stage: &mut Stage, program: &Path, folder: &Path) -> Result<()> {
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS names no program")?;
     let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
@@ -201,7 +201,7 @@ async fn goes_on_from_a_test(stage: &mut Stage, program: &Path, folder: &Path) -
     stage.act(Action::Crash { store }).await??;
     let (before, _) = stage.go(1_233).await?;
     ensure!(before.stores == shown.stores, "it is another run");
-    // The test had cut off a third server, and cuts nothing more.
+    // The test had already isolated a third server, and injects no further faults.
     ensure!(shown.blocked.len() == 4, "{:?}", shown.blocked);
     stage.go(1_500).await?;
     stage.act(Action::Heal).await??;
@@ -216,14 +216,14 @@ async fn goes_on_from_a_test(stage: &mut Stage, program: &Path, folder: &Path) -
 }
 
 #[tokio::test]
-async fn servers_are_driven_by_hand_and_the_same_actions_give_the_same_run() -> Result<()> {
+async fn interactive_session_is_deterministic() -> Result<()> {
     beside(|_| async {
         let folder = tempfile::tempdir()?;
         let program = build(folder.path(), None).await?;
         let mut stage = Stage::open(&program).await?;
         let first = play(&mut stage).await?;
         ensure!(play(&mut stage).await? == first, "another run");
-        // From an earlier moment the run goes on in another way.
+        // An action at an earlier moment makes the run diverge.
         let (earlier, _) = stage.go(3_500).await?;
         ensure!(earlier.stores == first[1].stores);
         stage.act(Action::Heal).await??;
@@ -234,12 +234,12 @@ async fn servers_are_driven_by_hand_and_the_same_actions_give_the_same_run() -> 
     .await
 }
 
-/// A message stays on its way while time passes, until the user releases it.
+/// A held message stays in flight while time passes, until the user releases it.
 async fn hold_and_release(page: &Page) -> Result<()> {
     let (held, play) = (by("message").with("held", "hand"), by("transport-play"));
     page.click(&play).await?;
     page.data_is(&play, "running", "false").await?;
-    // Heartbeats leave together, so one step too many does no harm.
+    // Heartbeats are sent together, so an extra step is harmless.
     until("a message is on its way", PATIENCE, || async {
         page.click(&by("past-forward")).await?;
         Ok((!page.dots().await?.is_empty()).then_some(()))
@@ -252,7 +252,7 @@ async fn hold_and_release(page: &Page) -> Result<()> {
         page.click(&play).await?;
         page.data_is(&play, "running", running).await?;
     }
-    // Another message may pass over it just now. Then time must go on.
+    // Another message may be covering it. If so, advance time.
     let pill = held.clone().inside("pill");
     let is_on_top = "const pill = document.querySelector(a[0]);
         const { x, y, width, height } = pill.getBoundingClientRect();
@@ -277,7 +277,7 @@ async fn hold_and_release(page: &Page) -> Result<()> {
 }
 
 #[tokio::test]
-async fn servers_without_a_test_are_on_the_stage_and_can_be_crashed() -> Result<()> {
+async fn servers_without_test_can_be_crashed_on_stage() -> Result<()> {
     beside(|bench| async move {
         let folder = tempfile::tempdir()?;
         let program = build(folder.path(), None).await?;
@@ -307,7 +307,7 @@ async fn servers_without_a_test_are_on_the_stage_and_can_be_crashed() -> Result<
 }
 
 #[tokio::test]
-async fn a_broken_rule_stops_the_servers() -> Result<()> {
+async fn violation_stops_interactive_servers() -> Result<()> {
     beside(|_| async {
         let folder = tempfile::tempdir()?;
         let program = build(folder.path(), Some(NO_STEP_DOWN)).await?;

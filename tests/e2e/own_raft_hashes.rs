@@ -1,4 +1,4 @@
-//! Equal schedules give equal runs of a student's program, in every browser and in Node.
+//! Tests that a schedule produces the same run of a student's program in every browser and in Node.
 
 use std::path::Path;
 use std::time::Duration;
@@ -16,11 +16,11 @@ use crate::own_raft::build;
 /// Fifty schedules take a minute on a busy machine.
 const PATIENCE_MAX: Duration = Duration::from_secs(240);
 
-/// The address of the program on the page's host.
+/// The URL path of the program on the page's host.
 const PROGRAM: &str = "/own.wasm";
 
-/// Lets a worker of the page carry out the orders `a[1]` with the program `a[0]`. Its answers come
-/// into a list of the window.
+/// Runs the requests `a[1]` against the program `a[0]` in a worker, and collects the responses in
+/// `window.answers`.
 const RUN: &str = "
     const module = await WebAssembly.compile(await (await fetch(a[0])).arrayBuffer());
     const worker = new Worker('./worker.js', { type: 'module', name: 'runner' });
@@ -39,7 +39,7 @@ const RUN: &str = "
     worker.postMessage(module);
     return null;";
 
-/// What `check-raft --json` says of a run.
+/// A run as reported by `check-raft --json`.
 #[derive(Deserialize)]
 struct Ran {
     test: u16,
@@ -52,7 +52,7 @@ struct Answer {
     runs: Vec<Ran>,
 }
 
-/// The runs of Node, with crashes in every test.
+/// Runs `count` schedules in Node.
 async fn in_node(program: &Path, count: usize) -> Result<Vec<Ran>> {
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS names no program")?;
     let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
@@ -73,13 +73,13 @@ async fn in_node(program: &Path, count: usize) -> Result<Vec<Ran>> {
 }
 
 #[tokio::test]
-async fn equal_schedules_give_equal_runs_here_and_in_node() -> Result<()> {
+async fn runs_match_between_browser_and_node() -> Result<()> {
     compare(3).await
 }
 
 #[tokio::test]
 #[ignore = "further seeds"]
-async fn fifty_schedules_give_equal_runs_here_and_in_node() -> Result<()> {
+async fn fifty_runs_match_between_browser_and_node() -> Result<()> {
     compare(50).await
 }
 

@@ -16,8 +16,7 @@ const CHOOSE: &str = "const lines = [...document.querySelectorAll('[data-testid=
     lines.find((line) => line.textContent.includes(a[0])).click();
     return null;";
 
-/// Gives the bytes `a[0]` to the worker that makes frames of traces. Returns the FNV-1a hash of its
-/// answer.
+/// Sends the bytes `a[0]` to the trace worker and returns the FNV-1a hash of its response.
 const ASK_WORKER: &str = "
     const worker = new Worker('worker.js', { type: 'module', name: 'trace' });
     const answered = new Promise((resolve) => { worker.onmessage = resolve; });
@@ -28,7 +27,7 @@ const ASK_WORKER: &str = "
     return bytes.reduce((hash, byte) => Math.imul(hash ^ byte, 16777619), 2166136261) >>> 0;";
 
 #[tokio::test]
-async fn each_browser_makes_the_frames_of_a_trace_that_native_code_makes() -> Result<()> {
+async fn trace_frames_match_native_frames() -> Result<()> {
     beside(|bench| async move {
         let run = SavedRun::read(&std::fs::read(root().join("www/own-raft.lesson.run"))?)?;
         let run = OtherRun::Trace {
@@ -61,11 +60,11 @@ async fn each_browser_makes_the_frames_of_a_trace_that_native_code_makes() -> Re
 }
 
 #[tokio::test]
-async fn the_lesson_leads_from_a_vote_to_its_reason_and_to_the_wrong_line() -> Result<()> {
+async fn lesson_leads_from_vote_to_buggy_line() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&own_raft=lesson").await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
-        // The stage has the request, and what the voter changes.
+        // The stage shows the request and the voter's state changes.
         let facts = "return document.querySelector('#own-evidence').textContent";
         let facts: String = page.script(facts, &[]).await?;
         ensure!(

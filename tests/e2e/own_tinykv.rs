@@ -1,4 +1,4 @@
-//! The tests of a student's TinyKV, with whole stores.
+//! Tests running a student's TinyKV with complete stores.
 
 use std::path::Path;
 
@@ -17,7 +17,7 @@ const RUNS: &str = "4";
 
 /// Both parts share one build.
 #[tokio::test]
-async fn stores_have_files_in_memory_and_are_driven_by_hand() -> Result<()> {
+async fn tinykv_stores_use_memory_files_and_accept_commands() -> Result<()> {
     beside(|bench| async move {
         let folder = tempfile::tempdir()?;
         let program = folder.path().join("store.wasm");
@@ -27,7 +27,7 @@ async fn stores_have_files_in_memory_and_are_driven_by_hand() -> Result<()> {
     .await
 }
 
-/// A store of TinyKV writes and reads files. No lab does.
+/// Unlike the 6.824 labs, a TinyKV store reads and writes files.
 async fn build_and_search(program: &Path) -> Result<()> {
     let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS names no program")?;

@@ -1,5 +1,4 @@
-//! Tests of going back in time: the page shows a past moment exactly as it was, and it cannot be
-//! changed.
+//! Tests of rewinding: the page shows a past moment exactly as it was, read-only.
 
 use std::collections::BTreeMap;
 
@@ -51,8 +50,8 @@ async fn step(page: &Page) -> Result<()> {
     press(page, ".").await
 }
 
-/// Commits a write, pauses there, and steps on. Returns the index of its entry, and what was shown
-/// after each of `count` events. `disturb` is what happens in the middle.
+/// Commits a write, pauses, and steps forward. Returns the entry's index and what was shown after
+/// each of `count` events. `disturb` runs partway through.
 async fn record(
     page: &Page,
     watched: StoreId,
@@ -87,7 +86,7 @@ async fn record(
         }
         page.data_is(&by("event"), "value", &event.to_string())
             .await?;
-        // The inspector asks the store's worker, so it shows an event a little later.
+        // The inspector queries the store's worker, so it lags slightly.
         let caught_up = until("the inspector has caught up", PATIENCE, || async {
             let (frame, shown) = (page.frame().await?, shown(page).await?);
             let store = frame.stores.iter().find(|store| store.id == watched);
@@ -126,17 +125,17 @@ async fn is_shown(page: &Page, moment: &Shown) -> Result<()> {
 }
 
 #[tokio::test]
-async fn moments_of_an_eventful_run_are_shown_as_they_were() -> Result<()> {
+async fn replay_matches_live_moments() -> Result<()> {
     are_shown_as_they_were(3).await
 }
 
 #[tokio::test]
 #[ignore = "further moments"]
-async fn a_hundred_moments_of_an_eventful_run_are_shown_as_they_were() -> Result<()> {
+async fn replay_matches_hundred_live_moments() -> Result<()> {
     are_shown_as_they_were(20).await
 }
 
-/// Compares so many moments in each of the five parts of a run.
+/// Compares `count` moments in each of the five phases of a run.
 async fn are_shown_as_they_were(count: usize) -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("&stores=3&replicas=3&scheduler=on").await?;
@@ -194,7 +193,7 @@ async fn are_shown_as_they_were(count: usize) -> Result<()> {
                 is_shown(&page, moment).await?;
             }
         }
-        // Steps back lead through the same moments.
+        // Stepping back visits the same moments.
         for moment in parts[0].1.iter().rev().skip(1) {
             press(&page, ",").await?;
             is_shown(&page, moment).await?;
@@ -206,7 +205,7 @@ async fn are_shown_as_they_were(count: usize) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_click_on_the_timeline_shows_the_former_leader_and_the_present_goes_on() -> Result<()> {
+async fn timeline_click_shows_former_leader() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&stores=5").await?;
         let first = page.leader().await?;
@@ -252,7 +251,7 @@ async fn a_click_on_the_timeline_shows_the_former_leader_and_the_present_goes_on
 }
 
 #[tokio::test]
-async fn the_page_tells_why_somebody_leads_and_shows_each_reason() -> Result<()> {
+async fn why_explains_leadership_and_shows_each_reason() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&stores=5&replicas=5").await?;
         let first = page.leader().await?.id;
@@ -283,7 +282,7 @@ async fn the_page_tells_why_somebody_leads_and_shows_each_reason() -> Result<()>
 }
 
 #[tokio::test]
-async fn a_recording_from_a_file_is_shown_and_the_own_cluster_is_there_afterwards() -> Result<()> {
+async fn opening_recording_preserves_own_cluster() -> Result<()> {
     beside(|bench| async move {
         let teacher = bench.page("&stores=5&replicas=5").await?;
         let first = teacher.leader().await?.id;
@@ -301,7 +300,7 @@ async fn a_recording_from_a_file_is_shown_and_the_own_cluster_is_there_afterward
             field.files = files.files;
             field.dispatchEvent(new Event('change', { bubbles: true }));
             return true;";
-        // A damaged file gives an error message, and the cluster continues.
+        // A corrupt file produces an error message, and the cluster keeps running.
         for damaged in [true, false] {
             let mut bytes = recording.clone();
             if damaged {
@@ -336,7 +335,7 @@ async fn a_recording_from_a_file_is_shown_and_the_own_cluster_is_there_afterward
 }
 
 #[tokio::test]
-async fn a_link_leads_another_visitor_to_the_same_moment() -> Result<()> {
+async fn share_link_opens_same_moment() -> Result<()> {
     beside(|bench| async move {
         let teacher = bench.page("&stores=5&replicas=5").await?;
         let first = teacher.leader().await?.id;
@@ -379,7 +378,7 @@ async fn a_link_leads_another_visitor_to_the_same_moment() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_scene_opens_at_the_moment_that_it_is_about_and_goes_on() -> Result<()> {
+async fn scene_opens_at_key_moment_and_continues() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&stores=3&scene=figure-8").await?;
         page.find(&by("scene")).await?;
@@ -399,7 +398,7 @@ async fn a_scene_opens_at_the_moment_that_it_is_about_and_goes_on() -> Result<()
 }
 
 #[tokio::test]
-async fn a_run_pauses_at_the_next_event_of_a_kind_and_goes_back_to_the_last_one() -> Result<()> {
+async fn run_until_event_kind_works_in_both_directions() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&stores=3").await?;
         let first = page.leader().await?;
@@ -427,7 +426,7 @@ async fn a_run_pauses_at_the_next_event_of_a_kind_and_goes_back_to_the_last_one(
 }
 
 #[tokio::test]
-async fn a_run_pauses_at_a_chosen_message_and_goes_back_to_a_chosen_vote() -> Result<()> {
+async fn run_pauses_at_message_and_rewinds_to_vote() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&stores=3&replicas=3").await?;
         let first = page.leader().await?.id;

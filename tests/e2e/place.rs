@@ -1,4 +1,4 @@
-//! Tests that a reload keeps the user's place.
+//! Tests that a reload preserves the user's position.
 
 use anyhow::{Result, ensure};
 use serde_json::Value;

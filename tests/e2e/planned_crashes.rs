@@ -1,4 +1,4 @@
-//! Crashes at a moment that matters, with real workers and disks.
+//! Tests of crashes scheduled for critical moments, with real workers and disks.
 
 use anyhow::{Context, Result, ensure};
 use tests::harness::{PATIENCE, beside, by, until};
@@ -15,7 +15,7 @@ async fn hard_state(on: On<'_>, store: StoreId) -> Result<[Option<String>; 2]> {
 }
 
 #[tokio::test]
-async fn a_store_that_crashes_before_its_vote_has_no_vote_on_its_disk() -> Result<()> {
+async fn crash_before_vote_persists_no_vote() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("&stores=5&replicas=5").await?;
         let on = (&*bench, &page);

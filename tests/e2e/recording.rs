@@ -25,7 +25,7 @@ use crate::rows::press;
 /// How long a seed runs in workers, and how fast.
 const SEED_RUNS: VirtualTime = VirtualTime::new(8_000_000);
 const SEED_SPEED: u32 = 4_000;
-/// How often a seed runs again if a store was late.
+/// Maximum attempts per seed. A run is retried if a store responded late.
 const TRIES: u32 = 6;
 
 /// The hashes that the page shows, in the form of a replay.
@@ -44,7 +44,7 @@ fn as_end(hashes: &Hashes) -> SegmentEnd {
     }
 }
 
-/// Waits for a file that the browser has written completely.
+/// Waits for a download to complete.
 pub(crate) async fn downloaded(folder: &Path) -> Result<PathBuf> {
     until("the download is complete", PATIENCE, || async {
         let mut files = Vec::new();
@@ -57,7 +57,7 @@ pub(crate) async fn downloaded(folder: &Path) -> Result<PathBuf> {
             let name = file.file_name().unwrap_or_default().to_string_lossy();
             name.starts_with('.') || matches!(ending, Some("crdownload" | "part" | "tmp"))
         };
-        // The browser can rename a file between two looks.
+        // The browser can rename a file between two polls.
         let has_bytes = |file: &PathBuf| file.metadata().is_ok_and(|about| about.len() > 0);
         let whole = files.len() == 1 && !partial(&files[0]) && has_bytes(&files[0]);
         Ok(whole.then(|| files.swap_remove(0)))
@@ -131,7 +131,7 @@ async fn story(page: &Page) -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_recording_of_a_whole_story_replays_natively_to_the_hashes_on_the_page() -> Result<()> {
+async fn recording_replays_natively_to_same_hashes() -> Result<()> {
     alone(|bench| async move {
         let folder = tempfile::tempdir()?;
         let downloads = Some(folder.path().to_owned());
@@ -184,7 +184,7 @@ async fn the_recording_of_a_whole_story_replays_natively_to_the_hashes_on_the_pa
     .await
 }
 
-/// Runs a seed in workers until its time is over, and then pauses. `None` if a store was late.
+/// Runs a seed in workers for a fixed time, then pauses. Returns `None` if a store responded late.
 async fn run_live(page: &Page) -> Result<Option<Hashes>> {
     page.open().await?;
     page.run(Run::Speed(SEED_SPEED)).await?;
@@ -210,13 +210,13 @@ async fn run_live(page: &Page) -> Result<Option<Hashes>> {
 }
 
 #[tokio::test]
-async fn a_seed_gives_the_same_run_in_live_workers_as_natively() -> Result<()> {
+async fn seed_matches_between_workers_and_native() -> Result<()> {
     live_as_natively(40..41).await
 }
 
 #[tokio::test]
 #[ignore = "further seeds"]
-async fn further_seeds_give_the_same_runs_in_live_workers_as_natively() -> Result<()> {
+async fn more_seeds_match_between_workers_and_native() -> Result<()> {
     live_as_natively(41..45).await
 }
 
@@ -270,7 +270,7 @@ async fn live_as_natively(seeds: Range<u64>) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_recording_is_served_while_the_cluster_runs_on() -> Result<()> {
+async fn recording_exports_while_cluster_runs() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
@@ -288,7 +288,7 @@ async fn a_recording_is_served_while_the_cluster_runs_on() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_picture_of_the_cluster_and_of_the_timeline_is_saved_in_both_formats() -> Result<()> {
+async fn cluster_and_timeline_export_in_both_image_formats() -> Result<()> {
     beside(|bench| async move {
         let folder = tempfile::tempdir()?;
         let options = Options {

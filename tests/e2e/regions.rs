@@ -1,4 +1,4 @@
-//! Tests of several regions: the disks of other stores show the result of each command on the page.
+//! Multi-region tests. Each command's effect is verified on the disk of another store.
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
@@ -43,7 +43,7 @@ async fn ruler_is_true(page: &Page, count: usize) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_split_from_the_menu_is_found_on_the_disk_of_another_store() -> Result<()> {
+async fn split_is_persisted_on_another_store() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page(MANY).await?;
         led(&page).await?;
@@ -58,7 +58,7 @@ async fn a_split_from_the_menu_is_found_on_the_disk_of_another_store() -> Result
         holds_key(on, store, "apple").await?;
         holds_key(on, store, "pear").await?;
         ruler_is_true(&page, 2).await?;
-        // Also for an audience.
+        // Check the presenter view too.
         press(&page, "f").await?;
         page.find(&by("presenter")).await?;
         ruler_is_true(&page, 2).await?;
@@ -73,7 +73,7 @@ async fn a_split_from_the_menu_is_found_on_the_disk_of_another_store() -> Result
 }
 
 #[tokio::test]
-async fn a_peer_added_to_a_fourth_store_brings_its_data_to_the_disk_there() -> Result<()> {
+async fn added_peer_receives_region_data() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page(MANY).await?;
         led(&page).await?;
@@ -98,7 +98,7 @@ async fn a_peer_added_to_a_fourth_store_brings_its_data_to_the_disk_there() -> R
 }
 
 #[tokio::test]
-async fn leadership_goes_where_the_menu_sends_it() -> Result<()> {
+async fn menu_transfers_leadership() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page(MANY).await?;
         led(&page).await?;
@@ -115,7 +115,7 @@ async fn leadership_goes_where_the_menu_sends_it() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_compacted_log_is_truncated_on_the_disk_of_another_store() -> Result<()> {
+async fn compaction_truncates_log_on_another_store() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page(MANY).await?;
         led(&page).await?;
@@ -158,7 +158,7 @@ async fn a_compacted_log_is_truncated_on_the_disk_of_another_store() -> Result<(
 }
 
 #[tokio::test]
-async fn a_key_of_the_second_region_is_written_after_its_leader_was_crashed() -> Result<()> {
+async fn second_region_accepts_writes_after_leader_crash() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page(MANY).await?;
         led(&page).await?;
@@ -197,7 +197,7 @@ async fn rejected_request_shows_reason() -> Result<()> {
 }
 
 #[tokio::test]
-async fn while_the_scheduler_is_down_the_menu_says_why_nothing_can_be_split() -> Result<()> {
+async fn menu_explains_disabled_split_when_scheduler_is_down() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page(MANY).await?;
         led(&page).await?;

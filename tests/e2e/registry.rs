@@ -1,6 +1,6 @@
-//! Runs the commands for voters, crashes, links, clocks, workloads and branches as the registry
-//! lists them: in simulated and live clusters, in an embed, and by touch. Then replays the run, and
-//! writes it as a scenario.
+//! Runs the registry's commands for voters, crashes, links, clocks, workloads and branches in
+//! simulated and live clusters, in an embed, and by touch. Then replays the run and exports it as a
+//! scenario.
 
 use anyhow::{Result, ensure};
 use app_logic::{
@@ -25,7 +25,7 @@ use crate::{
     screens::resize,
 };
 
-/// In an order in which each can be done, and none lets the store crash.
+/// The commands, ordered so that each is enabled and none crashes the store.
 fn commands(store: StoreId) -> Vec<Command> {
     let on_store = [CRASH_LATER.commands, CLOCK.commands].concat();
     let on_store = on_store.into_iter().map(|command| command.on(store));
@@ -59,7 +59,7 @@ async fn search(page: &Page, command: Command) -> Result<Selector> {
     Ok(by("search-hit").with("hit", id))
 }
 
-/// Touches the middle of an element with a finger, once nothing covers it.
+/// Taps the center of an element once nothing covers it.
 async fn tap(page: &Page, selector: &Selector) -> Result<()> {
     const MIDDLE: &str = "const element = document.querySelector(arguments[0]);
         if (!element) return null;
@@ -89,7 +89,7 @@ async fn is_recorded(page: &Page, command: Command, before: usize) -> Result<()>
     .await
 }
 
-/// Takes a follower out with joint consensus. The command only begins the choice on the stage.
+/// Removes a follower with joint consensus. The command itself only starts the selection.
 async fn changes_voters(page: &Page) -> Result<()> {
     let store = follower(page).await?;
     run(page, CHANGE_VOTERS.command()).await?;
@@ -105,7 +105,7 @@ async fn changes_voters(page: &Page) -> Result<()> {
     page.frame_with("the store has left", has_left).await
 }
 
-/// Goes back by one event, and continues from there with the same values.
+/// Steps back one event, and branches from there with the same values.
 async fn continues(page: &Page) -> Result<()> {
     page.pause().await?;
     run(page, STEP_BACK.command()).await?;
@@ -138,7 +138,7 @@ async fn runs_each_command(page: &Page, is_live: bool) -> Result<()> {
     ensure!(!text.contains("Not supported in scenarios"), "{text}");
     ensure!(text.contains("change R1 to"), "{text}");
     let written = Scenario::read("written", &text)?;
-    // Real disks take other times than those of a scenario.
+    // Real disks have different latencies than those of a scenario.
     if !is_live {
         scenario::run(&written, RULE_REGISTRIES, |_| ())?;
     }
@@ -149,17 +149,17 @@ async fn runs_each_command(page: &Page, is_live: bool) -> Result<()> {
 }
 
 #[tokio::test]
-async fn each_command_works_in_a_simulated_cluster() -> Result<()> {
+async fn commands_work_in_simulated_cluster() -> Result<()> {
     beside(|bench| async move { runs_each_command(&bench.page("").await?, false).await }).await
 }
 
 #[tokio::test]
-async fn each_command_works_in_a_live_cluster() -> Result<()> {
+async fn commands_work_in_live_cluster() -> Result<()> {
     beside(|bench| async move { runs_each_command(&bench.live_page("").await?, true).await }).await
 }
 
 #[tokio::test]
-async fn each_command_works_in_an_embed_that_allows_what_the_registry_names() -> Result<()> {
+async fn commands_work_in_embed_with_allow_list() -> Result<()> {
     beside(|bench| async move {
         let all = [commands(StoreId::new(1)), vec![CHANGE_VOTERS.command()]].concat();
         let is_needed = |one| all.iter().any(|command| command.allowed_by() == Some(one));
@@ -172,7 +172,7 @@ async fn each_command_works_in_an_embed_that_allows_what_the_registry_names() ->
 }
 
 #[tokio::test]
-async fn each_command_works_by_touch_on_a_telephone() -> Result<()> {
+async fn commands_work_by_touch_on_phone() -> Result<()> {
     beside(|bench| async move {
         let page = &bench.page("").await?;
         let store = follower(page).await?;

@@ -1,4 +1,4 @@
-//! Tests of a release with two engines on one static server: ours, and the next one.
+//! Tests of a release with two engines on one static server: the current one and the next one.
 //!
 //! The next engine is compiled from the same sources with the feature `next-engine`, which changes
 //! its version and its random numbers. `cargo xtask test --all` builds it and makes the sites.
@@ -21,10 +21,10 @@ use crate::{clusters::FULL, offline::COPIED, own_raft::DROP, screens};
 
 const OLD: u32 = ENGINE_VERSION;
 const NEW: u32 = ENGINE_VERSION + 1;
-/// A recording of our engine.
+/// A recording made by the current engine.
 const RECORDING: &[u8] = include_bytes!("../fixtures/run.recording");
 
-/// For each copy of a build, the folders of engines that it has files of.
+/// Lists the engine directories in each cached build.
 const FOLDERS_OF_COPIES: &str = r"
     const names = (await caches.keys()).filter((name) => !name.endsWith(' ')).sort();
     return await Promise.all(names.map(async (name) => {
@@ -32,14 +32,14 @@ const FOLDERS_OF_COPIES: &str = r"
         return [...new Set(files.map(({ url }) => /\/(e\d+\/)/.exec(url)?.[1] ?? ''))];
     }));";
 
-/// A site in a subfolder of its host, and a browser.
+/// A site in a subdirectory of its host, and a browser.
 struct Visit {
     server: Server,
     page: Page,
 }
 
 impl Visit {
-    /// `site` is `both`, or `newest` without our engine.
+    /// `site` is `both`, or `newest` to omit the current engine.
     async fn new(bench: &Bench, site: &str, hosting: Hosting) -> Result<Self> {
         let sites = std::env::var_os("E2E_RELEASES").map(PathBuf::from);
         let sites =
@@ -56,18 +56,18 @@ impl Visit {
 
     async fn go(&self, path: &str) -> Result<()> {
         let driver = &self.page.session.driver;
-        // An address that differs only in its fragment would not load.
+        // A URL that differs only in its fragment would not trigger a load.
         driver.goto("about:blank").await?;
         Ok(driver.goto(self.url(path)).await?)
     }
 
-    /// Waits until the page of this engine is open, from its own folder.
+    /// Waits until this engine's page has opened from its own directory.
     async fn arrives(&self, engine: u32) -> Result<()> {
         let script = "const { engine, phase } = document.documentElement.dataset;
             return location.href.startsWith(a[0]) && engine == a[1] && phase === 'open';";
         let wanted = [json!(self.url(&format!("e{engine}/"))), json!(engine)];
         until(format!("engine {engine} is open"), PATIENCE, || async {
-            // A script fails while the page is replaced.
+            // Scripts fail during navigation.
             let is_there = self.page.task::<bool>(script, &wanted).await;
             Ok(is_there.unwrap_or(false).then_some(()))
         })
@@ -79,7 +79,7 @@ impl Visit {
         self.arrives(engine).await
     }
 
-    /// Makes a link with *Share* in the page at `path`. Returns it with the hash of its run.
+    /// Creates a share link in the page at `path`. Returns the link and the hash of its run.
     async fn share(&self, path: &str, engine: u32) -> Result<(String, u64)> {
         let page = &self.page;
         self.open(&format!("{path}?hooks=1{SIMULATED}"), engine)
@@ -109,7 +109,7 @@ async fn says(page: &Page, text: &str, engine: u32) -> Result<()> {
     Ok(())
 }
 
-/// The same recording, which claims to be of another engine.
+/// The same recording, relabeled with another engine version.
 fn relabelled(recording: &[u8], engine: u32) -> Result<Recording> {
     let mut recording = Recording::decode(recording)?;
     for segment in &mut recording.segments {
@@ -134,7 +134,7 @@ fn with_files<const N: usize>(files: [(&str, Vec<u8>); N]) -> Hosting {
 
 #[tokio::test]
 #[ignore = "a second engine"]
-async fn a_golden_run_has_its_hash_only_in_the_engine_that_made_it() -> Result<()> {
+async fn golden_hash_is_specific_to_engine() -> Result<()> {
     beside(|bench| async move {
         let (seed, hash) = Golden::parse(golden::FILE).context("the hashes")?.runs[0];
         let end = VirtualTime::new(golden::VIRTUAL_SECONDS * 1_000_000);
@@ -150,7 +150,7 @@ async fn a_golden_run_has_its_hash_only_in_the_engine_that_made_it() -> Result<(
         shows_run(&visit.page, hash).await?;
         says(&visit.page, "made", OLD).await?;
 
-        // The next engine gets the same seed and inputs, and makes another run of them.
+        // The next engine produces a different run from the same seed and inputs.
         visit
             .open(&format!("?recording=claimed{SIMULATED}"), NEW)
             .await?;
@@ -164,14 +164,14 @@ async fn a_golden_run_has_its_hash_only_in_the_engine_that_made_it() -> Result<(
 
 #[tokio::test]
 #[ignore = "a second engine"]
-async fn a_link_opens_in_the_engine_that_made_it() -> Result<()> {
+async fn link_opens_in_original_engine() -> Result<()> {
     beside(|bench| async move {
         let visit = Visit::new(&bench, "both", Hosting::default()).await?;
         let page = &visit.page;
         let (link, hash) = visit.share(&format!("e{OLD}/"), OLD).await?;
         let (folder, run) = link.split_once('#').context("a link to a run")?;
         ensure!(folder == visit.url(&format!("e{OLD}/")), "{link}");
-        // Links from before the first release name no folder.
+        // Links from before the first release have no engine directory.
         visit.open(&format!("?stores=3#{run}"), OLD).await?;
         shows_run(page, hash).await?;
         says(page, "made", OLD).await?;
@@ -187,7 +187,7 @@ async fn a_link_opens_in_the_engine_that_made_it() -> Result<()> {
 
 #[tokio::test]
 #[ignore = "a second engine"]
-async fn a_dropped_recording_opens_in_the_engine_that_made_it() -> Result<()> {
+async fn dropped_recording_opens_in_original_engine() -> Result<()> {
     beside(|bench| async move {
         let visit = Visit::new(&bench, "both", Hosting::default()).await?;
         visit.open(&format!("?{SIMULATED}"), NEW).await?;
@@ -202,7 +202,7 @@ async fn a_dropped_recording_opens_in_the_engine_that_made_it() -> Result<()> {
 
 #[tokio::test]
 #[ignore = "a second engine"]
-async fn embeds_of_another_site_go_on_with_the_runs_of_an_older_engine() -> Result<()> {
+async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
     beside(|bench| async move {
         let visit = Visit::new(&bench, "both", Hosting::default()).await?;
         let (page, script) = (&visit.page, visit.url("embed.js"));
@@ -240,7 +240,7 @@ async fn embeds_of_another_site_go_on_with_the_runs_of_an_older_engine() -> Resu
 
 #[tokio::test]
 #[ignore = "a second engine"]
-async fn an_engine_that_is_gone_is_named() -> Result<()> {
+async fn removed_engine_is_reported() -> Result<()> {
     beside(|bench| async move {
         let visit = Visit::new(&bench, "newest", Hosting::default()).await?;
         let page = &visit.page;
@@ -258,7 +258,7 @@ async fn an_engine_that_is_gone_is_named() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_page_without_other_engines_names_the_one_that_a_run_needs() -> Result<()> {
+async fn single_engine_page_reports_required_engine() -> Result<()> {
     beside(|bench| async move {
         let run = fragment(&relabelled(RECORDING, 300)?.encode_link());
         let page = bench.page(&run).await?;
@@ -275,7 +275,7 @@ async fn a_page_without_other_engines_names_the_one_that_a_run_needs() -> Result
     .await
 }
 
-/// Opens the next engine's default cluster with a full storage, and deletes all that it offers.
+/// Opens the next engine's default cluster with storage full, and deletes every offered cluster.
 async fn delete_other_clusters(visit: &Visit) -> Result<()> {
     let (page, path) = (&visit.page, format!("e{NEW}/?stores=3"));
     visit.open(&path, NEW).await?;
@@ -312,7 +312,7 @@ async fn each_engine_keeps_its_own_clusters() -> Result<()> {
         let (old, new) = (format!("e{OLD}/"), format!("e{NEW}/"));
         ensure!(value(&old, OLD).await?.is_none());
         page.put("key", "old").await?;
-        // An address without an engine leads to the one that has the cluster.
+        // A URL without an engine redirects to the engine that has the cluster.
         ensure!(value("", OLD).await?.as_deref() == Some("old"));
         says(page, "older", OLD).await?;
         page.pause().await?;
@@ -339,7 +339,7 @@ async fn each_engine_keeps_its_own_clusters() -> Result<()> {
 
 #[tokio::test]
 #[ignore = "a second engine"]
-async fn each_engine_opens_from_its_own_copy_without_a_network() -> Result<()> {
+async fn each_engine_opens_offline_from_own_cache() -> Result<()> {
     beside(|bench| async move {
         let hosting = Hosting {
             always_asks: true,
@@ -347,7 +347,7 @@ async fn each_engine_opens_from_its_own_copy_without_a_network() -> Result<()> {
         };
         let visit = Visit::new(&bench, "both", hosting).await?;
         let page = &visit.page;
-        // `boot.js` does this when a visitor has stayed for a while.
+        // `boot.js` would do this after a delay.
         let copy = "await import(new URL('offline.start.js', location.href));";
         for engine in [NEW, OLD] {
             visit

@@ -12,7 +12,7 @@ use types::id::StoreId;
 use types::io::Stop;
 use types::time::US_PER_MS;
 
-/// How much virtual time may be lost with a tab, in microseconds, because it was not saved yet.
+/// Maximum unsaved virtual time that may be lost when a tab closes, in microseconds.
 const UNSAVED_US: u64 = 1_500 * US_PER_MS;
 
 /// Closes the tab and opens the page in a new one.
@@ -27,7 +27,7 @@ async fn close_and_open(page: &Page) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_tab_that_is_closed_and_opened_shows_the_same_cluster() -> Result<()> {
+async fn reopened_tab_restores_cluster() -> Result<()> {
     alone(|bench| async move {
         let page = bench.live_page("&latency_ms_max=30").await?;
         let leader = page.leader().await?;
@@ -85,7 +85,7 @@ async fn a_tab_that_is_closed_and_opened_shows_the_same_cluster() -> Result<()> 
 }
 
 #[tokio::test]
-async fn a_reset_gives_a_fresh_cluster_with_as_many_stores_as_asked() -> Result<()> {
+async fn reset_creates_cluster_with_requested_size() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
@@ -126,7 +126,7 @@ async fn a_reset_gives_a_fresh_cluster_with_as_many_stores_as_asked() -> Result<
 }
 
 #[tokio::test]
-async fn the_speed_that_is_asked_is_the_speed_that_is_reached() -> Result<()> {
+async fn cluster_reaches_requested_speed() -> Result<()> {
     alone(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
@@ -154,8 +154,7 @@ const DELETE_DATABASE: &str = "
 ";
 
 #[tokio::test]
-async fn a_store_whose_database_was_deleted_says_so_instead_of_voting_with_an_empty_disk()
--> Result<()> {
+async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.put("kept", "1").await?;
@@ -193,7 +192,7 @@ const EMPTY_DATABASE: &str = "
     database.close();";
 
 #[tokio::test]
-async fn a_store_whose_database_was_emptied_does_not_vote_with_an_empty_disk() -> Result<()> {
+async fn store_with_emptied_database_does_not_vote() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.put("kept", "1").await?;
@@ -205,7 +204,7 @@ async fn a_store_whose_database_was_emptied_does_not_vote_with_an_empty_disk() -
             let database = Database::of(&bench.cluster("c"), store);
             let _: Value = page.task(script, &[json!(database.name())]).await?;
         }
-        // Nothing makes a new disk of a missing one, not even a fault that needs a disk.
+        // Nothing recreates a missing disk, not even a fault that needs one.
         let (store, nth) = (deleted, 1);
         page.act(Action::CorruptRow { store, nth }).await?;
         for (store, reason) in [(emptied, "empty"), (deleted, "gone")] {
@@ -223,7 +222,7 @@ async fn a_store_whose_database_was_emptied_does_not_vote_with_an_empty_disk() -
 }
 
 #[tokio::test]
-async fn disks_whose_cluster_is_gone_are_wiped_only_when_somebody_says_so() -> Result<()> {
+async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.put("kept", "1").await?;

@@ -1,5 +1,5 @@
-//! Functions for the tests of several regions: they find leaders, use the page like a user, and
-//! read the rows of stores from IndexedDB.
+//! Helpers for multi-region tests: finding leaders, operating the page, and reading store rows from
+//! IndexedDB.
 
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
@@ -60,7 +60,7 @@ fn stored_key(key: &RowKey) -> Value {
     }
 }
 
-/// What the page tells of a row, as the database holds it.
+/// Converts a row reported by the page to its database representation.
 pub(crate) fn stored(seen: &RowView) -> StoredRow {
     let row = &seen.row;
     let text = |value: &FieldValue| match value {
@@ -127,8 +127,8 @@ pub(crate) async fn holds_region(
     .map(drop)
 }
 
-/// Waits until the disk of a store that is gone has no data. A simulated cluster drops it. A live
-/// one keeps a database like a new one, without any transaction.
+/// Waits until the disk of a removed store has no data. A simulated cluster drops the disk, and a
+/// live one keeps an empty database.
 pub(crate) async fn is_bare(on: On<'_>, store: StoreId) -> Result<()> {
     let what = format!("the disk of {store} is like a new one");
     until(what, PATIENCE, || async move {
@@ -188,8 +188,8 @@ pub(crate) async fn show(page: &Page, region: RegionId) -> Result<()> {
 /// The bench, which knows the name of the cluster, and the page.
 pub(crate) type On<'a> = (&'a Bench, &'a Page);
 
-/// The leader of the shown region, as soon as a running store follows it in the newest term. A
-/// leader behind a partition may believe for a while that it still leads.
+/// Waits for a leader of the shown region that has a running follower in the latest term. This
+/// excludes a stale leader behind a partition.
 pub(crate) async fn settled(page: &Page) -> Result<StoreFrame> {
     page.frame_with("the region has a leader that is followed", |frame| {
         let members = || frame.stores.iter().filter(|store| store.peer.is_some());
@@ -205,8 +205,8 @@ pub(crate) async fn settled(page: &Page) -> Result<StoreFrame> {
     .await
 }
 
-/// The running stores with a peer of the shown region, except those in `not`. Late stores count as
-/// running.
+/// The running stores with a peer of the shown region, except those in `not`. Unresponsive stores
+/// count as running.
 pub(crate) async fn members(page: &Page, not: &[StoreId]) -> Result<Vec<StoreId>> {
     let frame = page.frame().await?;
     let lives = |store: &StoreFrame| matches!(store.life, Life::Up | Life::Late);
@@ -232,7 +232,7 @@ pub(crate) async fn peer_on(page: &Page, store: StoreId) -> Result<PeerId> {
     Ok(peer.id)
 }
 
-/// A number in a row.
+/// Reads a numeric field of a row.
 pub(crate) fn number(row: &StoredRow, name: &str) -> u64 {
     let text = field(row, name).unwrap_or_default();
     text.parse().unwrap_or_default()
@@ -253,8 +253,8 @@ pub(crate) async fn region_row(
     .await
 }
 
-/// Waits until the disk of `store` has a later term than `term`, and the page shows that store in
-/// it. Until then the page may still name the old leader. Returns the store's vote in that term.
+/// Waits until both the disk of `store` and the page show a term later than `term`. Until then, the
+/// page may still show the old leader. Returns the store's vote in that term.
 pub(crate) async fn later_term(on: On<'_>, store: StoreId, term: u64) -> Result<PeerId> {
     let what = format!("a term after {term}");
     let row = region_row(on, store, "raft_local_state", &what, |row| {

@@ -1,4 +1,4 @@
-//! Tests of scenarios from files, and of runs that show an injected bug by a link.
+//! Tests of scenario files and of links to injected bugs.
 
 use anyhow::{Result, ensure};
 use serde_json::json;
@@ -24,7 +24,7 @@ pub(crate) async fn choose(page: &Page, text: &str) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_run_is_saved_as_a_scenario_and_opened_again() -> Result<()> {
+async fn run_round_trips_through_scenario_file() -> Result<()> {
     beside(|bench| async move {
         let folder = tempfile::tempdir()?;
         let options = Options {
@@ -47,14 +47,14 @@ async fn a_run_is_saved_as_a_scenario_and_opened_again() -> Result<()> {
         let crashed = by("store").with("store", &first.get().to_string());
         page.data_is(&crashed, "life", "crashed").await?;
         page.click(&by("past-live")).await?;
-        // A file with a mistake is refused with its line, and the cluster goes on.
+        // An invalid file is rejected with a line number, and the cluster keeps running.
         choose(&page, "before = [\"crush S1\"]").await?;
         let reason = page.text(&by("notice")).await?;
         ensure!(
             reason.contains("line 1") && reason.contains("crush"),
             "{reason}"
         );
-        // A run that takes long can be cancelled, and then others open as before.
+        // A long run can be canceled, and others still open afterward.
         choose(
             &page,
             "before = [\"run 3600 s\", \"run 3600 s\", \"run 3600 s\"]",
@@ -70,7 +70,7 @@ async fn a_run_is_saved_as_a_scenario_and_opened_again() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_lesson_from_a_file_opens_in_its_own_cluster() -> Result<()> {
+async fn lesson_file_opens_in_own_cluster() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("").await?;
         let lesson = include_str!("../../www/scenarios/lessons/three-of-five.toml");
@@ -81,7 +81,7 @@ async fn a_lesson_from_a_file_opens_in_its_own_cluster() -> Result<()> {
         .await?;
         let title = "return document.querySelector('[data-testid=lesson] h2')?.textContent ?? ''";
         until("the lesson is open", PATIENCE * 3, || async {
-            // The page is being replaced meanwhile.
+            // The page may be navigating.
             let title: String = page.script(title, &[]).await.unwrap_or_default();
             Ok(title.starts_with("Mine").then_some(()))
         })
@@ -90,7 +90,7 @@ async fn a_lesson_from_a_file_opens_in_its_own_cluster() -> Result<()> {
     .await
 }
 
-/// The attributes of the run that shows a bug: how far it is, and which schedule it has.
+/// The position and the schedule of the run that demonstrates a bug.
 async fn shown(page: &Page) -> Result<(u64, u64)> {
     let script = "const of = (id) => document.querySelector(`[data-testid=${id}]`)?.dataset;
         return [Number(of('past')?.now ?? 0), Number(of('shown-bug')?.seed ?? 0)];";
@@ -98,7 +98,7 @@ async fn shown(page: &Page) -> Result<(u64, u64)> {
 }
 
 #[tokio::test]
-async fn a_link_opens_a_bug_just_before_it_does_harm_and_other_schedules_are_found() -> Result<()> {
+async fn bug_link_opens_before_violation_and_finds_more_schedules() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&bug=snapshot_keeps_the_old_log").await?;
         page.find(&by("shown-bug")).await?;
@@ -124,7 +124,7 @@ async fn a_link_opens_a_bug_just_before_it_does_harm_and_other_schedules_are_fou
 }
 
 #[tokio::test]
-async fn the_panel_of_a_linked_bug_leads_to_the_violation_and_its_store_is_marked() -> Result<()> {
+async fn bug_panel_seeks_to_violation_and_marks_store() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&bug=half_commits").await?;
         page.find(&by("shown-bug")).await?;
@@ -140,7 +140,7 @@ async fn the_panel_of_a_linked_bug_leads_to_the_violation_and_its_store_is_marke
 }
 
 #[tokio::test]
-async fn an_unknown_bug_in_a_link_is_named_and_the_cluster_runs() -> Result<()> {
+async fn unknown_bug_link_shows_error_and_cluster_runs() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page("&bug=no_such_bug").await?;
         page.find(&by("finder-none")).await?;

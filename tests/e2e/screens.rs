@@ -22,8 +22,8 @@ use crate::{
 const ESCAPE: &str = "\u{e00c}";
 const ENTER: &str = "\u{e007}";
 
-/// The window sizes that the page must support: a laptop, a large screen, a projector, an old
-/// screen, a laptop at a zoom of 200 %, and a telephone.
+/// Supported window sizes: a laptop, a large screen, a projector, an old screen, a laptop at 200%
+/// zoom, and a phone.
 const SIZES: [(u32, u32); 6] = [
     (1440, 900),
     (1920, 1080),
@@ -39,8 +39,8 @@ const TEXT: (u32, u32) = (12, 16);
 const LAYOUT: &str = include_str!("layout.js");
 const THREE_FRAMES: &str = "for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame);
     return null;";
-/// Runs axe-core on the matching parts of the page: first with all rules, then with those about
-/// colours in the other theme.
+/// Runs axe-core on the matching parts of the page: first all rules, then the color rules in the
+/// other theme.
 const FAULTS: &str = "
     const context = a[0] === 'html' ? document : { include: [[a[0]]] };
     const root = document.documentElement;
@@ -58,8 +58,7 @@ const FAULTS: &str = "
     }
     root.dataset.theme = 'light';
     return [...faults];";
-/// Turns animations off. Otherwise axe-core would check colours and positions that are still
-/// changing.
+/// Disables animations, so that axe-core does not check colors and positions mid-transition.
 const STILL: &str = "const style = document.createElement('style');
     style.textContent = `*, *::before, *::after {
         transition: none !important; animation-duration: 0s !important;
@@ -73,7 +72,7 @@ pub(crate) async fn resize(page: &Page, size: (u32, u32)) -> Result<()> {
     emulate(page, size, true).await
 }
 
-/// Lays the page out in this size. That is quicker if the window stays, but then clicks can miss.
+/// Emulates a viewport size. Skipping the window resize is faster, but clicks can then miss.
 async fn emulate(page: &Page, (width, height): (u32, u32), with_window: bool) -> Result<()> {
     let metrics = json!({
         "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 720,
@@ -85,8 +84,8 @@ async fn emulate(page: &Page, (width, height): (u32, u32), with_window: bool) ->
     Ok(())
 }
 
-/// The problems of the text, which is at least so many pixels high. The stage learns the size of a
-/// new window only with a later frame, so a problem counts if it is still there then.
+/// Lists text layout problems, given a minimum font size of `least` pixels. The stage adapts to a
+/// resize a frame later, so only problems that persist are reported.
 async fn layout_faults(page: &Page, least: u32) -> Result<Vec<String>> {
     let least = [json!(least)];
     let found: Vec<String> = page.script(LAYOUT, &least).await?;
@@ -97,8 +96,8 @@ async fn layout_faults(page: &Page, least: u32) -> Result<Vec<String>> {
     page.script(LAYOUT, &least).await
 }
 
-/// Goes through the states of the page. `look` gets the name of each state, and the selector of
-/// what is new in it.
+/// Visits each state of the page, and calls `look` with the state's name and a selector for its new
+/// content.
 async fn walk(page: &Page, mut look: impl AsyncFnMut(&str, &str) -> Result<()>) -> Result<()> {
     page.leader().await?;
     page.put("apple", "red").await?;
@@ -167,7 +166,7 @@ async fn walk(page: &Page, mut look: impl AsyncFnMut(&str, &str) -> Result<()>) 
     page.find(&by("inspector")).await.map(drop)
 }
 
-/// The report on the example, one on a log that tells the entries, and one that leads to the kit.
+/// Visits the reports for the example log, a log with entries, and a log that leads to the kit.
 async fn own_logs(page: &Page, look: &mut impl AsyncFnMut(&str, &str) -> Result<()>) -> Result<()> {
     page.click(&by("cluster-menu")).await?;
     page.click(&by("own-log-open")).await?;
@@ -221,7 +220,7 @@ async fn disturbed(
     look("crash", ".stage").await
 }
 
-/// A change of several voters: the choice, and while two configurations count.
+/// A change of several voters: the selection, then the joint configuration.
 async fn joint(page: &Page, look: &mut impl AsyncFnMut(&str, &str) -> Result<()>) -> Result<()> {
     // Stores that come back from a partition can end the leader's term.
     let is_calm = |frame: &Frame| {
@@ -243,7 +242,7 @@ async fn joint(page: &Page, look: &mut impl AsyncFnMut(&str, &str) -> Result<()>
     page.play().await
 }
 
-/// Gives the page axe-core, and lets it stand still.
+/// Injects axe-core and disables animations.
 async fn prepare(page: &Page) -> Result<()> {
     if page.script("return 'axe' in window", &[]).await? {
         return Ok(());
@@ -257,15 +256,15 @@ async fn prepare(page: &Page) -> Result<()> {
     Ok(())
 }
 
-/// Checks what the page shows now: with axe-core, and in windows of all sizes. Firefox has the same
-/// document for axe-core, and cannot have every size.
+/// Checks the current state with axe-core and at every window size. Firefox is skipped, because its
+/// DOM is the same and it does not support every size.
 pub(crate) async fn check(page: &Page, kind: Kind, state: &str) -> Result<()> {
     if kind != Kind::Chromium {
         return Ok(());
     }
     prepare(page).await?;
     let mut faults: Vec<String> = page.task(FAULTS, &[json!("html")]).await?;
-    // The usual size comes last, and stays.
+    // The default size comes last and stays in effect.
     for size in SIZES.into_iter().rev() {
         emulate(page, size, size == SIZES[0]).await?;
         let found = layout_faults(page, TEXT.0).await?;
@@ -276,7 +275,7 @@ pub(crate) async fn check(page: &Page, kind: Kind, state: &str) -> Result<()> {
     Ok(())
 }
 
-/// Runs from elsewhere, and embeds: what is shown, by its test id, and the parameters of the page.
+/// External runs and embeds: the test ID to wait for, and the URL parameters.
 const RUNS: [(&str, &str); 6] = [
     ("scene", "&theme=light&scenario=figure-8"),
     ("guesses", "&theme=light&symptom=find%20no%20region"),
@@ -290,7 +289,7 @@ const RUNS: [(&str, &str); 6] = [
 ];
 
 #[tokio::test]
-async fn axe_finds_no_fault_in_runs_from_elsewhere_and_in_embeds() -> Result<()> {
+async fn axe_finds_no_issues_in_external_runs_and_embeds() -> Result<()> {
     beside(|bench| async move {
         let mut faults = Vec::new();
         let first = bench.page(RUNS[0].1).await?;
@@ -319,7 +318,7 @@ async fn axe_finds_no_fault_in_runs_from_elsewhere_and_in_embeds() -> Result<()>
     .await
 }
 
-/// Checks in a state of the page that all text fits into windows of these sizes.
+/// Checks that all text in the current state fits at these window sizes.
 async fn fits(
     page: &Page,
     state: &str,
@@ -358,11 +357,11 @@ fn none(wrong: BTreeSet<String>) -> Result<()> {
 }
 
 #[tokio::test]
-async fn every_state_has_no_fault_for_axe_and_fits_into_small_windows() -> Result<()> {
+async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
     beside(|bench| async move {
         let page = bench.page(SLOW).await?;
         if bench.kind != Kind::Chromium {
-            // It must reach each state. See `check`.
+            // Only verify that each state is reachable. See `check`.
             return walk(&page, async |_: &str, _: &str| Ok(())).await;
         }
         prepare(&page).await?;
@@ -407,19 +406,19 @@ async fn walk_fits(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<(
 }
 
 #[tokio::test]
-async fn small_windows_show_all_chinese_text_whole_and_large_enough() -> Result<()> {
+async fn chinese_text_fits_small_windows() -> Result<()> {
     walk_fits("zh", &[SIZES[3], SIZES[5]]).await
 }
 
 #[tokio::test]
 #[ignore = "further windows"]
-async fn other_windows_show_all_english_text_whole_and_large_enough() -> Result<()> {
+async fn english_text_fits_other_windows() -> Result<()> {
     walk_fits("en", &[SIZES[0], SIZES[1], SIZES[3]]).await
 }
 
 #[tokio::test]
 #[ignore = "further windows"]
-async fn other_windows_show_all_chinese_text_whole_and_large_enough() -> Result<()> {
+async fn chinese_text_fits_other_windows() -> Result<()> {
     walk_fits("zh", &[SIZES[2], SIZES[4]]).await
 }
 

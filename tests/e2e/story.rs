@@ -1,4 +1,5 @@
-//! One long test: a cluster is split, disturbed, changed and reopened, and keeps every key.
+//! One long test: a cluster keeps every key through a split, faults, a membership change and a
+//! reload.
 
 use anyhow::{Context, Result, ensure};
 use app_logic::commands::MOVE_PEER;
@@ -12,7 +13,7 @@ use crate::rows::{
     store_without_peer, truncated_at,
 };
 
-/// Moves the peer of a store to another one, with the list in its menu. The search leads there.
+/// Moves a peer to another store, using the store menu opened from the search.
 async fn move_peer(page: &Page, from: StoreId, to: StoreId) -> Result<()> {
     registry::run(page, MOVE_PEER.on(from)).await?;
     let choose = "const list = document.querySelector(arguments[0]);
@@ -31,8 +32,8 @@ async fn move_peer(page: &Page, from: StoreId, to: StoreId) -> Result<()> {
     Ok(())
 }
 
-/// Isolates a store until the entries that it misses are compacted. Afterwards it must catch up
-/// with a snapshot.
+/// Isolates a store until the entries that it missed are compacted. It must then catch up with a
+/// snapshot.
 async fn catches_up_by_snapshot(on: On<'_>) -> Result<()> {
     let page = on.1;
     let leader = settled(page).await?.id;
@@ -65,7 +66,7 @@ async fn catches_up_by_snapshot(on: On<'_>) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_cluster_that_is_split_hurt_moved_cut_and_reopened_keeps_every_key() -> Result<()> {
+async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page(MANY).await?;
         let on = (&*bench, &page);

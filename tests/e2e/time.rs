@@ -1,4 +1,4 @@
-//! Tests of pausing, of single steps, and that the page draws the true state.
+//! Tests of pausing and stepping, and that the page draws the actual state.
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -19,13 +19,13 @@ const WATCHED: Duration = Duration::from_secs(2);
 /// How many events are stepped through.
 const STEPS: u64 = 12;
 
-/// Hides the page, or shows it again. Only the page's own script notices.
+/// Fakes the page's visibility. Only the page's own scripts are affected.
 const SEE: &str = "
     Object.defineProperty(document, 'hidden', { configurable: true, get: () => !a[0] });
     document.dispatchEvent(new Event('visibilitychange'));";
 
-/// Pauses at a moment with messages in flight and an open disk write. A script in the page does
-/// this, each time a little later after the writes. Commands of the driver would be too slow.
+/// Pauses with messages in flight and a pending disk write. An in-page script retries with
+/// increasing delays after the writes, because driver commands would be too slow.
 async fn pause_in_the_middle(page: &Page) -> Result<Frame> {
     let put = |number| Action::Submit {
         command: Command::put(format!("busy-{number}"), "1"),
@@ -57,7 +57,7 @@ async fn pause_in_the_middle(page: &Page) -> Result<Frame> {
 }
 
 #[tokio::test]
-async fn while_paused_no_store_handles_anything_for_two_seconds() -> Result<()> {
+async fn paused_stores_process_nothing() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
@@ -86,7 +86,7 @@ async fn while_paused_no_store_handles_anything_for_two_seconds() -> Result<()> 
 }
 
 #[tokio::test]
-async fn a_step_delivers_exactly_one_event() -> Result<()> {
+async fn step_delivers_exactly_one_event() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
@@ -151,7 +151,7 @@ async fn dots_are_messages(page: &Page, frame: &Frame) -> Result<()> {
 }
 
 #[tokio::test]
-async fn while_paused_every_dot_is_a_message_and_every_message_a_dot() -> Result<()> {
+async fn paused_dots_match_in_flight_messages() -> Result<()> {
     beside(|bench| async move {
         let weather = "&duplicate_permille=300&reorder_permille=200&loss_permille=50";
         let page = bench.live_page(weather).await?;
@@ -193,7 +193,7 @@ async fn while_paused_every_dot_is_a_message_and_every_message_a_dot() -> Result
 }
 
 #[tokio::test]
-async fn an_idle_cluster_rests_while_nobody_looks_and_goes_on_when_somebody_does() -> Result<()> {
+async fn idle_cluster_suspends_while_page_is_hidden() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;

@@ -1,4 +1,4 @@
-//! Transfers a snapshot of many chunks in the page, and measures how fast a large one is.
+//! Transfers a multi-chunk snapshot in the page, and measures the transfer time of a large one.
 
 use anyhow::{Result, ensure};
 use serde::Deserialize;
@@ -13,11 +13,11 @@ use crate::rows::{MANY, led, store_without_peer};
 
 /// The size of a value in bytes.
 const BYTES: u64 = 16 << 10;
-/// Otherwise most of the time would be the latency of the links, once for each chunk.
+/// Minimal latency. Otherwise the per-chunk link latency would dominate the time.
 const FAST_LINKS: &str = "&latency_ms_min=1&latency_ms_max=1";
-/// How many writes are open at once. Frames contain the newest operations with their values.
+/// Number of concurrent writes. Frames contain the latest operations with their values.
 const AT_ONCE: u64 = 32;
-/// How many operations a frame contains. This many small ones remove the large ones from it.
+/// Number of operations in a frame. This many small writes push the large ones out.
 const SHOWN: u64 = 64;
 
 /// Puts the keys from `a[0]` up to but not including `a[1]`, with `a[2]` bytes each. Waits until no
@@ -37,8 +37,8 @@ const FILL: &str = "
         await new Promise((resolve) => setTimeout(resolve, 20));
     }";
 
-/// Carries out the action `a[0]`, and waits until the database `a[1]` has `a[2]` rows of data.
-/// Returns the milliseconds that this took, and the highest number of snapshot rows during it.
+/// Executes the action `a[0]` and waits until the database `a[1]` has `a[2]` data rows. Returns the
+/// elapsed milliseconds and the peak number of snapshot rows.
 const FETCH: &str = "
     const began = performance.now();
     await window.playground.act(a[0]);
@@ -82,7 +82,7 @@ async fn fill(page: &Page, values: u64) -> Result<()> {
     Ok(())
 }
 
-/// Adds a peer of the shown region, with so many values, to a store that has none.
+/// Adds a peer of the shown region to store `to`, and waits until it has all `values` values.
 async fn fetch(page: &Page, database: &Database, to: StoreId, values: u64) -> Result<Fetched> {
     let region = page.frame().await?.region.id;
     let request = OperatorRequest::AddPeer { region, store: to };
@@ -91,7 +91,7 @@ async fn fetch(page: &Page, database: &Database, to: StoreId, values: u64) -> Re
     page.task(FETCH, &with).await
 }
 
-/// Fills a region with so many values, and adds a peer of it.
+/// Fills a region with `values` values, then adds a peer.
 async fn transfer(bench: &Bench, values: u64, more: &str) -> Result<Fetched> {
     let page = bench
         .live_page(&format!("{MANY}{FAST_LINKS}{more}"))
@@ -108,7 +108,7 @@ async fn transfer(bench: &Bench, values: u64, more: &str) -> Result<Fetched> {
 }
 
 #[tokio::test]
-async fn a_new_peer_gets_a_region_in_many_chunks() -> Result<()> {
+async fn new_peer_receives_multi_chunk_snapshot() -> Result<()> {
     beside(|bench| async move {
         let more = "&snapshot_chunk_bytes=4096";
         transfer(&bench, 32, more).await.map(drop)
@@ -118,7 +118,7 @@ async fn a_new_peer_gets_a_region_in_many_chunks() -> Result<()> {
 
 #[tokio::test]
 #[ignore = "a measurement"]
-async fn a_new_peer_gets_a_region_of_sixteen_megabytes_and_the_time_is_measured() -> Result<()> {
+async fn measure_sixteen_megabyte_snapshot_transfer() -> Result<()> {
     if writing_time().is_none() {
         // Only `cargo xtask figures` measures times.
         return Ok(());

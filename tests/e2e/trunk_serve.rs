@@ -1,4 +1,4 @@
-//! The development server.
+//! Tests of the development server.
 
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::time::Duration;

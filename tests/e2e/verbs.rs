@@ -44,7 +44,7 @@ fn button(command: &str) -> Selector {
     }
 }
 
-/// Runs a command about a store.
+/// Runs a command on a store.
 async fn to(page: &Page, store: StoreId, command: &str, how: By, tab: &str) -> Result<()> {
     match how {
         By::Button => {
@@ -60,17 +60,17 @@ async fn to(page: &Page, store: StoreId, command: &str, how: By, tab: &str) -> R
     }
 }
 
-/// Runs a command about a store's process or machine.
+/// Runs a command on a store's process or machine.
 async fn machine(page: &Page, store: StoreId, command: &str, how: By) -> Result<()> {
     to(page, store, command, how, "tab-store").await
 }
 
-/// Runs a command about a store and the region that is shown.
+/// Runs a command on a store's peer of the shown region.
 async fn region(page: &Page, store: StoreId, command: &str, how: By) -> Result<()> {
     to(page, store, command, how, "tab-raft").await
 }
 
-/// Runs a command that is not about a store, by a button or an entry in `menu`.
+/// Runs a command that targets no store, using a button or an entry in `menu`.
 async fn general(page: &Page, command: &str, how: By, menu: &str) -> Result<()> {
     match how {
         By::Button => page.click(&by(&format!("do-{command}"))).await,
@@ -101,9 +101,9 @@ async fn written(on: On<'_>, store: StoreId, key: &str) -> Result<()> {
     holds_key(on, store, key).await
 }
 
-/// One of three replicas goes down, then another, and then the first returns. Now the third one
-/// needs the first to elect a leader and to commit. So the effect of each command is visible on the
-/// disk of another store.
+/// Takes down one of three replicas, then another, and brings the first back. The third now needs
+/// the first to elect a leader and to commit, so the effect of each command is visible on the disk
+/// of another store.
 async fn in_turn(on: On<'_>, (end, begin): (&str, &str), ways: [By; 6]) -> Result<()> {
     let [first, second, third, back, again, last] = ways;
     let one = deposed(on, end, first).await?;
@@ -125,7 +125,7 @@ async fn in_turn(on: On<'_>, (end, begin): (&str, &str), ways: [By; 6]) -> Resul
 }
 
 #[tokio::test]
-async fn stores_are_crashed_started_paused_and_resumed_by_button_menu_and_key() -> Result<()> {
+async fn crash_start_pause_and_resume_via_all_inputs() -> Result<()> {
     beside(|bench| async move {
         let page = open(&bench, "").await?;
         let on = (&*bench, &page);
@@ -159,8 +159,8 @@ async fn stores_are_crashed_started_paused_and_resumed_by_button_menu_and_key() 
 /// Waits until the stores have stopped moving: after a partition is removed, they return to their
 /// places.
 async fn stand_still(page: &Page) -> Result<()> {
-    // Movement from the last frame starts only after it was painted. Colours in folded groups may
-    // keep changing, so they are ignored.
+    // Transitions start only after the last frame is painted. Colors in collapsed groups may keep
+    // changing, so they are ignored.
     let body = "const painted = () => new Promise(requestAnimationFrame);
         await painted();
         await painted();
@@ -172,8 +172,8 @@ async fn stand_still(page: &Page) -> Result<()> {
     .await
 }
 
-/// Draws a line that separates a store from all others. It runs between the store and the straight
-/// line through its two neighbours in the ring.
+/// Draws a partition line that isolates a store. It runs between the store and the straight line
+/// through its two neighbors in the ring.
 async fn draw_around(page: &Page, store: StoreId) -> Result<()> {
     stand_still(page).await?;
     let script = "const middle = (dial) => {
@@ -247,7 +247,7 @@ async fn healed(page: &Page, how: By) -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_network_is_cut_and_healed_by_button_menu_key_and_line() -> Result<()> {
+async fn partition_and_heal_via_all_inputs() -> Result<()> {
     beside(|bench| async move {
         let page = open(&bench, "").await?;
         let on = (&*bench, &page);
@@ -275,7 +275,7 @@ async fn the_network_is_cut_and_healed_by_button_menu_key_and_line() -> Result<(
             healed(&page, By::Key("h")).await?;
         }
         for how in [By::Button, By::Menu] {
-            // Nobody receives the leader's messages.
+            // No store receives the leader's messages.
             deposed(on, "mute", how).await?;
             healed(&page, By::Button).await?;
             // A store that receives no messages starts an election, and its term reaches the
@@ -360,9 +360,9 @@ async fn is_seen(
     .await
 }
 
-/// Sends a snapshot by hand to a follower with a complete log, and checks that it replaces that
-/// log. Virtual time is slow, so that the disk of the follower shows the snapshot arriving and
-/// being applied. Returns whether the test saw both.
+/// Manually sends a snapshot to an up-to-date follower, and checks that it replaces the log.
+/// Virtual time is slowed down, so that the follower's disk shows the snapshot arriving and being
+/// applied. Returns whether both stages were observed.
 async fn snapshot_comes(on: On<'_>, how: By) -> Result<bool> {
     let page = on.1;
     let (one, other, _) = followers(page).await?;
@@ -424,7 +424,7 @@ async fn memberships(on: On<'_>) -> Result<()> {
     Ok(())
 }
 
-/// Replaces a follower in one step, and sees on the stage that two configurations count.
+/// Replaces a follower in one step, and checks that the stage shows the joint configuration.
 async fn voters(on: On<'_>) -> Result<()> {
     let page = on.1;
     let (gone, ..) = followers(page).await?;
@@ -483,7 +483,7 @@ async fn splits(on: On<'_>) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_region_is_led_cut_down_moved_and_split_by_button_menu_and_key() -> Result<()> {
+async fn region_commands_via_all_inputs() -> Result<()> {
     beside(|bench| async move {
         // Small chunks, so that a snapshot takes a while.
         let page = open(&bench, "&snapshot_chunk_bytes=16").await?;
@@ -501,7 +501,7 @@ async fn a_region_is_led_cut_down_moved_and_split_by_button_menu_and_key() -> Re
     .await
 }
 
-/// Waits until the database of `store` contains the store's own id.
+/// Waits until the database of `store` contains its store ID.
 async fn has_disk(on: On<'_>, store: StoreId) -> Result<()> {
     held(on, store, "its own name", |row| {
         row.table == "meta" && number(row, "store_id") == store.get()
@@ -510,7 +510,7 @@ async fn has_disk(on: On<'_>, store: StoreId) -> Result<()> {
     .map(drop)
 }
 
-/// The store that is new since `before`.
+/// Waits for a store that is not in `before`.
 async fn newcomer(page: &Page, before: &[StoreId]) -> Result<StoreId> {
     page.frame_with("there is another store", |frame| {
         let mut stores = frame.stores.iter();
@@ -645,7 +645,7 @@ async fn resets(on: On<'_>) -> Result<()> {
 }
 
 #[tokio::test]
-async fn stores_come_and_are_wiped_and_regions_spread_by_button_menu_and_key() -> Result<()> {
+async fn add_wipe_and_balance_stores_via_all_inputs() -> Result<()> {
     beside(|bench| async move {
         let page = open(&bench, "").await?;
         let on = (&*bench, &page);
@@ -665,7 +665,7 @@ async fn stores_come_and_are_wiped_and_regions_spread_by_button_menu_and_key() -
 }
 
 #[tokio::test]
-async fn stores_go_and_all_begins_anew_by_button_and_menu() -> Result<()> {
+async fn remove_stores_and_reset_via_button_and_menu() -> Result<()> {
     beside(|bench| async move {
         let page = open(&bench, "").await?;
         let on = (&*bench, &page);
@@ -686,8 +686,7 @@ async fn pass(page: &Page, ms: u64) -> Result<()> {
 }
 
 #[tokio::test]
-async fn while_the_scheduler_is_cut_off_all_goes_on_and_what_it_was_asked_is_done_later()
--> Result<()> {
+async fn isolated_scheduler_defers_requests_without_blocking_cluster() -> Result<()> {
     beside(|bench| async move {
         let page = open(&bench, "").await?;
         let on = (&*bench, &page);

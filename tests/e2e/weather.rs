@@ -1,4 +1,4 @@
-//! Tests of browsers that refuse something, and of workers that fail.
+//! Tests of restricted browser environments and worker failures.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ const NOTHING_FROM_OUTSIDE: &str = "default-src 'self'; script-src 'self' 'wasm-
     style-src 'self' 'unsafe-inline'; worker-src 'self' blob:; img-src 'self' data: blob:; \
     connect-src 'self' blob:";
 
-/// Checks that the cluster takes a write and a read.
+/// Checks that the cluster serves a write and a read.
 async fn works(page: &Page) -> Result<()> {
     page.leader().await?;
     page.put("weather", "bad").await?;
@@ -27,7 +27,7 @@ async fn works(page: &Page) -> Result<()> {
     Ok(())
 }
 
-/// Checks that the page says that its disks are in memory, and why.
+/// Checks that the page reports that its disks are in memory, and why.
 async fn says_memory(page: &Page) -> Result<()> {
     let disks: String = page
         .script("return document.documentElement.dataset.disks ?? ''", &[])
@@ -42,7 +42,7 @@ async fn says_memory(page: &Page) -> Result<()> {
 }
 
 #[tokio::test]
-async fn where_indexeddb_is_refused_a_banner_says_so_and_disks_are_in_memory() -> Result<()> {
+async fn blocked_indexeddb_falls_back_to_memory_with_banner() -> Result<()> {
     beside(|bench| async move {
         let options = Options {
             no_site_data: true,
@@ -84,7 +84,7 @@ async fn framed(bench: &Bench, inner: &Server) -> Result<(Server, Page)> {
 }
 
 #[tokio::test]
-async fn in_a_sandboxed_frame_with_cors_the_page_runs_on_memory_disks() -> Result<()> {
+async fn sandboxed_frame_with_cors_uses_memory_disks() -> Result<()> {
     beside(|bench| async move {
         let inner = bench
             .host(Hosting {
@@ -100,7 +100,7 @@ async fn in_a_sandboxed_frame_with_cors_the_page_runs_on_memory_disks() -> Resul
     .await
 }
 
-/// Waits until the page says what is missing, without any script of the app.
+/// Waits until the page reports a missing feature without running the app.
 async fn says_missing(page: &Page, what: &str) -> Result<()> {
     let script = "
         const failed = document.getElementById('failed');
@@ -114,7 +114,7 @@ async fn says_missing(page: &Page, what: &str) -> Result<()> {
 }
 
 #[tokio::test]
-async fn in_a_sandboxed_frame_without_cors_static_text_says_what_is_missing() -> Result<()> {
+async fn sandboxed_frame_without_cors_shows_static_error() -> Result<()> {
     beside(|bench| async move {
         let inner = bench.host(Hosting::default()).await?;
         let (_outer, page) = framed(&bench, &inner).await?;
@@ -124,7 +124,7 @@ async fn in_a_sandboxed_frame_without_cors_static_text_says_what_is_missing() ->
 }
 
 #[tokio::test]
-async fn without_webassembly_or_workers_a_sentence_says_what_is_needed() -> Result<()> {
+async fn missing_webassembly_or_workers_shows_error() -> Result<()> {
     beside(|bench| async move {
         let session = bench.browser(&Options::default()).await?;
         for (name, failure) in [("WebAssembly", "no-wasm"), ("Worker", "no-worker")] {
@@ -157,7 +157,7 @@ const WATCH_LOCKS: &str = "
     return null;";
 
 #[tokio::test]
-async fn a_second_tab_may_take_over_and_the_first_tabs_stores_are_gone_before() -> Result<()> {
+async fn takeover_stops_first_tabs_stores_before_starting() -> Result<()> {
     beside(|bench| async move {
         let first = bench.live_page("").await?;
         works(&first).await?;
@@ -212,7 +212,7 @@ async fn a_second_tab_may_take_over_and_the_first_tabs_stores_are_gone_before() 
 }
 
 #[tokio::test]
-async fn a_store_that_panics_is_a_crashed_store_with_its_message() -> Result<()> {
+async fn store_panic_shows_as_crash_with_message() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         let store = page.leader().await?.id;
@@ -249,7 +249,7 @@ async fn a_store_that_panics_is_a_crashed_store_with_its_message() -> Result<()>
 }
 
 #[tokio::test]
-async fn a_conductor_that_panics_says_so_and_the_disks_survive_its_restart() -> Result<()> {
+async fn conductor_panic_is_reported_and_disks_survive() -> Result<()> {
     beside(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
@@ -291,7 +291,7 @@ async fn breaches(page: &Page, server: &Server) -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_page_runs_under_a_strict_policy_and_asks_nobody_outside() -> Result<()> {
+async fn page_runs_under_strict_csp_without_external_requests() -> Result<()> {
     beside(|bench| async move {
         let session = bench.browser(&Options::default()).await?;
         for policy in [STRICT, NOTHING_FROM_OUTSIDE] {
@@ -342,7 +342,7 @@ fn is_local(name: &str) -> bool {
 }
 
 #[tokio::test]
-async fn the_page_runs_from_a_sub_path() -> Result<()> {
+async fn page_runs_from_subpath() -> Result<()> {
     beside(|bench| async move {
         let path = format!(
             "{SUB_PATH}?hooks=1&cluster={}{ONE_REGION}",
@@ -365,7 +365,7 @@ async fn the_page_runs_from_a_sub_path() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_url_that_makes_no_sense_is_answered_by_a_sentence() -> Result<()> {
+async fn invalid_url_shows_error() -> Result<()> {
     beside(|bench| async move {
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, &bench.server.url("/?hooks=1&stores=11"));

@@ -1,5 +1,4 @@
-//! Tests that workers are independent: neither a store that hangs nor a busy page holds up the
-//! others.
+//! Tests that workers are independent: neither a hung store nor a busy page blocks the others.
 
 use std::time::{Duration, Instant};
 
@@ -16,13 +15,13 @@ use types::time::US_PER_MS;
 
 /// How long the hook keeps a store busy, in milliseconds.
 const LOOP_MS: u32 = 3_000;
-/// The same where nothing else must happen meanwhile.
+/// A shorter busy loop, for tests in which nothing else has to happen in the meantime.
 const SHORT_LOOP_MS: u32 = 1_500;
 /// The page counts as responsive if its main thread is never blocked for longer than this, in
 /// milliseconds.
 const RESPONSIVE_MS: f64 = 1_000.0;
 
-/// Starts to measure how long the page's main thread is blocked at most.
+/// Starts measuring the longest time that the page's main thread is blocked.
 const MEASURE_GAPS: &str = "
     const gaps = window.e2eGaps = { longest: 0, last: performance.now() };
     setInterval(() => {
@@ -77,7 +76,7 @@ async fn ended(page: &Page, cluster: &str, store: StoreId) -> Result<()> {
 }
 
 #[tokio::test]
-async fn while_the_leader_hangs_the_others_elect_and_commit_and_the_page_responds() -> Result<()> {
+async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
     alone(|bench| async move {
         let page = bench.live_page("&election_ticks=5").await?;
         let old = page.leader().await?;
@@ -135,7 +134,7 @@ async fn while_the_leader_hangs_the_others_elect_and_commit_and_the_page_respond
 }
 
 #[tokio::test]
-async fn a_killed_loops_last_write_never_follows_the_successors_first_read() -> Result<()> {
+async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
     alone(|bench| async move {
         let page = bench.live_page("").await?;
         let store = page.leader().await?.id;
@@ -187,7 +186,7 @@ async fn a_killed_loops_last_write_never_follows_the_successors_first_read() -> 
 }
 
 #[tokio::test]
-async fn the_cluster_elects_and_commits_while_the_pages_main_thread_is_blocked() -> Result<()> {
+async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
     alone(|bench| async move {
         // Short election timeouts, so that even three elections fit into the time.
         let page = bench

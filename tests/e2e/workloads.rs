@@ -1,4 +1,4 @@
-//! Readers and writers that run by themselves.
+//! Tests of automatic read and write workloads.
 
 use anyhow::{Result, ensure};
 use tests::harness::{Page, beside, by};
@@ -31,11 +31,11 @@ async fn runs_through_an_election(page: &Page) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_workload_runs_through_an_election_of_simulated_stores() -> Result<()> {
+async fn workload_survives_election_with_simulated_stores() -> Result<()> {
     beside(|bench| async move { runs_through_an_election(&bench.page("").await?).await }).await
 }
 
 #[tokio::test]
-async fn a_workload_runs_through_an_election_of_stores_with_real_disks() -> Result<()> {
+async fn workload_survives_election_with_real_disks() -> Result<()> {
     beside(|bench| async move { runs_through_an_election(&bench.live_page("").await?).await }).await
 }

@@ -1,4 +1,4 @@
-//! A client in the page that writes all the time and remembers the acknowledged keys.
+//! An in-page client that writes continuously and records the acknowledged keys.
 
 use std::collections::BTreeMap;
 
@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 use tests::harness::{PATIENCE, Page, until};
 use types::store::{Command, CommandResult};
 
-/// How many writes are open at any time.
+/// Number of concurrent writes.
 const UNDER_WAY: u32 = 8;
-/// The most pairs that one scan returns.
+/// Maximum pairs returned per scan.
 const PER_SCAN: u32 = 200;
 
 /// Runs until `window.e2eWriter.stop` is set. Every key is written once.

@@ -1,5 +1,5 @@
-//! Screenshots of the built page: `cargo xtask shots`. They need Chromium, because only its window
-//! can be as narrow as a telephone.
+//! Takes screenshots of the built page: `cargo xtask shots`. Requires Chromium, because only its
+//! window can be as narrow as a phone.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -15,7 +15,7 @@ use types::raft::{MessageKind, Role};
 use types::scheduler::OperatorRequest;
 use types::store::Command;
 
-/// Widths and heights: a desktop and a telephone.
+/// Window sizes: a desktop and a phone.
 const SIZES: [(u32, u32); 2] = [(1440, 900), (390, 844)];
 const THEMES: [&str; 2] = ["light", "dark"];
 /// How long to wait for a message in flight before the client sends more commands.
@@ -83,8 +83,8 @@ async fn with_history(page: &Page) -> Result<()> {
     Ok(())
 }
 
-/// Lets the client work until a frame has messages in flight. On a busy machine, all of them may
-/// arrive before the test looks.
+/// Submits commands until a frame has messages in flight. On a busy machine, all of them may arrive
+/// between two polls.
 async fn busy(page: &Page) -> Result<()> {
     let travel = |frame: &Frame| (frame.messages.len() > 2).then_some(());
     for _ in 0..10 {
@@ -167,7 +167,7 @@ async fn pause_at_a_pre_vote(page: &Page) -> Result<()> {
     .await
 }
 
-/// The form of a new cluster, and two stores that ask for votes behind a partition without success.
+/// The new cluster form, and two partitioned stores whose pre-votes fail.
 async fn etcd_scenes(scene: &Scene) -> Result<()> {
     let page = &scene.page;
     page.open().await?;
@@ -202,7 +202,7 @@ async fn etcd_scenes(scene: &Scene) -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_etcd_preset_is_photographed_in_every_size_theme_and_language() -> Result<()> {
+async fn capture_etcd_preset() -> Result<()> {
     alone(|bench| async move {
         ensure!(
             bench.kind == Kind::Chromium,
@@ -231,7 +231,7 @@ async fn the_etcd_preset_is_photographed_in_every_size_theme_and_language() -> R
 }
 
 #[tokio::test]
-async fn the_page_is_photographed_in_every_scene_size_and_theme() -> Result<()> {
+async fn capture_all_scenes() -> Result<()> {
     alone(|bench| async move {
         ensure!(
             bench.kind == Kind::Chromium,
@@ -394,7 +394,7 @@ async fn partition_scenes(scene: &Scene) -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_embed_is_photographed_in_both_themes() -> Result<()> {
+async fn capture_embed() -> Result<()> {
     alone(|bench| async move {
         ensure!(
             bench.kind == Kind::Chromium,
@@ -429,7 +429,7 @@ async fn the_embed_is_photographed_in_both_themes() -> Result<()> {
 }
 
 #[tokio::test]
-async fn many_regions_are_photographed_in_every_size_and_theme() -> Result<()> {
+async fn capture_multiple_regions() -> Result<()> {
     alone(|bench| async move {
         ensure!(
             bench.kind == Kind::Chromium,
