@@ -1,5 +1,5 @@
-//! Tests the snippets in `docs/lecturers.md`. The course page is on a different origin than the
-//! playground.
+//! Tests the snippets in `docs/guide/instructors.md`. The course page is on a different origin than
+//! the playground.
 
 use std::collections::BTreeMap;
 

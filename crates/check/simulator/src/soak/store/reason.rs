@@ -51,6 +51,8 @@ pub(super) enum Reason {
         /// What prevents convergence, as a sentence for the report.
         what: String,
     },
+    /// The shrinker's event limit was reached without a failure.
+    StopReached,
 }
 
 impl Reason {
@@ -105,6 +107,7 @@ impl SoakRun {
                     .line("R17 liveness", moment, what);
                 (what, self.peers_in_words())
             }
+            Reason::StopReached => (format!("{moment}, no violation"), Vec::new()),
         };
         let preset = self.sim.conductor().settings().preset.name();
         Failure {
