@@ -21,31 +21,19 @@ const LINE: &str = "rf.votedFor = args.CandidateId";
 /// The expected cards for `tests/lab/failures`: each title, and text that the card must contain.
 const ENDS: [(&str, &str); 8] = [
     ("A server panics", "return rf.log[len(rf.log)+3].Term"),
+    ("Deadlock", "applyUnderLock is blocked sending on a channel"),
+    ("Deadlock", "rf.mu.Lock() // and nobody unlocks"),
+    ("The test times out", "waitForCommit sleeps in a loop"),
     (
-        "A server waits for a lock for ever",
-        "applyUnderLock sends to a channel",
-    ),
-    (
-        "A server waits for a lock for ever",
-        "rf.mu.Lock() // and nobody unlocks",
-    ),
-    (
-        "The test does not end",
-        "waitForCommit sleeps, again and again",
-    ),
-    (
-        "The servers take all memory",
+        "Out of memory",
         "copies = append(copies, make([]Entry, 1<<18))",
     ),
+    ("Infinite recursion", "func (rf *Raft) callItself"),
     (
-        "A function calls itself without an end",
-        "func (rf *Raft) callItself",
-    ),
-    (
-        "Followers refuse the same entries again and again",
+        "Followers keep rejecting the same entries",
         "TestStandstill3B",
     ),
-    ("The test does not end", "spin does not end"),
+    ("The test times out", "spin never returns"),
 ];
 /// Timeout for compiling the lab and running its tests until one exposes the bug.
 const SEARCH: Duration = Duration::from_secs(180);

@@ -49,7 +49,7 @@ const VOTE_NOT_SAVED: Mistake = Mistake {
         "\t\trf.votedFor = args.CandidateId\n\t\trf.persist(rf.persister.ReadSnapshot())\n",
         "\t\trf.votedFor = args.CandidateId\n",
     )],
-    kind: "A server answers before it saves its vote",
+    kind: "A server replies before persisting its vote",
     line: "rf.votedFor = args.CandidateId",
 };
 
@@ -61,7 +61,7 @@ const OLD_TERM_COMMITTED: Mistake = Mistake {
         "\t\tif rf.entry(index).Term != rf.currentTerm {\n\t\t\treturn\n\t\t}\n",
         "",
     )],
-    kind: "A leader commits an entry of an older term by counting",
+    kind: "A leader commits an old-term entry by counting replicas",
     line: "rf.commitIndex = index",
 };
 
@@ -70,7 +70,7 @@ const LOGS_NOT_COMPARED: Mistake = Mistake {
     part: "3B",
     runs: 14,
     changes: &[("canVote && isUpToDate", "canVote && (isUpToDate || true)")],
-    kind: "A server votes for an older log",
+    kind: "A server votes for a candidate with an outdated log",
     line: "rf.votedFor = args.CandidateId",
 };
 
@@ -79,7 +79,7 @@ const NO_STEP_DOWN: Mistake = Mistake {
     part: "3A",
     runs: 6,
     changes: &[("\trf.state = follower\n\tif term", "\tif term")],
-    kind: "A leader goes on to lead in a newer term",
+    kind: "A leader does not step down in a newer term",
     line: "rf.currentTerm = term",
 };
 
@@ -130,7 +130,7 @@ const SENT_ENTRIES_CHANGE: Mistake = Mistake {
         ),
         ("rf.log[:kept:kept]", "rf.log[:kept]"),
     ],
-    kind: "A message of an old term has newer entries",
+    kind: "A message contains entries newer than its term",
     line: "entries := rf.log[previous+1-rf.lastIncludedIndex:]",
 };
 
@@ -142,7 +142,7 @@ const ENTRIES_NOT_SAVED: Mistake = Mistake {
         "args.Entries[i:]...)\n\t\t\trf.persist(rf.persister.ReadSnapshot())\n",
         "args.Entries[i:]...)\n",
     )],
-    kind: "A server answers before it saves new entries",
+    kind: "A server replies before persisting new entries",
     line: "rf.log = append(rf.log[:kept:kept], args.Entries[i:]...)",
 };
 
@@ -154,7 +154,7 @@ const TIMER_ALWAYS_RESTARTS: Mistake = Mistake {
         "\treply.Term = rf.currentTerm\n\tisUpToDate",
         "\trf.resetElectionTime()\n\treply.Term = rf.currentTerm\n\tisUpToDate",
     )],
-    kind: "A refused request restarts the election timer",
+    kind: "A rejected vote request resets the election timer",
     line: "rf.resetElectionTime()",
 };
 
@@ -166,7 +166,7 @@ const OLD_ANSWERS_COUNT: Mistake = Mistake {
         "rf.state != leader || rf.currentTerm != args.Term",
         "rf.state != leader",
     )],
-    kind: "A leader counts an answer of an older term",
+    kind: "A leader counts a reply from an earlier term",
     line: "rf.matchIndex[i] = max(rf.matchIndex[i], args.PrevLogIndex+len(args.Entries))",
 };
 
@@ -178,7 +178,7 @@ const REQUESTS_HAPPEN_TWICE: Mistake = Mistake {
         "args.Request > kv.state.Done[args.Client]",
         "args.Request > 0",
     )],
-    kind: "A request of a client happens twice",
+    kind: "A client request is executed twice",
     line: "",
 };
 
@@ -190,7 +190,7 @@ const CLIENTS_FORGOTTEN_AT_SNAPSHOT: Mistake = Mistake {
         "Decode(&kv.state); err != nil {\n\t\tpanic(err)\n\t}\n",
         "Decode(&kv.state); err != nil {\n\t\tpanic(err)\n\t}\n\tkv.state.Done = map[int64]int{}\n",
     )],
-    kind: "A request of a client happens twice",
+    kind: "A client request is executed twice",
     line: "",
 };
 

@@ -73,7 +73,12 @@ async fn lesson_leads_from_vote_to_buggy_line() -> Result<()> {
         );
         says(&page, "own-faults", "test_test.go").await?;
         page.click(&by("own-why").with("topic", "vote")).await?;
-        says(&page, "own-answer-why", "although its log is newer").await?;
+        says(
+            &page,
+            "own-answer-why",
+            "although its log is more up to date",
+        )
+        .await?;
         page.find(&by("own-evidence")).await?.click().await?;
         says(&page, "own-answer-why", r#""call":"RequestVote""#).await?;
         for (line, guess) in [

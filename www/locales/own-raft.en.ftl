@@ -28,7 +28,7 @@ help-folder-more = Name the one that holds `raft.go` and the tests, for example 
 example-label = An example of what it finds
 example-title = S1 votes twice in term 1: for S2, then for S0
 example-first = S1 votes for S2
-example-clear = A heartbeat of S2 clears its vote
+example-clear = A heartbeat from S2 clears its vote
 example-second = S1 votes for S0
 
 # Files that are not run

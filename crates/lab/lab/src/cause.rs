@@ -239,7 +239,7 @@ mod tests {
             assert!(is_of_go || en != zh, "{en}");
         }
         let waits = locale(Lang::En).say(&causes()[0].detail());
-        assert_eq!(waits, "raft.go:7 applier waits for a lock.");
+        assert_eq!(waits, "raft.go:7 applier is waiting for a lock.");
     }
 
     #[test]
@@ -272,7 +272,7 @@ mod tests {
         assert!(
             locale(Lang::En)
                 .say(&cause.detail())
-                .contains("nothing about your Raft")
+                .contains("not indicate a bug in your Raft")
         );
     }
 }

@@ -297,13 +297,13 @@ mod tests {
             let cause = run_until(end_ms, 1, &lines, &End::Exit(2)).cause;
             log_check::locale(i18n::Lang::En).say(&cause.expect("a cause").detail())
         };
-        let keeps = "raft.go:40 vote takes a lock, and never unlocks it.";
-        let asks = "raft.go:12 GetState waits for a lock.";
+        let keeps = "raft.go:40 vote acquires a lock and never releases it.";
+        let asks = "raft.go:12 GetState is waiting for a lock.";
         assert_eq!(detail("", 140_003), format!("{keeps} {asks}"));
         assert!(detail(&waits(9, "sleep", "ticker", 70), 130_000).starts_with(keeps));
         assert_eq!(
             detail(&waits(9, "sleep", "vote", 44), 130_000),
-            format!("raft.go:44 vote sleeps, again and again. {keeps} {asks}")
+            format!("raft.go:44 vote sleeps in a loop. {keeps} {asks}")
         );
         assert_eq!(detail("", 300_000), asks, "later looks did not find it");
     }

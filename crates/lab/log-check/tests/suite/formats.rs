@@ -69,7 +69,7 @@ fn tikv_and_tinykv_regions_are_checked_separately() {
         assert_eq!((sound.verdict, sound.proof), (Verdict::Sound, None));
         assert_eq!(
             en(&sound.headline),
-            "No rule is broken in what was judged: 2 servers, 2 terms, 2 lines of etcd or TiKV"
+            "No violations found in what was checked: 2 servers, 2 terms, 2 lines from etcd or TiKV"
         );
         let one = line(12, 10) + &line(13, 10);
         assert_eq!(broken(&one), Some(("R1", vec![1, 2])));

@@ -186,7 +186,7 @@ fn documented_rust_helper_logs_checkable_states() {
     let judged = sound
         .sections
         .iter()
-        .find(|section| en(&section.title) == "Judged");
+        .find(|section| en(&section.title) == "Checked");
     assert_eq!(
         judged.map(|section| section.lines.len()),
         Some(4),
@@ -244,7 +244,7 @@ fn documented_go_helper_logs_checkable_states() {
         let sound = report(&go_log(&program, seed, "none"));
         assert_eq!(sound.verdict, Verdict::Sound, "seed {seed}: {sound:?}");
         let titles: Vec<_> = sound.sections.iter().map(|it| en(&it.title)).collect();
-        assert_eq!(titles, ["Where it stopped", "Judged"], "seed {seed}");
+        assert_eq!(titles, ["Where it stopped", "Checked"], "seed {seed}");
     }
     // Both bugs depend on timing. These seeds trigger them.
     for (bug, seed, rule) in [("old-votes-win", 13, "R9"), ("old-leader-sends", 60, "R7")] {

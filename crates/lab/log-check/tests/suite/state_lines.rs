@@ -37,7 +37,7 @@ fn detects_double_and_cleared_votes() {
     let forgotten = after_election(r#"{"id":1,"life":1,"term":1,"vote":-1}"#);
     assert_eq!(
         what(&forgotten),
-        "S1 voted for S0 in term 1, and forgets it in the same term"
+        "S1 voted for S0 in term 1 but loses that vote in the same term"
     );
     // A new term allows a new vote, and after a restart the persisted vote is unknown.
     let next = after_election(r#"{"id":1,"life":1,"term":2,"vote":2}"#);
@@ -49,7 +49,7 @@ fn detects_double_and_cleared_votes() {
 #[test]
 fn detects_leader_that_voted_for_another() {
     let log = after_election(r#"{"id":2,"life":1,"term":1,"leads":true}"#);
-    assert_eq!(what(&log), "S0 and S2 both lead term 1");
+    assert_eq!(what(&log), "S0 and S2 are both leaders in term 1");
     let log = after_election(
         r#"{"id":2,"life":1,"term":2,"vote":1}
            {"id":2,"life":1,"term":2,"leads":true}"#,
@@ -57,7 +57,7 @@ fn detects_leader_that_voted_for_another() {
     assert_eq!(broken(&log), Some(("R9", vec![5, 6])));
     assert_eq!(
         what(&log),
-        "S2 leads term 2, but its vote of that term went to S1"
+        "S2 is leader in term 2 but voted for S1 in that term"
     );
 }
 
@@ -94,7 +94,7 @@ fn detects_leader_missing_committed_entry() {
     );
     assert_eq!(broken(&log), Some(("R4", vec![5, 6])));
     assert!(
-        what(&log).starts_with("S1 leads term 2 without entry 3"),
+        what(&log).starts_with("S1 is leader in term 2 but is missing entry 3"),
         "{}",
         what(&log)
     );
@@ -118,7 +118,7 @@ fn detects_changed_or_lost_committed_entries() {
     );
     assert_eq!(
         what(&replaced),
-        "S1 replaces entry 3, which it had committed: first of term 2, then of term 3"
+        "S1 overwrites committed entry 3 (term 2) with an entry from term 3"
     );
 }
 

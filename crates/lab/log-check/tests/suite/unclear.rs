@@ -29,12 +29,15 @@ fn leads_to_the_kit(report: &Report) {
     assert!(is_unclear, "{report:?}");
     let kit = report.kit.as_ref().map(en).unwrap_or_default();
     assert!(kit.contains("Run your own Raft"), "{report:?}");
-    assert!(!en(&report.headline).contains("No rule"), "{report:?}");
+    assert!(
+        !en(&report.headline).contains("No violations"),
+        "{report:?}"
+    );
 }
 
 fn not_judged(report: &Report) -> Vec<String> {
     let mut sections = report.sections.iter();
-    let section = sections.find(|section| en(&section.title) == "Not judged");
+    let section = sections.find(|section| en(&section.title) == "Not checked");
     section
         .map(|section| section.lines.iter().map(en).collect())
         .unwrap_or_default()
@@ -61,7 +64,7 @@ fn clean_report_summarizes_what_was_checked() {
     assert_eq!((sound.verdict, sound.kit), (Verdict::Sound, None));
     assert_eq!(
         en(&sound.headline),
-        "No rule is broken in what was judged: 2 servers, 1 term, 3 state lines"
+        "No violations found in what was checked: 2 servers, 1 term, 3 state lines"
     );
     let passed = "--- PASS: TestA (1.0s)\n";
     let next = SOUND
@@ -70,7 +73,7 @@ fn clean_report_summarizes_what_was_checked() {
     let two = report(&(lines(SOUND) + passed + &lines(&next) + passed));
     assert_eq!(
         en(&two.headline),
-        "No rule is broken in what was judged: 2 tests, 4 servers, 2 terms, 6 state lines"
+        "No violations found in what was checked: 2 tests, 4 servers, 2 terms, 6 state lines"
     );
 }
 
@@ -104,7 +107,7 @@ fn two_leaders_without_votes_need_single_group_test() {
     leads_to_the_kit(&open);
     let doubts = not_judged(&open);
     assert!(
-        doubts[0].contains("S0 and S1 both lead term 2"),
+        doubts[0].contains("S0 and S1 are both leaders in term 2"),
         "{doubts:?}"
     );
     let lab = "Test (3A): initial election ...\n".to_owned() + &lines(NO_VOTES);
@@ -188,7 +191,7 @@ fn reports_lines_without_incarnation() {
     let remarks = report.sections.last().expect("remarks");
     assert_eq!(
         remarks.lines.iter().map(en).collect::<Vec<_>>(),
-        ["3 state lines have no `life`, and were not judged"]
+        ["3 state lines have no `life` field and were not checked"]
     );
 }
 

@@ -70,20 +70,17 @@ fn stale_read_cites_missed_write() {
     clients.get(3, "13");
     is_story(
         &clients.trace,
-        "Get(x) by client 3 misses what client 1 had put before",
+        "Get(x) by client 3 misses an earlier put by client 1",
         "",
         &[
             "Client 1 has put 14 at x",
-            "Client 3 asks for x",
+            "Client 3 requests x",
             "Client 3 gets 13 for x",
         ],
     );
     let broken = clients.broken().expect("a wrong answer");
     assert_eq!(broken.rule, Invariant::Linearizable);
-    assert_eq!(
-        en(&broken.kind()),
-        "A client misses what was written before"
-    );
+    assert_eq!(en(&broken.kind()), "A client reads stale data");
     assert!(zh(&broken.title()).contains("Get(x)") && broken.line().is_none());
     let proofs: Vec<bool> = broken.moments.iter().map(|one| one.is_proof).collect();
     assert_eq!(proofs, [true, false, true]);
@@ -104,11 +101,11 @@ fn detects_lost_and_duplicated_appends() {
     clients.get(1, "a1");
     is_story(
         &clients.trace,
-        "Get(x) by client 1 misses what client 2 had appended before",
+        "Get(x) by client 1 misses an earlier append by client 2",
         "",
         &[
             "Client 2 has appended b1 to x",
-            "Client 1 asks for x",
+            "Client 1 requests x",
             "Client 1 gets a1 for x",
         ],
     );
@@ -116,7 +113,7 @@ fn detects_lost_and_duplicated_appends() {
     let title = twice.trace.story().0;
     assert_eq!(
         title,
-        "Get(x) by client 1 has twice what client 1 appended once"
+        "Get(x) by client 1 returns a duplicate of a value that client 1 appended once"
     );
 }
 
@@ -132,7 +129,7 @@ fn detects_non_monotonic_reads() {
     let title = clients.trace.story().0;
     assert_eq!(
         title,
-        "Get(x) by client 3 misses what client 2 had read before"
+        "Get(x) by client 3 misses a value that client 2 had already read"
     );
 }
 
@@ -176,18 +173,18 @@ fn checks_versioned_puts() {
     );
     assert_eq!(
         after(&|clients| clients.put_at(1, "e", 3, "ErrVersion")),
-        "Put(x) by client 1 is refused, though no other put replaced version 3"
+        "Put(x) by client 1 is rejected, although no other put replaced version 3"
     );
     assert_eq!(
         after(&|clients| {
             clients.put_at(1, "e", 3, "ErrVersion");
             clients.get_at(2, "e", 4);
         }),
-        "Get(x) by client 2 returns what client 1 put, but that put was refused"
+        "Get(x) by client 2 returns the value of a rejected put by client 1"
     );
     assert_eq!(
         after(&|clients| clients.get_at(2, "b", 2)),
-        "Get(x) by client 2 misses what client 3 had put before"
+        "Get(x) by client 2 misses an earlier put by client 3"
     );
 }
 
@@ -201,7 +198,7 @@ fn missing_key_is_not_an_unwritten_value() {
     let title = clients.trace.story().0;
     assert_eq!(
         title,
-        "No order of the requests explains what Get(x) answers client 3"
+        "No ordering of the requests explains the result of Get(x) for client 3"
     );
 }
 
@@ -216,11 +213,11 @@ fn detects_read_of_rejected_put() {
     clients.get_at(3, "b", 2);
     is_story(
         &clients.trace,
-        "Get(x) by client 3 returns what client 1 put, but that put was refused",
+        "Get(x) by client 3 returns the value of a rejected put by client 1",
         "",
         &[
-            "Client 1 puts b at x, and is refused",
-            "Client 3 asks for x",
+            "Client 1 puts b at x, but the put is rejected",
+            "Client 3 requests x",
             "Client 3 gets b for x",
         ],
     );
@@ -334,9 +331,6 @@ fn scan_missing_a_value_reports_key() {
     let scan = clients.ask(2, "Scan", "");
     clients.answer(scan, "");
     let broken = clients.broken().expect("a wrong answer");
-    assert_eq!(
-        en(&broken.title()),
-        "A scan misses what was put at x before"
-    );
+    assert_eq!(en(&broken.title()), "A scan misses an earlier put to x");
     assert_eq!(broken.moments.len(), 2);
 }

@@ -474,7 +474,7 @@ fn allows_resuming_from_persisted_applied_index() {
     trace.accuses_nobody();
     // In newer testers, the service loses its state on restart.
     trace.print("apply error: server 1 apply out of order, expected index 1, got 2");
-    assert_eq!(trace.story().0, "S1 applies entry 2 without entry 1");
+    assert_eq!(trace.story().0, "S1 applies entry 2 but skips entry 1");
 }
 
 #[test]

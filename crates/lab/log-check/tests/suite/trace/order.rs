@@ -17,7 +17,7 @@ fn applied(count: usize) -> Trace {
     trace
 }
 
-const OLD: &str = "S0 goes back to a snapshot that ends at 2, and had reached entry 3";
+const OLD: &str = "S0 rolls back to a snapshot that ends at 2 after reaching entry 3";
 const TESTER: &str = "server 0 apply out of order, expected index 3, got 4";
 
 #[test]
@@ -67,7 +67,7 @@ fn reordered_entry_after_restart_is_not_a_duplicate() {
     trace.print("server 0 apply out of order, expected index 4, got 2");
     let title = trace.story().0;
     assert!(
-        title.contains("snapshot") && !title.contains("twice"),
+        title.contains("snapshot") && !title.contains("again"),
         "{title}"
     );
 }
@@ -80,7 +80,10 @@ fn append_lowering_commit_is_not_a_stale_snapshot() {
     let rpc = trace.append_only(0, 1, 3);
     trace.set(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 2);
     trace.answer(rpc, r#""Term":1,"Success":true"#);
-    assert_eq!(trace.story().0, "the commit index of S1 falls from 3 to 2");
+    assert_eq!(
+        trace.story().0,
+        "the commit index of S1 decreases from 3 to 2"
+    );
 }
 
 #[test]
@@ -89,7 +92,10 @@ fn delayed_snapshot_delivery_is_not_stale() {
     trace.set(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.wait(5).apply_snapshot(1, 2);
     trace.set(1, ("raft.go:865", "applier"), |it| it.commit = 2);
-    assert_eq!(trace.story().0, "the commit index of S1 falls from 3 to 2");
+    assert_eq!(
+        trace.story().0,
+        "the commit index of S1 decreases from 3 to 2"
+    );
 }
 
 #[test]
@@ -120,7 +126,7 @@ fn reordered_vote_responses_keep_vote_order() {
     let title = "S1 votes twice in term 1: for S0, then for S2";
     assert_eq!(trace.story().0, title);
     let advice = en(&trace.broken().expect("a rule").advice());
-    assert!(advice.starts_with("Vote only if"), "{advice}");
+    assert!(advice.starts_with("Grant a vote only if you"), "{advice}");
 }
 
 #[test]
@@ -130,7 +136,7 @@ fn unrestored_term_takes_precedence_over_vote() {
     trace.line(&format!(r#""saved":1,"life":{life},"term":1,"vote":0"#));
     trace.restart(1, |it| it.term = 0);
     let (title, line, _) = trace.story();
-    let expected = "S1 saved its state in term 1, and restarts in term 0";
+    let expected = "S1 persisted its state in term 1 but restarts in term 0";
     assert_eq!((title.as_str(), line.as_str()), (expected, "Make"));
 }
 
@@ -141,8 +147,8 @@ fn non_leader_is_not_described_as_deposed() {
     trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 2);
     let (_, _, moments) = trace.story();
     let expected = [
-        "A vote request of S0 sets the term to 1",
-        "S1 sends as the leader of term 1",
+        "A vote request from S0 sets the term to 1",
+        "S1 sends a message as the leader of term 1",
     ];
     assert_eq!(moments, expected);
 }
@@ -169,7 +175,7 @@ fn blames_only_follower_that_lost_entry() {
     let (_, line, moments) = trace.story();
     assert_eq!((&*line, moments.len()), ("raft.go:94 AppendEntries", 2));
     let advice = en(&trace.broken().expect("a rule").advice());
-    assert!(advice.starts_with("Remove entries only"), "{advice}");
+    assert!(advice.starts_with("Truncate the log only"), "{advice}");
 }
 
 #[test]
@@ -277,7 +283,7 @@ fn leader_voting_for_another_blames_vote() {
     trace.ask(4, 0, true);
     let (_, line, moments) = trace.story();
     assert_eq!(line, "raft.go:187 RequestVote");
-    assert_eq!(moments, ["S0 leads term 1", "S0 votes for S4"]);
+    assert_eq!(moments, ["S0 is leader in term 1", "S0 votes for S4"]);
 }
 
 #[test]

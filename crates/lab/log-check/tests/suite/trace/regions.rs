@@ -24,7 +24,10 @@ fn election_quorum_uses_known_members() {
     };
     with_members(&[1, 2, 3]).accuses_nobody();
     let (title, ..) = with_members(&[1, 2, 3, 4, 5]).story();
-    assert_eq!(title, "S1 leads term 1 with at most 2 of 5 votes");
+    assert_eq!(
+        title,
+        "S1 becomes leader in term 1 with at most 2 of 5 votes"
+    );
     // The trace omits the votes of a store's fifth peer.
     with_members(&[1, 2, 3, 4, 69]).accuses_nobody();
 }
@@ -101,7 +104,7 @@ fn detects_overlapping_regions_on_one_store() {
         "S2 is ahead"
     );
     let found = saved(&[&first, start, &new(1, "6b35")]);
-    let title = "S1 keeps regions 4 and 0, which own the same keys".to_owned();
+    let title = "S1 has regions 4 and 0, whose key ranges overlap".to_owned();
     assert_eq!(found, Some((title, 2)));
     let found = saved(&[&split, start, &new(1, "6b34")]);
     assert_eq!(found.map(|(_, moments)| moments), Some(2));
@@ -117,7 +120,7 @@ fn detects_region_mismatch_and_epoch_decrease() {
     assert_eq!(saved(&[&on(1, "[1,2,3]"), &on(2, "[1,2,3]")]), None);
     assert!(saved(&[&on(1, "[1,2,3]"), &on(2, "[3,2,1]")]).is_some());
     let fell = saved(&[&all, &keys(0, 1, (2, 4), "", "")]).expect("a broken rule");
-    assert_eq!(fell.0, "the epoch on S1 falls from 2, 5 to 2, 4");
+    assert_eq!(fell.0, "the epoch on S1 decreases from 2, 5 to 2, 4");
 }
 
 #[test]
@@ -132,13 +135,10 @@ fn checks_applied_index_against_data_and_commit() {
     let late = saved(&[&together, &wrote("\"commit\":7,\"rows\":1")]).expect("a broken rule");
     assert_eq!(
         late.0,
-        "S1 saves that it has applied entry 7, and saves the data later"
+        "S1 persists applied index 7 before the data of that entry"
     );
     let early = saved(&[&wrote("\"index\":9,\"commit\":8,\"rows\":0")]).expect("a broken rule");
-    assert_eq!(
-        early.0,
-        "S1 applies entry 9, and has committed only up to 8"
-    );
+    assert_eq!(early.0, "S1 applies entry 9 but has committed only up to 8");
     let again = saved(&[&together, &wrote("\"index\":6,\"commit\":7,\"rows\":1")]);
     assert_eq!(again.map(|(_, moments)| moments), Some(2));
 }
@@ -166,7 +166,10 @@ fn commit_decrease_during_apply_is_not_early_apply() {
     (0..2).for_each(|_| trace.replicate(1, &[2, 3]));
     trace.line(&wrote("\"index\":2,\"commit\":1,\"rows\":0"));
     trace.commit(1, 1);
-    assert_eq!(trace.story().0, "the commit index of S1 falls from 2 to 1");
+    assert_eq!(
+        trace.story().0,
+        "the commit index of S1 decreases from 2 to 1"
+    );
 }
 
 #[test]
@@ -181,7 +184,7 @@ fn detects_uninitialized_peer_becoming_leader() {
         trace
     };
     wins(1).accuses_nobody();
-    let title = "S2 is a new peer without a region, and leads term 1";
+    let title = "S2 is an uninitialized peer but becomes leader in term 1";
     assert_eq!(wins(0).story().0, title);
 }
 
@@ -196,8 +199,8 @@ fn reports_candidate_blocked_by_removed_peer() {
         trace.line("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
         standstill(&trace).expect("nobody leads")
     };
-    assert!(said(2).starts_with("Nobody leads. S2 needs the vote of S1."));
-    assert!(said(3).starts_with("Nobody leads") && !said(3).contains("needs"));
+    assert!(said(2).starts_with("No leader is elected. S2 needs a vote from S1,"));
+    assert!(said(3).starts_with("No leader is elected") && !said(3).contains("needs"));
 }
 
 #[test]
@@ -211,15 +214,15 @@ fn detects_epoch_and_data_divergence() {
     assert_eq!(saved(&[&one, &other, &first, &holds(2, 7, 50)]), None);
     assert_eq!(saved(&[&one, &other, &first, &holds(2, 8, 51)]), None);
     let split = keys(0, 2, (2, 1), "", "6b");
-    let title = "S1 and S2 have both applied entry 7, and have saved different epochs".to_owned();
+    let title = "S1 and S2 have both applied entry 7 but have saved different epochs".to_owned();
     let found = saved(&[&one, &split, &first, &holds(2, 7, 50)]);
     assert_eq!(found, Some((title, 2)));
-    let title = "S1 and S2 have both applied entry 7, and hold different data".to_owned();
+    let title = "S1 and S2 have both applied entry 7 but have different data".to_owned();
     let found = saved(&[&one, &other, &first, &holds(2, 7, 51)]);
     assert_eq!(found, Some((title, 2)));
     let rest = "\"group\":0,\"wrote\":2,\"life\":1,\"commit\":7,\"rows\":1";
     let found = saved(&[&one, &other, &first, &holds(2, 7, 51), rest]);
-    let title = "S2 saves that it has applied entry 7, and saves the data later".to_owned();
+    let title = "S2 persists applied index 7 before the data of that entry".to_owned();
     assert_eq!(found, Some((title, 2)));
 }
 
@@ -247,7 +250,7 @@ fn allows_snapshot_data_ahead_of_its_index() {
 #[test]
 fn detects_write_outside_region() {
     let found = saved(&[&wrote("\"index\":7,\"strays\":1,\"commit\":7,\"rows\":0")]);
-    let title = "S1 applies entries of region 0, and writes a key of another region";
+    let title = "S1 writes a key outside region 0 while applying its entries";
     assert_eq!(found, Some((title.to_owned(), 1)));
 }
 
@@ -284,8 +287,8 @@ fn blocked_worker_reports_source_line() {
     trace.wait(5).line(still);
     let found = trace.outcome().standstill;
     let found = found.expect("a store that stands still");
-    assert_eq!(en(&found.title()), "S2 stands still and answers nobody");
-    assert!(en(&found.detail()).contains("a second time"));
+    assert_eq!(en(&found.title()), "S2 is blocked and does not respond");
+    assert!(en(&found.detail()).contains("twice for the same request"));
     assert_eq!(found.line().map(|code| code.line), Some(143));
     assert!(found.is_certain());
     // The stall ends if the worker resumes or the store stops.
@@ -316,10 +319,12 @@ fn outage_reports_unresponsive_store() {
     };
     let said = |store, error| standstill(&asks(store, error)).expect("an outage");
     assert!(
-        said(1, "").starts_with("S1 does not answer the clients of region 0. S1 is the newest")
+        said(1, "").starts_with("S1 does not respond to requests for region 0. S1 is the most")
     );
-    assert!(said(2, "").contains("S1 is the newest leader, but clients still ask S2"));
-    assert!(said(1, "EpochNotMatch").ends_with("Answers with `EpochNotMatch`: 4."));
+    assert!(
+        said(2, "").contains("S1 is the most recent leader, but clients still send requests to S2")
+    );
+    assert!(said(1, "EpochNotMatch").ends_with("Responses with `EpochNotMatch`: 4."));
     let mut served = asks(1, "");
     served.line("\"served\":1");
     assert_eq!(standstill(&served), None);
@@ -357,7 +362,7 @@ fn untraced_heartbeats_are_not_missing_responses() {
     trace.append(1, 2);
     trace.wait(2_000).kill(1);
     let said = standstill(&trace).expect("nothing is committed");
-    assert!(said.ends_with("its commit index stays 0."), "{said}");
+    assert!(said.ends_with("its commit index stays at 0."), "{said}");
 }
 
 #[test]
@@ -370,7 +375,7 @@ fn lone_or_untracked_leader_is_not_a_stall() {
         trace.wait(3_000).kill(3);
         standstill(&trace)
     };
-    assert!(after(|_| {}).is_some_and(|said| said.starts_with("Nobody leads")));
+    assert!(after(|_| {}).is_some_and(|said| said.starts_with("No leader is elected")));
     let alone = after(|trace| {
         trace.members = Some(vec![2]);
         trace.stand(2);
@@ -397,7 +402,7 @@ fn detects_conf_change_applied_twice() {
     assert_eq!(title(&[&first, &peers(5, "[1,2,3]")]), "", "a snapshot");
     assert_eq!(
         title(&[&first, &peers(4, "[1,2,3]")]),
-        "S1 raises ConfVer to 4, and the peers stay the same"
+        "S1 increases ConfVer to 4 without changing the peers"
     );
     assert_eq!(
         title(&[&first, &peers(4, "[1,2,3,3]")]),
@@ -417,11 +422,11 @@ fn duplicate_response_does_not_mask_worse_violation() {
     let first = "\"responds\":1,\"ago\":500";
     let flawed = |flaw| format!("\"responds\":1,\"flaw\":\"{flaw}\"");
     let second = flawed("second");
-    let twice = "S1 answers one request twice".to_owned();
+    let twice = "S1 responds to the same request twice".to_owned();
     assert_eq!(saved(&[first, &second]), Some((twice, 2)));
     for (flaw, words) in [
         ("header", "header"),
-        ("results", "do not fit"),
+        ("results", "do not match"),
         ("txn", "scan"),
     ] {
         let worse = flawed(flaw);
@@ -481,7 +486,7 @@ fn outage_line_advances_idle_region_clock() {
     trace
         .wait(5_000)
         .line("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
-    assert!(standstill(&trace).is_some_and(|said| said.starts_with("Nobody leads")));
+    assert!(standstill(&trace).is_some_and(|said| said.starts_with("No leader is elected")));
 }
 
 #[test]
@@ -495,8 +500,8 @@ fn stall_with_retries_lists_lagging_followers() {
         trace.append(1, 2);
     }
     let said = standstill(&trace).expect("nothing is committed");
-    let wanted = "S1 leads, and no majority gets entry 2. The log of S3 ends at entry 1. S4 has \
-        not made its peer.";
+    let wanted = "S1 is leader, but entry 2 never reaches a majority. The log of S3 ends at entry \
+        1. S4 has not created its peer.";
     assert!(said.starts_with(wanted), "{said}");
     trace.append(1, 3);
     assert!(standstill(&trace).is_some_and(|said| said.contains("commits nothing")));
@@ -525,7 +530,7 @@ fn unpersisted_vote_blames_save_ready_state() {
 fn detects_stale_last_index_after_snapshot() {
     let mut trace = region(3);
     trace.line(&wrote("\"index\":9,\"last\":6,\"rows\":0"));
-    let title = "after a snapshot, S1 has applied entry 9, and its saved log ends at 6";
+    let title = "after a snapshot, S1 has applied entry 9, but its persisted log ends at 6";
     assert_eq!(trace.story().0, title);
     let broken = trace.broken().expect("a broken rule");
     assert_eq!(

@@ -16,7 +16,7 @@ fn trace_report_has_moments_and_source_lines() {
     let sound = report(&trace.lines().join("\n"));
     assert_eq!((sound.verdict, sound.proof), (Verdict::Sound, None));
     let headline = en(&sound.headline);
-    let judged = headline.strip_prefix("No rule is broken in what was judged: ");
+    let judged = headline.strip_prefix("No violations found in what was checked: ");
     assert!(
         judged.is_some_and(|it| it.starts_with("3 servers, 1 term, ")),
         "{judged:?}"
@@ -31,11 +31,12 @@ fn trace_report_has_moments_and_source_lines() {
     assert_eq!(proof.invariant, Invariant::PersistBeforePromise);
     assert_eq!(
         en(&proof.what),
-        "S1 voted for S0 in term 1, and forgets it in a restart"
+        "S1 voted for S0 in term 1 but loses the vote on restart"
     );
     assert_eq!(
         en(&proof.cause),
-        "Save term, vote and log before you answer or ask for votes, and restore them at the start."
+        "Persist the term, vote and log before you reply or request votes, and restore them on \
+         startup."
     );
     let steps = &report.sections[0];
     assert_eq!(en(&steps.title), "Step by step");

@@ -32,7 +32,7 @@ fn cleared_vote_is_reported_after_second_vote() {
         "raft.go:241 AppendEntries",
         &[
             "S3 votes for S0",
-            "A heartbeat of S0 clears its vote",
+            "A heartbeat from S0 clears its vote",
             "S3 votes for S4",
         ],
     );
@@ -41,7 +41,7 @@ fn cleared_vote_is_reported_after_second_vote() {
     assert_eq!(en(&broken.kind()), "A server votes twice in one term");
     assert_eq!(zh(&broken.kind()), "一个节点在同一任期投了两次票");
     let blamed = broken.blamed().expect("a moment");
-    assert_eq!(en(&blamed.title()), "A heartbeat of S0 clears its vote");
+    assert_eq!(en(&blamed.title()), "A heartbeat from S0 clears its vote");
     let proofs = broken.moments.iter().map(|moment| moment.is_proof);
     assert_eq!(proofs.collect::<Vec<_>>(), [true, false, true]);
 }
@@ -70,7 +70,7 @@ fn blames_vote_cleared_under_granting_lock() {
         "raft.go:148 ",
         &[
             "S3 votes for S0",
-            "A vote request of S0 clears its vote",
+            "A vote request from S0 clears its vote",
             "S3 votes for S4",
         ],
     );
@@ -92,11 +92,11 @@ fn missing_step_down_blames_term_change() {
     trace.wait(10);
     is_story(
         &trace,
-        "S0 leads term 1, enters term 2, and goes on to lead",
+        "S0, the leader in term 1, moves to term 2 without stepping down",
         "raft.go:180 RequestVote",
         &[
-            "S0 leads term 1",
-            "A vote request of S1 brings term 2, and S0 still leads",
+            "S0 is leader in term 1",
+            "A vote request from S1 carries term 2, but S0 remains leader",
         ],
     );
 }
@@ -117,11 +117,11 @@ fn detects_leader_elected_with_stale_votes() {
     trace.append(0, 1);
     is_story(
         &trace,
-        "S0 leads term 2 with at most 2 of 5 votes",
+        "S0 becomes leader in term 2 with at most 2 of 5 votes",
         "raft.go:219 startElection",
         &[
-            "S0 gets the answer of S2 to a request of term 1",
-            "S0 leads term 2",
+            "S0 receives a reply from S2 to a request from term 1",
+            "S0 is leader in term 2",
         ],
     );
 }
@@ -135,9 +135,10 @@ fn detects_vote_for_outdated_log() {
     trace.ask(2, 1, true);
     is_story(
         &trace,
-        "S1 votes for a log that ends before its own: term 0, index 0, not term 1, index 1",
+        "S1 votes for a candidate with an outdated log: it ends at term 0, index 0, but the \
+         voter's ends at term 1, index 1",
         "raft.go:187 RequestVote",
-        &["S2 asks for votes. Its log is empty", "S1 votes for S2"],
+        &["S2 requests votes. Its log is empty", "S1 votes for S2"],
     );
 }
 
@@ -160,7 +161,7 @@ fn detects_stale_append_truncating_committed_entries() {
         "raft.go:261 AppendEntries",
         &[
             "S2 commits entry 1",
-            "A heartbeat of S0 removes entry 1 of S2",
+            "A heartbeat from S0 removes entry 1 from S2",
         ],
     );
 }
@@ -180,7 +181,7 @@ fn detects_commit_of_old_term_entry() {
     let (title, line, _) = trace.story();
     assert_eq!(
         title,
-        "S1 leads term 2 and commits up to entry 1, which is of term 1"
+        "S1, the leader in term 2, commits up to entry 1, which is from term 1"
     );
     assert_eq!(line, "raft.go:350 advanceCommit");
 }
@@ -204,7 +205,7 @@ fn commit_without_quorum_blames_lost_entry() {
         "S0 commits entry 2, which only 1 of 3 servers have",
         "raft.go:261 AppendEntries",
         &[
-            "An append of S0 removes entry 2 of S1",
+            "An append from S0 removes entry 2 from S1",
             "S0 commits entry 2",
         ],
     );
@@ -230,10 +231,10 @@ fn detects_commit_based_on_stale_response() {
     trace.wait(10);
     is_story(
         &trace,
-        "S0 gets an answer of term 1, and commits entry 3, which only 1 of 5 servers have",
+        "S0 receives a reply from term 1 and commits entry 3, which only 1 of 5 servers have",
         "raft.go:350 advanceCommit",
         &[
-            "S0 gets the answer of S1 to a request of term 1",
+            "S0 receives a reply from S1 to a request from term 1",
             "S0 commits entry 3",
         ],
     );
@@ -246,12 +247,12 @@ fn detects_state_lost_in_restart() {
     trace.restart(1, |server| server.vote = -1);
     is_story(
         &trace,
-        "S1 voted for S0 in term 1, and forgets it in a restart",
+        "S1 voted for S0 in term 1 but loses the vote on restart",
         "raft.go:187 RequestVote",
         &[
             "S1 votes for S0",
             "S1 restarts",
-            "S1 has no such vote in term 1",
+            "S1 no longer has this vote in term 1",
         ],
     );
 
@@ -262,7 +263,7 @@ fn detects_state_lost_in_restart() {
     let (title, line, _) = trace.story();
     assert_eq!(
         title,
-        "S1 accepted entry 1 of term 1, and forgets it in a restart"
+        "S1 accepted entry 1 from term 1 but loses it on restart"
     );
     assert_eq!(line, "raft.go:240 AppendEntries");
 
@@ -271,7 +272,7 @@ fn detects_state_lost_in_restart() {
     trace.append(0, 2);
     trace.restart(2, |server| (server.term, server.vote) = (0, -1));
     let (title, ..) = trace.story();
-    assert_eq!(title, "S2 forgets its term in a restart: 1, then 0");
+    assert_eq!(title, "S2 loses its term on restart: it goes from 1 to 0");
 }
 
 #[test]
@@ -296,9 +297,12 @@ fn detects_response_before_persist() {
     trace.wait(10);
     is_story(
         &trace,
-        "S1 votes for S0 in term 1, and answers without saving the vote",
+        "S1 votes for S0 in term 1 and replies without persisting the vote",
         "raft.go:187 RequestVote",
-        &["S1 votes for S0", "S1 says yes to S0, and has not saved it"],
+        &[
+            "S1 votes for S0",
+            "S1 replies to S0 with success before persisting its state",
+        ],
     );
 
     let mut trace = cluster(3);
@@ -309,7 +313,7 @@ fn detects_response_before_persist() {
     let (title, line, _) = trace.story();
     assert_eq!(
         title,
-        "S1 accepts entry 1 of term 1, and answers without saving it"
+        "S1 accepts entry 1 from term 1 and replies without persisting it"
     );
     assert_eq!(line, "raft.go:240 AppendEntries");
 
@@ -344,7 +348,7 @@ fn detects_stale_snapshot_install() {
     let (title, line, _) = trace.story();
     assert_eq!(
         title,
-        "S1 goes back to a snapshot that ends at 2, and had reached entry 4"
+        "S1 rolls back to a snapshot that ends at 2 after reaching entry 4"
     );
     assert_eq!(line, "raft.go:520 InstallSnapshot");
 }
@@ -364,11 +368,11 @@ fn detects_duplicate_skipped_and_divergent_applies() {
     twice.apply(0, 2, 101);
     assert_eq!(
         twice.story().0,
-        "S0 applies entry 2 twice: it had applied up to 2"
+        "S0 applies entry 2 again after applying up to 2"
     );
     let mut gap = applied();
     gap.apply(1, 2, 101);
-    assert_eq!(gap.story().0, "S1 applies entry 2 without entry 1");
+    assert_eq!(gap.story().0, "S1 applies entry 2 but skips entry 1");
     let mut differ = applied();
     differ.apply(1, 1, 7);
     assert_eq!(
@@ -426,7 +430,7 @@ fn blames_applied_decrease_with_entry_in_flight() {
     tell_applied(&mut trace, 1, "raft.go:911");
     trace.wait(5).apply(0, 1, 100);
     let (title, line, _) = trace.story();
-    assert_eq!(title, "S0 applies entry 1 twice: it had applied up to 1");
+    assert_eq!(title, "S0 applies entry 1 again after applying up to 1");
     assert_eq!(line, "raft.go:301 ");
 }
 
@@ -466,7 +470,7 @@ fn apply_under_lock_is_attributed_by_next_state() {
         trace.wait(5).apply(0, 1, 100);
         tell_applied(&mut trace, 2, "raft.go:855");
         let (title, line, _) = trace.story();
-        assert_eq!(title, "S0 applies entry 1 twice: it had applied up to 1");
+        assert_eq!(title, "S0 applies entry 1 again after applying up to 1");
         assert_eq!(line.trim(), "raft.go:855", "{is_first_locked}");
     }
 }
@@ -512,7 +516,7 @@ fn entry_before_snapshot_blames_install() {
         "S2 applies entry 4 before the snapshot that ends at 3",
         "raft.go:520 InstallSnapshot",
         &[
-            "S2 replaces its log by a snapshot that ends at 3",
+            "S2 replaces its log with a snapshot that ends at 3",
             "S2 applies entry 4",
         ],
     );
@@ -530,9 +534,9 @@ fn detects_append_from_deposed_leader() {
     let (title, _, moments) = trace.story();
     assert_eq!(
         title,
-        "S0 sends as the leader of term 2, which it does not lead"
+        "S0 sends a leader's message in term 2 but is not the leader of that term"
     );
-    assert_eq!(moments[0], "A vote request of S1 deposes S0");
+    assert_eq!(moments[0], "A vote request from S1 deposes S0");
 }
 
 #[test]
@@ -543,9 +547,12 @@ fn detects_entries_modified_before_send() {
     let args = "\"Term\":1,\"PrevLogIndex\":0,\"Entries\":[[1,1],[1,2]]";
     trace.send((0, 2), "AppendEntries", args);
     let (title, _, moments) = trace.story();
-    assert_eq!(title, "S0 sends an entry of term 2 as the leader of term 1");
+    assert_eq!(
+        title,
+        "S0 sends an entry from term 2 as the leader of term 1"
+    );
     // No state line contains this entry yet.
-    assert_eq!(moments, ["S0 sends as the leader of term 1"]);
+    assert_eq!(moments, ["S0 sends a message as the leader of term 1"]);
 }
 
 #[test]
@@ -609,7 +616,7 @@ fn decreasing_log_terms_need_confirmation() {
     rest(1).accuses_nobody();
     assert_eq!(
         rest(2).story().0,
-        "the entries of term 1 begin at index 1 on S0, and at 3 on S2"
+        "the entries of term 1 start at index 1 on S0 but at 3 on S2"
     );
 }
 
@@ -654,11 +661,11 @@ fn stale_response_blames_match_index_update() {
     ));
     is_story(
         &trace,
-        "S0 leads term 2, and counts an answer of S1 to a request of term 1",
+        "S0, the leader in term 2, counts a reply from S1 to a request from term 1",
         "raft.go:320 sendEntries",
         &[
-            "S0 gets the answer of S1 to a request of term 1",
-            "S0 writes down that S1 has the entries up to 1",
+            "S0 receives a reply from S1 to a request from term 1",
+            "S0 sets the match index of S1 to 1",
         ],
     );
 }
@@ -682,12 +689,9 @@ fn detects_timer_reset_on_rejection_in_same_term() {
     };
     is_story(
         &refuse(false),
-        "S2 refuses to vote for S1 in term 2, and restarts its election timer",
+        "S2 refuses to vote for S1 in term 2 but resets its election timer",
         "raft.go:142 RequestVote",
-        &[
-            "S2 restarts its election timer",
-            "S2 refuses to vote for S1",
-        ],
+        &["S2 resets its election timer", "S2 refuses to vote for S1"],
     );
     refuse(true).accuses_nobody();
 }

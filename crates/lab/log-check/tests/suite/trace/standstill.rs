@@ -3,7 +3,7 @@
 use super::support::{Trace, cluster};
 use crate::support::en;
 
-const NOBODY_ASKS: &str = "No server that reaches a majority asks for votes.";
+const NOBODY_ASKS: &str = "No server that can reach a majority starts an election.";
 
 fn still(trace: &Trace) -> (String, String) {
     trace.accuses_nobody();
@@ -22,11 +22,11 @@ fn reports_voters_that_never_campaign() {
         trace.ask(2, 1, false);
     }
     let (title, detail) = still(&trace);
-    assert_eq!(title, "Nobody leads");
+    assert_eq!(title, "No leader is elected");
     assert_eq!(
         detail,
-        "S2 asks for votes in 12 terms. S1 refuses, and never asks. A refused request must not \
-         restart the election timer."
+        "S2 requests votes in 12 terms. S1 refuses to vote for it but never starts an election. A \
+         rejected vote request must not reset the election timer."
     );
 }
 
@@ -56,7 +56,9 @@ fn ignores_partitioned_candidate() {
     trace.wait(20).kill(1);
     let (_, detail) = still(&trace);
     assert!(
-        detail.starts_with("S2 asks for votes in 12 terms. S1 refuses, and never asks."),
+        detail.starts_with(
+            "S2 requests votes in 12 terms. S1 refuses to vote for it but never starts an election."
+        ),
         "{detail}"
     );
 }
@@ -90,10 +92,10 @@ fn rejected_append_blames_request_builder() {
 #[test]
 fn rejected_appends_report_unchanged_index() {
     let (title, detail) = still(&refused_leader());
-    assert_eq!(title, "S0 leads and commits nothing");
+    assert_eq!(title, "S0 is leader but commits nothing");
     assert_eq!(
         detail,
-        "S1, S2 refuse what it sends, 20 times. The entry before it stays 2."
+        "S1, S2 reject its entries 20 times. The previous log index stays at 2."
     );
 }
 
@@ -122,7 +124,7 @@ fn partitioned_leader_counts_as_no_leader() {
     trace.command(0);
     trace.wait(5_000).kill(1);
     let (title, detail) = still(&trace);
-    assert_eq!(title, "Nobody leads");
+    assert_eq!(title, "No leader is elected");
     assert_eq!(detail, NOBODY_ASKS);
 }
 
@@ -143,7 +145,10 @@ fn reports_winner_that_never_leads() {
         trace.wait(300).stand(2);
         trace.ask(2, 1, true);
     }
-    assert_eq!(still(&trace).0, "S2 wins the election of term 1 in vain");
+    assert_eq!(
+        still(&trace).0,
+        "S2 wins the election in term 1 but does not act as leader"
+    );
 }
 
 #[test]
@@ -156,7 +161,7 @@ fn late_votes_do_not_win_election() {
         trace.ask_only(2, 0);
         trace.answer(late, &format!(r#""Term":{term},"VoteGranted":true"#));
     }
-    assert!(still(&trace).1.ends_with("nobody gets enough."));
+    assert!(still(&trace).1.ends_with("no candidate wins a majority."));
 }
 
 #[test]
@@ -183,7 +188,7 @@ fn stuck_leader_reports_its_own_commit_index() {
     for _ in 0..20 {
         trace.wait(100).append(1, 2);
     }
-    assert!(still(&trace).1.ends_with("its commit index stays 0."));
+    assert!(still(&trace).1.ends_with("its commit index stays at 0."));
 }
 
 #[test]
@@ -201,7 +206,7 @@ fn ignores_old_and_unrelated_rejections() {
         }
         trace.wait(100);
     }
-    let expected = "S1 refuses what it sends, 30 times. The entry before it stays 1.";
+    let expected = "S1 rejects its entries 30 times. The previous log index stays at 1.";
     assert_eq!(still(&trace).1, expected);
 }
 
@@ -219,6 +224,6 @@ fn stopped_server_is_not_expected_to_apply() {
         let still = trace.outcome().standstill;
         still.map(|still| en(&still.title()))
     };
-    let title = "S2 does not apply what it has committed".to_owned();
+    let title = "S2 does not apply its committed entries".to_owned();
     assert_eq!((ends(false), ends(true)), (Some(title), None));
 }

@@ -39,10 +39,10 @@ fn leader_lists_voters_and_flags_newer_log() {
     trace.wait(300).stand(2);
     trace.wait(300).elect(2, &[0, 4]);
     let said = why(&trace, 2, Topic::Role);
-    assert_eq!(said[0], "S2 leads because S0 and S4 voted for it.");
+    assert_eq!(said[0], "S2 is leader because S0 and S4 voted for it.");
     has(&said, "S0 votes for S2. raft.go:187");
-    let doubtful = "S4 votes for S2, although its log is newer. It ends with entry 1 of term 1, \
-        and that of S2 with entry 0 of term 0. raft.go:187";
+    let doubtful = "S4 votes for S2, although its log is more up to date. It ends with entry 1 \
+        from term 1, while the log of S2 ends with entry 0 from term 0. raft.go:187";
     has(&said, doubtful);
     has(&said, "S2 becomes the leader of term 2. raft.go:219");
 }
@@ -59,9 +59,10 @@ fn leader_without_quorum_shows_stale_vote() {
     let said = why(&trace, 0, Topic::Role);
     assert_eq!(
         said[0],
-        "S0 leads term 2 with at most 1 of 3 votes. That is no majority."
+        "S0 is leader in term 2 with at most 1 of 3 votes, which is not a majority."
     );
-    let late = "A vote of S1 arrives, but it is one for term 1. Whether it counts is unknown.";
+    let late = "A vote from S1 arrives, but it is for term 1. The trace does not show whether it \
+        is counted.";
     has(&said, late);
 }
 
@@ -75,7 +76,7 @@ fn unrecognized_vote_response_is_unknown() {
     let said = why(&trace, 0, Topic::Role);
     assert_eq!(
         said[0],
-        "S0 leads term 1. Which votes it counted is unknown."
+        "S0 is leader in term 1. The trace does not show which votes it counted."
     );
 }
 
@@ -92,13 +93,13 @@ fn candidate_lists_outcome_of_each_request() {
     let said = why(&trace, 0, Topic::Role);
     assert_eq!(
         said[0],
-        "S0 asks for votes in term 1. It has 1 vote, its own included."
+        "S0 is requesting votes in term 1. It has 1 vote, including its own."
     );
-    has(&said, "S2 refuses S0: it has voted for S1 in this term.");
-    has(&said, "S3 refuses S0. The reason is unknown.");
+    has(&said, "S2 rejects S0: it has voted for S1 in this term.");
+    has(&said, "S3 rejects S0. The reason is unknown.");
     has(
         &said,
-        "S0 gets no answer of S4: the link is cut. test_test.go:62",
+        "S0 receives no reply from S4: the link is down. test_test.go:62",
     );
 }
 
@@ -142,7 +143,10 @@ fn explains_follower_stale_leader_and_crash() {
     trace.wait(300).elect(1, &[2]);
     let said = why(&trace, 2, Topic::Role);
     assert!(said[0].starts_with("S2 follows S1"), "{said:#?}");
-    has(&said, "S2 takes term 2 from a request of S1. raft.go:187");
+    has(
+        &said,
+        "S2 adopts term 2 from a request sent by S1. raft.go:187",
+    );
     let old = why(&trace, 0, Topic::Role).pop().unwrap_or_default();
     assert!(
         old.contains("No message with a newer term has reached S0"),
@@ -162,10 +166,10 @@ fn commit_lists_replicas_and_next_entry() {
     trace.line(r#""rpc":99,"from":0,"to":1,"call":"AppendEntries","args":{"Term":1}"#);
     let said = why(&trace, 0, Topic::Commit);
     assert_eq!(said[0], "S0 cannot commit entry 2: it is only on S0.");
-    let commits = "S0 leads term 1 and commits entry 1 of term 1, which is on S0 and S1.";
+    let commits = "S0, the leader in term 1, commits entry 1 from term 1, which is on S0 and S1.";
     has(&said, &format!("{commits} raft.go:350"));
-    has(&said, "S0 gets no answer: S1 is down.");
-    let takes = "S1 sets its commit index to 1 while it handles a request of S0. raft.go:240";
+    has(&said, "S0 receives no reply: S1 is down.");
+    let takes = "S1 sets its commit index to 1 while handling a request from S0. raft.go:240";
     has(&why(&trace, 1, Topic::Commit), takes);
 }
 
@@ -178,8 +182,8 @@ fn ignores_later_lines_and_unknown_servers() {
     let said = why(&trace, 0, Topic::Role);
     assert_eq!(
         said[0],
-        "S0 is in term 0, and no leader of this term has reached it."
+        "S0 is in term 0 and has not received a message from a leader in that term."
     );
     let said = why(&trace, 7, Topic::Vote);
-    assert_eq!(said, ["The trace tells no state of S7 before this moment."]);
+    assert_eq!(said, ["The trace has no state for S7 before this point."]);
 }
