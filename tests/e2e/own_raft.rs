@@ -156,18 +156,22 @@ async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
             (
                 "notes.txt",
                 b"S1 leads term 4".to_vec(),
-                "notes.txt is no WebAssembly file",
+                "notes.txt is not a WebAssembly module",
             ),
             (
                 "bad.wasm",
                 b"\0asm\x01\0\0\0\xff".to_vec(),
-                "bad.wasm is no WebAssembly file",
+                "bad.wasm is not a WebAssembly module",
             ),
-            ("lab.wasm", EMPTY.to_vec(), "lab.wasm is not from the kit"),
+            (
+                "lab.wasm",
+                EMPTY.to_vec(),
+                "lab.wasm was not built with the kit",
+            ),
             (
                 "old.wasm",
                 of_other_kit(),
-                "old.wasm is from another version of the kit",
+                "old.wasm was built with a different version of the kit",
             ),
             (
                 "js.wasm",

@@ -1,60 +1,60 @@
-# The page “Run your own Raft”. It is fetched when somebody opens it.
+# Messages of the “Run your own Raft” page, fetched on demand.
 
 # How to build the program
 
 start-title = Run your own Raft
-start-intro = Your Go code of MIT 6.5840, 6.824 or TinyKV runs here, with the tests of the lab, hundreds of times. Each time, messages and goroutines come in another order. You see which rule breaks first, and in which line.
-start-save = Save the kit next to your `raft` folder
+start-intro = Run your Go code for MIT 6.5840, 6.824 or TinyKV against the lab's tests hundreds of times, with messages and goroutines in a different order each time. See which rule is violated first, and on which line.
+start-save = Save the kit next to your `raft` directory
 start-download = Download raftkit.go
 start-run = Run it there
 start-copy = Copy
 start-copied = Copied
-start-run-more = It writes `raft.wasm` and changes nothing in your folder. For the key/value lab, use `./kvraft` instead.
+start-run-more = This writes `raft.wasm` and does not modify your code. For the key/value lab, use `./kvraft` instead.
 start-run-tinykv = TinyKV: `go run raftkit.go .` also writes `store.wasm`, for 2B, 2C and 3B.
-start-bring = Bring the file here
+start-bring = Open the file here
 start-choose = Choose the .wasm file
 start-drop = or drop it anywhere on this page
 start-private = Your code stays in this browser.
 start-opening = Opening { $file }
 help-title = If step 2 prints an error
-help-no-go = Go is missing.
+help-no-go = Go is not installed.
 help-no-go-more = Install it, then open a new terminal:
-help-old-go = Install a newer Go.
-help-old-go-more = The lab works with it, too.
+help-old-go = Upgrade Go.
+help-old-go-more = The lab also works with newer versions.
 help-compile = Your code does not compile.
-help-compile-more = Correct this line, then run the command again.
-help-folder = This is another folder.
-help-folder-more = Name the one that holds `raft.go` and the tests, for example `./src/raft`. For a TinyKV, name the one with `go.mod`.
-example-label = An example of what it finds
+help-compile-more = Fix this line, then run the command again.
+help-folder = Wrong directory.
+help-folder-more = Specify the one that contains `raft.go` and the tests, such as `./src/raft`. For TinyKV, specify the one that contains `go.mod`.
+example-label = Example result
 example-title = S1 votes twice in term 1: for S2, then for S0
 example-first = S1 votes for S2
 example-clear = A heartbeat from S2 clears its vote
 example-second = S1 votes for S0
 
-# Files that are not run
+# Rejected files
 
-refused-no-module = { $file } is no WebAssembly file
-refused-no-kit = { $file } is not from the kit
-refused-other-kit = { $file } is from another version of the kit
+refused-no-module = { $file } is not a WebAssembly module
+refused-no-kit = { $file } was not built with the kit
+refused-other-kit = { $file } was built with a different version of the kit
 refused-forbidden = { $file } was not started
-refused-steps = Do steps 1 and 2, then choose `raft.wasm`.
-refused-again = Download raftkit.go again, and run it again.
-refused-import = It asks for `{ $name }`. A program of the kit may use only a clock, random numbers and its own output.
+refused-steps = Follow steps 1 and 2, then choose `raft.wasm`.
+refused-again = Download the latest raftkit.go and run it again.
+refused-import = It imports `{ $name }`. Programs built with the kit may only use the clock, random numbers and their own output.
 no-worker = Your program cannot run in this browser
-no-worker-more = The browser started no worker: { $reason }
+no-worker-more = The browser could not start a worker: { $reason }
 
 # All tests
 
-tests-label = Tests of your Raft
+tests-label = Test results
 tests-first = Running the first schedules
 tests-bugs = { $count ->
     [one] 1 bug found
    *[other] { $count } bugs found
 }
-tests-none-yet = No bug so far
+tests-none-yet = No bugs yet
 tests-none = { $count ->
-    [one] No bug in 1 schedule
-   *[other] No bug in { $count } schedules
+    [one] No bugs in 1 schedule
+   *[other] No bugs in { $count } schedules
 }
 tests-inconclusive = { $count ->
     [one] 1 test is inconclusive
@@ -64,7 +64,7 @@ tests-not-run = { $count ->
     [one] 1 test has not run yet
    *[other] { $count } tests have not run yet
 }
-tests-time = With `go test`, this much testing takes { $time }.
+tests-time = The same runs would take { $time } with `go test`.
 time-ms = { $count } ms
 time-hours = { $count ->
     [one] 1 hour
@@ -81,17 +81,17 @@ time-seconds = { $count ->
 tests-progress = { $done } of { $all } schedules
 tests-left = { $time } left
 tests-stopped = stopped
-tests-shorter = looking for shorter ones
+tests-shorter = minimizing failures
 tests-stop = Stop
-tests-go-on = Go on
+tests-go-on = Resume
 tests-more = Run { $count } more
-memory-full = Memory is full.
-memory-full-more = Fewer schedules run at once, so it takes longer. Close other tabs to free some.
+memory-full = Low on memory.
+memory-full-more = Fewer schedules run in parallel, so testing takes longer. Close other tabs to free memory.
 bug-watch = Watch it happen
 bug-later = Later in one of these runs:
 bug-fails = fails in { $count } of { $all } schedules
-bug-breaks = passes, and breaks the rule in { $count } of { $all } schedules
-bug-both = fails in { $count } of { $all } schedules, and breaks the rule in { $passed } that pass
+bug-breaks = passes but violates the rule in { $count } of { $all } schedules
+bug-both = fails in { $count } of { $all } schedules and violates the rule in { $passed } that pass
 schedule-label = Schedule { $number } of { $test }
 more-schedules = { $count } more
 more-tests = { $count ->
@@ -115,7 +115,7 @@ project-raft = Raft
 project-store = Key/value store
 project-members = Members
 project-regions = Regions
-tinykv-files = Tests of Raft alone (2A, 3A) are in `raft.wasm`, and those of stores (2B, 2C, 3B) in `store.wasm`. The test of power failures is not of the course. It runs when all others pass. Projects 1, 3C and 4 are not searched: their tests run the same way each time.
+tinykv-files = The Raft tests (2A, 3A) are in `raft.wasm`, and the store tests (2B, 2C, 3B) are in `store.wasm`. The power failure test is not part of the course and runs once all other tests pass. Projects 1, 3C and 4 are skipped because their tests run the same way every time.
 part-passes = { $count ->
     [one] passes
    *[other] all { $count } pass
@@ -141,12 +141,12 @@ test-waits = not run yet
 load = Load a new build
 file-built = { $file }, built at { $time }. It stays in this browser.
 
-# The bugs of the build before
+# Bugs from the previous build
 
 earlier-title = Since your last build
 earlier-gone = { $count ->
-    [one] repaired: the schedule that showed it passes
-   *[other] repaired: all { $count } schedules that showed it pass
+    [one] fixed: the schedule that showed it passes
+   *[other] fixed: all { $count } schedules that showed it pass
 }
 earlier-stays = still fails in { $count } of { $all } schedules
 earlier-inconclusive = inconclusive: { $count } of { $all } schedules neither passed nor showed a bug
@@ -163,16 +163,16 @@ run-shorter = { $count ->
     [one] Shorter: { $time }, 1 fault
    *[other] Shorter: { $time }, { $count } faults
 }
-run-stops = { $time } later the test stops:
+run-stops = { $time } later, the test stops:
 run-fails = The test fails:
-run-passes = The test passes all the same.
+run-passes = The test still passes.
 run-passed = The test passed
-run-plain = A run without a verdict
-run-again = This schedule runs again, to show what happened.
-run-called = called in { $lines }
-run-no-time = On the lab's network messages take no time. If you play slowly, the stage shows one after the other, and the clock waits.
-moment-label = Go to second { $time }
-facts-label = The numbered moments, as the trace tells them
+run-plain = Run without a verdict
+run-again = Replaying this schedule to show what happened.
+run-called = called from { $lines }
+run-no-time = The lab's network delivers messages instantly. At low speeds, they are shown one at a time while the clock is paused.
+moment-label = Go to { $time } s
+facts-label = Trace details for the numbered events
 fact-gets = gets
 fact-changes = sets
 fact-log = log
@@ -190,32 +190,32 @@ fact-no-leader = not leader
 fact-term = term { $term }
 fact-wins = becomes leader
 fact-steps-down = steps down
-fact-left = reply made at { $time }
+fact-left = reply created at { $time }
 fact-last = last entry
 fact-no-entries = no entries
 fact-snapshot = snapshot up to { $index }
 fact-entry = entry { $index }
 fact-earlier = (applied before: { $messages })
-fact-next = (applied afterwards: { $messages })
+fact-next = (applied afterward: { $messages })
 fact-starts = restarts
 fact-timer = resets election timer
-fact-not-saved = has not saved it yet
-fact-counts = notes: { $server } has entry { $index }
-fact-writes = saves applied index { $index }, rows of data: { $rows }
-fact-writes-rows = saves no applied index, rows of data: { $rows }
+fact-not-saved = has not persisted it yet
+fact-counts = records that { $server } has entry { $index }
+fact-writes = saves applied index { $index }, data rows: { $rows }
+fact-writes-rows = saves no applied index, data rows: { $rows }
 fact-region = saves its region with conf { $conf }, version { $version }
 fields-title = Fields of { $server }
 fields-name = Field
 fields-value = Value
-fields-line = Set in line
-fields-since = Since second
-fields-entries = The newest entries: index, term and command
+fields-line = Set on line
+fields-since = Since (s)
+fields-entries = Latest entries: index, term and command
 save = Save this run
-save-output = with what your program printed
-save-more = The file has states, messages and line numbers, but none of your code. It opens wherever this page is open.
+save-output = include program output
+save-more = The file contains states, messages and line numbers, but none of your code. Anyone can open it on this page.
 bad-run = { $file } cannot be opened
-bad-run-version = Another version of the playground has saved it.
-bad-run-damaged = The file is damaged.
+bad-run-version = It was saved by a different version of the playground.
+bad-run-damaged = The file is corrupt.
 output-title = Your output
 output-at = Your output at { $time }
 output-none = Your code prints nothing here.
@@ -224,10 +224,10 @@ fixed-more = Drop the new build. This schedule runs first.
 
 # Servers without a test
 
-hand-open = Play with your servers by hand
+hand-open = Control your servers manually
 hand-title = Your servers, live
-hand-title-more = Click a server to crash it or to cut it off. The first broken rule stops all of them.
-hand-since = You have acted on these servers. From there on the test does nothing more, and the run is yours.
+hand-title-more = Click a server to crash or isolate it. All servers stop at the first violation.
+hand-since = You have taken control of these servers. The test does nothing after your first action.
 
 # Why?
 
@@ -235,49 +235,49 @@ ask-title = Why? { $server }:
 ask-role = its role
 ask-vote = its vote
 ask-commit = its commit index
-ask-at = Why? At second { $time }
+ask-at = Why? At { $time } s
 ask-close = Close the answer
 ask-evidence = { $count ->
-    [one] 1 line of the trace
-   *[other] { $count } lines of the trace
+    [one] 1 trace line
+   *[other] { $count } trace lines
 }
 
 # What the test did
 
-faults-title = The last faults before this moment
-fault-crash = Crash of { $servers }
-fault-restart = Restart of { $servers }
+faults-title = Recent faults before this moment
+fault-crash = { $servers } crashed
+fault-restart = { $servers } restarted
 fault-cut = Links cut: { $servers }
-fault-mend = Links mended: { $servers }
-fault-unreliable = The network loses and delays messages
+fault-mend = Links healed: { $servers }
+fault-unreliable = The network drops and delays messages
 fault-reliable = The network is reliable again
 
 # The run in a log
 
 logged-label = Your log
 logged-back = Back to your log
-logged-line = { $server } in line { $line }
-logged-states = A log has states and no messages. The stage shows what each server wrote last.
-logged-no-times = This log has no times. The clock counts its lines: 0.007 is line 7.
+logged-line = { $server } on line { $line }
+logged-states = A log contains states but no messages. The cluster view shows the last state that each server logged.
+logged-no-times = This log has no timestamps, so the clock counts lines: 0.007 is line 7.
 
 # The lesson
 
 find-label = Lesson: find the line
-find-task = This Raft has one wrong line. Watch its run, and ask why the servers vote as they do. Then choose the line below.
+find-task = This Raft implementation has a bug in one line. Watch the run and find out why the servers vote as they do. Then choose the line below.
 find-choose = Which line is wrong?
 find-answer = Show the line
-find-missed = This line is right.
-find-missed-more = Click the voter on the stage, and ask about its vote. What does it have that the candidate lacks?
-find-near = Near, but this line is right.
-find-near-more = It acts on a decision. Which line decides that the log of the candidate is good enough?
+find-missed = This line is correct.
+find-missed-more = Click the voter in the cluster view and ask about its vote. What does it have that the candidate is missing?
+find-near = Close, but this line is correct.
+find-near-more = It only acts on a decision made elsewhere. Which line decides that the candidate's log is up to date?
 find-found = This is the line.
-find-found-more = It takes a longer log for a newer one. But an old leader that is cut off can make its log as long as it likes. So the terms of the last entries decide first, and the length only if they are equal (paper, section 5.4.1):
+find-found-more = It treats a longer log as more up to date, but an isolated old leader can keep appending entries. Compare the terms of the last entries first, and the lengths only if the terms are equal (Raft paper, section 5.4.1):
 
-# The stores of a TinyKV
+# TinyKV stores
 
 stores-title = Your stores, live
-stores-title-more = Click a store to see its rows, to crash it, or to change its peer. The first broken rule stops all stores.
-stores-ended = Your program has ended. Go back in time to act in another way.
+stores-title-more = Click a store to view its rows, crash it or change its peer. All stores stop at the first violation.
+stores-ended = Your program has exited. Go back in time to try something else.
 stores-client = Client
 stores-key = key
 stores-value = value
@@ -297,16 +297,16 @@ stores-sent = { $count ->
     [one] sent to { $store }
    *[other] { $count } requests, the last to { $store }
 }
-stores-needs-time = goes on while the run plays
+stores-needs-time = continues when you press play
 stores-no-value = no value
-stores-refused = Your store answers: { $error }
-stores-no-reply = No reply came in time. It may or may not take effect.
-stores-no-effect = It has not happened in time. It may still happen.
-stores-malformed = Your store's response does not have what was asked for.
+stores-refused = Your store returned an error: { $error }
+stores-no-reply = The request timed out. It may or may not take effect.
+stores-no-effect = The operation timed out. It may still take effect.
+stores-malformed = Your store's response is missing the requested result.
 stores-no-peer = This store has no peer of the region.
-stores-down = This store does not run.
+stores-down = This store is not running.
 stores-no-leader = The region has no known leader.
-stores-no-keys = The region has fewer than two keys. Name the key of the split.
+stores-no-keys = The region has fewer than two keys. Enter a split key.
 stores-no-entries = The log has no applied entries to remove.
 stores-disk = Disk of { $store } at { $time }
 stores-rows = Rows on disk

@@ -157,8 +157,8 @@ fn title_summarizes_search_state() {
     let say = |search: &Search| words.say(&title(search));
     assert_eq!(say(&Search::default()), "Running the first schedules");
     assert_eq!(say(&search(1, Vec::new())), "Running the first schedules");
-    assert_eq!(say(&search(90, Vec::new())), "No bug so far");
-    assert_eq!(say(&search(600, Vec::new())), "No bug in 600 schedules");
+    assert_eq!(say(&search(90, Vec::new())), "No bugs yet");
+    assert_eq!(say(&search(600, Vec::new())), "No bugs in 600 schedules");
     assert_eq!(say(&search(9, vec![bug(4, 0, &[3])])), "1 bug found");
     let two = vec![bug(4, 0, &[3]), bug(9, 1, &[1])];
     assert_eq!(say(&search(600, two)), "2 bugs found");
@@ -185,7 +185,7 @@ fn title_does_not_count_unknown_results_as_success() {
     };
     assert_eq!(say(0, 300), "1 test is inconclusive");
     assert_eq!(say(0, 0), "1 test has not run yet");
-    assert_eq!(say(100, 200), "No bug in 400 schedules");
+    assert_eq!(say(100, 200), "No bugs in 400 schedules");
 }
 
 #[test]
