@@ -1,4 +1,4 @@
-# Sentence case, plain words.
+# Use sentence case.
 
 brand-name = Raft Playground
 embed-summary = { $stores ->
@@ -10,9 +10,9 @@ embed-summary = { $stores ->
 }
 embed-goal-reached = Goal reached
 embed-goal-missed = Goal missed
-hand-in = Hand in
+hand-in = Submit
 exercise-goal = Goal: { $goal }
-exercise-leave = Leave the exercise
+exercise-leave = Exit exercise
 embed-open-full = Open full
 close = Close
 nobody = none
@@ -22,11 +22,11 @@ nobody = none
 transport-label = Time
 transport-play = Play
 transport-pause = Pause
-transport-step = One event forward
+transport-step = Next event
 speed-label = Speed
 clock-virtual = Virtual time in seconds
 held-answer = waits for { $store }
-held-disk = waits for the disk of { $store }
+held-disk = waits for { $store }'s disk
 held-load = waits for { $store } to load
 live-running = Live
 live-replay = Replay
@@ -163,8 +163,8 @@ menu-new-cluster = New cluster
 # Client
 
 dock-label = Timeline, client, events and log
-dock-fold = Hide the panels
-dock-open = Show the panels
+dock-fold = Hide panels
+dock-open = Show panels
 client-title = Client
 client-sub = every write goes through the log
 client-key-hint = key
@@ -175,7 +175,7 @@ client-limit-hint = limit
 client-put = Put
 client-compare-and-set = Compare and set
 client-append = Append
-client-default-family-only = only for the column family default
+client-default-family-only = default column family only
 client-get = Get
 client-delete = Delete
 client-scan = Scan
@@ -194,7 +194,7 @@ feed-empty = No events
 # Timeline
 
 timeline-title = Timeline
-timeline-view = View of the timeline
+timeline-view = Timeline view
 timeline-aria = Role of each store over time
 timeline-leads = term { $term } · { $store } leads
 timeline-back = Earlier
@@ -214,7 +214,7 @@ log-title = Log
 log-terms = terms in { $region }
 log-values = terms and values in { $region }
 log-committed = committed
-log-not-committed = not yet
+log-not-committed = pending
 log-match = match
 log-next = next
 log-before = before
@@ -297,7 +297,7 @@ log-truncated = Compacted up to index { $index }, term { $term }.
 
 # Status bar
 
-status-label = State of the run
+status-label = Run status
 status-yours = You:
 status-yours-last = Your last { $count }:
 status-workload = Workload:
@@ -321,35 +321,35 @@ settings-title = Settings
 
 shortcuts-title = Shortcuts
 docs-link = Documentation
-describe-title = This moment in words
+describe-title = Describe this moment
 
 # Banners and notices
 
-banner-memory = This browser does not let the page save data, so the disks are in memory.
+banner-memory = Browser storage is unavailable, so the disks are kept in memory.
 banner-memory-more = Crash and restart work, but closing the tab deletes everything.
 banner-settings = This cluster already exists and keeps its settings.
-banner-settings-more = The URL asks for different ones.
+banner-settings-more = The URL specifies different ones.
 banner-setting = { $setting }: { $asked } instead of { $now }
 banner-beside = Open another cluster
 banner-keep = Keep this cluster
 banner-change = Change settings
-banner-full = The browser's storage is full.
-banner-full-real = Writes wait until there is space.
-banner-full-memory = You can look at everything, but what you change is lost when you close the tab.
+banner-full = Browser storage is full.
+banner-full-real = Writes are blocked until space is freed.
+banner-full-memory = You can keep working, but your changes will be lost when you close the tab.
 banner-retry = Try again
 banner-save = Download disks
 banner-delete = Delete { $cluster }…
 banner-delete-yes = Delete { $cluster } and all of its data
-banner-stopped = Time is paused, because an invariant was violated: { $name }.
+banner-stopped = Paused because an invariant was violated: { $name }.
 banner-stopped-more = No store replies until you continue.
 banner-why = Details
 blocked-elsewhere = This cluster is open in another tab
 blocked-elsewhere-text = If you take it over, its stores stop there and start here from the same disks.
 blocked-take-over = Take over
-blocked-taken-over = Another tab took this cluster over
+blocked-taken-over = Another tab took over this cluster
 blocked-taken-over-text = Its stores now run there, with the same disks. Nothing is lost.
-blocked-take-back = Open it here again
-blocked-wrong-build = The page and its engine have different versions
+blocked-take-back = Reopen here
+blocked-wrong-build = Page and engine versions do not match
 blocked-wrong-build-text = A newer version was published while this page was open. Reload the page.
 blocked-reload = Reload
 blocked-died = The engine crashed
@@ -361,31 +361,31 @@ blocked-cannot-open-text = Its disks are unchanged.
 blocked-new = New cluster
 blocked-bad-url = The URL has invalid settings
 blocked-bad-url-text = No cluster was started. Correct the URL, or use the default settings.
-blocked-plain = Use the default settings
+blocked-plain = Use default settings
 blocked-no-worker = The engine did not start
 blocked-no-worker-text = The page needs web workers and WebAssembly. In a sandboxed frame, the host must also allow cross-origin requests.
 notice-refused = The engine could not read a message from this page: { $reason }
-notice-waits = The scheduler has to wait: { $why }.
+notice-waits = The scheduler is waiting: { $why }.
 notice-unreadable = This page could not read a message from the engine: { $reason }
 notice-not-allowed = This page does not allow that.
-notice-in-the-past = The past cannot be changed. “Continue from here” makes a cluster of this moment.
+notice-in-the-past = The past is read-only. Use “Continue from here” to branch from this moment.
 notice-no-recording = This run cannot be shown: { $reason }.
 notice-not-found = That did not happen in this part of the run.
-notice-host = The page around this one asked for something impossible: { $reason }
+notice-host = The host page sent an invalid request: { $reason }
 notice-file = The file cannot be used: { $reason }
-notice-ignored = These parameters in the URL have no effect: { $names }.
+notice-ignored = These URL parameters were ignored: { $names }.
 
 # Errors
 
-misuse-no-such-store = There is no { $store }.
+misuse-no-such-store = { $store } does not exist.
 misuse-not-running = { $store } is not running. Restart it first.
 misuse-already-running = { $store } is already running.
 misuse-not-down = { $store } is running. Crash it first.
 misuse-already-paused = { $store } is already paused.
 misuse-not-paused = { $store } is not paused.
-misuse-bad-rate = A clock can run at half to twice its normal speed.
+misuse-bad-rate = Clock speed must be between 0.5× and 2×.
 misuse-no-scheduler = This cluster has no scheduler.
-misuse-no-id-left = No store ID is left.
+misuse-no-id-left = No store IDs are left.
 misuse-too-many-stores = A cluster has at most { $limit } stores. Remove one first.
 misuse-last-store = { $store } is the last store. Add another one first.
 misuse-bad-groups = A partition needs at least two groups, with every store in exactly one.
@@ -395,32 +395,32 @@ misuse-no-such-message = Message { $message } is not in flight.
 misuse-message-held = Message { $message } is held. Release, drop or duplicate it.
 misuse-message-not-held = Message { $message } is not held.
 misuse-message-doubled = Two copies of message { $message } are already in flight.
-misuse-bad-delay = A message can be delayed by 1 to { $limit } ms, not { $ms }.
-misuse-bad-batch = A batch has 1 to { $limit } changes, not { $changes }.
+misuse-bad-delay = The delay must be 1 to { $limit } ms, not { $ms }.
+misuse-bad-batch = A batch must have 1 to { $limit } changes, not { $changes }.
 misuse-batch-too-long = A batch of { $bytes } bytes is too long; the limit is { $limit }.
-misuse-empty-key = A key needs at least one byte.
+misuse-empty-key = The key cannot be empty.
 misuse-not-live = { $setting } can only be set for a new cluster.
-misuse-own-servers = Your own servers cannot do this.
-misuse-run-ended = This run has ended. Go back, or begin again.
-misuse-names-new-ids = The cluster allocates the ids of new peers and regions. Name only the stores.
+misuse-own-servers = Not supported for your own servers.
+misuse-run-ended = This run has ended. Go back or start over.
+misuse-names-new-ids = The cluster allocates peer and region IDs. Specify only the stores.
 misuse-bad-voters = Choose at least one voter, and list each store only once.
-misuse-fixed-membership = This cluster has fixed members. Create a cluster with fixed_membership off.
+misuse-fixed-membership = Membership is fixed. Create a cluster with fixed_membership off.
 misuse-under-lease = { $setting } cannot change while reads use leases. Create a cluster with another read mode.
-setting-error-unknown = There is no setting “{ $setting }”.
+setting-error-unknown = Unknown setting “{ $setting }”.
 setting-error-not-a-number = { $setting }: “{ $text }” is not a whole number.
 setting-error-no-such-choice = { $setting }: “{ $text }” is not one of { $choices }.
 setting-error-out-of-range = { $setting }: { $value } is not between { $min } and { $max }.
 setting-error-order = { $smaller } is too large for { $larger }.
-setup-bad-cluster = “{ $text }” is not a valid cluster name. Use 1 to 64 of a–z, 0–9 and -.
-setup-bad-choice = “{ $text }” is not a value of { $name }. Possible: { $choices }.
-setup-twice = “{ $name }” is there twice.
-setup-without = “{ $name }” needs “{ $needed }”.
-setup-not-embedded = “{ $name }” does not work in an embed. Open that run in the playground, and use its link from “Share”.
-setup-misspelt = There is no setting “{ $name }”. Did you mean “{ $meant }”?
+setup-bad-cluster = “{ $text }” is not a valid cluster name. Use 1 to 64 characters: a–z, 0–9 and -.
+setup-bad-choice = Invalid value “{ $text }” for { $name }. Valid values: { $choices }.
+setup-twice = Duplicate parameter “{ $name }”.
+setup-without = “{ $name }” requires “{ $needed }”.
+setup-not-embedded = “{ $name }” does not work in an embed. Open the run in the playground and use its “Share” link.
+setup-misspelt = Unknown setting “{ $name }”. Did you mean “{ $meant }”?
 open-newer = This page is out of date: { $reason }.
-open-older = The page was updated: { $reason }. You can download its data, or start a new cluster.
-open-corrupt = Its saved data cannot be read: { $reason }
-open-browser = The browser refused: { $reason }
+open-older = The page was updated: { $reason }. Download the cluster's data or start a new cluster.
+open-corrupt = The saved data cannot be read: { $reason }
+open-browser = Browser error: { $reason }
 
 # Checks
 
@@ -434,7 +434,7 @@ checks-begin = invariants: no checks yet
 checks-broken = violated: { $name }
 checks-explained = Checks what the stores report, send and write
 history-none = no new operations to check
-progress-none = { $store } makes no progress
+progress-none = { $store } is stalled
 history-yes = linearizable · { $count } checked
 history-behind = { $count ->
     [one] checking 1 event
@@ -443,23 +443,23 @@ history-behind = { $count ->
 history-undecided = undecided for { $key }
 history-no = not linearizable
 history-unwatched = history not checked
-history-explained = Whether one order of all operations explains every reply. Counts your operations and those of workloads since the cluster was opened.
+history-explained = Whether a single ordering of all operations explains every reply. Covers your operations and workloads since the cluster was opened.
 verdict-label = Verdict
 
 # Injected bugs
 
 bugs-label = Injected bug
 bugs-correct = none
-misuse-no-such-bug = There is no injected bug “{ $rule }”.
+misuse-no-such-bug = Unknown injected bug “{ $rule }”.
 
 # Symptom finder
 
 own-log-title = Check your own log
-own-log-more = State lines, a log of etcd or TiKV, a recording or a scenario
+own-log-more = State lines, etcd or TiKV logs, a recording or a scenario
 finder-title = My test fails
 own-raft-offline = This page could not be loaded. It needs a network.
 own-raft-title = Run your own Raft
-own-raft-more = Tests of 6.824 or TinyKV, many times
+own-raft-more = Stress-test your 6.824 or TinyKV lab
 
 # Welcome
 
@@ -498,15 +498,15 @@ present-list = { $rest } and { $last }
 
 theme-label = Theme
 slow = runs at { $reached }
-slow-explained = This computer is busy: time runs at { $reached } instead of { $asked }.
+slow-explained = This computer is busy: running at { $reached } instead of { $asked }.
 stage-writes = Every write goes to the leader first
 stage-writes-more = It succeeds when { $quorum } of { $voters } disks have it.
-stage-waits = Without a leader, no writes
+stage-waits = No writes without a leader
 stage-waits-more = A store becomes leader with { $quorum } of { $voters } votes.
 command-details = Show key space, scheduler and counters
 command-fewer-details = Hide key space, scheduler and counters
 command-region-menu = Region menu
-command-theme = Change the theme
+command-theme = Change theme
 
 # Search
 
@@ -525,31 +525,31 @@ feed-all-kinds = all events
 
 scenes-title = Scenes
 scene-election = Election
-scene-election-text = Three votes of five made S3 the leader. S1 led before and crashed, and S3 was the first to start an election.
-scene-election-next = Press play: the others follow S3, and S1 returns as a follower.
+scene-election-text = S3 became leader with three of five votes. The previous leader, S1, crashed, and S3 was the first to start an election.
+scene-election-next = Press play: the others follow S3, and S1 rejoins as a follower.
 scene-split-vote = Split vote
-scene-split-vote-text = Two candidates have two of five votes each, so nobody leads this term. S2 and S4 started their elections at the same moment.
-scene-split-vote-next = Press play: a store waits for a random time, and wins a later term.
+scene-split-vote-text = S2 and S4 started elections at the same time. Each has two of five votes, so this term has no leader.
+scene-split-vote-next = Press play: after a random timeout, one store wins a later term.
 scene-minority = Partition
-scene-minority-text = S1 still leads two stores, and its write waits. S4 leads the other three, and its write is done.
-scene-minority-next = Press play: the network heals, and the entry of S1 gives way.
+scene-minority-text = S1 still leads two stores, so its write is stuck. S4 leads the other three, and its write is committed.
+scene-minority-next = Press play: the network heals, and S1's entry is overwritten.
 scene-longest-log = Longest log
-scene-longest-log-text = S2 has the longest log and cannot win. S4 and S5 refuse to vote for it, because its last entry is of an earlier term.
-scene-longest-log-next = Press play: S4 wins, and S2 drops its longer end.
+scene-longest-log-text = S2 has the longest log but cannot win. S4 and S5 refuse to vote for it because its last entry is from an earlier term.
+scene-longest-log-next = Press play: S4 wins, and S2 drops its extra entries.
 scene-figure-7 = Figure 7
-scene-figure-7-text = S1 has just become the leader of term 8. S2 to S7 have the logs (a) to (f) of the paper.
-scene-figure-7-next = Press play: S1 makes all of them equal to its own.
+scene-figure-7-text = S1 has just become leader in term 8. S2 to S7 have logs (a) to (f) from the Raft paper.
+scene-figure-7-next = Press play: S1 makes every log match its own.
 scene-figure-8 = Figure 8
-scene-figure-8-text = Entry 7, juice, is on four of five disks and not committed. S1 leads term 8 and counts disks only for entries of its own term. It has none: the empty entry of a new leader is switched off here.
-scene-figure-8-next = Press play: S5 returns and replaces juice with milk. Or continue from here, and write something: then juice is committed, too.
+scene-figure-8-text = Entry 7 (juice) is on four of five disks but not committed. S1, the leader in term 8, counts replicas only for entries from its own term. It has none, because the new leader's no-op entry is disabled here.
+scene-figure-8-next = Press play: S5 returns and overwrites juice with milk. Or continue from here and write a key, which also commits juice.
 scene-joint = Joint consensus
-scene-joint-text = The voters change from S1, S2 and S3 to S3, S4 and S5. Until that is complete, each entry needs two majorities. Entry 9 is on all old voters, but only on one of the new ones.
-scene-joint-next = Press play: S4 and S5 catch up, the change is complete, and the new voters elect a leader.
+scene-joint-text = The voters are changing from S1, S2 and S3 to S3, S4 and S5. Until that completes, each entry needs both majorities. Entry 9 is on all the old voters but only one of the new ones.
+scene-joint-next = Press play: S4 and S5 catch up, the change completes, and the new voters elect a leader.
 scene-snapshot = Snapshot
 scene-snapshot-text = S3 was down while the log was compacted. The entries that it missed are gone, so it gets a snapshot.
-scene-snapshot-next = Press play: S3 takes it over, and its log begins after it.
+scene-snapshot-next = Press play: S3 installs the snapshot, and its log continues from there.
 scene-region-split = Region split
-scene-region-split-text = One region became two at the key m. Each has its own log and elects its own leader.
+scene-region-split-text = One region split into two at key m. Each has its own log and elects its own leader.
 scene-region-split-next = Press play: each region gets a write.
 
 # Run until
@@ -563,24 +563,24 @@ lessons-count = { $count ->
    *[other] { $count } lessons
 }
 lesson-label = Lesson
-lesson-leave = Leave the lesson
-lesson-loading = Loading the lesson
+lesson-leave = Exit lesson
+lesson-loading = Loading lesson
 lesson-failed = This lesson cannot be shown: { $reason }
 lesson-minutes = { $minutes } min
 lesson-steps = Steps
 lesson-step = Step { $step }
-lesson-preparing = Preparing step { $step } …
+lesson-preparing = Preparing step { $step }…
 lesson-predict = What do you think?
 lesson-prediction = Your prediction
 lesson-do = Do it for me
 lesson-did = Done for you
 lesson-done = Step done
 lesson-go-on = Next step
-lesson-late = The goal of this step is not reached yet.
+lesson-late = This step's goal has not been reached yet.
 lesson-again = Restart this step
 lesson-back = Back
 lesson-next = Next
 lesson-skip = Skip
 lesson-alone = Try it yourself
 lesson-after = Next: { $title }
-welcome-lessons-more = Predict, do it, see why. 5 to 8 minutes each
+welcome-lessons-more = Predict, try it, see why. 5 to 8 minutes each

@@ -355,7 +355,7 @@ notice-not-allowed = 本页面不允许此操作。
 notice-in-the-past = 过去无法更改。“从这里继续”会用这一刻创建集群。
 notice-no-recording = 无法显示这次运行：{ $reason }。
 notice-not-found = 这段运行中没有发生过。
-notice-host = 外层页面提出了无法执行的请求：{ $reason }
+notice-host = 宿主页面发送了无效请求：{ $reason }
 notice-file = 无法使用此文件：{ $reason }
 notice-ignored = 网址中的这些参数没有作用：{ $names }。
 
@@ -376,15 +376,15 @@ misuse-bad-groups = 网络分区至少需要两组，且每个节点恰好属于
 misuse-too-long = 键或值有 { $bytes } 字节，太长；上限是 { $limit }。
 misuse-no-such-link = { $store } 没有通向自己的链路。
 misuse-no-such-message = 消息 { $message } 不在途中。
-misuse-message-held = 消息 { $message } 已被扣住，请放行、丢弃或复制。
-misuse-message-not-held = 消息 { $message } 没有被扣住。
+misuse-message-held = 消息 { $message } 已被拦截，请放行、丢弃或复制。
+misuse-message-not-held = 消息 { $message } 没有被拦截。
 misuse-message-doubled = 消息 { $message } 已有两份在途中。
 misuse-bad-delay = 消息可推迟 1 到 { $limit } ms，不能是 { $ms }。
 misuse-bad-batch = 一个批次有 1 到 { $limit } 项修改，不能是 { $changes } 项。
 misuse-batch-too-long = 批次有 { $bytes } 字节，太长；上限是 { $limit }。
 misuse-empty-key = 键至少需要一个字节。
 misuse-not-live = { $setting } 只能在新集群中设置。
-misuse-own-servers = 自己的服务器做不到这一点。
+misuse-own-servers = 你自己的服务器不支持此操作。
 misuse-run-ended = 这次运行已经结束。请回到之前的时刻，或重新开始。
 misuse-names-new-ids = 新 Peer 和 Region 的 ID 由集群分配。只需指定节点。
 misuse-bad-voters = 请至少选择一个投票成员，且每个节点只能出现一次。
@@ -404,7 +404,7 @@ setup-misspelt = 没有设置项“{ $name }”。是指“{ $meant }”吗？
 open-newer = 本页不是最新版本：{ $reason }。
 open-older = 本页已更新：{ $reason }。可以下载它的数据，或新建集群。
 open-corrupt = 保存的数据无法读取：{ $reason }
-open-browser = 浏览器拒绝了：{ $reason }
+open-browser = 浏览器错误：{ $reason }
 
 # 检查
 
