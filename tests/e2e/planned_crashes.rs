@@ -30,7 +30,7 @@ async fn crash_before_vote_persists_no_vote() -> Result<()> {
         choose(&page, voter, "menu-crash-before-vote").await?;
         until("the store says that it waits", PATIENCE, || async {
             let text = page.text(&at(voter)).await?;
-            Ok(text.contains("crashes at its vote").then_some(()))
+            Ok(text.contains("crashes on vote").then_some(()))
         })
         .await?;
         choose(&page, voter, "menu-campaign").await?;

@@ -442,7 +442,7 @@ mod tests {
         for (ahead, ms) in [(1, "600"), (2, "300")] {
             frame.stores[0].clock_rate = ClockRate { ahead, of: 1 };
             let said = locale(Lang::En).say(&sentence(&fact, &frame, &[]));
-            assert!(said.contains(&format!("for {ms} ms")), "{said}");
+            assert!(said.contains(&format!("after {ms} ms")), "{said}");
         }
     }
 

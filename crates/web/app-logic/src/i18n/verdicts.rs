@@ -240,7 +240,7 @@ mod tests {
         );
         assert_eq!(
             say(Invariant::KeysTiled, 0, None, None),
-            "S2 broke a rule in R1."
+            "S2 violated a rule in R1."
         );
     }
 

@@ -449,7 +449,7 @@ mod tests {
         });
         assert_eq!(
             english().say(&facts::sentence(&fact, &frame, &feed.peers)),
-            "got the vote of S2: it has 2 of 3 old voters and 0 of 4 new voters"
+            "got a vote from S2: it has 2 of 3 old voters and 0 of 4 new voters"
         );
     }
 
