@@ -5,7 +5,7 @@ use lab_protocol::view::SourceLine;
 
 use crate::source::function;
 
-/// The recorded run, served next to the page. `docs/internals/own-raft.md` explains how to regenerate it.
+/// The recorded run. `docs/internals/own-raft.md` explains how to regenerate it.
 pub(crate) const FILE: &str = "own-raft.lesson.run";
 /// The functions that the reader searches for the bug.
 const FUNCTIONS: [&str; 3] = ["becomeFollower", "RequestVote", "startElection"];

@@ -4,8 +4,8 @@
 //! that allocates more. Each round runs a case in the order ours, reference, reference, ours, and
 //! yields one ratio. The result is the median over all rounds.
 //!
-//! The reference is raft-rs, used as its documentation recommends. The `instrumentation` row instead
-//! compares two configurations of our core: peers without instrumentation, and instrumented peers
+//! The reference is raft-rs, used as its documentation recommends. The `instrumentation` row
+//! compares two setups of our core instead: peers without instrumentation, and instrumented peers
 //! that use the correct rules and record no facts.
 
 use anyhow::{Context, Result, ensure};

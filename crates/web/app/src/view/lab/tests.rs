@@ -42,7 +42,10 @@ pub(super) fn tests(cx: ViewContext<'_>, tests: &Tests) -> Html {
             }
             <ol class="own-bugs">{ for bugs.map(|(nth, one)| bug(cx, one, nth == 0)) }</ol>
             <section class="own-all">
-                <h2>{ say(cx, &tests.heading) + " " }{ element("span", cx.t("all-tests-more")) }</h2>
+                <h2>
+                    { say(cx, &tests.heading) + " " }
+                    { element("span", cx.t("all-tests-more")) }
+                </h2>
                 { each(&tests.notes, &|note| paragraph(cx, "own-why", Some(note))) }
                 <div class="own-parts">{ each(&tests.parts, &|one| part(cx, one, is_wide)) }</div>
             </section>
