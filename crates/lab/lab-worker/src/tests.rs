@@ -544,7 +544,8 @@ fn locales_have_no_missing_or_unused_keys() {
     }
     sources += include_str!("../../../web/app-logic/src/update/lab.rs");
     let mut known: BTreeSet<&str> = keys(EN).into_iter().map(|(key, _)| key).collect();
-    let named = |key: &&str| sources.contains(&format!("\"{}\"", key.trim_end_matches("-more")));
+    let is_quoted = |key: &str| sources.contains(&format!("\"{key}\""));
+    let named = |key: &&str| is_quoted(key) || is_quoted(key.trim_end_matches("-more"));
     let unused: Vec<_> = known.iter().filter(|key| !named(key)).collect();
     assert_eq!(unused, Vec::<&&str>::new());
     // The layout of the route uses the texts of the page.
