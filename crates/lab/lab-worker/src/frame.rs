@@ -194,8 +194,8 @@ fn no_region(group: u32) -> Region {
 
 fn draw_region(id: u32, group: &Group) -> RegionFrame {
     let servers = || (0..).zip(&group.servers);
-    let leaders = servers().filter(|(_, server)| server.is_up && server.leads);
-    let leader = leaders.max_by_key(|(_, server)| server.term);
+    let leaders = servers().filter(|(_, server)| server.is_up && server.state.is_leader());
+    let leader = leaders.max_by_key(|(_, server)| server.state.term);
     let peers = servers().filter(|(_, server)| server.starts > 0);
     let (conf_ver, version) = group.epoch;
     RegionFrame {
@@ -210,7 +210,7 @@ fn draw_region(id: u32, group: &Group) -> RegionFrame {
             ..no_region(id)
         },
         leader: leader.map(|(id, _)| store(id)),
-        term: Term::new(safe(leader.map_or(0, |(_, server)| server.term))),
+        term: Term::new(safe(leader.map_or(0, |(_, server)| server.state.term))),
         size: None,
         learners: Vec::new(),
         joint: None,
@@ -226,7 +226,7 @@ fn peer(id: u32) -> PeerMeta {
 
 fn role(server: &Server) -> Role {
     match () {
-        () if server.leads => Role::Leader,
+        () if server.state.is_leader() => Role::Leader,
         () if server.is_candidate() => Role::Candidate,
         () => Role::Follower,
     }
@@ -248,7 +248,7 @@ fn draw_server(id: u32, server: &Server) -> StoreFrame {
         (_, true) => Life::Up,
         (_, false) => Life::Crashed,
     };
-    let last_term = server.log.reported_term(server.log.last);
+    let last_term = server.state.log.reported_term(server.state.log.last);
     let first = server.first();
     StoreFrame {
         id: store(id),
@@ -261,20 +261,20 @@ fn draw_server(id: u32, server: &Server) -> StoreFrame {
         roles: Vec::new(),
         members: None,
         role,
-        term: Term::new(safe(server.term)),
-        vote: server.vote.map(store),
+        term: Term::new(safe(server.state.term)),
+        vote: server.voted_for.map(store),
         leader: server.leader().map(store),
         truncated: LogPosition {
             index: index(first - 1),
             term: Term::ZERO,
         },
         last: LogPosition {
-            index: index(server.log.last),
+            index: index(server.state.log.last),
             term: Term::new(safe(last_term.unwrap_or(0))),
         },
-        durable: index(server.saved.unwrap_or(server.log.last)),
-        commit: index(server.commit),
-        applied: index(server.applied),
+        durable: index(server.saved.unwrap_or(server.state.log.last)),
+        commit: index(server.state.commit.unwrap_or(0)),
+        applied: index(server.state.applied.unwrap_or(0)),
         flushed: LogIndex::ZERO,
         entries: Vec::new(),
         timer: None,
@@ -295,18 +295,19 @@ fn draw_server(id: u32, server: &Server) -> StoreFrame {
 
 /// The latest log entries, preceded by those around index `about` unless it is 0.
 fn entries(server: &Server, about: u64) -> Vec<EntryBrief> {
-    let newest = server.log.last.saturating_sub(ENTRIES_SHOWN as u64 - 1);
+    let log = &server.state.log;
+    let newest = log.last.saturating_sub(ENTRIES_SHOWN as u64 - 1);
     let first = newest.max(server.first());
     let around = about.saturating_sub(AROUND)..about.saturating_add(AROUND).min(first);
     let around = around.filter(|_| about > 0);
     let entry = |at: u64| {
         Some(EntryBrief {
             index: index(at),
-            term: Term::new(safe(server.log.reported_term(at)?)),
+            term: Term::new(safe(log.reported_term(at)?)),
             kind: EntryKind::Normal,
         })
     };
     // The file is untrusted, so cap the number of entries.
-    let all = (first..=server.log.last).take(ENTRIES_SHOWN);
+    let all = (first..=log.last).take(ENTRIES_SHOWN);
     around.chain(all).filter_map(entry).collect()
 }

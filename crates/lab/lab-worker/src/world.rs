@@ -1,6 +1,8 @@
 //! The state of all servers at a position in the trace.
 
-use trace::{Applied, Kind, Line, Log, Saved, State, Step, StoreLine, VoteEncoding, store_of};
+use trace::{
+    Applied, Kind, Line, Saved, ServerState, StateLine, Step, StoreLine, VoteEncoding, store_of,
+};
 use types::sorted::{SortedMap, SortedSet};
 
 use crate::{message::safe, run::MessageWay};
@@ -11,18 +13,16 @@ pub(crate) struct Server {
     /// Number of times the server has started.
     pub(crate) starts: u64,
     pub(crate) is_up: bool,
-    pub(crate) term: u64,
-    pub(crate) vote: Option<u32>,
-    pub(crate) leads: bool,
+    /// The last known state. Its indexes are clamped by [`safe`].
+    pub(crate) state: ServerState,
+    /// The store that it voted for.
+    pub(crate) voted_for: Option<u32>,
     /// The last term in which it campaigned since it started.
     campaign: Option<u64>,
     /// The leader that it follows, and that leader's term.
     follows: Option<(u32, u64)>,
     /// The responses to its campaign: the voter, and whether the vote was granted.
     pub(crate) votes: Vec<(u32, bool)>,
-    pub(crate) commit: u64,
-    pub(crate) applied: u64,
-    pub(crate) log: Log,
     /// The last persisted index, or `None` if the trace does not report it.
     pub(crate) saved: Option<u64>,
 }
@@ -30,56 +30,47 @@ pub(crate) struct Server {
 impl Server {
     /// Whether it is campaigning. This is inferred, because the trace reports only leadership.
     pub(crate) fn is_candidate(&self) -> bool {
-        let has_leader = self.follows.is_some_and(|(_, term)| term == self.term);
-        !self.leads && !has_leader && self.campaign == Some(self.term)
+        let is_leaderless = !self.state.is_leader() && self.leader().is_none();
+        is_leaderless && self.campaign == Some(self.state.term)
     }
 
     /// The known leader of its current term.
     pub(crate) fn leader(&self) -> Option<u32> {
-        let known = self.follows.filter(|(_, term)| *term == self.term);
+        let known = self.follows.filter(|(_, term)| *term == self.state.term);
         known.map(|(leader, _)| leader)
     }
 
     /// The first index in its log. Earlier entries are covered by its snapshot.
     pub(crate) fn first(&self) -> u64 {
-        let first = self.log.terms.first().map(|(index, _)| *index);
-        first.unwrap_or(self.log.last + 1).max(1)
+        let first = self.state.log.terms.first().map(|(index, _)| *index);
+        first.unwrap_or(self.state.log.last + 1).max(1)
     }
 
     fn start(&mut self) {
-        *self = Self {
-            starts: self.starts + 1,
-            is_up: true,
-            term: self.term,
-            vote: self.vote,
-            log: std::mem::take(&mut self.log),
-            saved: self.saved,
-            ..Self::default()
-        };
+        self.state.restart();
+        (self.starts, self.is_up) = (self.starts + 1, true);
+        (self.campaign, self.follows) = (None, None);
+        self.votes.clear();
     }
 
-    fn take(&mut self, id: u32, state: &State<'_>, encoding: VoteEncoding) {
-        let vote = state.vote.and_then(|vote| encoding.server(vote));
-        let (id, vote) = (store_of(id), vote.map(store_of));
-        let is_new = state.term != self.term || vote != self.vote;
-        if is_new && vote == Some(id) {
-            self.campaign(state.term);
-        } else if !is_new && !self.leads && state.leads == Some(false) && self.has_grown(state) {
+    fn take(&mut self, line: &StateLine<'_>, encoding: VoteEncoding) {
+        let known = &self.state;
+        let vote = line.vote.and_then(|vote| encoding.server(vote));
+        let vote = vote.map(store_of);
+        let is_new = line.term != known.term || vote != self.voted_for;
+        let has_grown = line.last > Some(known.log.last) || line.commit > known.commit.or(Some(0));
+        if is_new && vote == Some(store_of(line.server)) {
+            self.campaign(line.term);
+        } else if !is_new && !known.is_leader() && line.leads == Some(false) && has_grown {
             // Only a leader sends entries. A user's log file has no messages to infer this from.
             self.campaign = None;
         }
-        (self.term, self.vote) = (state.term, vote);
-        self.leads = state.leads == Some(true);
-        self.commit = state.commit.map_or(self.commit, safe);
-        self.applied = state.applied.map_or(self.applied, safe);
-        if let Some(log) = &state.log {
-            let terms = log.terms.iter().map(|(index, term)| (safe(*index), *term));
-            (self.log.terms, self.log.last) = (terms.collect(), safe(log.last));
-        }
+        self.voted_for = vote;
+        self.state.update(clamped(line.state.clone()));
     }
 
-    fn has_grown(&self, state: &State<'_>) -> bool {
-        state.last() > Some(self.log.last) || state.commit > Some(self.commit)
+    fn apply(&mut self, index: Option<u64>) {
+        self.state.applied = self.state.applied.max(index.map(safe));
     }
 
     fn campaign(&mut self, term: u64) {
@@ -88,6 +79,17 @@ impl Server {
             self.votes.clear();
         }
     }
+}
+
+/// Applies [`safe`] to every index.
+fn clamped(mut state: ServerState) -> ServerState {
+    let starts = state.log.terms.iter_mut().map(|(index, _)| index);
+    let indexes = [&mut state.commit, &mut state.applied, &mut state.last];
+    let indexes = indexes.into_iter().flatten().chain([&mut state.log.last]);
+    for index in indexes.chain(starts) {
+        *index = safe(*index);
+    }
+    state
 }
 
 /// The start key and the exclusive end key, hex-encoded.
@@ -122,7 +124,14 @@ impl World {
     /// What the timeline shows for each server: whether it is up, leader or candidate, and its
     /// term.
     pub(crate) fn roles(&self) -> impl Iterator<Item = (bool, bool, bool, u64)> {
-        let role = |one: &Server| (one.is_up, one.leads, one.is_candidate(), one.term);
+        let role = |one: &Server| {
+            (
+                one.is_up,
+                one.state.is_leader(),
+                one.is_candidate(),
+                one.state.term,
+            )
+        };
         let servers = self.groups.values().flat_map(|group| &group.servers);
         servers.map(role)
     }
@@ -151,9 +160,13 @@ impl World {
         match line {
             Line::State(state) => {
                 let server = self.server(group, state.server);
-                server.take(state.server, state, encoding);
+                server.take(state, encoding);
                 // A peer's log starts with a dummy entry for the end of its snapshot.
-                server.log.terms.retain(|(_, term)| group == 0 || *term > 0);
+                server
+                    .state
+                    .log
+                    .terms
+                    .retain(|(_, term)| group == 0 || *term > 0);
             }
             Line::Start { server, .. } => {
                 self.server(group, *server).start();
@@ -180,10 +193,7 @@ impl World {
                 server,
                 message: Applied::Command { index, .. },
                 ..
-            } => {
-                let server = self.server(group, *server);
-                server.applied = server.applied.max(safe(*index));
-            }
+            } => self.server(group, *server).apply(Some(*index)),
             Line::Request(request) if Kind::of(request.call) == Kind::Vote => {
                 if let Some(term) = request.fields.term() {
                     self.server(group, request.from).campaign(term);
@@ -216,10 +226,7 @@ impl World {
                     region.keys = (from.to_owned(), to.to_owned());
                 }
             }
-            Saved::Applied { index, .. } => {
-                let server = self.server(group, id);
-                server.applied = server.applied.max(index.map_or(0, safe));
-            }
+            Saved::Applied { index, .. } => self.server(group, id).apply(index),
         }
     }
 
@@ -230,8 +237,8 @@ impl World {
             // A server that accepts entries from a leader is its follower.
             Step::Answered if kind != Kind::Vote && way.is_answer => {
                 let server = self.server(group, way.from);
-                if let Some(term) = term.filter(|term| *term == server.term)
-                    && !server.leads
+                if let Some(term) = term.filter(|term| *term == server.state.term)
+                    && !server.state.is_leader()
                 {
                     server.follows = Some((store_of(way.to), term));
                 }

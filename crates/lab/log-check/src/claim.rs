@@ -1,6 +1,6 @@
 //! The server state reported by a single log line.
 
-use trace::Log;
+use trace::{Log, ServerState};
 
 /// The origin of a line, which determines how much can be inferred from it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -21,7 +21,7 @@ pub(crate) struct Claim<'a> {
     /// The Raft group; empty if the line does not name one.
     pub(crate) group: &'a [u8],
     /// The incarnation ID, which changes on every restart.
-    pub(crate) life: Option<&'a [u8]>,
+    pub(crate) incarnation: Option<&'a [u8]>,
     /// Whether this line marks a server start.
     pub(crate) starts: bool,
     pub(crate) term: Option<u64>,
@@ -38,4 +38,18 @@ pub(crate) struct Claim<'a> {
     pub(crate) us: Option<u64>,
     /// The last `(term, index)` of the voter's log and of the candidate's log, in that order.
     pub(crate) compared: Option<[(u64, u64); 2]>,
+}
+
+impl Claim<'_> {
+    /// Returns the reported role and indexes in `term`. The caller adds the vote and the log.
+    pub(crate) fn state(&self, term: u64) -> ServerState {
+        ServerState {
+            term,
+            leads: self.leads,
+            commit: self.commit,
+            applied: self.applied,
+            last: self.last,
+            ..ServerState::default()
+        }
+    }
 }

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use i18n::Message;
 use serde::{Deserialize, Serialize};
+use trace::Log;
 
 use crate::finding::Finding;
 use crate::judge::{Axis, Group, StateChange};
@@ -99,19 +100,22 @@ impl LoggedRun {
         let zero = if first > HOUR_US { first } else { 0 };
         let us = |change: &StateChange| axis.us(change.at) - zero;
         let mut lines = format!("{{\"us\":{},{FIELDS}}}\n", first - zero);
-        let mut lives = [None; SERVERS_MAX + 1];
+        let mut incarnations = [None; SERVERS_MAX + 1];
         for change in &changes {
             let server = numbers.of(change.server)?;
-            let life = change.state.starts + 1;
-            let (us, known) = (us(change), &mut lives[server as usize]);
-            if known.replace(life) != Some(life) {
+            let incarnation = change.incarnation + 1;
+            let (us, known) = (us(change), &mut incarnations[server as usize]);
+            if known.replace(incarnation) != Some(incarnation) {
                 let _ = writeln!(
                     lines,
-                    r#"{{"us":{us},"start":{server},"life":{life},"of":0}}"#
+                    r#"{{"us":{us},"start":{server},"life":{incarnation},"of":0}}"#
                 );
             }
             let state = state(change, &numbers);
-            let _ = writeln!(lines, r#"{{"us":{us},"id":{server},"life":{life}{state}}}"#);
+            let _ = writeln!(
+                lines,
+                r#"{{"us":{us},"id":{server},"life":{incarnation}{state}}}"#
+            );
         }
         let mut moments = Vec::new();
         if let Some((
@@ -146,21 +150,18 @@ impl LoggedRun {
 /// Serializes the known fields of a state, each preceded by a comma.
 fn state(change: &StateChange, numbers: &Numbering) -> String {
     let state = &change.state;
-    let mut text = format!(r#","term":{},"leads":{}"#, state.term, state.leads);
+    let mut text = format!(r#","term":{},"leads":{}"#, state.term, state.is_leader());
     // Writing to a `String` cannot fail.
     if let Some(vote) = state.vote {
-        let _ = write!(
-            text,
-            r#","vote":{}"#,
-            numbers.of(vote).map_or(-1, i64::from)
-        );
+        let vote = usize::try_from(vote).ok().and_then(|id| numbers.of(id));
+        let _ = write!(text, r#","vote":{}"#, vote.map_or(-1, i64::from));
     }
     for (name, index) in [("commit", state.commit), ("applied", state.applied)] {
         if let Some(index) = index {
             let _ = write!(text, r#","{name}":{index}"#);
         }
     }
-    if let Some((terms, last)) = &state.log {
+    if let Some(Log { terms, last }) = state.known_log() {
         let terms = terms
             .iter()
             .map(|(index, term)| format!("[{index},{term}]"));

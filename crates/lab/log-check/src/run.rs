@@ -5,7 +5,7 @@ use trace::hash;
 use types::sorted::SortedMap;
 
 use crate::claim::Claim;
-use crate::judge::{Doubt, Group, OldLife};
+use crate::judge::{Doubt, Group, OldIncarnation};
 use crate::place::Place;
 use crate::tester::TestLine;
 
@@ -82,7 +82,7 @@ pub(crate) struct Runs {
     /// Whether the package failed, possibly without naming a test.
     has_package_failed: bool,
     /// Servers from finished runs, which may still be logging.
-    retired: SortedMap<u64, OldLife>,
+    retired: SortedMap<u64, OldIncarnation>,
     /// Number of lines from retired servers.
     pub(crate) late: u64,
     /// Number of runs and lines dropped because of `RUNS_MAX` and `GROUPS_MAX`.
@@ -115,15 +115,15 @@ impl Runs {
 
     /// Whether the line comes from a server of an earlier run.
     fn is_late(&mut self, claim: &Claim<'_>) -> bool {
-        let Some(life) = claim.life else {
+        let Some(incarnation) = claim.incarnation else {
             return false;
         };
-        let life = name_of(claim.server, life);
+        let incarnation = name_of(claim.server, incarnation);
         // A new server may reuse the address of an old one.
         if claim.term == Some(0) && claim.commit.unwrap_or(0) == 0 {
-            self.retired.remove(&life);
+            self.retired.remove(&incarnation);
         }
-        let Some(old) = self.retired.get_mut(&life) else {
+        let Some(old) = self.retired.get_mut(&incarnation) else {
             return false;
         };
         // If the old server still receives messages, the earlier test is still running.
@@ -192,8 +192,8 @@ impl Runs {
         }
         let mut run = std::mem::take(&mut self.now);
         for group in run.groups.values_mut() {
-            let lives = group.take_lives().into_iter();
-            let named = lives.map(|(server, life)| (name_of(&server, life.name()), life));
+            let all = group.take_incarnations().into_iter();
+            let named = all.map(|(server, old)| (name_of(&server, old.name()), old));
             self.retired.extend(named);
             group.finish();
         }
@@ -224,6 +224,6 @@ impl Runs {
     }
 }
 
-fn name_of(server: &[u8], life: &[u8]) -> u64 {
-    hash(server).rotate_left(17) ^ hash(life)
+fn name_of(server: &[u8], incarnation: &[u8]) -> u64 {
+    hash(server).rotate_left(17) ^ hash(incarnation)
 }

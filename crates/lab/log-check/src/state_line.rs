@@ -44,7 +44,7 @@ fn state_line<'a>(object: &Object<'a>, unknown: impl FnMut(&'a [u8])) -> Json<'a
     if claim.server.is_empty() || claim.term.is_none() {
         return Json::Other;
     }
-    if claim.life.is_none() {
+    if claim.incarnation.is_none() {
         return Json::Lifeless;
     }
     others.into_iter().take(4).for_each(unknown);
@@ -62,7 +62,7 @@ fn field<'a>(claim: &mut Claim<'a>, key: &str, value: Raw<'a>) -> Field {
     let read = match key {
         "id" => name(value).map(|name| claim.server = name),
         "group" => name(value).map(|name| claim.group = name),
-        "life" => name(value).map(|life| claim.life = Some(life)),
+        "life" => name(value).map(|incarnation| claim.incarnation = Some(incarnation)),
         "vote" => name(value).map(|vote| claim.vote = Some(vote)),
         "term" => number(value, &mut claim.term),
         "commit" => number(value, &mut claim.commit),

@@ -21,7 +21,7 @@ pub use self::line::{
 };
 pub use self::log::{Log, TermSpan};
 pub use self::message::{Fields, Kind, Value};
-pub use self::state::{Disk, Field, FieldNames, Members, State, VoteEncoding};
+pub use self::state::{Disk, Field, FieldNames, Members, ServerState, StateLine, VoteEncoding};
 
 /// Maximum number of TinyKV stores that a trace can distinguish. No lab has that many servers.
 pub const STORES_MAX: u32 = 16;

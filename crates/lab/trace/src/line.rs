@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Answer, Ask, Causes, Code, Disk, FieldNames, Fields, OperationStep, Row, State};
+use crate::{Answer, Ask, Causes, Code, Disk, FieldNames, Fields, OperationStep, Row, StateLine};
 
 /// An event with its timestamp.
 #[derive(Debug, Clone)]
@@ -18,7 +18,7 @@ pub struct Timed<'a> {
 #[derive(Debug, Clone)]
 pub enum Line<'a> {
     /// The state of a server after a change.
-    State(State<'a>),
+    State(StateLine<'a>),
     /// A server sends a request.
     Request(Request<'a>),
     /// A request or its response makes progress.
@@ -42,7 +42,7 @@ pub enum Line<'a> {
     Start {
         server: u32,
         /// The incarnation, which is unique to each start.
-        life: u64,
+        incarnation: u64,
         /// The number of servers in the group.
         size: u32,
         /// The line of the test that started the server.
@@ -52,7 +52,7 @@ pub enum Line<'a> {
     Crash {
         server: u32,
         /// The incarnation that ends.
-        life: u64,
+        incarnation: u64,
         /// The line of the test that killed the server.
         causes: Causes<'a>,
     },
@@ -71,14 +71,14 @@ pub enum Line<'a> {
     Applied {
         server: u32,
         /// The server's incarnation.
-        life: u64,
+        incarnation: u64,
         message: Applied,
     },
     /// A server persists its state.
     Saved {
         server: u32,
         /// The server's incarnation.
-        life: u64,
+        incarnation: u64,
         /// The persisted state.
         disk: Disk,
     },
@@ -108,7 +108,7 @@ pub enum Line<'a> {
         /// The leader.
         server: u32,
         /// The leader's incarnation.
-        life: u64,
+        incarnation: u64,
         /// The leader's current term.
         term: u64,
         follower: u32,
@@ -123,7 +123,7 @@ pub enum Line<'a> {
     Timer {
         server: u32,
         /// The server's incarnation.
-        life: u64,
+        incarnation: u64,
         /// The line in the request handler.
         causes: Causes<'a>,
     },

@@ -3,8 +3,8 @@
 use crate::json::{Object, Raw};
 use crate::{
     Answer, Applied, Ask, Causes, Disk, Field, FieldNames, Fields, Line, Log, Members,
-    OperationStep, Request, Response, ResponseFlaw, Saved, State, Step, StoreLine, Text, Timed,
-    Unserved, WaitingWorker,
+    OperationStep, Request, Response, ResponseFlaw, Saved, ServerState, StateLine, Step, StoreLine,
+    Text, Timed, Unserved, WaitingWorker,
 };
 
 impl<'a> Timed<'a> {
@@ -38,7 +38,7 @@ fn event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
         "id" => Line::State(state(tag.scalar()?, fields)?),
         "saved" => Line::Saved {
             server: tag.scalar()?,
-            life: fields.get("life")?,
+            incarnation: fields.get("life")?,
             disk: Disk {
                 term: fields.get("term")?,
                 vote: fields.get("vote"),
@@ -53,7 +53,7 @@ fn event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
         },
         "apply" => Line::Applied {
             server: tag.scalar()?,
-            life: fields.get("life")?,
+            incarnation: fields.get("life")?,
             message: applied(&fields.raw("is")?.object()?),
         },
         "snapshot" => Line::Snapshot {
@@ -62,7 +62,7 @@ fn event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
         },
         "counted" => Line::Counted {
             server: fields.get("by")?,
-            life: fields.get("life")?,
+            incarnation: fields.get("life")?,
             term: fields.get("term")?,
             follower: tag.scalar()?,
             of: fields.get("of")?,
@@ -71,7 +71,7 @@ fn event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
         },
         "timer" => Line::Timer {
             server: tag.scalar()?,
-            life: fields.get("life")?,
+            incarnation: fields.get("life")?,
             causes: causes(fields),
         },
         "holds" => Line::LockHeld {
@@ -91,13 +91,13 @@ fn tester_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line
     Some(match key {
         "start" => Line::Start {
             server: tag.scalar()?,
-            life: fields.get("life")?,
+            incarnation: fields.get("life")?,
             size: fields.get("of")?,
             causes: causes(fields),
         },
         "kill" => Line::Crash {
             server: tag.scalar()?,
-            life: fields.get("life")?,
+            incarnation: fields.get("life")?,
             causes: causes(fields),
         },
         "link" => {
@@ -195,22 +195,25 @@ fn causes<'a>(fields: &Object<'a>) -> Causes<'a> {
     }
 }
 
-fn state<'a>(server: u32, fields: &Object<'a>) -> Option<State<'a>> {
+fn state<'a>(server: u32, fields: &Object<'a>) -> Option<StateLine<'a>> {
     // If the kit miscounts, indexes can be negative. The other fields are still valid.
     let terms = fields.raw("log").map_or(Some(Vec::new()), Raw::decode);
     let members: Option<Vec<u64>> = fields.decode("peers");
-    Some(State {
+    let log = terms.zip(fields.get("last"));
+    let log = log.map(|(terms, last)| Log { terms, last });
+    Some(StateLine {
         server,
-        life: fields.get("life")?,
-        term: fields.get("term")?,
-        vote: fields.get("vote"),
-        leads: fields.get("leads"),
-        commit: fields.get("commit"),
-        applied: fields.get("applied"),
-        log: terms
-            .zip(fields.get("last"))
-            .map(|(terms, last)| Log { terms, last }),
-        members: members.as_deref().map(Members::of),
+        incarnation: fields.get("life")?,
+        state: ServerState {
+            term: fields.get("term")?,
+            vote: fields.get("vote"),
+            leads: fields.get("leads"),
+            commit: fields.get("commit"),
+            applied: fields.get("applied"),
+            last: log.as_ref().map(|log| log.last),
+            log: log.unwrap_or_default(),
+            members: members.as_deref().map(Members::of),
+        },
         causes: causes(fields),
     })
 }

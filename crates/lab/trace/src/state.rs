@@ -1,16 +1,19 @@
 //! The state of a server, in memory and on disk.
 
+use std::ops::Deref;
+
 use crate::{Causes, Log};
 
-/// The state of a server. Fields that the kit did not find in the student's code are `None`.
+/// The state that a server reported. A value that is `None` is unknown, usually because the kit did
+/// not find its field in the student's code.
+///
+/// Checkers replace the whole state with each line, so a missing value is unknown. Playback calls
+/// [`Self::update`] instead, which keeps the last known value.
 #[derive(Debug, Clone, Default)]
-pub struct State<'a> {
-    pub server: u32,
-    /// The incarnation, which is unique to each start.
-    pub life: u64,
+pub struct ServerState {
     /// The current term.
     pub term: u64,
-    /// The raw value of the student's vote field. A value that is not a server ID means no vote.
+    /// The raw vote; see [`VoteEncoding`]. A value that is not a server ID means no vote.
     pub vote: Option<i64>,
     /// Whether the server is the leader.
     pub leads: Option<bool>,
@@ -18,24 +21,77 @@ pub struct State<'a> {
     pub commit: Option<u64>,
     /// The last applied index.
     pub applied: Option<u64>,
-    pub log: Option<Log>,
+    /// The index of the last entry.
+    pub last: Option<u64>,
+    /// Empty if unknown. [`Self::known_log`] distinguishes that from a log without entries.
+    pub log: Log,
     /// The server's configuration, if membership can change.
     pub members: Option<Members>,
+}
+
+impl ServerState {
+    /// Whether the server is known to be the leader.
+    #[must_use]
+    pub fn is_leader(&self) -> bool {
+        self.leads == Some(true)
+    }
+
+    /// The log, or `None` if its last index is unknown.
+    #[must_use]
+    pub fn known_log(&self) -> Option<&Log> {
+        self.last.map(|_| &self.log)
+    }
+
+    /// Formats a numeric field. Returns `None` if the field is unknown or not numeric.
+    #[must_use]
+    pub fn number(&self, field: Field) -> Option<String> {
+        match field {
+            Field::Term => Some(self.term.to_string()),
+            Field::Vote => self.vote.map(|vote| vote.to_string()),
+            Field::Commit => self.commit.map(|commit| commit.to_string()),
+            Field::Applied => self.applied.map(|applied| applied.to_string()),
+            _ => None,
+        }
+    }
+
+    /// Applies a newer state, keeping the last known indexes and log if it omits them. The vote and
+    /// the role are always replaced, because they only hold for one term.
+    pub fn update(&mut self, newer: Self) {
+        let old = std::mem::replace(self, newer);
+        self.commit = self.commit.or(old.commit);
+        self.applied = self.applied.or(old.applied);
+        if self.last.is_none() {
+            (self.last, self.log) = (old.last, old.log);
+        }
+    }
+
+    /// Discards the state that Raft does not persist.
+    pub const fn restart(&mut self) {
+        (self.leads, self.commit, self.applied) = (None, None, None);
+    }
+
+    /// Marks the log as unknown.
+    pub fn forget_log(&mut self) {
+        (self.last, self.log) = (None, Log::default());
+    }
+}
+
+/// An event that reports the state of a server.
+#[derive(Debug, Clone)]
+pub struct StateLine<'a> {
+    pub server: u32,
+    /// The incarnation, which is unique to each start.
+    pub incarnation: u64,
+    pub state: ServerState,
     /// The code that changed the state.
     pub causes: Causes<'a>,
 }
 
-impl State<'_> {
-    /// The index of the last entry, or `None` if the log is unknown.
-    #[must_use]
-    pub fn last(&self) -> Option<u64> {
-        self.log.as_ref().map(|log| log.last)
-    }
+impl Deref for StateLine<'_> {
+    type Target = ServerState;
 
-    /// See [`Log::terms`]. Empty if the log is unknown.
-    #[must_use]
-    pub fn terms(&self) -> &[(u64, u64)] {
-        self.log.as_ref().map_or(&[], |log| &log.terms)
+    fn deref(&self) -> &ServerState {
+        &self.state
     }
 }
 
@@ -65,7 +121,7 @@ impl VoteEncoding {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Disk {
     pub term: u64,
-    /// The raw value of the student's vote field, as in [`State`].
+    /// The raw value of the student's vote field, as in [`ServerState`].
     pub vote: Option<i64>,
     /// The index and the term of the last entry.
     pub last: Option<(u64, u64)>,
@@ -151,5 +207,38 @@ impl FieldNames {
     #[must_use]
     pub fn label(&self, field: Field) -> &str {
         self.get(field).unwrap_or(field.name())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Line, ServerState, Timed};
+
+    fn state(fields: &str) -> ServerState {
+        let text = format!(r#"{{"us":1,"id":0,"life":1,{fields}}}"#);
+        match Timed::read(text.as_bytes()).map(|timed| timed.line) {
+            Some(Line::State(line)) => line.state,
+            other => panic!("not a state: {other:?}"),
+        }
+    }
+
+    const LEADER: &str = r#""term":2,"vote":0,"leads":true,"commit":3,"last":4,"log":[[1,2]]"#;
+
+    #[test]
+    fn update_keeps_last_known_indexes_and_log() {
+        let mut known = state(LEADER);
+        known.update(state(r#""term":3"#));
+        assert_eq!((known.term, known.vote, known.leads), (3, None, None));
+        assert_eq!((known.commit, known.log.term(4)), (Some(3), Some(2)));
+        known.update(state(r#""term":3,"last":0"#));
+        assert_eq!((known.last, known.log.term(4)), (Some(0), None));
+    }
+
+    #[test]
+    fn restart_keeps_only_persistent_state() {
+        let mut known = state(LEADER);
+        known.restart();
+        assert_eq!((known.term, known.vote, known.last), (2, Some(0), Some(4)));
+        assert_eq!((known.leads, known.commit), (None, None));
     }
 }

@@ -2,8 +2,8 @@
 
 use trace::json::Object;
 use trace::{
-    Answer, Applied, Ask, Call, Disk, Field, Line, Members, Response, ResponseFlaw, Saved, State,
-    Step, StoreLine, Text, Timed, Unserved,
+    Answer, Applied, Ask, Call, Disk, Field, Line, Members, Response, ResponseFlaw, Saved, Step,
+    StoreLine, Text, Timed, Unserved,
 };
 
 const GOLDEN: &str = include_str!("golden.jsonl");
@@ -45,17 +45,18 @@ fn key_order_is_ignored() {
 #[test]
 fn parses_server_events() {
     assert_events! {
-        Line::Start { server: 0, life: 1, size: 2, .. },
+        Line::Start { server: 0, incarnation: 1, size: 2, .. },
         Line::Kit(names) if names.label(Field::Term) == "currentTerm",
-        Line::State(State { term: 0, vote: Some(-1), leads: Some(false), .. }),
-        Line::State(State { commit: Some(1), applied: Some(1), .. }),
-        Line::State(State { log: Some(log), .. }) if log.terms == [(1, 3)] && log.last == 1,
+        Line::State(line) if (line.term, line.vote, line.leads) == (0, Some(-1), Some(false)),
+        Line::State(line) if (line.commit, line.applied) == (Some(1), Some(1)),
+        Line::State(line) if line.known_log().is_some_and(|log| log.last == 1)
+            && line.log.terms == [(1, 3)],
         Line::State(state) if state.causes.place().is_some_and(|code| code.function == "run"),
         Line::Saved { disk: Disk { term: 3, vote: Some(0), last: Some((1, 3)) }, .. },
         Line::Command { server: 0, index: 1, term: 3, command: Some(r#"say \"hi\""#) },
-        Line::Applied { server: 0, life: 1, message: Applied::Command { index: 1, .. } },
+        Line::Applied { server: 0, incarnation: 1, message: Applied::Command { index: 1, .. } },
         Line::Snapshot { server: 0, index: 1 },
-        line @ Line::Crash { server: 0, life: 1, .. } if line.test_code().is_some(),
+        line @ Line::Crash { server: 0, incarnation: 1, .. } if line.test_code().is_some(),
     }
 }
 
@@ -79,7 +80,8 @@ fn parses_network_and_client_events() {
 #[test]
 fn parses_tinykv_events() {
     assert_events! {
-        Line::State(State { log: None, members: Some(Members { count: 1, known: 2 }), .. }),
+        Line::State(line)
+            if line.last.is_none() && line.members == Some(Members { count: 1, known: 2 }),
         Line::Store(StoreLine { saved: Saved::Region { version: 2, keys: ("61", "6d"), .. }, .. }),
         Line::Store(StoreLine { saved: Saved::Region { stores: Some(all), .. }, .. }) if all == [1],
         Line::Store(StoreLine { saved: Saved::Applied { index: Some(6), rows: 1, .. }, .. }),
@@ -98,7 +100,10 @@ fn invalid_optional_fields_are_ignored() {
     let Line::State(state) = read(text) else {
         panic!("not a state");
     };
-    assert_eq!((state.term, state.commit, state.log), (2, None, None));
+    assert_eq!(
+        (state.term, state.commit, state.known_log()),
+        (2, None, None)
+    );
 }
 
 #[test]

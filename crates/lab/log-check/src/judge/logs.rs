@@ -1,12 +1,12 @@
 //! Checks on log entries. Logs are represented by their terms alone, because index and term
 //! uniquely identify an entry.
 
-use trace::{Log, TermSpan};
+use trace::{Log, ServerState, TermSpan};
 
 use crate::claim::Claim;
 use crate::finding::Broken;
 
-use super::{Group, LogLine, State};
+use super::{Group, LogLine};
 
 /// The first index of a term. A single leader appends the term's entries consecutively, so they
 /// start at the same index in every log that contains the preceding entry.
@@ -42,7 +42,7 @@ impl Group {
     pub(super) fn logs(
         &mut self,
         term: u64,
-        before: Option<&State>,
+        before: Option<&ServerState>,
         claim: &Claim<'_>,
         seen: LogLine,
     ) {
@@ -62,7 +62,7 @@ impl Group {
             }
         }
         if claim.leads == Some(true) {
-            let before = before.filter(|state| state.leads && state.term == term);
+            let before = before.filter(|state| state.is_leader() && state.term == term);
             if let Some(state) = before {
                 self.leads_on(state, claim, seen);
             }
@@ -160,7 +160,13 @@ impl Group {
 
     /// R7 for traces: a server never loses an entry that was committed in its current term or
     /// earlier. A leader from an earlier term may still overwrite it (Figure 8 of the paper).
-    fn committed_lost(&mut self, term: u64, before: &State, claim: &Claim<'_>, seen: LogLine) {
+    fn committed_lost(
+        &mut self,
+        term: u64,
+        before: &ServerState,
+        claim: &Claim<'_>,
+        seen: LogLine,
+    ) {
         let shorter = before.last.zip(claim.last).filter(|(was, is)| is < was);
         let shorter = shorter.map(|(_, last)| last + 1);
         let changed = before.log.conflict(&claim.log);
@@ -177,7 +183,7 @@ impl Group {
             return;
         };
         if before.commit >= Some(index) {
-            self.together(Broken::CommittedLost { index }, before.seen, seen);
+            self.transition(Broken::CommittedLost { index }, seen);
         } else if committed.server == seen.server {
             self.together(Broken::CommittedLost { index }, committed, seen);
         } else {
@@ -187,20 +193,20 @@ impl Group {
     }
 
     /// R2 and R11: a leader only appends to its log and only commits entries from its own term.
-    fn leads_on(&mut self, before: &State, claim: &Claim<'_>, seen: LogLine) {
+    fn leads_on(&mut self, before: &ServerState, claim: &Claim<'_>, seen: LogLine) {
         let term = before.term;
         let lost = before.last.zip(claim.last).filter(|(was, is)| is < was);
         let lost = lost.map(|(_, last)| last + 1);
         let changed = before.log.conflict(&claim.log);
         if let Some(index) = changed.or(lost) {
-            self.together(Broken::LeaderChangedLog { term, index }, before.seen, seen);
+            self.transition(Broken::LeaderChangedLog { term, index }, seen);
         }
         if let Some(index) = claim.commit.filter(|commit| Some(*commit) > before.commit)
             && before.commit.is_some()
             && let Some(of) = claim.log.term(index).filter(|of| *of < term)
         {
             let broken = Broken::OldTermCommitted { term, index, of };
-            self.together(broken, before.seen, seen);
+            self.transition(broken, seen);
         }
     }
 

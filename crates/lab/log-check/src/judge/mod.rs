@@ -4,21 +4,21 @@
 //! a false positive. The order of lines from different servers is ignored, because they may come
 //! from separate files.
 
-mod life;
+mod incarnation;
 mod logs;
 mod numbers;
 mod progress;
 mod timeline;
 mod traced;
 
-use trace::Log;
+use trace::ServerState;
 use types::sorted::SortedMap;
 
 use crate::claim::{Claim, Source};
 use crate::finding::{Broken, Finding, Grade};
 use crate::place::Place;
 
-pub(crate) use self::life::OldLife;
+pub(crate) use self::incarnation::OldIncarnation;
 use self::logs::{Committed, LeaderCommit, TermBegin};
 pub(crate) use self::progress::Progress;
 use self::timeline::{Author, Timeline};
@@ -49,7 +49,7 @@ pub(crate) enum Doubt {
 struct LogLine {
     server: usize,
     /// The server's incarnation number.
-    life: u32,
+    incarnation: u32,
     place: Place,
     grade: Grade,
 }
@@ -64,26 +64,14 @@ struct Vote {
     seen: LogLine,
 }
 
-/// The server state from the most recent line.
-#[derive(Debug, Clone)]
-struct State {
-    seen: LogLine,
-    term: u64,
-    leads: bool,
-    commit: Option<u64>,
-    last: Option<u64>,
-    applied: Option<u64>,
-    log: Log,
-}
-
 /// A server in a group, or a name that has only appeared as a vote.
 #[derive(Debug, Default)]
 struct Server {
     name: Box<[u8]>,
     /// Whether this is a real server rather than a placeholder for "no vote".
     is_known: bool,
-    life: Option<Box<[u8]>>,
-    old: Vec<OldLife>,
+    incarnation: Option<Box<[u8]>>,
+    old: Vec<OldIncarnation>,
     /// The current incarnation number.
     starts: u32,
     /// Whether it lost all state in its most recent restart.
@@ -93,7 +81,10 @@ struct Server {
     votes: SortedMap<(u32, u64), Vote>,
     /// Bitmask of the servers that it has voted for.
     voted_for: u64,
-    state: Option<State>,
+    /// The state from the most recent line.
+    state: Option<ServerState>,
+    /// The line that reported `state`.
+    state_line: Option<LogLine>,
 }
 
 /// Statistics on what was checked.
@@ -155,7 +146,7 @@ impl Group {
             return true;
         };
         self.servers[id].is_known = true;
-        if !self.enter_life(id, claim) {
+        if !self.enter_incarnation(id, claim) {
             if self.servers[id].is_blank {
                 self.forgot.get_or_insert(place);
             }
@@ -163,7 +154,7 @@ impl Group {
         }
         let seen = LogLine {
             server: id,
-            life: self.servers[id].starts,
+            incarnation: self.servers[id].starts,
             place,
             grade: Grade::Broken,
         };
@@ -172,7 +163,7 @@ impl Group {
         if !self.is_traced {
             let author = Author {
                 server: id,
-                starts: seen.life,
+                incarnation: seen.incarnation,
                 vote: claim.vote.and_then(|name| self.find(name)),
             };
             let has_finding = !self.findings.is_empty();
@@ -204,21 +195,13 @@ impl Group {
         let before = self.servers[seen.server].state.take();
         self.numbers(before.as_ref(), claim, seen);
         self.logs(term, before.as_ref(), claim, seen);
-        self.remember(before, term, claim, seen);
-    }
-
-    fn remember(&mut self, before: Option<State>, term: u64, claim: &Claim<'_>, seen: LogLine) {
-        let mut log = before.map(|state| state.log).unwrap_or_default();
-        log.clone_from(&claim.log);
-        self.servers[seen.server].state = Some(State {
-            seen,
-            term,
-            leads: claim.leads == Some(true),
-            commit: claim.commit,
-            last: claim.last,
-            applied: claim.applied,
-            log,
-        });
+        let mut state = claim.state(term);
+        // Reuse the allocation of the previous log.
+        state.log = before.map(|before| before.log).unwrap_or_default();
+        state.log.terms.clone_from(&claim.log.terms);
+        state.log.last = claim.log.last;
+        let server = &mut self.servers[seen.server];
+        (server.state, server.state_line) = (Some(state), Some(seen));
     }
 
     /// Returns the index of a server, adding it if necessary, or `None` if the group is full.
@@ -241,10 +224,7 @@ impl Group {
         let from = std::mem::replace(&mut server.term, to);
         match source {
             _ if to >= from => {}
-            Source::State => {
-                let first = server.state.as_ref().map_or(seen, |state| state.seen);
-                self.together(Broken::TermFell { from, to }, first, seen);
-            }
+            Source::State => self.transition(Broken::TermFell { from, to }, seen),
             Source::Core => self.term_fell(seen.server, from, to),
         }
     }
@@ -281,7 +261,7 @@ impl Group {
     /// Returns the server's vote in `term`, in the same incarnation as the line `seen`.
     fn vote(&self, term: u64, seen: LogLine) -> Option<Vote> {
         let votes = &self.servers[seen.server].votes;
-        votes.get(&(seen.life, term)).copied()
+        votes.get(&(seen.incarnation, term)).copied()
     }
 
     /// Records a server's vote. `to` may be a placeholder for "no vote".
@@ -304,7 +284,7 @@ impl Group {
         }
         let is_kept = source == Source::State && before.is_none() && {
             let last = self.servers[seen.server].votes.last_key_value();
-            last.is_some_and(|(_, vote)| vote.to == to && vote.seen.life == seen.life)
+            last.is_some_and(|(_, vote)| vote.to == to && vote.seen.incarnation == seen.incarnation)
         };
         let is_given = |vote: &Vote| self.servers[vote.to].is_known && !vote.is_kept;
         let Some(before) = before.filter(is_given) else {
@@ -343,9 +323,10 @@ impl Group {
             let older = votes.extract_if(|_, _| true).take(VOTES_MAX / 2);
             older.for_each(drop);
         }
-        votes.insert((seen.life, term), vote);
+        votes.insert((seen.incarnation, term), vote);
         let win = self.wins.get(&term).copied();
-        if let Some(win) = win.filter(|win| (win.server, win.life) == (seen.server, seen.life))
+        if let Some(win) =
+            win.filter(|win| (win.server, win.incarnation) == (seen.server, seen.incarnation))
             && is_somebody
             && !vote.is_kept
             && vote.to != seen.server
@@ -372,6 +353,12 @@ impl Group {
             servers: (first.server, second.server),
             places: (first.place, second.place),
         });
+    }
+
+    /// Records a violation proved by a line and the previous state of the same server.
+    fn transition(&mut self, broken: Broken, seen: LogLine) {
+        let previous = self.servers[seen.server].state_line;
+        self.together(broken, previous.unwrap_or(seen), seen);
     }
 
     /// Records a violation proved by a single line.
@@ -450,7 +437,8 @@ impl Group {
         self.sums.clear();
         (self.committed, self.leader_commits) = (Vec::new(), Vec::new());
         for server in &mut self.servers {
-            (server.votes, server.state, server.old) = (SortedMap::new(), None, Vec::new());
+            (server.votes, server.old) = (SortedMap::new(), Vec::new());
+            server.forget_state();
         }
     }
 
@@ -461,17 +449,17 @@ impl Group {
     }
 
     /// Takes all observed incarnations, each with its server's name.
-    pub(crate) fn take_lives(&mut self) -> Vec<(Box<[u8]>, OldLife)> {
-        let mut lives = Vec::new();
+    pub(crate) fn take_incarnations(&mut self) -> Vec<(Box<[u8]>, OldIncarnation)> {
+        let mut incarnations = Vec::new();
         for id in 0..self.servers.len() {
             // An incarnation that started empty may belong to the next run.
-            let life = self.servers[id].life.clone();
-            let life = life.filter(|_| !self.servers[id].is_blank);
-            let newest = life.map(|life| self.old_life(id, life));
+            let name = self.servers[id].incarnation.clone();
+            let name = name.filter(|_| !self.servers[id].is_blank);
+            let newest = name.map(|name| self.old_incarnation(id, name));
             let server = &mut self.servers[id];
             let all = std::mem::take(&mut server.old).into_iter().chain(newest);
-            lives.extend(all.map(|life| (server.name.clone(), life)));
+            incarnations.extend(all.map(|incarnation| (server.name.clone(), incarnation)));
         }
-        lives
+        incarnations
     }
 }

@@ -3,16 +3,21 @@
 //! Also detects implementations that renumber entries after a snapshot, whose logs would otherwise
 //! look corrupt.
 
-use trace::Log;
+use trace::{Log, ServerState};
 
 use crate::claim::{Claim, Source};
 use crate::finding::{Broken, Grade};
 
-use super::{Group, LogLine, State};
+use super::{Group, LogLine};
 
 impl Group {
     /// Checks a line's indexes against each other and against the server's previous line.
-    pub(super) fn numbers(&mut self, before: Option<&State>, claim: &Claim<'_>, seen: LogLine) {
+    pub(super) fn numbers(
+        &mut self,
+        before: Option<&ServerState>,
+        claim: &Claim<'_>,
+        seen: LogLine,
+    ) {
         if !self.is_traced {
             self.is_renumbered |= before.is_some_and(|state| is_renumbered(state, claim));
             // Index 0 precedes the first entry, so its term must be 0.
@@ -26,7 +31,7 @@ impl Group {
             && claim.source == Source::State
             && !self.is_renumbered
         {
-            self.together(Broken::CommitFell { from, to: commit }, state.seen, seen);
+            self.transition(Broken::CommitFell { from, to: commit }, seen);
         }
         if let Some(last) = claim.last.filter(|last| *last < commit) {
             self.beyond_log(before, claim, (commit, last), seen);
@@ -39,7 +44,7 @@ impl Group {
     /// Handles a commit index beyond the end of the log.
     fn beyond_log(
         &mut self,
-        before: Option<&State>,
+        before: Option<&ServerState>,
         claim: &Claim<'_>,
         (commit, last): (u64, u64),
         seen: LogLine,
@@ -51,10 +56,8 @@ impl Group {
         }
         if self.is_traced {
             // A truncated log is a different violation.
-            if let Some(state) = before.filter(|state| state.commit <= state.last)
-                && state.last <= Some(last)
-            {
-                self.together(broken, state.seen, seen);
+            if before.is_some_and(|state| state.commit <= state.last && state.last <= Some(last)) {
+                self.transition(broken, seen);
             }
             return;
         }
@@ -67,11 +70,11 @@ impl Group {
             Some(state) if state.last.is_some() && state.commit > state.last => {}
             // The log is unchanged, so the commit index advanced too far.
             Some(state) if state.last == claim.last && state.log == claim.log && last > 0 => {
-                self.together(broken, state.seen, seen);
+                self.transition(broken, seen);
             }
             Some(state) if state.last > Some(last) && have_common_term(&state.log, &claim.log) => {
                 let index = last + 1;
-                self.together(Broken::CommittedLost { index }, state.seen, seen);
+                self.transition(Broken::CommittedLost { index }, seen);
             }
             _ => self.is_renumbered = true,
         }
@@ -79,21 +82,25 @@ impl Group {
 
     /// Reports an applied index above the commit index. Installing a snapshot can briefly cause
     /// this, so the check requires the log's first index to be unchanged.
-    fn applied(&mut self, before: Option<&State>, claim: &Claim<'_>, commit: u64, seen: LogLine) {
+    fn applied(
+        &mut self,
+        before: Option<&ServerState>,
+        claim: &Claim<'_>,
+        commit: u64,
+        seen: LogLine,
+    ) {
         let Some(applied) = claim.applied.filter(|applied| *applied > commit) else {
             return;
         };
-        let is_same = |state: &&State| {
+        let is_same = |state: &ServerState| {
             state.applied <= state.commit
                 && state.log.is_told()
                 && claim.log.is_told()
                 && state.log.first() == claim.log.first()
         };
-        if let Some(state) = before.filter(is_same)
-            && claim.last >= claim.applied
-        {
+        if before.is_some_and(is_same) && claim.last >= claim.applied {
             let broken = Broken::AppliedBeyondCommit { applied, commit };
-            self.together(broken, state.seen, seen);
+            self.transition(broken, seen);
         }
     }
 }
@@ -107,7 +114,7 @@ fn have_common_term(before: &Log, now: &Log) -> bool {
 
 /// Whether the indexes decreased while the entries stayed the same, which means that they are
 /// relative to a snapshot.
-fn is_renumbered(state: &State, claim: &Claim<'_>) -> bool {
+fn is_renumbered(state: &ServerState, claim: &Claim<'_>) -> bool {
     let (before, now) = (&state.log, &claim.log);
     if claim.source != Source::State || !before.is_told() || !now.is_told() {
         return false;

@@ -1,6 +1,6 @@
 //! The sequence of server states. Used only for playback, never for the verdict.
 
-use std::rc::Rc;
+use trace::ServerState;
 
 use crate::claim::Claim;
 use crate::place::Place;
@@ -12,37 +12,23 @@ const CHANGES_MAX: usize = 1_000;
 /// Maximum terms kept per log. The stage displays fewer entries than this.
 const TERMS_MAX: usize = 64;
 
-/// The state of a server accumulated from its lines. Fields not yet reported are `None`.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct KnownState {
-    /// The incarnation number.
-    pub(crate) starts: u32,
-    pub(crate) term: u64,
-    /// Index of the candidate in the group. May refer to a placeholder for "no vote".
-    pub(crate) vote: Option<usize>,
-    pub(crate) leads: bool,
-    pub(crate) commit: Option<u64>,
-    pub(crate) applied: Option<u64>,
-    /// The terms of the log, and its last index.
-    pub(crate) log: Option<(TermStarts, u64)>,
-}
-
-/// The first index and term of each span of entries. Shared between states while unchanged.
-type TermStarts = Rc<[(u64, u64)]>;
-
 /// A line that changes the known state of a server.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct StateChange {
     pub(crate) server: usize,
+    /// The incarnation number.
+    pub(crate) incarnation: u32,
     pub(crate) at: Sighting,
-    pub(crate) state: KnownState,
+    /// The last known state. Its vote is an index in the group, which may refer to a placeholder
+    /// for "no vote".
+    pub(crate) state: ServerState,
 }
 
 /// The state changes of a group, in input order.
 #[derive(Debug, Default)]
 pub(crate) struct Timeline {
     pub(crate) changes: Vec<StateChange>,
-    newest: Vec<Option<KnownState>>,
+    newest: Vec<Option<StateChange>>,
     /// The first change that was dropped because the timeline was full.
     end: Option<Place>,
     /// Whether any line lacked a timestamp.
@@ -55,7 +41,7 @@ pub(crate) struct Timeline {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Author {
     pub(super) server: usize,
-    pub(super) starts: u32,
+    pub(super) incarnation: u32,
     pub(super) vote: Option<usize>,
 }
 
@@ -70,20 +56,28 @@ impl Timeline {
         self.has_files |= first.is_some_and(|first| first.at.place.file != place.file);
         let size = self.newest.len().max(by.server + 1);
         self.newest.resize(size, None);
-        let before = self.newest[by.server].as_ref();
-        let state = KnownState::after(before, by, claim);
-        let Some(state) = state.filter(|state| Some(state) != before) else {
+        let newest = &mut self.newest[by.server];
+        let Some(term) = claim.term.or(newest.as_ref().map(|it| it.state.term)) else {
             return;
         };
+        let has_started = newest.as_ref().map(|it| it.incarnation) != Some(by.incarnation);
+        let newest = newest.get_or_insert_default();
+        if has_started {
+            (newest.server, newest.incarnation) = (by.server, by.incarnation);
+            newest.state.restart();
+            newest.state.vote = None;
+        }
+        if !merge(&mut newest.state, term, by.vote, claim) && !has_started {
+            return;
+        }
+        (newest.at.us, newest.at.place) = (claim.us, place);
+        let change = newest.clone();
         match (self.changes.len() >= CHANGES_MAX, has_finding) {
             (true, true) => return self.end = Some(place),
             (true, false) => self.forget_half(),
             (false, _) => {}
         }
-        self.newest[by.server] = Some(state.clone());
-        let (server, us) = (by.server, claim.us);
-        let at = Sighting { us, place };
-        self.changes.push(StateChange { server, at, state });
+        self.changes.push(change);
     }
 
     /// Evicts the older half, keeping each server's last state from that half.
@@ -118,32 +112,29 @@ impl Timeline {
     }
 }
 
-impl KnownState {
-    /// Merges a claim into the previous state. etcd and TiKV lines report only some fields.
-    fn after(before: Option<&Self>, by: Author, claim: &Claim<'_>) -> Option<Self> {
-        let term = claim.term.or(before.map(|before| before.term))?;
-        let of_life = before.filter(|before| before.starts == by.starts);
-        let of_term = of_life.filter(|before| before.term == term);
-        let log = before.and_then(|before| before.log.clone());
-        let terms = || {
-            let runs = claim.log.runs(u64::MAX).map(|run| (run.from, run.term));
-            runs.skip(claim.log.terms.len().saturating_sub(TERMS_MAX))
-        };
-        let log = match log {
-            _ if !claim.log.is_told() => log,
-            Some((old, _)) if terms().eq(old.iter().copied()) => Some((old, claim.log.last)),
-            _ => Some((terms().collect(), claim.log.last)),
-        };
-        Some(Self {
-            starts: by.starts,
-            term,
-            vote: by.vote.or(of_term.and_then(|before| before.vote)),
-            leads: claim.leads.unwrap_or(of_term.is_some_and(|it| it.leads)),
-            commit: claim.commit.or(of_life.and_then(|before| before.commit)),
-            applied: claim.applied.or(of_life.and_then(|before| before.applied)),
-            log,
-        })
+/// Merges a claim into the last known state and returns whether the state changed. etcd and TiKV
+/// lines report only some fields, so the vote and the role are kept within a term.
+fn merge(known: &mut ServerState, term: u64, vote: Option<usize>, claim: &Claim<'_>) -> bool {
+    let mut state = claim.state(term);
+    let is_same_term = known.term == term;
+    let vote = vote.and_then(|vote| i64::try_from(vote).ok());
+    state.vote = vote.or(known.vote.filter(|_| is_same_term));
+    state.leads.get_or_insert(is_same_term && known.is_leader());
+    let terms = || {
+        let runs = claim.log.runs(u64::MAX).map(|run| (run.from, run.term));
+        runs.skip(claim.log.terms.len().saturating_sub(TERMS_MAX))
+    };
+    let last = claim.log.last;
+    let is_known = || known.last == Some(last) && terms().eq(known.log.terms.iter().copied());
+    let has_new_log = claim.log.is_told() && !is_known();
+    state.last = has_new_log.then_some(last);
+    if has_new_log {
+        (state.log.terms, state.log.last) = (terms().collect(), last);
     }
+    let values = |it: &ServerState| (it.term, it.vote, it.leads, it.commit, it.applied);
+    let before = values(known);
+    known.update(state);
+    has_new_log || values(known) != before
 }
 
 /// The sort key for the changes of a run.
@@ -177,7 +168,7 @@ mod tests {
     const fn by(server: usize) -> Author {
         Author {
             server,
-            starts: 0,
+            incarnation: 0,
             vote: None,
         }
     }
@@ -224,7 +215,7 @@ mod tests {
             };
             timeline.take(by(0), &claim, Place::default(), false);
         }
-        let roles = timeline.changes.iter().map(|one| one.state.leads);
+        let roles = timeline.changes.iter().map(|one| one.state.is_leader());
         assert_eq!(roles.collect::<Vec<_>>(), [false, true]);
         assert_eq!(timeline.axis(), Some(Axis::Lines));
     }

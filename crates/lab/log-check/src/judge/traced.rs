@@ -30,7 +30,7 @@ impl Group {
     pub(crate) fn grant(&mut self, server: usize, term: u64, to: usize, place: Place) {
         let seen = LogLine {
             server,
-            life: self.servers[server].starts,
+            incarnation: self.servers[server].starts,
             place,
             grade: Grade::Broken,
         };
@@ -64,7 +64,7 @@ impl Group {
         self.begins.clear();
         (self.committed, self.leader_commits) = (Vec::new(), Vec::new());
         for server in &mut self.servers {
-            server.state = None;
+            server.forget_state();
         }
     }
 }

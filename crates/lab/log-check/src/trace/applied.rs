@@ -5,7 +5,7 @@ use trace::Applied;
 use crate::finding::Broken;
 
 use super::cluster::Cluster;
-use super::server::Now;
+use super::server::Observation;
 
 /// Maximum number of applied commands kept for comparison.
 const COMMANDS_MAX: usize = 200_000;
@@ -62,7 +62,7 @@ impl Cluster {
         let begins_at_one = self.servers[id]
             .now()
             .is_some_and(|now| now.log.is_told() && now.log.first() == 0);
-        let snapshot = self.servers[id].now().map_or(0, Now::snapshot);
+        let snapshot = self.servers[id].now().map_or(0, Observation::snapshot);
         let service = &mut self.servers[id].service;
         let old = *service;
         service.snapshot_then = snapshot;
@@ -102,7 +102,7 @@ impl Cluster {
     /// but was not delivered to the service.
     fn left_out(&self, id: usize, next: u64, index: u64) -> Broken {
         let state = self.servers[id].now();
-        let snapshot = state.map_or(0, Now::snapshot);
+        let snapshot = state.map_or(0, Observation::snapshot);
         match snapshot >= next && snapshot < index {
             true => Broken::AppliedBeforeSnapshot { index, snapshot },
             false => Broken::AppliedGap {
@@ -140,7 +140,7 @@ impl Cluster {
         // The tester's applier from a previous incarnation can record its last index after the
         // restart. Duplicates within this incarnation are detected without the tester.
         let state = self.servers[id].now();
-        let snapshot = state.map_or(0, Now::snapshot).max(service.snapshot);
+        let snapshot = state.map_or(0, Observation::snapshot).max(service.snapshot);
         if index < next && next > snapshot.saturating_add(1) {
             return;
         }

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use trace::{Disk, Field, Kind, Line, Saved, State, StoreLine, Timed, VoteEncoding};
+use trace::{Disk, Field, Kind, Line, Saved, StateLine, StoreLine, Timed, VoteEncoding};
 
 use crate::claim::{Claim, Source};
 use crate::finding::Broken;
@@ -14,7 +14,7 @@ use crate::judge::Group;
 use crate::place::Place;
 
 use super::messages::Message;
-use super::server::{LateAnswer, Now, Server};
+use super::server::{LateAnswer, Observation, Server};
 use super::steps::{Handled, Steps};
 
 /// Maximum servers per group. Additional servers are not checked.
@@ -123,6 +123,12 @@ impl Cluster {
         Some(id)
     }
 
+    /// Returns the index of a server, or `None` unless `incarnation` is current and running.
+    fn running(&mut self, id: u32, incarnation: u64) -> Option<usize> {
+        let id = self.server(id)?;
+        self.servers[id].accepts(incarnation).then_some(id)
+    }
+
     /// Returns the number of distinct terms seen.
     pub(super) fn terms(&self) -> usize {
         self.rules.progress.terms()
@@ -131,17 +137,15 @@ impl Cluster {
     /// Processes the next event. `text` is the raw line.
     pub(super) fn take(&mut self, timed: &Timed<'_>, text: &[u8]) {
         self.advance(timed.us);
-        // Lines about unchecked servers are ignored.
+        // Lines about unchecked servers and stopped incarnations are ignored.
         let _ = self.line(&timed.line, text);
     }
 
     fn line(&mut self, line: &Line<'_>, text: &[u8]) -> Option<()> {
         match *line {
             Line::State(ref state) => {
-                let id = self.server(state.server)?;
-                if self.servers[id].hears(state.life) {
-                    self.state(id, state, text);
-                }
+                let id = self.running(state.server, state.incarnation)?;
+                self.state(id, state, text);
             }
             Line::Request(ref request) => {
                 let ends = (self.server(request.from)?, self.server(request.to)?);
@@ -149,18 +153,25 @@ impl Cluster {
             }
             Line::Progress { rpc, ref step } => self.message(rpc, step, text),
             Line::Start {
-                server, life, size, ..
+                server,
+                incarnation,
+                size,
+                ..
             } => {
                 let id = self.server(server)?;
                 self.size = self.size.max(usize::try_from(size).ok()?);
-                self.start(id, life, text);
+                self.start(id, incarnation, text);
                 self.servers[id].began_outside = size == 0;
             }
-            Line::Crash { server, life, .. } => {
+            Line::Crash {
+                server,
+                incarnation,
+                ..
+            } => {
                 let id = self.server(server)?;
-                if self.servers[id].life == life {
+                if self.servers[id].incarnation == incarnation {
                     self.settle(id);
-                    self.servers[id].is_alive = false;
+                    self.servers[id].is_up = false;
                     self.forget_requests(id);
                     self.progress.stops(id, self.now);
                 }
@@ -176,19 +187,19 @@ impl Cluster {
             }
             Line::Applied {
                 server,
-                life,
+                incarnation,
                 message,
             } => {
-                let id = self.server(server)?;
-                if self.servers[id].hears(life) {
-                    self.applied(id, message, text);
-                }
+                let id = self.running(server, incarnation)?;
+                self.applied(id, message, text);
             }
-            Line::Saved { server, life, disk } => {
-                let id = self.server(server)?;
-                if self.servers[id].hears(life) {
-                    self.saved(id, disk);
-                }
+            Line::Saved {
+                server,
+                incarnation,
+                disk,
+            } => {
+                let id = self.running(server, incarnation)?;
+                self.saved(id, disk);
             }
             _ => return self.rare_line(line, text),
         }
@@ -206,7 +217,7 @@ impl Cluster {
             }
             Line::Counted {
                 server,
-                life,
+                incarnation,
                 term,
                 follower,
                 of,
@@ -215,20 +226,18 @@ impl Cluster {
             } => {
                 let (id, follower) = (self.server(server)?, self.server(follower)?);
                 // Entries in a snapshot are already committed, so a wrong count is harmless.
-                let snapshot = self.servers[id].now().map_or(0, Now::snapshot);
-                if self.servers[id].hears(life) && !(1..=snapshot).contains(&index) {
+                let snapshot = self.servers[id].now().map_or(0, Observation::snapshot);
+                if self.servers[id].accepts(incarnation) && !(1..=snapshot).contains(&index) {
                     self.counts_outdated((id, follower), (term, of), text);
                 }
             }
             Line::Timer {
                 server,
-                life,
+                incarnation,
                 causes,
             } => {
-                let id = self.server(server)?;
-                if self.servers[id].hears(life) {
-                    self.restarts_timer(id, causes.function, text);
-                }
+                let id = self.running(server, incarnation)?;
+                self.restarts_timer(id, causes.function, text);
             }
             Line::Store(StoreLine {
                 server,
@@ -258,12 +267,12 @@ impl Cluster {
     }
 
     /// Handles a server start or restart.
-    fn start(&mut self, id: usize, life: u64, text: &[u8]) {
+    fn start(&mut self, id: usize, incarnation: u64, text: &[u8]) {
         self.grow(self.size);
-        if life > self.servers[id].life {
+        if incarnation > self.servers[id].incarnation {
             self.settle(id);
             self.forget_requests(id);
-            self.servers[id].begin(life);
+            self.servers[id].start(incarnation);
             self.progress.starts(id, self.now);
             // Keep the line for explanations.
             self.steps.push((self.now, id), 0, None, text);
@@ -297,13 +306,13 @@ impl Cluster {
     }
 
     /// Handles a state line.
-    fn state(&mut self, id: usize, state: &State<'_>, text: &[u8]) {
+    fn state(&mut self, id: usize, state: &StateLine<'_>, text: &[u8]) {
         let handled = self.handled_by(id, state.causes.function);
         let before = self.servers[id].now().map_or(0, |now| now.step);
         let step = self.steps.push((self.now, id), before, handled, text);
-        let mut now = Now::of(state, step, self.now);
+        let mut now = Observation::of(state, step, self.now);
         if now.unordered_last.is_some() && !self.has_unordered_logs {
-            now.forget_log();
+            now.state.forget_log();
         }
         let old = self.servers[id].now().cloned();
         self.check_commit_field(id, old.as_ref(), &now, handled);
@@ -323,13 +332,13 @@ impl Cluster {
             .entry
             .take_if(|(index, term, _)| !now.has_entry(*index, *term));
         // A vote cleared at runtime must not be reported later as lost in a restart.
-        let changes = |old: &Now| (old.term, old.vote) != (now.term, now.vote);
+        let changes = |old: &Observation| (old.term, old.vote) != (now.term, now.vote);
         if old.as_ref().is_some_and(changes) {
             let promised = &mut server.promises.vote;
             promised.take_if(|(term, to, _)| now.term == *term && voted != Some(*to));
         }
-        server.service.is_restored |= !server.has_spoken && state.applied > Some(0);
-        server.has_spoken = true;
+        server.service.is_restored |= !server.has_reported && state.applied > Some(0);
+        server.has_reported = true;
         let is_new_term = old.as_ref().is_none_or(|old| old.term != now.term);
         server.state = Some(now);
         self.learn_members(id, is_new_term);
@@ -354,8 +363,14 @@ impl Cluster {
 
     /// Detects a field that is only named like a commit index, but is relative to the snapshot or
     /// points to the next entry.
-    fn check_commit_field(&mut self, id: usize, old: Option<&Now>, now: &Now, by: Option<Handled>) {
-        let is_beyond = |state: &Now| state.last.is_some() && state.commit > state.last;
+    fn check_commit_field(
+        &mut self,
+        id: usize,
+        old: Option<&Observation>,
+        now: &Observation,
+        by: Option<Handled>,
+    ) {
+        let is_beyond = |state: &Observation| state.last.is_some() && state.commit > state.last;
         let is_append = by.is_some_and(|by| by.kind == Kind::Append);
         let cuts = is_append && old.is_some_and(|old| now.last < old.last && !is_beyond(old));
         let server = &mut self.servers[id];
@@ -369,7 +384,7 @@ impl Cluster {
         }
     }
 
-    fn enter_term(&mut self, id: usize, old: Option<&Now>, now: &Now) {
+    fn enter_term(&mut self, id: usize, old: Option<&Observation>, now: &Observation) {
         let server = &mut self.servers[id];
         if old.is_none_or(|old| old.term != now.term) {
             server.term_step = now.step;
@@ -388,7 +403,7 @@ impl Cluster {
 
     /// Attributes a follower's log change to the request that it is handling. If there is none, its
     /// states are delayed.
-    fn log_changes(&mut self, id: usize, old: &Now, now: &Now) {
+    fn log_changes(&mut self, id: usize, old: &Observation, now: &Observation) {
         // Compaction can happen at any time.
         let is_compacted = old.last == now.last && old.log.conflict(&now.log).is_none();
         if old.is_leader() || now.is_leader() || is_compacted || !old.log.is_told() {
@@ -421,11 +436,11 @@ impl Cluster {
         let Some(now) = server.now() else {
             return;
         };
-        let (name, life) = (id.to_string(), server.life.to_string());
+        let (name, incarnation) = (id.to_string(), server.incarnation.to_string());
         let claim = Claim {
             source: Source::State,
             server: name.as_bytes(),
-            life: Some(life.as_bytes()),
+            incarnation: Some(incarnation.as_bytes()),
             term: Some(now.term),
             leads: (server.leads == Some(now.term)).then_some(true),
             commit: now.commit.filter(|_| self.has_commits),
@@ -492,8 +507,8 @@ impl Cluster {
             None => self.servers[id].service.jump == Some(commit),
         };
         let state = |number| self.steps.get(number)?.state();
-        let goes_back = |(old, new): (State<'_>, State<'_>)| {
-            new.applied < old.applied || new.last() < old.last()
+        let goes_back = |(old, new): (StateLine<'_>, StateLine<'_>)| {
+            new.applied < old.applied || new.last < old.last
         };
         has_snapshot && state(before).zip(state(step)).is_some_and(goes_back)
     }
@@ -596,7 +611,7 @@ impl Cluster {
             server.promises.entry = None;
             server.owed.entry = None;
             if let Some(now) = &mut server.state {
-                now.forget_log();
+                now.state.forget_log();
             }
         }
     }
@@ -632,7 +647,7 @@ impl Cluster {
     }
 
     /// R6: a leader only commits entries that are on a majority.
-    fn committed_by_few(&mut self, id: usize, old: Option<&Now>) {
+    fn committed_by_few(&mut self, id: usize, old: Option<&Observation>) {
         let Some(now) = self.servers[id].now().filter(|now| now.is_leader()) else {
             return;
         };
@@ -640,7 +655,8 @@ impl Cluster {
             return;
         };
         let (term, step) = (now.term, now.step);
-        let is_older = |old: &Now| old.is_leader() && old.term == term && old.commit < Some(index);
+        let is_older =
+            |old: &Observation| old.is_leader() && old.term == term && old.commit < Some(index);
         let is_new = now.log.term(index) == Some(term) && old.is_some_and(is_older);
         if !is_new {
             return;

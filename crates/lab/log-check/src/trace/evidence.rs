@@ -4,7 +4,7 @@
 mod lines;
 
 use trace::{
-    Applied, Field, FieldNames, Fields, Line, Request, Saved, State, Step, Value, store_of,
+    Applied, Field, FieldNames, Fields, Line, Request, Saved, StateLine, Step, Value, store_of,
 };
 
 use self::lines::{Lines, Place};
@@ -268,7 +268,7 @@ impl<'a> Reader<'a> {
         found.or_else(|| all(Source::OwnAnswer).find(Reader::fits))
     }
 
-    fn own_state(&self) -> Option<State<'a>> {
+    fn own_state(&self) -> Option<StateLine<'a>> {
         match self.lines.line(self.place)? {
             Line::State(state) if state.server == self.server => Some(state),
             _ => None,
@@ -400,7 +400,7 @@ impl<'a> Reader<'a> {
             log(before).filter(|old| evidence.log.as_ref().is_some_and(|it| it != old));
         let fields = [Field::Term, Field::Vote, Field::Commit, Field::Applied];
         let change = |field: Field| {
-            let (from, to) = (number(field, before)?, value_after(field, now)?);
+            let (from, to) = (before.number(field)?, value_after(field, now)?);
             let name = self.names.label(field).to_owned();
             (from != to).then_some(Change {
                 name,
@@ -424,13 +424,13 @@ impl<'a> Reader<'a> {
             Line::Counted {
                 follower, index, ..
             } => Effect::Counts(store_of(follower), index),
-            Line::Applied { life, .. } => {
+            Line::Applied { incarnation, .. } => {
                 let (lines, place) = (self.lines, self.place);
-                let earlier = lines.applied((0..place).rev(), self.server, life);
+                let earlier = lines.applied((0..place).rev(), self.server, incarnation);
                 let mut all: Vec<Applied> = earlier.take(APPLIED_BEFORE).collect();
                 all.reverse();
                 let nth = all.len();
-                let later = lines.applied(place..lines.end(), self.server, life);
+                let later = lines.applied(place..lines.end(), self.server, incarnation);
                 all.extend(later.take(1 + APPLIED_AFTER));
                 Effect::Applies(all, nth)
             }
@@ -462,37 +462,27 @@ impl<'a> Reader<'a> {
     }
 }
 
-fn differs(field: Field, one: &State<'_>, other: &State<'_>) -> bool {
+fn differs(field: Field, one: &StateLine<'_>, other: &StateLine<'_>) -> bool {
     match field {
         Field::Leads => one.leads != other.leads,
-        Field::Log => one.log != other.log,
-        _ => number(field, one) != number(field, other),
+        Field::Log => one.known_log() != other.known_log(),
+        _ => one.number(field) != other.number(field),
     }
 }
 
 /// Formats a field's new value. An ellipsis marks an intermediate value set under the same lock.
-fn value_after(field: Field, state: &State<'_>) -> Option<String> {
+fn value_after(field: Field, state: &StateLine<'_>) -> Option<String> {
     let between = match field {
         Field::Vote => state.causes.assignment(Field::Clear),
         Field::Applied => state.causes.assignment(Field::Back),
         _ => None,
     };
     let dots = if between.is_some() { "… → " } else { "" };
-    Some(format!("{dots}{}", number(field, state)?))
+    Some(format!("{dots}{}", state.number(field)?))
 }
 
-fn number(field: Field, state: &State<'_>) -> Option<String> {
-    match field {
-        Field::Term => Some(state.term.to_string()),
-        Field::Vote => state.vote.map(|vote| vote.to_string()),
-        Field::Commit => state.commit.map(|commit| commit.to_string()),
-        Field::Applied => state.applied.map(|applied| applied.to_string()),
-        _ => None,
-    }
-}
-
-fn log(state: &State<'_>) -> Option<TermRuns> {
-    let log = state.log.as_ref()?;
+fn log(state: &StateLine<'_>) -> Option<TermRuns> {
+    let log = state.known_log()?;
     // A peer's log starts with a term 0 placeholder for its snapshot.
     let runs: Vec<_> = log
         .reported_spans()

@@ -1,12 +1,12 @@
 //! Expands a violation into a sequence of moments with source locations.
 
-use trace::{Applied, Code, Field, Kind, Line, Request, Response, State};
+use trace::{Applied, Code, Field, Kind, Line, Request, Response, StateLine};
 
 use crate::finding::Broken;
 
 use super::cluster::{Cluster, Violation};
 use super::outcome::{BrokenRule, Cause, Event, Moment};
-use super::server::Now;
+use super::server::Observation;
 use super::steps::{Handled, Step};
 use super::stores::StoreViolation;
 
@@ -69,7 +69,7 @@ impl Cluster {
     }
 
     /// Returns the earliest of the consecutive states up to `number` for which `holds` is true.
-    fn since(&self, number: u32, holds: impl Fn(&State<'_>) -> bool) -> u32 {
+    fn since(&self, number: u32, holds: impl Fn(&StateLine<'_>) -> bool) -> u32 {
         let states = self.steps.states_before(number);
         let held = states.map_while(|(number, step)| holds(&step.state()?).then_some(number));
         held.last().unwrap_or(number)
@@ -133,7 +133,7 @@ impl Story<'_> {
             Broken::LeadsOnOthersVotes { term, to } => {
                 // A candidate that does not record its own vote can grant it to another as leader.
                 let state = self.cluster.steps.get(first).and_then(Step::state);
-                let (voted, led) = match state.is_some_and(|state| state.leads == Some(true)) {
+                let (voted, led) = match state.is_some_and(|state| state.is_leader()) {
                     true => (second, first),
                     false => (first, second),
                 };
@@ -175,7 +175,7 @@ impl Story<'_> {
                 self.proof(second, Event::Sends { term }, Field::Term);
             }
             Broken::SentNewerEntry { term, of } => {
-                let has = |state: &State<'_>| state.terms().iter().any(|(_, has)| *has == of);
+                let has = |state: &StateLine<'_>| state.log.terms.iter().any(|(_, has)| *has == of);
                 // The request can be sent while the lock that added the entry is still held.
                 let told = self.cluster.steps.get(first).and_then(Step::state);
                 if told.is_some_and(|state| has(&state)) {
@@ -197,7 +197,7 @@ impl Story<'_> {
             .steps
             .get(self.before(deposed))
             .and_then(Step::state);
-        if before.is_some_and(|state| state.leads == Some(true)) {
+        if before.is_some_and(|state| state.is_leader()) {
             let by = self.cause(deposed);
             self.proof(deposed, Event::StepsDown { by }, Field::Leads);
         } else {
@@ -244,14 +244,14 @@ impl Story<'_> {
             Broken::TermBeginsTwice { term, at } => {
                 self.blamed = 0;
                 for (number, index) in [(first, at.0), (second, at.1)] {
-                    let has = |state: &State<'_>| state.terms().contains(&(index, term));
+                    let has = |state: &StateLine<'_>| state.log.terms.contains(&(index, term));
                     let number = self.cluster.since(number, has);
                     self.proof(number, Event::HasEntry { index, term }, Field::Log);
                     self.blamed = self.blamed.max(number);
                 }
             }
             Broken::CommitBeyondLog { commit, last } => {
-                let ends = |state: &State<'_>| state.last() == Some(last);
+                let ends = |state: &StateLine<'_>| state.last == Some(last);
                 let ended = self.cluster.since(second, ends);
                 self.proof(ended, Event::LogEndsAt { last }, Field::Log);
                 let index = commit;
@@ -452,7 +452,7 @@ impl Story<'_> {
         let steps = &self.cluster.steps;
         let has = |step: &Step| {
             let state = step.state();
-            state.is_some_and(|state| Now::of(&state, 0, 0).snapshot() >= snapshot)
+            state.is_some_and(|state| Observation::of(&state, 0, 0).snapshot() >= snapshot)
         };
         let taken = match steps.get(self.before(number)).is_some_and(has) {
             true => Some(self.took_snapshot(number, snapshot)),
@@ -492,7 +492,7 @@ impl Story<'_> {
     }
 
     fn leads(&mut self, number: u32, term: u64) {
-        let leads = |state: &State<'_>| state.leads == Some(true) && state.term == term;
+        let leads = |state: &StateLine<'_>| state.is_leader() && state.term == term;
         let began = self.cluster.since(number, leads);
         if self.blamed == number {
             self.blamed = began;
@@ -501,7 +501,7 @@ impl Story<'_> {
     }
 
     fn commits(&mut self, number: u32, index: u64) {
-        let has = |state: &State<'_>| state.commit >= Some(index);
+        let has = |state: &StateLine<'_>| state.commit >= Some(index);
         let began = self.cluster.since(number, has);
         self.proof(began, Event::Commits { index }, Field::Commit);
     }
@@ -520,7 +520,7 @@ impl Story<'_> {
 
     /// Finds the state line in which a server installed a snapshot.
     fn took_snapshot(&self, number: u32, snapshot: u64) -> u32 {
-        let has = |state: &State<'_>| Now::of(state, 0, 0).snapshot() >= snapshot;
+        let has = |state: &StateLine<'_>| Observation::of(state, 0, 0).snapshot() >= snapshot;
         self.cluster.since(self.before(number), has)
     }
 
@@ -530,7 +530,7 @@ impl Story<'_> {
         // Look for a state between the two votes in which the vote was cleared or overwritten.
         let voted = self.cluster.steps.get(first).and_then(Step::state);
         let vote = voted.and_then(|state| state.vote);
-        let is_kept = |state: &State<'_>| state.vote != vote && state.term == term;
+        let is_kept = |state: &StateLine<'_>| state.vote != vote && state.term == term;
         let between = self.cluster.steps.states_before(second);
         let cleared = between.take_while(|(number, _)| *number > first);
         let cleared =
@@ -615,10 +615,10 @@ impl Story<'_> {
         let (commit, leader) = (violation.steps.1, violation.servers.0);
         let leads = self.cluster.steps.get(commit).and_then(Step::state);
         let term = leads.map_or(0, |state| state.term);
-        let has = |state: &State<'_>| Now::of(state, 0, 0).has_entry(index, term);
+        let has = |state: &StateLine<'_>| Observation::of(state, 0, 0).has_entry(index, term);
         for server in (0..self.cluster.servers.len()).filter(|id| *id != leader) {
             let newest = self.cluster.newest_state(server, commit);
-            let lacks = |state: &State<'_>| state.last().is_some() && !has(state);
+            let lacks = |state: &StateLine<'_>| state.last.is_some() && !has(state);
             let cut = self.cluster.since(newest, lacks);
             let state = |number| self.cluster.steps.get(number).and_then(Step::state);
             let had = state(self.before(cut)).is_some_and(|state| has(&state));

@@ -2,10 +2,19 @@
 
 use std::collections::BTreeMap;
 
-use trace::{Code, Disk, Field, FieldNames, Line, Log, State, Timed};
+use trace::{Code, Disk, Field, FieldNames, Line, Log, ServerState, StateLine, Timed};
 
 /// Minimum number of recent entries retained per log, even if each has a different term.
 const ENTRIES_MAX: usize = 8;
+/// The fields whose changes are recorded.
+const FIELDS: [Field; 6] = [
+    Field::Term,
+    Field::Vote,
+    Field::Leads,
+    Field::Commit,
+    Field::Applied,
+    Field::Log,
+];
 
 /// A server's field at a point in time.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -151,35 +160,24 @@ impl FieldHistory {
         }
     }
 
-    fn state(&mut self, us: u64, state: &State<'_>) {
+    fn state(&mut self, us: u64, state: &StateLine<'_>) {
         if let Some(disk) = self.disks.get(&state.server) {
             self.set_differences(state.server, us, differences(*disk, state, &self.names));
         }
         let logs = self.logs.entry(state.server).or_default();
-        if let Some(Log { terms, last }) = &state.log {
+        if let Some(Log { terms, last }) = state.known_log() {
             let terms = terms[terms.len().saturating_sub(ENTRIES_MAX)..].to_vec();
             let log = Log { terms, last: *last };
             if logs.last().is_none_or(|(_, newest)| *newest != log) {
                 logs.push((us, log));
             }
         }
-        let number = |number: Option<u64>| number.map(|number| number.to_string());
-        let leads = state.leads.map(|leads| match leads {
-            true => "leader".to_owned(),
-            false => "not leader".to_owned(),
-        });
-        let log = state.log.as_ref().map(log);
-        for (field, value) in [
-            (Field::Term, Some(state.term.to_string())),
-            (Field::Vote, state.vote.map(|vote| vote.to_string())),
-            (Field::Leads, leads),
-            (Field::Commit, number(state.commit)),
-            (Field::Applied, number(state.applied)),
-            (Field::Log, log),
-        ] {
+        for field in FIELDS {
+            let Some(value) = value(state, field) else {
+                continue;
+            };
             let changes = self.changes.entry((state.server, field)).or_default();
-            let value = value.unwrap_or_default();
-            if value.is_empty() || changes.last().is_some_and(|last| last.value == value) {
+            if changes.last().is_some_and(|last| last.value == value) {
                 continue;
             }
             let code = state.causes.assignment(field);
@@ -190,10 +188,19 @@ impl FieldHistory {
     }
 }
 
+/// Formats a field for display, or returns `None` if it is unknown.
+fn value(state: &ServerState, field: Field) -> Option<String> {
+    match field {
+        Field::Leads => Some(if state.leads? { "leader" } else { "not leader" }.to_owned()),
+        Field::Log => state.known_log().map(log),
+        _ => state.number(field),
+    }
+}
+
 /// Returns the persisted values that differ from `state`.
 pub(super) fn differences(
     disk: Disk,
-    state: &State<'_>,
+    state: &ServerState,
     names: &FieldNames,
 ) -> Vec<SavedDifference> {
     let term = (disk.term != state.term).then(|| disk.term.to_string());
@@ -202,7 +209,7 @@ pub(super) fn differences(
         .filter(|_| state.vote.is_some() && state.vote != disk.vote);
     let log = disk
         .last
-        .zip(state.log.as_ref())
+        .zip(state.known_log())
         .and_then(|((index, term), log)| {
             let newest = log.terms.last().map(|(_, term)| *term);
             let is_other = index != log.last || term > 0 && newest.is_some_and(|it| it != term);

@@ -31,7 +31,11 @@ impl Cluster {
     pub(super) fn lagging(&self, leader: usize) -> Option<Lagging> {
         let state = self.servers[leader].state.as_ref()?;
         let (members, index) = (state.members?, state.commit?.checked_add(1)?);
-        let lag = |id: u32| match self.servers.get(id as usize).filter(|it| it.life > 0) {
+        let lag = |id: u32| match self
+            .servers
+            .get(id as usize)
+            .filter(|it| it.incarnation > 0)
+        {
             None => Some(Lag::NoPeer),
             Some(server) if server.is_removed => Some(Lag::Removed),
             Some(server) => {

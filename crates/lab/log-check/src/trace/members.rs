@@ -6,7 +6,7 @@ use trace::Members;
 use crate::finding::Broken;
 
 use super::cluster::Cluster;
-use super::server::Now;
+use super::server::Observation;
 
 impl Cluster {
     /// Returns the smallest group size that a server has seen in its current term. Returns 0 if the
@@ -30,7 +30,7 @@ impl Cluster {
 
     /// Checks that a peer created in response to a message does not become leader before it
     /// receives a snapshot. Until then, it has no configuration.
-    pub(super) fn leads_without_region(&mut self, id: usize, old: Option<&Now>) {
+    pub(super) fn leads_without_region(&mut self, id: usize, old: Option<&Observation>) {
         let server = &self.servers[id];
         let now = server.now().filter(|now| now.is_leader());
         let empty = old.filter(|old| old.last == Some(0) && !old.is_leader());

@@ -5,7 +5,7 @@ use trace::{Code, Fields, Kind, Request, Step};
 use crate::finding::Broken;
 
 use super::cluster::Cluster;
-use super::server::{LateAnswer, Now};
+use super::server::{LateAnswer, Observation};
 use super::steps::Handled;
 
 /// Maximum number of in-flight requests tracked. Most complete within milliseconds.
@@ -55,7 +55,7 @@ pub(super) struct Message {
 /// The state of a server when it sent a response.
 #[derive(Debug, Clone, Copy)]
 struct Answerer {
-    life: u64,
+    incarnation: u64,
     term: u64,
     term_step: u32,
     voted: Option<usize>,
@@ -227,7 +227,7 @@ impl Cluster {
             false => 0,
         };
         let answer = server.now().map(|now| Answerer {
-            life: server.life,
+            incarnation: server.incarnation,
             term: now.term,
             term_step: server.term_step,
             voted: self.voted(to),
@@ -262,7 +262,7 @@ impl Cluster {
         };
         let term = message.term.or(message.vote_term);
         let (voter, term) = (message.to, term.unwrap_or(answer.term));
-        if answer.life == self.servers[voter].life && answer.term == term {
+        if answer.incarnation == self.servers[voter].incarnation && answer.term == term {
             self.grant(voter, term, message.from, step);
         }
     }
@@ -286,7 +286,7 @@ impl Cluster {
             let server = &mut self.servers[sender];
             if message.kind == Kind::Vote {
                 // TinyKV may handle further responses before its first message as leader.
-                if !server.now().is_some_and(Now::is_leader) {
+                if !server.now().is_some_and(|now| now.is_leader()) {
                     server.vote_answer = step;
                 }
             } else {
@@ -407,7 +407,7 @@ impl Cluster {
             return;
         };
         let server = &mut self.servers[message.to];
-        if server.life != answer.life {
+        if server.incarnation != answer.incarnation {
             return;
         }
         // The server may have cleared its vote while the response was in flight.
@@ -467,7 +467,7 @@ impl Cluster {
 
     /// Handles a change of vote, which only counts if the candidate requested it in this term.
     /// `old` is the previous state.
-    pub(super) fn votes(&mut self, id: usize, voted: Option<usize>, old: Option<&Now>) {
+    pub(super) fn votes(&mut self, id: usize, voted: Option<usize>, old: Option<&Observation>) {
         let server = &self.servers[id];
         let (Some(now), Some(to)) = (server.now(), voted) else {
             return;
@@ -481,7 +481,7 @@ impl Cluster {
             return;
         }
         let had_term = old.is_some_and(|old| old.term == term);
-        let own = end.zip(old.and_then(Now::log_end));
+        let own = end.zip(old.and_then(Observation::log_end));
         let own = own.map(|(now, before)| now.min(before));
         let disk = server.disk.filter(|_| now.members.is_none());
         let disk = disk.map(|disk| (disk.term, disk.vote));
@@ -571,7 +571,7 @@ impl Cluster {
     /// Checks that a restarted server still has the state that it acknowledged before.
     pub(super) fn check_promises(&mut self, id: usize) {
         let server = &mut self.servers[id];
-        if !server.has_spoken || server.owed.is_empty() {
+        if !server.has_reported || server.owed.is_empty() {
             return;
         }
         let owed = std::mem::take(&mut server.owed);

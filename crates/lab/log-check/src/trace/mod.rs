@@ -210,7 +210,7 @@ impl Judge {
         let groups = self.groups.values();
         let started = |group: &Cluster| {
             let servers = group.servers.iter();
-            servers.filter(|server| server.life > 0).count()
+            servers.filter(|server| server.incarnation > 0).count()
         };
         let sizes = groups.map(|group| (started(group), group.terms()));
         sizes.fold((0, 0), |all, one| (all.0 + one.0, all.1 + one.1))

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use linearizability::{Action, Budget, History, Operation, Verdict, check};
-use trace::{Answer, Ask, Call, Line, State, Text};
+use trace::{Answer, Ask, Call, Line, StateLine, Text};
 
 use super::answers;
 use super::cluster::SERVERS_MAX;
@@ -51,9 +51,12 @@ impl Requests {
             Line::Ask(ask) => self.ask(now, ask),
             Line::Answer(answer) => self.answer(now, answer),
             Line::Start {
-                server, life, size, ..
+                server,
+                incarnation,
+                size,
+                ..
             } if is_judged(*server) => {
-                self.starting.insert(*server, *life);
+                self.starting.insert(*server, *incarnation);
                 self.size = usize::try_from(*size).unwrap_or(usize::MAX);
             }
             Line::State(state) => self.state(state),
@@ -63,12 +66,12 @@ impl Requests {
 
     /// Drops completed requests if all servers start empty, which indicates a new cluster. Pending
     /// requests are kept, because the same cluster may simply have had no state yet.
-    fn state(&mut self, state: &State<'_>) {
-        if self.starting.get(&state.server) != Some(&state.life) {
+    fn state(&mut self, state: &StateLine<'_>) {
+        if self.starting.get(&state.server) != Some(&state.incarnation) {
             return;
         }
         self.starting.remove(&state.server);
-        if state.term > 0 || state.last() > Some(0) {
+        if state.term > 0 || state.last > Some(0) {
             self.blank.clear();
             return;
         }

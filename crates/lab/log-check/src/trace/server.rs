@@ -1,63 +1,55 @@
 //! The tracked state of one server.
 
 use std::collections::BTreeMap;
+use std::ops::Deref;
 
-use trace::{Disk, Log, Members, State};
+use trace::{Disk, ServerState};
 
 use crate::finding::Broken;
 
 /// Maximum number of terms for which voters are kept.
 const VOTED_TERMS_MAX: usize = 8;
 
-/// The latest state of a server.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Now {
+/// A reported state, with its log prepared for comparisons.
+#[derive(Debug, Clone)]
+pub(super) struct Observation {
+    pub(super) state: ServerState,
     /// The step that reported this state.
     pub(super) step: u32,
     pub(super) us: u64,
-    pub(super) term: u64,
-    pub(super) vote: Option<i64>,
-    pub(super) leads: Option<bool>,
-    pub(super) commit: Option<u64>,
-    pub(super) last: Option<u64>,
-    pub(super) log: Log,
     /// The last index, if the terms in the log decrease somewhere.
     pub(super) unordered_last: Option<u64>,
-    pub(super) members: Option<Members>,
 }
 
-impl Now {
-    pub(super) fn of(state: &State<'_>, step: u32, us: u64) -> Self {
-        let Log { mut terms, last } = state.log.clone().unwrap_or_default();
+impl Deref for Observation {
+    type Target = ServerState;
+
+    fn deref(&self) -> &ServerState {
+        &self.state
+    }
+}
+
+impl Observation {
+    pub(super) fn of(state: &ServerState, step: u32, us: u64) -> Self {
+        let mut state = state.clone();
+        let terms = &mut state.log.terms;
         // Add a sentinel before entry 1 so that the entry can be compared.
         let is_from_begin = terms.first().is_none_or(|(index, _)| *index == 1);
-        if state.log.is_some() && is_from_begin && (last > 0) != terms.is_empty() {
+        if is_from_begin
+            && state
+                .last
+                .is_some_and(|last| (last > 0) != terms.is_empty())
+        {
             terms.insert(0, (0, 0));
         }
         let falls = terms.windows(2).any(|pair| pair[1].1 < pair[0].1);
-        let mut log = Log { terms, last };
-        log.check();
+        state.log.check();
         Self {
+            unordered_last: state.last.filter(|_| falls),
+            state,
             step,
             us,
-            term: state.term,
-            vote: state.vote,
-            leads: state.leads,
-            commit: state.commit,
-            last: state.last(),
-            log,
-            unordered_last: state.last().filter(|_| falls),
-            members: state.members,
         }
-    }
-
-    /// Marks the log as unknown.
-    pub(super) fn forget_log(&mut self) {
-        (self.last, self.log) = (None, Log::default());
-    }
-
-    pub(super) fn is_leader(&self) -> bool {
-        self.leads == Some(true)
     }
 
     /// Returns the term and index of the last entry, if known.
@@ -113,7 +105,7 @@ impl Promises {
     }
 
     /// Clears the promises that the state `now` satisfies. `voted` is its decoded vote.
-    pub(super) fn settle(&mut self, now: &Now, voted: Option<usize>) {
+    pub(super) fn settle(&mut self, now: &Observation, voted: Option<usize>) {
         self.term.take_if(|(term, _)| now.term >= *term);
         self.vote.take_if(|(term, to, _)| {
             now.term > *term || now.term == *term && (voted == Some(*to) || now.vote.is_none())
@@ -165,12 +157,12 @@ pub(super) struct Service {
 #[derive(Debug, Default)]
 pub(super) struct Server {
     /// The current incarnation, or 0 before the first start.
-    pub(super) life: u64,
-    pub(super) is_alive: bool,
+    pub(super) incarnation: u64,
+    pub(super) is_up: bool,
     /// The latest state, possibly from a previous incarnation.
-    pub(super) state: Option<Now>,
+    pub(super) state: Option<Observation>,
     /// Whether the current incarnation has reported a state.
-    pub(super) has_spoken: bool,
+    pub(super) has_reported: bool,
     /// Whether this incarnation started without members, like a new TinyKV peer.
     pub(super) began_outside: bool,
     /// Whether the peer has persisted its removal from the region.
@@ -222,19 +214,19 @@ pub(super) struct Server {
 }
 
 impl Server {
-    /// Whether incarnation `life` is current and running. Starts it if its start was not traced.
-    pub(super) fn hears(&mut self, life: u64) -> bool {
-        if life > self.life {
-            self.begin(life);
+    /// Whether `incarnation` is current and running. Starts it if its start was not traced.
+    pub(super) fn accepts(&mut self, incarnation: u64) -> bool {
+        if incarnation > self.incarnation {
+            self.start(incarnation);
             (self.promises, self.owed) = (Promises::default(), Promises::default());
         }
-        life == self.life && self.is_alive
+        incarnation == self.incarnation && self.is_up
     }
 
     /// Starts a new incarnation, carrying over the promises of the previous one.
-    pub(super) fn begin(&mut self, life: u64) {
+    pub(super) fn start(&mut self, incarnation: u64) {
         let old = std::mem::take(self);
-        let was_stopped = old.life > 0 && !old.is_alive;
+        let was_stopped = old.incarnation > 0 && !old.is_up;
         let saved = old.disk.map(|disk| (disk.term, disk.vote));
         let now = old.state.as_ref().map(|now| (now.term, now.vote));
         let is_vote_saved = saved.is_some() && saved == now;
@@ -244,8 +236,8 @@ impl Server {
             Promises::default()
         };
         *self = Self {
-            life,
-            is_alive: true,
+            incarnation,
+            is_up: true,
             state: old.state,
             disk: old.disk,
             is_prompt: old.is_prompt,
@@ -267,8 +259,8 @@ impl Server {
     }
 
     /// Returns the state of the current incarnation.
-    pub(super) fn now(&self) -> Option<&Now> {
-        self.state.as_ref().filter(|_| self.has_spoken)
+    pub(super) fn now(&self) -> Option<&Observation> {
+        self.state.as_ref().filter(|_| self.has_reported)
     }
 
     /// Records that `voter` may have voted for this server.

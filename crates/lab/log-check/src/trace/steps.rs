@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use trace::{Kind, Line, State, Timed};
+use trace::{Kind, Line, StateLine, Timed};
 
 /// Maximum size of the buffer in bytes. The oldest lines are evicted first.
 const BYTES_MAX: usize = 32 << 20;
@@ -38,7 +38,7 @@ impl Step {
         Timed::read(&self.text).map(|timed| timed.line)
     }
 
-    pub(super) fn state(&self) -> Option<State<'_>> {
+    pub(super) fn state(&self) -> Option<StateLine<'_>> {
         match self.line()? {
             Line::State(state) => Some(state),
             _ => None,

@@ -6,7 +6,7 @@ mod violation;
 
 use std::collections::BTreeMap;
 
-use trace::{Members, Response, ResponseFlaw, Saved, State, StoreLine, store_of};
+use trace::{Members, Response, ResponseFlaw, Saved, StateLine, StoreLine, store_of};
 
 use crate::finding::Broken;
 
@@ -130,7 +130,7 @@ impl Stores {
     pub(super) fn state(
         &mut self,
         (region, us): (u32, u64),
-        state: &State<'_>,
+        state: &StateLine<'_>,
         text: &[u8],
         group: &mut Cluster,
     ) {
@@ -358,9 +358,9 @@ impl SavedPeer {
         (is_one_change && new.members == old.members).then_some((violation, old.told))
     }
 
-    fn compare_members(&mut self, us: u64, state: &State<'_>) -> Option<StoreViolation> {
+    fn compare_members(&mut self, us: u64, state: &StateLine<'_>) -> Option<StoreViolation> {
         // raftkit reports no log while a snapshot is pending.
-        if state.last().is_none() {
+        if state.last.is_none() {
             (self.members_source, self.differs_since) = (MembersSource::Snapshot, None);
             return None;
         }
@@ -379,7 +379,7 @@ impl SavedPeer {
         };
         // Lag cannot explain an empty membership after a snapshot has been installed.
         let knows_nobody =
-            counted == 0 && source == MembersSource::Snapshot && state.last() > Some(0);
+            counted == 0 && source == MembersSource::Snapshot && state.last > Some(0);
         (lag > MEMBERS_LAG_MAX || knows_nobody).then_some(violation)
     }
 

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use trace::{Applied, Disk, FieldNames, Fields, Line, Request, State, Step, Timed};
+use trace::{Applied, Disk, FieldNames, Fields, Line, Request, StateLine, Step, Timed};
 
 /// The index of a line in the trace.
 pub(super) type Place = usize;
@@ -98,7 +98,7 @@ impl<'a> Lines<'a> {
     /// Returns the server that acts in a line. For a message, this is its sender or receiver.
     pub(super) fn actor(&self, place: Place) -> Option<u32> {
         match self.line(place)? {
-            Line::State(State { server, .. })
+            Line::State(StateLine { server, .. })
             | Line::Request(Request { from: server, .. })
             | Line::Start { server, .. }
             | Line::Crash { server, .. }
@@ -116,7 +116,7 @@ impl<'a> Lines<'a> {
     }
 
     /// Returns a server's latest state before `place`.
-    pub(super) fn state_before(&self, place: Place, server: u32) -> Option<State<'a>> {
+    pub(super) fn state_before(&self, place: Place, server: u32) -> Option<StateLine<'a>> {
         match self
             .with((0..place).rev(), place, Key::State(server))
             .next()?
@@ -143,11 +143,15 @@ impl<'a> Lines<'a> {
         &self,
         places: impl Iterator<Item = Place>,
         server: u32,
-        of_life: u64,
+        wanted: u64,
     ) -> impl Iterator<Item = Applied> {
         let places = places.filter(move |place| self.0[*place].key == Some(Key::Applied(server)));
         let messages = places.map_while(move |place| match self.line(place)? {
-            Line::Applied { life, message, .. } if life == of_life => Some(message),
+            Line::Applied {
+                incarnation,
+                message,
+                ..
+            } if incarnation == wanted => Some(message),
             _ => None,
         });
         messages.filter(|message| *message != Applied::Other)

@@ -18,7 +18,7 @@ pub(super) fn commit(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
     let next = index.saturating_add(1);
     let summary = match now.term_at(next) {
         None => message!("explain-all-committed", server, index),
-        Some(_) if !now.leads() => message!("explain-waits-for-leader", server, index),
+        Some(_) if !now.state.is_leader() => message!("explain-waits-for-leader", server, index),
         Some(term) => {
             let holders = holders(past, past.end(), (next, term));
             let states = past.all_states(past.end()).into_iter();
@@ -50,7 +50,7 @@ fn last_commit(past: &Past<'_>, now: Seen<'_, '_>, index: u64) -> Reason {
             message!("explain-starts-with", server, index),
         );
     }
-    if let Some(term) = set.term_at(index).filter(|_| set.leads()) {
+    if let Some(term) = set.term_at(index).filter(|_| set.state.is_leader()) {
         let holders = holders(past, set.at + 1, (index, term));
         let summary = message!(
             "explain-commits",
@@ -81,7 +81,7 @@ fn last_commit(past: &Past<'_>, now: Seen<'_, '_>, index: u64) -> Reason {
 fn holders<'p, 'a>(past: &'p Past<'a>, end: Position, entry: (u64, u64)) -> Vec<Seen<'p, 'a>> {
     let has = |seen: &Seen<'_, '_>| match seen.term_at(entry.0) {
         Some(term) => term == entry.1,
-        None => seen.state.last() >= Some(entry.0),
+        None => seen.state.last >= Some(entry.0),
     };
     past.all_states(end).into_iter().filter(has).collect()
 }

@@ -26,7 +26,7 @@ pub(super) fn role(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
     let heard = newest_append(past, server, past.end());
     let heard = heard.filter(|rpc| rpc.term == Some(now.state.term));
     match () {
-        () if now.leads() => leader(past, now, &asked),
+        () if now.state.is_leader() => leader(past, now, &asked),
         () if !asked.is_empty() && heard.is_none() => candidate(past, now, &asked),
         () => follower(past, now, heard),
     }
@@ -65,7 +65,7 @@ fn has_yes(rpc: &Rpc<'_>, end: Position) -> bool {
 fn leader(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanation {
     let (server, term) = (now.name(), now.state.term);
     let (won, before) = past.change(now, |state| (state.term, state.leads));
-    if let Some(before) = before.filter(|before| before.leads()) {
+    if let Some(before) = before.filter(|before| before.state.is_leader()) {
         let sentence = message!("explain-keeps-role", server, term);
         return Explanation {
             summary: message!(

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use i18n::Message;
-use trace::{Code, Field, Fields, Kind, Line, Request, State, Step, Timed, store_of};
+use trace::{Code, Field, Fields, Kind, Line, Request, StateLine, Step, Timed, store_of};
 
 use crate::describe::message;
 
@@ -21,7 +21,7 @@ pub(super) type Position = usize;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Seen<'p, 'a> {
     pub(super) at: Position,
-    pub(super) state: &'p State<'a>,
+    pub(super) state: &'p StateLine<'a>,
 }
 
 /// A request and the progress of its round trip.
@@ -120,11 +120,11 @@ impl<'a> Past<'a> {
     pub(super) fn change<'p, T: PartialEq>(
         &'p self,
         now: Seen<'p, 'a>,
-        value: impl Fn(&State<'_>) -> T,
+        value: impl Fn(&StateLine<'_>) -> T,
     ) -> (Seen<'p, 'a>, Option<Seen<'p, 'a>>) {
         let mut first = now;
         let earlier = self.states(now.state.server, now.at);
-        for seen in earlier.take_while(|seen| seen.state.life == now.state.life) {
+        for seen in earlier.take_while(|seen| seen.state.incarnation == now.state.incarnation) {
             if value(seen.state) != value(now.state) {
                 return (first, Some(seen));
             }
@@ -292,19 +292,15 @@ impl Seen<'_, '_> {
         Name(self.state.server)
     }
 
-    pub(super) fn leads(self) -> bool {
-        self.state.leads == Some(true)
-    }
-
     /// Returns the term of an entry, or `None` if it is not in the log.
     pub(super) fn term_at(self, index: u64) -> Option<u64> {
-        self.state.log.as_ref()?.reported_term(index)
+        self.state.log.reported_term(index)
     }
 
     /// Returns the term and index of the last entry, which voters use to compare logs (section
     /// 5.4.1 of the paper). Returns `None` if that entry has been compacted.
     pub(super) fn log_end(self) -> Option<(u64, u64)> {
-        match self.state.last()? {
+        match self.state.last? {
             0 => Some((0, 0)),
             last => Some((self.term_at(last)?, last)),
         }

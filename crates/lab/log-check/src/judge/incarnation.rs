@@ -1,13 +1,15 @@
 //! Tracks server incarnations. A restarted server has only its persisted state, which the log does
 //! not show, so lines are rarely compared across a restart.
 
+use trace::ServerState;
+
 use crate::claim::{Claim, Source};
 
-use super::{Doubt, Group, Server, State};
+use super::{Doubt, Group, Server};
 
 /// A previous incarnation of a server, which may keep logging for a while.
 #[derive(Debug)]
-pub(crate) struct OldLife {
+pub(crate) struct OldIncarnation {
     name: Box<[u8]>,
     last: Option<u64>,
     commit: Option<u64>,
@@ -17,7 +19,7 @@ pub(crate) struct OldLife {
     vote: Option<Box<[u8]>>,
 }
 
-impl OldLife {
+impl OldIncarnation {
     pub(crate) fn name(&self) -> &[u8] {
         &self.name
     }
@@ -46,16 +48,21 @@ impl Server {
     pub(super) fn start_again(&mut self) {
         self.starts += 1;
         self.term = 0;
-        self.state = None;
+        self.forget_state();
+    }
+
+    pub(super) fn forget_state(&mut self) {
+        (self.state, self.state_line) = (None, None);
     }
 }
 
 impl Group {
     /// Detects a server start or restart. Returns whether the line can be checked.
-    pub(super) fn enter_life(&mut self, id: usize, claim: &Claim<'_>) -> bool {
+    pub(super) fn enter_incarnation(&mut self, id: usize, claim: &Claim<'_>) -> bool {
         let is_traced = self.is_traced;
         let server = &mut self.servers[id];
-        let is_same = claim.life.is_none() || server.life.as_deref() == claim.life;
+        let is_same =
+            claim.incarnation.is_none() || server.incarnation.as_deref() == claim.incarnation;
         let before = server.state.as_ref().filter(|_| is_same);
         let has_restarted = |state| !is_traced && has_restarted(state, claim);
         let term = server.term;
@@ -65,22 +72,22 @@ impl Group {
         if let Some(to) = claim.term.filter(|to| claim.starts && *to < term) {
             self.term_fell(id, term, to);
         }
-        let Some(life) = claim.life else {
+        let Some(incarnation) = claim.incarnation else {
             return true;
         };
         let server = &mut self.servers[id];
-        if server.life.as_deref() == Some(life) {
+        if server.incarnation.as_deref() == Some(incarnation) {
             return !server.is_blank;
         }
-        if let Some(nth) = server.old.iter().position(|old| *old.name == *life) {
+        if let Some(nth) = server.old.iter().position(|old| *old.name == *incarnation) {
             let is_other = self.is_vote_for_another(id, claim);
             if self.servers[id].old[nth].hears(claim, is_other) {
                 self.doubt.get_or_insert(Doubt::SameName { server: id });
             }
             return false;
         }
-        if let Some(name) = server.life.replace(life.into()) {
-            let old = self.old_life(id, name);
+        if let Some(name) = server.incarnation.replace(incarnation.into()) {
+            let old = self.old_incarnation(id, name);
             let server = &mut self.servers[id];
             server.old.push(old);
             server.is_blank = claim.term < Some(server.term) && is_first(claim);
@@ -90,15 +97,15 @@ impl Group {
     }
 
     /// Captures the final state of a server's current incarnation.
-    pub(super) fn old_life(&self, id: usize, name: Box<[u8]>) -> OldLife {
+    pub(super) fn old_incarnation(&self, id: usize, name: Box<[u8]>) -> OldIncarnation {
         let server = &self.servers[id];
         let state = server.state.as_ref();
         let vote = server.votes.last_key_value();
-        OldLife {
+        OldIncarnation {
             name,
             last: state.and_then(|state| state.last),
             commit: state.and_then(|state| state.commit),
-            led: state.filter(|state| state.leads).map(|state| state.term),
+            led: state.filter(|it| it.is_leader()).map(|it| it.term),
             vote: vote.map(|(_, vote)| self.servers[vote.to].name.clone()),
         }
     }
@@ -127,7 +134,7 @@ fn is_first(claim: &Claim<'_>) -> bool {
 
 /// Detects a restart that kept the same incarnation ID, which happens when Go reuses the address of
 /// a freed object.
-fn has_restarted(state: &State, claim: &Claim<'_>) -> bool {
+fn has_restarted(state: &ServerState, claim: &Claim<'_>) -> bool {
     let fell = |new: Option<u64>, old| new.zip(old).is_some_and(|(new, old)| new < old);
     let falls = fell(claim.commit, state.commit) || fell(claim.term, Some(state.term));
     let is_new = claim.commit.unwrap_or(0) <= claim.log.first();
