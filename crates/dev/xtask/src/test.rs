@@ -291,13 +291,20 @@ fn prepare(
             browsers.push(browser.prepare(&tools, steps)?);
         }
     }
+    // These can run beside the native build. The later steps wait for its lock on `target/debug`.
+    if needs_page {
+        page::compile(Profile::Quick, steps)?;
+    }
+    if has(&[Group::E2eFirefox]) {
+        page::compile(Profile::Release, steps)?;
+    }
+    if has(&[Group::Node, Group::Chromium, Group::Firefox]) {
+        tools = tools.with_test_runner(steps)?;
+    }
     let site = needs_page.then(|| TestSite::build(options, &tools, steps));
     let site = site.transpose()?;
     if has(&[Group::E2eFirefox]) {
         page::build_release(steps)?;
-    }
-    if has(&[Group::Node, Group::Chromium, Group::Firefox]) {
-        tools = tools.with_test_runner(steps)?;
     }
     Ok(Prepared {
         tools,

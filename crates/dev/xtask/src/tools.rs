@@ -409,7 +409,8 @@ impl Ready {
     /// Likewise adds `wasm-bindgen-test-runner`, which shares build artifacts with the native
     /// tests.
     pub(crate) fn with_test_runner(self, steps: &mut Steps) -> Result<Self> {
-        self.with_bindgen_program("wasm-bindgen-test-runner", &["--workspace"], steps)
+        let selection = ["--workspace", "--bin", "wasm-bindgen"];
+        self.with_bindgen_program("wasm-bindgen-test-runner", &selection, steps)
     }
 
     fn with_bindgen_program(
@@ -420,14 +421,19 @@ impl Ready {
     ) -> Result<Self> {
         let log = exec::report_dir("logs")?.join(format!("{name}.log"));
         self.folders.push(steps.run(name, |progress| {
-            let prebuilt = WASM_BINDGEN.ensure(progress).ok();
-            if let Some(folder) = prebuilt.filter(|folder| folder.join(name).exists()) {
+            let has_program = |folder: &PathBuf| {
+                folder.join(name).exists() && WASM_BINDGEN.is_at(&folder.join(WASM_BINDGEN.program))
+            };
+            let compiled = exec::target_dir().join("debug");
+            let found = Some(compiled.clone()).filter(has_program);
+            let found = found.or_else(|| WASM_BINDGEN.ensure(progress).ok().filter(has_program));
+            if let Some(folder) = found {
                 return Ok(folder);
             }
             let mut cargo = exec::cargo();
             cargo.arg("build").args(selection).args(["--bin", name]);
             exec::logged(&mut cargo, &log, progress)?;
-            Ok(exec::target_dir().join("debug"))
+            Ok(compiled)
         })?);
         Ok(self)
     }

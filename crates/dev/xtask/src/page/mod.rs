@@ -43,14 +43,12 @@ impl Trunk {
     /// Installs the missing tools, and compiles the page's programs at the same time.
     pub(crate) fn prepare(profile: Profile, steps: &mut Steps) -> Result<Self> {
         tools::prepare(&[], steps)?;
-        let (name, needed) = match profile {
-            Profile::Quick => ("quick", &[TRUNK][..]),
-            Profile::Release => ("release", &[TRUNK, BINARYEN][..]),
+        let needed = match profile {
+            Profile::Quick => &[TRUNK][..],
+            Profile::Release => &[TRUNK, BINARYEN],
         };
-        let mut compile = cargo_build(name);
-        compile.args(["--package", "programs"]);
         let (compiled, tools) = steps.both(
-            |steps| steps.logged(&format!("compile-{name}"), &mut compile),
+            |steps| compile(profile, steps),
             |steps| tools::prepare(needed, steps)?.with_wasm_bindgen(steps),
         )?;
         compiled?;
@@ -106,6 +104,19 @@ impl Trunk {
         bind.args(["--target", "web", "--no-typescript", "--out-dir"]);
         steps.logged("bind-hooks", bind.arg(folder).arg(module))
     }
+}
+
+/// Compiles the page's programs ahead of Trunk, which would link them one at a time.
+pub(crate) fn compile(profile: Profile, steps: &mut Steps) -> Result<()> {
+    let name = match profile {
+        Profile::Quick => "quick",
+        Profile::Release => "release",
+    };
+    let mut cargo = cargo_build(name);
+    steps.logged(
+        &format!("compile-{name}"),
+        cargo.args(["--package", "programs"]),
+    )
 }
 
 fn cargo_build(profile: &str) -> Command {
