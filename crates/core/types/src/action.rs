@@ -210,7 +210,7 @@ impl Action {
 
     /// The store whose process or disk this action stops, which may make the store unresponsive.
     #[must_use]
-    pub const fn silences(&self) -> Option<StoreId> {
+    pub const fn stalled_store(&self) -> Option<StoreId> {
         match self {
             Self::Crash { store }
             | Self::Pause { store }
@@ -349,7 +349,7 @@ pub enum Misuse {
         /// The setting's name.
         name: String,
     },
-    /// See [`AdminCommand::names_new_ids`].
+    /// See [`AdminCommand::supplies_new_ids`].
     #[error("new peer and region IDs are assigned automatically; specify only the stores")]
     NamesNewIds,
     #[error("a region needs at least one voter, and each store can be listed only once")]

@@ -31,7 +31,7 @@ pub enum DecodeError {
 ///
 /// Panics if `value` contains a map or sequence of unknown length. No type in this workspace does.
 pub fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(FIRST_BYTES);
+    let mut bytes = Vec::with_capacity(INITIAL_CAPACITY);
     encode_to(value, &mut bytes);
     bytes
 }
@@ -62,7 +62,7 @@ pub fn with_bytes<T: Serialize + ?Sized, R>(value: &T, show: impl FnOnce(&[u8]) 
 }
 
 /// The initial capacity for an encoded value.
-const FIRST_BYTES: usize = 64;
+const INITIAL_CAPACITY: usize = 64;
 /// The size of the stack buffer in [`with_bytes`].
 const SMALL_BYTES: usize = 96;
 /// Up to this length, copying byte by byte is faster than `memcpy`. Almost all writes are integers

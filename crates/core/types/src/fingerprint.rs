@@ -15,7 +15,7 @@ use serde::{
 };
 
 /// 2^64 divided by the golden ratio, rounded to odd. Multiplying by it mixes small numbers well.
-const ODD: u64 = 0x9e37_79b9_7f4a_7c15;
+const MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
 
 /// Returns the fingerprint of `value`.
 ///
@@ -47,7 +47,7 @@ struct Words(u64);
 impl Words {
     #[inline]
     fn word(&mut self, word: u64) {
-        let product = (self.0 ^ word).wrapping_mul(ODD);
+        let product = (self.0 ^ word).wrapping_mul(MULTIPLIER);
         self.0 = product ^ (product >> 32);
     }
 

@@ -419,7 +419,7 @@ impl AdminCommand {
     /// Whether the command supplies the ID of a new peer or region. Only hosts that allocate IDs
     /// themselves, such as single-store tests, may send such a command.
     #[must_use]
-    pub const fn names_new_ids(&self) -> bool {
+    pub const fn supplies_new_ids(&self) -> bool {
         matches!(
             self,
             Self::Step(OperatorStep::AddPeer { .. } | OperatorStep::AddLearner { .. })

@@ -19,7 +19,7 @@ impl Conductor {
         self.check_store(store)?;
         self.check_membership(command.changes_members())?;
         match command {
-            _ if command.names_new_ids() => Err(Misuse::NamesNewIds),
+            _ if command.supplies_new_ids() => Err(Misuse::NamesNewIds),
             AdminCommand::AddVoter { store } => self.check_store(*store),
             AdminCommand::ChangeVoters { voters } => {
                 voters

@@ -513,6 +513,6 @@ fn may_cut_off(action: &Action, store: StoreId) -> bool {
         Action::Link { from, plan, .. } => *from == store && is_closed(plan.as_ref()),
         Action::Partition { groups } => groups.len() > 1,
         Action::Block { ways } => ways.iter().any(|(from, _)| *from == store),
-        _ => action.silences() == Some(store),
+        _ => action.stalled_store() == Some(store),
     }
 }

@@ -6,15 +6,15 @@ use serde::{Deserialize, Serialize};
 use super::Settings;
 
 /// The time within which a leader is expected, in milliseconds.
-const PATIENCE_MS: u64 = 60_000;
+const ELECTION_DEADLINE_MS: u64 = 60_000;
 /// The size of a heartbeat or vote on a link, in bytes.
 const MESSAGE_BYTES: u64 = 64;
 /// The maximum extra delay of a reordered message, as a multiple of the maximum latency.
-const HELD_BACK: u64 = 6;
+const REORDER_FACTOR: u64 = 6;
 /// A probability of 1. Probabilities are expressed in millionths.
 const ONE: u64 = 1_000_000;
 /// Warn if the probability of not electing a leader in time exceeds this value.
-const DOUBT: u64 = 50;
+const FAILURE_PPM_MAX: u64 = 50;
 
 /// A reason why electing a leader may take a long time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
@@ -53,7 +53,7 @@ impl Settings {
         };
         let mut way_ms = self.latency_ms_max + sent_ms;
         if self.reorder_permille > 0 {
-            way_ms += HELD_BACK * self.latency_ms_max;
+            way_ms += REORDER_FACTOR * self.latency_ms_max;
         }
         // A vote must wait for the disk write in progress, and then for its own write.
         let reach_ms = 2 * self.disk_ms_max + way_ms;
@@ -76,8 +76,8 @@ impl Settings {
             at_least(others.div_ceil(2), others, answered),
             rounds.into(),
         );
-        let tries = PATIENCE_MS.saturating_sub(timeout_ms / 2) * 2 / (3 * timeout_ms);
-        let fails = |wins: u64| power(ONE - wins, tries) > DOUBT;
+        let tries = ELECTION_DEADLINE_MS.saturating_sub(timeout_ms / 2) * 2 / (3 * timeout_ms);
+        let fails = |wins: u64| power(ONE - wins, tries) > FAILURE_PPM_MAX;
         if fails(ONE * 9 / 10) {
             let timeout_ms = 2 * timeout_ms;
             Some(ElectionWarning::TooSeldom { timeout_ms })
