@@ -5,7 +5,7 @@ use types::raft::{
     AppendResult, Entry, LogIndex, LogPosition, Message, MessageBody, MessageKind, Snapshot, Term,
 };
 
-use crate::config::ACCEPTED_MAX;
+use crate::config::TERM_OR_INDEX_MAX;
 use crate::error::StepError;
 use crate::instrumentation::Instrumentation;
 use crate::membership::Membership;
@@ -14,7 +14,7 @@ use crate::peer::Peer;
 impl<O: Instrumentation> Peer<O> {
     // Checks that do not need the log: addresses, numeric ranges and entry order.
 
-    pub(crate) fn check_form(&self, message: &Message) -> Result<(), StepError> {
+    pub(crate) fn validate_message(&self, message: &Message) -> Result<(), StepError> {
         let (from, kind) = (message.from, message.body.kind());
         if message.to != self.id || from == self.id || from == PeerId::ZERO {
             return Err(StepError::NotForMe {
@@ -26,7 +26,7 @@ impl<O: Instrumentation> Peer<O> {
         if kind.is_response() && !self.membership.contains(from) {
             return Err(StepError::UnknownPeer { from, kind });
         }
-        if message.term == Term::ZERO || largest(message) > ACCEPTED_MAX {
+        if message.term == Term::ZERO || largest(message) > TERM_OR_INDEX_MAX {
             return Err(StepError::OutOfRange { from, kind });
         }
         match &message.body {
@@ -52,10 +52,10 @@ impl<O: Instrumentation> Peer<O> {
 
     // Checks a message from the current or a later term against the local log.
 
-    pub(crate) fn check_content(&self, message: &Message) -> Result<(), StepError> {
+    pub(crate) fn validate_against_log(&self, message: &Message) -> Result<(), StepError> {
         let (from, term) = (message.from, message.term);
         let leads_it = self.leads() && term == self.term();
-        if leads_it && is_leaders(message.body.kind()) {
+        if leads_it && is_leader_message(message.body.kind()) {
             return Err(StepError::RivalLeader { from, term });
         }
         let last = self.log.last_index();
@@ -112,7 +112,7 @@ impl<O: Instrumentation> Peer<O> {
 }
 
 /// Whether only leaders send messages of this kind.
-pub(crate) fn is_leaders(kind: MessageKind) -> bool {
+pub(crate) fn is_leader_message(kind: MessageKind) -> bool {
     matches!(
         kind,
         MessageKind::Append | MessageKind::Heartbeat | MessageKind::Snapshot

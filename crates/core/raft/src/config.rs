@@ -11,7 +11,7 @@ use crate::node::Ready;
 
 /// The largest term or index accepted from a message or from disk: 2^52. The types hold values
 /// about twice as large, so adding to an accepted value never overflows.
-pub const ACCEPTED_MAX: u64 = 1 << 52;
+pub const TERM_OR_INDEX_MAX: u64 = 1 << 52;
 
 /// Limits on memory use and message size.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -38,7 +38,7 @@ pub struct Limits {
 
 impl Limits {
     /// The default limits, usable in `const` contexts.
-    pub const USUAL: Self = Self {
+    pub const DEFAULT: Self = Self {
         in_flight_appends: 64,
         in_flight_bytes: 8 << 20,
         append_entries: 256,
@@ -51,7 +51,7 @@ impl Limits {
 
 impl Default for Limits {
     fn default() -> Self {
-        Self::USUAL
+        Self::DEFAULT
     }
 }
 
@@ -226,7 +226,7 @@ impl Restored {
     /// # Errors
     ///
     /// Returns [`ConfigError`] if a check fails, or if the term or last index exceeds
-    /// `ACCEPTED_MAX`.
+    /// `TERM_OR_INDEX_MAX`.
     pub fn validate(&self) -> Result<(), ConfigError> {
         let mut before = self.truncated;
         for entry in &self.entries {
@@ -255,7 +255,7 @@ impl Restored {
         if before.term > term {
             return Err(ConfigError::TermBehindLog { term, last: before });
         }
-        if term.get() > ACCEPTED_MAX || before.index.get() > ACCEPTED_MAX {
+        if term.get() > TERM_OR_INDEX_MAX || before.index.get() > TERM_OR_INDEX_MAX {
             return Err(ConfigError::TooLarge {
                 term,
                 index: before.index,

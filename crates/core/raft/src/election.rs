@@ -27,7 +27,7 @@ impl<O: Instrumentation> Peer<O> {
         };
         if !rule!(self.instrumentation, may_campaign(&check)) || self.term().get() + 1 >= MAX_SAFE {
             if !self.leads() {
-                self.timer.redraw();
+                self.timer.reset_randomized();
             }
         } else if self.config.pre_vote && !transfer {
             self.become_pre_candidate(reason);
@@ -116,7 +116,7 @@ impl<O: Instrumentation> Peer<O> {
         self.role = role;
         self.leader = None;
         self.votes.clear();
-        self.timer.redraw();
+        self.timer.reset_randomized();
         self.report_role(reason);
     }
 
@@ -308,7 +308,7 @@ impl<O: Instrumentation> Peer<O> {
         self.role = Role::Leader;
         self.leader = Some(self.id);
         self.votes.clear();
-        self.timer.redraw();
+        self.timer.reset_randomized();
         self.report_role(RoleReason::Won);
         let last = self.log.last_index();
         let next = rule!(self.instrumentation, next_at_election(last));
@@ -343,9 +343,9 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Takes the commit index from a vote response only if the vote was rejected. Discovering a
     /// committed membership change ends the candidacy, which would waste a granted vote.
-    pub(crate) fn learn_from_refusal(&mut self, from: PeerId, granted: bool, commit: LogPosition) {
+    pub(crate) fn commit_by_rejection(&mut self, from: PeerId, granted: bool, commit: LogPosition) {
         if !granted {
-            self.learn_commit(from, commit);
+            self.commit_by_vote(from, commit);
         }
     }
 
@@ -356,9 +356,9 @@ impl<O: Instrumentation> Peer<O> {
     /// peer 2 is destroyed. Peer 1 restarts with the entry but without the new commit index, so it
     /// still needs peer 2's vote. Store 2 rejects the request but includes the last committed
     /// position. Peer 1 can then apply the removal and win with its own vote.
-    pub(crate) fn learn_commit(&mut self, from: PeerId, committed: LogPosition) {
-        let is_news = committed.index > self.hard_state.commit;
-        if is_news && !self.leads() && self.log.term(committed.index) == Some(committed.term) {
+    pub(crate) fn commit_by_vote(&mut self, from: PeerId, committed: LogPosition) {
+        let advanced = committed.index > self.hard_state.commit;
+        if advanced && !self.leads() && self.log.term(committed.index) == Some(committed.term) {
             self.hard_state.commit = committed.index;
             self.report_commit(|_| CommitEvidence::Vote { from, committed });
             let asks = matches!(self.role, Role::Candidate | Role::PreCandidate);

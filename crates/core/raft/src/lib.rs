@@ -89,7 +89,7 @@ mod transfer;
 mod writes;
 
 pub use crate::change::conf_change_of;
-pub use crate::config::{ACCEPTED_MAX, Config, Lease, Limits, Restored};
+pub use crate::config::{Config, Lease, Limits, Restored, TERM_OR_INDEX_MAX};
 pub use crate::error::{
     CompactError, ConfChangeError, ConfigError, ProposeError, ReadError, SnapshotError, StepError,
     TransferError,

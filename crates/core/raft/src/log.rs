@@ -351,7 +351,7 @@ impl<O: Instrumentation> Log<O> {
     }
 
     /// Deletes all entries at or after `from`.
-    pub(crate) fn cut(&mut self, from: LogIndex) {
+    pub(crate) fn truncate_from(&mut self, from: LogIndex) {
         if from < self.first_index() || from > self.last.index {
             return;
         }
@@ -430,9 +430,9 @@ impl<O: Instrumentation> Log<O> {
     /// Marks entries up to `to` as persisted. Returns `true` if the persisted index advanced.
     pub(crate) fn persist(&mut self, to: LogIndex) -> bool {
         let to = to.min(self.last_index());
-        let is_news = to > self.persisted;
+        let advanced = to > self.persisted;
         self.persisted = self.persisted.max(to);
-        is_news
+        advanced
     }
 
     /// Whether any entries have not yet been passed to the host for writing.

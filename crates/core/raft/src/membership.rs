@@ -120,8 +120,8 @@ impl Membership {
             next.take_step(single);
         }
         // TinyKV deletes a group by removing its last voter. Any non-empty group needs a voter.
-        let lives_on = next.is_joint() || !next.state.learners.is_empty();
-        if lives_on && next.state.voters.is_empty() {
+        let has_members = next.is_joint() || !next.state.learners.is_empty();
+        if has_members && next.state.voters.is_empty() {
             return Err(ConfChangeError::NoVoters);
         }
         Ok(next)

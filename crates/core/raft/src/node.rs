@@ -271,7 +271,7 @@ impl<O: Instrumentation> RawNode<O> {
     /// and withholds it from this follower. Once that entry is committed and applied,
     /// [`Ready::snapshots_wanted`] requests a snapshot that includes it. If that takes more than 30
     /// heartbeats, normal replication resumes.
-    pub fn want_snapshot(&mut self, to: PeerId) {
+    pub fn force_snapshot(&mut self, to: PeerId) {
         self.peer.force_snapshot(to);
     }
 
@@ -320,7 +320,7 @@ impl<O: Instrumentation> RawNode<O> {
             || !peer.facts.is_empty()
             || peer.snapshot.is_some()
             || !peer.snapshots_wanted.is_empty()
-            || peer.reads.has_answers()
+            || peer.reads.has_confirmed()
             || peer.reads.needs_round()
             || self.may_apply() > peer.applying
             || peer
@@ -367,7 +367,7 @@ impl<O: Instrumentation> RawNode<O> {
         ready.hard_state = (current != self.last_hard_state).then_some(current);
         self.last_hard_state = current;
         move_all(&mut peer.snapshots_wanted, &mut ready.snapshots_wanted);
-        peer.reads.take_answers(&mut ready.reads);
+        peer.reads.take_confirmed(&mut ready.reads);
         move_all(&mut peer.facts, &mut ready.facts);
         ready.committed = self.take_committed();
         true

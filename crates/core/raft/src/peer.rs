@@ -8,7 +8,7 @@ use types::raft::{
 };
 use types::sorted::SortedMap;
 
-use crate::check::is_leaders;
+use crate::check::is_leader_message;
 use crate::config::{Config, Restored, check_timing};
 use crate::error::{ConfigError, StepError};
 use crate::instrumentation::Instrumentation;
@@ -289,18 +289,18 @@ impl<O: Instrumentation> Peer<O> {
     /// Handles a message (paper, figure 2, "Rules for Servers"). Validation runs first, so an
     /// invalid message changes no state.
     pub(crate) fn step(&mut self, message: Message) -> Result<(), StepError> {
-        self.check_form(&message)?;
+        self.validate_message(&message)?;
         if message.term < self.term() {
             self.count_stale_vote(&message);
-            self.answer_stale(&message);
+            self.respond_to_stale(&message);
             return Ok(());
         }
-        self.check_content(&message)?;
+        self.validate_against_log(&message)?;
         if self.ignores_vote_request(&message) {
             // As in etcd, drop requests for a later term. Reject a candidate in the same term
             // explicitly, so that it does not have to wait for its timeout.
             if message.term == self.term() {
-                self.refuse_vote(&message);
+                self.reject_vote(&message);
             }
             return Ok(());
         }
@@ -313,20 +313,20 @@ impl<O: Instrumentation> Peer<O> {
         let (from, term) = (message.from, message.term);
         match message.body {
             MessageBody::PreVote { last, commit } => {
-                self.learn_commit(from, commit);
+                self.commit_by_vote(from, commit);
                 self.handle_pre_vote(from, term, last);
             }
             MessageBody::PreVoteResponse { granted, commit } => {
                 self.handle_pre_vote_response(from, term, granted);
-                self.learn_from_refusal(from, granted, commit);
+                self.commit_by_rejection(from, granted, commit);
             }
             MessageBody::RequestVote { last, commit, .. } => {
-                self.learn_commit(from, commit);
+                self.commit_by_vote(from, commit);
                 self.handle_vote_request(from, last);
             }
             MessageBody::RequestVoteResponse { granted, commit } => {
                 self.handle_vote(from, granted);
-                self.learn_from_refusal(from, granted, commit);
+                self.commit_by_rejection(from, granted, commit);
             }
             MessageBody::Append {
                 prev,
@@ -348,7 +348,7 @@ impl<O: Instrumentation> Peer<O> {
             }
             MessageBody::ReadIndex { id } if self.leads() => {
                 // Drop the read if too many are pending. The follower will retry.
-                let _ = self.ask_read(from, id);
+                let _ = self.start_leader_read(from, id);
             }
             MessageBody::ReadIndexResponse { id, index } => self.reads.answer(id, index),
             MessageBody::TransferLeader { .. } | MessageBody::ReadIndex { .. } => {}
@@ -397,7 +397,7 @@ impl<O: Instrumentation> Peer<O> {
         {
             return;
         }
-        let leader = is_leaders(message.body.kind()).then_some(message.from);
+        let leader = is_leader_message(message.body.kind()).then_some(message.from);
         if message.term > self.term() {
             self.become_follower(message.term, leader, RoleReason::HigherTerm);
         } else if leader.is_some() && (self.role != Role::Follower || self.leader != leader) {
@@ -405,7 +405,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    fn refuse_vote(&mut self, message: &Message) {
+    fn reject_vote(&mut self, message: &Message) {
         let (granted, commit) = (false, self.committed());
         let answer = if message.body.kind() == MessageKind::PreVote {
             MessageBody::PreVoteResponse { granted, commit }
@@ -415,7 +415,7 @@ impl<O: Instrumentation> Peer<O> {
         self.send(message.from, answer, false);
     }
 
-    fn answer_stale(&mut self, message: &Message) {
+    fn respond_to_stale(&mut self, message: &Message) {
         if !rule!(self.instrumentation, answers_stale(message.body.kind())) {
             return;
         }
@@ -423,9 +423,9 @@ impl<O: Instrumentation> Peer<O> {
         let answer = match message.body {
             MessageBody::RequestVote { last, .. } => {
                 self.report_vote(from, term, last, VoteVerdict::StaleTerm { own }, false);
-                return self.refuse_vote(message);
+                return self.reject_vote(message);
             }
-            MessageBody::PreVote { .. } => return self.refuse_vote(message),
+            MessageBody::PreVote { .. } => return self.reject_vote(message),
             MessageBody::Snapshot { .. } => MessageBody::AppendResponse {
                 result: AppendResult::Stale,
             },
@@ -487,7 +487,7 @@ impl<O: Instrumentation> Peer<O> {
         self.snapshots_wanted.clear();
         self.reads.reset();
         if before.0 != Role::Follower {
-            self.timer.redraw();
+            self.timer.reset_randomized();
         }
         if before != (self.role, self.leader) {
             self.report_role(reason);
@@ -504,14 +504,14 @@ impl<O: Instrumentation> Peer<O> {
                 durable(write.written, write.intact)
             ));
         }
-        let is_news = self.log.persist(to);
-        if is_news {
+        let advanced = self.log.persist(to);
+        if advanced {
             self.disk_stalled_ticks = 0;
             let to = self.log.persisted();
             self.report(|_| RaftFact::Durable { to });
         }
         match self.role {
-            Role::Leader if !is_news => {}
+            Role::Leader if !advanced => {}
             Role::Leader => self.advance_commit(),
             Role::Candidate => self.count_own_vote(),
             Role::Follower | Role::PreCandidate => {}

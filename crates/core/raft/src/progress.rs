@@ -22,7 +22,7 @@ pub enum ProgressState {
     /// [`Limits::in_flight_bytes`].
     Replicate,
     /// The follower needs entries that were compacted, or the host forces a snapshot
-    /// ([`crate::RawNode::want_snapshot`]).
+    /// ([`crate::RawNode::force_snapshot`]).
     Snapshot {
         /// The last entry of the snapshot that was sent. `None` until the host provides one.
         last: Option<LogIndex>,
@@ -30,7 +30,7 @@ pub enum ProgressState {
 }
 
 /// The maximum retransmission interval, in heartbeat responses.
-const LONGEST_PATIENCE: u32 = 8;
+const RETRANSMIT_INTERVAL_MAX: u32 = 8;
 
 /// Retransmission timer for data that a follower appears to be missing.
 ///
@@ -65,7 +65,7 @@ impl RepairTimer {
         let is_due = self.waited >= self.patience;
         if is_due {
             self.waited = 0;
-            self.patience = LONGEST_PATIENCE.min(2 * self.patience);
+            self.patience = RETRANSMIT_INTERVAL_MAX.min(2 * self.patience);
             self.is_repeated = true;
         }
         is_due
@@ -74,7 +74,7 @@ impl RepairTimer {
     /// Stops the timer because the follower made progress or is up to date.
     fn stop(&mut self) {
         if !self.is_repeated {
-            self.patience = LONGEST_PATIENCE.min(2 * self.waited + 1);
+            self.patience = RETRANSMIT_INTERVAL_MAX.min(2 * self.waited + 1);
         }
         (self.waited, self.is_repeated) = (0, false);
     }
@@ -247,8 +247,8 @@ impl Progress {
         if index < self.matched {
             return false;
         }
-        let is_news = index > self.matched;
-        if is_news {
+        let advanced = index > self.matched;
+        if advanced {
             self.repair.stop();
         }
         self.matched = index;
@@ -276,7 +276,7 @@ impl Progress {
             }
             ProgressState::Replicate => {}
         }
-        is_news
+        advanced
     }
 
     fn replicate_from(&mut self, index: LogIndex) {
@@ -287,7 +287,7 @@ impl Progress {
 
     /// Whether a rejection is still relevant. `refused` is the `prev` index of the rejected append.
     /// A stale rejection must not undo later acknowledgments.
-    pub(crate) fn is_refusal_current(&self, refused: LogIndex) -> bool {
+    pub(crate) fn is_rejection_current(&self, refused: LogIndex) -> bool {
         match self.state {
             ProgressState::Probe { .. } => refused.next() == self.next,
             ProgressState::Replicate => refused > self.matched,
@@ -384,7 +384,7 @@ impl Progress {
 
     /// Whether the leader may retransmit after a heartbeat response. `is_needed` is true if the
     /// follower is behind.
-    pub(crate) fn may_repair(&mut self, is_needed: bool) -> bool {
+    pub(crate) fn may_retransmit(&mut self, is_needed: bool) -> bool {
         if is_needed {
             self.repair.is_due()
         } else {
@@ -395,7 +395,7 @@ impl Progress {
 
     /// Handles a heartbeat response: allows another probe, or one empty append if the window is
     /// full.
-    pub(crate) fn heartbeat_answered(&mut self, limits: &Limits) {
+    pub(crate) fn on_heartbeat_response(&mut self, limits: &Limits) {
         match &mut self.state {
             ProgressState::Probe { waiting } => *waiting = false,
             ProgressState::Replicate => self.may_send_empty = self.is_full(limits),
@@ -413,7 +413,7 @@ impl Progress {
     }
 
     /// Whether the next append repeats an earlier probe.
-    pub(crate) const fn is_probe_repeated(&self) -> bool {
+    pub(crate) const fn is_probe_retransmitted(&self) -> bool {
         self.is_probed() && self.is_repeated
     }
 }
@@ -449,7 +449,7 @@ mod tests {
         progress.request_append();
         assert!(!progress.is_due(&limits()));
         assert_eq!(progress.next(), at(5), "a probe does not run ahead");
-        progress.heartbeat_answered(&limits());
+        progress.on_heartbeat_response(&limits());
         assert!(progress.is_due(&limits()));
     }
 
@@ -476,7 +476,7 @@ mod tests {
         }
         progress.request_append();
         assert!(!progress.is_due(&limits()));
-        progress.heartbeat_answered(&limits());
+        progress.on_heartbeat_response(&limits());
         assert!(progress.is_due(&limits()) && progress.must_send_empty(&limits()));
         progress.sent(None, 0);
         progress.request_append();
@@ -503,7 +503,7 @@ mod tests {
         progress.needs_snapshot();
         progress.snapshot_sent(at(9));
         progress.request_append();
-        progress.heartbeat_answered(&limits());
+        progress.on_heartbeat_response(&limits());
         assert!(!progress.is_due(&limits()));
         progress.acknowledge(at(8), at(9));
         assert_eq!(
@@ -522,7 +522,7 @@ mod tests {
         progress.needs_snapshot();
         progress.end_snapshot(false);
         assert!(!progress.is_due(&limits()));
-        progress.heartbeat_answered(&limits());
+        progress.on_heartbeat_response(&limits());
         assert!(progress.is_due(&limits()));
         assert_eq!(progress.next(), at(1));
     }
@@ -538,11 +538,11 @@ mod tests {
     #[test]
     fn stale_rejection_is_detected() {
         let mut progress = progress(10);
-        assert!(progress.is_refusal_current(at(9)));
-        assert!(!progress.is_refusal_current(at(8)));
+        assert!(progress.is_rejection_current(at(9)));
+        assert!(!progress.is_rejection_current(at(8)));
         progress.acknowledge(at(9), at(0));
-        assert!(!progress.is_refusal_current(at(9)));
-        assert!(progress.is_refusal_current(at(10)));
+        assert!(!progress.is_rejection_current(at(9)));
+        assert!(progress.is_rejection_current(at(10)));
     }
 
     #[test]
@@ -562,7 +562,7 @@ mod tests {
         progress.sent(None, 0);
         assert!(!progress.back_up(at(5), at(6)));
         assert!(!progress.is_due(&limits()));
-        progress.heartbeat_answered(&limits());
+        progress.on_heartbeat_response(&limits());
         assert!(progress.is_due(&limits()));
     }
 }

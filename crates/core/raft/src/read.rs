@@ -33,7 +33,7 @@ struct WaitingRead {
 
 /// Maximum number of heartbeat rounds tracked for leases. Older rounds are dropped even if they
 /// have not been acknowledged.
-const ROUNDS_KEPT: usize = 64;
+const TRACKED_ROUNDS_MAX: usize = 64;
 
 /// A peer's pending reads and lease state.
 #[derive(Debug, Clone, Default, Serialize)]
@@ -62,7 +62,7 @@ impl Reads {
         };
     }
 
-    pub(crate) fn give_up_lease(&mut self) {
+    pub(crate) fn release_lease(&mut self) {
         self.is_lease_given_up = true;
         self.lease_until_us = None;
     }
@@ -78,11 +78,11 @@ impl Reads {
         self.answers.push(ReadState { id, index });
     }
 
-    pub(crate) fn has_answers(&self) -> bool {
+    pub(crate) fn has_confirmed(&self) -> bool {
         !self.answers.is_empty()
     }
 
-    pub(crate) fn take_answers(&mut self, out: &mut Vec<ReadState>) {
+    pub(crate) fn take_confirmed(&mut self, out: &mut Vec<ReadState>) {
         crate::node::move_all(&mut self.answers, out);
     }
 
@@ -107,7 +107,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Starts a read requested by the host.
     pub(crate) fn read_index(&mut self, id: ReadId) -> Result<(), ReadError> {
         if self.leads() {
-            return self.ask_read(self.id, id);
+            return self.start_leader_read(self.id, id);
         }
         let leader = self.leader.ok_or(ReadError::NoLeader)?;
         self.report(|peer| RaftFact::ReadAsked {
@@ -120,7 +120,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Starts a read on the leader, on behalf of the host or a follower.
-    pub(crate) fn ask_read(&mut self, from: PeerId, id: ReadId) -> Result<(), ReadError> {
+    pub(crate) fn start_leader_read(&mut self, from: PeerId, id: ReadId) -> Result<(), ReadError> {
         let limit = self.config.limits.waiting_reads;
         if self.reads.count() >= limit {
             return Err(ReadError::TooMany { limit });
@@ -142,7 +142,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Starts the reads that were deferred until an entry was committed in the current term.
-    pub(crate) fn start_early_reads(&mut self) {
+    pub(crate) fn start_deferred_reads(&mut self) {
         if !self.reads.early.is_empty()
             && rule!(
                 self.instrumentation,
@@ -213,7 +213,7 @@ impl<O: Instrumentation> Peer<O> {
         if self.config.lease.is_some() {
             let sent = (self.reads.round, self.clock_us);
             self.reads.sent_us.push_back(sent);
-            if self.reads.sent_us.len() > ROUNDS_KEPT {
+            if self.reads.sent_us.len() > TRACKED_ROUNDS_MAX {
                 self.reads.sent_us.pop_front();
             }
         }

@@ -22,7 +22,7 @@ use crate::rules::{
 const PROBE_BYTES: usize = 4 << 10;
 /// Maximum bytes of entries in a retransmitted probe. Heartbeat responses trigger retransmissions,
 /// and on a slow link the first probe may still be in flight.
-const REPEATED_PROBE_BYTES: usize = 256;
+const RETRANSMITTED_PROBE_BYTES: usize = 256;
 
 impl<O: Instrumentation> Peer<O> {
     /// Returns an error if this peer cannot currently accept proposals.
@@ -123,7 +123,7 @@ impl<O: Instrumentation> Peer<O> {
         };
         let (entries, bytes) = match with_entries {
             true if follower.is_probed() => {
-                self.entries_for_probe(next, follower.is_probe_repeated())
+                self.entries_for_probe(next, follower.is_probe_retransmitted())
             }
             true => self.entries_to_send(next, self.config.limits.append_bytes),
             false => (Entries::default(), 0),
@@ -160,7 +160,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Returns the entries for a probe and their size. Empty if the first entry is too large.
     fn entries_for_probe(&self, from: LogIndex, is_repeated: bool) -> (Entries, usize) {
         let most = if is_repeated {
-            REPEATED_PROBE_BYTES
+            RETRANSMITTED_PROBE_BYTES
         } else {
             PROBE_BYTES
         };
@@ -226,7 +226,7 @@ impl<O: Instrumentation> Peer<O> {
         match result {
             AppendResult::Matched { index } => self.handle_match(at, from, index),
             AppendResult::Rejected { refused, hint } => {
-                self.handle_refusal(at, refused, hint);
+                self.handle_rejection(at, refused, hint);
             }
             AppendResult::Stale => {}
         }
@@ -236,11 +236,11 @@ impl<O: Instrumentation> Peer<O> {
     fn handle_match(&mut self, at: usize, from: PeerId, index: LogIndex) {
         let (last, truncated) = (self.log.last_index(), self.log.truncated().index);
         let follower = &mut self.followers[at];
-        let is_news = follower.acknowledge(index, truncated);
+        let advanced = follower.acknowledge(index, truncated);
         if follower.next() <= last {
             follower.request_append();
         }
-        if is_news {
+        if advanced {
             self.report_progress(at);
             if index > self.hard_state.commit {
                 self.advance_commit();
@@ -252,8 +252,8 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Handles an append that the follower rejected because `prev` did not match its log.
-    fn handle_refusal(&mut self, at: usize, refused: LogIndex, hint: LogPosition) {
-        if !self.followers[at].is_refusal_current(refused) {
+    fn handle_rejection(&mut self, at: usize, refused: LogIndex, hint: LogPosition) {
+        if !self.followers[at].is_rejection_current(refused) {
             return;
         }
         let agreeable = self
@@ -296,8 +296,8 @@ impl<O: Instrumentation> Peer<O> {
                 commit,
             })
         );
-        if follower.may_repair(needs_repair) {
-            follower.heartbeat_answered(&self.config.limits);
+        if follower.may_retransmit(needs_repair) {
+            follower.on_heartbeat_response(&self.config.limits);
             if needs_repair {
                 follower.request_append();
             }
@@ -342,7 +342,7 @@ impl<O: Instrumentation> Peer<O> {
                 }
             });
             self.request_appends();
-            self.start_early_reads();
+            self.start_deferred_reads();
         }
     }
 
@@ -476,8 +476,8 @@ impl<O: Instrumentation> Peer<O> {
             Splice::Keep => return,
             Splice::Append { from } => from,
             Splice::Replace { from } => {
-                self.log.cut(from);
-                self.writes.cut(from);
+                self.log.truncate_from(from);
+                self.writes.truncate_from(from);
                 self.report(|_| RaftFact::ConflictsDeleted { from });
                 from
             }

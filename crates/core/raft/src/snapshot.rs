@@ -26,7 +26,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Forces a snapshot for a follower; see [`crate::RawNode::want_snapshot`]. Pauses replication
+    /// Forces a snapshot for a follower; see [`crate::RawNode::force_snapshot`]. Pauses replication
     /// to the follower and appends a no-op entry for the snapshot to end at.
     pub(crate) fn force_snapshot(&mut self, to: PeerId) {
         if self.check_accepts_proposals().is_err() {
@@ -124,15 +124,15 @@ impl<O: Instrumentation> Peer<O> {
         let MessageBody::Snapshot { snapshot } = &message.body else {
             return Ok(false);
         };
-        self.check_form(message)?;
+        self.validate_message(message)?;
         if message.term < self.term() {
             return Ok(false);
         }
-        self.check_content(message)?;
-        Ok(self.judge_snapshot(snapshot.last) == SnapshotVerdict::Restore)
+        self.validate_against_log(message)?;
+        Ok(self.snapshot_verdict(snapshot.last) == SnapshotVerdict::Restore)
     }
 
-    fn judge_snapshot(&self, last: LogPosition) -> SnapshotVerdict {
+    fn snapshot_verdict(&self, last: LogPosition) -> SnapshotVerdict {
         rule!(
             self.instrumentation,
             decide_snapshot(&SnapshotCheck {
@@ -147,7 +147,7 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn handle_snapshot(&mut self, from: PeerId, snapshot: Box<Snapshot>) {
         self.on_leader_contact();
         let last = snapshot.last;
-        match self.judge_snapshot(last) {
+        match self.snapshot_verdict(last) {
             SnapshotVerdict::Stale => {}
             SnapshotVerdict::FastForward => self.commit_to(last),
             SnapshotVerdict::Restore => self.restore(snapshot),
@@ -171,7 +171,7 @@ impl<O: Instrumentation> Peer<O> {
     fn restore(&mut self, snapshot: Box<Snapshot>) {
         let equal = self.hard_state.commit;
         let (last, prefix_hash) = (snapshot.last, snapshot.prefix_hash);
-        self.writes.cut(equal.next());
+        self.writes.truncate_from(equal.next());
         self.log.reset(last, prefix_hash, equal);
         self.applying = last.index;
         self.report(|_| RaftFact::SnapshotRestored { last, prefix_hash });

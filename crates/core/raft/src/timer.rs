@@ -45,7 +45,7 @@ impl Timer {
             timeout: 0,
             heartbeat_elapsed: 0,
         };
-        timer.redraw();
+        timer.reset_randomized();
         timer
     }
 
@@ -120,7 +120,7 @@ impl Timer {
         self.heartbeat_ticks = heartbeat_ticks;
         if election_ticks != self.election_ticks {
             self.election_ticks = election_ticks;
-            self.timeout = election_ticks + self.draw_below(election_ticks);
+            self.timeout = election_ticks + self.random_below(election_ticks);
         }
     }
 
@@ -130,16 +130,16 @@ impl Timer {
     }
 
     /// Restarts both timers, with a new election timeout.
-    pub(crate) fn redraw(&mut self) {
+    pub(crate) fn reset_randomized(&mut self) {
         self.elapsed = 0;
         self.heartbeat_elapsed = 0;
-        self.timeout = self.election_ticks + self.draw_below(self.election_ticks);
+        self.timeout = self.election_ticks + self.random_below(self.election_ticks);
     }
 
     /// Returns a uniformly random number in [0, bound), using the high half of a 64-bit product and
     /// rejection sampling to avoid bias (Lemire, "Fast Random Integer Generation in an Interval",
     /// 2019).
-    fn draw_below(&mut self, bound: u32) -> u32 {
+    fn random_below(&mut self, bound: u32) -> u32 {
         let unfair = bound.wrapping_neg() % bound;
         loop {
             let product = u64::from(self.random.next_u32()) * u64::from(bound);
@@ -160,7 +160,7 @@ mod tests {
         let mut timer = Timer::new(7, 10, 1);
         let mut counts = [0_u32; 30];
         for _ in 0..10_000 {
-            timer.redraw();
+            timer.reset_randomized();
             counts[timer.timeout() as usize] += 1;
         }
         for (timeout, &count) in counts.iter().enumerate() {
@@ -177,7 +177,7 @@ mod tests {
         let mut timer = Timer::new(42, 1_000, 1);
         let drawn: Vec<u32> = (0..5)
             .map(|_| {
-                timer.redraw();
+                timer.reset_randomized();
                 timer.timeout()
             })
             .collect();

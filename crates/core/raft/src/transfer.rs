@@ -97,7 +97,7 @@ impl<O: Instrumentation> Peer<O> {
             self.instrumentation,
             may_hand_over(matched, self.log.last_index())
         ) {
-            self.reads.give_up_lease();
+            self.reads.release_lease();
             // Send the commit index first. If the transferee discovered a committed membership
             // change during its election, it would have to abort.
             self.send_appends();

@@ -39,7 +39,7 @@ impl Writes {
     }
 
     /// Records that the log entries at or after `from` were deleted.
-    pub(crate) fn cut(&mut self, from: LogIndex) {
+    pub(crate) fn truncate_from(&mut self, from: LogIndex) {
         for write in &mut self.open {
             write.intact = write.intact.min(from.prev());
         }
@@ -65,7 +65,7 @@ mod tests {
         let hard_state = HardState::default();
         writes.start(1, hard_state, LogIndex::new(5));
         writes.start(2, hard_state, LogIndex::new(9));
-        writes.cut(LogIndex::new(4));
+        writes.truncate_from(LogIndex::new(4));
         writes.start(3, hard_state, LogIndex::new(9));
         assert_eq!(writes.finish(0), None);
         let intact: Vec<u64> = std::iter::from_fn(|| writes.finish(3))

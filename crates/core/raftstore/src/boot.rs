@@ -42,7 +42,7 @@ const LEASE_PARTS: u64 = 4;
 const LIMITS: Limits = Limits {
     append_bytes: 64 << 10,
     in_flight_bytes: 256 << 10,
-    ..Limits::USUAL
+    ..Limits::DEFAULT
 };
 
 impl Store {

@@ -13,7 +13,7 @@ impl GroupNode {
             AdminCommand::CompactLog { keep } => self.compact(*keep),
             AdminCommand::Campaign => self.raft.campaign(),
             AdminCommand::ForgetLeader => self.raft.forget_leader(),
-            AdminCommand::SendSnapshot { to } => self.raft.want_snapshot(*to),
+            AdminCommand::SendSnapshot { to } => self.raft.force_snapshot(*to),
             // A raw group has no key range, and its peers never move.
             AdminCommand::Step(_)
             | AdminCommand::ChangeJointly(_)

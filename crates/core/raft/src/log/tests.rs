@@ -60,14 +60,14 @@ fn ranges_are_clamped_to_log_bounds() {
 fn cut_removes_prefix_hashes() {
     let mut log = log(&[2, 3]);
     let before = log.prefix_hash(at(6));
-    log.cut(at(7));
+    log.truncate_from(at(7));
     assert_eq!(
         (log.prefix_hash(at(6)), log.prefix_hash(at(7))),
         (before, None)
     );
     push(&mut log, entry(7, 4));
     let other = log.prefix_hash(at(7));
-    log.cut(at(7));
+    log.truncate_from(at(7));
     push(&mut log, entry(7, 3));
     assert_ne!(log.prefix_hash(at(7)), other);
     assert_eq!(log.prefix_hash(at(5)), Some(77));
@@ -100,7 +100,7 @@ fn take_unwritten_returns_each_entry_once() {
     push(&mut log, entry(7, 3));
     assert_eq!(log.take_unwritten(), [entry(7, 3)]);
     assert!(log.take_unwritten().is_empty());
-    log.cut(at(6));
+    log.truncate_from(at(6));
     push(&mut log, entry(6, 4));
     assert_eq!(log.take_unwritten(), [entry(6, 4)]);
 }
@@ -202,7 +202,7 @@ impl Model {
             Change::Cut(from) => {
                 self.terms.truncate(place(from - 1));
                 self.durable = self.durable.min(self.terms.len());
-                log.cut(at(from));
+                log.truncate_from(at(from));
             }
             Change::Take => {
                 log.take_unwritten();

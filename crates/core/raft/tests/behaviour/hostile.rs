@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use proptest::prelude::*;
-use raft::{ACCEPTED_MAX, Restored, StepError};
+use raft::{Restored, StepError, TERM_OR_INDEX_MAX};
 use types::codec;
 use types::id::{MAX_SAFE, PeerId};
 use types::raft::{
@@ -112,7 +112,7 @@ fn non_contiguous_entries_are_rejected() {
 
 #[test]
 fn out_of_range_terms_and_indexes_are_rejected() {
-    let huge = ACCEPTED_MAX + 1;
+    let huge = TERM_OR_INDEX_MAX + 1;
     for (of, body) in [
         (huge, vote(true)),
         (MAX_SAFE, request_vote(position(0, 0))),
@@ -151,18 +151,18 @@ fn non_member_can_send_requests_but_not_responses() {
 #[test]
 fn max_accepted_term_leaves_room_for_elections() {
     let mut node = follower();
-    node.step(message(2, 1, ACCEPTED_MAX, heartbeat(0)))
+    node.step(message(2, 1, TERM_OR_INDEX_MAX, heartbeat(0)))
         .expect("in range");
     for _ in 0..3 {
         node.campaign();
     }
-    assert_eq!(node.term(), Term::new(ACCEPTED_MAX + 3));
+    assert_eq!(node.term(), Term::new(TERM_OR_INDEX_MAX + 3));
 }
 
 // Arbitrary messages.
 
 fn number() -> impl Strategy<Value = u64> {
-    prop_oneof![8 => 0_u64..8, 1 => Just(ACCEPTED_MAX), 1 => Just(MAX_SAFE), 1 => 0..=MAX_SAFE]
+    prop_oneof![8 => 0_u64..8, 1 => Just(TERM_OR_INDEX_MAX), 1 => Just(MAX_SAFE), 1 => 0..=MAX_SAFE]
 }
 
 fn any_position() -> impl Strategy<Value = LogPosition> {

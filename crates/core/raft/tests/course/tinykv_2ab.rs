@@ -4,9 +4,9 @@ use raft::{RawNode, Restored};
 use types::raft::{Entry, EntryKind, LogPosition, Message, Role};
 
 use crate::harness::{
-    acknowledge, append, drain, elect, entry, hard_state, heartbeat, index, log_of, log_terms,
-    lone, matched, message, no_op, peer, position, rejected, request_vote, restored, restored_with,
-    settle_in, step, take, term, vote,
+    acknowledge, append, drain, elect, elect_and_commit, entry, hard_state, heartbeat, index,
+    log_of, log_terms, lone, matched, message, no_op, peer, position, rejected, request_vote,
+    restored, restored_with, step, take, term, vote,
 };
 
 /// A follower in term `of` with entries of these terms.
@@ -18,7 +18,7 @@ fn follower(of: u64, commit: u64, terms: &[u64]) -> RawNode {
 fn settled_leader(count: u64) -> RawNode {
     let mut node = lone(1, count, Restored::default());
     let others: Vec<u64> = (2..=count).collect();
-    settle_in(&mut node, &others);
+    elect_and_commit(&mut node, &others);
     assert_eq!(node.commit(), node.log().last_index());
     node
 }

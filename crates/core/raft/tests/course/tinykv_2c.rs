@@ -5,9 +5,9 @@ use raft::{RawNode, Restored};
 use types::raft::{ConfState, Role};
 
 use crate::harness::{
-    Network, config, drain, elect, entry, hard_state, index, lone, matched, message, only_to_apply,
-    peer, peers, position, rejected, restored_snapshot, restored_with, settle_in, snapshot,
-    snapshot_body, start, step, take, term, vote,
+    Network, config, drain, elect, elect_and_commit, entry, hard_state, index, lone, matched,
+    message, only_to_apply, peer, peers, position, rejected, restored_snapshot, restored_with,
+    snapshot, snapshot_body, start, step, take, term, vote,
 };
 
 #[test]
@@ -132,7 +132,7 @@ fn raw_node_restart_from_snapshot_returns_later_entries() {
 #[test]
 fn provide_snap_resumes_appends_after_ack() {
     let mut node = lone(1, 3, restored_snapshot(position(11, 11), &[1, 2, 3]));
-    settle_in(&mut node, &[3]);
+    elect_and_commit(&mut node, &[3]);
     step(&mut node, 2, 12, rejected(11, position(0, 0)));
     drain(&mut node);
     node.send_snapshot(peer(2), snapshot(position(11, 11), &[1, 2, 3]))

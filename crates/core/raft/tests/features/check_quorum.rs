@@ -5,8 +5,9 @@ use raft::{Config, RawNode, ReadError, Restored};
 use types::raft::{ConfState, MessageBody, MessageKind, Preset, ReadId, Role};
 
 use crate::harness::{
-    Network, config, config_as, drain, elect, hard_state, heartbeat, heartbeat_response, message,
-    peer, peers, position, request_vote, restored_with, settle_in, start, step, term, vote,
+    Network, config, config_as, drain, elect, elect_and_commit, hard_state, heartbeat,
+    heartbeat_response, message, peer, peers, position, request_vote, restored_with, start, step,
+    term, vote,
 };
 
 const T: u32 = 10;
@@ -28,7 +29,7 @@ fn network(count: u64) -> Network {
 
 fn leader() -> RawNode {
     let mut node = node(1, Restored::default());
-    settle_in(&mut node, &[2, 3]);
+    elect_and_commit(&mut node, &[2, 3]);
     node
 }
 
@@ -99,7 +100,7 @@ fn learner_does_not_count_for_check_quorum() {
             ..Restored::default()
         },
     );
-    settle_in(&mut node, &[2, 3]);
+    elect_and_commit(&mut node, &[2, 3]);
     node.advance_ticks(T);
     step(&mut node, 4, 1, heartbeat_response(0, 0, 0));
     node.advance_ticks(T);
@@ -304,7 +305,7 @@ fn leader_deadline_includes_quorum_check() {
         },
         Restored::default(),
     );
-    settle_in(&mut node, &[2, 3]);
+    elect_and_commit(&mut node, &[2, 3]);
     let mut waits = Vec::new();
     while node.role() == Role::Leader {
         let ticks = node.ticks_to_deadline();

@@ -6,8 +6,8 @@ use raft::{Config, Limits, ProposeError, RawNode, Restored};
 use types::raft::{Entry, Message, MessageBody};
 
 use crate::harness::{
-    Network, acknowledge, append, config, drain, elect, heartbeat, heartbeat_response, index,
-    matched, message, peer, position, rejected, settle_in, start, step,
+    Network, acknowledge, append, config, drain, elect, elect_and_commit, heartbeat,
+    heartbeat_response, index, matched, message, peer, position, rejected, start, step,
 };
 
 /// Limits that tests can reach easily.
@@ -27,7 +27,7 @@ fn limited(limits: Limits) -> RawNode {
         ..config(1, 2)
     };
     let mut node = start(config, Restored::default());
-    settle_in(&mut node, &[2]);
+    elect_and_commit(&mut node, &[2]);
     node
 }
 

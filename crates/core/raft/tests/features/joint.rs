@@ -8,8 +8,9 @@ use types::raft::{
 };
 
 use crate::harness::{
-    Network, acknowledge, add, add_learner, change, config, config_as, drain, elect, index, lone,
-    matched, message, peer, peers, position, remove, settle_in, start, step, take, term, vote,
+    Network, acknowledge, add, add_learner, change, config, config_as, drain, elect,
+    elect_and_commit, index, lone, matched, message, peer, peers, position, remove, start, step,
+    take, term, vote,
 };
 
 mod removal;
@@ -64,7 +65,7 @@ mod one_step {
     #[test]
     fn change_takes_effect_when_applied() {
         let mut node = lone(1, 3, Restored::default());
-        settle_in(&mut node, &[2, 3]);
+        elect_and_commit(&mut node, &[2, 3]);
         propose(&mut node, &add(4)).expect("a leader");
         drain(&mut node);
         acknowledge(&mut node, &[2, 3]);
@@ -78,7 +79,7 @@ mod one_step {
     #[test]
     fn change_commits_under_old_membership() {
         let mut node = lone(1, 1, Restored::default());
-        settle_in(&mut node, &[]);
+        elect_and_commit(&mut node, &[]);
         propose(&mut node, &add(2)).expect("a leader");
         drain(&mut node);
         assert_eq!(node.voters(), peers(&[1, 2]));
@@ -104,7 +105,7 @@ mod one_step {
     #[test]
     fn only_one_change_can_be_pending() {
         let mut node = lone(1, 3, Restored::default());
-        settle_in(&mut node, &[2, 3]);
+        elect_and_commit(&mut node, &[2, 3]);
         propose(&mut node, &add(4)).expect("a leader");
         let pending = Err(ProposeError::ChangePending { index: index(2) });
         assert_eq!(propose(&mut node, &add(5)), pending);
@@ -137,7 +138,7 @@ mod one_step {
     #[test]
     fn change_skipped_by_host_does_not_block_next() {
         let mut node = lone(1, 1, Restored::default());
-        settle_in(&mut node, &[]);
+        elect_and_commit(&mut node, &[]);
         propose(&mut node, &add(2)).expect("a leader");
         let ready = node.ready().expect("an entry to write");
         node.persisted(ready.number);
@@ -276,7 +277,7 @@ mod phases {
             (&[3, 5], true),
         ] {
             let mut node = lone(1, 1, restored_in(joint(&[1, 4, 5], &[1, 2, 3])));
-            settle_in(&mut node, &[2, 3, 4, 5]);
+            elect_and_commit(&mut node, &[2, 3, 4, 5]);
             node.propose("some data".into()).expect("a leader");
             drain(&mut node);
             acknowledge(&mut node, acknowledging);
@@ -317,7 +318,7 @@ mod phases {
     #[test]
     fn outgoing_leader_counts_only_in_outgoing_set() {
         let mut node = lone(1, 1, restored_in(joint(&[4, 5, 6], &[1, 2, 3])));
-        settle_in(&mut node, &[2, 3, 4, 5, 6]);
+        elect_and_commit(&mut node, &[2, 3, 4, 5, 6]);
         node.propose("some data".into()).expect("a leader");
         drain(&mut node);
         acknowledge(&mut node, &[2, 4]);
@@ -394,7 +395,7 @@ mod phases {
     #[test]
     fn only_leave_joint_is_allowed_while_joint() {
         let mut node = lone(1, 1, restored_in(joint(&[1, 4, 5], &[1, 2, 3])));
-        settle_in(&mut node, &[2, 3, 4, 5]);
+        elect_and_commit(&mut node, &[2, 3, 4, 5]);
         let refused = propose(&mut node, &add(6));
         assert_eq!(
             refused,
@@ -406,7 +407,7 @@ mod phases {
     #[test]
     fn leave_joint_is_rejected_when_not_joint() {
         let mut node = lone(1, 3, Restored::default());
-        settle_in(&mut node, &[2, 3]);
+        elect_and_commit(&mut node, &[2, 3]);
         let refused = propose(&mut node, &ConfChange::leave_joint());
         assert_eq!(
             refused,
@@ -418,7 +419,7 @@ mod phases {
     #[test]
     fn change_that_removes_all_voters_is_rejected() {
         let mut node = lone(1, 2, Restored::default());
-        settle_in(&mut node, &[2]);
+        elect_and_commit(&mut node, &[2]);
         let nobody = change(Transition::Auto, &[Remove(peer(1)), Remove(peer(2))]);
         let refused = propose(&mut node, &nobody);
         assert_eq!(
@@ -579,7 +580,7 @@ mod why {
     #[test]
     fn entry_quorum_lists_voters_by_match_index() {
         let mut node = lone(1, 3, Restored::default());
-        settle_in(&mut node, &[2, 3]);
+        elect_and_commit(&mut node, &[2, 3]);
         node.propose("some data".into()).expect("a leader");
         let before = node.entry_quorum(index(2));
         assert_eq!(before.incoming.have, []);
@@ -596,7 +597,7 @@ mod why {
     #[test]
     fn entry_quorum_reports_both_voter_sets() {
         let mut node = lone(1, 1, restored_in(joint(&[1, 4, 5], &[1, 2, 3])));
-        settle_in(&mut node, &[2, 3, 4, 5]);
+        elect_and_commit(&mut node, &[2, 3, 4, 5]);
         node.propose("some data".into()).expect("a leader");
         drain(&mut node);
         acknowledge(&mut node, &[2]);

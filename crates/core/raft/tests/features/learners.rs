@@ -4,8 +4,8 @@ use raft::{RawNode, Restored, TransferError};
 use types::raft::{ConfState, MessageBody, Role};
 
 use crate::harness::{
-    Network, acknowledge, add, add_learner, drain, elect, index, lone, matched, message, peer,
-    peers, position, remove, request_vote, settle_in, step, take, term, vote,
+    Network, acknowledge, add, add_learner, drain, elect, elect_and_commit, index, lone, matched,
+    message, peer, peers, position, remove, request_vote, step, take, term, vote,
 };
 
 fn with_learners(voters: &[u64], learners: &[u64]) -> Restored {
@@ -22,7 +22,7 @@ fn with_learners(voters: &[u64], learners: &[u64]) -> Restored {
 /// Returns leader 1 of a group with voters 1 and 2 and learners 3 and 4.
 fn leader() -> RawNode {
     let mut node = lone(1, 1, with_learners(&[1, 2], &[3, 4]));
-    settle_in(&mut node, &[2]);
+    elect_and_commit(&mut node, &[2]);
     node
 }
 
@@ -58,7 +58,7 @@ fn learner_ack_does_not_count_toward_commit() {
 #[test]
 fn single_voter_commits_without_learners() {
     let mut node = lone(1, 1, with_learners(&[1], &[2, 3, 4]));
-    settle_in(&mut node, &[]);
+    elect_and_commit(&mut node, &[]);
     node.propose("some data".into()).expect("a leader");
     drain(&mut node);
     assert_eq!(node.commit(), index(2));

@@ -5,8 +5,9 @@ use raft::{Config, ConfigError, Lease, RawNode, Restored};
 use types::raft::{MessageBody, ReadId, Role};
 
 use crate::harness::{
-    Network, add_learner, append, config, drain, elect, heartbeat_of, heartbeat_response, matched,
-    message, peer, position, read, request_vote, settle_in, snapshot_body, start, step, take, vote,
+    Network, add_learner, append, config, drain, elect, elect_and_commit, heartbeat_of,
+    heartbeat_response, matched, message, peer, position, read, request_vote, snapshot_body, start,
+    step, take, vote,
 };
 
 /// Peers withhold their votes for one second. The lease is 5% shorter to allow for clock drift.
@@ -32,7 +33,7 @@ fn node(id: u64) -> RawNode {
 /// Returns the leader of term 1, with an unacknowledged first heartbeat round sent at `sent_us`.
 fn leader_with_a_round_at(sent_us: u64) -> RawNode {
     let mut node = node(1);
-    settle_in(&mut node, &[2, 3]);
+    elect_and_commit(&mut node, &[2, 3]);
     node.set_clock(sent_us);
     node.advance_ticks(1);
     let beat = heartbeat_of(1, 1);
@@ -53,7 +54,7 @@ fn reads_at(node: &mut RawNode, now_us: u64, id: u64) -> bool {
 }
 
 /// Whether the peer responds to a higher-term vote request. It does not while protecting a lease.
-fn hears_a_candidate(node: &mut RawNode, of: u64) -> bool {
+fn responds_to_vote_request(node: &mut RawNode, of: u64) -> bool {
     step(node, 3, of, request_vote(position(9, of - 1)));
     !drain(node).is_empty()
 }
@@ -92,7 +93,7 @@ fn read_after_lease_expiry_waits_for_round() {
 fn lease_uses_latest_round_acked_by_quorum() {
     let mut node = start(with_lease(config(1, 5)), Restored::default());
     node.set_clock(LEASE.refusal_us);
-    settle_in(&mut node, &[2, 3]);
+    elect_and_commit(&mut node, &[2, 3]);
     for (round, sent_us) in [(1, 5_000_000), (2, 5_100_000)] {
         node.set_clock(sent_us);
         node.advance_ticks(1);
@@ -143,9 +144,9 @@ fn follower_withholds_vote_for_full_period() {
         step(&mut node, 1, 1, word);
         drain(&mut node);
         node.set_clock(5_999_999);
-        assert!(!hears_a_candidate(&mut node, 2));
+        assert!(!responds_to_vote_request(&mut node, 2));
         node.set_clock(6_000_000);
-        assert!(hears_a_candidate(&mut node, 2));
+        assert!(responds_to_vote_request(&mut node, 2));
     }
 }
 
@@ -176,7 +177,7 @@ fn stale_heartbeat_does_not_extend_withholding() {
     step(&mut node, 3, 2, heartbeat_of(0, 1));
     drain(&mut node);
     node.set_clock(2_000_000);
-    assert!(hears_a_candidate(&mut node, 5));
+    assert!(responds_to_vote_request(&mut node, 5));
 }
 
 #[test]
@@ -189,9 +190,9 @@ fn peer_withholds_vote_after_startup() {
         Restored::default(),
     );
     node.set_clock(3_999_999);
-    assert!(!hears_a_candidate(&mut node, 2));
+    assert!(!responds_to_vote_request(&mut node, 2));
     node.set_clock(4_000_000);
-    assert!(hears_a_candidate(&mut node, 2));
+    assert!(responds_to_vote_request(&mut node, 2));
 }
 
 #[test]
@@ -221,7 +222,7 @@ fn forget_leader_does_not_violate_lease() {
     step(&mut node, 1, 1, heartbeat_of(0, 1));
     drain(&mut node);
     node.forget_leader();
-    assert!(!hears_a_candidate(&mut node, 2));
+    assert!(!responds_to_vote_request(&mut node, 2));
 }
 
 #[test]
@@ -324,7 +325,7 @@ fn lease_does_not_carry_over_to_next_term() {
 fn single_voter_gets_lease_without_responses() {
     let mut node = start(with_lease(config(1, 1)), Restored::default());
     node.set_clock(LEASE.refusal_us);
-    settle_in(&mut node, &[]);
+    elect_and_commit(&mut node, &[]);
     node.advance_ticks(1);
     assert_eq!(
         node.lease_until_us(),
@@ -355,7 +356,7 @@ fn lease_enables_quorum_check_in_every_preset() {
         config.pre_vote = false;
         let mut node = start(config, Restored::default());
         node.set_clock(LEASE.refusal_us);
-        settle_in(&mut node, &[2, 3, 4, 5]);
+        elect_and_commit(&mut node, &[2, 3, 4, 5]);
         for _ in 0..3 * 10 {
             // The leader and peer 2 are not a quorum of five. Without the quorum check, the
             // leader's heartbeats would keep peer 2 from voting forever.

@@ -5,8 +5,8 @@ use raft::{Config, Limits, ProposeError, RawNode, Ready, Restored};
 use types::raft::{Entry, MessageKind, ReadId, Role};
 
 use crate::harness::{
-    Network, append, config, drain, hard_state, index, lone, position, read, remove, restored_with,
-    settle_in, start, step, take,
+    Network, append, config, drain, elect_and_commit, hard_state, index, lone, position, read,
+    remove, restored_with, start, step, take,
 };
 
 fn paged(committed_bytes: usize) -> Config {
@@ -127,7 +127,7 @@ mod async_apply {
     #[test]
     fn multiple_readys_can_be_applied_together() {
         let mut node = lone(1, 1, Restored::default());
-        settle_in(&mut node, &[]);
+        elect_and_commit(&mut node, &[]);
         for _ in 0..3 {
             node.propose("some data".into()).expect("a leader");
             while let Some(ready) = node.ready() {

@@ -32,7 +32,12 @@ fn ask(last: (u64, u64)) -> MessageBody {
 }
 
 /// Delivers a message that must not change the peer's role, term or vote. Returns the responses.
-fn unmoved(node: &mut RawNode, from: u64, of: u64, body: MessageBody) -> Vec<Message> {
+fn step_without_state_change(
+    node: &mut RawNode,
+    from: u64,
+    of: u64,
+    body: MessageBody,
+) -> Vec<Message> {
     let before = (node.role(), node.hard_state(), node.leader());
     step(node, from, of, body);
     assert_eq!((node.role(), node.hard_state(), node.leader()), before);
@@ -60,7 +65,7 @@ fn granted_pre_vote_is_not_binding() {
     let mut voter = node(1, restored_with(hard_state(4, 3, 0), &[1, 2]));
     // Two candidates request a pre-vote for the same term, and both are granted.
     for asker in [2, 3] {
-        let answer = unmoved(&mut voter, asker, 7, ask((2, 2)));
+        let answer = step_without_state_change(&mut voter, asker, 7, ask((2, 2)));
         assert_eq!(answer, [message(1, asker, 7, pre_vote(true))]);
     }
 }
@@ -68,14 +73,14 @@ fn granted_pre_vote_is_not_binding() {
 #[test]
 fn pre_vote_for_shorter_log_is_rejected() {
     let mut voter = node(1, restored(&[1, 2]));
-    let answer = unmoved(&mut voter, 2, 7, ask((1, 2)));
+    let answer = step_without_state_change(&mut voter, 2, 7, ask((1, 2)));
     assert_eq!(answer, [message(1, 2, 6, pre_vote(false))]);
 }
 
 #[test]
 fn stale_pre_vote_gets_current_term() {
     let mut voter = node(1, restored_with(hard_state(5, 0, 0), &[]));
-    let answer = unmoved(&mut voter, 2, 3, ask((9, 2)));
+    let answer = step_without_state_change(&mut voter, 2, 3, ask((9, 2)));
     assert_eq!(answer, [message(1, 2, 5, pre_vote(false))]);
     let mut asker = node(2, restored_with(hard_state(2, 0, 0), &[]));
     asker.campaign();
@@ -87,9 +92,9 @@ fn stale_pre_vote_gets_current_term() {
 #[test]
 fn same_term_pre_vote_follows_vote_rules() {
     let mut voter = node(1, restored_with(hard_state(5, 3, 0), &[]));
-    let to_another = unmoved(&mut voter, 2, 5, ask((9, 4)));
+    let to_another = step_without_state_change(&mut voter, 2, 5, ask((9, 4)));
     assert_eq!(to_another, [message(1, 2, 5, pre_vote(false))]);
-    let to_the_same = unmoved(&mut voter, 3, 5, ask((9, 4)));
+    let to_the_same = step_without_state_change(&mut voter, 3, 5, ask((9, 4)));
     assert_eq!(to_the_same, [message(1, 3, 5, pre_vote(true))]);
 }
 
@@ -132,8 +137,8 @@ fn pre_vote_from_earlier_round_does_not_count() {
     node.campaign();
     drain(&mut node);
     assert_eq!((node.role(), node.term()), (Role::PreCandidate, term(2)));
-    unmoved(&mut node, 3, 2, pre_vote(true));
-    unmoved(&mut node, 3, 9, pre_vote(true));
+    step_without_state_change(&mut node, 3, 2, pre_vote(true));
+    step_without_state_change(&mut node, 3, 9, pre_vote(true));
     step(&mut node, 3, 3, pre_vote(true));
     assert_eq!((node.role(), node.term()), (Role::Candidate, term(3)));
 }
@@ -143,7 +148,7 @@ fn vote_does_not_count_as_pre_vote() {
     let mut node = node(1, restored(&[1]));
     node.campaign();
     drain(&mut node);
-    unmoved(&mut node, 2, 1, vote(true));
+    step_without_state_change(&mut node, 2, 1, vote(true));
 }
 
 #[test]
@@ -345,9 +350,9 @@ fn leader_responds_to_pre_vote_without_stepping_down() {
     step(&mut leader, 2, 1, vote(true));
     drain(&mut leader);
     assert_eq!(leader.role(), Role::Leader);
-    let answer = unmoved(&mut leader, 3, 2, ask((0, 0)));
+    let answer = step_without_state_change(&mut leader, 3, 2, ask((0, 0)));
     assert_eq!(answer, [message(1, 3, 1, pre_vote(false))]);
-    let answer = unmoved(&mut leader, 3, 2, ask((1, 1)));
+    let answer = step_without_state_change(&mut leader, 3, 2, ask((1, 1)));
     assert_eq!(answer, [message(1, 3, 2, pre_vote(true))]);
 }
 

@@ -5,8 +5,9 @@ use raft::{Config, ConfigError, Limits, RawNode, Restored};
 use types::raft::{Message, MessageBody, MessageKind, Preset, Role};
 
 use crate::harness::{
-    Network, append, config, config_as, drain, elect, entry, heartbeat, index, log_terms, matched,
-    message, no_op, position, pre_vote, rejected, restored, settle_in, start, step, take, term,
+    Network, append, config, config_as, drain, elect, elect_and_commit, entry, heartbeat, index,
+    log_terms, matched, message, no_op, position, pre_vote, rejected, restored, start, step, take,
+    term,
 };
 
 fn lone(preset: Preset, restored: Restored) -> RawNode {
@@ -74,7 +75,7 @@ mod tinykv {
     #[test]
     fn heartbeat_does_not_check_log() {
         let mut node = lone(Preset::TinyKv, Restored::default());
-        settle_in(&mut node, &[2]);
+        elect_and_commit(&mut node, &[2]);
         node.advance_ticks(1);
         assert_eq!(to_2(drain(&mut node)), [heartbeat(1)]);
     }
@@ -82,7 +83,7 @@ mod tinykv {
     #[test]
     fn heartbeat_to_unmatched_peer_has_zero_commit() {
         let mut node = lone(Preset::TinyKv, Restored::default());
-        settle_in(&mut node, &[3]);
+        elect_and_commit(&mut node, &[3]);
         assert_eq!(node.commit(), index(1));
         node.advance_ticks(1);
         assert_eq!(to_2(drain(&mut node)), [heartbeat(0)]);

@@ -5,14 +5,14 @@ use raft::{Config, Limits, RawNode, ReadError, Restored};
 use types::raft::{ConfState, MessageBody, MessageKind, Preset, ReadId, Role};
 
 use crate::harness::{
-    Network, acknowledge, config, config_as, drain, elect, heartbeat, heartbeat_of,
-    heartbeat_response, index, lone, message, peer, peers, position, read, remove, request_vote,
-    restored_with, settle_in, start, step, take, vote,
+    Network, acknowledge, config, config_as, drain, elect, elect_and_commit, heartbeat,
+    heartbeat_of, heartbeat_response, index, lone, message, peer, peers, position, read, remove,
+    request_vote, restored_with, start, step, take, vote,
 };
 
 fn leader() -> RawNode {
     let mut node = lone(1, 3, Restored::default());
-    settle_in(&mut node, &[2, 3]);
+    elect_and_commit(&mut node, &[2, 3]);
     node
 }
 
@@ -253,7 +253,7 @@ fn pending_reads_are_limited() {
         },
         Restored::default(),
     );
-    settle_in(&mut node, &[2, 3]);
+    elect_and_commit(&mut node, &[2, 3]);
     ask(&mut node, 1);
     ask(&mut node, 2);
     let refused = node.read_index(ReadId(3));
@@ -276,7 +276,7 @@ fn leader_of(conf_state: ConfState, voters: &[u64]) -> RawNode {
             ..Restored::default()
         },
     );
-    settle_in(&mut node, voters);
+    elect_and_commit(&mut node, voters);
     node
 }
 

@@ -5,10 +5,9 @@ use raft::{CompactError, RawNode, Ready, Restored, SnapshotError, StepError};
 use types::raft::{ConfState, MessageKind, Role, Snapshot};
 
 use crate::harness::{
-    Network, acknowledge, append, apply, config, drain, elect, entry, hard_state,
+    Network, acknowledge, append, apply, config, drain, elect, elect_and_commit, entry, hard_state,
     heartbeat_response, index, log_terms, lone, matched, message, no_op, peer, peers, position,
-    rejected, restored_snapshot, restored_with, settle_in, snapshot, snapshot_body, start, step,
-    take, term,
+    rejected, restored_snapshot, restored_with, snapshot, snapshot_body, start, step, take, term,
 };
 
 const ALL: &[u64] = &[1, 2, 3];
@@ -17,7 +16,7 @@ const ALL: &[u64] = &[1, 2, 3];
 /// which peer 3 also has. Peer 2 has no entries and needs a snapshot.
 fn leader() -> RawNode {
     let mut node = lone(1, 3, restored_snapshot(position(10, 1), ALL));
-    settle_in(&mut node, &[3]);
+    elect_and_commit(&mut node, &[3]);
     step(&mut node, 2, 2, rejected(10, position(0, 0)));
     node
 }
@@ -300,7 +299,7 @@ mod by_hand {
     #[test]
     fn forced_snapshot_replaces_up_to_date_log() {
         let mut network = level(3);
-        network.node_mut(1).want_snapshot(peer(2));
+        network.node_mut(1).force_snapshot(peer(2));
         network.send_heartbeats(1);
         network.send_heartbeats(1);
         assert_eq!(network.count_sent(MessageKind::Snapshot), 1);
@@ -313,10 +312,10 @@ mod by_hand {
     #[test]
     fn in_flight_append_does_not_cancel_forced_snapshot() {
         let mut node = lone(1, 3, Restored::default());
-        settle_in(&mut node, &[2, 3]);
+        elect_and_commit(&mut node, &[2, 3]);
         node.propose("on its way".into()).expect("a leader");
         drain(&mut node);
-        node.want_snapshot(peer(2));
+        node.force_snapshot(peer(2));
         step(&mut node, 2, 1, matched(2));
         assert_eq!(state(&node), ProgressState::Snapshot { last: None });
         step(&mut node, 3, 1, matched(3));
@@ -328,7 +327,7 @@ mod by_hand {
     #[test]
     fn forced_snapshot_times_out_without_quorum() {
         let mut network = level(2);
-        network.node_mut(1).want_snapshot(peer(2));
+        network.node_mut(1).force_snapshot(peer(2));
         network.propose(1, "more data");
         assert_eq!(network.commits(), [2; 2]);
         for _ in 0..40 {
@@ -341,8 +340,8 @@ mod by_hand {
     #[test]
     fn read_rounds_do_not_expire_forced_snapshot() {
         let mut node = lone(1, 3, Restored::default());
-        settle_in(&mut node, &[2, 3]);
-        node.want_snapshot(peer(2));
+        elect_and_commit(&mut node, &[2, 3]);
+        node.force_snapshot(peer(2));
         for _ in 0..100 {
             step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
         }

@@ -4,15 +4,15 @@ use raft::{Config, Instrumentation, Instrumented, ProposeError, RawNode, Restore
 use types::raft::{MessageBody, MessageKind, Preset, Role, TransferEnd};
 
 use crate::harness::{
-    Network, acknowledge, append, config, config_as, drain, elect, heartbeat, index, lone, matched,
-    message, peer, position, remove, settle_in, step, term,
+    Network, acknowledge, append, config, config_as, drain, elect, elect_and_commit, heartbeat,
+    index, lone, matched, message, peer, position, remove, step, term,
 };
 
 const T: u32 = 10;
 
 fn leader() -> RawNode {
     let mut node = lone(1, 3, Restored::default());
-    settle_in(&mut node, &[2, 3]);
+    elect_and_commit(&mut node, &[2, 3]);
     node
 }
 
@@ -196,7 +196,7 @@ fn transfer_end_is_reported_with_reason() {
         let (config, disk) = (config(1, 3), Restored::default());
         let mut node =
             RawNode::with_instrumentation(config, disk, Instrumented::TRACED).expect("a start");
-        settle_in(&mut node, &[2, 3]);
+        elect_and_commit(&mut node, &[2, 3]);
         to(&mut node, 2);
         end_it(&mut node);
         let facts = crate::harness::take(&mut node).facts;

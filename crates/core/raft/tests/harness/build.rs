@@ -297,7 +297,7 @@ pub(crate) fn elect<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
 }
 
 /// Like [`elect`], but `voters` also acknowledge the leader's log, which commits it.
-pub(crate) fn settle_in<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
+pub(crate) fn elect_and_commit<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
     elect(node, voters);
     drain(node);
     acknowledge(node, voters);

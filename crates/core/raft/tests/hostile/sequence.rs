@@ -228,7 +228,7 @@ impl<O: Instrumentation> Driven<O> {
         let own = self.node.term().get();
         match numbers.below(40) {
             0 => Term::new(types::id::MAX_SAFE - numbers.below(3)),
-            1 => Term::new(raft::ACCEPTED_MAX + numbers.below(2)),
+            1 => Term::new(raft::TERM_OR_INDEX_MAX + numbers.below(2)),
             2 => Term::ZERO,
             3..=7 => Term::new(own.saturating_sub(numbers.below(3))),
             8..=10 => Term::new(
@@ -243,7 +243,7 @@ impl<O: Instrumentation> Driven<O> {
         let last = self.node.log().last_index().get();
         LogIndex::new(match numbers.below(60) {
             0 => types::id::MAX_SAFE - numbers.below(3),
-            1 => raft::ACCEPTED_MAX + numbers.below(2),
+            1 => raft::TERM_OR_INDEX_MAX + numbers.below(2),
             2 => numbers.below(types::id::MAX_SAFE),
             3..=20 => last,
             21..=25 => last.saturating_add(1).min(types::id::MAX_SAFE),

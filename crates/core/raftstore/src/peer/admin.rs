@@ -119,7 +119,7 @@ impl Peer {
         if self.raft.progress().all(|follower| follower.id() != to) {
             return Err(AdminError::RegionChanged);
         }
-        self.raft.want_snapshot(to);
+        self.raft.force_snapshot(to);
         Ok(())
     }
 

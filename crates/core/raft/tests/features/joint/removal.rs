@@ -186,7 +186,7 @@ fn demoted_leader_steps_down_with_etcd_preset() {
 #[test]
 fn removed_leader_does_not_count_itself() {
     let mut node = start(config(1, 3), Restored::default());
-    settle_in(&mut node, &[2, 3]);
+    elect_and_commit(&mut node, &[2, 3]);
     propose(&mut node, &remove(1)).expect("a leader");
     node.propose("needs 2 and 3".into()).expect("a leader");
     drain(&mut node);
@@ -226,7 +226,7 @@ fn response_from_removed_peer_is_rejected() {
         },
         Restored::default(),
     );
-    settle_in(&mut node, &[2]);
+    elect_and_commit(&mut node, &[2]);
     let refused = node.step(message(3, 1, 1, matched(1)));
     assert!(matches!(refused, Err(raft::StepError::UnknownPeer { .. })));
 }
