@@ -76,8 +76,8 @@ broken! {
     }
     range_not_claimed: "updates_range_map" { updates_range_map: |is_first| !is_first }
     clears_every_key: "data_to_clear" {
-        data_to_clear: |is_initialised| {
-            if is_initialised { Cleared::OwnPairs } else { Cleared::WholeRange }
+        data_to_clear: |is_initialized| {
+            if is_initialized { Cleared::OwnPairs } else { Cleared::WholeRange }
         },
     }
     apply_state_outlives_its_peer: "is_deleted_with_peer" {

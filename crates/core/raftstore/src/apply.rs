@@ -10,7 +10,7 @@ use types::{
 use crate::{
     data::Data,
     rules::Rules,
-    sessions::{Seen, Sessions},
+    sessions::{SessionLookup, Sessions},
 };
 
 /// The column family for commands that do not specify one.
@@ -74,7 +74,7 @@ pub(crate) fn execute(
             pairs: data.scan(*cf, start, scan_end(region, end), *limit),
         },
         Command::Append { key, value } => {
-            let longer = appended(data.get(RAW, key), value)?;
+            let longer = append_value(data.get(RAW, key), value)?;
             data.put(RAW, key, longer);
             CommandResult::Append
         }
@@ -104,7 +104,7 @@ pub(crate) fn execute(
 /// # Errors
 ///
 /// Returns the errors of [`execute`] or [`ReplyError::SessionAhead`]. The state is left unchanged.
-pub(crate) fn carry_out(
+pub(crate) fn execute_once(
     rules: &Rules,
     region: &Region,
     data: &mut Data,
@@ -116,9 +116,9 @@ pub(crate) fn carry_out(
     };
     let client = request.id.client;
     match sessions.look_up(rules, client, seq) {
-        Seen::Repeated(result) => Ok(result),
-        Seen::Older(seq) => Err(ReplyError::SessionAhead { seq }),
-        Seen::New => {
+        SessionLookup::Repeated(result) => Ok(result),
+        SessionLookup::Older(seq) => Err(ReplyError::SessionAhead { seq }),
+        SessionLookup::New => {
             let result = execute(rules, region, data, request)?;
             if (rules.remembers_result)(request.command.is_write()) {
                 sessions.record(client, seq, result.clone());
@@ -134,7 +134,7 @@ pub(crate) fn carry_out(
 /// # Errors
 ///
 /// [`ReplyError::ValueTooLong`] if the result is longer than [`VALUE_BYTES_MAX`].
-pub fn appended(value: Option<&Bytes>, more: &Bytes) -> Result<Bytes, ReplyError> {
+pub fn append_value(value: Option<&Bytes>, more: &Bytes) -> Result<Bytes, ReplyError> {
     let before = value.map_or(&[][..], Bytes::as_ref);
     let bytes = (before.len() as u64).saturating_add(more.len() as u64);
     if bytes > VALUE_BYTES_MAX {

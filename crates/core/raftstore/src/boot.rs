@@ -34,7 +34,7 @@ use crate::{
 /// A follower rejects votes for a fixed period after a message from its leader, and the leader's
 /// lease is that period divided by this constant. Clocks run at half to twice the true rate, so one
 /// clock can be 4 times as fast as another.
-const LEASE_PARTS: u64 = 4;
+const LEASE_DIVISOR: u64 = 4;
 
 /// Flow control limits for appends from one region to one follower. All regions share the links
 /// between stores, and an overloaded link drops messages. At typical latencies, these limits allow
@@ -224,7 +224,7 @@ impl Store {
                 let (id, store) = (row.peer, self.id);
                 (PeerMeta { id, store }, None)
             }
-            (None, _) => return Err(not_here(id, self.id)),
+            (None, _) => return Err(missing_peer_error(id, self.id)),
         };
         let state = InitialState {
             region: row.region,
@@ -240,7 +240,7 @@ impl Store {
             StoredSnapshot::Installing(installing) => {
                 // Restart the installation from the beginning. Some pairs are written twice.
                 peer.data = Data::default();
-                peer.install_again(*installing, &self.ctx(&mut Output::default()));
+                peer.restart_install(*installing, &self.ctx(&mut Output::default()));
             }
         }
         self.peers.insert(id, peer);
@@ -326,7 +326,7 @@ fn outside(cf: ColumnFamily, key: &Bytes) -> Stop {
         reason: format!(
             "{}_{} is in no region of this store",
             cf.name(),
-            rows::lossless(key)
+            rows::escape_bytes(key)
         ),
     }
 }
@@ -336,7 +336,7 @@ fn inconsistent(region: RegionId, reason: String) -> Stop {
 }
 
 /// The error for an on-disk region that has no peer on this store.
-pub(crate) fn not_here(region: RegionId, store: StoreId) -> Stop {
+pub(crate) fn missing_peer_error(region: RegionId, store: StoreId) -> Stop {
     inconsistent(region, format!("it has no peer on this store, {store}"))
 }
 
@@ -356,7 +356,7 @@ pub(crate) fn make_peer(
     let conf_state = (!voters.is_empty()).then(|| conf_state.unwrap_or_else(of_voters));
     let refusal_us = u64::from(options.election_ticks) * options.tick_us;
     let lease = needs_lease(options.read_mode).then_some(Lease {
-        duration_us: refusal_us / LEASE_PARTS,
+        duration_us: refusal_us / LEASE_DIVISOR,
         refusal_us,
     });
     let raft_config = Config {

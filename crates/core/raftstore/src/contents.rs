@@ -104,7 +104,7 @@ impl Contents {
 
 /// An inconsistency among the rows of a region.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Contradiction {
+pub(crate) enum Inconsistency {
     #[error("its {0} row is missing")]
     Missing(&'static str),
     /// Entries are missing between two log rows, or before the first one.
@@ -150,7 +150,7 @@ pub(crate) fn join_runs(
     runs: &SortedMap<LogIndex, LogRun>,
     truncated: LogPosition,
     last: LogPosition,
-) -> Result<Vec<Entry>, Contradiction> {
+) -> Result<Vec<Entry>, Inconsistency> {
     let mut entries: Vec<Entry> = Vec::new();
     let mut end = truncated;
     let mut firsts = runs.keys().skip(1);
@@ -158,7 +158,7 @@ pub(crate) fn join_runs(
         let next = firsts.next();
         if first.since(end.index) > 1 {
             let (from, to) = (end.index.next(), first.prev());
-            return Err(Contradiction::Gap { from, to });
+            return Err(Inconsistency::Gap { from, to });
         }
         let valid = |entry: &&Entry| next.is_none_or(|next| entry.index < *next);
         for entry in run.entries.iter().take_while(valid) {
@@ -166,7 +166,7 @@ pub(crate) fn join_runs(
                 continue;
             }
             if entry.term < end.term {
-                return Err(Contradiction::TermFalls(entry.index));
+                return Err(Inconsistency::TermFalls(entry.index));
             }
             end = LogPosition {
                 index: entry.index,
@@ -178,7 +178,7 @@ pub(crate) fn join_runs(
     if end == last {
         Ok(entries)
     } else {
-        Err(Contradiction::End {
+        Err(Inconsistency::End {
             found: end,
             expected: last,
         })
@@ -186,25 +186,25 @@ pub(crate) fn join_runs(
 }
 
 /// Cross-checks the indexes and terms in the Raft and apply states. Returns every inconsistency.
-pub(crate) fn check_states(raft: &RaftState, apply: &ApplyState) -> Vec<Contradiction> {
+pub(crate) fn check_states(raft: &RaftState, apply: &ApplyState) -> Vec<Inconsistency> {
     let mut found = Vec::new();
     let (last, commit, applied) = (raft.last.index, raft.hard_state.commit, apply.applied);
     let truncated = apply.truncated.index;
     if applied > last {
-        found.push(Contradiction::AppliedAboveLast { applied, last });
+        found.push(Inconsistency::AppliedAboveLast { applied, last });
     }
     if applied > commit {
-        found.push(Contradiction::AppliedAboveCommit { applied, commit });
+        found.push(Inconsistency::AppliedAboveCommit { applied, commit });
     }
     if commit > last {
-        found.push(Contradiction::CommitAboveLast { commit, last });
+        found.push(Inconsistency::CommitAboveLast { commit, last });
     }
     if truncated > applied {
-        found.push(Contradiction::TruncatedAboveApplied { truncated, applied });
+        found.push(Inconsistency::TruncatedAboveApplied { truncated, applied });
     }
     if raft.last.term > raft.hard_state.term {
         let (last, term) = (raft.last.term, raft.hard_state.term);
-        found.push(Contradiction::TermAhead { last, term });
+        found.push(Inconsistency::TermAhead { last, term });
     }
     found
 }

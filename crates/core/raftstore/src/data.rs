@@ -34,7 +34,7 @@ pub(crate) struct Data {
 
 /// A batch of rows for a contiguous subset of a region's pairs.
 #[derive(Debug, Default)]
-pub(crate) struct Portion {
+pub(crate) struct RowBatch {
     pub(crate) rows: Vec<RowOp>,
     /// The column family and key of the last pair in `rows`.
     pub(crate) end: Option<(ColumnFamily, Bytes)>,
@@ -119,11 +119,11 @@ impl Data {
     /// Returns a split key that leaves about `bytes` bytes on the left (TinyKV's split check).
     /// Never returns the first key, which would leave the left side empty. Only the largest column
     /// family is scanned, with `bytes` scaled to its share of the data.
-    pub(crate) fn key_beyond(&self, bytes: u64) -> Option<Bytes> {
+    pub(crate) fn find_split_key(&self, bytes: u64) -> Option<Bytes> {
         let largest = |pairs: &&Pairs| pairs.sums().bytes;
         let pairs = self.families.values().max_by_key(largest)?;
         let share = bytes.saturating_mul(pairs.sums().bytes) / self.bytes.max(1);
-        pairs.key_beyond(share).cloned()
+        pairs.find_split_key(share).cloned()
     }
 
     /// Returns a copy-on-write clone of the pairs, with no dirty keys.
@@ -158,8 +158,8 @@ impl Data {
 
     /// Encodes the pairs following `after` as rows, up to `bytes` bytes of keys and values. Always
     /// includes at least one pair if any remain.
-    pub(crate) fn portion(&self, after: Option<&(ColumnFamily, Bytes)>, bytes: u64) -> Portion {
-        let mut portion = Portion::default();
+    pub(crate) fn next_batch(&self, after: Option<&(ColumnFamily, Bytes)>, bytes: u64) -> RowBatch {
+        let mut portion = RowBatch::default();
         let mut sum = 0;
         for (cf, key, value) in self.after(after) {
             sum += pair_bytes(key, value);
@@ -329,7 +329,7 @@ mod tests {
         data.put(ColumnFamily::Write, &b("a"), b("a long value of its own"));
         let (mut keys, mut sizes, mut after) = (Vec::new(), Vec::new(), None);
         loop {
-            let portion = data.portion(after.as_ref(), 9);
+            let portion = data.next_batch(after.as_ref(), 9);
             sizes.push(portion.rows.len());
             keys.extend(portion.rows.into_iter().map(|op| match op {
                 RowOp::Put(row) => row.key,
@@ -346,7 +346,7 @@ mod tests {
             key: key.clone(),
         });
         assert_eq!(keys, all.collect::<Vec<_>>());
-        assert!(Data::default().portion(None, 9).is_last);
+        assert!(Data::default().next_batch(None, 9).is_last);
     }
 
     #[test]
@@ -355,12 +355,12 @@ mod tests {
         for key in ["a", "b", "c", "d"] {
             data.put(CF, &b(key), b("1"));
         }
-        assert_eq!(data.key_beyond(data.bytes() / 2), Some(b("c")));
+        assert_eq!(data.find_split_key(data.bytes() / 2), Some(b("c")));
         for key in ["m", "n", "o", "p"] {
             data.put(ColumnFamily::Lock, &b(key), b("123"));
         }
-        assert_eq!(data.key_beyond(data.bytes() / 2), Some(b("o")));
-        assert_eq!(Data::default().key_beyond(0), None);
+        assert_eq!(data.find_split_key(data.bytes() / 2), Some(b("o")));
+        assert_eq!(Data::default().find_split_key(0), None);
     }
 
     #[test]

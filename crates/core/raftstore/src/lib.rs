@@ -78,7 +78,7 @@ mod store;
 mod ticks;
 mod view;
 
-pub use crate::apply::appended;
+pub use crate::apply::append_value;
 pub use crate::refused::Refused;
 pub use crate::rule_registry::RuleRegistry;
 pub use crate::rules::{CORRECT, Rules};

@@ -208,7 +208,7 @@ impl Pairs {
 
     /// Returns the first key at which the cumulative size exceeds `bytes`. Never returns the map's
     /// first key.
-    pub(crate) fn key_beyond(&self, bytes: u64) -> Option<&Bytes> {
+    pub(crate) fn find_split_key(&self, bytes: u64) -> Option<&Bytes> {
         let (mut sum, mut nth) = (0, 0_u64);
         for block in self.blocks.values() {
             // The first block is never skipped, because `nth` must count the first pair.
@@ -363,7 +363,7 @@ mod tests {
                 *nth > 0 && sum > bytes
             });
             let beyond = beyond.map(|(_, (key, _))| key);
-            assert_eq!(pairs.key_beyond(bytes), beyond, "{bytes}");
+            assert_eq!(pairs.find_split_key(bytes), beyond, "{bytes}");
         }
     }
 

@@ -27,7 +27,7 @@ pub(crate) struct Sessions {
 
 /// The result of comparing an operation with its client's last one.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Seen {
+pub(crate) enum SessionLookup {
     /// The operation has not been executed.
     New,
     /// The operation duplicates the last executed one, which had this result.
@@ -43,14 +43,16 @@ impl Sessions {
     }
 
     /// Checks whether an operation has already been executed.
-    pub(crate) fn look_up(&self, rules: &Rules, client: ClientId, seq: u64) -> Seen {
+    pub(crate) fn look_up(&self, rules: &Rules, client: ClientId, seq: u64) -> SessionLookup {
         let session = self.last.get(&client);
         let last = session.map(|session| session.seq);
         let verdict = (rules.judge_session)(&SessionCheck { last, seq });
         match (verdict, session) {
-            (SessionVerdict::New, _) | (_, None) => Seen::New,
-            (SessionVerdict::Repeated, Some(session)) => Seen::Repeated(session.result.clone()),
-            (SessionVerdict::Older, Some(session)) => Seen::Older(session.seq),
+            (SessionVerdict::New, _) | (_, None) => SessionLookup::New,
+            (SessionVerdict::Repeated, Some(session)) => {
+                SessionLookup::Repeated(session.result.clone())
+            }
+            (SessionVerdict::Older, Some(session)) => SessionLookup::Older(session.seq),
         }
     }
 

@@ -15,7 +15,7 @@ use types::{
 };
 
 use crate::{
-    contents::{self, Contradiction, RegionRows},
+    contents::{self, Inconsistency, RegionRows},
     peer::snapshot,
     rows::{self, ApplyState, Content, LogRun, PeerState, RaftState, RegionState},
     rules::{CORRECT, Flush, OwnRow, Rules},
@@ -92,7 +92,7 @@ impl PeerStorage {
     pub(crate) fn bootstrap(region: RegionId, dialect: &Dialect) -> Self {
         let vote_state = HardState::default();
         if dialect.empty_log_at_start {
-            Self::uninitialised(region, vote_state)
+            Self::uninitialized(region, vote_state)
         } else {
             Self::new_region(region, vote_state)
         }
@@ -126,7 +126,7 @@ impl PeerStorage {
     }
 
     /// Creates the storage for a peer created by a message, which has only a term and a vote.
-    pub(crate) fn uninitialised(region: RegionId, vote_state: HardState) -> Self {
+    pub(crate) fn uninitialized(region: RegionId, vote_state: HardState) -> Self {
         let hard_state = HardState {
             commit: LogIndex::ZERO,
             ..vote_state
@@ -274,15 +274,15 @@ impl PeerStorage {
     ///
     /// [`Stop::InconsistentDisk`] if rows are missing or contradict each other.
     pub(crate) fn load(region: RegionId, rows: &RegionRows) -> Result<(Self, Vec<Entry>), Stop> {
-        let stop = |reason: Contradiction| Stop::InconsistentDisk {
+        let stop = |reason: Inconsistency| Stop::InconsistentDisk {
             region,
             reason: reason.to_string(),
         };
-        let missing = |name| stop(Contradiction::Missing(name));
+        let missing = |name| stop(Inconsistency::Missing(name));
         let state = rows.region.as_ref().map(|state| state.state);
         if state == Some(PeerState::Uninitialised) {
             let vote_state = rows.raft.map(|raft| raft.hard_state).unwrap_or_default();
-            return Ok((Self::uninitialised(region, vote_state), Vec::new()));
+            return Ok((Self::uninitialized(region, vote_state), Vec::new()));
         }
         let raft = rows.raft.ok_or_else(|| missing("raft state"))?;
         let apply = rows.apply.ok_or_else(|| missing("apply state"))?;

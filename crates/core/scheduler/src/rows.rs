@@ -83,8 +83,8 @@ fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {
             let leader = info.leader.map(|leader| leader.store.to_string());
             vec![
                 number("region_id", region.id.get()),
-                text("start_key", rows::lossless(&region.start)),
-                text("end_key", rows::lossless(&region.end)),
+                text("start_key", rows::escape_bytes(&region.start)),
+                text("end_key", rows::escape_bytes(&region.end)),
                 text("epoch", region.epoch.to_string()),
                 text("peers", peers.join(" ")),
                 text("leader", leader.unwrap_or_else(|| "none".to_owned())),

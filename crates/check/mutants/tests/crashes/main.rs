@@ -415,7 +415,7 @@ impl Run {
             let held = held.map(|(.., value)| String::from_utf8_lossy(value).into_owned());
             assert_eq!(held.as_ref(), Some(value), "{what}: {key}");
         }
-        self.all.assert_sound();
+        self.all.assert_consistent();
     }
 }
 

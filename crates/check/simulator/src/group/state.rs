@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use raft::log::chain_entry;
-use raftstore::appended;
+use raftstore::append_value;
 use serde::{Deserialize, Serialize};
 use types::{
     codec,
@@ -94,7 +94,7 @@ impl State {
             }
             Command::Append { key, value } => {
                 let key = (ColumnFamily::Default, key);
-                let longer = appended(self.data.get(&key), &value)?;
+                let longer = append_value(self.data.get(&key), &value)?;
                 self.data.insert(key, longer);
                 CommandResult::Append
             }

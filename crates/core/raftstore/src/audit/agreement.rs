@@ -13,7 +13,7 @@ use crate::{
     apply,
     data::Data,
     peer::{read_proposal, read_request},
-    rows::lossless,
+    rows::escape_bytes,
     rules::CORRECT,
 };
 
@@ -147,7 +147,7 @@ fn replay(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
             Some(Proposal::Request(request)) => {
                 let region = &replica.state.region;
                 // A rejected command has no effect, as on a running store.
-                let _ = apply::carry_out(&CORRECT, region, &mut data, &mut sessions, &request);
+                let _ = apply::execute_once(&CORRECT, region, &mut data, &mut sessions, &request);
             }
             Some(Proposal::Split(_)) => break,
             Some(Proposal::CompactLog { .. }) | None => {}
@@ -167,7 +167,7 @@ fn first_difference(one: &Data, other: &Data) -> Option<String> {
         }
         let pairs = a.into_iter().chain(b);
         let (_, key) = pairs.map(|(cf, key, _)| (cf, key)).min()?;
-        return Some(lossless(key));
+        return Some(escape_bytes(key));
     }
 }
 
@@ -234,7 +234,7 @@ pub(super) fn check_acknowledged(
         }
         if holders <= peers / 2 {
             findings.push(Finding::AcknowledgedLost {
-                key: lossless(&write.key),
+                key: escape_bytes(&write.key),
                 holders,
                 peers,
             });

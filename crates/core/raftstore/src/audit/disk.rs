@@ -11,7 +11,7 @@ use types::{
 
 use super::{Finding, RegionSummary, StoreSummary};
 use crate::{
-    contents::{self, Contents, Contradiction, RegionRows},
+    contents::{self, Contents, Inconsistency, RegionRows},
     data::Data,
     peer::{read_proposal, snapshot::Installing},
     rows::{self, ApplyState, PeerState, RaftState, RegionState},
@@ -69,7 +69,7 @@ pub(super) fn check(
             reason,
         }));
         if let Some(replica) = replica {
-            summary.regions.push(summarise(*id, rows, &replica));
+            summary.regions.push(summarize(*id, rows, &replica));
             replicas.push(replica);
         }
     }
@@ -161,7 +161,7 @@ fn data_by_region(
             }
             None => findings.push(Finding::StrayKey {
                 store,
-                key: format!("{}_{}", cf.name(), rows::lossless(key)),
+                key: format!("{}_{}", cf.name(), rows::escape_bytes(key)),
             }),
         }
     }
@@ -174,7 +174,7 @@ fn check_region(
     data: Data,
     found: &mut Vec<String>,
 ) -> Option<Replica> {
-    let mut missing = |name| found.push(Contradiction::Missing(name).to_string());
+    let mut missing = |name| found.push(Inconsistency::Missing(name).to_string());
     if rows.region.is_none() {
         missing("region state");
     }
@@ -230,7 +230,7 @@ fn check_region(
     })
 }
 
-fn summarise(id: RegionId, rows: &RegionRows, replica: &Replica) -> RegionSummary {
+fn summarize(id: RegionId, rows: &RegionRows, replica: &Replica) -> RegionSummary {
     let peer = replica.state.region.peer_on(replica.store);
     RegionSummary {
         region: id,

@@ -35,7 +35,7 @@ pub enum Finding {
     #[error("{store}: data key {key} is in no region of this store")]
     StrayKey {
         store: StoreId,
-        /// The key, escaped with [`lossless`](crate::rows::lossless).
+        /// The key, escaped with [`escape_bytes`](crate::rows::escape_bytes).
         key: String,
     },
     /// Two disks have different entries with the same index and term (paper, figure 3: log
@@ -75,7 +75,7 @@ pub enum Finding {
         other: StoreId,
         /// The index of the comparison. A lagging replica's log is first replayed up to this index.
         applied: LogIndex,
-        /// The first key that differs, escaped with [`lossless`](crate::rows::lossless).
+        /// The first key that differs, escaped with [`escape_bytes`](crate::rows::escape_bytes).
         key: String,
     },
     /// Two disks have the same region epoch but different ranges or members.
@@ -88,7 +88,7 @@ pub enum Finding {
     /// A write was acknowledged to a client but is not on a majority of disks.
     #[error("the acknowledged write of {key} is on {holders} of {peers} disks of its region")]
     AcknowledgedLost {
-        /// The key, escaped with [`lossless`](crate::rows::lossless).
+        /// The key, escaped with [`escape_bytes`](crate::rows::escape_bytes).
         key: String,
         /// The number of disks that contain the write.
         holders: u64,

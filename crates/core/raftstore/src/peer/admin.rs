@@ -65,7 +65,7 @@ impl Peer {
             OperatorStep::Split { key: Some(key) } => self.ask_split(key.clone(), ctx),
             OperatorStep::Split { key: None } => {
                 self.check_leader()?;
-                let middle = self.data.key_beyond(self.data.bytes() / 2);
+                let middle = self.data.find_split_key(self.data.bytes() / 2);
                 let middle = middle.filter(|key| *key > self.region.start);
                 self.ask_split(middle.ok_or(AdminError::TooFewKeys)?, ctx)
             }
@@ -144,7 +144,7 @@ impl Peer {
         if !self.can_split(&split) {
             return Err(AdminError::BadSplitKey);
         }
-        self.propose_own(&Proposal::Split(split))
+        self.propose_internal(&Proposal::Split(split))
     }
 
     fn add_voter(&mut self, store: StoreId, ctx: &mut PeerContext<'_>) -> Result<(), AdminError> {
@@ -218,7 +218,7 @@ impl Peer {
     }
 
     /// Proposes an internal command, such as a split or a log compaction.
-    pub(super) fn propose_own(&mut self, proposal: &Proposal) -> Result<(), AdminError> {
+    pub(super) fn propose_internal(&mut self, proposal: &Proposal) -> Result<(), AdminError> {
         let result = self.raft.propose(codec::encode(proposal).into());
         result.map(drop).map_err(|error| self.admin_error(&error))
     }

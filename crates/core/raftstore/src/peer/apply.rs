@@ -8,7 +8,7 @@ use types::{
     view::FactBody,
 };
 
-use super::{Peer, PeerContext, housekeeping::KEPT_BYTES, read_proposal};
+use super::{Peer, PeerContext, housekeeping::RETAINED_LOG_BYTES, read_proposal};
 use crate::{
     apply,
     rules::{AnswerCheck, AnswerVerdict, CompactionCheck},
@@ -97,7 +97,7 @@ impl Peer {
             Proposal::Request(request) => {
                 let (data, sessions) = (&mut self.data, &mut self.sessions);
                 let region = &self.region;
-                let result = apply::carry_out(self.rules, region, data, sessions, &request);
+                let result = apply::execute_once(self.rules, region, data, sessions, &request);
                 return Ok(Some(result));
             }
             Proposal::CompactLog { to } => self.apply_compaction(to),
@@ -138,12 +138,12 @@ impl Peer {
             };
             ctx.output.replies.push(Reply { id, result });
         }
-        self.refuse_overwritten(at, ctx);
+        self.reject_overwritten(at, ctx);
     }
 
     /// Rejects pending commands that can no longer commit. Terms never decrease along a log, so no
     /// entry of term 4 can follow a committed entry of term 5.
-    pub(super) fn refuse_overwritten(&mut self, at: LogPosition, ctx: &mut PeerContext<'_>) {
+    pub(super) fn reject_overwritten(&mut self, at: LogPosition, ctx: &mut PeerContext<'_>) {
         let term = at.term;
         if term <= self.answered_term {
             return;
@@ -153,7 +153,7 @@ impl Peer {
         self.pending.retain(|place, id| {
             let verdict = decide(&AnswerCheck { place: *place, at });
             if verdict == AnswerVerdict::Stale {
-                ctx.refuse(*id, ReplyError::StaleCommand { term });
+                ctx.reject(*id, ReplyError::StaleCommand { term });
             }
             verdict == AnswerVerdict::Waits
         });
@@ -175,13 +175,13 @@ impl Peer {
         self.compact_index = self.compact_index.max(to.index);
         // Raft only compacts entries that have been reported as applied.
         self.raft.applied(self.applied.prev());
-        self.compact_agreed();
+        self.compact_committed();
     }
 
     /// Compacts the log up to `compact_index`. Entries that a follower needs after a snapshot may
     /// be retained until it catches up or stops responding.
-    pub(super) fn compact_agreed(&mut self) {
-        let index = self.droppable(self.compact_index, KEPT_BYTES);
+    pub(super) fn compact_committed(&mut self) {
+        let index = self.max_compactable_index(self.compact_index, RETAINED_LOG_BYTES);
         let log = self.raft.log();
         if index > log.truncated().index
             && let Some(term) = log.term(index)

@@ -83,7 +83,7 @@ impl Peer {
     /// Stops the leader's heartbeats.
     pub(crate) fn start_hibernation(&mut self, ctx: &PeerContext<'_>) {
         self.hibernate_state = HibernateState::Leading;
-        self.put_report_off(ctx);
+        self.postpone_heartbeat(ctx);
     }
 
     /// Wakes a peer whose region is no longer idle.
@@ -107,11 +107,11 @@ impl Peer {
 
     /// Sends a hibernating leader's heartbeat to the scheduler.
     pub(crate) fn report_hibernating(&mut self, ctx: &mut PeerContext<'_>) {
-        self.put_report_off(ctx);
+        self.postpone_heartbeat(ctx);
         self.report(ctx);
     }
 
-    fn put_report_off(&mut self, ctx: &PeerContext<'_>) {
+    fn postpone_heartbeat(&mut self, ctx: &PeerContext<'_>) {
         let interval = REPORT_INTERVAL_FACTOR * u64::from(ctx.options.region_heartbeat_ticks);
         self.duties.report_at(ctx.ticks + interval);
     }
@@ -124,7 +124,7 @@ impl Peer {
     /// On a leader, checks whether the region can hibernate and, if so, asks the followers along
     /// with the next heartbeat.
     pub(super) fn check_hibernate(&mut self, ctx: &mut PeerContext<'_>) {
-        if !ctx.is_crowded {
+        if !ctx.is_hibernation_enabled {
             self.end_hibernation(ctx);
             return;
         }

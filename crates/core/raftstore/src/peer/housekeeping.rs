@@ -16,12 +16,12 @@ use super::{Effect, Peer, PeerContext};
 /// needs the entries after a snapshot.
 const LIMIT_FACTOR: u64 = 4;
 /// In the other dialects, the bytes of entries that compaction may retain for such a follower.
-pub(super) const KEPT_BYTES: u64 = 64 << 10;
+pub(super) const RETAINED_LOG_BYTES: u64 = 64 << 10;
 /// The number of minimum election timeouts without a leader after which a peer checks whether it
 /// was removed. A peer still waiting for its first snapshot is destroyed instead. The heartbeat
 /// interval is shorter than one election timeout, so this tolerates a leader with the slowest
 /// clock.
-const ISOLATED_AFTER: u64 = ClockRate::DRIFT_MAX;
+const STALE_PEER_TIMEOUT: u64 = ClockRate::DRIFT_MAX;
 
 /// When each task is due next, in ticks of the store's clock.
 #[derive(Debug, Clone, Default, Serialize)]
@@ -47,10 +47,10 @@ impl Duties {
     /// Resets the schedule when the peer wakes from hibernation.
     pub(super) const fn wake_up(&mut self, ticks: u64) {
         self.report_now();
-        self.note_leader_contact(ticks);
+        self.record_leader_contact(ticks);
     }
 
-    const fn note_leader_contact(&mut self, ticks: u64) {
+    const fn record_leader_contact(&mut self, ticks: u64) {
         self.heard = ticks;
         self.asked = false;
     }
@@ -67,23 +67,23 @@ impl Duties {
 }
 
 impl Peer {
-    pub(super) fn do_duties(&mut self, ctx: &mut PeerContext<'_>) {
+    pub(super) fn run_periodic_tasks(&mut self, ctx: &mut PeerContext<'_>) {
         self.watch_snapshots(ctx);
-        self.compact_agreed();
-        self.compact_own(ctx);
+        self.compact_committed();
+        self.compact_local(ctx);
         let leads = self.raft.role() == Role::Leader;
         if leads && !self.duties.led {
             self.duties.report_now();
         }
         self.duties.led = leads;
         if !leads {
-            self.ask_if_isolated(ctx);
+            self.check_stale_peer(ctx);
             return;
         }
-        self.duties.note_leader_contact(ctx.ticks);
+        self.duties.record_leader_contact(ctx.ticks);
         if ctx.ticks >= self.duties.compact {
             self.duties.compact = ctx.ticks + 1;
-            self.ask_to_compact(ctx);
+            self.maybe_propose_compaction(ctx);
         }
         if ctx.ticks >= self.duties.check_size {
             self.duties.check_size = ctx.ticks + u64::from(ctx.options.split_check_ticks);
@@ -96,18 +96,18 @@ impl Peer {
     }
 
     /// Records that Raft accepted a message from `from`.
-    pub(crate) fn heard(&mut self, from: PeerMeta, ctx: &PeerContext<'_>) {
-        self.sending.heard(from.id, ctx.ticks);
+    pub(crate) fn record_contact(&mut self, from: PeerMeta, ctx: &PeerContext<'_>) {
+        self.sending.record_contact(from.id, ctx.ticks);
         self.heard_at.insert(from.id, ctx.ticks);
         let is_voter = self.raft.conf_state().is_voter(self.name.id);
         if !is_voter || self.raft.leader() == Some(from.id) {
-            self.duties.note_leader_contact(ctx.ticks);
+            self.duties.record_leader_contact(ctx.ticks);
         }
     }
 
     /// Whether this peer may have been removed without being notified. True for a leader, and for a
     /// peer that has had no contact with its group since it asked the scheduler about its removal.
-    pub(crate) fn is_in_doubt(&self) -> bool {
+    pub(crate) fn may_be_stale(&self) -> bool {
         self.raft.role() == Role::Leader || self.duties.asked
     }
 
@@ -118,16 +118,16 @@ impl Peer {
     ///
     /// A peer still waiting for its first snapshot is destroyed. Its tombstone preserves its term
     /// and vote, and the next message from its group recreates it.
-    fn ask_if_isolated(&mut self, ctx: &mut PeerContext<'_>) {
-        let patience = ISOLATED_AFTER * u64::from(ctx.options.election_ticks);
+    fn check_stale_peer(&mut self, ctx: &mut PeerContext<'_>) {
+        let timeout = STALE_PEER_TIMEOUT * u64::from(ctx.options.election_ticks);
         if self.duties.heard == 0 {
-            self.duties.note_leader_contact(ctx.ticks);
+            self.duties.record_leader_contact(ctx.ticks);
         }
-        if ctx.ticks.saturating_sub(self.duties.heard) < patience {
+        if ctx.ticks.saturating_sub(self.duties.heard) < timeout {
             return;
         }
-        self.duties.note_leader_contact(ctx.ticks);
-        if !self.is_initialised() {
+        self.duties.record_leader_contact(ctx.ticks);
+        if !self.is_initialized() {
             self.is_blocked = true;
             let region = self.region.clone();
             ctx.effects.push(Effect::Removed { region });
@@ -140,13 +140,13 @@ impl Peer {
             peer: self.name,
         });
         if !self.raft.conf_state().is_voter(self.name.id) {
-            self.ask_whether_removed(&self.region.peers, ctx);
+            self.probe_membership(&self.region.peers, ctx);
         }
     }
 
     /// Sends a PreVote to `members`. If a member knows a newer configuration without this peer, it
     /// replies with a tombstone message.
-    pub(crate) fn ask_whether_removed(&self, members: &[PeerMeta], ctx: &mut PeerContext<'_>) {
+    pub(crate) fn probe_membership(&self, members: &[PeerMeta], ctx: &mut PeerContext<'_>) {
         for to in members.iter().copied().filter(|to| to.id != self.name.id) {
             let message = Message {
                 from: self.name.id,
@@ -168,7 +168,7 @@ impl Peer {
     /// Without them, it would immediately need another snapshot and never catch up. However, a new
     /// snapshot is cheaper once those entries exceed both `bytes` and the size of the region's
     /// data.
-    pub(super) fn droppable(&self, to: LogIndex, bytes: u64) -> LogIndex {
+    pub(super) fn max_compactable_index(&self, to: LogIndex, bytes: u64) -> LogIndex {
         let needed = self.log_needed_after().filter(|needed| *needed < to);
         let is_short = |needed: &LogIndex| {
             let entries = self.raft.log().entries(needed.next(), to);
@@ -180,7 +180,7 @@ impl Peer {
 
     /// MIT 6.824: each server compacts its own log at a size limit. The log may exceed the limit
     /// while a follower needs the entries after a snapshot.
-    fn compact_own(&mut self, ctx: &PeerContext<'_>) {
+    fn compact_local(&mut self, ctx: &PeerContext<'_>) {
         let limit = ctx.options.max_raft_state_bytes;
         let log = self.raft.log();
         // Skip measuring the log if there is no limit.
@@ -196,7 +196,7 @@ impl Peer {
         if !(self.rules.is_too_long)(bytes, limit) {
             return;
         }
-        let index = self.droppable(self.applied, LIMIT_FACTOR.saturating_mul(limit));
+        let index = self.max_compactable_index(self.applied, LIMIT_FACTOR.saturating_mul(limit));
         if index > log.truncated().index
             && let Some(term) = log.term(index)
         {
@@ -205,7 +205,7 @@ impl Peer {
     }
 
     /// TinyKV: the leader proposes compacting the applied entries, even if followers are behind.
-    fn ask_to_compact(&mut self, ctx: &PeerContext<'_>) {
+    fn maybe_propose_compaction(&mut self, ctx: &PeerContext<'_>) {
         let limit = ctx.options.log_gc_entries;
         let first = self.raft.log().first_index();
         if !ctx.options.dialect.own_compaction && limit > 0 && self.applied.since(first) >= limit {
@@ -218,19 +218,19 @@ impl Peer {
     pub(super) fn propose_compaction(&mut self, keep: u64) -> Result<(), AdminError> {
         self.check_leader()?;
         let index = LogIndex::new(self.applied.get().saturating_sub(keep));
-        let index = self.droppable(index, KEPT_BYTES);
+        let index = self.max_compactable_index(index, RETAINED_LOG_BYTES);
         let log = self.raft.log();
         let term = log.term(index).filter(|_| index > log.truncated().index);
         let term = term.ok_or(AdminError::NothingToCompact)?;
         let to = LogPosition { index, term };
-        self.propose_own(&Proposal::CompactLog { to })
+        self.propose_internal(&Proposal::CompactLog { to })
     }
 
     fn check_size(&self, ctx: &mut PeerContext<'_>) {
         let limit = ctx.options.region_max_bytes;
         if limit > 0
             && self.data.bytes() > limit
-            && let Some(key) = self.data.key_beyond(ctx.options.region_split_bytes)
+            && let Some(key) = self.data.find_split_key(ctx.options.region_split_bytes)
         {
             // A failed request is retried on the next check.
             self.ask_split(key, ctx).ok();

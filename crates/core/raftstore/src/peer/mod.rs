@@ -70,7 +70,7 @@ pub(crate) struct PeerContext<'a> {
     pub(crate) clock: TickCounter,
     pub(crate) options: StoreOptions,
     /// Whether the store's peer count exceeds the hibernation threshold.
-    pub(crate) is_crowded: bool,
+    pub(crate) is_hibernation_enabled: bool,
     /// Changes that the store handles after the peer returns.
     pub(crate) effects: Vec<Effect>,
 }
@@ -85,7 +85,7 @@ impl PeerContext<'_> {
         });
     }
 
-    fn refuse(&mut self, id: RequestId, error: ReplyError) {
+    fn reject(&mut self, id: RequestId, error: ReplyError) {
         let result = Err(error);
         self.output.replies.push(Reply { id, result });
     }
@@ -247,7 +247,7 @@ impl Peer {
 
     /// Whether the peer has a key range. A peer created by a message has none until its first
     /// snapshot.
-    pub(crate) fn is_initialised(&self) -> bool {
+    pub(crate) fn is_initialized(&self) -> bool {
         !self.region.peers.is_empty()
     }
 
@@ -326,7 +326,7 @@ impl Peer {
     }
 
     /// Fails the pending requests up to `to`, whose results this peer can no longer determine.
-    pub(crate) fn give_up_requests(&mut self, to: LogIndex, ctx: &mut PeerContext<'_>) {
+    pub(crate) fn fail_pending(&mut self, to: LogIndex, ctx: &mut PeerContext<'_>) {
         let region = self.region.id;
         while let Some(first) = self.pending.first_entry() {
             if first.key().index > to {
@@ -334,17 +334,17 @@ impl Peer {
             }
             let id = first.remove();
             if let Some(error) = (self.rules.final_reply)(region) {
-                ctx.refuse(id, error);
+                ctx.reject(id, error);
             }
         }
     }
 
     /// Fails all pending requests before the peer is destroyed.
-    pub(crate) fn leave(&mut self, ctx: &mut PeerContext<'_>) {
+    pub(crate) fn fail_all_pending(&mut self, ctx: &mut PeerContext<'_>) {
         let region = self.region.id;
-        self.give_up_requests(self.raft.log().last_index(), ctx);
-        for id in self.reads.give_up() {
-            ctx.refuse(id, ReplyError::RegionNotFound { region });
+        self.fail_pending(self.raft.log().last_index(), ctx);
+        for id in self.reads.take_all() {
+            ctx.reject(id, ReplyError::RegionNotFound { region });
         }
     }
 }

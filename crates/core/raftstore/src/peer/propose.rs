@@ -60,7 +60,7 @@ impl Peer {
         let at = self
             .raft
             .propose(data)
-            .map_err(|error| self.refusal(error))?;
+            .map_err(|error| self.proposal_error(error))?;
         self.pending.insert(at, request.id);
         if let Some(seq) = request.session.filter(|_| is_long) {
             self.long_commands.insert(request.id.client, (seq, at));
@@ -92,7 +92,7 @@ impl Peer {
     }
 
     /// Converts a Raft proposal error into a client error.
-    fn refusal(&self, error: ProposeError) -> ReplyError {
+    fn proposal_error(&self, error: ProposeError) -> ReplyError {
         match error {
             ProposeError::NotLeader { leader } => self.not_leader(leader),
             ProposeError::Transferring { to } => self.not_leader(Some(to)),

@@ -28,7 +28,7 @@ impl Reads {
     }
 
     /// Removes all reads and returns their request IDs.
-    pub(super) fn give_up(&mut self) -> Vec<RequestId> {
+    pub(super) fn take_all(&mut self) -> Vec<RequestId> {
         let asked = std::mem::take(&mut self.asked).into_values();
         let indexed = std::mem::take(&mut self.indexed).into_values();
         asked.chain(indexed).map(|request| request.id).collect()
@@ -78,8 +78,8 @@ impl Peer {
             ctx.output.replies.push(Reply { id, result });
         }
         if self.raft.role() != Role::Leader {
-            for id in self.reads.give_up() {
-                ctx.refuse(id, self.not_leader(self.raft.leader()));
+            for id in self.reads.take_all() {
+                ctx.reject(id, self.not_leader(self.raft.leader()));
             }
         }
     }

@@ -15,7 +15,7 @@ use super::{Peer, PeerContext};
 
 impl Peer {
     /// Advances Raft's clock and ticks. A hibernating peer is not ticked.
-    pub(crate) fn catch_up(&mut self, ticks: u64, now_us: u64) {
+    pub(crate) fn advance_clock(&mut self, ticks: u64, now_us: u64) {
         self.raft.set_clock(now_us);
         let passed = ticks.saturating_sub(self.ticked);
         self.ticked = self.ticked.max(ticks);
@@ -37,7 +37,7 @@ impl Peer {
         }
         if !self.is_blocked {
             self.serve_reads(ctx);
-            self.do_duties(ctx);
+            self.run_periodic_tasks(ctx);
             self.provide_snapshots(ctx);
             self.fetch(ctx);
             self.check_hibernate(ctx);
@@ -85,7 +85,7 @@ impl Peer {
                 self.storage.set_commit(hard_state);
             }
             if !self.storage.hold_messages(number, held) {
-                self.send_after_open_write(number, held, ctx);
+                self.send_after_in_flight_write(number, held, ctx);
             }
         }
         self.reads_confirmed(ready.reads.drain(..));
@@ -95,7 +95,7 @@ impl Peer {
 
     /// Sends the messages of a Ready that writes nothing. They wait only if the write in progress
     /// contains earlier Readys or creates the peer.
-    fn send_after_open_write(
+    fn send_after_in_flight_write(
         &mut self,
         number: u64,
         held: &mut Vec<Message>,
@@ -121,7 +121,7 @@ impl Peer {
             let Some(to) = self.address(message.to) else {
                 continue;
             };
-            let creates = self.is_initialised()
+            let creates = self.is_initialized()
                 && can_create(&message.body)
                 && !self.only_replicates(&message, ctx);
             let range = creates.then(|| (self.region.start.clone(), self.region.end.clone()));
@@ -212,7 +212,7 @@ impl Peer {
             self.flushed = to;
             ctx.fact(self.region.id, FactBody::Flushed { to });
         }
-        if in_flight.is_barrier && !self.move_portion(ctx) {
+        if in_flight.is_barrier && !self.install_next_batch(ctx) {
             self.is_blocked = false;
             self.finish_install(ctx);
             self.apply_waiting(ctx)?;
@@ -228,7 +228,7 @@ impl Peer {
     }
 
     /// Whether the in-flight write includes rows from this peer.
-    pub(crate) fn has_open_write(&self) -> bool {
+    pub(crate) fn has_in_flight_write(&self) -> bool {
         self.in_flight.is_some()
     }
 
@@ -241,8 +241,10 @@ impl Peer {
 
     /// When the next snapshot generation step is due. `None` if there is none or the peer is
     /// blocked.
-    pub(crate) fn making_due(&self) -> Option<StoreTime> {
-        self.sending.making_due().filter(|_| !self.is_blocked)
+    pub(crate) fn next_generation_step(&self) -> Option<StoreTime> {
+        self.sending
+            .next_generation_step()
+            .filter(|_| !self.is_blocked)
     }
 }
 

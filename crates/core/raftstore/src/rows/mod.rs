@@ -16,7 +16,7 @@ use types::{
     io::Stop,
 };
 
-pub use text::lossless;
+pub use text::escape_bytes;
 pub use values::{
     ApplyState, LogRun, PeerState, RaftState, RegionState, Session, SnapshotOrigin, StoreIdent,
 };

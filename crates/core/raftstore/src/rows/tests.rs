@@ -282,9 +282,9 @@ fn rows_have_readable_fields() {
 
 #[test]
 fn lossless_escapes_unambiguously() {
-    assert_eq!(lossless("键 a".as_bytes()), "键 a");
-    assert_eq!(lossless(b"\\x00"), "\\\\x00");
-    assert_eq!(lossless(b"\0\n\xff"), "\\x00\\x0a\\xff");
+    assert_eq!(escape_bytes("键 a".as_bytes()), "键 a");
+    assert_eq!(escape_bytes(b"\\x00"), "\\\\x00");
+    assert_eq!(escape_bytes(b"\0\n\xff"), "\\x00\\x0a\\xff");
 }
 
 #[test]

@@ -17,19 +17,19 @@ const COMMANDS_SHOWN: usize = 16;
 /// The maximum number of changes shown per batch.
 const CHANGES_SHOWN: usize = 4;
 /// The maximum number of characters shown for a key or value in a command.
-const SHORT: usize = 24;
+const TEXT_CHARS_MAX: usize = 24;
 
 /// Escapes arbitrary bytes as a string, such that distinct inputs yield distinct outputs. Valid
 /// UTF-8 is preserved, except that a backslash becomes `\\`. Control characters and invalid UTF-8
 /// become `\xNN`.
 #[must_use]
-pub fn lossless(bytes: &[u8]) -> String {
+pub fn escape_bytes(bytes: &[u8]) -> String {
     let mut out = String::with_capacity(bytes.len());
-    push_lossless(&mut out, bytes);
+    push_escaped(&mut out, bytes);
     out
 }
 
-fn push_lossless(out: &mut String, bytes: &[u8]) {
+fn push_escaped(out: &mut String, bytes: &[u8]) {
     // Fast path: nearly all keys and values are printable ASCII.
     let is_plain = |byte: &u8| matches!(byte, b' '..=b'~') && *byte != b'\\';
     if bytes.iter().all(is_plain)
@@ -69,7 +69,7 @@ pub(crate) fn key(key: &RowKey) -> String {
         RowKey::ApplyState { region } => format!("{region} apply state"),
         RowKey::RegionState { region } => format!("{region} region state"),
         RowKey::Session { region, client } => format!("{region} session of {client}"),
-        RowKey::Data { cf, key } => format!("{}_{}", cf.name(), lossless(key)),
+        RowKey::Data { cf, key } => format!("{}_{}", cf.name(), escape_bytes(key)),
         RowKey::Scheduler(key) => format!("scheduler {key:?}"),
         RowKey::Snapshot { region, part: 0 } => format!("{region} snapshot"),
         RowKey::Snapshot { region, part } => format!("{region} snapshot chunk {part}"),
@@ -117,8 +117,8 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
                 text("state", name.to_owned()),
                 number("peer_id", state.peer.get()),
                 number("region.id", region.id.get()),
-                text("region.start_key", lossless(&region.start)),
-                text("region.end_key", lossless(&region.end)),
+                text("region.start_key", escape_bytes(&region.start)),
+                text("region.end_key", escape_bytes(&region.end)),
                 text("region.region_epoch", region.epoch.to_string()),
                 text("region.peers", peers.join(", ")),
             ]
@@ -127,7 +127,7 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
             let result = format!("{:?}", session.result);
             vec![
                 number("seq", session.seq),
-                text("result", result.chars().take(SHORT).collect()),
+                text("result", result.chars().take(TEXT_CHARS_MAX).collect()),
             ]
         }
         Content::Scheduler(bytes) => vec![number("bytes", bytes.len() as u64)],
@@ -139,8 +139,8 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
             };
             vec![
                 text("cf", cf.name().to_owned()),
-                text("key", lossless(key)),
-                text("value", lossless(value)),
+                text("key", escape_bytes(key)),
+                text("value", escape_bytes(value)),
             ]
         }
     }
@@ -289,13 +289,13 @@ const fn family(cf: ColumnFamily) -> &'static str {
     }
 }
 
-/// Appends up to [`SHORT`] characters, truncating with an ellipsis.
+/// Appends up to [`TEXT_CHARS_MAX`] characters, truncating with an ellipsis.
 fn short(out: &mut String, bytes: &[u8]) {
     let from = out.len();
-    push_lossless(out, &bytes[..bytes.len().min(4 * SHORT)]);
+    push_escaped(out, &bytes[..bytes.len().min(4 * TEXT_CHARS_MAX)]);
     let mut ends = out[from..].char_indices().map(|(at, _)| at);
-    let (cut, is_long) = (ends.nth(SHORT - 1), ends.next().is_some());
-    if let Some(cut) = cut.filter(|_| is_long || bytes.len() > 4 * SHORT) {
+    let (cut, is_long) = (ends.nth(TEXT_CHARS_MAX - 1), ends.next().is_some());
+    if let Some(cut) = cut.filter(|_| is_long || bytes.len() > 4 * TEXT_CHARS_MAX) {
         out.truncate(from + cut);
         out.push('…');
     }

@@ -107,8 +107,8 @@ pub enum Cleared {
 /// start and end keys look like the entire key space. Clearing that range would delete other
 /// regions' data (X14).
 #[must_use]
-pub fn data_to_clear(is_initialised: bool) -> Cleared {
-    if is_initialised {
+pub fn data_to_clear(is_initialized: bool) -> Cleared {
+    if is_initialized {
         Cleared::OwnPairs
     } else {
         Cleared::Nothing

@@ -76,7 +76,7 @@ impl Unpacker {
 
     /// Whether the received bytes are the complete payload that `head` describes, and all pairs are
     /// in the region's range.
-    pub(crate) fn is_whole(&self, head: &Head) -> bool {
+    pub(crate) fn is_valid(&self, head: &Head) -> bool {
         let is_sound = |region: &Region| {
             let has_room = region.end.is_empty() || region.start < region.end;
             *region == head.region && has_room && !self.has_foreign
@@ -154,7 +154,7 @@ mod tests {
             assert_eq!(chunk.crc, crc32fast::hash(&chunk.bytes));
             let chunk = &chunk.bytes;
             assert!(head.is_chunk(nth, chunk));
-            assert!(!unpacker.is_whole(head), "before chunk {nth}");
+            assert!(!unpacker.is_valid(head), "before chunk {nth}");
             unpacker.take(chunk);
         }
         unpacker
@@ -168,7 +168,7 @@ mod tests {
             assert!(made_in >= steps, "{made_in} steps");
             let head = Head::of(region(""), &payload);
             let unpacker = unpacked(&head, &payload);
-            assert!(unpacker.is_whole(&head));
+            assert!(unpacker.is_valid(&head));
             let (found, pairs, clients) = unpacker.finish().expect("it is whole");
             assert_eq!((found, pairs.hash()), (region(""), data.hash()));
             assert!(pairs.all().eq(data.all()));
@@ -197,11 +197,11 @@ mod tests {
             damaged[at] ^= 1 << (at % 8);
             let mut unpacker = Unpacker::default();
             unpacker.take(&damaged);
-            assert!(!unpacker.is_whole(&head), "byte {at}");
+            assert!(!unpacker.is_valid(&head), "byte {at}");
         }
         let (payload, _) = packed(&region("1"), 1 << 20);
         let head = Head::of(region("1"), &payload);
-        assert!(!unpacked(&head, &payload).is_whole(&head));
+        assert!(!unpacked(&head, &payload).is_valid(&head));
     }
 
     #[test]
@@ -211,6 +211,6 @@ mod tests {
         longer.push(0);
         let payload = Chunks::cut(&longer, 1 << 20);
         let head = Head::of(region(""), &payload);
-        assert!(!unpacked(&head, &payload).is_whole(&head));
+        assert!(!unpacked(&head, &payload).is_valid(&head));
     }
 }

@@ -38,7 +38,7 @@ pub(super) struct HibernatingRegions {
 
 impl HibernatingRegions {
     /// The earliest tick at which a leader's store will have sent nothing for `timeout` ticks.
-    pub(super) fn silent_at(&self, timeout: u64) -> Option<u64> {
+    pub(super) fn liveness_deadline(&self, timeout: u64) -> Option<u64> {
         let stores = self.by_store.keys();
         let heard = stores.map(|store| self.heard_at.get(store).copied().unwrap_or(0));
         heard.min().map(|heard| heard + timeout)
@@ -66,11 +66,11 @@ impl HibernatingRegions {
     }
 
     /// Records whether a peer is hibernating and whether it is sending heartbeats.
-    pub(super) fn update(&mut self, region: RegionId, peer: &Peer, is_crowded: bool) {
+    pub(super) fn update(&mut self, region: RegionId, peer: &Peer, is_hibernation_enabled: bool) {
         self.set_follower(region, peer.hibernates_with());
         let leads = peer.raft.role() == Role::Leader;
         let sends_heartbeats = leads && !peer.is_hibernating() && !peer.is_blocked();
-        let epoch = (sends_heartbeats && is_crowded).then_some(peer.region.epoch);
+        let epoch = (sends_heartbeats && is_hibernation_enabled).then_some(peer.region.epoch);
         if leads && peer.is_hibernating() {
             self.leading.insert(region);
         } else {
@@ -80,7 +80,7 @@ impl HibernatingRegions {
     }
 
     /// Stops tracking a destroyed peer.
-    pub(super) fn forget(&mut self, region: RegionId) {
+    pub(super) fn remove_peer(&mut self, region: RegionId) {
         self.set_follower(region, None);
         self.set_sending_heartbeats(region, None);
         self.leading.remove(&region);
@@ -97,7 +97,7 @@ impl HibernatingRegions {
 
 impl Store {
     /// Whether the peer count exceeds the hibernation threshold.
-    pub(super) fn is_crowded(&self) -> bool {
+    pub(super) fn is_hibernation_enabled(&self) -> bool {
         let above = self.options.hibernate_above;
         above > 0 && self.peers.len() as u64 > u64::from(above)
     }
@@ -107,7 +107,11 @@ impl Store {
     ///
     /// This is independent of the local peer count: followers hibernate when their leader's store
     /// exceeds the threshold, even if this one does not.
-    pub(super) fn heard_from(&mut self, store: StoreId, output: &mut Output) -> Result<(), Stop> {
+    pub(super) fn on_store_message(
+        &mut self,
+        store: StoreId,
+        output: &mut Output,
+    ) -> Result<(), Stop> {
         if self.hibernating.by_store.contains_key(&store) {
             self.hibernating.heard_at.insert(store, self.ticks());
         }
@@ -138,7 +142,7 @@ impl Store {
         self.hibernating.heard_at.insert(from.store, self.ticks());
         self.without_waking(region, output, |peer, ctx| {
             peer.remember_peer(from);
-            peer.heard(from, ctx);
+            peer.record_contact(from, ctx);
             peer.handle_hibernate_message(from, message, ctx);
             peer.drain(ctx)
         })
@@ -146,7 +150,7 @@ impl Store {
 
     /// Stops a leader's heartbeats, if other regions send heartbeats to the same stores.
     pub(super) fn try_hibernate(&mut self, region: RegionId, output: &mut Output) {
-        if !self.is_crowded() || !self.is_covered_by_heartbeats(region) {
+        if !self.is_hibernation_enabled() || !self.is_covered_by_heartbeats(region) {
             return;
         }
         let ctx = self.ctx(output);
@@ -155,7 +159,7 @@ impl Store {
         }
         self.hibernating.leading.insert(region);
         self.hibernating.sending_heartbeats.remove(&region);
-        self.touched(region);
+        self.refresh_peer(region);
     }
 
     /// Whether regions with lower ids send heartbeats to all stores that have a peer of this
@@ -179,8 +183,8 @@ impl Store {
     /// otherwise receive no heartbeats from this store.
     pub(super) fn wake_up(&mut self, output: &mut Output) -> Result<(), Stop> {
         let (ticks, timeout) = (self.ticks(), u64::from(self.options.election_ticks));
-        let silent_at = self.hibernating.silent_at(timeout);
-        if silent_at.is_some_and(|at| at <= ticks) {
+        let liveness_deadline = self.hibernating.liveness_deadline(timeout);
+        if liveness_deadline.is_some_and(|at| at <= ticks) {
             let heard_at = &self.hibernating.heard_at;
             let is_silent = |store: &StoreId| {
                 let heard = heard_at.get(store).copied().unwrap_or(0);
@@ -195,9 +199,11 @@ impl Store {
                 self.wake_leaders(regions, output)?;
             }
         }
-        if std::mem::take(&mut self.hibernating.heartbeats_changed) || !self.is_crowded() {
+        if std::mem::take(&mut self.hibernating.heartbeats_changed)
+            || !self.is_hibernation_enabled()
+        {
             for region in self.hibernating.leading.clone() {
-                if !self.is_crowded() {
+                if !self.is_hibernation_enabled() {
                     self.without_waking(region, output, Peer::drain)?;
                 } else if !self.is_covered_by_heartbeats(region) {
                     self.with_peer(region, output, Peer::drain)?;

@@ -20,13 +20,13 @@ use crate::{
 
 impl Store {
     /// Creates a peer that has no range until it receives its first snapshot.
-    pub(super) fn create_uninitialised_peer(
+    pub(super) fn create_uninitialized_peer(
         &mut self,
         region: RegionId,
         name: PeerMeta,
         output: &mut Output,
     ) {
-        let storage = PeerStorage::uninitialised(region, self.vote_state(region));
+        let storage = PeerStorage::uninitialized(region, self.vote_state(region));
         let state = InitialState {
             region: unknown_region(region),
             storage,
@@ -43,7 +43,7 @@ impl Store {
         self.pending_votes.remove(&region);
         self.peers.insert(region, peer);
         self.report_new_peer(region, output);
-        self.touched(region);
+        self.refresh_peer(region);
     }
 
     /// Updates the range map after a region changes or is initialized.
@@ -70,7 +70,7 @@ impl Store {
         let name = child
             .region
             .peer_on(self.id)
-            .ok_or_else(|| boot::not_here(id, self.id))?;
+            .ok_or_else(|| boot::missing_peer_error(id, self.id))?;
         let Some(vote_state) = self.replace_early_peer(&child, name) else {
             // The new region has already removed its peer on this store, so no local region owns
             // the data above the split key. Delete it after the rows that the split flushed.
@@ -93,7 +93,7 @@ impl Store {
         if let Some(peer) = self.peers.get(&id) {
             peer.report_data_hash(peer.applied, &mut self.ctx(output));
         }
-        self.touched(id);
+        self.refresh_peer(id);
         match self.pending_votes.remove(&id) {
             Some(vote) => self.message(&vote, output),
             None => Ok(()),
@@ -137,7 +137,7 @@ impl Store {
             return Some(self.vote_state(id));
         };
         assert!(
-            !there.is_initialised(),
+            !there.is_initialized(),
             "{id} has a range on {} before the split that makes it",
             self.id
         );
@@ -149,7 +149,7 @@ impl Store {
             self.orphan_ops.push(snapshot::removal(id));
         }
         self.peers.remove(&id);
-        self.touched(id);
+        self.refresh_peer(id);
         Some(vote_state)
     }
 
@@ -166,10 +166,10 @@ impl Store {
         let Some(mut peer) = self.peers.remove(&id) else {
             return;
         };
-        self.touched(id);
+        self.refresh_peer(id);
         self.writing.retain(|region| *region != id);
         let mut ctx = self.ctx(output);
-        peer.leave(&mut ctx);
+        peer.fail_all_pending(&mut ctx);
         let tombstone = RegionState {
             state: PeerState::Tombstone {
                 vote_state: peer.vote_state(),
@@ -181,7 +181,7 @@ impl Store {
         };
         // A split may still be staged. Keep its rows, because the new region depends on them too.
         let mut ops = peer.storage.take_barrier();
-        if let Some(region) = peer.claims() {
+        if let Some(region) = peer.owned_region() {
             self.ranges.remove(region);
         }
         ops.extend(peer.removal());

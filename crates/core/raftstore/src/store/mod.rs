@@ -3,12 +3,12 @@
 //! * [`route`]: validates incoming messages and routes them to peers, creating peers as needed.
 //! * [`lifecycle`]: creates and destroys peers, and changes their ranges.
 //! * [`transfer`]: receives snapshots.
-//! * [`operate`]: handles admin commands and scheduler messages.
+//! * [`admin`]: handles admin commands and scheduler messages.
 //! * [`mod@write`]: batches disk writes.
 
+mod admin;
 mod hibernate;
 mod lifecycle;
-mod operate;
 mod route;
 mod transfer;
 mod write;
@@ -187,8 +187,8 @@ impl Store {
 
     /// Whether the range map is consistent with the regions. Intended for tests.
     #[must_use]
-    pub fn is_range_map_whole(&self) -> bool {
-        let claimed = self.peers.values().filter_map(|peer| peer.claims());
+    pub fn is_range_map_consistent(&self) -> bool {
+        let claimed = self.peers.values().filter_map(|peer| peer.owned_region());
         let mut count = 0;
         let are_known = claimed.inspect(|_| count += 1).all(|region| {
             let mut held = self.ranges.overlapping(&region.start, &region.end);
@@ -207,7 +207,7 @@ impl Store {
             self.last_event = delivered.event;
             if let Input::Request(request) = &delivered.input {
                 if request.is_probe() {
-                    self.answer_probe(request, output);
+                    self.respond_to_probe(request, output);
                     continue;
                 }
                 self.propose(request, output);
@@ -226,7 +226,7 @@ impl Store {
                 Input::ToScheduler { .. }
                 | Input::FindRoute(_)
                 | Input::Operator(_)
-                | Input::SchedulerOptions(_) => self.refuse(Refused::NotAScheduler),
+                | Input::SchedulerOptions(_) => self.reject(Refused::NotAScheduler),
             }
         }
         self.drain_all(&mut proposed, output)
@@ -257,12 +257,12 @@ impl Store {
         let regions: Vec<RegionId> = self.peers.keys().copied().collect();
         for region in regions {
             if let Some(peer) = self.peers.get_mut(&region) {
-                peer.catch_up(ticks, now.get());
+                peer.advance_clock(ticks, now.get());
                 if let Err(error) = peer.raft.set_timing(election, heartbeat) {
                     panic!("the settings were validated, but {region}: {error}");
                 }
             }
-            self.touched(region);
+            self.refresh_peer(region);
         }
         self.ticks.set_length(self.options.tick_us, now);
     }
@@ -275,7 +275,7 @@ impl Store {
                 self.rules = rules;
                 self.rules_name = name.map(str::to_owned);
             }
-            None => self.refuse(Refused::UnknownRules),
+            None => self.reject(Refused::UnknownRules),
         }
     }
 
@@ -327,7 +327,7 @@ impl Store {
     /// The peers that are generating a snapshot, with the time of their next step.
     fn snapshots_due(&self) -> impl Iterator<Item = (StoreTime, RegionId)> {
         let making = self.making_snapshots.iter();
-        making.filter_map(|region| Some((self.peers.get(region)?.making_due()?, *region)))
+        making.filter_map(|region| Some((self.peers.get(region)?.next_generation_step()?, *region)))
     }
 
     fn report(&self, output: &mut Output) {
@@ -386,28 +386,28 @@ impl Store {
         let Some(peer) = self.peers.get_mut(&region) else {
             return Ok(());
         };
-        peer.catch_up(ticks, now);
+        peer.advance_clock(ticks, now);
         step(peer, &mut ctx)?;
         peer.wake_if_changed(ticks);
         let effects = std::mem::take(&mut ctx.effects);
-        self.touched(region);
+        self.refresh_peer(region);
         effects
             .into_iter()
-            .try_for_each(|effect| self.carry_out(region, effect, output))
+            .try_for_each(|effect| self.handle_effect(region, effect, output))
     }
 
     /// Refreshes the store's bookkeeping for a peer that may have changed, including its next
     /// deadline and whether it has unwritten changes.
-    pub(crate) fn touched(&mut self, region: RegionId) {
-        let is_crowded = self.is_crowded();
+    pub(crate) fn refresh_peer(&mut self, region: RegionId) {
+        let is_hibernation_enabled = self.is_hibernation_enabled();
         let Some(peer) = self.peers.get(&region) else {
             self.making_snapshots.remove(&region);
             self.unwritten.remove(&region);
-            self.hibernating.forget(region);
+            self.hibernating.remove_peer(region);
             self.set_deadline(region, None);
             return;
         };
-        if peer.making_due().is_some() {
+        if peer.next_generation_step().is_some() {
             self.making_snapshots.insert(region);
         } else {
             self.making_snapshots.remove(&region);
@@ -421,7 +421,8 @@ impl Store {
             let ticks = peer.ticks_to_deadline(self.options.election_ticks);
             Some(peer.ticked + ticks)
         };
-        self.hibernating.update(region, peer, is_crowded);
+        self.hibernating
+            .update(region, peer, is_hibernation_enabled);
         self.set_deadline(region, deadline);
     }
 
@@ -449,7 +450,7 @@ impl Store {
             ticks: self.ticks(),
             clock: self.ticks,
             options: self.options,
-            is_crowded: self.is_crowded(),
+            is_hibernation_enabled: self.is_hibernation_enabled(),
             effects: Vec::new(),
         }
     }
@@ -467,7 +468,7 @@ impl Store {
         let peer = self.deadlines.first().map(|(deadline, _)| *deadline);
         let silent = self
             .hibernating
-            .silent_at(self.options.election_ticks.into());
+            .liveness_deadline(self.options.election_ticks.into());
         let next = [peer, self.reports_at(), silent];
         let next = next.into_iter().flatten().min();
         let next = next.map(|next| self.ticks.instant(next.max(self.ticks() + 1)));
@@ -481,8 +482,8 @@ impl Store {
         let mut ctx = self.ctx(output);
         let (ticks, now) = (ctx.ticks, self.now.get());
         let result = match self.peers.get_mut(&request.region) {
-            Some(peer) if peer.is_initialised() => {
-                peer.catch_up(ticks, now);
+            Some(peer) if peer.is_initialized() => {
+                peer.advance_clock(ticks, now);
                 peer.wake(ticks);
                 peer.propose(request, is_busy, &mut ctx)
             }
@@ -491,7 +492,7 @@ impl Store {
             }),
         };
         if let Err(error) = result {
-            let result = Err(self.with_neighbour(error, request));
+            let result = Err(self.with_sibling_region(error, request));
             let id = request.id;
             output.replies.push(Reply { id, result });
         }
@@ -499,7 +500,7 @@ impl Store {
 
     /// Answers a leader probe. Looks up the peer by key, because the client's cached region may be
     /// stale or missing.
-    fn answer_probe(&self, request: &Request, output: &mut Output) {
+    fn respond_to_probe(&self, request: &Request, output: &mut Output) {
         let holder = self.ranges.find(request.command.key());
         let peer = holder.and_then(|region| self.peers.get(&region));
         let region = request.region;
@@ -510,7 +511,7 @@ impl Store {
 
     /// Adds the region that now contains the key to an `EpochNotMatch` error. After a split, it may
     /// differ from the requested region.
-    fn with_neighbour(&self, error: ReplyError, request: &Request) -> ReplyError {
+    fn with_sibling_region(&self, error: ReplyError, request: &Request) -> ReplyError {
         let ReplyError::EpochNotMatch { mut current } = error else {
             return error;
         };
@@ -522,11 +523,11 @@ impl Store {
         ReplyError::EpochNotMatch { current }
     }
 
-    pub(crate) fn refuse(&mut self, refused: Refused) {
+    pub(crate) fn reject(&mut self, refused: Refused) {
         *self.refused.entry(refused).or_default() += 1;
     }
 
-    fn carry_out(
+    fn handle_effect(
         &mut self,
         region: RegionId,
         effect: Effect,
@@ -540,7 +541,7 @@ impl Store {
                 self.destroy_peer(region, without, LogPosition::default(), output);
             }
             Effect::Arrived => self.arrived(region, output)?,
-            Effect::Refused(refused) => self.refuse(refused),
+            Effect::Refused(refused) => self.reject(refused),
         }
         Ok(())
     }

@@ -33,12 +33,12 @@ impl Store {
         message: &StoreMessage,
         output: &mut Output,
     ) -> Result<(), Stop> {
-        self.heard_from(message.from.store, output)?;
+        self.on_store_message(message.from.store, output)?;
         match self.admit(message, output) {
             Ok(true) => self.step(message, output),
             Ok(false) => Ok(()),
             Err(refused) => {
-                self.refuse(refused);
+                self.reject(refused);
                 Ok(())
             }
         }
@@ -59,17 +59,17 @@ impl Store {
             }
             check_entries(inner)?;
         }
-        if self.peers.contains_key(&message.region) && !self.check_present(message, output)? {
+        if self.peers.contains_key(&message.region) && !self.check_existing_peer(message, output)? {
             return Ok(false);
         }
-        if !self.peers.contains_key(&message.region) && !self.check_absent(message, output)? {
+        if !self.peers.contains_key(&message.region) && !self.check_missing_peer(message, output)? {
             return Ok(false);
         }
         Ok(true)
     }
 
     /// Validates a message for a region that has a local peer, destroying that peer if it is stale.
-    fn check_present(
+    fn check_existing_peer(
         &mut self,
         message: &StoreMessage,
         output: &mut Output,
@@ -86,7 +86,7 @@ impl Store {
             }
             return Ok(false);
         }
-        let is_outsider = peer.is_initialised()
+        let is_outsider = peer.is_initialized()
             && is_stale(message.epoch, epoch)
             && peer.region.peer_on(message.from.store).is_none();
         if is_outsider {
@@ -113,7 +113,7 @@ impl Store {
 
     /// Checks a message for a region that has no peer on this store. Returns whether the message
     /// created the peer.
-    fn check_absent(
+    fn check_missing_peer(
         &mut self,
         message: &StoreMessage,
         output: &mut Output,
@@ -152,7 +152,7 @@ impl Store {
             self.keep_pending_vote(message, inner);
             return Err(Refused::Overlap);
         }
-        self.create_uninitialised_peer(message.region, message.to, output);
+        self.create_uninitialized_peer(message.region, message.to, output);
         Ok(true)
     }
 
@@ -201,7 +201,7 @@ impl Store {
             peer.remember_peer(from);
             match peer.raft.step(message) {
                 Ok(()) => {
-                    peer.heard(from, ctx);
+                    peer.record_contact(from, ctx);
                     peer.drain(ctx)
                 }
                 Err(error) => {
@@ -211,7 +211,7 @@ impl Store {
             }
         })?;
         if let Some(refused) = refused {
-            self.refuse(refused);
+            self.reject(refused);
         }
         Ok(())
     }

@@ -23,7 +23,7 @@ impl Store {
         let head = match self.check_snapshot(region, message) {
             Ok(head) => head,
             Err(refused) => {
-                self.refuse(refused);
+                self.reject(refused);
                 return Ok(());
             }
         };
@@ -56,13 +56,13 @@ impl Store {
                 TransferMessage::Chunk { .. }
                 | TransferMessage::Sent { .. }
                 | TransferMessage::Gone => {
-                    result = peer.take_answer(last, message);
+                    result = peer.on_transfer_response(last, message);
                 }
             }
             peer.drain(ctx)
         })?;
         if let Err(refused) = result {
-            self.refuse(refused);
+            self.reject(refused);
         }
         Ok(())
     }
@@ -77,23 +77,23 @@ impl Store {
         let Some(receiving) = receiving.filter(|receiving| receiving.is_complete()) else {
             return Ok(());
         };
-        let is_whole = receiving.is_whole();
+        let is_whole = receiving.is_valid();
         let origin = receiving.origin().clone();
         let result = match self.check_snapshot(region, &origin.message) {
             Ok(_) if is_whole => self.step_raft(region, origin.from, origin.message, output),
             Ok(_) => {
-                self.refuse(Refused::BadSnapshot);
+                self.reject(Refused::BadSnapshot);
                 Ok(())
             }
             Err(refused) => {
-                self.refuse(refused);
+                self.reject(refused);
                 Ok(())
             }
         };
         // Raft has either accepted the snapshot or never will.
         if let Some(peer) = self.peers.get_mut(&region) {
             peer.drop_transfer();
-            self.touched(region);
+            self.refresh_peer(region);
         }
         result
     }
@@ -106,7 +106,7 @@ impl Store {
         };
         let head = Head::decode(&snapshot.data).ok_or(Refused::BadSnapshot)?;
         let peer = self.peers.get(&region).ok_or(Refused::UnknownRegion)?;
-        if peer.is_blocked() && peer.claims().is_some() {
+        if peer.is_blocked() && peer.owned_region().is_some() {
             return Err(Refused::Blocked);
         }
         let is_ours = head.region.id == region && head.fits(snapshot, peer.name.id);

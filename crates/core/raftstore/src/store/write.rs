@@ -41,7 +41,7 @@ impl Store {
 
     pub(super) fn durable(&mut self, cycle: Cycle, output: &mut Output) -> Result<(), Stop> {
         if cycle != self.written || self.written == self.durable {
-            self.refuse(Refused::UnknownCycle);
+            self.reject(Refused::UnknownCycle);
             return Ok(());
         }
         self.durable = cycle;
@@ -111,7 +111,7 @@ impl Store {
             } else {
                 ops.extend(written);
             }
-            if peer.has_open_write() {
+            if peer.has_in_flight_write() {
                 self.writing.push(region);
             }
             if !peer.is_unwritten() {

@@ -668,6 +668,6 @@ pub(crate) fn snap_file() {
         assert_eq!(all.rows_of(AWAY, Table::Data).len() as u64, keys);
         all.restart(AWAY);
         assert_eq!(all.node(AWAY).view().data, data);
-        all.assert_sound();
+        all.assert_consistent();
     }
 }

@@ -13,7 +13,7 @@ use crate::harness::{Loop, b, get, put};
 enum Step {
     Put(u64),
     Get(u64),
-    Crash { store: u64, write_lands: bool },
+    Crash { store: u64, keep_write: bool },
     Start(u64),
     Cut(u64),
     Heal,
@@ -28,7 +28,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
         6 => store.clone().prop_map(Step::Put),
         1 => store.clone().prop_map(Step::Get),
         1 => (store.clone(), any::<bool>())
-            .prop_map(|(store, write_lands)| Step::Crash { store, write_lands }),
+            .prop_map(|(store, keep_write)| Step::Crash { store, keep_write }),
         2 => store.clone().prop_map(Step::Start),
         1 => store.clone().prop_map(Step::Cut),
         1 => Just(Step::Heal),
@@ -55,7 +55,7 @@ fn step(all: &mut Loop, step: &Step, sent: &mut Vec<types::store::RequestId>) {
     match *step {
         Step::Put(n) => submit(all, n, true, sent),
         Step::Get(n) => submit(all, n, false, sent),
-        Step::Crash { store, write_lands } => all.crash(store, write_lands),
+        Step::Crash { store, keep_write } => all.crash(store, keep_write),
         Step::Start(n) if all.node(n).store.is_none() => all.start(n),
         Step::Start(_) => {}
         Step::Cut(n) => {

@@ -62,12 +62,12 @@ fn first_leader_has_term_six_and_serves_commands() {
 
 #[test]
 fn crashed_store_recovers_and_catches_up() {
-    for write_lands in [false, true] {
+    for keep_write in [false, true] {
         let mut all = Loop::new(3);
         let leader = some_work(&mut all);
         all.node(leader).disk_stalls = true;
         all.submit(leader, put("open", "write"));
-        all.crash(leader, write_lands);
+        all.crash(leader, keep_write);
         all.node(leader).disk_stalls = false;
         let next = all.elect();
         assert_ne!(next, leader);

@@ -86,7 +86,7 @@ fn newer_epoch_request_makes_leader_commit_split() {
     assert_eq!(all.answers(asked.id)[0].result, refused);
     assert_eq!(all.shape(late, R1).end, b("m"));
     all.write(R1, "a", "2");
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 /// A store misses a split and receives a post-split snapshot of the parent region. Neither the
@@ -111,5 +111,5 @@ fn heartbeat_append_creates_peer_after_missed_split() {
     all.run_ms(5_000);
     assert_eq!(all.keys(away, R1), ["a"]);
     assert_eq!(all.keys(away, R2), ["z"]);
-    all.assert_sound();
+    all.assert_consistent();
 }

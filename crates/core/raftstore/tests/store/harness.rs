@@ -350,10 +350,10 @@ impl Loop {
         }
     }
 
-    /// Crashes a store. Its in-flight write is persisted only if `write_lands` is set.
-    pub(crate) fn crash(&mut self, n: u64, write_lands: bool) {
+    /// Crashes a store. Its in-flight write is persisted only if `keep_write` is set.
+    pub(crate) fn crash(&mut self, n: u64, keep_write: bool) {
         let was_up = self.node(n).store.take().is_some();
-        if write_lands && self.node(n).open_write().is_some() {
+        if keep_write && self.node(n).open_write().is_some() {
             self.write_to_disk(n);
         }
         if was_up {
@@ -463,7 +463,7 @@ impl Loop {
             assert!(is_kept, "{message:?} with {disk:?} on the disk");
         }
         if let Some(store) = &node.store {
-            assert!(store.is_range_map_whole(), "S{n}");
+            assert!(store.is_range_map_consistent(), "S{n}");
             for peer in store.view().peers {
                 assert!(peer.applied <= peer.persisted, "{peer:?}");
             }
@@ -738,7 +738,7 @@ impl Loop {
         keys.map(std::borrow::Cow::into_owned).collect()
     }
 
-    pub(crate) fn assert_sound(&self) {
+    pub(crate) fn assert_consistent(&self) {
         let report = audit::check(&self.images());
         assert!(report.is_clean(), "{:?}", report.findings);
     }

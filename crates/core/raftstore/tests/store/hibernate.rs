@@ -114,7 +114,7 @@ fn command_wakes_only_its_region() {
     assert!(asleep.contains(&(leader, RegionId::new(4))), "{asleep:?}");
     all.run_ms(5_000);
     assert!(hibernating_peers(&all).contains(&(leader, region)));
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -175,7 +175,7 @@ fn regions_hibernate_again_after_restart() {
     assert!(asleep.len() >= 3 * 3, "{asleep:?}");
     all.write(RegionId::new(4), &key(3), "after");
     all.run_ms(1_000);
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]

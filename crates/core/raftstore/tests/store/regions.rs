@@ -57,7 +57,7 @@ fn new_peer_gets_snapshot_and_joins_quorum() {
         all.start(n);
     }
     all.run_ms(2_000);
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn removed_peer_leaves_only_tombstone() {
     all.run_ms(1_000);
     assert_eq!(all.keys(gone, R1), ["a"]);
     assert_eq!(all.shape(gone, R1).epoch.conf_ver, 3);
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn partitioned_leader_detects_removal_on_heartbeat() {
     assert!(all.node(old).peer(R1).is_none());
     let row = all.node(old).region_state(R1).expect("a tombstone");
     assert!(matches!(row.state, PeerState::Tombstone { .. }));
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn partitioned_voter_detects_removal_on_campaign() {
     let removed = |fact: &FactBody| matches!(fact, FactBody::PeerRemoved { .. });
     assert!(all.facts.iter().any(|(_, fact)| removed(&fact.body)));
     all.write(R1, "b", "2");
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -154,7 +154,7 @@ fn partitioned_learner_detects_removal() {
     let row = all.node(4).region_state(R1).expect("a tombstone");
     assert!(matches!(row.state, PeerState::Tombstone { .. }));
     all.write(R1, "b", "2");
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -169,11 +169,11 @@ fn uninitialized_peer_expires_and_can_be_recreated() {
     all.run_ms(15_000);
     assert!(all.node(4).peer(R1).is_none());
     assert_eq!(all.leader_of(R1), Some(leader), "the leader stays");
-    all.assert_sound();
+    all.assert_consistent();
     all.step(R1, OperatorStep::AddPeer { peer: on(9, 4) });
     all.run_ms(1_000);
     assert_eq!(all.keys(4, R1), ["a"]);
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn two_peer_leader_transfers_before_removal() {
     all.run_ms(500);
     assert_eq!(all.shape(other, R1).peers, [peer(other)]);
     all.write(R1, "b", "2");
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -208,7 +208,7 @@ fn region_survives_leader_self_removal() {
     assert!(all.node(leader).peer(R1).is_none());
     all.write(R1, "b", "2");
     assert_eq!(all.read(R1, "a").as_deref(), Some("1"));
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -233,7 +233,7 @@ fn change_that_breaks_quorum_is_rejected() {
     all.run_ms(1_000);
     assert_eq!(all.shape(leader, R1).peers.len(), 2, "the dead one can go");
     all.write(R1, "b", "2");
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -265,7 +265,7 @@ fn joint_change_replaces_multiple_peers() {
     }
     all.run_ms(3_000);
     assert_eq!(all.read(R1, "b").as_deref(), Some("2"));
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -284,7 +284,7 @@ fn learner_replicates_and_can_be_promoted() {
     all.restart(4);
     all.run_ms(1_000);
     assert_eq!(all.keys(4, R1), ["a"]);
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -316,7 +316,7 @@ fn lagging_store_gets_snapshot_after_compaction() {
     all.restart(away);
     all.run_ms(1_000);
     assert_eq!(all.keys(away, R1), keys);
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -348,7 +348,7 @@ fn split_creates_independent_regions() {
     all.write(R2, "z", "z");
     assert_eq!(all.read(R1, "a").as_deref(), Some("a"));
     assert_eq!(all.read(R2, "z").as_deref(), Some("z"));
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -410,7 +410,7 @@ fn split_and_snapshot_keep_all_column_families() {
         let wanted = ColumnFamily::ALL.map(|cf| (cf, b(key), b(&format!("1 in {}", cf.name()))));
         assert_eq!(data, wanted, "{region} on S{n}");
     }
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -467,7 +467,7 @@ fn store_catches_up_after_missed_split() {
     all.restart(away);
     all.run_ms(1_000);
     assert!(all.keys(away, R2).contains(&"n7".to_owned()));
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 /// A candidate in the new region requests a vote from a store that has not applied the split yet.
@@ -535,7 +535,7 @@ fn region_requests_split_at_size_limit() {
     all.deliver(leader, Input::FromScheduler(word));
     all.run_ms(500);
     assert_eq!(all.shape(leader, R1).epoch.version, 2);
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -578,7 +578,7 @@ fn session_dedup_survives_split_snapshot_and_restart() {
     assert_eq!(older, Ok(CommandResult::Append));
     let late = all.ask_session(R2, append(), Some((5, 1)));
     assert_eq!(late, Err(ReplyError::SessionAhead { seq: 2 }));
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -641,7 +641,7 @@ fn raft_facts_are_not_delayed_by_barrier() {
     });
     assert_eq!(of_reads.count(), 2, "{reported:?}");
     all.run_ms(100);
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -667,7 +667,7 @@ fn raft_state_limit_triggers_local_compaction() {
             .filter(|key| key.table() == types::disk::Table::RaftLog);
         assert!(logs.count() < 20);
     }
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 /// A store first gets a newer peer of R2, and then R1 from before the split. By the time it applies
@@ -735,5 +735,5 @@ fn deposed_leader_fails_all_overwritten_requests() {
         let is_stale = matches!(answers[0].result, Err(ReplyError::StaleCommand { .. }));
         assert!(is_stale, "{answers:?}");
     }
-    all.assert_sound();
+    all.assert_consistent();
 }

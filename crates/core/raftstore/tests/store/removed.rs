@@ -13,7 +13,7 @@ use raftstore::{Refused, rows::PeerState};
 use crate::harness::{Loop, R1, b, config, peer, raft};
 
 /// Long enough for every leaderless peer to run its stale peer check.
-const PATIENCE_MS: u64 = 15_000;
+const STALE_CHECK_MS: u64 = 15_000;
 
 fn options() -> StoreOptions {
     config(1, 1, 1).options
@@ -33,7 +33,7 @@ fn removed(region: &Region, id: u64) -> Input {
 
 impl Loop {
     /// The last `ValidatePeer` request that store `n` sent.
-    fn doubt_of(&self, n: u64) -> Option<ToScheduler> {
+    fn last_validate_peer(&self, n: u64) -> Option<ToScheduler> {
         let of_store = |(from, word): &&(StoreId, ToScheduler)| {
             *from == StoreId::new(n) && matches!(word, ToScheduler::ValidatePeer { .. })
         };
@@ -70,7 +70,7 @@ impl Loop {
         assert_eq!(self.node(n).raft_state(), None);
         let rows = self.node(n).disk.rows().size();
         assert_eq!(rows, 3, "ident, cycle and tombstone alone");
-        self.assert_sound();
+        self.assert_consistent();
     }
 }
 
@@ -91,7 +91,7 @@ fn left_alone() -> (Loop, u64, Region) {
     let without = all.shape(leader, R1);
     assert_eq!(without.peers, [on(7, 4), on(8, 5)]);
     all.cut.clear();
-    all.run_ms(PATIENCE_MS);
+    all.run_ms(STALE_CHECK_MS);
     (all, gone, without)
 }
 
@@ -102,7 +102,7 @@ fn orphaned_voter_is_destroyed_via_scheduler() {
     let (region, epoch) = (R1, view.region.epoch);
     let peer = peer(gone);
     assert_eq!(
-        all.doubt_of(gone),
+        all.last_validate_peer(gone),
         Some(ToScheduler::ValidatePeer {
             region,
             epoch,
@@ -120,7 +120,7 @@ fn orphaned_voter_is_destroyed_via_scheduler() {
     all.step(R1, OperatorStep::AddPeer { peer: on(9, gone) });
     all.run_ms(1_000);
     assert_eq!(all.keys(gone, R1), ["a", "b"]);
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -176,13 +176,13 @@ fn removed_peer_votes_until_member_sees_commit() {
     assert_eq!(without.peers.len(), 3);
     all.crash(leader, false);
     all.intercept = None;
-    all.run_ms(PATIENCE_MS);
-    assert!(all.doubt_of(gone).is_some());
+    all.run_ms(STALE_CHECK_MS);
+    assert!(all.last_validate_peer(gone).is_some());
     all.deliver(gone, removed(&without, gone));
     all.run_ms(500);
     all.cut.clear();
     all.write(R1, "b", "2");
-    all.run_ms(PATIENCE_MS);
+    all.run_ms(STALE_CHECK_MS);
     assert_eq!(all.shape(cut_off, R1).peers, without.peers);
     all.assert_tombstone(gone);
 }
@@ -198,13 +198,13 @@ fn peer_with_leader_ignores_removal_notice() {
     all.write(R1, "a", "1");
     all.step(R1, OperatorStep::AddLearner { peer: on(7, 4) });
     all.to_scheduler.clear();
-    all.run_ms(PATIENCE_MS);
+    all.run_ms(STALE_CHECK_MS);
     let leader = all.elect_in(R1);
     let mut without = all.shape(leader, R1);
     without.epoch.conf_ver += 1;
     without.peers = vec![peer(leader)];
     for n in (1..=4).filter(|n| *n != leader) {
-        assert_eq!(all.doubt_of(n), None);
+        assert_eq!(all.last_validate_peer(n), None);
         let id = if n == 4 { 7 } else { n };
         all.deliver(n, removed(&without, id));
         assert!(all.node(n).peer(R1).is_some());
@@ -212,14 +212,14 @@ fn peer_with_leader_ignores_removal_notice() {
     // A peer that reconnects to its leader before the scheduler responds is not removed either.
     let late = if leader == 2 { 3 } else { 2 };
     all.cut.insert(StoreId::new(late));
-    all.run_ms(PATIENCE_MS);
-    assert!(all.doubt_of(late).is_some());
+    all.run_ms(STALE_CHECK_MS);
+    assert!(all.last_validate_peer(late).is_some());
     all.cut.clear();
-    all.run_ms(PATIENCE_MS);
+    all.run_ms(STALE_CHECK_MS);
     all.deliver(late, removed(&without, late));
     assert!(all.node(late).peer(R1).is_some());
     all.write(R1, "b", "2");
-    all.assert_sound();
+    all.assert_consistent();
 }
 
 #[test]
@@ -230,8 +230,8 @@ fn isolated_learner_is_destroyed_via_scheduler() {
     all.run_ms(1_000);
     all.cut.insert(StoreId::new(4));
     all.step(R1, OperatorStep::RemovePeer { peer: on(7, 4) });
-    all.run_ms(PATIENCE_MS);
-    assert!(all.doubt_of(4).is_some());
+    all.run_ms(STALE_CHECK_MS);
+    assert!(all.last_validate_peer(4).is_some());
     let leader = all.elect_in(R1);
     let without = all.shape(leader, R1);
     all.cut.clear();
@@ -248,7 +248,7 @@ fn removed_leader_is_destroyed_via_scheduler() {
     all.cut.insert(StoreId::new(gone));
     all.run_ms(3_000);
     all.step(R1, OperatorStep::RemovePeer { peer: peer(gone) });
-    all.run_ms(PATIENCE_MS);
+    all.run_ms(STALE_CHECK_MS);
     let old = all.node(gone).peer(R1).expect("it does not know yet");
     assert_eq!(old.role, Role::Leader, "it need not hear its followers");
     let leader = all.elect_in(R1);
@@ -270,7 +270,7 @@ fn uninitialized_peer_ignores_older_membership() {
     all.run_ms(500);
     all.deliver(4, removed(&before, 9));
     assert!(all.node(4).peer(R1).is_some());
-    assert_eq!(all.doubt_of(4), None);
+    assert_eq!(all.last_validate_peer(4), None);
     assert_eq!(all.refused_orders(4), 1);
 }
 
@@ -387,5 +387,5 @@ fn learns_of_its_last_change(options: StoreOptions) {
     all.write(R1, "b", "2");
     assert_eq!(all.shape(leader, R1).peers, [peer(leader)]);
     assert_eq!(all.keys(leader, R1), ["a", "b"]);
-    all.assert_sound();
+    all.assert_consistent();
 }

@@ -113,5 +113,5 @@ fn fixed_membership_rejects_conf_changes() {
         let view = all.node(1).view();
         assert_eq!(view.region.epoch.conf_ver, 1, "{command:?}");
     }
-    all.assert_sound();
+    all.assert_consistent();
 }

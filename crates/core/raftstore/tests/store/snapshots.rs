@@ -129,7 +129,7 @@ impl Loop {
     }
 
     /// Reconnects the store and waits until it has all data.
-    fn come_back(&mut self) {
+    fn reconnect(&mut self) {
         self.cut.clear();
         for _ in 0..100 {
             self.run_ms(200);
@@ -149,7 +149,7 @@ impl Loop {
             assert_eq!(row.state, PeerState::Normal, "S{n}");
         }
         assert_eq!(self.snapshot(AWAY), SnapshotState::Idle);
-        self.assert_sound();
+        self.assert_consistent();
     }
 }
 
@@ -169,7 +169,7 @@ fn chunks_are_persisted_until_installed() {
     assert_eq!(all.snapshot(leader), sending);
     assert_eq!(all.keys(AWAY, R1), ["k000"], "the peer goes on meanwhile");
     all.intercept = None;
-    all.come_back();
+    all.reconnect();
     assert!(seen.borrow().chunks.keys().all(|nth| *nth <= 3));
     all.assert_done();
 }
@@ -199,7 +199,7 @@ fn state_stays_applying_until_last_batch() {
         .collect();
     assert!(moved.len() > 5, "{moved:?}");
     assert!(moved.is_sorted() && moved.last() == Some(&40), "{moved:?}");
-    all.come_back();
+    all.reconnect();
     all.assert_done();
 }
 
@@ -213,7 +213,7 @@ fn small_payload_is_sent_inline() {
     let leader = all.elect_in(R1);
     all.deliver(leader, Input::Options(whole));
     let seen = all.count_chunks(|_, _| true);
-    all.come_back();
+    all.reconnect();
     assert!(seen.borrow().chunks.is_empty());
     all.assert_done();
 }
@@ -222,7 +222,7 @@ fn small_payload_is_sent_inline() {
 fn ten_percent_chunk_loss_resends_at_most_a_quarter() {
     let mut all = behind(300);
     let seen = all.count_chunks(|before, _| before % 10 != 7);
-    all.come_back();
+    all.reconnect();
     let sent = seen.borrow();
     assert!(sent.chunks.len() > 60, "{} chunks", sent.chunks.len());
     let once: u64 = 100 * sent.chunks.len() as u64;
@@ -257,7 +257,7 @@ fn in_flight_chunk_is_not_resent() {
     let is_kept = matches!(state, SnapshotState::Sending { last: kept, .. } if kept == last);
     assert!(is_kept, "{state:?}");
     all.intercept = None;
-    all.come_back();
+    all.reconnect();
     all.assert_done();
 }
 
@@ -270,7 +270,7 @@ fn unstarted_transfer_switches_to_newer_snapshot() {
     let (second, _) = all.receive(1);
     assert!(second.index > first.index, "{first:?} {second:?}");
     all.intercept = None;
-    all.come_back();
+    all.reconnect();
     all.assert_done();
 }
 
@@ -286,7 +286,7 @@ fn receiver_resumes_after_restart() {
         "{state:?}"
     );
     let after = all.count_chunks(|_, _| true);
-    all.come_back();
+    all.reconnect();
     assert_eq!(seen.borrow().chunks.keys().max(), Some(&5));
     assert_eq!(after.borrow().chunks.keys().min(), Some(&5));
     all.assert_done();
@@ -306,7 +306,7 @@ fn corrupt_chunk_is_rejected_and_refetched() {
         }
         true
     });
-    all.come_back();
+    all.reconnect();
     assert_eq!(all.refused(AWAY, Refused::BadChunk), 1);
     all.assert_done();
 }
@@ -332,7 +332,7 @@ fn payload_checksum_catches_chunk_with_valid_crc() {
         }
         true
     });
-    all.come_back();
+    all.reconnect();
     assert_eq!(all.refused(AWAY, Refused::BadSnapshot), 1);
     all.assert_done();
 }
@@ -355,7 +355,7 @@ fn log_is_retained_only_during_active_transfer() {
     assert!(all.node(leader).view().truncated > last);
     assert_eq!(all.snapshot(leader), SnapshotState::Idle);
     all.intercept = None;
-    all.come_back();
+    all.reconnect();
     all.assert_done();
 }
 
@@ -398,7 +398,7 @@ fn compaction_ignores_receiver_that_never_fetches() {
     }
     assert!(all.node(leader).view().truncated > first);
     all.intercept = None;
-    all.come_back();
+    all.reconnect();
     all.assert_done();
 }
 
@@ -423,7 +423,7 @@ fn receiver_discards_chunks_when_snapshot_is_gone() {
         }
         true
     }));
-    all.come_back();
+    all.reconnect();
     assert!(*gone.borrow() > 0);
     all.assert_done();
 }
@@ -462,7 +462,7 @@ fn unrelated_transfer_messages_are_ignored() {
         assert_eq!(all.snapshot(AWAY), state);
     }
     all.intercept = None;
-    all.come_back();
+    all.reconnect();
     all.assert_done();
 }
 
@@ -483,7 +483,7 @@ fn new_leader_sends_snapshot_after_sender_crash() {
     }
     assert_eq!(all.keys(AWAY, R1).len(), 40);
     all.start(dead);
-    all.come_back();
+    all.reconnect();
     all.assert_done();
 }
 
@@ -517,7 +517,7 @@ fn reelected_leader_resumes_same_snapshot() {
     assert_eq!(all.leader_of(R1), Some(leader));
     assert!(all.node(leader).view().hard_state.term > term);
     let after = all.count_chunks(|_, _| true);
-    all.come_back();
+    all.reconnect();
     assert_eq!(seen.borrow().chunks.keys().max(), Some(&5));
     assert_eq!(after.borrow().chunks.keys().min(), Some(&5));
     all.assert_done();
@@ -548,7 +548,7 @@ fn completed_snapshot_from_stale_term_is_dropped() {
     assert_eq!(all.snapshot(AWAY), SnapshotState::Idle);
     assert_eq!((all.snapshot_rows(AWAY), all.keys(AWAY, R1).len()), (0, 1));
     all.intercept = None;
-    all.come_back();
+    all.reconnect();
     all.assert_done();
 }
 
@@ -573,7 +573,7 @@ fn post_split_snapshot_replaces_partial_one() {
         "the rows of the first are gone"
     );
     all.intercept = None;
-    all.come_back();
+    all.reconnect();
     all.run_ms(3_000);
     assert_eq!(all.keys(AWAY, R1).len(), 20);
     assert_eq!(all.keys(AWAY, R2).len(), 20);
@@ -598,7 +598,7 @@ fn two_stores_fetch_same_snapshot_concurrently() {
     };
     assert_eq!(all.snapshot(leader), sending);
     let seen = all.count_chunks(|before, _| before % 5 != 0);
-    all.come_back();
+    all.reconnect();
     all.run_ms(3_000);
     assert_eq!(all.keys(4, R1).len(), 40);
     assert!(seen.borrow().chunks.values().all(|times| *times >= 2));
@@ -622,7 +622,7 @@ fn stale_parent_snapshot_keeps_child_range_intact() {
         SnapshotState::Receiving { got: 2, .. }
     ));
     all.intercept = None;
-    all.come_back();
+    all.reconnect();
     all.run_ms(2_000);
     assert_eq!(all.keys(AWAY, R1).len(), 20);
     assert_eq!(all.keys(AWAY, R2).len(), 20);
@@ -632,7 +632,7 @@ fn stale_parent_snapshot_keeps_child_range_intact() {
 #[test]
 fn overlapping_stale_snapshot_is_rejected_and_resent() {
     let mut all = behind(40);
-    all.come_back();
+    all.reconnect();
     let joins = PeerMeta {
         id: PeerId::new(7),
         store: StoreId::new(4),
@@ -666,7 +666,7 @@ fn overlapping_stale_snapshot_is_rejected_and_resent() {
 #[test]
 fn manual_snapshot_replaces_up_to_date_log() {
     let mut all = behind(12);
-    all.come_back();
+    all.reconnect();
     let leader = all.elect_in(R1);
     let peers = all.shape(leader, R1).peers;
     let follower = peers.iter().find(|peer| peer.store.get() != leader);
@@ -689,7 +689,7 @@ fn cut_off(nth: u64, point: CrashPoint) -> (Loop, bool) {
     let mut all = behind(12);
     let nth = all.writes_done + nth;
     all.crash = Some(CrashPlan { nth, point });
-    all.come_back();
+    all.reconnect();
     let has_crashed = all.crash.is_none();
     all.crash = None;
     (all, has_crashed)
@@ -753,7 +753,7 @@ fn install_restarts_after_crash() {
     all.cut.insert(StoreId::new(AWAY));
     all.run_ms(500);
     assert_eq!(all.keys(AWAY, R1).len(), 40);
-    all.come_back();
+    all.reconnect();
     all.assert_done();
 }
 
@@ -787,7 +787,7 @@ fn raft_message_carries_only_snapshot_header() {
         }
         true
     }));
-    all.come_back();
+    all.reconnect();
     assert!(!sizes.borrow().is_empty());
     assert!(sizes.borrow().iter().all(|size| *size < 100), "{sizes:?}");
     assert_eq!(

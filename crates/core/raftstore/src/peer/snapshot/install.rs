@@ -112,8 +112,8 @@ impl Peer {
             installing.data = Data::default();
         }
         self.waiting.clear();
-        self.give_up_requests(snapshot.last.index, ctx);
-        self.refuse_overwritten(snapshot.last, ctx);
+        self.fail_pending(snapshot.last.index, ctx);
+        self.reject_overwritten(snapshot.last, ctx);
         let mut ops = self.removal();
         self.storage.reset(snapshot.last, snapshot.prefix_hash);
         ops.extend(self.storage.reset_ops());
@@ -129,28 +129,28 @@ impl Peer {
     }
 
     /// Restarts an installation that was interrupted by a crash.
-    pub(crate) fn install_again(&mut self, installing: Installing, ctx: &PeerContext<'_>) {
+    pub(crate) fn restart_install(&mut self, installing: Installing, ctx: &PeerContext<'_>) {
         self.installing = Some(Box::new(installing));
-        self.move_portion(ctx);
+        self.install_next_batch(ctx);
     }
 
     /// Stages the next batch of snapshot pairs. Returns `false` if none remain.
-    pub(in crate::peer) fn move_portion(&mut self, ctx: &PeerContext<'_>) -> bool {
+    pub(in crate::peer) fn install_next_batch(&mut self, ctx: &PeerContext<'_>) -> bool {
         let Some(mut installing) = self.installing.take() else {
             return false;
         };
         let is_moving = !installing.is_moved;
         if is_moving {
-            self.stage_portion(&mut installing, ctx);
+            self.stage_batch(&mut installing, ctx);
         }
         self.installing = Some(installing);
         is_moving
     }
 
-    fn stage_portion(&mut self, installing: &mut Installing, ctx: &PeerContext<'_>) {
+    fn stage_batch(&mut self, installing: &mut Installing, ctx: &PeerContext<'_>) {
         let bytes = u64::from(ctx.options.snapshot_chunk_bytes);
         let after = installing.moved_to.as_ref();
-        let mut ops = installing.data.portion(after, bytes);
+        let mut ops = installing.data.next_batch(after, bytes);
         installing.moved += ops.rows.len() as u64;
         installing.is_moved = ops.is_last;
         let mut applied = self.flushed;
@@ -181,7 +181,7 @@ impl Peer {
 
     /// The region whose range this peer owns. During an installation, this is the snapshot's
     /// region.
-    pub(crate) fn claims(&self) -> Option<&Region> {
+    pub(crate) fn owned_region(&self) -> Option<&Region> {
         let installing = self.installing.as_ref();
         let region = installing.map_or(&self.region, |installing| &installing.region);
         (!region.peers.is_empty()).then_some(region)
@@ -192,7 +192,7 @@ impl Peer {
     /// belongs to other regions.
     pub(crate) fn removal(&self) -> Vec<RowOp> {
         let Region { start, end, .. } = &self.region;
-        let mut ops = match (self.rules.data_to_clear)(self.is_initialised()) {
+        let mut ops = match (self.rules.data_to_clear)(self.is_initialized()) {
             Cleared::Nothing => Vec::new(),
             Cleared::OwnPairs => self.data.removal(start, end),
             Cleared::WholeRange => data::clear(ColumnFamily::ALL, start, end),

@@ -113,13 +113,13 @@ impl Receiving {
     }
 
     /// Whether all chunks have arrived and the payload is valid.
-    pub(crate) fn is_whole(&self) -> bool {
-        self.is_complete() && self.payload.is_whole(&self.head)
+    pub(crate) fn is_valid(&self) -> bool {
+        self.is_complete() && self.payload.is_valid(&self.head)
     }
 
     /// Returns the payload, or `None` if it is incomplete or corrupt.
     pub(super) fn into_payload(self) -> Option<Unpacked> {
-        let is_whole = self.is_whole();
+        let is_whole = self.is_valid();
         self.payload.finish().filter(|_| is_whole)
     }
 
@@ -203,7 +203,7 @@ impl Peer {
     }
 
     /// Handles a response from the sender. A corrupt chunk is rejected and requested again.
-    pub(crate) fn take_answer(
+    pub(crate) fn on_transfer_response(
         &mut self,
         last: LogPosition,
         message: &TransferMessage,

@@ -19,21 +19,21 @@ use crate::{
 };
 
 /// The approximate maximum number of bytes encoded per step. Encoding blocks the whole store.
-const MADE_AT_ONCE: u64 = 128 << 10;
+const STEP_BYTES_MAX: u64 = 128 << 10;
 /// The maximum size of one step, in chunks.
-const CHUNKS_AT_ONCE: u64 = 4;
+const STEP_CHUNKS_MAX: u64 = 4;
 /// The pause between steps, in microseconds, which lets the store do other work.
 const PAUSE_US: u64 = 1_000;
 /// How long to wait before resending an unanswered offer, in minimum election timeouts. The
 /// receiver responds immediately, so its clock rate does not matter.
-const OFFER_LOST_AFTER: u64 = 2;
+const OFFER_TIMEOUT: u64 = 2;
 /// How long a running transfer may go without a request before it fails, in minimum election
 /// timeouts. The receiver sends one request per timeout on its own clock, which may be the slowest.
-const TRANSFER_LOST_AFTER: u64 = 2 * ClockRate::DRIFT_MAX;
+const TRANSFER_TIMEOUT: u64 = 2 * ClockRate::DRIFT_MAX;
 /// How long a leader retains a snapshot, or the entries after it, for an unresponsive follower, in
 /// minimum election timeouts. A follower that returns in time resumes where it left off. A running
 /// transfer retains its snapshot until the transfer times out.
-const KEPT_FOR: u64 = 4;
+const RETENTION_TIMEOUT: u64 = 4;
 
 /// A cached snapshot that followers can fetch.
 #[derive(Debug, Clone, Serialize)]
@@ -65,7 +65,7 @@ impl Kept {
     /// Whether the snapshot was generated or fetched from recently. An offer alone does not count,
     /// because compaction must not wait for followers that reject the snapshot.
     fn is_in_use(&self, ctx: &PeerContext<'_>) -> bool {
-        !is_silent(self.used, KEPT_FOR, ctx)
+        !has_timed_out(self.used, RETENTION_TIMEOUT, ctx)
     }
 
     /// Returns the response to a chunk request, or `None` if no response is needed.
@@ -107,8 +107,8 @@ impl Making {
             return None;
         }
         self.due = ctx.now.plus(PAUSE_US);
-        let chunks = CHUNKS_AT_ONCE * u64::from(ctx.options.snapshot_chunk_bytes);
-        self.packer.step(MADE_AT_ONCE.min(chunks))
+        let chunks = STEP_CHUNKS_MAX * u64::from(ctx.options.snapshot_chunk_bytes);
+        self.packer.step(STEP_BYTES_MAX.min(chunks))
     }
 }
 
@@ -139,7 +139,7 @@ pub(in crate::peer) struct Sending {
 
 impl Sending {
     /// When the next snapshot generation step is due.
-    pub(in crate::peer) fn making_due(&self) -> Option<StoreTime> {
+    pub(in crate::peer) fn next_generation_step(&self) -> Option<StoreTime> {
         self.making.as_ref().map(|making| making.due)
     }
 
@@ -152,7 +152,7 @@ impl Sending {
     }
 
     /// Records a message from a follower.
-    pub(in crate::peer) fn heard(&mut self, from: PeerId, ticks: u64) {
+    pub(in crate::peer) fn record_contact(&mut self, from: PeerId, ticks: u64) {
         if let Some(heard) = self.catching_up.get_mut(&from) {
             *heard = ticks;
         }
@@ -201,7 +201,7 @@ impl Peer {
         let needed = self.snapshot_needed();
         let last = self
             .find_snapshot(needed, ctx)
-            .or_else(|| self.make_snapshot(needed, ctx));
+            .or_else(|| self.generate_snapshot(needed, ctx));
         if last.is_none() && self.sending.making.is_some() {
             return;
         }
@@ -242,7 +242,7 @@ impl Peer {
     }
 
     /// Advances snapshot generation. Returns the snapshot's last index once it is complete.
-    fn make_snapshot(&mut self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
+    fn generate_snapshot(&mut self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
         let epoch = self.region.epoch;
         let begun = self.sending.making.take();
         let is_of_use =
@@ -345,7 +345,7 @@ impl Peer {
     pub(in crate::peer) fn watch_snapshots(&mut self, ctx: &PeerContext<'_>) {
         if self.raft.role() == Role::Leader {
             self.close_transfers(ctx);
-            self.watch_catching_up(ctx);
+            self.prune_catching_up(ctx);
         } else {
             self.sending.open.clear();
             self.sending.wanted.clear();
@@ -378,11 +378,11 @@ impl Peer {
                 return false;
             }
             let timeouts = if transfer.is_running {
-                TRANSFER_LOST_AFTER
+                TRANSFER_TIMEOUT
             } else {
-                OFFER_LOST_AFTER
+                OFFER_TIMEOUT
             };
-            let is_lost = is_silent(transfer.heard, timeouts, ctx);
+            let is_lost = has_timed_out(transfer.heard, timeouts, ctx);
             if is_lost {
                 lost.push(*to);
             }
@@ -399,14 +399,14 @@ impl Peer {
     }
 
     /// Stops tracking followers that have caught up, need another snapshot, or are unresponsive.
-    fn watch_catching_up(&mut self, ctx: &PeerContext<'_>) {
+    fn prune_catching_up(&mut self, ctx: &PeerContext<'_>) {
         let log = self.raft.log();
         let sent_from_log = log.truncated().index..log.last_index();
         self.sending.catching_up.retain(|id, heard| {
             let mut followers = self.raft.progress();
             let follower = followers.find(|follower| follower.id() == *id);
             let lacks = |follower: &Progress| sent_from_log.contains(&follower.matched());
-            !is_silent(*heard, KEPT_FOR, ctx) && follower.is_some_and(lacks)
+            !has_timed_out(*heard, RETENTION_TIMEOUT, ctx) && follower.is_some_and(lacks)
         });
     }
 
@@ -428,7 +428,7 @@ impl Peer {
 }
 
 /// Whether `timeouts` minimum election timeouts have passed since the tick `since`.
-fn is_silent(since: u64, timeouts: u64, ctx: &PeerContext<'_>) -> bool {
+fn has_timed_out(since: u64, timeouts: u64, ctx: &PeerContext<'_>) -> bool {
     ctx.ticks.saturating_sub(since) >= timeouts * u64::from(ctx.options.election_ticks)
 }
 

@@ -54,7 +54,7 @@ fn snapshot_is_generated_incrementally() {
     let (last, _) = all.receive(0);
     assert!(last.index < all.node(leader).view().applied);
     all.intercept = None;
-    all.come_back();
+    all.reconnect();
     assert_eq!(all.keys(AWAY, R1).len() as u64, 40 + LARGE + 1);
     all.assert_done();
 }

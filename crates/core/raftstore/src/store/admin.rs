@@ -26,7 +26,7 @@ impl Store {
         let is_fixed = self.options.dialect.fixed_membership && command.changes_members();
         let mut result = Err(AdminError::NoPeer(self.id));
         if is_fixed || matches!(command, AdminCommand::ChangePeers { .. }) {
-            self.refuse(Refused::AdminCommand);
+            self.reject(Refused::AdminCommand);
             result = Err(AdminError::Unsupported);
         } else if self.peers.contains_key(region) {
             self.with_peer(*region, output, |peer, ctx| {
@@ -34,7 +34,7 @@ impl Store {
                 peer.drain(ctx)
             })?;
         } else {
-            self.refuse(Refused::AdminCommand);
+            self.reject(Refused::AdminCommand);
         }
         output.admin_replies.push(AdminReply {
             request: self.last_event,
@@ -52,7 +52,7 @@ impl Store {
             FromScheduler::Step { step, .. }
                 if step.changes_members() && self.options.dialect.fixed_membership =>
             {
-                self.refuse(Refused::AdminCommand);
+                self.reject(Refused::AdminCommand);
                 Ok(())
             }
             FromScheduler::Step {
@@ -77,9 +77,7 @@ impl Store {
                 })
             }),
             FromScheduler::PeerIds { change, first } => self.resume_change(change, *first, output),
-            FromScheduler::Removed { region, peer } => {
-                self.ask_later_members(region, *peer, output)
-            }
+            FromScheduler::Removed { region, peer } => self.confirm_removal(region, *peer, output),
         }
     }
 
@@ -95,7 +93,7 @@ impl Store {
             peer.raft.role() == Role::Leader && peer.region.epoch == epoch && !peer.is_blocked()
         };
         if !self.peers.get(&region).is_some_and(is_current) {
-            self.refuse(Refused::StaleOrder);
+            self.reject(Refused::StaleOrder);
             return Ok(());
         }
         self.with_peer(region, output, |peer, ctx| {
@@ -137,7 +135,7 @@ impl Store {
     /// The report is rejected if a leader has contacted the peer since it asked the scheduler, or
     /// if the peer is waiting for its first snapshot. In both cases, it may have joined after the
     /// membership that the scheduler reported.
-    fn ask_later_members(
+    fn confirm_removal(
         &mut self,
         without: &Region,
         gone: PeerId,
@@ -145,17 +143,17 @@ impl Store {
     ) -> Result<(), Stop> {
         let is_removed = |peer: &&Peer| {
             peer.name.id == gone
-                && peer.is_in_doubt()
+                && peer.may_be_stale()
                 && !peer.is_blocked()
                 && peer.region.epoch.conf_ver < without.epoch.conf_ver
                 && without.peer(gone).is_none()
         };
         if self.peers.get(&without.id).filter(is_removed).is_none() {
-            self.refuse(Refused::StaleOrder);
+            self.reject(Refused::StaleOrder);
             return Ok(());
         }
         self.with_peer(without.id, output, |peer, ctx| {
-            peer.ask_whether_removed(&without.peers, ctx);
+            peer.probe_membership(&without.peers, ctx);
             Ok(())
         })
     }
