@@ -105,7 +105,7 @@ fn pick<'a>(
     let map = ctx.cluster.map();
     let is_free = |id: &RegionId| {
         let is_healthy = map.get(*id).is_some_and(RegionInfo::is_healthy);
-        is_healthy && ctx.cluster.is_heard(*id) && operators.get(*id).is_none()
+        is_healthy && ctx.cluster.has_heartbeat(*id) && operators.get(*id).is_none()
     };
     let free: Vec<RegionId> = regions.into_iter().filter(is_free).collect();
     map.get(rng.pick(&free)?)

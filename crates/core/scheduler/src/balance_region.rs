@@ -39,7 +39,7 @@ pub fn plan(
         return None;
     }
     let stores = ctx.cluster.stores().iter();
-    let stores = stores.filter(|store| store.takes_part(ctx.options, ctx.now));
+    let stores = stores.filter(|store| store.is_schedulable(ctx.options, ctx.now));
     let mut stores: Vec<(u64, StoreId)> = stores
         .map(|store| {
             let (comes, goes) = operators.influence(ctx.cluster, store.id);
@@ -81,7 +81,7 @@ fn pick<'a>(
         map.get(*id).is_some_and(|info| {
             info.region.peers.len() as u64 == ctx.options.max_replicas
                 && info.leader.is_some()
-                && ctx.cluster.is_heard(*id)
+                && ctx.cluster.has_heartbeat(*id)
                 && operators.get(*id).is_none()
         })
     };

@@ -47,7 +47,7 @@ impl Scheduler {
     /// # Errors
     ///
     /// See [`Scheduler::boot`].
-    pub fn boot_by(
+    pub fn boot_with_rules(
         config: &BootConfig,
         rules: &'static Rules,
         image: &DiskImage,
@@ -100,7 +100,7 @@ impl Scheduler {
             durable: Cycle::ZERO,
             refused: SortedMap::new(),
         };
-        if let Err(refused) = scheduler.choose(config.rules.as_deref()) {
+        if let Err(refused) = scheduler.select_rules(config.rules.as_deref()) {
             scheduler.refused.insert(refused, 1);
         }
         let mut first = Vec::new();

@@ -62,7 +62,7 @@ impl Cluster {
 
     /// Whether `region` has sent a heartbeat since the scheduler started.
     #[must_use]
-    pub fn is_heard(&self, region: RegionId) -> bool {
+    pub fn has_heartbeat(&self, region: RegionId) -> bool {
         self.heard.contains_key(&region)
     }
 
@@ -138,7 +138,7 @@ impl Cluster {
         let is_enough = |heard: u64, all: u64| heard * 5 >= all * 4;
         let mut of_store: SortedMap<StoreId, (u64, u64)> = SortedMap::new();
         for info in self.map.iter() {
-            let is_heard = u64::from(self.is_heard(info.id()));
+            let is_heard = u64::from(self.has_heartbeat(info.id()));
             for peer in &info.region.peers {
                 let counts = of_store.entry(peer.store).or_default();
                 counts.0 += is_heard;

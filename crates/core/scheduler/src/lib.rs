@@ -6,7 +6,7 @@
 //! * [`cluster`] holds the reported state in [`cluster_map`] and [`stores`]. [`heartbeat`]
 //!   validates the reports.
 //! * [`operator`] and [`operators`] execute changes step by step. [`steps`] plans them for
-//!   [`repair`], [`balance_region`], [`balance_leader`] and user requests ([`by_hand`]).
+//!   [`repair`], [`balance_region`], [`balance_leader`] and user requests ([`manual`]).
 //! * [`ids`] allocates IDs, each only after its reservation is durable.
 //! * [`rules`] holds the decisions that an injected bug can replace.
 //!
@@ -71,12 +71,12 @@
 pub mod balance_leader;
 pub mod balance_region;
 mod boot;
-pub mod by_hand;
 pub mod cluster;
 pub mod cluster_map;
 pub mod heartbeat;
 pub mod ids;
 pub mod inherit;
+pub mod manual;
 pub mod operator;
 pub mod operators;
 pub mod patrol;

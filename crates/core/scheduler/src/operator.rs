@@ -97,7 +97,7 @@ impl Operator {
     /// execute.
     #[must_use]
     pub fn replacing(mut self, other: Self) -> Self {
-        let last = other.left().first().cloned();
+        let last = other.remaining_steps().first().cloned();
         self.sent_before = other.sent_before;
         self.sent_before.extend(last);
         self
@@ -108,7 +108,7 @@ impl Operator {
     /// - A leadership transfer blocks writes, and the leader may be unable to reach the target.
     /// - A split may be impossible now (fewer than two keys), and should not happen much later.
     fn start_step(&mut self, now: StoreTime) {
-        self.deadline = match self.left().first() {
+        self.deadline = match self.remaining_steps().first() {
             Some(OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. }) => {
                 self.latest_deadline.min(later(now, self.leader_step_us))
             }
@@ -149,14 +149,14 @@ impl Operator {
 
     /// The remaining steps.
     #[must_use]
-    pub fn left(&self) -> &[OperatorStep] {
+    pub fn remaining_steps(&self) -> &[OperatorStep] {
         self.steps.get(self.done as usize..).unwrap_or_default()
     }
 
     /// The store that receives a replica, a promotion or leadership in the current step.
     #[must_use]
     pub fn receiver(&self) -> Option<StoreId> {
-        match self.left().first()? {
+        match self.remaining_steps().first()? {
             OperatorStep::AddPeer { peer }
             | OperatorStep::AddLearner { peer }
             | OperatorStep::PromoteLearner { peer }
@@ -177,11 +177,15 @@ impl Operator {
     /// Advances past the steps that a new region heartbeat shows as complete, and returns the next
     /// action.
     pub fn next_action(&mut self, info: &RegionInfo, rules: &Rules, now: StoreTime) -> NextAction {
-        while self.left().first().is_some_and(|it| self.is_done(it, info)) {
+        while self
+            .remaining_steps()
+            .first()
+            .is_some_and(|it| self.is_done(it, info))
+        {
             self.done += 1;
             self.start_step(now);
         }
-        let Some(step) = self.left().first().cloned() else {
+        let Some(step) = self.remaining_steps().first().cloned() else {
             return NextAction::End(OperatorEnd::Finished);
         };
         if now >= self.deadline {

@@ -60,7 +60,7 @@ impl Operators {
     pub fn next_deadline(&self, ctx: &PlanContext<'_>) -> Option<StoreTime> {
         let ends = self.running.values().map(|operator| {
             let receiver = operator.receiver();
-            let silent_at = receiver.and_then(|store| ctx.out_of_reach_at(store));
+            let silent_at = receiver.and_then(|store| ctx.unreachable_at(store));
             silent_at.map_or(operator.deadline(), |at| at.min(operator.deadline()))
         });
         ends.min()
@@ -174,7 +174,7 @@ impl Operators {
         let expired = self.running.values().filter_map(|operator| {
             let region = operator.region();
             let receiver = operator.receiver();
-            let silent_at = receiver.and_then(|store| ctx.out_of_reach_at(store));
+            let silent_at = receiver.and_then(|store| ctx.unreachable_at(store));
             if ctx.cluster.map().get(region).is_none() && !operator.awaits_split_report() {
                 Some((region, OperatorEnd::RegionGone))
             } else if ctx.now >= operator.deadline() {
@@ -197,7 +197,7 @@ impl Operators {
             let Some(info) = cluster.map().get(operator.region()) else {
                 continue;
             };
-            for step in operator.left() {
+            for step in operator.remaining_steps() {
                 match step {
                     OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer }
                         if peer.store == store && info.region.peer(peer.id).is_none() =>

@@ -24,7 +24,7 @@ pub const INTERVAL_MIN_US: u64 = 10_000;
 /// The maximum interval between balancer runs (TinyKV: `MaxScheduleInterval`).
 pub const INTERVAL_MAX_US: u64 = 5_000_000;
 /// The number of planning attempts per balancer run (TinyKV: `maxScheduleRetries`).
-pub const TRIES: u32 = 10;
+pub const PLAN_ATTEMPTS_MAX: u32 = 10;
 /// The time after which scheduling starts even if too few regions have sent a heartbeat (TinyKV:
 /// `collectTimeout`).
 pub const PREPARE_US: u64 = 300_000_000;
@@ -77,7 +77,7 @@ impl PatrolTimers {
 /// Whether to remove `peer`, which may never receive any data. True if it is a learner or if
 /// removing it shrinks the quorum: going from four voters to three lowers the quorum from three to
 /// two, but going from three to two does not.
-fn is_harmful(info: &RegionInfo, peer: PeerMeta) -> bool {
+fn should_remove_orphan(info: &RegionInfo, peer: PeerMeta) -> bool {
     info.is_learner(peer.id) || info.voters().count().is_multiple_of(2)
 }
 
@@ -89,7 +89,7 @@ impl Scheduler {
     /// Cancels operators that cannot succeed, and runs repair and balancing if they are due.
     pub(crate) fn patrol(&mut self, output: &mut Output) {
         for (region, end) in self.operators.expired(&self.context()) {
-            self.give_up(region, end, output);
+            self.cancel_operator(region, end, output);
         }
         let waited = self.now >= later(self.started, PREPARE_US);
         self.is_prepared = self.is_prepared || waited || self.cluster.has_enough_heartbeats();
@@ -101,18 +101,18 @@ impl Scheduler {
             self.repair(output);
         }
         if self.options.balance_leader && self.now >= self.timers.leaders.at {
-            let found = (0..TRIES).any(|_| self.balance_leader(output));
+            let found = (0..PLAN_ATTEMPTS_MAX).any(|_| self.balance_leader(output));
             self.timers.leaders.reschedule(found, self.now);
         }
         if self.options.balance_region && self.now >= self.timers.regions.at {
-            let found = (0..TRIES).any(|_| self.balance_region(output));
+            let found = (0..PLAN_ATTEMPTS_MAX).any(|_| self.balance_region(output));
             self.timers.regions.reschedule(found, self.now);
         }
     }
 
     /// Cancels an operator that cannot succeed, and removes the replica that it added. TinyKV keeps
     /// this replica, which then counts toward the quorum size although it may never have any data.
-    fn give_up(&mut self, region: RegionId, end: OperatorEnd, output: &mut Output) {
+    fn cancel_operator(&mut self, region: RegionId, end: OperatorEnd, output: &mut Output) {
         let added_peer = self.operators.get(region).and_then(Operator::added_peer);
         self.operators.end(region, end);
         let info = self.cluster.map().get(region).cloned();
@@ -124,7 +124,7 @@ impl Scheduler {
 
     /// Called before a region's operator is canceled or replaced. Marks any extra replica that it
     /// added for later removal, unless the next operator adds the same one (`next`).
-    pub(crate) fn note_unwanted(&mut self, region: RegionId, next: Option<PeerMeta>) {
+    pub(crate) fn mark_orphan_peer(&mut self, region: RegionId, next: Option<PeerMeta>) {
         let added_peer = self.operators.get(region).and_then(Operator::added_peer);
         let Some(added_peer) = added_peer.filter(|it| next != Some(*it)) else {
             return;
@@ -163,9 +163,9 @@ impl Scheduler {
         usize::try_from(self.options.max_replicas).unwrap_or(usize::MAX)
     }
 
-    /// Removes the replica added by a canceled operator if `is_harmful` holds for it. The leader
-    /// may add the replica after the cancellation, so this runs on every heartbeat. Does nothing
-    /// while the region has another operator.
+    /// Removes the replica added by a canceled operator if `should_remove_orphan` holds for it. The
+    /// leader may add the replica after the cancellation, so this runs on every heartbeat. Does
+    /// nothing while the region has another operator.
     pub(crate) fn remove_added_replica(&mut self, info: &RegionInfo, output: &mut Output) {
         let region = info.id();
         let unwanted = self.unwanted.get(&region).copied();
@@ -178,7 +178,7 @@ impl Scheduler {
         }
         self.unwanted.remove(&region);
         let steps = steps::remove_peer(&self.context(), info, peer.store, None);
-        if let Some(steps) = steps.filter(|_| is_harmful(info, peer)) {
+        if let Some(steps) = steps.filter(|_| should_remove_orphan(info, peer)) {
             self.start_operator(info, OperatorReason::RemoveExtra, steps, output);
         }
     }
@@ -223,7 +223,7 @@ impl Scheduler {
     }
 
     fn repair_region(&mut self, region: RegionId, output: &mut Output) {
-        let is_free = self.cluster.is_heard(region) && self.operators.get(region).is_none();
+        let is_free = self.cluster.has_heartbeat(region) && self.operators.get(region).is_none();
         let Some(info) = self.cluster.map().get(region).filter(|_| is_free) else {
             return;
         };

@@ -21,10 +21,10 @@ use types::{
 };
 
 use crate::{
-    by_hand,
     cluster::Cluster,
     heartbeat,
     ids::Ids,
+    manual,
     operator::Operator,
     operators::Operators,
     patrol::PatrolTimers,
@@ -144,7 +144,7 @@ impl Scheduler {
                 self.timers = PatrolTimers::starting_at(self.now);
                 Ok(())
             }
-            Input::Rules(name) => self.choose(name.as_deref()),
+            Input::Rules(name) => self.select_rules(name.as_deref()),
             Input::Message(_)
             | Input::Request(_)
             | Input::Admin(_)
@@ -154,7 +154,7 @@ impl Scheduler {
     }
 
     /// Switches to the named rules, or to the correct ones if `name` is `None`.
-    pub(crate) fn choose(&mut self, name: Option<&str>) -> Result<(), Refused> {
+    pub(crate) fn select_rules(&mut self, name: Option<&str>) -> Result<(), Refused> {
         let find = |name| self.rule_registry.find(name);
         self.table = name
             .map_or(Some(&CORRECT), find)
@@ -187,7 +187,7 @@ impl Scheduler {
         if silence_us >= self.options.disconnected_us {
             // No store has reached the scheduler for a while, so the scheduler itself was probably
             // partitioned. Do not count this time against the stores.
-            self.cluster.stores_mut().subtract_silence(silence_us);
+            self.cluster.stores_mut().exclude_downtime(silence_us);
         }
         let (store, is_known) = self.cluster.stores_mut().get_or_add(from, self.now);
         store.heard_at = self.now;
@@ -375,7 +375,7 @@ impl Scheduler {
             OperatorRequest::TakeOffline { store } => self.set_state(store, StoreState::Offline),
             OperatorRequest::BringOnline { store } => self.set_state(store, StoreState::Up),
             OperatorRequest::Cancel { region } => self.cancel(region, output),
-            _ => self.start_by_hand(event, request, output),
+            _ => self.start_manual(event, request, output),
         };
         output.admin_replies.push(AdminReply {
             request: event,
@@ -386,7 +386,7 @@ impl Scheduler {
 
     fn cancel(&mut self, region: RegionId, output: &mut Output) -> Result<AdminState, AdminError> {
         self.operators.get(region).ok_or(AdminError::NoOperator)?;
-        self.note_unwanted(region, None);
+        self.mark_orphan_peer(region, None);
         self.operators.end(region, OperatorEnd::CalledOff);
         if let Some(info) = self.cluster.map().get(region).cloned() {
             self.remove_added_replica(&info, output);
@@ -394,7 +394,7 @@ impl Scheduler {
         Ok(AdminState::Done)
     }
 
-    fn start_by_hand(
+    fn start_manual(
         &mut self,
         event: EventId,
         request: &OperatorRequest,
@@ -403,8 +403,8 @@ impl Scheduler {
         let region = request.region().ok_or(AdminError::Unsupported)?;
         let info = self.cluster.map().get(region).cloned();
         let info = info.ok_or(AdminError::SchedulerNotReady)?;
-        let new = by_hand::needs_id(request).then(|| self.new_peer_id());
-        let mut steps = by_hand::steps(&self.context(), &info, request, new.flatten())?;
+        let new = manual::needs_id(request).then(|| self.new_peer_id());
+        let mut steps = manual::steps(&self.context(), &info, request, new.flatten())?;
         let mut requests = vec![event];
         if matches!(request, OperatorRequest::Split { .. }) {
             // A split does not cancel a move. The move continues after it, in both regions.
@@ -448,7 +448,7 @@ impl Scheduler {
     }
 
     fn run_operator(&mut self, info: &RegionInfo, operator: Operator, output: &mut Output) {
-        self.note_unwanted(info.id(), operator.added_peer());
+        self.mark_orphan_peer(info.id(), operator.added_peer());
         self.operators.start(operator);
         let step = self.operators.dispatch(info, self.table, self.now);
         output.from_scheduler.extend(step);

@@ -28,7 +28,7 @@ impl PlanContext<'_> {
     /// The time at which `store` becomes unreachable if it sends no more messages, or `None` if the
     /// store is unknown.
     #[must_use]
-    pub fn out_of_reach_at(&self, store: StoreId) -> Option<StoreTime> {
+    pub fn unreachable_at(&self, store: StoreId) -> Option<StoreTime> {
         let store = self.cluster.stores().get(store)?;
         let at = store
             .heard_at

@@ -52,7 +52,7 @@ impl StoreInfo {
 
     /// Whether the store takes part in balancing: it is neither down nor offline (TinyKV 3C).
     #[must_use]
-    pub fn takes_part(&self, options: &SchedulerOptions, now: StoreTime) -> bool {
+    pub fn is_schedulable(&self, options: &SchedulerOptions, now: StoreTime) -> bool {
         self.state == StoreState::Up && self.health(options, now) != StoreHealth::Down
     }
 
@@ -86,7 +86,7 @@ impl Stores {
     }
 
     /// Advances every store's `heard_at` by `us`, to exclude that period from health checks.
-    pub(crate) fn subtract_silence(&mut self, us: u64) {
+    pub(crate) fn exclude_downtime(&mut self, us: u64) {
         for store in self.0.values_mut() {
             let heard_at = store.heard_at.get().saturating_add(us).min(MAX_SAFE);
             store.heard_at = StoreTime::new(heard_at);
@@ -123,6 +123,6 @@ mod tests {
         assert!(store.can_receive(&options, StoreTime::ZERO));
         store.state = StoreState::Offline;
         assert!(!store.can_receive(&options, StoreTime::ZERO));
-        assert!(!store.takes_part(&options, StoreTime::ZERO));
+        assert!(!store.is_schedulable(&options, StoreTime::ZERO));
     }
 }

@@ -23,7 +23,7 @@ impl Scheduler {
             pending: info.pending.clone(),
             learners: info.learners.clone(),
             approximate_size: info.approximate_size,
-            is_heard: self.cluster.is_heard(info.id()),
+            is_heard: self.cluster.has_heartbeat(info.id()),
         });
         let running = self.operators.running();
         SchedulerView {

@@ -13,7 +13,7 @@ use types::{
 };
 
 use crate::{
-    patrol::{ObedientLeaders, on_three_stores},
+    patrol::{MockLeaders, on_three_stores},
     support::{
         EVENT, Rig, asks_split, config, epoch, first_region, heartbeat, passive, peer, region,
         store,
@@ -78,7 +78,7 @@ fn x21_accepting_all_heartbeats_restores_stale_map() {
 /// Counts the steps sent to a nearly balanced cluster between 100 s and 200 s.
 fn steps_of_a_balanced_cluster(rules: &'static Rules, options: SchedulerOptions) -> u64 {
     let rig = Rig::by(config(options), rules);
-    let mut cluster = ObedientLeaders::new(rig, on_three_stores(5));
+    let mut cluster = MockLeaders::new(rig, on_three_stores(5));
     for _ in 0..100 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
@@ -118,7 +118,7 @@ fn stale_operator_continues_without_conf_ver_check() {
         rig.stores_report(&[4]);
         rig.region_heartbeat(&heartbeat(&first_region()));
         let (region, to) = (first_region().id, store(4));
-        rig.by_hand(OperatorRequest::MovePeer {
+        rig.request_operator(OperatorRequest::MovePeer {
             region,
             from: store(3),
             to,

@@ -51,7 +51,7 @@ fn ids_are_not_allocated_before_reservation() {
         region: first_region().id,
         store: store(4),
     };
-    assert_eq!(rig.by_hand(request.clone()), []);
+    assert_eq!(rig.request_operator(request.clone()), []);
     assert_eq!(rig.scheduler.refused()[&Refused::NoIds], 1);
     assert_eq!(rig.scheduler.refused()[&Refused::Impossible], 1);
     rig.close_write();
@@ -60,7 +60,7 @@ fn ids_are_not_allocated_before_reservation() {
         .expect("ids are reserved now");
     // IDs up to 4 are already used by stores 1 to 4, peers 1 to 3 and region 1.
     assert_eq!(named(&message), [6, 7, 8, 5]);
-    assert_eq!(rig.by_hand(request).len(), 1);
+    assert_eq!(rig.request_operator(request).len(), 1);
 }
 
 /// Requests IDs while crashing the scheduler at write `crash_at` and again two writes later. The
@@ -150,7 +150,7 @@ fn restart_restores_stores_and_regions() {
     let mut rig = Rig::new(passive());
     rig.stores_report(&[1, 2, 3, 4, 5]);
     rig.region_heartbeat(&heartbeat(&first_region()));
-    rig.by_hand(OperatorRequest::TakeOffline { store: store(5) });
+    rig.request_operator(OperatorRequest::TakeOffline { store: store(5) });
     let kept = |rig: &Rig| {
         let view = rig.scheduler.view();
         let stores = view.stores.iter().map(|it| (it.store, it.state));
@@ -161,7 +161,7 @@ fn restart_restores_stores_and_regions() {
     assert_eq!(before.0[4], (store(5), StoreState::Offline));
     rig.restart().expect("its disk is sound");
     assert_eq!(kept(&rig), before);
-    rig.by_hand(OperatorRequest::BringOnline { store: store(5) });
+    rig.request_operator(OperatorRequest::BringOnline { store: store(5) });
     rig.restart().expect("its disk is sound");
     assert_eq!(kept(&rig).0[4], (store(5), StoreState::Up));
 }

@@ -40,7 +40,7 @@ fn last_end(rig: &Rig) -> Option<OperatorEnd> {
 
 /// Requests a new peer on store 4, and returns the peer from the resulting `AddPeer` step.
 fn order_peer(rig: &mut Rig) -> PeerMeta {
-    match only_step(&rig.by_hand(add_peer(4))) {
+    match only_step(&rig.request_operator(add_peer(4))) {
         (_, OperatorStep::AddPeer { peer }) => peer,
         other => panic!("another step: {other:?}"),
     }
@@ -57,7 +57,7 @@ fn with(peer: PeerMeta) -> RegionHeartbeat {
 #[test]
 fn add_peer_finishes_when_peer_catches_up() {
     let mut rig = rig(passive());
-    let (to, step) = only_step(&rig.by_hand(add_peer(4)));
+    let (to, step) = only_step(&rig.request_operator(add_peer(4)));
     let added = match step {
         OperatorStep::AddPeer { peer } => peer,
         other => panic!("another step: {other:?}"),
@@ -83,7 +83,7 @@ fn add_peer_finishes_when_peer_catches_up() {
 #[test]
 fn step_is_sent_to_current_leader() {
     let mut rig = rig(passive());
-    let (_, step) = only_step(&rig.by_hand(add_peer(4)));
+    let (_, step) = only_step(&rig.request_operator(add_peer(4)));
     let mut message = heartbeat(&first_region());
     message.leader = peer(2, 2);
     assert_eq!(only_step(&rig.region_heartbeat(&message)), (store(2), step));
@@ -97,7 +97,7 @@ fn moving_leader_transfers_leadership_first() {
         from: store(1),
         to: store(4),
     };
-    let (_, step) = only_step(&rig.by_hand(request));
+    let (_, step) = only_step(&rig.request_operator(request));
     let added = match step {
         OperatorStep::AddPeer { peer } => peer,
         other => panic!("another step: {other:?}"),
@@ -126,7 +126,7 @@ fn successor_must_be_up_to_date_and_reachable() {
         region: R1,
         store: store(1),
     };
-    let transfer_to = |rig: &mut Rig| match rig.by_hand(request.clone()).as_slice() {
+    let transfer_to = |rig: &mut Rig| match rig.request_operator(request.clone()).as_slice() {
         [] => None,
         words => Some(only_step(words).1),
     };
@@ -151,7 +151,7 @@ fn learner_is_promoted_after_catching_up() {
         via_learner: true,
         ..passive()
     });
-    let (_, step) = only_step(&rig.by_hand(add_peer(4)));
+    let (_, step) = only_step(&rig.request_operator(add_peer(4)));
     let added = match step {
         OperatorStep::AddLearner { peer } => peer,
         other => panic!("another step: {other:?}"),
@@ -179,7 +179,7 @@ fn operator_timeout_depends_on_its_kind() {
     let to = store(2);
     let transfer = OperatorRequest::TransferLeader { region: R1, to };
     for (request, allowed_us) in [(transfer, 10 * SECOND), (add_peer(4), 600 * SECOND)] {
-        assert_eq!(rig.by_hand(request).len(), 1);
+        assert_eq!(rig.request_operator(request).len(), 1);
         assert_eq!(rig.wake_at, Some(rig.now.plus(allowed_us)));
         assert_eq!(rig.pass(allowed_us - 1), []);
         assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())).len(), 1);
@@ -228,7 +228,7 @@ fn replica_added_after_operator_ended_is_removed() {
     let goes = OperatorStep::RemovePeer { peer: added };
     assert_eq!(only_step(&rig.region_heartbeat(&with(added))).1, goes);
     // The removal is attempted only once, because a user may later want this replica.
-    rig.by_hand(OperatorRequest::Cancel { region: R1 });
+    rig.request_operator(OperatorRequest::Cancel { region: R1 });
     assert_eq!(rig.region_heartbeat(&with(added)), []);
 }
 
@@ -266,10 +266,10 @@ fn user_request_for_unreachable_store_is_rejected() {
         to: store(3),
     };
     for request in [add_peer(4), moved, led] {
-        assert_eq!(rig.by_hand(request.clone()), [], "{request:?}");
+        assert_eq!(rig.request_operator(request.clone()), [], "{request:?}");
     }
     assert_eq!(rig.scheduler.refused()[&Refused::Impossible], 3);
-    assert_eq!(rig.by_hand(add_peer(5)).len(), 1);
+    assert_eq!(rig.request_operator(add_peer(5)).len(), 1);
 }
 
 #[test]
@@ -284,7 +284,7 @@ fn move_is_canceled_when_transferee_disconnects() {
         from,
         to,
     };
-    let (_, step) = only_step(&rig.by_hand(moved));
+    let (_, step) = only_step(&rig.request_operator(moved));
     let OperatorStep::AddPeer { peer: added } = step else {
         panic!("another step: {step:?}")
     };
@@ -324,7 +324,7 @@ fn replica_is_removed_when_catch_up_times_out() {
 fn operator_completed_at_deadline_succeeds() {
     let mut rig = rig(passive());
     let to = store(2);
-    rig.by_hand(OperatorRequest::TransferLeader { region: R1, to });
+    rig.request_operator(OperatorRequest::TransferLeader { region: R1, to });
     rig.now = rig.now.plus(10 * SECOND);
     let mut message = heartbeat(&first_region());
     message.leader = peer(2, 2);
@@ -335,7 +335,7 @@ fn operator_completed_at_deadline_succeeds() {
 #[test]
 fn concurrent_membership_change_cancels_operator() {
     let mut rig = rig(passive());
-    rig.by_hand(add_peer(4));
+    rig.request_operator(add_peer(4));
     let foreign = with(peer(77, 5));
     assert_eq!(rig.region_heartbeat(&foreign), []);
     assert_eq!(last_end(&rig), Some(OperatorEnd::Overtaken));
@@ -344,7 +344,7 @@ fn concurrent_membership_change_cancels_operator() {
 #[test]
 fn split_does_not_cancel_operator() {
     let mut rig = rig(passive());
-    let (_, step) = only_step(&rig.by_hand(add_peer(4)));
+    let (_, step) = only_step(&rig.request_operator(add_peer(4)));
     let mut message = heartbeat(&first_region());
     message.region.end = b"m".to_vec().into();
     message.region.epoch.version += 1;
@@ -359,7 +359,7 @@ fn manual_split_finishes_when_version_increases() {
             region: R1,
             key: key.clone(),
         };
-        let told = only_step(&rig.by_hand(split));
+        let told = only_step(&rig.request_operator(split));
         assert_eq!(told, (store(1), OperatorStep::Split { key }));
     }
     let mut message = heartbeat(&first_region());
@@ -373,14 +373,14 @@ fn manual_split_finishes_when_version_increases() {
 #[test]
 fn user_request_replaces_running_operator() {
     let mut rig = rig(passive());
-    rig.by_hand(add_peer(4));
-    let (_, step) = only_step(&rig.by_hand(add_peer(5)));
+    rig.request_operator(add_peer(4));
+    let (_, step) = only_step(&rig.request_operator(add_peer(5)));
     assert!(matches!(step, OperatorStep::AddPeer { peer } if peer.store == store(5)));
     assert_eq!(last_end(&rig), Some(OperatorEnd::CalledOff));
     let running: Vec<_> = rig.scheduler.operators().running().collect();
     assert_eq!(running.len(), 1);
     assert_eq!(running[0].reason(), OperatorReason::ByHand);
-    rig.by_hand(OperatorRequest::Cancel { region: R1 });
+    rig.request_operator(OperatorRequest::Cancel { region: R1 });
     assert_eq!(rig.scheduler.operators().running().count(), 0);
     assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
 }
@@ -388,8 +388,8 @@ fn user_request_replaces_running_operator() {
 #[test]
 fn late_step_of_replaced_operator_is_tolerated() {
     let mut rig = rig(passive());
-    let (_, first) = only_step(&rig.by_hand(add_peer(4)));
-    let (_, second) = only_step(&rig.by_hand(add_peer(5)));
+    let (_, first) = only_step(&rig.request_operator(add_peer(4)));
+    let (_, second) = only_step(&rig.request_operator(add_peer(5)));
     let OperatorStep::AddPeer { peer } = first else {
         panic!("{first:?}");
     };
@@ -421,7 +421,7 @@ fn region_split_during_move_inherits_the_move() {
             from: store(3),
             to: store(4),
         };
-        let (_, step) = only_step(&rig.by_hand(moves));
+        let (_, step) = only_step(&rig.request_operator(moves));
         let OperatorStep::AddPeer { peer: added } = step else {
             panic!("{step:?}");
         };
@@ -462,7 +462,7 @@ fn region_split_during_move_inherits_the_move() {
 fn extra_replica_is_removed_after_cancel() {
     let mut rig = rig(passive());
     let added = order_peer(&mut rig);
-    rig.by_hand(OperatorRequest::Cancel { region: R1 });
+    rig.request_operator(OperatorRequest::Cancel { region: R1 });
     let goes = OperatorStep::RemovePeer { peer: added };
     assert_eq!(only_step(&rig.region_heartbeat(&with(added))).1, goes);
 }
@@ -474,7 +474,7 @@ fn split_step_uses_short_timeout() {
         region: R1,
         key: None,
     };
-    rig.by_hand(split);
+    rig.request_operator(split);
     let operator = rig.scheduler.operators().running().next().cloned();
     let deadline = operator.map(|operator| operator.deadline().get());
     assert_eq!(deadline, Some(rig.now.get() + passive().leader_operator_us));
@@ -483,7 +483,7 @@ fn split_step_uses_short_timeout() {
 #[test]
 fn operator_ends_when_region_disappears() {
     let mut rig = rig(passive());
-    rig.by_hand(add_peer(4));
+    rig.request_operator(add_peer(4));
     let other = region(9, ("", ""), epoch(2, 2), &[peer(11, 2)]);
     rig.region_heartbeat(&heartbeat(&other));
     assert_eq!(last_end(&rig), Some(OperatorEnd::RegionGone));
@@ -525,10 +525,10 @@ fn invalid_requests_are_rejected() {
     ];
     let count = impossible.len() as u64;
     for request in impossible {
-        assert_eq!(rig.by_hand(request.clone()), [], "{request:?}");
+        assert_eq!(rig.request_operator(request.clone()), [], "{request:?}");
     }
     assert_eq!(
-        rig.by_hand(OperatorRequest::Split {
+        rig.request_operator(OperatorRequest::Split {
             region: r9,
             key: None
         }),
@@ -550,19 +550,22 @@ fn last_voter_is_never_removed() {
         region: R1,
         store: store(1),
     };
-    assert_eq!(rig.by_hand(request), []);
+    assert_eq!(rig.request_operator(request), []);
     let request = OperatorRequest::RemovePeer {
         region: R1,
         store: store(2),
     };
     let removal = OperatorStep::RemovePeer { peer: peer(2, 2) };
-    assert_eq!(only_step(&rig.by_hand(request)), (store(1), removal));
+    assert_eq!(
+        only_step(&rig.request_operator(request)),
+        (store(1), removal)
+    );
 }
 
 #[test]
 fn restart_drops_running_operators() {
     let mut rig = rig(passive());
-    rig.by_hand(add_peer(4));
+    rig.request_operator(add_peer(4));
     rig.restart().expect("its disk is sound");
     assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
 }

@@ -29,7 +29,7 @@ fn only_repair() -> SchedulerOptions {
 }
 
 /// Simulated regions whose leaders execute each step immediately.
-pub(crate) struct ObedientLeaders {
+pub(crate) struct MockLeaders {
     pub(crate) rig: Rig,
     pub(crate) words: BTreeMap<RegionId, RegionHeartbeat>,
     /// The number of steps that the leaders have executed.
@@ -38,7 +38,7 @@ pub(crate) struct ObedientLeaders {
     pub(crate) silent: Vec<StoreId>,
 }
 
-impl ObedientLeaders {
+impl MockLeaders {
     pub(crate) fn new(rig: Rig, words: Vec<RegionHeartbeat>) -> Self {
         let words = words
             .into_iter()
@@ -156,8 +156,8 @@ pub(crate) fn on_three_stores(count: u64) -> Vec<RegionHeartbeat> {
     (0..count).map(of).collect()
 }
 
-fn one_region(options: SchedulerOptions) -> ObedientLeaders {
-    ObedientLeaders::new(Rig::new(options), vec![heartbeat(&first_region())])
+fn one_region(options: SchedulerOptions) -> MockLeaders {
+    MockLeaders::new(Rig::new(options), vec![heartbeat(&first_region())])
 }
 
 #[test]
@@ -204,7 +204,7 @@ fn offline_store_transfers_leader_before_removal() {
     cluster.run_second(&[1, 2, 3, 4]);
     cluster
         .rig
-        .by_hand(OperatorRequest::TakeOffline { store: store(1) });
+        .request_operator(OperatorRequest::TakeOffline { store: store(1) });
     for _ in 0..5 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
@@ -232,7 +232,7 @@ fn missing_replicas_go_to_emptiest_stores() {
         ))
     };
     let lone = heartbeat(&region(1, ("", "m"), epoch(1, 2), &[peer(1, 1)]));
-    let mut cluster = ObedientLeaders::new(rig, vec![lone, full]);
+    let mut cluster = MockLeaders::new(rig, vec![lone, full]);
     for _ in 0..6 {
         cluster.run_second(&[1, 2, 3, 4, 5]);
     }
@@ -247,7 +247,7 @@ fn extra_follower_is_removed_from_fullest_store() {
     let crowded = heartbeat(&region(1, ("", "m"), epoch(4, 2), &four));
     let other = [peer(21, 1), peer(22, 2), peer(23, 4)];
     let other = heartbeat(&region(2, ("m", ""), epoch(4, 2), &other));
-    let mut cluster = ObedientLeaders::new(Rig::new(only_repair()), vec![crowded, other]);
+    let mut cluster = MockLeaders::new(Rig::new(only_repair()), vec![crowded, other]);
     for _ in 0..5 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
@@ -258,12 +258,12 @@ fn extra_follower_is_removed_from_fullest_store() {
 }
 
 /// Gives region 1 four replicas, and returns the step that removes one of them.
-fn removal_of(change: impl Fn(&mut ObedientLeaders)) -> (OperatorStep, OperatorReason) {
+fn removal_of(change: impl Fn(&mut MockLeaders)) -> (OperatorStep, OperatorReason) {
     let four = [peer(1, 1), peer(2, 2), peer(3, 3), peer(4, 4)];
     let crowded = heartbeat(&region(1, ("", "m"), epoch(4, 2), &four));
     let other = [peer(21, 1), peer(22, 2), peer(23, 4)];
     let other = heartbeat(&region(2, ("m", ""), epoch(4, 2), &other));
-    let mut cluster = ObedientLeaders::new(Rig::new(passive()), vec![crowded, other]);
+    let mut cluster = MockLeaders::new(Rig::new(passive()), vec![crowded, other]);
     change(&mut cluster);
     cluster.run_second(&[1, 2, 3, 4, 5]);
     let switch = Input::SchedulerOptions(only_repair());
@@ -278,13 +278,13 @@ fn removal_of(change: impl Fn(&mut ObedientLeaders)) -> (OperatorStep, OperatorR
 fn removal_prefers_unreachable_then_pending_replica() {
     let remove = |id, on| OperatorStep::RemovePeer { peer: peer(id, on) };
     let extra = OperatorReason::RemoveExtra;
-    let led_by_4 = |cluster: &mut ObedientLeaders| {
+    let led_by_4 = |cluster: &mut MockLeaders| {
         for message in cluster.words.values_mut() {
             message.leader = *message.region.peers.last().expect("it has peers");
         }
     };
     assert_eq!(removal_of(led_by_4), (remove(2, 2), extra));
-    let pending = |cluster: &mut ObedientLeaders| {
+    let pending = |cluster: &mut MockLeaders| {
         for message in cluster.words.values_mut() {
             message.pending = message
                 .region
@@ -296,7 +296,7 @@ fn removal_prefers_unreachable_then_pending_replica() {
     };
     assert_eq!(removal_of(pending), (remove(3, 3), extra));
     let silent_for = |seconds: u64| {
-        move |cluster: &mut ObedientLeaders| {
+        move |cluster: &mut MockLeaders| {
             pending(cluster);
             cluster.silent = vec![store(2)];
             for _ in 0..seconds {
@@ -316,7 +316,7 @@ fn extra_learner_is_not_promoted() {
     let mut message = heartbeat(&first_region());
     message.region.peers.push(peer(4, 4));
     message.learners = vec![peer(4, 4).id];
-    let mut cluster = ObedientLeaders::new(Rig::new(only_repair()), vec![message]);
+    let mut cluster = MockLeaders::new(Rig::new(only_repair()), vec![message]);
     for _ in 0..3 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
@@ -327,7 +327,7 @@ fn extra_learner_is_not_promoted() {
 fn leftover_learner_is_promoted() {
     let mut message = heartbeat(&first_region());
     message.learners = vec![first_region().peers[2].id];
-    let mut cluster = ObedientLeaders::new(Rig::new(only_repair()), vec![message]);
+    let mut cluster = MockLeaders::new(Rig::new(only_repair()), vec![message]);
     for _ in 0..3 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
@@ -344,7 +344,7 @@ fn leftover_learner_is_promoted() {
 fn only_enabled_patrol_tasks_run() {
     let mut words = on_three_stores(40);
     words[0].region.peers.truncate(1);
-    let mut cluster = ObedientLeaders::new(Rig::new(passive()), words);
+    let mut cluster = MockLeaders::new(Rig::new(passive()), words);
     for _ in 0..60 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
@@ -378,12 +378,14 @@ fn only_enabled_patrol_tasks_run() {
         cluster.rig.give(vec![Input::SchedulerOptions(passive())]);
         for id in 1..=40 {
             let region = RegionId::new(id);
-            cluster.rig.by_hand(OperatorRequest::Cancel { region });
+            cluster
+                .rig
+                .request_operator(OperatorRequest::Cancel { region });
         }
     }
 }
 
-fn leaders(cluster: &ObedientLeaders) -> [u64; 3] {
+fn leaders(cluster: &MockLeaders) -> [u64; 3] {
     let count = |id| {
         let led = cluster
             .words
@@ -401,18 +403,17 @@ fn leader_balancing_stops_within_margin() {
         ..passive()
     };
     let mut cluster =
-        ObedientLeaders::new(Rig::new(balance_leader), on_three_stores(LEADER_MARGIN - 1));
+        MockLeaders::new(Rig::new(balance_leader), on_three_stores(LEADER_MARGIN - 1));
     for _ in 0..60 {
         cluster.run_second(&[1, 2, 3]);
     }
     assert_eq!((leaders(&cluster), cluster.steps), ([9, 0, 0], 0));
-    let mut cluster =
-        ObedientLeaders::new(Rig::new(balance_leader), on_three_stores(LEADER_MARGIN));
+    let mut cluster = MockLeaders::new(Rig::new(balance_leader), on_three_stores(LEADER_MARGIN));
     for _ in 0..60 {
         cluster.run_second(&[1, 2, 3]);
     }
     assert!(cluster.steps > 0);
-    let mut cluster = ObedientLeaders::new(Rig::new(balance_leader), on_three_stores(40));
+    let mut cluster = MockLeaders::new(Rig::new(balance_leader), on_three_stores(40));
     for _ in 0..100 {
         cluster.run_second(&[1, 2, 3]);
     }
@@ -437,20 +438,20 @@ fn leaders_move_from_busiest_to_reachable_store() {
     for message in &mut words[30..] {
         message.leader = message.region.peers[1];
     }
-    let first = |cluster: &mut ObedientLeaders| {
+    let first = |cluster: &mut MockLeaders| {
         cluster.rig.stores_report(&[1, 2, 3]);
         let inputs: Vec<Input> = cluster.words.values().map(says).collect();
         let told = cluster.rig.give(inputs).from_scheduler;
         only_step(&told)
     };
-    let mut cluster = ObedientLeaders::new(Rig::new(balance_leader), words.clone());
+    let mut cluster = MockLeaders::new(Rig::new(balance_leader), words.clone());
     let (from, step) = first(&mut cluster);
     let to = |step: OperatorStep| match step {
         OperatorStep::TransferLeader { to } => to.store,
         other => panic!("another step: {other:?}"),
     };
     assert_eq!((from, to(step)), (store(1), store(3)));
-    let mut cluster = ObedientLeaders::new(Rig::new(passive()), words);
+    let mut cluster = MockLeaders::new(Rig::new(passive()), words);
     cluster.silent = vec![store(3)];
     for _ in 0..21 {
         cluster.run_second(&[1, 2]);
@@ -493,7 +494,7 @@ fn balancer_accounts_for_running_moves() {
 
 #[test]
 fn balancer_ignores_down_store() {
-    let mut cluster = ObedientLeaders::new(Rig::new(passive()), on_three_stores(20));
+    let mut cluster = MockLeaders::new(Rig::new(passive()), on_three_stores(20));
     cluster.silent = vec![store(3)];
     for _ in 0..1_801 {
         cluster.run_second(&[1, 2, 4]);
@@ -513,7 +514,7 @@ fn balancer_ignores_down_store() {
     assert!(sizes[3] >= 1_000, "{sizes:?}");
 }
 
-fn sizes(cluster: &ObedientLeaders, stores: u64) -> Vec<u64> {
+fn sizes(cluster: &MockLeaders, stores: u64) -> Vec<u64> {
     let size = |id| {
         let words = cluster.words.values();
         let here = words.filter(|message| message.region.peer_on(store(id)).is_some());
@@ -529,7 +530,7 @@ fn region_balancing_converges() {
         balance_region: true,
         ..passive()
     };
-    let mut cluster = ObedientLeaders::new(Rig::new(balance_region), on_three_stores(20));
+    let mut cluster = MockLeaders::new(Rig::new(balance_region), on_three_stores(20));
     for _ in 0..200 {
         cluster.run_second(&[1, 2, 3, 4, 5]);
     }
@@ -565,7 +566,7 @@ fn unreachable_store_receives_no_replicas() {
         balance_leader: true,
         ..only_repair()
     };
-    let mut cluster = ObedientLeaders::new(Rig::new(options), on_three_stores(20));
+    let mut cluster = MockLeaders::new(Rig::new(options), on_three_stores(20));
     cluster.rig.stores_report(&[4]);
     cluster.silent = vec![store(4)];
     let held_back = SchedulerOptions {
@@ -658,8 +659,7 @@ fn repair_scans_all_regions_in_batches() {
 fn scheduling_is_deterministic() {
     let run = || {
         let options = SchedulerOptions::default();
-        let mut cluster =
-            ObedientLeaders::new(Rig::by(config(options), &CORRECT), on_three_stores(30));
+        let mut cluster = MockLeaders::new(Rig::by(config(options), &CORRECT), on_three_stores(30));
         for _ in 0..50 {
             cluster.run_second(&[1, 2, 3, 4]);
         }

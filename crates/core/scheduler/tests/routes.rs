@@ -70,7 +70,7 @@ fn stale_leader_does_not_restore_evicted_region() {
     rig.region_heartbeat(&heartbeat(&right));
     let cluster = rig.scheduler.cluster();
     assert_eq!(
-        (cluster.map().len(), cluster.is_heard(old.region.id)),
+        (cluster.map().len(), cluster.has_heartbeat(old.region.id)),
         (1, false)
     );
     assert_eq!(rig.route("a"), None);

@@ -135,7 +135,7 @@ impl Rig {
         let mut output = Output::default();
         let (now, disk) = (StoreTime::ZERO, MemoryDisk::new());
         let image = DiskImage::default();
-        let scheduler = Scheduler::boot_by(&config, rules, &image, now, EVENT, &mut output);
+        let scheduler = Scheduler::boot_with_rules(&config, rules, &image, now, EVENT, &mut output);
         Self {
             config,
             rules,
@@ -187,7 +187,7 @@ impl Rig {
         self.open = None;
         let image = self.disk.image();
         let mut output = Output::default();
-        self.scheduler = Scheduler::boot_by(
+        self.scheduler = Scheduler::boot_with_rules(
             &self.config,
             self.rules,
             &image,
@@ -227,7 +227,10 @@ impl Rig {
         self.give(words.collect()).from_scheduler
     }
 
-    pub(crate) fn by_hand(&mut self, request: OperatorRequest) -> Vec<(StoreId, FromScheduler)> {
+    pub(crate) fn request_operator(
+        &mut self,
+        request: OperatorRequest,
+    ) -> Vec<(StoreId, FromScheduler)> {
         self.give(vec![Input::Operator(request)]).from_scheduler
     }
 

@@ -213,7 +213,7 @@ fn manual_move_preserves_data() {
         let (region, to) = (route.region.id, store(4));
         cluster
             .rig
-            .by_hand(OperatorRequest::MovePeer { region, from, to });
+            .request_operator(OperatorRequest::MovePeer { region, from, to });
         cluster.run_seconds(10);
         let moved = cluster
             .rig

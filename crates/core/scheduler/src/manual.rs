@@ -27,7 +27,7 @@ pub fn steps(
     info.leader.ok_or(AdminError::NoLeader)?;
     // An operator for an unreachable store would be canceled at once, but its first step would
     // already be sent.
-    let check_reachable = |store: StoreId| match ctx.out_of_reach_at(store) {
+    let check_reachable = |store: StoreId| match ctx.unreachable_at(store) {
         Some(at) if ctx.now < at => Ok(()),
         _ => Err(AdminError::TargetUnreachable),
     };
