@@ -9,7 +9,7 @@ use types::view::{FactBody, RegionChange};
 use crate::counts::Counts;
 use crate::group::Group;
 use crate::observation::{Moment, Observation};
-use crate::regions::views::PeerSeen;
+use crate::regions::views::ReportedPeer;
 use crate::regions::{Regions, views};
 use crate::violation::{FailedCheck, Violation};
 
@@ -103,10 +103,10 @@ impl Checker {
             self.bootstrap(region, members);
         }
         let group = self.groups.entry(region).or_default();
-        let judgement = self.regions.observe(moment.event, store, observation);
-        judgement.map_err(|failure| violation(region, group, moment, store, failure))?;
-        let judgement = group.observe(moment, store, observation);
-        judgement.map_err(|failure| violation(region, group, moment, store, failure))?;
+        let check_result = self.regions.observe(moment.event, store, observation);
+        check_result.map_err(|failure| violation(region, group, moment, store, failure))?;
+        let check_result = group.observe(moment, store, observation);
+        check_result.map_err(|failure| violation(region, group, moment, store, failure))?;
         let Observation::Fact(fact) = observation else {
             return Ok(());
         };
@@ -128,11 +128,11 @@ impl Checker {
 
     /// Discards the recorded state of a store whose disk has unreported changes. The store's next
     /// `Started` must follow immediately.
-    pub fn forget_store(&mut self, store: StoreId) {
-        self.regions.forget_store(store);
+    pub fn discard_store(&mut self, store: StoreId) {
+        self.regions.discard_store(store);
         self.booted.remove(&store);
         for group in self.groups.values_mut() {
-            group.forget_store(store);
+            group.discard_store(store);
         }
     }
 
@@ -146,14 +146,14 @@ impl Checker {
     pub fn regions_converged(
         &self,
         moment: Moment,
-        peers: &[PeerSeen],
+        peers: &[ReportedPeer],
     ) -> Result<(), Box<Violation>> {
         if let Some((peer, failure)) = views::find_removed_peer(peers) {
             return Err(self.without_group(moment, (peer.store, peer.region), failure));
         }
-        let mut newest: SortedMap<RegionId, &PeerSeen> = SortedMap::new();
+        let mut newest: SortedMap<RegionId, &ReportedPeer> = SortedMap::new();
         for seen in peers {
-            let version = |seen: &PeerSeen| seen.shape.epoch.version;
+            let version = |seen: &ReportedPeer| seen.shape.epoch.version;
             let known = newest.entry(seen.region).or_insert(seen);
             if version(known) < version(seen) {
                 *known = seen;
@@ -185,8 +185,8 @@ impl Checker {
         store: StoreId,
         observation: Observation<'_>,
     ) -> Result<(), Box<Violation>> {
-        let judgement = self.regions.observe(moment.event, store, observation);
-        judgement.map_err(|failure| self.without_group(moment, (store, RegionId::ZERO), failure))
+        let check_result = self.regions.observe(moment.event, store, observation);
+        check_result.map_err(|failure| self.without_group(moment, (store, RegionId::ZERO), failure))
     }
 
     /// Checks that a group has recovered (R17) and left its joint configuration (R13). Call this
@@ -204,8 +204,8 @@ impl Checker {
             return Ok(());
         };
         let store = input.stores.first().copied().unwrap_or_default();
-        let judgement = group.converged(input.stores, input.written);
-        judgement.map_err(|failure| violation(input.region, group, moment, store, failure))
+        let check_result = group.converged(input.stores, input.written);
+        check_result.map_err(|failure| violation(input.region, group, moment, store, failure))
     }
 
     /// Returns the counters summed over all groups.
@@ -222,8 +222,8 @@ impl Checker {
         self.observe_store(moment, store, Observation::Down)?;
         self.booted.remove(&store);
         for (region, group) in self.groups.iter_mut() {
-            let judgement = group.observe(moment, store, Observation::Down);
-            judgement.map_err(|failure| violation(*region, group, moment, store, failure))?;
+            let check_result = group.observe(moment, store, Observation::Down);
+            check_result.map_err(|failure| violation(*region, group, moment, store, failure))?;
         }
         Ok(())
     }

@@ -23,7 +23,7 @@ use types::time::VirtualTime;
 use crate::counts::Counts;
 use crate::ledger::Ledger;
 use crate::mirror::LogMirror;
-use crate::observation::{DiskChange, Moment, Observation, ProgressTold};
+use crate::observation::{DiskChange, Moment, Observation, ProgressReport};
 use crate::replica::{Replica, Start};
 use crate::trace::{Trace, TraceStep, brief};
 use crate::violation::CheckResult;
@@ -131,7 +131,7 @@ impl Group {
         }
     }
 
-    pub(crate) fn forget_store(&mut self, store: StoreId) {
+    pub(crate) fn discard_store(&mut self, store: StoreId) {
         self.down(store);
         self.replicas.remove(&store);
     }
@@ -150,7 +150,7 @@ impl Group {
         if let Some(replica) = self.replicas.get(&store) {
             self.removed.insert(replica.peer, replica.disk.log.clone());
         }
-        self.forget_store(store);
+        self.discard_store(store);
     }
 }
 
@@ -161,7 +161,7 @@ impl Group {
         let Some(replica) = self.replicas.get_mut(&store) else {
             return Ok(());
         };
-        if replica.awaits_creation && !change.makes(replica) {
+        if replica.awaits_creation && !change.creates_peer(replica) {
             return Ok(());
         }
         replica.awaits_creation = false;
@@ -188,20 +188,20 @@ impl Group {
         replica.written();
         if let Some(truncated) = change.truncated {
             committed_immutable::check_committed(replica, truncated, &self.ledger)?;
-            self.forget();
+            self.discard_state();
         }
         Ok(())
     }
 
     /// Discards entries that every peer has compacted, both in memory and on disk.
-    fn forget(&mut self) {
+    fn discard_state(&mut self) {
         let dropped = |replica: &Replica| {
             let log = replica.log.truncated().index;
             log.min(replica.disk.log.truncated().index)
         };
         if let Some(floor) = self.replicas.values().map(dropped).min() {
-            self.ledger.forget_below(floor);
-            self.applied.forget_below(floor);
+            self.ledger.discard_below(floor);
+            self.applied.discard_below(floor);
         }
     }
 
@@ -232,7 +232,7 @@ impl Group {
         Ok(())
     }
 
-    fn progress(&mut self, store: StoreId, told: &ProgressTold<'_>) -> CheckResult {
+    fn progress(&mut self, store: StoreId, told: &ProgressReport<'_>) -> CheckResult {
         match self.replicas.get_mut(&store) {
             Some(replica) => progress::check_progress(replica, told),
             None => Ok(()),
@@ -286,7 +286,9 @@ impl Group {
         let is_same = |before: &&Replica| before.peer == start.peer && !before.awaits_creation;
         match before.filter(is_same) {
             // A split has initialized an empty peer that was created by a message.
-            Some(before) if before.incarnation == start.incarnation && before.is_blank() => {
+            Some(before)
+                if before.incarnation == start.incarnation && before.is_uninitialized() =>
+            {
                 monotonic::replaced(before, start)?;
             }
             Some(before) => {
@@ -513,7 +515,7 @@ impl Group {
                 self.counts.truncations += 1;
                 Ok(())
             }
-            RaftFact::Durable { to } => persist_first::believed_durable(replica, *to),
+            RaftFact::Durable { to } => persist_first::reported_durable(replica, *to),
             RaftFact::SnapshotSent { last, .. } => {
                 committed_immutable::check_committed(replica, *last, &self.ledger)
             }

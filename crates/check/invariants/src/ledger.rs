@@ -7,7 +7,7 @@ use types::raft::{EntryKind, LogIndex, LogPosition, Term};
 use types::sorted::SortedMap;
 
 /// Maximum number of terms for which the highest committed position is kept.
-const TERMS_KEPT: usize = 4_096;
+const TRACKED_TERMS_MAX: usize = 4_096;
 
 /// What is known about the entry with one index and term.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -72,7 +72,7 @@ impl Ledger {
         known.map_or(0, |known| known.prefix_hash)
     }
 
-    pub(crate) fn is_forgotten(&self, index: LogIndex) -> bool {
+    pub(crate) fn is_discarded(&self, index: LogIndex) -> bool {
         index < self.floor
     }
 
@@ -115,7 +115,7 @@ impl Ledger {
     /// Marks an entry as committed. If a different entry was committed at this index, returns that
     /// entry's term as the error.
     pub(crate) fn commit_entry(&mut self, position: LogPosition) -> Result<(), Term> {
-        if self.is_forgotten(position.index) {
+        if self.is_discarded(position.index) {
             return Ok(());
         }
         let slot = self.slots.entry(position.index).or_default();
@@ -136,13 +136,13 @@ impl Ledger {
         if position.index > highest.index {
             *highest = position;
         }
-        if self.by_term.len() > TERMS_KEPT {
+        if self.by_term.len() > TRACKED_TERMS_MAX {
             self.by_term.pop_first();
         }
     }
 
     /// Discards all entries below `floor`, which every peer has compacted.
-    pub(crate) fn forget_below(&mut self, floor: LogIndex) {
+    pub(crate) fn discard_below(&mut self, floor: LogIndex) {
         while let Some(entry) = self.slots.first_entry() {
             if *entry.key() >= floor {
                 break;
@@ -153,7 +153,7 @@ impl Ledger {
     }
 
     fn known(&mut self, position: LogPosition) -> Option<&mut Known> {
-        if self.is_forgotten(position.index) {
+        if self.is_discarded(position.index) {
             return None;
         }
         let known = &mut self.slots.entry(position.index).or_default().known;
@@ -221,7 +221,7 @@ mod tests {
         let mut ledger = Ledger::default();
         ledger.hash(at(1, 1), 5).expect("first");
         ledger.hash(at(2, 1), 6).expect("first");
-        ledger.forget_below(LogIndex::new(2));
+        ledger.discard_below(LogIndex::new(2));
         assert_eq!(ledger.hash(at(1, 1), 9), Ok(()));
         assert_eq!(ledger.hash(at(2, 1), 9), Err(6));
     }

@@ -13,7 +13,7 @@
 //! 3. [`Observation::Disk`] when a transaction completes, before the store's next output. If a
 //!    transaction completes after its process crashed, report it before the store's next `Started`.
 //! 4. [`Observation::Down`] when a process exits.
-//! 5. [`Checker::forget_store`] immediately before a store's `Started`, if its disk has unreported
+//! 5. [`Checker::discard_store`] immediately before a store's `Started`, if its disk has unreported
 //!    changes.
 //!
 //! A message must be reported before any of its effects on another store. The checker ignores a
@@ -51,8 +51,8 @@ pub use checker::{Checker, ConvergenceInput};
 pub use counts::Counts;
 pub use observation::{
     DataChange, DataKey, DiskChange, LogChange, Moment, Observation, PeerOnDisk, ProgressLimits,
-    ProgressSeen, ProgressTold,
+    ProgressReport, ProgressSeen,
 };
-pub use regions::views::PeerSeen;
+pub use regions::views::ReportedPeer;
 pub use trace::{Seen, TraceStep};
 pub use violation::{Invariant, Violation};

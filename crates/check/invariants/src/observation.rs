@@ -19,7 +19,7 @@ pub enum Observation<'a> {
     Disk(&'a DiskChange),
     Sent(&'a StoreMessage),
     /// A leader's view of its followers, after an event.
-    Progress(ProgressTold<'a>),
+    Progress(ProgressReport<'a>),
     /// The keys that a disk transaction deleted and wrote. Report this after the transaction's
     /// other changes. M10 is checked only if these are reported.
     Data(&'a DataChange),
@@ -58,10 +58,10 @@ impl DiskChange {
     /// Whether this transaction created the peer `wanted`. An empty peer with the same ID may
     /// already have been on disk, so the written region must list peers unless `wanted` is also
     /// empty.
-    pub(crate) fn makes(&self, wanted: &Replica) -> bool {
+    pub(crate) fn creates_peer(&self, wanted: &Replica) -> bool {
         match &self.peer {
             Some(PeerOnDisk::Here { peer, region }) => {
-                *peer == wanted.peer && (wanted.is_blank() || !region.peers.is_empty())
+                *peer == wanted.peer && (wanted.is_uninitialized() || !region.peers.is_empty())
             }
             Some(PeerOnDisk::Gone { .. }) | None => false,
         }
@@ -105,7 +105,7 @@ pub struct LogChange {
 
 /// A leader's view of its followers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ProgressTold<'a> {
+pub struct ProgressReport<'a> {
     pub region: RegionId,
     pub leader: PeerId,
     /// The leader's term. If the store has reported another term, the view is not checked.

@@ -6,7 +6,7 @@ use types::raft::ConfState;
 /// Whether the peers for which `has` is true are a quorum: a majority of the voters and, in a joint
 /// configuration, also of the outgoing voters. Learners do not count. Without voters there is no
 /// quorum.
-pub(crate) fn decides(membership: &ConfState, has: impl Fn(PeerId) -> bool) -> bool {
+pub(crate) fn is_quorum(membership: &ConfState, has: impl Fn(PeerId) -> bool) -> bool {
     let majority =
         |half: &[PeerId]| 2 * half.iter().filter(|&&peer| has(peer)).count() > half.len();
     majority(&membership.voters)
@@ -29,7 +29,7 @@ mod tests {
             ..ConfState::default()
         };
         let has = peers(has);
-        decides(&membership, |peer| has.contains(&peer))
+        is_quorum(&membership, |peer| has.contains(&peer))
     }
 
     #[test]

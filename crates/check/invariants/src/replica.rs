@@ -138,7 +138,7 @@ impl Replica {
     }
 
     /// Whether the peer is empty: a message created it, and it has no snapshot yet.
-    pub(crate) fn is_blank(&self) -> bool {
+    pub(crate) fn is_uninitialized(&self) -> bool {
         self.log.last().index == LogIndex::ZERO && self.commit == LogIndex::ZERO
     }
 

@@ -12,7 +12,7 @@ pub use types::verdict::{Seen, TraceStep};
 use crate::observation::{DiskChange, Observation};
 
 /// Maximum number of steps included in a violation.
-const STEPS_KEPT: usize = 200;
+const TRACE_STEPS_MAX: usize = 200;
 
 /// Summarizes an observation, or returns `None` if it would not help to explain a violation.
 pub(crate) fn brief(observation: &Observation<'_>) -> Option<Seen> {
@@ -143,7 +143,7 @@ pub(crate) struct Trace {
 
 impl Trace {
     pub(crate) fn push(&mut self, step: TraceStep) {
-        if self.steps.len() == STEPS_KEPT {
+        if self.steps.len() == TRACE_STEPS_MAX {
             self.steps.pop_front();
         }
         self.steps.push_back(step);
@@ -162,7 +162,7 @@ mod tests {
     #[test]
     fn trace_keeps_only_latest_steps() {
         let mut trace = Trace::default();
-        for index in 0..STEPS_KEPT as u64 + 5 {
+        for index in 0..TRACE_STEPS_MAX as u64 + 5 {
             trace.push(TraceStep {
                 moment: Moment::default(),
                 store: StoreId::new(1),
@@ -170,7 +170,7 @@ mod tests {
             });
         }
         let steps = trace.steps();
-        assert_eq!(steps.len(), STEPS_KEPT);
+        assert_eq!(steps.len(), TRACE_STEPS_MAX);
         assert_eq!(steps[0].seen, Seen::Applied(LogIndex::new(5)));
     }
 }

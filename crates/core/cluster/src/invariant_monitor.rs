@@ -67,7 +67,7 @@ impl InvariantMonitor {
             return;
         }
         if std::mem::take(&mut self.disks.entry(store).or_default().has_unknown_write) {
-            self.checker.forget_store(store);
+            self.checker.discard_store(store);
         }
         for fact in &output.facts {
             self.observe(moment, store, Observation::Fact(fact));

@@ -6,7 +6,7 @@ use std::{
     sync::Arc,
 };
 
-use invariants::ProgressTold;
+use invariants::ProgressReport;
 use raft::Limits;
 use raftstore::{RuleRegistry, Store, image::MemoryDisk};
 use scheduler::{Scheduler, rules::Rules as SchedulerRules};
@@ -48,7 +48,7 @@ pub trait Node: Clone + Serialize {
     fn shrink_copies(&mut self) {}
 
     /// Calls `judge` for each leader on this node, with its followers' progress (invariant R15).
-    fn probe_progress(&self, _judge: &mut dyn FnMut(ProgressTold<'_>)) {}
+    fn probe_progress(&self, _judge: &mut dyn FnMut(ProgressReport<'_>)) {}
 
     /// Whether nodes with this setup support the injected bug `name`.
     fn knows_rules(_setup: &Self::Setup, _name: &str) -> bool {
@@ -138,7 +138,7 @@ impl Node for Server {
         }
     }
 
-    fn probe_progress(&self, judge: &mut dyn FnMut(ProgressTold<'_>)) {
+    fn probe_progress(&self, judge: &mut dyn FnMut(ProgressReport<'_>)) {
         // Stores run with the default limits.
         let limits = Limits::default();
         for (region, raft) in self.store().into_iter().flat_map(Store::groups) {

@@ -1,6 +1,6 @@
 //! Reads a leader's progress for each follower (`matchIndex`, `nextIndex`), to check invariant R15.
 
-use invariants::{ProgressLimits, ProgressSeen, ProgressTold};
+use invariants::{ProgressLimits, ProgressReport, ProgressSeen};
 use raft::{Instrumented, Limits, RawNode, progress::Progress};
 use types::{id::RegionId, raft::Role};
 
@@ -10,13 +10,13 @@ pub fn judge<T>(
     region: RegionId,
     raft: &RawNode<Instrumented>,
     limits: &Limits,
-    judge: impl FnOnce(ProgressTold<'_>) -> T,
+    judge: impl FnOnce(ProgressReport<'_>) -> T,
 ) -> Option<T> {
     if raft.role() != Role::Leader {
         return None;
     }
     let seen: Vec<ProgressSeen> = raft.progress().map(follower).collect();
-    Some(judge(ProgressTold {
+    Some(judge(ProgressReport {
         region,
         leader: raft.id(),
         term: raft.term(),

@@ -48,7 +48,7 @@ pub(crate) fn truncated(replica: &Replica, from: LogIndex, ledger: &Ledger) -> C
 
 /// Checks that `at`, the last entry of a snapshot or of a compacted prefix, is committed.
 pub(crate) fn check_committed(replica: &Replica, at: LogPosition, ledger: &Ledger) -> CheckResult {
-    if at.index == LogIndex::ZERO || ledger.is_forgotten(at.index) {
+    if at.index == LogIndex::ZERO || ledger.is_discarded(at.index) {
         return Ok(());
     }
     match ledger.committed(at.index) {

@@ -6,7 +6,7 @@ use types::raft::{LogIndex, Term};
 use types::sorted::SortedMap;
 
 use crate::checks::membership::format_members;
-use crate::quorum::decides;
+use crate::quorum::is_quorum;
 use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
@@ -48,7 +48,7 @@ impl Leaders {
 pub(crate) fn by_majority(replica: &Replica, term: Term) -> CheckResult {
     let yes = |peer| replica.votes.contains(&(peer, true));
     match replica.applied_config.membership() {
-        Some(membership) if decides(membership, yes) => Ok(()),
+        Some(membership) if is_quorum(membership, yes) => Ok(()),
         Some(membership) => {
             let voters = replica.votes.iter().filter(|(_, granted)| *granted);
             let names: Vec<String> = voters.map(|(peer, _)| peer.to_string()).collect();

@@ -108,7 +108,7 @@ fn equal_data(replica: &Replica, leader: &Replica, applied: &AppliedHashes) -> C
         return Err(stuck(replica, message));
     }
     // Equal applied indexes imply equal data (R5), but only if a data hash was reported.
-    if own > LogIndex::ZERO && !applied.is_told(own) {
+    if own > LogIndex::ZERO && !applied.has_hash(own) {
         return Err(stuck(
             replica,
             format!("no hash was reported for the data at {own}"),

@@ -27,7 +27,7 @@ pub(crate) fn appended(
             return Err(replica.failure(Invariant::LogMatching, at.index, message));
         }
         let is_new = enter(ledger, before.term, entry)?;
-        if is_new && !replica.leads_in(entry.term) && !ledger.is_forgotten(at.index) {
+        if is_new && !replica.leads_in(entry.term) && !ledger.is_discarded(at.index) {
             let message = format!("entry {at} was appended, but no leader created it");
             return Err(failure(Invariant::LogMatching, at.term, at.index, message));
         }

@@ -245,7 +245,7 @@ impl Memberships {
             .membership
             .clone()
             .unwrap_or_default();
-        if let Some(objection) = objection(&before, now) {
+        if let Some(objection) = invalid_change_reason(&before, now) {
             return wrong(format!(
                 "from {} to {}: {objection}",
                 format_members(&before),
@@ -318,7 +318,7 @@ pub(crate) fn removed(replica: &Replica, memberships: &Memberships) -> CheckResu
     );
     let is_unreported = |index: &LogIndex| !memberships.is_known(*index);
     if !memberships.is_complete
-        || replica.is_blank()
+        || replica.is_uninitialized()
         || replica.applied_config.entries.iter().any(is_unreported)
     {
         return Ok(());
@@ -370,7 +370,7 @@ pub(crate) fn snapshot(
 /// Returns the reason why `after` cannot follow `before`, or `None` if the change is valid. A valid
 /// change adds or removes at most one voter, or goes through a joint configuration, so that quorums
 /// always overlap.
-fn objection(before: &ConfState, after: &ConfState) -> Option<&'static str> {
+fn invalid_change_reason(before: &ConfState, after: &ConfState) -> Option<&'static str> {
     if after.learners.iter().any(|peer| after.is_voter(*peer)) {
         return Some("a learner votes");
     }

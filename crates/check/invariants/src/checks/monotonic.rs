@@ -31,20 +31,20 @@ pub(crate) fn role_changed(replica: &Replica, term: Term) -> CheckResult {
 }
 
 pub(crate) fn committed(replica: &Replica, to: LogIndex) -> CheckResult {
-    risen(replica, "commit index", replica.commit, to)
+    check_not_decreased(replica, "commit index", replica.commit, to)
 }
 
 pub(crate) fn applied(replica: &Replica, to: LogIndex) -> CheckResult {
-    risen(replica, "applied index", replica.applied, to)
+    check_not_decreased(replica, "applied index", replica.applied, to)
 }
 
 /// A snapshot never lowers the commit index.
 pub(crate) fn restored(replica: &Replica, last: LogIndex) -> CheckResult {
-    risen(replica, "commit index", replica.commit, last)
+    check_not_decreased(replica, "commit index", replica.commit, last)
 }
 
 pub(crate) fn compacted(replica: &Replica, to: LogIndex) -> CheckResult {
-    risen(
+    check_not_decreased(
         replica,
         "truncated index",
         replica.log.truncated().index,
@@ -64,7 +64,7 @@ pub(crate) fn written(replica: &Replica, change: &DiskChange) -> CheckResult {
             let message = format!("its disk went from {} to {}", hard_state.term, next.term);
             return Err(replica.failure(Invariant::Monotonic, LogIndex::ZERO, message));
         }
-        risen(
+        check_not_decreased(
             replica,
             "durable commit index",
             hard_state.commit,
@@ -73,10 +73,10 @@ pub(crate) fn written(replica: &Replica, change: &DiskChange) -> CheckResult {
     }
     if let Some(next) = change.truncated {
         let before = log.truncated().index;
-        risen(replica, "durable truncated index", before, next.index)?;
+        check_not_decreased(replica, "durable truncated index", before, next.index)?;
     }
     match change.applied {
-        Some(next) => risen(replica, "durable applied index", *applied, next),
+        Some(next) => check_not_decreased(replica, "durable applied index", *applied, next),
         None => Ok(()),
     }
 }
@@ -158,7 +158,7 @@ fn hard_state_survived(before: &Replica, now: HardState) -> CheckResult {
     Ok(())
 }
 
-fn risen(replica: &Replica, what: &str, from: LogIndex, to: LogIndex) -> CheckResult {
+fn check_not_decreased(replica: &Replica, what: &str, from: LogIndex, to: LogIndex) -> CheckResult {
     if to >= from {
         return Ok(());
     }
@@ -323,7 +323,7 @@ mod tests {
     }
 
     /// Restarts peer 2 with a modified disk and returns the violated invariant.
-    fn comes_up(change: impl FnOnce(&mut FactBody)) -> Invariant {
+    fn restart_with(change: impl FnOnce(&mut FactBody)) -> Invariant {
         let mut cluster = TestCluster::settled();
         cluster.elect(2, 2, &[3]);
         let mut started = cluster.started(2);
@@ -335,7 +335,7 @@ mod tests {
     #[test]
     fn detects_lost_hard_state_on_restart() {
         let with = |change: fn(&mut HardState)| {
-            comes_up(|started| {
+            restart_with(|started| {
                 if let FactBody::Started { hard_state, .. } = started {
                     change(hard_state);
                 }
@@ -352,7 +352,7 @@ mod tests {
 
     #[test]
     fn detects_lost_entries_on_restart() {
-        let lost = comes_up(|started| {
+        let lost = restart_with(|started| {
             if let FactBody::Started { entries, .. } = started {
                 entries.pop();
             }
@@ -362,7 +362,7 @@ mod tests {
 
     #[test]
     fn detects_reused_incarnation() {
-        let again = comes_up(|started| {
+        let again = restart_with(|started| {
             if let FactBody::Started { incarnation, .. } = started {
                 *incarnation = incarnation.prev();
             }

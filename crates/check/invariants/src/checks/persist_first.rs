@@ -24,7 +24,7 @@ pub(crate) fn own_vote(replica: &Replica) -> CheckResult {
         return Ok(());
     }
     let what = format!("counted its own vote in {}", replica.term);
-    Err(early(replica, replica.term, LogIndex::ZERO, &what))
+    Err(not_persisted(replica, replica.term, LogIndex::ZERO, &what))
 }
 
 /// A new leader must have persisted its term.
@@ -33,11 +33,11 @@ pub(crate) fn elected(replica: &Replica, term: Term) -> CheckResult {
         return Ok(());
     }
     let what = format!("became leader of {term}");
-    Err(early(replica, term, LogIndex::ZERO, &what))
+    Err(not_persisted(replica, term, LogIndex::ZERO, &what))
 }
 
 /// Checks a peer's report that its log is persisted up to `to`.
-pub(crate) fn believed_durable(replica: &Replica, to: LogIndex) -> CheckResult {
+pub(crate) fn reported_durable(replica: &Replica, to: LogIndex) -> CheckResult {
     own_log(replica, to, "treated its log as durable")
 }
 
@@ -72,7 +72,7 @@ fn vote_request(replica: &Replica, term: Term, last: LogPosition) -> CheckResult
     let is_candidate = replica.role == Role::Candidate && replica.term == term;
     if is_candidate && replica.disk.log.last() != last {
         let what = format!("claimed a log up to {last}");
-        return Err(early(replica, term, last.index, &what));
+        return Err(not_persisted(replica, term, last.index, &what));
     }
     Ok(())
 }
@@ -82,7 +82,7 @@ fn vote(replica: &Replica, term: Term, candidate: PeerId, what: &str) -> CheckRe
     if durable.term > term || durable.term == term && durable.vote == Some(candidate) {
         return Ok(());
     }
-    Err(early(replica, term, LogIndex::ZERO, what))
+    Err(not_persisted(replica, term, LogIndex::ZERO, what))
 }
 
 fn acceptance(
@@ -95,7 +95,7 @@ fn acceptance(
     // Format the message lazily, since only a violation needs it.
     let what = || format!("accepted the log up to {index} in {term}");
     if disk.hard_state.term < term || !disk.log.covers(index) {
-        return Err(early(replica, term, index, &what()));
+        return Err(not_persisted(replica, term, index, &what()));
     }
     let Some(leader) = leader else {
         return Ok(());
@@ -110,12 +110,12 @@ fn acceptance(
         {
             let what = what();
             let what = format!("{what}, where the leader has an entry from {theirs}");
-            Err(early(replica, term, index, &what))
+            Err(not_persisted(replica, term, index, &what))
         }
         None if index > leader.log.last_index() => {
             let what = what();
             let what = format!("{what}, whose leader's log ends at {}", leader.log.last());
-            Err(early(replica, term, index, &what))
+            Err(not_persisted(replica, term, index, &what))
         }
         _ => Ok(()),
     }
@@ -126,10 +126,10 @@ fn own_log(replica: &Replica, to: LogIndex, what: &str) -> CheckResult {
         return Ok(());
     }
     let what = format!("{what} up to {to}");
-    Err(early(replica, replica.term, to, &what))
+    Err(not_persisted(replica, replica.term, to, &what))
 }
 
-fn early(replica: &Replica, term: Term, index: LogIndex, what: &str) -> FailedCheck {
+fn not_persisted(replica: &Replica, term: Term, index: LogIndex, what: &str) -> FailedCheck {
     let disk = &replica.disk;
     let vote = disk
         .hard_state

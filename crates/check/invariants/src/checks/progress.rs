@@ -8,12 +8,12 @@
 use types::id::PeerId;
 use types::raft::{LogIndex, Message, MessageBody, ProgressKind};
 
-use crate::observation::{ProgressLimits, ProgressSeen, ProgressTold};
+use crate::observation::{ProgressLimits, ProgressReport, ProgressSeen};
 use crate::replica::{FollowerView, Replica};
 use crate::violation::{CheckResult, Invariant};
 
 /// Checks a leader's view of its followers.
-pub(crate) fn check_progress(replica: &mut Replica, told: &ProgressTold<'_>) -> CheckResult {
+pub(crate) fn check_progress(replica: &mut Replica, told: &ProgressReport<'_>) -> CheckResult {
     if !replica.leads_in(told.term) || replica.peer != told.leader {
         return Ok(());
     }
@@ -120,7 +120,7 @@ mod tests {
     }
 
     fn tell(cluster: &mut TestCluster, seen: ProgressSeen) -> Outcome {
-        let told = ProgressTold {
+        let told = ProgressReport {
             region: REGION,
             leader: peer(1),
             term: term(1),
@@ -220,7 +220,7 @@ mod tests {
     #[test]
     fn progress_from_other_term_is_ignored() {
         let mut cluster = TestCluster::settled();
-        let told = ProgressTold {
+        let told = ProgressReport {
             region: REGION,
             leader: peer(1),
             term: term(2),

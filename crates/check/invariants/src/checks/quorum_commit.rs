@@ -10,7 +10,7 @@ use types::sorted::SortedMap;
 
 use crate::ledger::Ledger;
 use crate::mirror::LogMirror;
-use crate::quorum::decides;
+use crate::quorum::is_quorum;
 use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant};
 
@@ -55,7 +55,7 @@ pub(crate) fn counted(leader: &Replica, to: LogIndex, disks: Disks<'_>) -> Check
         return Err(leader.failure(Invariant::CommittedOnQuorum, to, message));
     };
     let at = LogPosition { index: to, term };
-    if decides(membership, |peer| disks.holds(peer, at) == Some(true)) {
+    if is_quorum(membership, |peer| disks.holds(peer, at) == Some(true)) {
         Ok(())
     } else {
         Err(lacking(leader, at, membership, disks))
@@ -93,7 +93,7 @@ pub(crate) fn restarted(
     let at = LogPosition { index: to, term };
     let is_held = |peer| disks.holds(peer, at).unwrap_or(true);
     let mut either = [Some(membership), newest].into_iter().flatten();
-    if to <= ledger.commit() || either.any(|membership| decides(membership, is_held)) {
+    if to <= ledger.commit() || either.any(|membership| is_quorum(membership, is_held)) {
         Ok(())
     } else {
         Err(lacking(replica, at, membership, disks))

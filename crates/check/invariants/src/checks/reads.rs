@@ -14,12 +14,12 @@ use types::raft::{LogIndex, ReadEvidence, ReadId, Term};
 use types::sorted::SortedMap;
 use types::time::VirtualTime;
 
-use crate::quorum::decides;
+use crate::quorum::is_quorum;
 use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant};
 
 /// Maximum number of tracked reads. Responses to evicted reads are not checked.
-const READS_KEPT: usize = 1 << 16;
+const TRACKED_READS_MAX: usize = 1 << 16;
 
 /// Tracks the group's commit index at the time each read was requested.
 #[derive(Debug, Clone, Default)]
@@ -39,7 +39,7 @@ impl Reads {
         }
         self.asked.insert((from, id), commit);
         self.in_order.push_back((from, id));
-        if self.in_order.len() > READS_KEPT
+        if self.in_order.len() > TRACKED_READS_MAX
             && let Some(oldest) = self.in_order.pop_front()
         {
             self.asked.remove(&oldest);
@@ -143,7 +143,7 @@ fn round(leader: &Replica, needed: u64, answered: &[(PeerId, u64)]) -> Option<St
     let is_confirmed = leader
         .applied_config
         .membership()
-        .is_some_and(|membership| decides(membership, has));
+        .is_some_and(|membership| is_quorum(membership, has));
     (!is_confirmed).then(|| format!("no quorum acknowledged round {needed}: {answered:?}"))
 }
 
@@ -282,10 +282,10 @@ mod tests {
     #[test]
     fn oldest_reads_are_evicted() {
         let mut reads = Reads::default();
-        for id in 0..=READS_KEPT as u64 {
+        for id in 0..=TRACKED_READS_MAX as u64 {
             reads.ask(peer(1), ReadId(id), index(1));
         }
-        assert_eq!(reads.asked.len(), READS_KEPT);
+        assert_eq!(reads.asked.len(), TRACKED_READS_MAX);
         assert!(reads.has_forgotten && !reads.asked.contains_key(&(peer(1), ReadId(0))));
     }
 }

@@ -34,12 +34,12 @@ impl AppliedHashes {
         Err(replica.failure(Invariant::StateMachineSafety, to, message))
     }
 
-    pub(crate) fn is_told(&self, index: LogIndex) -> bool {
+    pub(crate) fn has_hash(&self, index: LogIndex) -> bool {
         self.by_index.contains_key(&index)
     }
 
     /// Discards the hashes below `floor`, which no peer will apply again.
-    pub(crate) fn forget_below(&mut self, floor: LogIndex) {
+    pub(crate) fn discard_below(&mut self, floor: LogIndex) {
         while let Some(entry) = self.by_index.first_entry() {
             if *entry.key() >= floor {
                 break;

@@ -104,7 +104,7 @@ impl DataRanges {
         }
     }
 
-    pub(super) fn forget(&mut self, store: StoreId) {
+    pub(super) fn discard_state(&mut self, store: StoreId) {
         self.disks.remove(&store);
     }
 }

@@ -39,7 +39,7 @@ impl Installs {
         }
     }
 
-    pub(super) fn forget(&mut self, store: StoreId) {
+    pub(super) fn discard_state(&mut self, store: StoreId) {
         self.shaped.retain(|(of, _)| *of != store);
     }
 }

@@ -42,7 +42,7 @@ impl LateSplits {
         }
     }
 
-    pub(super) fn forget(&mut self, store: StoreId) {
+    pub(super) fn discard_state(&mut self, store: StoreId) {
         self.destroyed.retain(|(of, _), _| *of != store);
     }
 }

@@ -26,7 +26,7 @@ use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 /// The state of all multi-region checks.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Regions {
-    shapes: shapes::Shapes,
+    shapes: shapes::RegionHistory,
     tiling: tiling::Tiling,
     late_splits: late_split::LateSplits,
     served: served::Served,
@@ -65,10 +65,10 @@ impl Regions {
             Observation::Disk(change) => self.disk(store, change),
             Observation::Data(change) => self.data(store, change),
             Observation::Asked(request) => {
-                self.served.asked(store, request);
+                self.served.on_request(store, request);
                 Ok(())
             }
-            Observation::Answered(reply) => self.served.answered(event, store, reply),
+            Observation::Answered(reply) => self.served.on_reply(event, store, reply),
             Observation::Routed(reply) => self.routes.check_route(reply),
             Observation::Down => {
                 self.down(store);
@@ -125,16 +125,16 @@ impl Regions {
         self.served.down(store);
         self.conserved.down(store);
         if store == StoreId::SCHEDULER {
-            self.routes.forget();
+            self.routes.discard_state();
         }
     }
 
     /// Discards the recorded state of a store whose disk has unreported changes.
-    pub(crate) fn forget_store(&mut self, store: StoreId) {
+    pub(crate) fn discard_store(&mut self, store: StoreId) {
         self.down(store);
-        self.late_splits.forget(store);
-        self.data.forget(store);
-        self.installs.forget(store);
+        self.late_splits.discard_state(store);
+        self.data.discard_state(store);
+        self.installs.discard_state(store);
     }
 }
 
@@ -211,7 +211,7 @@ mod test_regions {
     }
 
     /// Returns the violated invariant, if any.
-    pub(super) fn found(judgement: CheckResult) -> Option<Invariant> {
-        judgement.err().map(|failure| failure.invariant)
+    pub(super) fn found(check_result: CheckResult) -> Option<Invariant> {
+        check_result.err().map(|failure| failure.invariant)
     }
 }

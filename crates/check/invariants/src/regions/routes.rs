@@ -42,7 +42,7 @@ impl Routes {
     }
 
     /// Clears the recorded routes, since a restarted scheduler may have lost its latest changes.
-    pub(super) fn forget(&mut self) {
+    pub(super) fn discard_state(&mut self) {
         self.told.clear();
     }
 }
@@ -82,7 +82,7 @@ mod tests {
             told(&mut routes.clone(), over),
             Some(Invariant::RoutesForward)
         );
-        routes.forget();
+        routes.discard_state();
         assert_eq!(told(&mut routes, region(3, "", "", (9, 1))), None);
     }
 

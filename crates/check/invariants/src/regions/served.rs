@@ -18,14 +18,14 @@ use crate::violation::{CheckResult, Invariant};
 /// Pending requests and the regions of each store.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Served {
-    asked: SortedMap<(StoreId, RequestId), Asked>,
+    asked: SortedMap<(StoreId, RequestId), TrackedRequest>,
     shapes: SortedMap<(StoreId, RegionId), RecentShapes>,
     /// The highest sequence number seen in each session.
     sessions: SortedMap<ClientId, u64>,
 }
 
 #[derive(Debug, Clone)]
-struct Asked {
+struct TrackedRequest {
     region: RegionId,
     epoch: RegionEpoch,
     keys: Vec<Bytes>,
@@ -40,7 +40,7 @@ struct RecentShapes {
 
 impl Served {
     /// Records a request that has reached a store.
-    pub(super) fn asked(&mut self, store: StoreId, request: &Request) {
+    pub(super) fn on_request(&mut self, store: StoreId, request: &Request) {
         if let Some(seq) = request.session {
             let newest = self.sessions.entry(request.id.client).or_default();
             let is_repeated = seq <= *newest;
@@ -49,7 +49,7 @@ impl Served {
                 return;
             }
         }
-        let asked = Asked {
+        let asked = TrackedRequest {
             region: request.region,
             epoch: request.epoch,
             keys: request.command.keys().map(|(_, key)| key.clone()).collect(),
@@ -81,7 +81,7 @@ impl Served {
     }
 
     /// Checks the reply to a request.
-    pub(super) fn answered(
+    pub(super) fn on_reply(
         &mut self,
         event: EventId,
         store: StoreId,
@@ -102,7 +102,7 @@ impl Served {
         let possible = &shapes.all[from..];
         let has_version = |shape: &&Region| shape.epoch.version == asked.epoch.version;
         let matching: Vec<&Region> = possible.iter().filter(has_version).collect();
-        let Asked {
+        let TrackedRequest {
             region,
             epoch,
             keys,
@@ -168,8 +168,8 @@ mod tests {
     }
 
     fn answer(served: &mut Served, at: u64, request: &Request) -> Option<Invariant> {
-        served.asked(S1, request);
-        found(served.answered(event(at), S1, &done(request)))
+        served.on_request(S1, request);
+        found(served.on_reply(event(at), S1, &done(request)))
     }
 
     #[test]

@@ -11,7 +11,7 @@ use crate::violation::{CheckResult, Invariant};
 
 /// The regions that stores have reported.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Shapes {
+pub(crate) struct RegionHistory {
     /// The current regions of each store.
     held: SortedMap<StoreId, SortedMap<RegionId, Region>>,
     /// The metadata of each region at every observed epoch.
@@ -21,14 +21,14 @@ pub(crate) struct Shapes {
     /// For each peer that was removed from a store, the region's `conf_ver` at that time.
     left: SortedMap<(StoreId, RegionId), u64>,
     /// The region and store that each peer ID belongs to.
-    homes: SortedMap<PeerId, (RegionId, StoreId)>,
+    peer_locations: SortedMap<PeerId, (RegionId, StoreId)>,
 }
 
 fn stores(region: &Region) -> SortedSet<StoreId> {
     region.peers.iter().map(|peer| peer.store).collect()
 }
 
-impl Shapes {
+impl RegionHistory {
     /// Checks what a store reports about its regions, and records it.
     pub(crate) fn fact(&mut self, store: StoreId, fact: &Fact) -> CheckResult {
         match &fact.body {
@@ -88,7 +88,7 @@ impl Shapes {
         self.check_peer_ids(region)?;
         let before = self.held.entry(store).or_default().remove(&region.id);
         if let Some(before) = &before {
-            check_epoch_rises(before, region)?;
+            check_epoch_monotonic(before, region)?;
         }
         self.check_no_overlap(store, region)?;
         if by == Some(RegionChange::Split) && before.is_none() {
@@ -148,7 +148,7 @@ impl Shapes {
     fn check_peer_ids(&mut self, region: &Region) -> CheckResult {
         for peer in &region.peers {
             let home = (region.id, peer.store);
-            let known = *self.homes.entry(peer.id).or_insert(home);
+            let known = *self.peer_locations.entry(peer.id).or_insert(home);
             if known != home {
                 let message = format!("{} is {home:?}, but was {known:?}", peer.id);
                 return Err(broken(Invariant::GoneForGood, message));
@@ -184,7 +184,7 @@ impl Shapes {
 }
 
 /// M4: an epoch never decreases.
-fn check_epoch_rises(before: &Region, after: &Region) -> CheckResult {
+fn check_epoch_monotonic(before: &Region, after: &Region) -> CheckResult {
     let (old, new) = (before.epoch, after.epoch);
     if new.version >= old.version && new.conf_ver >= old.conf_ver {
         return Ok(());
@@ -200,14 +200,14 @@ mod tests {
     use super::super::test_regions::{S1, changed, fact, region};
     use super::*;
 
-    fn tell(shapes: &mut Shapes, region: &Region, by: RegionChange) -> Option<Invariant> {
-        let judgement = shapes.fact(S1, &changed(region, by));
-        judgement.err().map(|failure| failure.invariant)
+    fn tell(shapes: &mut RegionHistory, region: &Region, by: RegionChange) -> Option<Invariant> {
+        let check_result = shapes.fact(S1, &changed(region, by));
+        check_result.err().map(|failure| failure.invariant)
     }
 
     /// A store with one region, or with its two halves after a split at "m".
-    fn store(is_split: bool) -> Shapes {
-        let mut shapes = Shapes::default();
+    fn store(is_split: bool) -> RegionHistory {
+        let mut shapes = RegionHistory::default();
         let whole = region(1, "", "", (1, 1));
         assert_eq!(tell(&mut shapes, &whole, RegionChange::Snapshot), None);
         if is_split {

@@ -10,7 +10,7 @@ use crate::violation::{FailedCheck, Invariant};
 
 /// A peer as reported by its store.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct PeerSeen {
+pub struct ReportedPeer {
     pub store: StoreId,
     pub peer: PeerId,
     pub region: RegionId,
@@ -39,7 +39,7 @@ pub(crate) fn find_gap<'a>(regions: impl Iterator<Item = &'a Region>) -> Option<
 
 /// M12: finds a peer that is still on a store although the newest version of its region does not
 /// include it.
-pub(crate) fn find_removed_peer(peers: &[PeerSeen]) -> Option<(&PeerSeen, FailedCheck)> {
+pub(crate) fn find_removed_peer(peers: &[ReportedPeer]) -> Option<(&ReportedPeer, FailedCheck)> {
     let epoch_of = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
     let newest = |id: RegionId| {
         let of_region = peers.iter().filter(|seen| seen.region == id);
@@ -63,8 +63,8 @@ mod tests {
     use super::super::test_regions::region;
     use super::*;
 
-    fn seen(store: u64, peer: u64, shape: &Region) -> PeerSeen {
-        PeerSeen {
+    fn seen(store: u64, peer: u64, shape: &Region) -> ReportedPeer {
+        ReportedPeer {
             store: StoreId::new(store),
             peer: PeerId::new(peer),
             region: shape.id,

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use invariants::{ConvergenceInput, PeerSeen};
+use invariants::{ConvergenceInput, ReportedPeer};
 use raft::{Instrumented, RawNode};
 use raftstore::audit;
 use types::{
@@ -161,7 +161,7 @@ impl SoakRun {
     fn check_shapes(&self, newest: &BTreeMap<RegionId, Newest>) -> Result<(), Reason> {
         let mut peers = Vec::new();
         for store in &self.plan.core {
-            peers.extend(self.groups_on(*store).map(|(shape, raft)| PeerSeen {
+            peers.extend(self.groups_on(*store).map(|(shape, raft)| ReportedPeer {
                 store: *store,
                 peer: raft.id(),
                 region: shape.id,
@@ -180,7 +180,7 @@ impl SoakRun {
             .filter(|newest| newest.expected_unavailable.is_some());
         peers.extend(lost.filter_map(|newest| {
             let peer = newest.region.peers.first()?;
-            Some(PeerSeen {
+            Some(ReportedPeer {
                 store: peer.store,
                 peer: peer.id,
                 region: newest.region.id,
