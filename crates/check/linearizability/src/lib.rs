@@ -63,8 +63,7 @@
 #![deny(missing_docs)]
 #![deny(clippy::float_arithmetic)]
 
-mod judge;
-mod left;
+mod key_checker;
 mod live;
 mod operation;
 mod optional;
@@ -72,6 +71,7 @@ mod overwritten;
 mod pieces;
 mod problem;
 mod queue;
+mod remaining;
 mod search;
 mod seen;
 #[cfg(test)]
@@ -83,7 +83,7 @@ pub use live::{LiveHistory, LiveVerdict, OPEN_MAX, Unexplained};
 pub use operation::{Action, History, HistoryError, OPERATIONS_MAX, Operation};
 pub use verdict::{Budget, KeyOrder, Report, Verdict};
 
-use crate::judge::{Judge, Judged, Spent};
+use crate::key_checker::{KeyChecker, KeyResult, Usage};
 
 /// Checks a history for linearizability, starting with the keys that have the fewest operations.
 /// One non-linearizable key fails the whole history, even if other keys are undecided.
@@ -95,13 +95,13 @@ use crate::judge::{Judge, Judged, Spent};
 pub fn check(history: &History, budget: Budget) -> Report {
     let mut keys: Vec<(&[u8], &[usize])> = history.keys().collect();
     keys.sort_by_key(|(key, operations)| (operations.len(), *key));
-    let mut spent = Spent::default();
+    let mut spent = Usage::default();
     let mut witness = Vec::with_capacity(keys.len());
     let mut unknown = None;
     for (done, (key, operations)) in keys.iter().enumerate() {
         let keys_left = (keys.len() - done) as u64;
         let share = budget.steps.saturating_sub(spent.steps) / keys_left;
-        let mut judge = Judge {
+        let mut judge = KeyChecker {
             history,
             operations,
             limits: Budget {
@@ -110,12 +110,12 @@ pub fn check(history: &History, budget: Budget) -> Report {
             },
             spent: &mut spent,
         };
-        match judge.judge() {
-            Judged::Ordered(order) => witness.push(KeyOrder {
+        match judge.check_key() {
+            KeyResult::Ordered(order) => witness.push(KeyOrder {
                 key: key.to_vec(),
                 order,
             }),
-            Judged::Broken {
+            KeyResult::Broken {
                 prefix,
                 blocked,
                 longest,
@@ -127,7 +127,7 @@ pub fn check(history: &History, budget: Budget) -> Report {
                     longest,
                 });
             }
-            Judged::Open => {
+            KeyResult::Open => {
                 unknown.get_or_insert_with(|| key.to_vec());
             }
         }

@@ -33,7 +33,7 @@ const PARKED_MAX: usize = 4_096;
 /// Maximum number of configurations examined per response.
 const CONFIGURATIONS_MAX: usize = 20_000;
 /// Number of most recent operations kept in each order.
-const ORDER_KEPT: usize = 12;
+const ORDER_RETAINED: usize = 12;
 
 /// The value of a key, or `None` if the key does not exist.
 type Value = Option<Vec<u8>>;
@@ -88,7 +88,7 @@ struct Order {
 
 impl Order {
     fn push(&mut self, name: u64) {
-        while self.newest.len() >= ORDER_KEPT {
+        while self.newest.len() >= ORDER_RETAINED {
             self.newest.pop_front();
             self.earlier += 1;
         }
@@ -200,7 +200,7 @@ impl LiveHistory {
             .or_insert_with(|| Key::new(state));
         match known.invoke(name, ask) {
             Some(()) => drop(self.key_of.insert(name, key.to_vec())),
-            None => self.lose(key.to_vec()),
+            None => self.stop_checking(key.to_vec()),
         }
     }
 
@@ -226,7 +226,7 @@ impl LiveHistory {
         }
     }
 
-    fn judge(&mut self, name: u64, judge: impl FnOnce(&mut Key, usize) -> Judged) {
+    fn judge(&mut self, name: u64, judge: impl FnOnce(&mut Key, usize) -> CheckResult) {
         if self.is_over() {
             return;
         }
@@ -237,7 +237,7 @@ impl LiveHistory {
             return;
         };
         if known.unpark(|put| put.name == name).is_none() {
-            return self.lose(key);
+            return self.stop_checking(key);
         }
         // An abandoned operation may already have been retired.
         let Some(place) = known.place_of(name) else {
@@ -245,9 +245,9 @@ impl LiveHistory {
         };
         self.judged += 1;
         match judge(known, place) {
-            Judged::Explained => {}
-            Judged::TooMany => self.lose(key),
-            Judged::Broken(order) => {
+            CheckResult::Explained => {}
+            CheckResult::TooMany => self.stop_checking(key),
+            CheckResult::Broken(order) => {
                 self.verdict = LiveVerdict::Broken(Unexplained {
                     key,
                     operation: name,
@@ -262,7 +262,7 @@ impl LiveHistory {
         matches!(self.verdict, LiveVerdict::Broken(_))
     }
 
-    fn lose(&mut self, key: Vec<u8>) {
+    fn stop_checking(&mut self, key: Vec<u8>) {
         self.keys.remove(&key);
         self.key_of.retain(|_, other| *other != key);
         if self.verdict == LiveVerdict::Linearizable {
@@ -272,7 +272,7 @@ impl LiveHistory {
     }
 }
 
-enum Judged {
+enum CheckResult {
     Explained,
     TooMany,
     Broken(Order),
@@ -296,11 +296,11 @@ impl Key {
 
     /// Adds a pending operation. Returns `None` if that would exceed [`OPEN_MAX`].
     fn invoke(&mut self, name: u64, ask: Action) -> Option<()> {
-        if builds_on_value(&ask) {
+        if is_read_modify_write(&ask) {
             self.unpark(|_| true)?;
         }
         let place = self.open.iter().position(Option::is_none)?;
-        if looks(&ask) {
+        if reads_value(&ask) {
             self.change(|configuration| {
                 configuration
                     .seen
@@ -332,14 +332,14 @@ impl Key {
             .collect();
     }
 
-    fn answer(&mut self, place: usize, answered: &Action) -> Judged {
+    fn answer(&mut self, place: usize, answered: &Action) -> CheckResult {
         let Some(open) = self.open[place].clone() else {
-            return Judged::Explained;
+            return CheckResult::Explained;
         };
         if let Action::Get { value: Some(read) } = answered {
             let is_read = |put: &Open| matches!(&put.ask, Action::Put { value } if value == read);
             if self.unpark(is_read).is_none() {
-                return Judged::TooMany;
+                return CheckResult::TooMany;
             }
         }
         let mut next = self.configurations.clone();
@@ -350,11 +350,11 @@ impl Key {
                 continue;
             }
             if looked_at.len() > CONFIGURATIONS_MAX {
-                return Judged::TooMany;
+                return CheckResult::TooMany;
             }
             if let Some((mut explained, is_sure)) = configuration.explains(place, answered) {
                 let mut order = order.clone();
-                if !acts(answered) {
+                if !mutates(answered) {
                     order.push(open.name);
                 }
                 explained.settle(place);
@@ -381,15 +381,15 @@ impl Key {
     }
 
     /// Retires the operation at `place` and keeps only the configurations in `left`.
-    fn settle(&mut self, place: usize, left: Configurations) -> Judged {
+    fn settle(&mut self, place: usize, left: Configurations) -> CheckResult {
         let before = std::mem::replace(&mut self.configurations, left);
         self.open[place] = None;
         if !self.configurations.is_empty() {
             self.close();
-            return Judged::Explained;
+            return CheckResult::Explained;
         }
         let order = before.into_values().next();
-        Judged::Broken(order.unwrap_or_default())
+        CheckResult::Broken(order.unwrap_or_default())
     }
 
     /// Retires each abandoned operation that has taken effect in every configuration.
@@ -408,7 +408,7 @@ impl Key {
         self.park();
     }
 
-    fn cancel(&mut self, place: usize) -> Judged {
+    fn cancel(&mut self, place: usize) -> CheckResult {
         let configurations = self.configurations.clone().into_iter();
         let innocent =
             configurations.filter(|(configuration, _)| configuration.done & bit(place) == 0);
@@ -426,7 +426,7 @@ impl Key {
         };
         open.is_given_up = true;
         // An abandoned read does not constrain the order.
-        if !acts(&open.ask) {
+        if !mutates(&open.ask) {
             self.open[place] = None;
         }
         self.change(|configuration| {
@@ -441,17 +441,17 @@ const fn bit(place: usize) -> u16 {
 }
 
 /// Whether an operation's response depends on the key's value.
-const fn looks(ask: &Action) -> bool {
+const fn reads_value(ask: &Action) -> bool {
     matches!(ask, Action::Get { .. } | Action::CompareAndSet { .. })
 }
 
 /// Whether an operation's effect depends on the key's value.
-const fn builds_on_value(ask: &Action) -> bool {
+const fn is_read_modify_write(ask: &Action) -> bool {
     matches!(ask, Action::Append { .. } | Action::CompareAndSet { .. })
 }
 
 /// Whether an operation can modify the key. A failed compare-and-set cannot.
-const fn acts(ask: &Action) -> bool {
+const fn mutates(ask: &Action) -> bool {
     !matches!(
         ask,
         Action::Get { .. } | Action::CompareAndSet { ok: false, .. }
@@ -473,7 +473,7 @@ impl Configuration {
     fn explains(&self, place: usize, answered: &Action) -> Option<(Self, bool)> {
         let is_done = self.done & bit(place) != 0;
         let sure = || (self.clone(), true);
-        if acts(answered) {
+        if mutates(answered) {
             return is_done.then(sure);
         }
         if is_done {
@@ -542,7 +542,7 @@ impl Configuration {
                 State::Is(Some(value.clone()))
             }
         };
-        if !builds_on_value(&open.ask) {
+        if !is_read_modify_write(&open.ask) {
             let name = open.name;
             configuration.overwrite = Some(Overwrite { name, invoked });
         }

@@ -1,14 +1,14 @@
 //! Finds the operation after which a written value can no longer be read.
 
-use crate::problem::{Call, Effect, Needs};
-use crate::value::Name;
+use crate::problem::{Call, Effect, Precondition};
+use crate::value::ValueId;
 
 /// The earliest-returning write among some calls, and the earliest-returning reads of two distinct
 /// values.
 #[derive(Debug, Clone, Copy, Default)]
 struct First {
     change: Option<usize>,
-    reads: [Option<(Name, usize)>; 2],
+    reads: [Option<(ValueId, usize)>; 2],
 }
 
 impl First {
@@ -17,7 +17,7 @@ impl First {
         let earlier = |other: usize| call.until < calls[other].until;
         match (call.needs, call.effect) {
             (_, Effect::Set(_)) if self.change.is_none_or(earlier) => self.change = Some(number),
-            (Needs::Is(name), Effect::Nothing) => {
+            (Precondition::Is(name), Effect::Nothing) => {
                 let [first, second] = self.reads;
                 let is_known = first.is_some_and(|(other, _)| other == name);
                 if first.is_none_or(|(_, other)| earlier(other)) {
@@ -33,8 +33,8 @@ impl First {
 
     /// Returns the earliest-returning call that proves `name` was overwritten: any write, or a read
     /// of another value. Assumes that `name` was written before all added calls.
-    fn end(&self, calls: &[Call], name: Name) -> Option<usize> {
-        let other = |(read, _): &&(Name, usize)| *read != name;
+    fn end(&self, calls: &[Call], name: ValueId) -> Option<usize> {
+        let other = |(read, _): &&(ValueId, usize)| *read != name;
         let read = self.reads.iter().flatten().find(other);
         let ends = [self.change, read.map(|&(_, number)| number)];
         ends.into_iter()
@@ -47,10 +47,10 @@ impl First {
 /// example, in `put 1, put 2, get`, that call for the first put is the second put.
 pub(crate) fn ends(calls: &[Call]) -> Vec<Option<usize>> {
     let mut ends = vec![None; calls.len()];
-    let mut writes: Vec<(usize, Name)> = Vec::new();
+    let mut writes: Vec<(usize, ValueId)> = Vec::new();
     for (number, call) in calls.iter().enumerate() {
         if let Effect::Set(name) = call.effect
-            && call.must()
+            && call.is_mandatory()
         {
             writes.push((number, name));
         }
@@ -61,7 +61,7 @@ pub(crate) fn ends(calls: &[Call]) -> Vec<Option<usize>> {
     for (write, name) in writes.into_iter().rev() {
         while later > 0 && calls[later - 1].from > calls[write].until {
             later -= 1;
-            if calls[later].must() {
+            if calls[later].is_mandatory() {
                 first.add(calls, later);
             }
         }

@@ -4,22 +4,22 @@ use std::collections::BTreeMap;
 
 use crate::operation::{Action, History, Operation};
 use crate::pieces::Pieces;
-use crate::value::{Name, Values};
+use crate::value::{ValueId, Values};
 
 /// The precondition that a call's response imposes on the key's value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Needs {
+pub(crate) enum Precondition {
     /// The call is blind: it does not read the key.
     Anything,
-    Is(Name),
-    IsNot(Name),
+    Is(ValueId),
+    IsNot(ValueId),
 }
 
 /// How a call changes the key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Effect<'a> {
     Nothing,
-    Set(Name),
+    Set(ValueId),
     Append(&'a [u8]),
 }
 
@@ -31,7 +31,7 @@ pub(crate) const NEVER: u64 = u64::MAX;
 pub(crate) struct Call<'a> {
     /// The operation's position in the history.
     pub(crate) position: usize,
-    pub(crate) needs: Needs,
+    pub(crate) needs: Precondition,
     pub(crate) effect: Effect<'a>,
     /// The call's index among the returns before the cut. If set, the call must be in the order.
     pub(crate) returned: Option<usize>,
@@ -48,17 +48,17 @@ pub(crate) struct Call<'a> {
 
 impl Call<'_> {
     /// Whether every order must contain this call.
-    pub(crate) const fn must(&self) -> bool {
+    pub(crate) const fn is_mandatory(&self) -> bool {
         self.returned.is_some()
     }
 
     /// Whether this call is required, either by every order or as another call's predecessor.
     pub(crate) const fn counts(&self) -> bool {
-        self.must() || self.precedes
+        self.is_mandatory() || self.precedes
     }
 
     pub(crate) fn is_blind(&self) -> bool {
-        self.needs == Needs::Anything
+        self.needs == Precondition::Anything
     }
 
     /// Whether this call leaves the key unchanged.
@@ -74,7 +74,7 @@ pub(crate) struct Problem<'a> {
     pub(crate) calls: Vec<Call<'a>>,
     pub(crate) values: Values<'a>,
     /// The value of the key before the first call.
-    pub(crate) first: Name,
+    pub(crate) first: ValueId,
 }
 
 /// The calls of one client that ended at the same instant.
@@ -154,11 +154,11 @@ impl<'a> Problem<'a> {
         let name = |value: &'a Option<Vec<u8>>| self.values.name(history.value(value.as_deref()));
         let written = |value: &'a Vec<u8>| self.values.name(history.value(Some(value)));
         let (needs, effect) = match &operation.action {
-            Action::Get { value } if known => (Needs::Is(name(value)), Effect::Nothing),
+            Action::Get { value } if known => (Precondition::Is(name(value)), Effect::Nothing),
             Action::Get { .. } => return None,
-            Action::Put { value } => (Needs::Anything, Effect::Set(written(value))),
-            Action::Append { value } => (Needs::Anything, Effect::Append(value)),
-            Action::Delete => (Needs::Anything, Effect::Set(name(&None))),
+            Action::Put { value } => (Precondition::Anything, Effect::Set(written(value))),
+            Action::Append { value } => (Precondition::Anything, Effect::Append(value)),
+            Action::Delete => (Precondition::Anything, Effect::Set(name(&None))),
             Action::CompareAndSet {
                 expected,
                 value,
@@ -167,10 +167,12 @@ impl<'a> Problem<'a> {
                 let expected = name(expected);
                 let value = written(value);
                 match (known, *ok) {
-                    (true, false) => (Needs::IsNot(expected), Effect::Nothing),
+                    (true, false) => (Precondition::IsNot(expected), Effect::Nothing),
                     (false, _) if expected == value => return None,
-                    (true, true) if expected == value => (Needs::Is(expected), Effect::Nothing),
-                    _ => (Needs::Is(expected), Effect::Set(value)),
+                    (true, true) if expected == value => {
+                        (Precondition::Is(expected), Effect::Nothing)
+                    }
+                    _ => (Precondition::Is(expected), Effect::Set(value)),
                 }
             }
         };

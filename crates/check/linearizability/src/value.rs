@@ -4,9 +4,9 @@ use crate::pieces::Pieces;
 
 /// The ID of a value that an operation writes, reads or expects. Zero stands for a missing key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Name(usize);
+pub(crate) struct ValueId(usize);
 
-impl Name {
+impl ValueId {
     /// The ID that stands for a missing key.
     pub(crate) const ABSENT: Self = Self(0);
 
@@ -17,9 +17,10 @@ impl Name {
 }
 
 /// The abstract value of a key. Values that no read can distinguish, even after further appends,
-/// are equal. All values that cannot become a named value therefore collapse into [`Held::Other`].
+/// are equal. All values that cannot become a named value therefore collapse into
+/// [`KeyState::Other`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Held {
+pub(crate) enum KeyState {
     /// The key does not exist.
     Absent,
     /// The common prefix, `length` bytes long, of the values in `Values::named[first..end]`.
@@ -83,26 +84,26 @@ impl<'a> Values<'a> {
         self.named.len() + 1
     }
 
-    pub(crate) fn all(&self) -> impl Iterator<Item = Name> + use<> {
-        (0..self.names()).map(Name)
+    pub(crate) fn all(&self) -> impl Iterator<Item = ValueId> + use<> {
+        (0..self.names()).map(ValueId)
     }
 
     /// Returns the ID of a value, which must have been passed to [`Values::new`].
-    pub(crate) fn name(&self, value: Option<&[u8]>) -> Name {
+    pub(crate) fn name(&self, value: Option<&[u8]>) -> ValueId {
         let Some(value) = value else {
-            return Name::ABSENT;
+            return ValueId::ABSENT;
         };
         match self.named.binary_search(&value) {
-            Ok(number) => Name(number + 1),
+            Ok(number) => ValueId(number + 1),
             Err(_) => unreachable!("{value:?} was to be named"),
         }
     }
 
     /// Returns the state of a key that holds the value `name`.
-    pub(crate) fn held(&self, name: Name) -> Held {
+    pub(crate) fn held(&self, name: ValueId) -> KeyState {
         match name.0.checked_sub(1) {
-            None => Held::Absent,
-            Some(first) => Held::Start {
+            None => KeyState::Absent,
+            Some(first) => KeyState::Start {
                 first,
                 end: self.ends[first],
                 length: self.named[first].len(),
@@ -111,22 +112,22 @@ impl<'a> Values<'a> {
     }
 
     /// Returns the ID of the held value, or `None` if it is not a named value.
-    pub(crate) fn name_of(&self, held: Held) -> Option<Name> {
+    pub(crate) fn name_of(&self, held: KeyState) -> Option<ValueId> {
         match held {
-            Held::Absent => Some(Name::ABSENT),
-            Held::Start { first, length, .. } => {
-                (self.named[first].len() == length).then_some(Name(first + 1))
+            KeyState::Absent => Some(ValueId::ABSENT),
+            KeyState::Start { first, length, .. } => {
+                (self.named[first].len() == length).then_some(ValueId(first + 1))
             }
-            Held::Other => None,
+            KeyState::Other => None,
         }
     }
 
     /// The value after an append.
-    pub(crate) fn append(&self, held: Held, piece: &[u8]) -> Held {
+    pub(crate) fn append(&self, held: KeyState, piece: &[u8]) -> KeyState {
         let (first, end, length) = match held {
-            Held::Absent => (0, self.named.len(), 0),
-            Held::Start { first, end, length } => (first, end, length),
-            Held::Other => return Held::Other,
+            KeyState::Absent => (0, self.named.len(), 0),
+            KeyState::Start { first, end, length } => (first, end, length),
+            KeyState::Other => return KeyState::Other,
         };
         // These values share their first `length` bytes, so their suffixes are also sorted.
         let rests = &self.named[first..end];
@@ -137,9 +138,9 @@ impl<'a> Values<'a> {
         let before = rests.partition_point(|value| start(value).is_lt());
         let among = rests[before..].partition_point(|value| start(value).is_eq());
         if among == 0 {
-            return Held::Other;
+            return KeyState::Other;
         }
-        let made = Held::Start {
+        let made = KeyState::Start {
             first: first + before,
             end: first + before + among,
             length: length + piece.len(),
@@ -153,28 +154,28 @@ impl<'a> Values<'a> {
     }
 
     /// Whether `held` is the value `name` or can be extended to it by appends.
-    pub(crate) fn may_become(&self, held: Held, name: Name) -> bool {
+    pub(crate) fn may_become(&self, held: KeyState, name: ValueId) -> bool {
         match (held, name.0.checked_sub(1)) {
-            (Held::Absent, None) => true,
-            (Held::Absent, Some(number)) => self.pieces.begin(self.named[number]),
-            (Held::Start { first, end, .. }, Some(number)) => (first..end).contains(&number),
-            (Held::Start { .. }, None) | (Held::Other, _) => false,
+            (KeyState::Absent, None) => true,
+            (KeyState::Absent, Some(number)) => self.pieces.begin(self.named[number]),
+            (KeyState::Start { first, end, .. }, Some(number)) => (first..end).contains(&number),
+            (KeyState::Start { .. }, None) | (KeyState::Other, _) => false,
         }
     }
 
     /// Whether appends can extend `held` to a different named value.
-    pub(crate) fn may_grow(&self, held: Held) -> bool {
+    pub(crate) fn may_grow(&self, held: KeyState) -> bool {
         match held {
-            Held::Absent => self.has_appends() && !self.named.is_empty(),
-            Held::Start { first, end, length } => {
+            KeyState::Absent => self.has_appends() && !self.named.is_empty(),
+            KeyState::Start { first, end, length } => {
                 end - first > 1 || self.named[first].len() > length
             }
-            Held::Other => false,
+            KeyState::Other => false,
         }
     }
 
     /// Whether the value must come from a put, because it ends with no appended piece.
-    pub(crate) fn is_written(&self, name: Name) -> bool {
+    pub(crate) fn is_written(&self, name: ValueId) -> bool {
         match name.0.checked_sub(1) {
             None => true,
             Some(number) => !self.pieces.end(self.named[number]),
@@ -183,13 +184,13 @@ impl<'a> Values<'a> {
 
     /// For each value, returns its longest proper prefix that satisfies `writes` and that appends
     /// can extend to it.
-    pub(crate) fn origins(&self, writes: impl Fn(Name) -> bool) -> Vec<Option<Name>> {
+    pub(crate) fn origins(&self, writes: impl Fn(ValueId) -> bool) -> Vec<Option<ValueId>> {
         let mut origins = vec![None];
         let mut open: Vec<usize> = Vec::new();
         for number in 0..self.named.len() {
             while open.pop_if(|start| self.ends[*start] <= number).is_some() {}
-            origins.push(open.last().map(|&start| Name(start + 1)));
-            if writes(Name(number + 1)) {
+            origins.push(open.last().map(|&start| ValueId(start + 1)));
+            if writes(ValueId(number + 1)) {
                 open.push(number);
             }
         }
@@ -211,15 +212,15 @@ mod tests {
         let values = values(&["abc", "abd", "x"], &["a", "ab", "b", "bc", "c"]);
         let content = |pieces: &[&str]| {
             let add = |held, piece: &&str| values.append(held, piece.as_bytes());
-            pieces.iter().fold(Held::Absent, add)
+            pieces.iter().fold(KeyState::Absent, add)
         };
         let abc = values.held(values.name(Some(b"abc")));
         assert_eq!(content(&["a", "bc"]), abc);
         assert_eq!(content(&["ab", "c"]), abc);
         assert_eq!(content(&["ab"]), content(&["a", "b"]));
         assert_ne!(content(&["ab"]), content(&["a"]));
-        assert_eq!(content(&["ab", "b"]), Held::Other);
-        assert_eq!(content(&["ab", "b", "c"]), Held::Other);
+        assert_eq!(content(&["ab", "b"]), KeyState::Other);
+        assert_eq!(content(&["ab", "b", "c"]), KeyState::Other);
         assert_eq!(values.name_of(abc), Some(values.name(Some(b"abc"))));
         assert_eq!(values.name_of(content(&["ab"])), None);
     }
@@ -232,9 +233,9 @@ mod tests {
         assert!(becomes("1", "123") && becomes("12", "123") && becomes("1", "1"));
         assert!(!becomes("2", "12") && !becomes("123", "12") && !becomes("2", "3"));
         assert!(!values.may_grow(values.held(name("2"))));
-        assert!(values.may_become(Held::Absent, name("3")));
-        assert!(!values.may_become(Held::Absent, name("12")));
-        assert!(!values.may_become(values.held(name("1")), Name::ABSENT));
+        assert!(values.may_become(KeyState::Absent, name("3")));
+        assert!(!values.may_become(KeyState::Absent, name("12")));
+        assert!(!values.may_become(values.held(name("1")), ValueId::ABSENT));
         let origins = values.origins(|written| written == name("1"));
         assert_eq!(origins[name("123").number()], Some(name("1")));
         assert_eq!(origins[name("2").number()], None);

@@ -4,13 +4,13 @@
 //! `put 2` overwrote it. The second configuration can be derived from the first, so it is dropped
 //! and recreated only if a get returns 1.
 
-use super::{Action, Configuration, Key, Open, PARKED_MAX, State, bit, builds_on_value};
+use super::{Action, Configuration, Key, Open, PARKED_MAX, State, bit, is_read_modify_write};
 
 impl Key {
     /// Parks each abandoned put that no configuration depends on.
     pub(super) fn park(&mut self) {
         let mut open = self.open.iter().flatten();
-        if open.any(|open| builds_on_value(&open.ask)) {
+        if open.any(|open| is_read_modify_write(&open.ask)) {
             return;
         }
         for place in 0..self.open.len() {

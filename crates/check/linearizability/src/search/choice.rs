@@ -39,8 +39,8 @@ impl Search<'_> {
         {
             self.step();
             if self.is_next_of_client(call)
-                && self.is_of_use(call)
-                && !self.has_more_urgent_equivalent(call)
+                && self.is_useful(call)
+                && !self.has_earlier_equivalent(call)
             {
                 return Some(Move::Place(call));
             }
@@ -69,7 +69,7 @@ impl Search<'_> {
     }
 
     /// Whether a pending call can be placed here and another call could read its effect.
-    fn is_of_use(&self, number: usize) -> bool {
+    fn is_useful(&self, number: usize) -> bool {
         let call = self.call(number);
         let values = &self.problem.values;
         match (self.view, call.effect) {
@@ -87,17 +87,17 @@ impl Search<'_> {
 
     /// Whether another pending call has the same effect and returns earlier. The two are
     /// interchangeable, so the search tries only the earlier one.
-    fn has_more_urgent_equivalent(&self, number: usize) -> bool {
+    fn has_earlier_equivalent(&self, number: usize) -> bool {
         let call = self.call(number);
         let barrier = self.barrier();
         let is_optional = !call.counts() || self.is_covered(number);
-        let better = self.left.more_urgent(number).find(|&other_call| {
+        let better = self.left.earlier_equivalents(number).find(|&other_call| {
             self.step();
             let other = self.call(other_call);
             other.from <= barrier
                 && (other.until < call.until || !call.precedes)
                 && self.is_next_of_client(other_call)
-                && (is_optional || other.must() && !self.is_covered(other_call))
+                && (is_optional || other.is_mandatory() && !self.is_covered(other_call))
         });
         if let Some(other_call) = better
             && self.call(other_call).returned > call.returned

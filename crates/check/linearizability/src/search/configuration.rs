@@ -4,7 +4,7 @@ use crate::optional::Set;
 use crate::search::Search;
 use crate::search::moves::View;
 use crate::seen::hash;
-use crate::value::Held;
+use crate::value::KeyState;
 
 const KIND_CALL: u64 = 1;
 const KIND_ABSENT: u64 = 2;
@@ -35,7 +35,7 @@ impl Search<'_> {
 
     /// Whether the current configuration was visited with a subset of `set`, the placed optional
     /// calls.
-    pub(super) fn is_outdone(&self, set: Set) -> bool {
+    pub(super) fn is_subsumed(&self, set: Set) -> bool {
         self.knows(self.configuration(), Some(set))
     }
 
@@ -58,9 +58,9 @@ impl Search<'_> {
             return self.sum;
         };
         let held = match segment.held {
-            Held::Absent => [KIND_ABSENT, 0, 0],
-            Held::Start { first, length, .. } => [KIND_START, first as u64, length as u64],
-            Held::Other => [KIND_OTHER, 0, 0],
+            KeyState::Absent => [KIND_ABSENT, 0, 0],
+            KeyState::Start { first, length, .. } => [KIND_START, first as u64, length as u64],
+            KeyState::Other => [KIND_OTHER, 0, 0],
         };
         let awaited = if segment.awaited { AWAITED } else { 0 };
         self.sum

@@ -1,9 +1,9 @@
 //! Detects configurations that cannot be extended to a complete order.
 
-use crate::problem::{Effect, NEVER, Needs};
+use crate::problem::{Effect, NEVER, Precondition};
 use crate::search::Search;
 use crate::search::moves::{Move, ValueSegment, View};
-use crate::value::{Held, Name};
+use crate::value::{KeyState, ValueId};
 
 /// Whether a remaining call can read the key's value, either unchanged or after appends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -34,7 +34,7 @@ impl Search<'_> {
             .left
             .first_reader()
             .map(|call| match self.call(call).needs {
-                Needs::Is(name) => name,
+                Precondition::Is(name) => name,
                 _ => unreachable!("a reader needs a value"),
             });
         [held, hidden, first]
@@ -45,7 +45,7 @@ impl Search<'_> {
 
     /// Whether a remaining call must read `name` but the key cannot take that value before the call
     /// returns.
-    fn is_unreachable(&self, name: Name) -> bool {
+    fn is_unreachable(&self, name: ValueId) -> bool {
         let Some(reader) = self.left.first_reader_of(name) else {
             return false;
         };
@@ -54,7 +54,7 @@ impl Search<'_> {
         {
             return false;
         }
-        let is_unreachable = !self.can_come(name, self.call(reader).until);
+        let is_unreachable = !self.can_be_written(name, self.call(reader).until);
         if is_unreachable {
             self.blame(reader);
         }
@@ -63,15 +63,15 @@ impl Search<'_> {
 
     /// Whether a remaining call invoked by `until` can write `name`, or a value that appends can
     /// extend to it.
-    fn can_come(&self, name: Name, until: u64) -> bool {
-        let writes = |name: Name| {
+    fn can_be_written(&self, name: ValueId, until: u64) -> bool {
+        let writes = |name: ValueId| {
             self.step();
             let writer = self.left.first_writer_of(name);
             writer.is_some_and(|writer| self.call(writer).from <= until)
         };
         let mut origins = std::iter::successors(Some(name), |name| self.origins[name.number()]);
         origins.any(writes)
-            || self.problem.values.may_become(Held::Absent, name) && writes(Name::ABSENT)
+            || self.problem.values.may_become(KeyState::Absent, name) && writes(ValueId::ABSENT)
     }
 
     /// Determines whether any call can still read the key's current value. A call that returned
@@ -85,13 +85,13 @@ impl Search<'_> {
         // A call that must read the current value, because it cannot be rewritten in time.
         let waits = name.and_then(|name| {
             let reader = self.left.first_reader_of(name)?;
-            (!self.can_come(name, self.call(reader).until)).then_some(reader)
+            (!self.can_be_written(name, self.call(reader).until)).then_some(reader)
         });
         let calls = &self.problem.calls;
         let sees = |call: usize| match calls[call].needs {
-            Needs::Anything => false,
-            Needs::Is(name) => values.may_become(held, name),
-            Needs::IsNot(refused) => name != Some(refused) || values.has_appends(),
+            Precondition::Anything => false,
+            Precondition::Is(name) => values.may_become(held, name),
+            Precondition::IsNot(refused) => name != Some(refused) || values.has_appends(),
         };
         if waits.is_none() && self.left.first_reader().is_some_and(sees) {
             return Visibility::Readable;
@@ -131,7 +131,7 @@ impl Search<'_> {
     /// Whether a call read a value that no call writes in time.
     pub(super) fn is_impossible(&self) -> bool {
         let values = &self.problem.values;
-        let mut names = values.all().take_while(|_| !self.is_spent());
+        let mut names = values.all().take_while(|_| !self.is_budget_exhausted());
         names.any(|name| {
             self.step();
             let Some(reader) = self.left.first_reader_of(name) else {

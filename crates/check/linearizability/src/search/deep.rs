@@ -12,7 +12,7 @@ impl Search<'_> {
         let mut last = None;
         let mut is_alive = self.settle();
         loop {
-            if self.is_spent() {
+            if self.is_budget_exhausted() {
                 return None;
             }
             if self.left.looks == 0 {
@@ -20,7 +20,7 @@ impl Search<'_> {
             }
             let next = if is_alive { self.next(last) } else { None };
             if let Some(play) = next {
-                is_alive = self.play(play, false) && self.settle();
+                is_alive = self.make_move(play, false) && self.settle();
                 last = None;
             } else {
                 last = self.back();
@@ -34,7 +34,7 @@ impl Search<'_> {
 
     /// Undoes moves up to and including the last one that had alternatives, and returns it.
     fn back(&mut self) -> Option<Move> {
-        self.give_up();
+        self.save_if_longer();
         while let Some(frame) = self.undo() {
             if !frame.forced {
                 return Some(frame.play);

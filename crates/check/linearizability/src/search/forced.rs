@@ -1,10 +1,10 @@
 //! Forced moves: if the current order can be completed, some completion starts with such a move.
 
-use crate::problem::{Effect, NEVER, Needs};
+use crate::problem::{Effect, NEVER, Precondition};
 use crate::search::Search;
 use crate::search::dead_end::Visibility;
 use crate::search::moves::{Move, View};
-use crate::value::Name;
+use crate::value::ValueId;
 
 impl Search<'_> {
     /// Makes all forced moves. Returns `false` at a dead end or an already visited configuration.
@@ -13,7 +13,7 @@ impl Search<'_> {
             if !self.pass() {
                 return false;
             }
-            if self.left.looks == 0 || self.is_spent() {
+            if self.left.looks == 0 || self.is_budget_exhausted() {
                 return true;
             }
             if let View::Clear(segment) = self.view {
@@ -25,13 +25,13 @@ impl Search<'_> {
             } else if !self.visit() {
                 return false;
             } else if let Some(write) = self.write_with_readers() {
-                if !(self.play(Move::Place(write), true) && self.pass()) {
+                if !(self.make_move(Move::Place(write), true) && self.pass()) {
                     return false;
                 }
             } else {
                 return true;
             }
-            if !self.play(Move::EndSegment, true) {
+            if !self.make_move(Move::EndSegment, true) {
                 return false;
             }
         }
@@ -47,7 +47,7 @@ impl Search<'_> {
             let Some(idle) = self.unread_return() else {
                 return true;
             };
-            if !self.play(Move::Hide(idle), true) {
+            if !self.make_move(Move::Hide(idle), true) {
                 return false;
             }
         }
@@ -68,7 +68,7 @@ impl Search<'_> {
                 && call.counts()
                 && self.is_next_of_client(number)
                 && self.fits(call)
-                && !self.play(Move::Place(number), true)
+                && !self.make_move(Move::Place(number), true)
             {
                 return false;
             }
@@ -114,7 +114,7 @@ impl Search<'_> {
         let barrier = self.barrier();
         let open = self.left.iter();
         let mut open = open.take_while(|&call| self.call(call).from <= barrier);
-        let is_in_budget = |_: &usize| !self.is_spent();
+        let is_in_budget = |_: &usize| !self.is_budget_exhausted();
         open.by_ref().take_while(is_in_budget).find(|&number| {
             self.step();
             let call = self.call(number);
@@ -128,7 +128,7 @@ impl Search<'_> {
     }
 
     /// Whether every call that can read `name` from this write can be placed directly after it.
-    fn has_all_readers(&self, write: usize, name: Name) -> bool {
+    fn has_all_readers(&self, write: usize, name: ValueId) -> bool {
         let values = &self.problem.values;
         if values.may_grow(values.held(name)) {
             return false;
@@ -136,9 +136,9 @@ impl Search<'_> {
         let unreadable_from = self.unreadable_from(write);
         let is_near = |&call: &usize| self.call(call).from <= unreadable_from;
         let sees = |call: usize| match self.call(call).needs {
-            Needs::Anything => false,
-            Needs::Is(wanted) => wanted == name,
-            Needs::IsNot(refused) => refused != name,
+            Precondition::Anything => false,
+            Precondition::Is(wanted) => wanted == name,
+            Precondition::IsNot(refused) => refused != name,
         };
         let needing = self.left.needing(name).take_while(is_near);
         let refusing = self.left.refusing().take_while(is_near);

@@ -11,15 +11,15 @@ mod wide;
 
 use std::cell::Cell;
 
-use crate::judge::Spent;
-use crate::left::Left;
+use crate::key_checker::Usage;
 use crate::optional::OptionalCalls;
 use crate::overwritten;
-use crate::problem::{Call, NEVER, Needs, Problem};
+use crate::problem::{Call, NEVER, Precondition, Problem};
+use crate::remaining::Remaining;
 use crate::search::moves::{Frame, ValueSegment, View};
 use crate::search::order::Best;
 use crate::seen::Seen;
-use crate::value::{Held, Name};
+use crate::value::{KeyState, ValueId};
 use crate::verdict::Budget;
 
 /// The result of a search. An order is a list of operation positions in the history.
@@ -62,7 +62,7 @@ impl Partial {
 
 /// A search strategy.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Way {
+pub(crate) enum Strategy {
     /// Depth-first. Fast when many orders exist, even with a hundred concurrent calls.
     Deep,
     /// Breadth-first. Faster at proving that no order exists when many calls are optional.
@@ -76,16 +76,16 @@ const STEPS_PER_CALL: u64 = 100;
 const STEPS_GROW: u64 = 4;
 
 /// Searches for an order. `limits.steps` includes the steps of earlier searches in `spent`.
-pub(crate) fn search(problem: &Problem, limits: Budget, spent: &mut Spent) -> Found {
-    search_in(&[Way::Deep, Way::Wide], problem, limits, spent)
+pub(crate) fn search(problem: &Problem, limits: Budget, spent: &mut Usage) -> Found {
+    search_in(&[Strategy::Deep, Strategy::Wide], problem, limits, spent)
 }
 
 /// Searches with each of the strategies in turn.
 pub(crate) fn search_in(
-    ways: &[Way],
+    ways: &[Strategy],
     problem: &Problem,
     limits: Budget,
-    spent: &mut Spent,
+    spent: &mut Usage,
 ) -> Found {
     let mut best = Partial::default();
     let mut share = STEPS_PER_CALL * problem.calls.len() as u64 + STEPS_FIRST;
@@ -93,8 +93,8 @@ pub(crate) fn search_in(
         let steps = limits.steps.min(spent.steps.saturating_add(share));
         let mut search = Search::new(problem, Budget { steps, ..limits }, spent.steps);
         let found = match way {
-            Way::Deep => search.deep(),
-            Way::Wide => search.wide(),
+            Strategy::Deep => search.deep(),
+            Strategy::Wide => search.wide(),
         };
         spent.steps = search.steps.get();
         spent.remembered = spent.remembered.max(search.seen.len());
@@ -120,10 +120,10 @@ const MOVE_STEPS: u64 = 4;
 struct Search<'a> {
     problem: &'a Problem<'a>,
     /// See [`Values::origins`](crate::value::Values::origins).
-    origins: Vec<Option<Name>>,
+    origins: Vec<Option<ValueId>>,
     /// For each call, the call after which its value is unreadable. See [`overwritten::ends`].
     ends: Vec<Option<usize>>,
-    left: Left,
+    left: Remaining,
     view: View,
     frames: Vec<Frame>,
     /// For each placed call, the number of moves before it.
@@ -147,7 +147,7 @@ struct Search<'a> {
 impl<'a> Search<'a> {
     fn new(problem: &'a Problem<'a>, limits: Budget, steps: u64) -> Self {
         let calls = &problem.calls;
-        let left = Left::new(problem);
+        let left = Remaining::new(problem);
         let is_written = |name| left.first_writer_of(name).is_some();
         Self {
             problem,
@@ -177,7 +177,7 @@ impl<'a> Search<'a> {
         self.steps.set(self.steps.get() + MOVE_STEPS);
     }
 
-    fn is_spent(&self) -> bool {
+    fn is_budget_exhausted(&self) -> bool {
         self.steps.get() > self.steps_max
     }
 
@@ -211,14 +211,14 @@ impl<'a> Search<'a> {
         };
         let name = self.problem.values.name_of(held);
         match call.needs {
-            Needs::Anything => true,
-            Needs::Is(wanted) => name == Some(wanted),
-            Needs::IsNot(refused) => name != Some(refused),
+            Precondition::Anything => true,
+            Precondition::Is(wanted) => name == Some(wanted),
+            Precondition::IsNot(refused) => name != Some(refused),
         }
     }
 
     /// Whether a remaining call invoked by `until` could read `held`, unchanged or after appends.
-    fn may_be_read(&self, held: Held, until: u64) -> bool {
+    fn may_be_read(&self, held: KeyState, until: u64) -> bool {
         let values = &self.problem.values;
         let is_near = |call: usize| self.call(call).from <= until;
         let needing = values

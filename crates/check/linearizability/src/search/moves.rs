@@ -2,7 +2,7 @@
 
 use crate::problem::{Effect, Problem};
 use crate::search::Search;
-use crate::value::Held;
+use crate::value::KeyState;
 
 /// What later calls can observe at the end of the current order.
 #[derive(Debug, Clone, Copy)]
@@ -16,7 +16,7 @@ pub(super) enum View {
 /// The value of the key since the last blind write.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct ValueSegment {
-    pub(super) held: Held,
+    pub(super) held: KeyState,
     /// The number of moves before that write.
     pub(super) start: usize,
     /// Blind calls invoked by this time can also be placed just before that write.
@@ -64,7 +64,7 @@ pub(super) struct Frame {
 impl Search<'_> {
     /// Makes a move, and returns `false` if it made some read unsatisfiable. The move is made in
     /// either case.
-    pub(super) fn play(&mut self, play: Move, forced: bool) -> bool {
+    pub(super) fn make_move(&mut self, play: Move, forced: bool) -> bool {
         self.count_move();
         let before = self.view;
         self.view = match play {

@@ -22,7 +22,7 @@ impl Best {
 
 impl Search<'_> {
     /// Called before backtracking. Saves the current moves if they linearize a longer prefix.
-    pub(super) fn give_up(&mut self) {
+    pub(super) fn save_if_longer(&mut self) {
         let Some(first) = self.left.first_return() else {
             return;
         };
@@ -51,7 +51,11 @@ impl Search<'_> {
     pub(super) fn whole_order(&self) -> Vec<usize> {
         let mut order = order(self.problem, &self.frames);
         let unseen = self.left.iter().map(|call| self.call(call));
-        order.extend(unseen.filter(|call| call.must()).map(|call| call.position));
+        order.extend(
+            unseen
+                .filter(|call| call.is_mandatory())
+                .map(|call| call.position),
+        );
         order
     }
 }

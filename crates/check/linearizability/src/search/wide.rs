@@ -40,7 +40,7 @@ impl Search<'_> {
         let mut tree = Tree::new();
         let mut plans = BTreeSet::new();
         let is_alive = self.settle();
-        if self.is_spent() {
+        if self.is_budget_exhausted() {
             return None;
         }
         if self.left.looks == 0 {
@@ -51,13 +51,16 @@ impl Search<'_> {
         }
         while let Some(plan) = plans.pop_first() {
             self.go_to(plan.node, &mut tree);
-            if self.is_outdone(plan.set) {
+            if self.is_subsumed(plan.set) {
                 continue;
             }
             let mut last = None;
             while let Some(play) = self.next(last) {
-                let is_alive = self.play(play, false) && self.settle();
-                if self.is_spent() || self.seen.is_full() || tree.nodes.len() > self.seen.limit() {
+                let is_alive = self.make_move(play, false) && self.settle();
+                if self.is_budget_exhausted()
+                    || self.seen.is_full()
+                    || tree.nodes.len() > self.seen.limit()
+                {
                     return None;
                 }
                 if self.left.looks == 0 {
@@ -66,11 +69,11 @@ impl Search<'_> {
                 if is_alive {
                     plans.insert(self.plan(&mut tree));
                 }
-                self.give_up();
+                self.save_if_longer();
                 self.undo_to(tree.path.len());
                 last = Some(play);
             }
-            self.give_up();
+            self.save_if_longer();
         }
         Some(false)
     }
@@ -106,7 +109,7 @@ impl Search<'_> {
         self.undo_to(tree.nodes[at].depth);
         tree.path.truncate(tree.nodes[at].depth);
         while let Some(next) = ahead.pop() {
-            self.play(tree.nodes[next].play, true);
+            self.make_move(tree.nodes[next].play, true);
             tree.path.push(next);
         }
     }

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use super::judge;
+use super::check_operations;
 use super::random::{Random, RandomHistory, plant};
-use crate::judge::Spent;
+use crate::key_checker::Usage;
 use crate::problem::Problem;
-use crate::search::{Found, Way, search_in};
+use crate::search::{Found, Strategy, search_in};
 use crate::{Action, Budget, History, Operation, Verdict, check};
 
 /// The sort key for one client's operations. Two zero-duration operations at the same instant have
@@ -136,7 +136,7 @@ pub(super) fn replay(operations: &[Operation], order: &[usize], must: impl Fn(us
 
 /// Compares the verdict on a history of one key with brute force.
 fn agrees(operations: &[Operation], linearizable: bool) {
-    match judge(operations).verdict {
+    match check_operations(operations).verdict {
         Verdict::Linearizable { witness } => {
             assert!(linearizable, "{operations:?}");
             assert!(witness.len() <= 1);
@@ -217,8 +217,8 @@ fn each_strategy_matches_brute_force() {
         let (_, all) = history.keys().next().expect("one key");
         let returns = Problem::returns(&history, all);
         let problem = Problem::new(&history, all, &returns, returns.len());
-        for way in [Way::Deep, Way::Wide] {
-            let found = search_in(&[way], &problem, Budget::default(), &mut Spent::default());
+        for way in [Strategy::Deep, Strategy::Wide] {
+            let found = search_in(&[way], &problem, Budget::default(), &mut Usage::default());
             match found {
                 Found::Order(order) => replay(&operations, &order, |position| {
                     operations[position].returned.is_some()

@@ -1,8 +1,8 @@
 //! Performance tests. Cost is measured in steps because wall-clock time depends on the machine.
 
 use super::random::{Random, RandomHistory, plant};
-use super::{append, blocked, get, judge, lost, put, swap};
-use crate::judge::Spent;
+use super::{append, blocked, check_operations, get, lost, put, swap};
+use crate::key_checker::Usage;
 use crate::problem::Problem;
 use crate::search::{Found, search};
 use crate::{Action, Budget, History, Operation, Verdict, check};
@@ -58,7 +58,7 @@ fn large_history_takes_few_steps() {
     for seed in 0..10 {
         for (lost, values) in [(0, 1_000), (0, 5), (1, 50), (5, 1_000)] {
             let operations = busy(values, lost).tell(&mut Random::new(seed));
-            let report = judge(&operations);
+            let report = check_operations(&operations);
             let fine = matches!(report.verdict, Verdict::Linearizable { .. });
             assert!(fine, "seed {seed}: {:?}", report.verdict);
             let steps_max = if lost == 0 { 150_000 } else { 500_000 };
@@ -92,7 +92,7 @@ fn stale_read_in_large_history_takes_few_steps() {
         // Replace a read's response with a long-stale one.
         let (old, new) = (reads[50], reads[200 + random.below(150)]);
         operations[new].action = operations[old].action.clone();
-        let report = judge(&operations);
+        let report = check_operations(&operations);
         assert!(report.steps < 1_000_000, "{} steps", report.steps);
         if let Some((_, longest)) = blocked(&report) {
             assert!(longest);
@@ -158,11 +158,11 @@ fn concurrent_appends_take_few_steps() {
         .collect();
     let wanted: String = (0..100).rev().map(|client| format!("{client} ")).collect();
     operations.push(get(100, Some(&wanted), 11, 12));
-    let report = judge(&operations);
+    let report = check_operations(&operations);
     assert!(matches!(report.verdict, Verdict::Linearizable { .. }));
     assert!(report.steps < 100_000, "{} steps", report.steps);
     operations[100] = get(100, Some(&wanted.replace("50 ", "50 50 ")), 11, 12);
-    let report = judge(&operations);
+    let report = check_operations(&operations);
     assert_eq!(blocked(&report), Some((100, true)));
     assert!(report.steps < 1_000_000, "{} steps", report.steps);
 }
@@ -181,11 +181,11 @@ fn unread_lost_puts_are_cheap() {
         let value = number.to_string();
         operations.push(get(1_000, Some(&value), 10 * number + 5, 10 * number + 9));
     }
-    let report = judge(&operations);
+    let report = check_operations(&operations);
     assert!(matches!(report.verdict, Verdict::Linearizable { .. }));
     assert!(report.steps < 1_000_000, "{} steps", report.steps);
     operations.push(get(1_000, Some("7"), 5_000, 5_001));
-    let report = judge(&operations);
+    let report = check_operations(&operations);
     assert_eq!(blocked(&report), Some((900, true)));
     assert!(report.steps < 20_000_000, "{} steps", report.steps);
 }
@@ -270,7 +270,7 @@ fn later_or_lost_put_keeps_appends_cheap() {
     operations.push(get(12, Some(&seen), 11, 12));
     for write in [put(12, "x", 13, 14), lost(put(13, "y", 0, 0))] {
         operations.push(write);
-        let report = judge(&operations);
+        let report = check_operations(&operations);
         assert!(matches!(report.verdict, Verdict::Linearizable { .. }));
         assert!(report.steps < 1_000, "{} steps", report.steps);
     }
@@ -284,11 +284,11 @@ fn overwritten_appends_are_cheap() {
         .collect();
     operations.push(put(20, "x ", 0, 10));
     operations.push(get(21, Some("x 7 3 "), 11, 12));
-    let report = judge(&operations);
+    let report = check_operations(&operations);
     assert!(matches!(report.verdict, Verdict::Linearizable { .. }));
     assert!(report.steps < 2_000, "{} steps", report.steps);
     operations[21] = get(21, Some("x 7 3 7 "), 11, 12);
-    let report = judge(&operations);
+    let report = check_operations(&operations);
     assert_eq!(blocked(&report), Some((21, true)));
     assert!(report.steps < 20_000, "{} steps", report.steps);
 }
@@ -301,7 +301,7 @@ fn sequential_appends_take_linear_steps() {
         .collect();
     let seen: String = (0..count).map(|number| format!("{number:07} ")).collect();
     operations.push(get(1, Some(&seen), 2 * count, 2 * count + 1));
-    let report = judge(&operations);
+    let report = check_operations(&operations);
     assert!(matches!(report.verdict, Verdict::Linearizable { .. }));
     assert!(report.steps < 20 * count, "{} steps", report.steps);
 }
@@ -345,7 +345,7 @@ fn shorter_cut_finds_violation_within_budget() {
         let returns = Problem::returns(&history, all);
         let whole = Problem::new(&history, all, &returns, returns.len());
         let is_open = matches!(
-            search(&whole, budget, &mut Spent::default()),
+            search(&whole, budget, &mut Usage::default()),
             Found::Budget { .. }
         );
         found += u32::from(is_open && blocked(&check(&history, budget)).is_some());

@@ -1,6 +1,6 @@
 //! Tests that the incremental checker agrees with the offline checker.
 
-use super::judge;
+use super::check_operations;
 use super::random::{Random, RandomHistory, plant};
 use crate::{Action, LiveHistory, LiveVerdict, OPEN_MAX, Operation, Verdict};
 
@@ -84,7 +84,7 @@ fn first_broken(
 }
 
 fn is_linearizable(operations: &[Operation]) -> bool {
-    match judge(operations).verdict {
+    match check_operations(operations).verdict {
         Verdict::Linearizable { .. } => true,
         Verdict::NotLinearizable { .. } => false,
         Verdict::Unknown { .. } => panic!("a small history is decided"),
@@ -132,7 +132,7 @@ fn reports_same_operation_as_offline_checker() {
             continue;
         };
         broken += 1;
-        let blocked = super::blocked(&judge(&apart)).expect("it is broken");
+        let blocked = super::blocked(&check_operations(&apart)).expect("it is broken");
         assert_eq!(blocked, (events[at].0, true), "{apart:?}");
     }
 }

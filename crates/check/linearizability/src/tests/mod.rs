@@ -12,7 +12,7 @@ mod reports;
 use crate::{Action, Budget, History, Operation, Report, Verdict, check};
 
 /// Checks a history with the default budget.
-fn judge(operations: &[Operation]) -> Report {
+fn check_operations(operations: &[Operation]) -> Report {
     let history = History::new(operations.to_vec()).expect("a history");
     check(&history, Budget::default())
 }

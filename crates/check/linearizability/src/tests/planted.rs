@@ -1,7 +1,7 @@
 //! Injects recorder and store errors into a correct history, one kind at a time.
 
 use super::random::{Random, RandomHistory};
-use super::{append, blocked, delete, get, judge, lost, put, swap};
+use super::{append, blocked, check_operations, delete, get, lost, put, swap};
 use crate::{Operation, Verdict};
 
 /// The client of the injected operations. All others have smaller numbers.
@@ -53,13 +53,13 @@ fn surround(plant: &[Operation], seed: u64) -> (Vec<Operation>, usize) {
 fn caught(right: &[Operation], wrong: &[Operation], culprit: usize) {
     for seed in 0..20 {
         let (operations, _) = surround(right, seed);
-        let verdict = judge(&operations).verdict;
+        let verdict = check_operations(&operations).verdict;
         assert!(
             matches!(verdict, Verdict::Linearizable { .. }),
             "{verdict:?}"
         );
         let (operations, first) = surround(wrong, seed);
-        let report = judge(&operations);
+        let report = check_operations(&operations);
         assert_eq!(
             blocked(&report),
             Some((first + culprit, true)),
@@ -227,6 +227,6 @@ fn detects_misordered_timestamps() {
 fn equal_timestamps_order_only_same_client() {
     let history = |client| [put(OURS, "a", 0, 5), get(client, None, 5, 9)];
     let began = |client| [&[delete(client, 0, 0)], &history(client)[..]].concat();
-    assert!(blocked(&judge(&began(101))).is_none());
-    assert_eq!(blocked(&judge(&began(OURS))), Some((2, true)));
+    assert!(blocked(&check_operations(&began(101))).is_none());
+    assert_eq!(blocked(&check_operations(&began(OURS))), Some((2, true)));
 }

@@ -6,7 +6,7 @@ use super::random::Random;
 use super::recordings::{
     Recording, hundred, lab, lab_appends, lab_key, plant_lost_append, plant_stale_read, register,
 };
-use super::{blocked, judge};
+use super::{blocked, check_operations};
 use crate::{Operation, Report, Verdict};
 
 const CALM: Recording = Recording {
@@ -74,7 +74,7 @@ fn linearizable_recordings_take_few_steps() {
     for (name, recording, steps_max) in recordings() {
         for seed in 0..3 {
             let operations = recording.tell(seed);
-            let report = judge(&operations);
+            let report = check_operations(&operations);
             let fine = matches!(report.verdict, Verdict::Linearizable { .. });
             assert!(fine, "{name}, seed {seed}: {:?}", report.verdict);
             let steps = steps(&report, &operations);
@@ -95,7 +95,7 @@ fn wrong_response_is_found_in_few_steps() {
             let Some(culprit) = plant(&mut operations, &mut Random::new(seed)) else {
                 continue;
             };
-            let report = judge(&operations);
+            let report = check_operations(&operations);
             let steps = steps(&report, &operations);
             assert!(
                 steps < 10 * steps_max,
@@ -127,7 +127,7 @@ fn register_with_timeouts_takes_few_steps() {
                 ..CALM
             };
             let operations = recording.tell(seed);
-            let report = judge(&operations);
+            let report = check_operations(&operations);
             let Verdict::Linearizable { witness } = &report.verdict else {
                 panic!("{clients} clients, seed {seed}: {:?}", report.verdict);
             };

@@ -1,12 +1,12 @@
 //! Tests of history validation and verdict contents.
 
 use super::brute::replay;
-use super::{append, delete, get, judge, lost, operation, put, swap};
+use super::{append, check_operations, delete, get, lost, operation, put, swap};
 use crate::{Action, Budget, History, HistoryError, KeyOrder, Operation, Verdict, check};
 
 #[test]
 fn empty_history_is_linearizable() {
-    let report = judge(&[]);
+    let report = check_operations(&[]);
     let witness = Vec::new();
     assert_eq!(report.verdict, Verdict::Linearizable { witness });
     assert_eq!((report.steps, report.remembered), (0, 0));
@@ -40,7 +40,7 @@ fn client_may_continue_after_timeout_or_at_return() {
         get(1, Some("c"), 9, 9),
     ];
     assert!(matches!(
-        judge(&operations).verdict,
+        check_operations(&operations).verdict,
         Verdict::Linearizable { .. }
     ));
 }
@@ -64,7 +64,7 @@ fn witness_has_one_order_per_key() {
         get(2, Some("1"), 0, 9),
     ];
     operations[1].key = b"a".to_vec();
-    let Verdict::Linearizable { witness } = judge(&operations).verdict else {
+    let Verdict::Linearizable { witness } = check_operations(&operations).verdict else {
         panic!("it is linearizable");
     };
     let order = |key: &[u8], order: &[usize]| KeyOrder {
@@ -89,7 +89,7 @@ fn longest_prefix_includes_all_earlier_returns() {
         prefix,
         blocked,
         longest,
-    } = judge(&operations).verdict
+    } = check_operations(&operations).verdict
     else {
         panic!("b was seen, then a, then b again");
     };
@@ -109,7 +109,7 @@ fn pending_operation_must_match_later_response() {
         swap(2, (Some("x"), "b"), false, 2, 9),
         get(3, Some("b"), 3, 4),
     ];
-    let Verdict::NotLinearizable { blocked, .. } = judge(&operations).verdict else {
+    let Verdict::NotLinearizable { blocked, .. } = check_operations(&operations).verdict else {
         panic!("nobody put b");
     };
     assert_eq!(blocked, 2);
@@ -125,7 +125,7 @@ fn response_of_unknown_outcome_is_ignored() {
     let answer = |value| {
         let nonsense = lost(get(3, Some("nonsense"), 0, 0));
         let asked = operation(1, asked.clone(), 0, None);
-        judge(&[nonsense, asked, get(2, value, 5, 6)]).verdict
+        check_operations(&[nonsense, asked, get(2, value, 5, 6)]).verdict
     };
     for value in [None, Some("a")] {
         assert!(matches!(answer(value), Verdict::Linearizable { .. }));
@@ -169,7 +169,10 @@ fn simultaneous_zero_duration_calls_are_unordered() {
     let read = get(1, Some("a"), 5, 5);
     let write = put(1, "a", 5, 5);
     let fine = |operations: &[Operation]| {
-        matches!(judge(operations).verdict, Verdict::Linearizable { .. })
+        matches!(
+            check_operations(operations).verdict,
+            Verdict::Linearizable { .. }
+        )
     };
     assert!(fine(&[read.clone(), write.clone()]));
     assert!(fine(&[write.clone(), read.clone()]));

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use crate::problem::{Call, Effect, NEVER, Needs, Problem};
+use crate::problem::{Call, Effect, NEVER, Precondition, Problem};
 use crate::queue::Queues;
-use crate::value::Name;
+use crate::value::ValueId;
 
 /// The remaining calls.
 #[derive(Debug)]
-pub(crate) struct Left {
+pub(crate) struct Remaining {
     /// All calls in invocation order, in two queues: required and optional.
     all: Queues,
     /// Calls that must precede others, in return order.
@@ -19,7 +19,7 @@ pub(crate) struct Left {
     readers_of: Queues,
     /// For each value, the calls that need it, in invocation order.
     needing: Queues,
-    /// Failed compare-and-sets (`Needs::IsNot`), in invocation order.
+    /// Failed compare-and-sets (`Precondition::IsNot`), in invocation order.
     refusing: Queues,
     /// For each value, the calls that write it, in invocation order.
     writers_of: Queues,
@@ -34,7 +34,7 @@ pub(crate) struct Left {
 const ONLY: usize = 0;
 const OPTIONAL: usize = 1;
 
-impl Left {
+impl Remaining {
     pub(crate) fn new(problem: &Problem) -> Self {
         let calls = &problem.calls;
         let names = problem.values.names();
@@ -49,7 +49,7 @@ impl Left {
         let all = in_line(&numbers, 2, &|call| {
             Some(if call.counts() { ONLY } else { OPTIONAL })
         });
-        let needing = in_line(&numbers, names, &|call| needs(call).map(Name::number));
+        let needing = in_line(&numbers, names, &|call| needs(call).map(ValueId::number));
         let refusing = in_line(&numbers, 1, &|call| refuses(call).then_some(ONLY));
         let writers_of = in_line(&numbers, names, &|call| match call.effect {
             Effect::Set(name) => Some(name.number()),
@@ -72,18 +72,20 @@ impl Left {
                 calls[call].returned,
             )
         });
-        let is_reader = |call: &Call| needs(call).filter(|_| call.must());
+        let is_reader = |call: &Call| needs(call).filter(|_| call.is_mandatory());
         Self {
             all,
             returns: in_line(&numbers, 1, &|call| (call.until != NEVER).then_some(ONLY)),
             readers: in_line(&numbers, 1, &|call| is_reader(call).map(|_| ONLY)),
-            readers_of: in_line(&numbers, names, &|call| is_reader(call).map(Name::number)),
+            readers_of: in_line(&numbers, names, &|call| {
+                is_reader(call).map(ValueId::number)
+            }),
             needing,
             refusing,
             writers_of,
             equivalents,
             kind,
-            looks: calls.iter().filter(|call| looks(call)).count(),
+            looks: calls.iter().filter(|call| reads_value(call)).count(),
         }
     }
 
@@ -91,7 +93,7 @@ impl Left {
         for queues in self.queues() {
             queues.take(number);
         }
-        self.looks -= usize::from(looks(call));
+        self.looks -= usize::from(reads_value(call));
     }
 
     /// Reinserts a call. Calls must be reinserted in the reverse order of [`Self::take`].
@@ -99,7 +101,7 @@ impl Left {
         for queues in self.queues() {
             queues.put_back(number);
         }
-        self.looks += usize::from(looks(call));
+        self.looks += usize::from(reads_value(call));
     }
 
     fn queues(&mut self) -> [&mut Queues; 8] {
@@ -158,46 +160,46 @@ impl Left {
     }
 
     /// Returns the earliest-returning required call that needs the value `name`.
-    pub(crate) fn first_reader_of(&self, name: Name) -> Option<usize> {
+    pub(crate) fn first_reader_of(&self, name: ValueId) -> Option<usize> {
         self.readers_of.first(name.number())
     }
 
     /// Iterates over the calls that need the value `name`, in invocation order.
-    pub(crate) fn needing(&self, name: Name) -> impl Iterator<Item = usize> {
+    pub(crate) fn needing(&self, name: ValueId) -> impl Iterator<Item = usize> {
         self.needing.iter(name.number())
     }
 
-    /// Iterates over the failed compare-and-sets (`Needs::IsNot`) in invocation order.
+    /// Iterates over the failed compare-and-sets (`Precondition::IsNot`) in invocation order.
     pub(crate) fn refusing(&self) -> impl Iterator<Item = usize> {
         self.refusing.iter(ONLY)
     }
 
     /// The earliest invoked call that sets this value.
-    pub(crate) fn first_writer_of(&self, name: Name) -> Option<usize> {
+    pub(crate) fn first_writer_of(&self, name: ValueId) -> Option<usize> {
         self.writers_of.first(name.number())
     }
 
     /// Iterates over the calls that are equivalent to `call` and precede it in return order.
-    pub(crate) fn more_urgent(&self, call: usize) -> impl Iterator<Item = usize> {
+    pub(crate) fn earlier_equivalents(&self, call: usize) -> impl Iterator<Item = usize> {
         let equivalents = self.equivalents.iter(self.kind[call]);
         equivalents.take_while(move |&other| other != call)
     }
 }
 
 /// The value that a call needs. Optional reads need none: they are never placed.
-fn needs(call: &Call) -> Option<Name> {
+fn needs(call: &Call) -> Option<ValueId> {
     match call.needs {
-        Needs::Is(name) if call.counts() || !call.is_read() => Some(name),
+        Precondition::Is(name) if call.counts() || !call.is_read() => Some(name),
         _ => None,
     }
 }
 
-fn looks(call: &Call) -> bool {
-    call.must() && !call.is_blind()
+fn reads_value(call: &Call) -> bool {
+    call.is_mandatory() && !call.is_blind()
 }
 
 fn refuses(call: &Call) -> bool {
-    call.counts() && matches!(call.needs, Needs::IsNot(_))
+    call.counts() && matches!(call.needs, Precondition::IsNot(_))
 }
 
 /// Groups calls by precondition and effect. Returns each call's group and the number of groups.

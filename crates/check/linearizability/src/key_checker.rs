@@ -7,14 +7,14 @@ use crate::verdict::{Budget, Report, Verdict};
 
 /// The resources used so far.
 #[derive(Debug, Default)]
-pub(crate) struct Spent {
+pub(crate) struct Usage {
     /// Total steps across all searches.
     pub(crate) steps: u64,
     /// Peak number of configurations cached by a single search.
     pub(crate) remembered: usize,
 }
 
-impl Spent {
+impl Usage {
     pub(crate) fn report(self, verdict: Verdict) -> Report {
         Report {
             verdict,
@@ -25,7 +25,7 @@ impl Spent {
 }
 
 /// The result for one key.
-pub(crate) enum Judged {
+pub(crate) enum KeyResult {
     Ordered(Vec<usize>),
     /// The key is not linearizable. See [`Verdict::NotLinearizable`] for the fields.
     Broken {
@@ -38,20 +38,20 @@ pub(crate) enum Judged {
 }
 
 /// The linearizability checker for one key.
-pub(crate) struct Judge<'a> {
+pub(crate) struct KeyChecker<'a> {
     pub(crate) history: &'a History,
     /// The positions of the key's operations in the history, sorted by `Operation::rank`.
     pub(crate) operations: &'a [usize],
     /// The step limit includes the steps spent on earlier keys.
     pub(crate) limits: Budget,
-    pub(crate) spent: &'a mut Spent,
+    pub(crate) spent: &'a mut Usage,
 }
 
-impl Judge<'_> {
-    pub(crate) fn judge(&mut self) -> Judged {
+impl KeyChecker<'_> {
+    pub(crate) fn check_key(&mut self) -> KeyResult {
         let returns = Problem::returns(self.history, self.operations);
         match self.search(&returns, returns.len()) {
-            Found::Order(order) => Judged::Ordered(order),
+            Found::Order(order) => KeyResult::Ordered(order),
             Found::Nothing { broken, best } => self.narrow(&returns, broken, best),
             Found::Budget { best } => self.shorten(&returns, best),
         }
@@ -71,7 +71,7 @@ impl Judge<'_> {
 
     /// Fallback for when the full search exceeds its budget. Tries growing cuts, starting just past
     /// the best prefix so far, until one is not linearizable.
-    fn shorten(&mut self, returns: &[usize], mut best: Partial) -> Judged {
+    fn shorten(&mut self, returns: &[usize], mut best: Partial) -> KeyResult {
         let mut step = 1;
         while best.returns + step < returns.len() {
             let cut = best.returns + step;
@@ -85,12 +85,12 @@ impl Judge<'_> {
             }
             step *= 2;
         }
-        Judged::Open
+        KeyResult::Open
     }
 
     /// Finds the first return that cannot be linearized. It is among the first `broken` returns and
     /// is usually the last of them, so this alternates between trying `broken - 1` and bisecting.
-    fn narrow(&mut self, returns: &[usize], mut broken: usize, mut best: Partial) -> Judged {
+    fn narrow(&mut self, returns: &[usize], mut broken: usize, mut best: Partial) -> KeyResult {
         let mut halves = false;
         while broken - best.returns > 1 {
             let cut = if halves {
@@ -114,7 +114,7 @@ impl Judge<'_> {
                 }
             }
         }
-        Judged::Broken {
+        KeyResult::Broken {
             blocked: returns[broken - 1],
             longest: broken - best.returns == 1,
             prefix: best.order,
