@@ -197,7 +197,7 @@ impl Planner<'_> {
 
     fn link_plan(&mut self) -> LinkPlan {
         let longest = self.settings.latency_ms_max;
-        let is_tailed = self.rng.happens(500);
+        let is_tailed = self.rng.chance(500);
         LinkPlan {
             latency_ms_max: longest + self.rng.below(self.timing.extra_latency_ms + 1),
             latency_shape: if is_tailed {
@@ -231,7 +231,7 @@ impl Planner<'_> {
         let at = VirtualTime::new(at / US_PER_MS * US_PER_MS);
         let (store, nth) = (self.store(), self.rng.below(1_000));
         let wiped_ms = self.rng.between(20, 2_000);
-        let is_wiped = self.rng.happens(500) || !is_corrupted;
+        let is_wiped = self.rng.chance(500) || !is_corrupted;
         let place = usize::try_from(store.get() - 1).expect("few stores");
         if self.disks_to_lose == 0 || self.down_until[place] >= at {
             return;
@@ -271,7 +271,7 @@ impl Planner<'_> {
         let mut rest = stores.split_off(size);
         let mut groups = vec![stores];
         let few = u64::try_from(rest.len()).expect("few stores");
-        if few > 1 && self.third_group.happens(THREE_GROUPS_PERMILLE) {
+        if few > 1 && self.third_group.chance(THREE_GROUPS_PERMILLE) {
             let size = usize::try_from(self.third_group.between(1, few - 1)).expect("few stores");
             groups.push(rest.split_off(size));
         }
@@ -313,7 +313,7 @@ impl Planner<'_> {
 
     fn stop_scheduler(&mut self, at: VirtualTime, end: VirtualTime) {
         let store = StoreId::SCHEDULER;
-        if self.rng.happens(600) {
+        if self.rng.chance(600) {
             self.act(at, Action::Crash { store });
             self.act(end, Action::Start { store });
         } else {

@@ -38,7 +38,7 @@ pub fn random_config(seed: u64, until: VirtualTime) -> SimulationConfig {
     let clients = u32::try_from(rng.between(1, 4)).expect("a small number");
     let kinds: Vec<FaultKind> = FaultKind::BASIC
         .into_iter()
-        .filter(|_| rng.happens(600))
+        .filter(|_| rng.chance(600))
         .collect();
     SimulationConfig {
         cluster: ClusterConfig {

@@ -152,14 +152,14 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
             let mut rng = Rng::new(&("leap", self.tries, self.events));
             let mut run = self.best.clone();
             run.seed = rng.below(types::id::MAX_SAFE);
-            if rng.happens(500) {
+            if rng.chance(500) {
                 run.steps = random_piece(&run.steps, &mut rng);
             } else {
                 let permille = rng.between(200, 950);
-                run.steps.retain(|_| rng.happens(permille));
+                run.steps.retain(|_| rng.chance(permille));
             }
             for step in &mut run.steps {
-                if rng.happens(200) {
+                if rng.chance(200) {
                     step.pause_us = step.pause_us.map(half);
                 }
             }

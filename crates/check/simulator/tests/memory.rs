@@ -42,7 +42,7 @@ fn memory_is_bounded_under_sustained_writes() {
         let bytes = sim.conductor_mut().take_chunk();
         playback = playback.continued(chunk as u32, &bytes).unwrap();
         playback.go(Goal::End).unwrap();
-        playback.forget_compared_hashes();
+        playback.discard_compared_hashes();
         let most = match chunk * FOLLOW_SECONDS {
             ..=120 => &mut early,
             _ => &mut late,

@@ -17,7 +17,7 @@ use types::{
 };
 
 /// The number of finished requests retained for display.
-const FINISHED_KEPT: usize = 16;
+const FINISHED_RETAINED: usize = 16;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct AdminTracker {
@@ -50,7 +50,7 @@ impl AdminTracker {
     pub(crate) fn submit(&mut self, action: Action, now: VirtualTime) -> AdminId {
         let is_finished = |request: &Tracked| request.state(now) != AdminState::Pending;
         let finished = self.requests.iter().filter(|it| is_finished(it)).count();
-        let mut surplus = finished.saturating_sub(FINISHED_KEPT);
+        let mut surplus = finished.saturating_sub(FINISHED_RETAINED);
         self.requests.retain(|request| {
             let is_dropped = surplus > 0 && is_finished(request);
             surplus -= usize::from(is_dropped);

@@ -17,7 +17,7 @@
 //!   sent*.
 //! * A scan reads regions sequentially, each at a different time, like a TiKV raw scan.
 
-mod refusal;
+mod rejection;
 mod routes;
 mod search;
 
@@ -38,7 +38,7 @@ use types::{
 };
 
 use self::{
-    refusal::Refusal,
+    rejection::Rejection,
     routes::Routes,
     search::{LeaderSearch, answered_recently, may_have_moved},
 };
@@ -51,11 +51,11 @@ use crate::{
 };
 
 /// The linear backoff increment between attempts, in milliseconds.
-const PAUSE_STEP_MS: u64 = 20;
+const BACKOFF_STEP_MS: u64 = 20;
 /// The maximum backoff between attempts, in milliseconds.
-const PAUSE_MAX_MS: u64 = 200;
+const BACKOFF_MAX_MS: u64 = 200;
 /// The number of rejections after which the client stops following hints and probes for the leader.
-const REFUSALS_PER_SEARCH: u32 = 6;
+const REJECTIONS_PER_SEARCH: u32 = 6;
 /// How long a scan retries each additional region, in milliseconds (TinyKV's request timeout).
 const SCAN_REGION_TIMEOUT_MS: u64 = 5_000;
 
@@ -164,8 +164,8 @@ impl Operation {
     }
 
     /// The backoff before the next attempt, in milliseconds.
-    fn pause_ms(&self) -> u64 {
-        (PAUSE_STEP_MS * u64::from(self.refusals)).min(PAUSE_MAX_MS)
+    fn backoff_ms(&self) -> u64 {
+        (BACKOFF_STEP_MS * u64::from(self.refusals)).min(BACKOFF_MAX_MS)
     }
 
     /// The command for the next attempt. For a scan, it covers only the remaining range.
@@ -306,7 +306,7 @@ impl Client {
             }
             _ => self.send_with_deadline(id, ctx),
         }
-        self.forget_old();
+        self.evict_old();
         id
     }
 
@@ -330,9 +330,9 @@ impl Client {
         let store = operation.frame.via.unwrap_or_else(|| known.store());
         (operation.region, operation.epoch) = (known.region.id, known.region.epoch);
         operation.region_end = known.region.end.clone();
-        let is_doubtful = !answered_recently(&self.answered_at, store, ctx)
-            || operation.refusals >= operation.refusals_at_search + REFUSALS_PER_SEARCH;
-        if operation.frame.via.is_none() && is_doubtful {
+        let needs_probe = !answered_recently(&self.answered_at, store, ctx)
+            || operation.refusals >= operation.refusals_at_search + REJECTIONS_PER_SEARCH;
+        if operation.frame.via.is_none() && needs_probe {
             self.search_leader(id, ctx);
             return;
         }
@@ -377,7 +377,7 @@ impl Client {
     pub(crate) fn reply(&mut self, from: StoreId, reply: Reply, ctx: &mut ClientContext<'_>) {
         self.answered_at.insert(from, ctx.now);
         let Some(id) = self.take_attempt(reply.id) else {
-            self.on_search_answer(from, &reply, ctx);
+            self.on_probe_response(from, &reply, ctx);
             return;
         };
         match reply.result {
@@ -400,7 +400,7 @@ impl Client {
                     let key = operation.command().key().clone();
                     self.find_route(key, ctx);
                 }
-                self.refused(id, Refusal::Error(error), ctx);
+                self.refused(id, Rejection::Error(error), ctx);
             }
         }
     }
@@ -431,11 +431,11 @@ impl Client {
     ) {
         self.answered_at.remove(&store);
         let Some(id) = self.take_attempt(request) else {
-            self.on_leader_named(store, request, None, ctx);
+            self.on_leader_reported(store, request, None, ctx);
             return;
         };
         self.try_next_store(id, store);
-        self.refused(id, Refusal::ConnectionRefused, ctx);
+        self.refused(id, Rejection::ConnectionRefused, ctx);
     }
 
     fn take_attempt(&mut self, request: RequestId) -> Option<OperationId> {
@@ -516,7 +516,7 @@ impl Client {
         let scan = operation.scan.as_ref();
         let is_scanning = scan.is_some_and(|scan| ctx.now < scan.until);
         let (region, is_undetermined) = (operation.region, operation.is_undetermined);
-        let is_searching = operation.search.has_begun();
+        let is_searching = operation.search.has_started();
         if let Some(store) = asked.filter(|_| is_in_flight) {
             self.answered_at.remove(&store);
             self.routes.on_timeout(region, store);
@@ -576,7 +576,7 @@ impl Client {
         if is_overdue || !ctx.settings.scheduler {
             self.search_leader(id, ctx);
         } else {
-            self.send_after(id, PAUSE_MAX_MS.min(scheduler_ms), ctx);
+            self.send_after(id, BACKOFF_MAX_MS.min(scheduler_ms), ctx);
         }
         self.find_route(key, ctx);
     }
@@ -605,9 +605,9 @@ impl Client {
         };
         let (region, start) = (route.region.id, route.region.start.clone());
         // If the region is stale, so is its leader.
-        let is_news = self.routes.learn(route.region);
+        let is_newer = self.routes.learn(route.region);
         let leader = route.leader.map(|leader| leader.store);
-        let leader = leader.filter(|_| is_news);
+        let leader = leader.filter(|_| is_newer);
         if let Some(leader) = leader {
             self.routes.set_leader_if_unknown(region, leader);
         }
@@ -671,7 +671,7 @@ impl Client {
         if let Some((next, _)) = self.first_open().filter(|_| was_open && has_session(ctx)) {
             self.send_with_deadline(next, ctx);
         }
-        self.forget_old();
+        self.evict_old();
     }
 
     /// Schedules the next operation after a random delay, if the client belongs to a workload.
@@ -707,7 +707,7 @@ impl Client {
     }
 
     /// Drops old finished operations, keeping the newest [`OPERATIONS_SHOWN`] and all open ones.
-    fn forget_old(&mut self) {
+    fn evict_old(&mut self) {
         if self.operations.len() <= OPERATIONS_SHOWN {
             return;
         }

@@ -37,7 +37,7 @@ use types::{
 use crate::{
     admin_tracker::AdminTracker,
     client::{Client, ClientContext},
-    fault_counts::{Counter, FaultCounts},
+    fault_counts::{FaultCounter, FaultCounts},
     id_allocator::IdAllocator,
     invariant_monitor::InvariantMonitor,
     network::{Network, NetworkCounts},
@@ -57,7 +57,7 @@ pub(crate) use planned_crash::PlannedCrash;
 pub use planned_crash::has_voted;
 
 /// The client controlled from the UI. Workload clients use the subsequent IDs.
-pub const PAGE_CLIENT: ClientId = ClientId::new(1);
+pub const UI_CLIENT: ClientId = ClientId::new(1);
 
 /// The configuration of a new cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -108,7 +108,7 @@ pub struct Conductor {
     #[serde(skip)]
     invariant_monitor: Option<InvariantMonitor>,
     #[serde(skip)]
-    counter: Counter,
+    counter: FaultCounter,
     #[serde(skip)]
     meter: LoadMeter,
     #[serde(skip)]
@@ -183,7 +183,7 @@ impl Conductor {
             admin: AdminTracker::resume(saved.pending_admin.clone(), saved.now),
             history: History::default(),
             invariant_monitor: None,
-            counter: Counter::new(settings),
+            counter: FaultCounter::new(settings),
             meter: LoadMeter::default(),
             spare: BufferPool::default(),
             region,
@@ -235,15 +235,15 @@ impl Conductor {
     }
 
     fn restore_clients(&mut self, saved: SavedCluster) {
-        let mut page = Client::new(PAGE_CLIENT, self.region.clone(), None);
+        let mut page = Client::new(UI_CLIENT, self.region.clone(), None);
         page.restore(saved.operations, saved.last_operation, self.now);
-        self.clients.insert(PAGE_CLIENT, page);
+        self.clients.insert(UI_CLIENT, page);
         let Some(plan) = self.workload else {
             return;
         };
         let keys = KeyTable::of(&plan);
         for nth in 1..=u64::from(plan.clients) {
-            let id = PAGE_CLIENT.plus(nth);
+            let id = UI_CLIENT.plus(nth);
             let (seed, segment) = (self.settings.seed, self.event.segment);
             let generator = OperationGenerator::new(plan, keys.clone(), seed, segment, id);
             let mut client = Client::new(id, self.region.clone(), Some(generator));
@@ -283,7 +283,7 @@ impl Conductor {
             is_full: slot.is_full,
             clock: slot.clock,
         };
-        let page = &self.clients[&PAGE_CLIENT];
+        let page = &self.clients[&UI_CLIENT];
         let admin = self.admin.operations(self.now);
         let pending = admin.filter(|operation| operation.state == AdminState::Pending);
         let pending = pending.map(|operation| operation.action);
@@ -295,7 +295,7 @@ impl Conductor {
             run_hash: self.run_hash,
             cut: self.network.groups().to_vec(),
             blocked: self.network.blocked(),
-            links: self.network.own_plans(),
+            links: self.network.link_overrides(),
             stores: self.slots.values().map(store).collect(),
             next_store: self.next_store,
             operations: newest_operations(page.operations()),
@@ -306,13 +306,13 @@ impl Conductor {
     }
 
     /// Returns an empty output buffer, reusing a pooled allocation if possible.
-    pub fn take_spare(&mut self) -> Box<Output> {
+    pub fn take_buffer(&mut self) -> Box<Output> {
         self.spare.output()
     }
 
     /// Returns a closed round's buffers to the pool.
     pub fn reuse(&mut self, round: Round) {
-        self.spare.keep_round(round);
+        self.spare.recycle_round(round);
     }
 
     #[must_use]
@@ -369,15 +369,15 @@ impl Conductor {
     /// Starts recording the UI client's operations in the history, which cannot be checked without
     /// that client's writes. Call [`Conductor::take_history`] regularly to keep the history below
     /// its size limit.
-    pub fn record_page_client(&mut self) {
-        let Some(page) = self.clients.get_mut(&PAGE_CLIENT) else {
+    pub fn record_ui_client(&mut self) {
+        let Some(page) = self.clients.get_mut(&UI_CLIENT) else {
             return;
         };
         page.record();
         // Operations of earlier segments may still take effect.
         for operation in page.operations() {
             if matches!(operation.state, OperationState::Unknown { .. }) {
-                let (client, id) = (PAGE_CLIENT, operation.id);
+                let (client, id) = (UI_CLIENT, operation.id);
                 self.history.push(HistoryEvent::Invoked {
                     client,
                     operation: id,
@@ -401,7 +401,7 @@ impl Conductor {
     }
 
     /// Takes the workload clients' history since the last call. See also
-    /// [`Conductor::record_page_client`].
+    /// [`Conductor::record_ui_client`].
     pub fn take_history(&mut self) -> History {
         std::mem::take(&mut self.history)
     }
@@ -475,9 +475,11 @@ impl Conductor {
     }
 
     /// Takes the hashes of all store outputs since the last call. Used by replay.
-    pub(crate) fn take_answers(&mut self) -> Vec<AnswerHash> {
+    pub(crate) fn take_output_hashes(&mut self) -> Vec<AnswerHash> {
         let recorder = self.recorder.as_mut();
-        recorder.map(Recorder::take_answers).unwrap_or_default()
+        recorder
+            .map(Recorder::take_output_hashes)
+            .unwrap_or_default()
     }
 
     /// Advances the clock to the recorded time `now`. Used by replay.
@@ -570,7 +572,7 @@ impl Conductor {
         if let Some(latency_us) = ctx.latency_us {
             self.meter.count(self.now, latency_us);
         }
-        if let Some(store) = ctx.ended.filter(|_| id == PAGE_CLIENT) {
+        if let Some(store) = ctx.ended.filter(|_| id == UI_CLIENT) {
             self.projection.occurred(Until {
                 store,
                 ..UntilEvent::Operation.anywhere()

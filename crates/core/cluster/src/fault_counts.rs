@@ -14,8 +14,8 @@ use types::{
 };
 
 use crate::{
-    network::{is_chunk_answer, is_short},
-    queue::MessageName,
+    network::{is_chunk_response, is_short},
+    queue::MessageKey,
 };
 
 /// How often each kind of fault affected the run.
@@ -46,18 +46,18 @@ pub struct FaultCounts {
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct Counter {
+pub(crate) struct FaultCounter {
     usual: Settings,
     /// The most recently sent message that has been delivered, per link and lane.
     newest: SortedMap<(StoreId, StoreId, (bool, bool)), MadeBy>,
     /// Messages that the user changed or duplicated. Their delays do not count as network faults.
-    by_hand: SortedSet<MessageName>,
+    by_hand: SortedSet<MessageKey>,
     /// The newest operation of each session that reached a store.
     sessions: SortedMap<ClientId, u64>,
     pub(crate) fault_counts: FaultCounts,
 }
 
-impl Counter {
+impl FaultCounter {
     /// Creates a counter. `usual` holds the fault-free settings used as the baseline.
     pub(crate) fn new(usual: Settings) -> Self {
         Self {
@@ -87,7 +87,7 @@ impl Counter {
     }
 
     /// Excludes a message that the user changed or duplicated.
-    pub(crate) fn handled(&mut self, name: MessageName) {
+    pub(crate) fn handled(&mut self, name: MessageKey) {
         self.by_hand.insert(name);
     }
 
@@ -100,7 +100,7 @@ impl Counter {
             self.fault_counts.doubled += 1;
             return;
         }
-        let lane = (is_chunk_answer(frame.kind), is_short(frame.kind));
+        let lane = (is_chunk_response(frame.kind), is_short(frame.kind));
         let way = (frame.from, frame.to, lane);
         let newest = self.newest.entry(way).or_default();
         if frame.id < *newest {
@@ -110,7 +110,7 @@ impl Counter {
     }
 
     /// Counts a client's request that reached a store.
-    pub(crate) fn asked(&mut self, request: &Request) {
+    pub(crate) fn on_request(&mut self, request: &Request) {
         if let Some(seq) = request.session {
             let newest = self.sessions.entry(request.id.client).or_default();
             self.fault_counts.session_repeats += u64::from(seq <= *newest);

@@ -62,7 +62,7 @@ impl InvariantMonitor {
     }
 
     /// Observes a store's output as the conductor applies it.
-    pub(crate) fn answered(&mut self, moment: Moment, store: StoreId, output: &Output) {
+    pub(crate) fn on_output(&mut self, moment: Moment, store: StoreId, output: &Output) {
         if self.violation.is_some() {
             return;
         }
@@ -87,7 +87,7 @@ impl InvariantMonitor {
     }
 
     /// Observes a client request just before it reaches a store.
-    pub(crate) fn asked(&mut self, moment: Moment, store: StoreId, request: &Request) {
+    pub(crate) fn on_request(&mut self, moment: Moment, store: StoreId, request: &Request) {
         self.observe(moment, store, Observation::Asked(request));
     }
 

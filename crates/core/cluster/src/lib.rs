@@ -37,7 +37,7 @@ pub mod sim;
 mod slot;
 mod workload;
 
-pub use crate::conductor::{ClientInput, ClusterConfig, Conductor, PAGE_CLIENT, has_voted};
+pub use crate::conductor::{ClientInput, ClusterConfig, Conductor, UI_CLIENT, has_voted};
 pub use crate::fault_counts::FaultCounts;
 pub use crate::host_event::{HostEvent, Observed};
 pub use crate::id_allocator::IdAllocator;
@@ -51,7 +51,7 @@ pub use crate::recording::{
 pub use crate::round::{Delivery, HostEffect, Next, Round, StoreRequest};
 pub use crate::saved::{SAVED_VERSION, SavedCluster, SavedError, SavedLife, SavedStore};
 pub use crate::workload::{
-    ClientLoop, Converted, HISTORY_LENGTH_MAX, History, HistoryEvent, HistoryFault, HistoryJudge,
+    ClientLoop, Converted, HISTORY_LENGTH_MAX, History, HistoryEvent, HistoryJudge, InvalidHistory,
     KeyChoice, WORKLOAD_CLIENTS_MAX, WORKLOAD_KEYS_MAX, WORKLOAD_OPEN_MAX, WORKLOAD_THINK_MS_MAX,
     WorkloadPlan, key_of,
 };

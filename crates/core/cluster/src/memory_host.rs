@@ -113,7 +113,7 @@ impl<N: Node> MemoryHost<N> {
         self.machines.insert(store, Machine::with_disk(disk));
     }
 
-    pub fn carry_out(&mut self, conductor: &mut Conductor, effect: HostEffect) {
+    pub fn execute_effect(&mut self, conductor: &mut Conductor, effect: HostEffect) {
         match effect {
             HostEffect::Crash { store } => self.crash(store),
             HostEffect::Load { store, image, .. } => self.load(store, image),
@@ -137,9 +137,9 @@ impl<N: Node> MemoryHost<N> {
     }
 
     /// Delivers a round's requests to the stores and queues their outputs.
-    pub fn hand_out(&mut self, conductor: &mut Conductor, round: Round) {
+    pub fn dispatch(&mut self, conductor: &mut Conductor, round: Round) {
         for delivery in &round.deliveries {
-            let (store, mut output) = (delivery.store, conductor.take_spare());
+            let (store, mut output) = (delivery.store, conductor.take_buffer());
             let machine = self.machines.get_mut(&store);
             let machine = machine.expect("a store is loaded before it is called");
             machine.run(&delivery.request, &self.setup, &mut output);
@@ -219,8 +219,8 @@ impl<N: Node> MemoryHost<N> {
             match next(conductor) {
                 Next::Round(round) => {
                     // An event in this round may have stopped a store.
-                    self.carry_out_all(conductor);
-                    self.hand_out(conductor, round);
+                    self.execute_all_effects(conductor);
+                    self.dispatch(conductor, round);
                     self.settle(conductor);
                     return true;
                 }
@@ -235,7 +235,7 @@ impl<N: Node> MemoryHost<N> {
     pub fn close_round(&mut self, conductor: &mut Conductor) {
         while let Some((store, report)) = self.next_report() {
             self.deliver(conductor, store, report);
-            self.carry_out_all(conductor);
+            self.execute_all_effects(conductor);
         }
     }
 
@@ -251,15 +251,15 @@ impl<N: Node> MemoryHost<N> {
     /// Executes the conductor's effects and delivers the resulting reports. An open round stays
     /// open. Call this after each action.
     pub fn settle(&mut self, conductor: &mut Conductor) {
-        self.carry_out_all(conductor);
+        self.execute_all_effects(conductor);
         if !conductor.is_round_open() {
             self.close_round(conductor);
         }
     }
 
-    fn carry_out_all(&mut self, conductor: &mut Conductor) {
+    fn execute_all_effects(&mut self, conductor: &mut Conductor) {
         for effect in conductor.take_effects() {
-            self.carry_out(conductor, effect);
+            self.execute_effect(conductor, effect);
         }
     }
 }

@@ -23,26 +23,26 @@ use types::{
 };
 
 use crate::{
-    queue::{Flight, MessageName, after_ms},
+    queue::{Flight, MessageKey, after_ms},
     rng::Rng,
 };
 use link::{Link, WAITING_MAX, draw_delay, draw_latency};
-pub(crate) use link::{is_chunk_answer, is_short};
+pub(crate) use link::{is_chunk_response, is_short};
 
 /// A directed link: sender and receiver.
-type Way = (StoreId, StoreId);
+type LinkId = (StoreId, StoreId);
 
 /// The state of all links.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Network {
     cut: Vec<Vec<StoreId>>,
     /// Links that drop every message.
-    blocked: SortedSet<Way>,
+    blocked: SortedSet<LinkId>,
     /// Links with their own settings.
-    plans: SortedMap<Way, LinkPlan>,
-    links: SortedMap<Way, Link>,
+    plans: SortedMap<LinkId, LinkPlan>,
+    links: SortedMap<LinkId, Link>,
     /// Messages held by the user.
-    held: SortedMap<MessageName, Flight>,
+    held: SortedMap<MessageKey, Flight>,
     /// Statistics, which never affect the run.
     #[serde(skip)]
     pub(crate) counts: NetworkCounts,
@@ -71,7 +71,7 @@ pub struct NetworkCounts {
 
 /// The randomly drawn outcome for a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Fate {
+struct LinkOutcome {
     lost: bool,
     /// The latency of the message.
     first_ms: u64,
@@ -81,12 +81,12 @@ struct Fate {
     held_back: bool,
 }
 
-impl Fate {
+impl LinkOutcome {
     /// Always consumes the same number of random values, so changing a setting does not shift the
     /// values drawn for later messages.
     fn draw(plan: &LinkPlan, rng: &mut Rng) -> Self {
-        let lost = rng.happens(plan.loss_permille);
-        let doubled = rng.happens(plan.duplicate_permille);
+        let lost = rng.chance(plan.loss_permille);
+        let doubled = rng.chance(plan.duplicate_permille);
         let (first_ms, held_back) = draw_delay(plan, rng);
         let (second_ms, _) = draw_delay(plan, rng);
         Self {
@@ -98,7 +98,7 @@ impl Fate {
     }
 
     /// Whether two outcomes are equivalent: they are equal, or both drop the message.
-    fn is_like(&self, other: &Self) -> bool {
+    fn is_equivalent(&self, other: &Self) -> bool {
         self.lost && other.lost || self == other
     }
 }
@@ -113,7 +113,7 @@ pub(crate) enum Sent {
 }
 
 impl Network {
-    pub(crate) fn new(cut: Vec<Vec<StoreId>>, blocked: &[Way], links: &[OwnLink]) -> Self {
+    pub(crate) fn new(cut: Vec<Vec<StoreId>>, blocked: &[LinkId], links: &[OwnLink]) -> Self {
         let plan = |link: &OwnLink| ((link.from, link.to), link.plan);
         Self {
             cut,
@@ -132,24 +132,24 @@ impl Network {
         self.cut = groups;
     }
 
-    pub(crate) fn blocked(&self) -> Vec<Way> {
+    pub(crate) fn blocked(&self) -> Vec<LinkId> {
         self.blocked.iter().copied().collect()
     }
 
-    pub(crate) fn block(&mut self, ways: Vec<Way>) {
+    pub(crate) fn block(&mut self, ways: Vec<LinkId>) {
         self.blocked = ways.into_iter().collect();
     }
 
     /// The links with their own settings, in ascending order.
-    pub(crate) fn own_plans(&self) -> Vec<OwnLink> {
-        let saved = |(&(from, to), &plan): (&Way, &LinkPlan)| OwnLink { from, to, plan };
+    pub(crate) fn link_overrides(&self) -> Vec<OwnLink> {
+        let saved = |(&(from, to), &plan): (&LinkId, &LinkPlan)| OwnLink { from, to, plan };
         self.plans.iter().map(saved).collect()
     }
 
     /// Overrides a link's settings, or restores the cluster defaults if `plan` is `None`. If the
     /// link is now clogged, pass its in-flight messages to [`Network::keep`]. Otherwise, schedule
-    /// the messages that [`Network::freed`] returns.
-    pub(crate) fn set_plan(&mut self, way: Way, plan: Option<LinkPlan>) {
+    /// the messages that [`Network::release_unclogged`] returns.
+    pub(crate) fn set_plan(&mut self, way: LinkId, plan: Option<LinkPlan>) {
         match plan {
             Some(plan) => self.plans.insert(way, plan),
             None => self.plans.remove(&way),
@@ -157,7 +157,7 @@ impl Network {
     }
 
     /// The effective settings of a link.
-    fn plan(&self, way: Way, settings: &Settings) -> LinkPlan {
+    fn plan(&self, way: LinkId, settings: &Settings) -> LinkPlan {
         let own = self.plans.get(&way).copied();
         own.unwrap_or_else(|| LinkPlan::of(settings))
     }
@@ -167,7 +167,8 @@ impl Network {
         plan.is_some_and(|plan| plan.clogged)
     }
 
-    /// Ends the partition, and unblocks and unclogs all links. Call [`Network::freed`] afterward.
+    /// Ends the partition, and unblocks and unclogs all links. Call [`Network::release_unclogged`]
+    /// afterward.
     pub(crate) fn heal(&mut self) {
         self.cut.clear();
         self.blocked.clear();
@@ -176,8 +177,8 @@ impl Network {
         }
     }
 
-    /// Transfers the links and partition group of `old` to `new`. Call [`Network::freed`] afterward
-    /// to release the messages held on the old links.
+    /// Transfers the links and partition group of `old` to `new`. Call
+    /// [`Network::release_unclogged`] afterward to release the messages held on the old links.
     pub(crate) fn rename(&mut self, old: StoreId, new: StoreId) {
         let renamed = |store| if store == old { new } else { store };
         for store in self.cut.iter_mut().flatten() {
@@ -201,7 +202,7 @@ impl Network {
     }
 
     /// Removes a store and its links, ending the partition if only one group is left. Call
-    /// [`Network::freed`] afterward.
+    /// [`Network::release_unclogged`] afterward.
     pub(crate) fn remove_store(&mut self, store: StoreId) {
         for group in &mut self.cut {
             group.retain(|other| *other != store);
@@ -210,7 +211,7 @@ impl Network {
         if self.cut.len() < 2 {
             self.cut.clear();
         }
-        let stays = |(from, to): &Way| *from != store && *to != store;
+        let stays = |(from, to): &LinkId| *from != store && *to != store;
         self.blocked.retain(stays);
         self.plans.retain(|way, _| stays(way));
     }
@@ -243,12 +244,12 @@ impl Network {
         let way = (message.from.store, message.to.store);
         let plan = self.plan(way, settings);
         let is_cut = self.is_cut(way.0, way.1);
-        let draw_elsewhere = || Fate::draw(&LinkPlan::of(settings), &mut rng.clone());
+        let draw_elsewhere = || LinkOutcome::draw(&LinkPlan::of(settings), &mut rng.clone());
         let elsewhere = self.plans.contains_key(&way).then(draw_elsewhere);
-        let fate = Fate::draw(&plan, rng);
-        let is_other = elsewhere.is_some_and(|elsewhere| !fate.is_like(&elsewhere));
+        let fate = LinkOutcome::draw(&plan, rng);
+        let is_other = elsewhere.is_some_and(|elsewhere| !fate.is_equivalent(&elsewhere));
         self.counts.own_plan += u64::from(is_other && !is_cut);
-        let Fate {
+        let LinkOutcome {
             lost,
             first_ms,
             second_ms,
@@ -313,12 +314,16 @@ impl Network {
 
     /// Removes and returns the messages held on links that are no longer clogged, with updated
     /// arrival times.
-    pub(crate) fn freed(&mut self, now: VirtualTime, settings: &Settings) -> Vec<Flight> {
+    pub(crate) fn release_unclogged(
+        &mut self,
+        now: VirtualTime,
+        settings: &Settings,
+    ) -> Vec<Flight> {
         let waiting = self
             .links
             .iter()
             .filter(|(_, link)| !link.waiting.is_empty());
-        let ways: Vec<Way> = waiting.map(|(way, _)| *way).collect();
+        let ways: Vec<LinkId> = waiting.map(|(way, _)| *way).collect();
         let mut freed = Vec::new();
         for way in ways {
             if self.is_clogged(way.0, way.1) {
@@ -334,11 +339,11 @@ impl Network {
 
     /// The links whose bandwidth has increased since their queued messages were scheduled. The
     /// caller passes those messages to [`Network::reschedule`].
-    pub(crate) fn faster_links(&self, now: VirtualTime, settings: &Settings) -> Vec<Way> {
-        let is_quicker = |(way, link): &(&Way, &Link)| {
-            !self.is_clogged(way.0, way.1) && link.is_quicker(&self.plan(**way, settings), now)
+    pub(crate) fn faster_links(&self, now: VirtualTime, settings: &Settings) -> Vec<LinkId> {
+        let is_faster = |(way, link): &(&LinkId, &Link)| {
+            !self.is_clogged(way.0, way.1) && link.is_faster(&self.plan(**way, settings), now)
         };
-        let quicker = self.links.iter().filter(is_quicker);
+        let quicker = self.links.iter().filter(is_faster);
         quicker.map(|(way, _)| *way).collect()
     }
 
@@ -346,7 +351,7 @@ impl Network {
     /// link's messages, in order.
     pub(crate) fn reschedule(
         &mut self,
-        way: Way,
+        way: LinkId,
         flights: &mut [Flight],
         now: VirtualTime,
         settings: &Settings,
@@ -358,14 +363,14 @@ impl Network {
     }
 
     /// Finds a message held by the user or by a clogged link.
-    pub(crate) fn find(&self, name: MessageName) -> Option<&Flight> {
+    pub(crate) fn find(&self, name: MessageKey) -> Option<&Flight> {
         let mut waiting = self.links.values().flat_map(|link| &link.waiting);
         let kept = || waiting.find(|flight| flight.name() == name);
         self.held.get(&name).or_else(kept)
     }
 
     /// Removes and returns a message held by the user or by a clogged link.
-    pub(crate) fn take(&mut self, name: MessageName) -> Option<Flight> {
+    pub(crate) fn take(&mut self, name: MessageKey) -> Option<Flight> {
         if let Some(flight) = self.held.remove(&name) {
             return Some(flight);
         }

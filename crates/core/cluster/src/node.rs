@@ -142,7 +142,7 @@ impl Node for Server {
         // Stores run with the default limits.
         let limits = Limits::default();
         for (region, raft) in self.store().into_iter().flat_map(Store::groups) {
-            progress_probe::judge(region.id, raft, &limits, &mut *judge);
+            progress_probe::with_progress(region.id, raft, &limits, &mut *judge);
         }
     }
 

@@ -30,7 +30,7 @@ const LOST_SHOWN: usize = 1_024;
 /// The minimum number of a store's newest entries to retain. This is more than the UI shows,
 /// because a new leader may overwrite some. The list grows to twice this length before it is
 /// trimmed, to amortize the cost of shifting it.
-const ENTRIES_KEPT: usize = 1_024;
+const ENTRIES_RETAINED: usize = 1_024;
 
 /// The view of the whole cluster.
 #[derive(Debug, Clone)]
@@ -59,7 +59,7 @@ pub(crate) struct Projection {
 struct View {
     /// The region at the newest epoch that any store has reported.
     region: Region,
-    peers: SortedMap<StoreId, Known>,
+    peers: SortedMap<StoreId, PeerProjection>,
     /// The region's data size in bytes, from the leader's last heartbeat to the scheduler.
     size: Option<u64>,
     /// The non-voting peers.
@@ -72,7 +72,7 @@ struct View {
 }
 
 impl View {
-    const fn new(region: Region, peers: SortedMap<StoreId, Known>) -> Self {
+    const fn new(region: Region, peers: SortedMap<StoreId, PeerProjection>) -> Self {
         Self {
             region,
             peers,
@@ -86,7 +86,7 @@ impl View {
 
 /// The state of one peer, as computed from its facts.
 #[derive(Debug, Clone)]
-struct Known {
+struct PeerProjection {
     frame: StoreFrame,
     /// The membership that the peer has applied.
     members: Option<ConfState>,
@@ -137,7 +137,7 @@ impl Projection {
         let peers = region.peers.iter();
         let known = peers
             .clone()
-            .map(|peer| (peer.store, Known::new(peer.store)));
+            .map(|peer| (peer.store, PeerProjection::new(peer.store)));
         let view = View::new(region.clone(), known.collect());
         Self {
             shown: region.id,
@@ -218,7 +218,7 @@ impl Projection {
                 view.peers.remove(&store);
             } else {
                 let known = view.peers.entry(store);
-                let known = known.or_insert_with(|| Known::new(store));
+                let known = known.or_insert_with(|| PeerProjection::new(store));
                 known.fold(&fact.body, clock, &self.store_of);
             }
         }
@@ -356,7 +356,7 @@ impl Projection {
     }
 
     /// The messages lost shortly before `now`.
-    pub(crate) fn lost_lately(&mut self, now: VirtualTime) -> Vec<LostMessage> {
+    pub(crate) fn recently_lost(&mut self, now: VirtualTime) -> Vec<LostMessage> {
         let old = |lost: &LostMessage| now.since(lost.at) > LOST_SHOWN_US;
         while self.lost.front().is_some_and(old) {
             self.lost.pop_front();
@@ -371,7 +371,7 @@ impl Projection {
     }
 
     /// Whether a stop event is set.
-    pub(crate) const fn looks_for_event(&self) -> bool {
+    pub(crate) const fn has_stop_event(&self) -> bool {
         self.until.is_some()
     }
 
@@ -417,14 +417,14 @@ impl Projection {
     /// Handles a wiped disk. The store restarts as `replacement`, which may be the same ID.
     pub(crate) fn wiped(&mut self, store: StoreId, replacement: StoreId) {
         let rules = self.rules.get(&store).cloned();
-        self.gone(store);
+        self.remove_store(store);
         if let Some(rules) = rules {
             self.rules.insert(replacement, rules);
         }
     }
 
     /// Drops all state for a store that was removed from the cluster.
-    pub(crate) fn gone(&mut self, store: StoreId) {
+    pub(crate) fn remove_store(&mut self, store: StoreId) {
         for view in self.regions.values_mut() {
             view.peers.remove(&store);
         }
@@ -529,7 +529,7 @@ const fn unknown_store(id: StoreId) -> StoreFrame {
     }
 }
 
-impl Known {
+impl PeerProjection {
     const fn new(store: StoreId) -> Self {
         Self {
             frame: unknown_store(store),
@@ -673,8 +673,8 @@ fn drop_until(frame: &mut StoreFrame, to: LogPosition) {
 
 fn append(frame: &mut StoreFrame, entries: &[EntryBrief]) {
     frame.entries.extend_from_slice(entries);
-    if frame.entries.len() > 2 * ENTRIES_KEPT {
-        let surplus = frame.entries.len() - ENTRIES_KEPT;
+    if frame.entries.len() > 2 * ENTRIES_RETAINED {
+        let surplus = frame.entries.len() - ENTRIES_RETAINED;
         frame.entries.drain(..surplus);
     }
     if let Some(last) = entries.last() {

@@ -42,10 +42,10 @@ pub(crate) struct Flight {
 
 /// Identifies a message in flight. Both copies of a duplicated message share an ID, so the flag
 /// distinguishes them.
-pub(crate) type MessageName = (MadeBy, bool);
+pub(crate) type MessageKey = (MadeBy, bool);
 
 impl Flight {
-    pub(crate) const fn name(&self) -> MessageName {
+    pub(crate) const fn name(&self) -> MessageKey {
         (self.frame.id, self.frame.duplicate)
     }
 }
@@ -229,7 +229,7 @@ impl Queue {
     }
 
     /// A message in flight and its position.
-    pub(crate) fn find(&self, name: MessageName) -> Option<(Key, &Flight)> {
+    pub(crate) fn find(&self, name: MessageKey) -> Option<(Key, &Flight)> {
         self.events.iter().find_map(|(key, event)| match event {
             Event::Message(flight) if flight.name() == name => Some((*key, &**flight)),
             _ => None,

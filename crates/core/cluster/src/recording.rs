@@ -26,7 +26,7 @@ use types::{
 
 use crate::{
     conductor::ClientInput,
-    saved::{SavedCluster, SavedError, made_by_other},
+    saved::{SavedCluster, SavedError, version_mismatch_message},
 };
 
 mod link;
@@ -151,12 +151,12 @@ pub struct Segment {
 
 impl Segment {
     /// The number of output hashes, including discarded ones. A recording from a URL has none.
-    pub(crate) const fn answer_count(&self) -> usize {
+    pub(crate) const fn output_hash_count(&self) -> usize {
         self.answers_forgotten + self.answers.len()
     }
 
     /// Keeps only the first `count` output hashes, counting those already discarded.
-    pub(crate) fn truncate_answers(&mut self, count: usize) {
+    pub(crate) fn truncate_output_hashes(&mut self, count: usize) {
         self.answers_forgotten = self.answers_forgotten.min(count);
         self.answers.truncate(count - self.answers_forgotten);
     }
@@ -173,7 +173,7 @@ pub struct Recording {
 pub enum RecordingError {
     #[error("not a recording: no chunk starts at byte {at}")]
     NotARecording { at: usize },
-    #[error("{}", made_by_other("made it", "layout", (*found).into(), (*known).into()))]
+    #[error("{}", version_mismatch_message("made it", "layout", (*found).into(), (*known).into()))]
     OtherLayout { found: u16, known: u16 },
     #[error("a chunk of {bytes} bytes; the limit is {limit}")]
     TooLong { bytes: usize, limit: usize },
@@ -506,7 +506,7 @@ impl Recorder {
     }
 
     /// Takes the hashes of the outputs merged since the last call, discarding all other records.
-    pub(crate) fn take_answers(&mut self) -> Vec<AnswerHash> {
+    pub(crate) fn take_output_hashes(&mut self) -> Vec<AnswerHash> {
         let answers = self.pending.drain(..).filter_map(|record| match record {
             Record::Answer(answer) => Some(answer),
             _ => None,

@@ -25,7 +25,7 @@ use crate::{
     node::{RuleRegistries, Server},
     recording::{AnswerHash, ENGINE_VERSION, ExternalInput, RecordedInput, Recording, Segment},
     round::{HostEffect, Next, Round},
-    saved::made_by_other,
+    saved::version_mismatch_message,
 };
 
 pub use continuation::{Continuation, Continued};
@@ -83,7 +83,7 @@ pub struct StoreEnd {
 /// A mismatch between a replay and its recording.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Divergence {
-    #[error("{}", made_by_other("made it", "engine", *found, *known))]
+    #[error("{}", version_mismatch_message("made it", "engine", *found, *known))]
     OtherEngine {
         segment: u32,
         found: u32,
@@ -175,7 +175,7 @@ fn check_engine(segment: &Segment) -> Result<(), Divergence> {
 /// Creates the conductor at the start of a segment. It records only in order to compare outputs.
 fn first_conductor(segment: &Segment) -> Conductor {
     let mut conductor = Conductor::resume(segment.saved.clone());
-    if segment.answer_count() == 0 {
+    if segment.output_hash_count() == 0 {
         conductor.stop_recording();
     }
     conductor.begin();
@@ -208,7 +208,7 @@ impl<'a, N: Node> Replayer<'a, N> {
             late: SortedMap::new(),
             forgotten: segment.answers_forgotten,
             recorded: segment.answers.iter(),
-            has_hashes: segment.answer_count() > 0,
+            has_hashes: segment.output_hash_count() > 0,
         }
     }
 
@@ -237,18 +237,18 @@ impl<'a, N: Node> Replayer<'a, N> {
                 self.conductor.advance_to(now);
                 return Ok(());
             } else if here >= seq {
-                return Err(self.passed_by(seq, open));
+                return Err(self.position_missed(seq, open));
             } else {
                 match self.conductor.next(now) {
-                    Next::Round(round) => self.hand_out(&round)?,
+                    Next::Round(round) => self.dispatch(&round)?,
                     Next::Held(owed) => self.finish_writes(&owed)?,
-                    Next::Idle { .. } => return Err(self.passed_by(seq, open)),
+                    Next::Idle { .. } => return Err(self.position_missed(seq, open)),
                 }
             }
         }
     }
 
-    fn passed_by(&self, wanted: u64, open: bool) -> Divergence {
+    fn position_missed(&self, wanted: u64, open: bool) -> Divergence {
         Divergence::Position {
             event: self.event(),
             wanted,
@@ -262,7 +262,7 @@ impl<'a, N: Node> Replayer<'a, N> {
             self.conductor.answer(store, output);
         }
         self.after_call()?;
-        match self.conductor.owed_answers().first() {
+        match self.conductor.pending_outputs().first() {
             None => Ok(()),
             Some(&owed) => Err(Divergence::Held {
                 event: self.event(),
@@ -271,10 +271,10 @@ impl<'a, N: Node> Replayer<'a, N> {
         }
     }
 
-    fn hand_out(&mut self, round: &Round) -> Result<(), Divergence> {
+    fn dispatch(&mut self, round: &Round) -> Result<(), Divergence> {
         self.after_call()?;
         for delivery in &round.deliveries {
-            let (setup, spare) = (self.setup, self.conductor.take_spare());
+            let (setup, spare) = (self.setup, self.conductor.take_buffer());
             let machine = self.machine(delivery.store);
             let output = machine.call(&delivery.request, setup, spare);
             self.answers.insert(delivery.store, output);
@@ -290,7 +290,7 @@ impl<'a, N: Node> Replayer<'a, N> {
     fn after_call(&mut self) -> Result<(), Divergence> {
         // Without hashes to compare, leave the records in the recorder: a `Continuation` needs
         // them.
-        let answers = self.has_hashes.then(|| self.conductor.take_answers());
+        let answers = self.has_hashes.then(|| self.conductor.take_output_hashes());
         for answer in answers.into_iter().flatten() {
             if self.forgotten > 0 {
                 self.forgotten -= 1;
@@ -375,7 +375,7 @@ impl<'a, N: Node> Replayer<'a, N> {
             ExternalInput::LateAnswer(store) => {
                 let answer = self.late.remove(store);
                 let answer = answer.ok_or_else(|| self.wrong("unexpected late output"))?;
-                self.conductor.late_answer(*store, answer);
+                self.conductor.late_output(*store, answer);
             }
             ExternalInput::DiskLate(store, cycle) => self.conductor.disk_late(*store, *cycle),
             ExternalInput::DiskDone(store, cycle) => self.durable(*store, *cycle)?,
@@ -400,7 +400,7 @@ impl<'a, N: Node> Replayer<'a, N> {
     fn step(&mut self) -> Result<(), Divergence> {
         loop {
             match self.conductor.step_one() {
-                Next::Round(round) => return self.hand_out(&round),
+                Next::Round(round) => return self.dispatch(&round),
                 Next::Held(owed) => self.finish_writes(&owed)?,
                 Next::Idle { .. } => return Err(self.wrong("a step with no input")),
             }

@@ -38,7 +38,7 @@ impl Rng {
 
     /// Returns `true` with a probability of `permille` thousandths. Always consumes one value, so
     /// later values do not depend on the probability.
-    pub fn happens(&mut self, permille: u64) -> bool {
+    pub fn chance(&mut self, permille: u64) -> bool {
         self.below(1_000) < permille
     }
 

@@ -76,7 +76,7 @@ pub enum SavedLife {
 pub enum SavedError {
     #[error("this is not a saved cluster")]
     NotACluster,
-    #[error("{}", made_by_other("saved it", "layout", *found, *known))]
+    #[error("{}", version_mismatch_message("saved it", "layout", *found, *known))]
     OtherVersion { found: u32, known: u32 },
     #[error("the saved cluster cannot be read: {reason}")]
     Malformed { reason: String },
@@ -87,7 +87,7 @@ pub enum SavedError {
 }
 
 /// The error text for data from another version. `number` is "layout" or "engine".
-pub(crate) fn made_by_other(did: &str, number: &str, found: u32, known: u32) -> String {
+pub(crate) fn version_mismatch_message(did: &str, number: &str, found: u32, known: u32) -> String {
     let (age, advice) = match found > known {
         true => ("a newer", "; reload the page to update it"),
         false => ("an older", ""),
@@ -172,7 +172,7 @@ impl SavedCluster {
 
     /// Whether the store count is valid, a scheduler exists if and only if it is enabled, and all
     /// IDs are below `next_store`. The settings hold only the initial store count.
-    fn are_ids_sound(&self) -> bool {
+    fn are_ids_valid(&self) -> bool {
         let ids: Vec<StoreId> = self.stores.iter().map(|store| store.id).collect();
         let stores = ids.iter().filter(|id| **id != StoreId::SCHEDULER).count();
         (1..=STORES_MAX).contains(&(stores as u64))
@@ -209,7 +209,7 @@ impl SavedCluster {
                 "the clock is too far in the future",
             ),
             (
-                self.are_ids_sound(),
+                self.are_ids_valid(),
                 "invalid number of stores or invalid store IDs",
             ),
             (
@@ -227,11 +227,11 @@ impl SavedCluster {
                 "invalid partition groups",
             ),
             (
-                are_ways(&self.blocked, &all),
+                are_links_valid(&self.blocked, &all),
                 "blocked links are unsorted or refer to unknown stores",
             ),
             (
-                are_ways(&links, &all) && to_others,
+                are_links_valid(&links, &all) && to_others,
                 "link settings are unsorted or refer to unknown stores",
             ),
             (
@@ -259,7 +259,7 @@ impl SavedCluster {
 }
 
 /// Whether `ways` is sorted and every link connects two of `stores`.
-fn are_ways(ways: &[(StoreId, StoreId)], stores: &[StoreId]) -> bool {
+fn are_links_valid(ways: &[(StoreId, StoreId)], stores: &[StoreId]) -> bool {
     let is_known = |(from, to): &(StoreId, StoreId)| stores.contains(from) && stores.contains(to);
     ways.iter().all(is_known) && ways.is_sorted_by(|a, b| a < b)
 }
@@ -333,7 +333,7 @@ mod tests {
     #[test]
     fn decode_rejects_foreign_or_truncated_bytes() {
         assert_eq!(SavedCluster::decode(b"{}"), Err(SavedError::NotACluster));
-        let text = |found| made_by_other("saved it", "layout", found, 7);
+        let text = |found| version_mismatch_message("saved it", "layout", found, 7);
         assert_eq!(
             text(6),
             "an older version of the playground saved it (layout 6, here 7)"

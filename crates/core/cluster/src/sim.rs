@@ -32,7 +32,7 @@ use crate::{
 use host::SimulatedHost;
 
 /// The fault settings that [`Simulation::heal`] restores.
-const HEALED: [&str; 6] = [
+const FAULT_SETTINGS: [&str; 6] = [
     "loss_permille",
     "duplicate_permille",
     "reorder_permille",
@@ -105,7 +105,7 @@ impl<N: Node> Simulation<N> {
             script,
             recording: Vec::new(),
         };
-        simulation.host.carry_out(&mut simulation.conductor);
+        simulation.host.execute_effects(&mut simulation.conductor);
         simulation
     }
 
@@ -145,7 +145,7 @@ impl<N: Node> Simulation<N> {
     pub fn heal(&mut self, usual: &Settings) {
         self.end_faults();
         let mut actions = vec![Action::Heal];
-        for name in HEALED {
+        for name in FAULT_SETTINGS {
             let value = usual.get(name).expect("a setting of the table");
             let name = name.to_owned();
             actions.push(Action::Set { name, value });
@@ -198,7 +198,7 @@ impl<N: Node> Simulation<N> {
 
     /// Runs in 5 ms steps until `done` returns `true` or `ms` milliseconds have elapsed. Returns
     /// the last result of `done`.
-    pub fn run_while_not(&mut self, ms: u64, done: impl Fn(&mut Self) -> bool) -> bool {
+    pub fn run_until_condition(&mut self, ms: u64, done: impl Fn(&mut Self) -> bool) -> bool {
         let end = self.conductor.now().plus(ms * US_PER_MS);
         while !done(self) {
             if self.conductor.now() >= end {
@@ -229,7 +229,7 @@ impl<N: Node> Simulation<N> {
     pub fn act(&mut self, action: Action) -> Result<Acted, Misuse> {
         check_rules::<N>(self.host.setup(), &action)?;
         let acted = self.conductor.act(action);
-        self.host.carry_out(&mut self.conductor);
+        self.host.execute_effects(&mut self.conductor);
         acted
     }
 
@@ -245,7 +245,7 @@ impl<N: Node> Simulation<N> {
         self.recording.extend(self.conductor.take_chunk());
         self.host.crash_all(&self.conductor);
         self.conductor = Conductor::resume(saved);
-        self.host.carry_out(&mut self.conductor);
+        self.host.execute_effects(&mut self.conductor);
     }
 
     pub fn recording(&mut self) -> &[u8] {

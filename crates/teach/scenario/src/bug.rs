@@ -250,7 +250,7 @@ impl BugRun {
             sees: Vec::new(),
             progress: Progress::default(),
         };
-        shown.sim.run_while_not(REST_MS, |sim| {
+        shown.sim.run_until_condition(REST_MS, |sim| {
             leader(&sim.conductor_mut().frame()).is_some()
         });
         let frame = shown.frame();

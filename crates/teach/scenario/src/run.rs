@@ -121,7 +121,7 @@ impl Run {
         config.host.catch_panics = true;
         let mut sim = Simulation::with_setup(config, rule_registries);
         sim.conductor_mut().watch();
-        sim.conductor_mut().record_page_client();
+        sim.conductor_mut().record_ui_client();
         Self {
             sim,
             judge: HistoryJudge::new(true),

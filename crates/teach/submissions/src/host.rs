@@ -22,7 +22,7 @@ impl Host {
     /// Starts the stores of a conductor that has not run yet.
     pub(crate) fn start(mut conductor: Conductor) -> Self {
         conductor.watch();
-        conductor.record_page_client();
+        conductor.record_ui_client();
         Self::new(conductor, MemoryHost::new(RULE_REGISTRIES))
     }
 

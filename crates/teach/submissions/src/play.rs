@@ -195,7 +195,7 @@ impl Player<'_> {
     /// loads at its next start, so the recorded load selects the order.
     fn answer_before_fill(&mut self, store: StoreId, inputs: &[RecordedInput]) {
         // The last answer would have closed the round.
-        if self.host.conductor.owed_answers().len() < 2 {
+        if self.host.conductor.pending_outputs().len() < 2 {
             return;
         }
         let loaded = inputs.iter().find_map(|recorded| match recorded.input {

@@ -76,7 +76,7 @@ fn limit(most: &mut u32, playback: &mut Option<Playback<Server>>) {
         .byte_length();
     if bytes > *most {
         *most = bytes.saturating_add(bytes / 4);
-        playback.as_mut().map(Playback::forget_half);
+        playback.as_mut().map(Playback::thin_keyframes);
     }
 }
 
@@ -369,7 +369,7 @@ fn catch_up(playback: &mut Playback<Server>, is_live: bool) -> Result<(), Replay
 
 fn follow(playback: &mut Playback<Server>) -> Result<(), ReplayError> {
     go(playback, Goal::End)?;
-    playback.forget_compared_hashes();
+    playback.discard_compared_hashes();
     Ok(())
 }
 

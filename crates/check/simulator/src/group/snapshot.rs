@@ -16,8 +16,8 @@ impl GroupNode {
     /// which case the host reports a failure or ignores the request. Raft retries either way.
     pub(super) fn provide_snapshots(&mut self, wanted: &[PeerId]) {
         for &to in wanted {
-            if self.rng.happens(self.host_options.not_ready_permille) {
-                if self.rng.happens(500) {
+            if self.rng.chance(self.host_options.not_ready_permille) {
+                if self.rng.chance(500) {
                     self.raft.report_snapshot(to, false);
                 }
             } else if self.raft.send_snapshot(to, self.state.snapshot()).is_ok() {
@@ -52,7 +52,7 @@ impl GroupNode {
 
     /// Decides at random whether this write also saves the state machine.
     pub(super) fn maybe_flush(&mut self, batch: &mut Batch) {
-        let by_chance = self.rng.happens(self.host_options.flush_permille);
+        let by_chance = self.rng.chance(self.host_options.flush_permille);
         batch.flush |= by_chance && batch.snapshot.is_none();
     }
 }

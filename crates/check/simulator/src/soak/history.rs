@@ -9,7 +9,7 @@ use types::{
     id::{ClientId, RegionId},
 };
 
-use cluster::{History, HistoryEvent, HistoryFault};
+use cluster::{History, HistoryEvent, InvalidHistory};
 
 /// The first client ID reserved for the soak's own verification clients.
 const OWN_CLIENTS: u64 = 1 << 40;
@@ -48,7 +48,7 @@ impl ClientHistory {
     /// # Errors
     ///
     /// Fails if the history is incomplete or inconsistent, which would invalidate any verdict.
-    pub(super) fn operations(&self) -> Result<Vec<Operation>, HistoryFault> {
+    pub(super) fn operations(&self) -> Result<Vec<Operation>, InvalidHistory> {
         Ok(self.history.convert()?.operations)
     }
 

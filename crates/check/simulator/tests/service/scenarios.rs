@@ -69,7 +69,7 @@ pub(crate) fn leader(sim: &Sim) -> Option<StoreId> {
 }
 
 pub(crate) fn wait_for_leader(sim: &mut Sim) -> StoreId {
-    assert!(sim.run_while_not(10_000, |sim| leader(sim).is_some()));
+    assert!(sim.run_until_condition(10_000, |sim| leader(sim).is_some()));
     leader(sim).expect("it was found")
 }
 
@@ -94,7 +94,7 @@ pub(crate) fn write(sim: &mut Sim, key: &str, bytes: usize, patience_ms: u64) ->
     while passed(sim) < patience_ms {
         let id = submit(sim, Command::put(key.to_owned(), vec![b'x'; bytes]));
         let settled = |sim: &mut Sim| state(sim, id) != OperationState::Open;
-        sim.run_while_not(patience_ms - passed(sim), settled);
+        sim.run_until_condition(patience_ms - passed(sim), settled);
         if matches!(state(sim, id), OperationState::Done { .. }) {
             return Some(passed(sim));
         }
@@ -179,12 +179,12 @@ pub(crate) fn come_back_over_slow_links(
     count_writes(&mut sim);
     let is_there = |sim: &mut Sim| peer(sim, store).is_some_and(|view| view.applied >= goal);
     let mut caught_up_ms = None;
-    if sim.run_while_not(MINUTE_MS, is_there) {
+    if sim.run_until_condition(MINUTE_MS, is_there) {
         caught_up_ms = Some(sim.conductor().now().since(begin) / 1_000);
     }
     sim.run_until(begin.plus(MINUTE_MS * 1_000));
     let (writes_per_minute, terms) = (count_writes(&mut sim), term(&sim).get() - first.get());
-    if caught_up_ms.is_none() && sim.run_while_not(PATIENCE_MS - MINUTE_MS, is_there) {
+    if caught_up_ms.is_none() && sim.run_until_condition(PATIENCE_MS - MINUTE_MS, is_there) {
         caught_up_ms = Some(sim.conductor().now().since(begin) / 1_000);
     }
     Return {

@@ -145,7 +145,7 @@ fn write(sim: &mut Sim, nth: usize, bytes: usize) {
             .filter(|operation| operation.id == id);
         own.any(|own| matches!(own.state, OperationState::Done { .. }))
     };
-    assert!(sim.run_while_not(10_000, settled), "a quorum answers");
+    assert!(sim.run_until_condition(10_000, settled), "a quorum answers");
 }
 
 /// Creates three stores with `trip.regions` regions, all led by the same store.
@@ -169,7 +169,10 @@ fn regions(trip: &Trip) -> (Sim, StoreId) {
         act(&mut sim, Action::Operator { request });
         let wanted = trip.regions - nth + 1;
         let is_split = |sim: &mut Sim| committed(sim, leader).len() == wanted;
-        assert!(sim.run_while_not(20_000, is_split), "{trip}: {wanted}");
+        assert!(
+            sim.run_until_condition(20_000, is_split),
+            "{trip}: {wanted}"
+        );
     }
     (sim, leader)
 }

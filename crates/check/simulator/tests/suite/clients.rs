@@ -321,7 +321,7 @@ fn history_can_include_page_client() {
     let history = |records: bool| {
         let mut sim = Sim::new(three_stores(None));
         if records {
-            sim.conductor_mut().record_page_client();
+            sim.conductor_mut().record_ui_client();
         }
         let id = submit(&mut sim, put("k", "v"), None);
         done(&mut sim, id);
@@ -374,7 +374,7 @@ fn led_by_the_first(settings: Settings) -> Sim {
         let to = peer(&sim, first).peer;
         let command = AdminCommand::TransferLeader { to };
         admin(&mut sim, leader, command);
-        assert!(sim.run_while_not(5_000, |sim| leader_of(sim) == Some(first)));
+        assert!(sim.run_until_condition(5_000, |sim| leader_of(sim) == Some(first)));
     }
     sim
 }
@@ -395,14 +395,14 @@ fn client_leaves_isolated_leader_after_split() {
         // The outcome stays unknown, and the client looks for another leader.
         submit(&mut sim, put(key, "lost"), None);
         admin(&mut sim, second, split_at("m"));
-        assert!(sim.run_while_not(5_000, |sim| regions_of(sim, second) == 2));
+        assert!(sim.run_until_condition(5_000, |sim| regions_of(sim, second) == 2));
         sim.run_ms(5_000);
         assert_eq!(leader_of(&sim), Some(second));
         for key in [key, other] {
             let id = submit(&mut sim, put(key, "new"), None);
             let is_done = |sim: &mut Sim| matches!(state(sim, id), OperationState::Done { .. });
             assert!(
-                sim.run_while_not(500, is_done),
+                sim.run_until_condition(500, is_done),
                 "{key}: {:?}",
                 state(&mut sim, id)
             );
@@ -438,7 +438,7 @@ fn scan_crosses_region_boundaries() {
     for (nth, key) in [(2, "t"), (3, "f")] {
         admin(&mut sim, store(1), split_at(key));
         let is_split = |sim: &mut Sim| regions_of(sim, store(1)) == nth;
-        assert!(sim.run_while_not(5_000, is_split));
+        assert!(sim.run_until_condition(5_000, is_split));
     }
     for (start, end, limit, expected) in [
         ("", "", 10, "afntz"),
@@ -459,7 +459,7 @@ fn scan_crosses_region_boundaries() {
 fn is_written(sim: &mut Sim, key: &str) -> bool {
     let id = submit(sim, put(key, "v"), None);
     let is_done = |sim: &mut Sim| matches!(state(sim, id), OperationState::Done { .. });
-    sim.run_while_not(1_000, is_done)
+    sim.run_until_condition(1_000, is_done)
 }
 
 #[test]
@@ -513,7 +513,10 @@ fn put_to_isolated_leader_does_not_block_session() {
         let patience = sim.conductor().settings().client_timeout_ms;
         let next = submit(&mut sim, put("k", "v"), None);
         let is_done = |sim: &mut Sim| matches!(state(sim, next), OperationState::Done { .. });
-        assert!(sim.run_while_not(patience + 1_000, is_done), "seed {seed}");
+        assert!(
+            sim.run_until_condition(patience + 1_000, is_done),
+            "seed {seed}"
+        );
         assert!(matches!(
             state(&mut sim, stuck),
             OperationState::Unknown { .. }

@@ -13,7 +13,7 @@ use crate::support::{
 fn new_cluster_elects_leader_within_3_seconds() {
     for seed in 0..60 {
         let mut sim = default_cluster(seed);
-        let elected = sim.run_while_not(3_000, |sim| leader(sim, &[]).is_some());
+        let elected = sim.run_until_condition(3_000, |sim| leader(sim, &[]).is_some());
         assert!(elected, "seed {seed}");
         sim.run_ms(500);
         let running = sim.conductor().running();
@@ -247,6 +247,6 @@ fn majority_keeps_new_leader_after_reload() {
         sim.reload();
         let new = wait_for_leader(&mut sim, &[old]);
         let changes = |sim: &mut Sim| leader(sim, &[old]) != Some(new);
-        assert!(!sim.run_while_not(120_000, changes), "seed {seed}");
+        assert!(!sim.run_until_condition(120_000, changes), "seed {seed}");
     }
 }

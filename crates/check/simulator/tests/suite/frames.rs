@@ -157,7 +157,7 @@ fn crashed_store_shows_pending_write_until_restart() {
         let shown = frame.stores.into_iter().find(|store| store.id == leader);
         shown.expect("shown").writing
     };
-    assert!(sim.run_while_not(1_000, |sim| writing(sim).is_some()));
+    assert!(sim.run_until_condition(1_000, |sim| writing(sim).is_some()));
     let cycle = writing(&mut sim);
     crate::support::crash(&mut sim, leader);
     sim.run_ms(100);

@@ -84,7 +84,7 @@ fn three_of_four(preset: Preset) -> (Group, GroupSetup) {
     };
     setup.host_options.reads_by_index = true;
     let mut sim = Group::with_setup(config, setup.clone());
-    let led = sim.run_while_not(10_000, |sim| leader(sim).is_some());
+    let led = sim.run_until_condition(10_000, |sim| leader(sim).is_some());
     assert!(led, "nobody leads after 10 s");
     (sim, setup)
 }
@@ -191,7 +191,7 @@ fn removed_leader_is_replaced_in_both_dialects() {
         let (mut sim, _) = three_of_four(preset);
         let removed = leader(&sim).expect("a leader");
         change(&mut sim, SingleChange::Remove(PeerId::new(removed.get())));
-        let replaced = sim.run_while_not(10_000, |sim| {
+        let replaced = sim.run_until_condition(10_000, |sim| {
             leader(sim).is_some_and(|leader| leader != removed)
         });
         assert!(replaced, "{preset:?}: nobody else leads after 10 s");
@@ -208,7 +208,7 @@ fn admin_can_transfer_leadership() {
     let before = leader(&sim).expect("a leader");
     let to = PeerId::new(before.get() % 3 + 1);
     admin(&mut sim, before, AdminCommand::TransferLeader { to });
-    let soon = sim.run_while_not(300, |sim| leader(sim) == Some(StoreId::new(to.get())));
+    let soon = sim.run_until_condition(300, |sim| leader(sim) == Some(StoreId::new(to.get())));
     assert!(soon, "{:?} leads", leader(&sim));
 }
 

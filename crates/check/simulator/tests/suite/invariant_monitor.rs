@@ -90,7 +90,7 @@ fn judged_live(seed: u64, mut tamper: impl FnMut(&mut HistoryEvent)) -> HistoryC
     let mut sim = Sim::new(config);
     let mut total = HistoryCheck::default();
     for segment in 0..3 {
-        sim.conductor_mut().record_page_client();
+        sim.conductor_mut().record_ui_client();
         let mut judge = HistoryJudge::new(segment == 0);
         for moment in 1..=12 {
             let (key, value) = (format!("p{}", moment % 5), format!("{segment}.{moment}"));

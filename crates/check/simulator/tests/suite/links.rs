@@ -66,7 +66,7 @@ fn followers(sim: &Sim, leader: StoreId) -> (StoreId, StoreId) {
 fn with_message(seed: u64) -> (Sim, MessageFrame) {
     let (mut sim, leader) = led(seed);
     let (to, _) = followers(&sim, leader);
-    let found = sim.run_while_not(1_000, |sim| !on_link(sim, leader, to).is_empty());
+    let found = sim.run_until_condition(1_000, |sim| !on_link(sim, leader, to).is_empty());
     assert!(found, "a leader speaks");
     let message = on_link(&mut sim, leader, to).remove(0);
     (sim, message)
@@ -114,7 +114,7 @@ fn clogged_link_holds_then_delivers_in_order() {
     let (mut sim, leader) = led(2);
     let (far, _) = followers(&sim, leader);
     let flying = |sim: &mut Sim| !on_link(sim, leader, far).is_empty();
-    assert!(sim.run_while_not(1_000, flying), "a leader speaks");
+    assert!(sim.run_until_condition(1_000, flying), "a leader speaks");
     let caught = on_link(&mut sim, leader, far);
     link(&mut sim, leader, far, plan(|plan| plan.clogged = true));
     write(&mut sim, "k", "v");
@@ -178,7 +178,7 @@ fn lifting_bandwidth_limit_reschedules_messages() {
             let messages = on_link(sim, leader, slow).into_iter();
             messages.map(|one| one.due.since(now) / 1_000).max()
         };
-        assert!(sim.run_while_not(1_000, |sim| latest(sim) > Some(500)));
+        assert!(sim.run_until_condition(1_000, |sim| latest(sim) > Some(500)));
         if by_plan {
             link(&mut sim, leader, slow, None);
         } else {
@@ -353,7 +353,10 @@ fn reload_keeps_link_settings_but_not_held_messages() {
     assert_eq!(sim.conductor().saved().links, saved.links);
     assert_eq!(saved.links.len(), 1);
     let kept = |sim: &mut Sim| !on_link(sim, store(2), store(1)).is_empty();
-    assert!(sim.run_while_not(5_000, kept), "S2 speaks to S1 some time");
+    assert!(
+        sim.run_until_condition(5_000, kept),
+        "S2 speaks to S1 some time"
+    );
     let held = on_link(&mut sim, store(2), store(1)).remove(0).held;
     assert!(held.is_some_and(|held| held.by == Holder::Link));
     check_replay(&mut sim);

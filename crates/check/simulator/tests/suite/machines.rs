@@ -178,7 +178,7 @@ fn full_disk_blocks_acks_until_space_is_freed() {
         act(&mut sim, Action::FillDisk { store, full: false });
     }
     let committed = |sim: &mut Sim| leader(sim, &[]).is_some_and(|id| commit(sim, id) > before);
-    assert!(sim.run_while_not(10_000, committed));
+    assert!(sim.run_until_condition(10_000, committed));
     for store in full {
         act(&mut sim, Action::FillDisk { store, full: false });
     }
@@ -220,7 +220,7 @@ fn write_blocked_by_full_disk_is_lost_on_crash() {
         assert!(sim.counts().entries_lost > 0, "seed {seed}");
         start(&mut sim, store);
         let up = |sim: &mut Sim| sim.node(store).is_some();
-        assert!(sim.run_while_not(1_000, up));
+        assert!(sim.run_until_condition(1_000, up));
         assert_eq!(peer(&sim, store).persisted, before.index, "seed {seed}");
         act(&mut sim, Action::FillDisk { store, full: false });
         converge(&mut sim);
@@ -439,7 +439,7 @@ fn split_is_atomic_across_crash() {
         // The host may have restarted it already.
         drop(sim.act(Action::Start { store: id }));
         let has_both = |sim: &mut Sim| regions_of(sim, id) == 2;
-        assert!(sim.run_while_not(10_000, has_both), "seed {seed}");
+        assert!(sim.run_until_condition(10_000, has_both), "seed {seed}");
         for key in ["a", "b", "y", "z"] {
             assert_eq!(read(&mut sim, key).as_deref(), Some("value"));
         }

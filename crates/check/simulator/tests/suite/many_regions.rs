@@ -93,7 +93,7 @@ fn run(seed: u64, config: SimulationConfig) -> (usize, usize) {
     let mut sim = Sim::new(config);
     sim.conductor_mut().stop_recording();
     sim.conductor_mut().watch();
-    sim.conductor_mut().record_page_client();
+    sim.conductor_mut().record_ui_client();
     let mut story = History::default();
     for second in 1..=BUSY_SECONDS + 1 {
         sim.run_until(seconds(second));

@@ -60,7 +60,7 @@ fn two_leaders_in_one_term_are_reported() {
     // A message takes longer than the difference between two election timeouts.
     set(&mut sim, "latency_ms_max", 900);
     set(&mut sim, "latency_ms_min", 800);
-    let found = sim.run_while_not(60_000, |sim| sim.conductor().violation().is_some());
+    let found = sim.run_until_condition(60_000, |sim| sim.conductor().violation().is_some());
     assert!(found, "nothing was found");
     let violation = sim.conductor().violation().cloned().expect("it was found");
     assert_eq!(violation.invariant.number(), 1, "{violation}");

@@ -55,7 +55,7 @@ fn seek_reproduces_original_hashes() {
         let mut playback = playback(&mut sim);
         for (nth, end) in ends.iter().rev().enumerate() {
             if nth == 5 {
-                playback.forget_half();
+                playback.thin_keyframes();
             }
             let found = hashes_at(&mut playback, end.event, Some(end.now));
             assert_eq!(found, *end, "seed {seed}");
@@ -229,7 +229,7 @@ fn extended_recording_matches_fresh_playback() {
             followed = continued.expect("a recording of our own");
             let recording = Recording::decode(recording).expect("a recording of our own");
             followed.go(end).expect("it has an end");
-            followed.forget_compared_hashes();
+            followed.discard_compared_hashes();
             let mut anew = Playback::<Server>::new(recording, RuleRegistries::default());
             anew.go(end).expect("it has an end");
             assert_eq!(followed.hashes(), anew.hashes(), "seed {seed}");
@@ -252,7 +252,7 @@ fn later_hashes_are_checked_after_discarding_old() {
     let mut playback = Playback::<Server>::new(recording, RuleRegistries::default());
     for second in [2, 1, 3] {
         playback.go(Goal::Time(seconds(second))).expect("it has it");
-        playback.forget_compared_hashes();
+        playback.discard_compared_hashes();
         let excerpt = playback.excerpt().expect("a moment is shown");
         assert_eq!(excerpt.segments[0].answers, []);
         replay(&excerpt).expect("it is the same run");

@@ -49,7 +49,11 @@ fn has_all(sim: &Sim, id: StoreId) -> bool {
 
 fn catches_up(sim: &mut Sim) {
     let done = |sim: &mut Sim| has_all(sim, store(3));
-    assert!(sim.run_while_not(60_000, done), "{:?}", frame(sim).stores);
+    assert!(
+        sim.run_until_condition(60_000, done),
+        "{:?}",
+        frame(sim).stores
+    );
 }
 
 #[test]
@@ -126,7 +130,7 @@ fn snapshot_survives_crash_during_install() {
         sim.crash_at(store(3), CrashPoint::InSnapshotInstall);
         act(&mut sim, Action::Heal);
         let is_down = |sim: &mut Sim| sim.node(store(3)).is_none();
-        assert!(sim.run_while_not(30_000, is_down), "seed {seed}");
+        assert!(sim.run_until_condition(30_000, is_down), "seed {seed}");
         assert_eq!(sim.counts().crashes_in_snapshot_install, 1);
         // The snapshot is on its disk, so it needs no other store.
         isolate(&mut sim, &[store(3)]);

@@ -49,7 +49,7 @@ fn every_change_affects_state_hash() {
     let mut sim = Sim::new(config);
     wait_for_leader(&mut sim, &[]);
     crash(&mut sim, store(5));
-    assert!(sim.run_while_not(1_000, |sim| !frame(sim).messages.is_empty()));
+    assert!(sim.run_until_condition(1_000, |sim| !frame(sim).messages.is_empty()));
     for (part, change) in CHANGES {
         let mut other = sim.clone();
         assert_eq!(other.state_hash(), sim.state_hash());

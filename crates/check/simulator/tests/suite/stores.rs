@@ -33,7 +33,7 @@ fn until_led(sim: &mut Sim) -> StoreId {
         let found = stores.find(|it| it.role == Role::Leader && it.life == Life::Up);
         found.map(|it| it.id)
     };
-    assert!(sim.run_while_not(10_000, |sim| leads(sim).is_some()));
+    assert!(sim.run_until_condition(10_000, |sim| leads(sim).is_some()));
     leads(sim).expect("it was found")
 }
 
@@ -53,7 +53,7 @@ fn members(sim: &mut Sim) -> Vec<StoreId> {
 }
 
 fn until_members(sim: &mut Sim, wanted: impl Fn(&[StoreId]) -> bool) {
-    let reached = sim.run_while_not(60_000, |sim| wanted(&members(sim)));
+    let reached = sim.run_until_condition(60_000, |sim| wanted(&members(sim)));
     assert!(reached, "the region is on {:?}", members(sim));
 }
 
@@ -64,7 +64,7 @@ fn added_store_replaces_drained_store() {
         write(&mut sim, "key", "value");
         let added = add(&mut sim);
         assert_eq!(added, store(5), "an id that was never used");
-        let up = sim.run_while_not(5_000, |sim| sim.conductor().running().len() == 6);
+        let up = sim.run_until_condition(5_000, |sim| sim.conductor().running().len() == 6);
         assert!(up, "the new store does not come up");
         sim.run_ms(2_000);
         set(&mut sim, "repair", 1);
@@ -183,7 +183,7 @@ fn stale_peer_learns_of_removal_via_scheduler() {
             // The scheduler could otherwise choose the store that is cut off.
             let request = OperatorRequest::TransferLeader { region, to };
             act(&mut sim, Action::Operator { request });
-            assert!(sim.run_while_not(10_000, |sim| until_led(sim) == to));
+            assert!(sim.run_until_condition(10_000, |sim| until_led(sim) == to));
             sim.run_ms(1_000);
         }
         assert_eq!(peers_on(&sim, gone), 1);
@@ -197,7 +197,10 @@ fn stale_peer_learns_of_removal_via_scheduler() {
         // Every member in the peer's view has left the region. It gets the current members from the
         // scheduler, and they notify it of its removal.
         let is_gone = |sim: &mut Sim| peers_on(sim, gone) == 0;
-        assert!(sim.run_while_not(20_000, is_gone), "seed {seed}: it stays");
+        assert!(
+            sim.run_until_condition(20_000, is_gone),
+            "seed {seed}: it stays"
+        );
         assert_eq!(read(&mut sim, "key").as_deref(), Some("value"));
         check_replay(&mut sim);
     }

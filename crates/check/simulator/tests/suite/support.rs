@@ -43,7 +43,7 @@ pub(crate) fn led(seed: u64) -> (Sim, StoreId) {
 
 /// Runs until there is a leader on a store other than `not`.
 pub(crate) fn wait_for_leader(sim: &mut Sim, not: &[StoreId]) -> StoreId {
-    let found = sim.run_while_not(10_000, |sim| leader(sim, not).is_some());
+    let found = sim.run_until_condition(10_000, |sim| leader(sim, not).is_some());
     assert!(found, "no leader after 10 s at {}", sim.conductor().now());
     leader(sim, not).expect("a leader was found")
 }
@@ -154,7 +154,10 @@ pub(crate) fn state(sim: &mut Sim, id: OperationId) -> OperationState {
 /// Runs until an operation finishes, and asserts that it was acknowledged.
 pub(crate) fn done(sim: &mut Sim, id: OperationId) -> CommandResult {
     let settled = |sim: &mut Sim| state(sim, id) != OperationState::Open;
-    assert!(sim.run_while_not(20_000, settled), "{id} is open for 20 s");
+    assert!(
+        sim.run_until_condition(20_000, settled),
+        "{id} is open for 20 s"
+    );
     match state(sim, id) {
         OperationState::Done { result, .. } => result,
         other => panic!("{id} ended as {other:?}"),
@@ -168,7 +171,10 @@ pub(crate) fn write(sim: &mut Sim, key: &str, value: &str) {
     for _ in 0..10 {
         let id = submit(sim, put(key, value), None);
         let settled = |sim: &mut Sim| state(sim, id) != OperationState::Open;
-        assert!(sim.run_while_not(20_000, settled), "{id} is open for 20 s");
+        assert!(
+            sim.run_until_condition(20_000, settled),
+            "{id} is open for 20 s"
+        );
         match state(sim, id) {
             OperationState::Done { result, .. } => return assert_eq!(result, CommandResult::Put),
             other => ends.push(other),
@@ -202,7 +208,7 @@ pub(crate) fn converge(sim: &mut Sim) {
         drop(sim.act(Action::Start { store: id }));
     }
     let whole = |sim: &mut Sim| agreement(sim).is_ok();
-    let agreed = sim.run_while_not(30_000, whole);
+    let agreed = sim.run_until_condition(30_000, whole);
     assert!(agreed, "no agreement: {:?}", agreement(sim));
     write(sim, "fresh", "value");
 }

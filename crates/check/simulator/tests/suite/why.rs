@@ -116,7 +116,7 @@ fn missed_election_explains_missing_vote() {
             let missed = stores.iter().find(|one| one.id == others[0]);
             missed.is_some_and(|one| one.leader == Some(second) && one.vote.is_none())
         };
-        if !sim.run_while_not(2_000, follows) {
+        if !sim.run_until_condition(2_000, follows) {
             continue;
         }
         let words = words(&why(&mut sim, WhyTopic::Vote(others[0])));
@@ -161,7 +161,10 @@ fn rejected_append_reports_missing_entry() {
         );
         cause.get().is_some()
     };
-    assert!(sim.run_while_not(5_000, is_refused), "nothing is refused");
+    assert!(
+        sim.run_until_condition(5_000, is_refused),
+        "nothing is refused"
+    );
     let cause = cause.get().expect("it was found");
     let why = why(&mut sim, WhyTopic::Report(behind, cause));
     assert_eq!(words(&why).last(), Some(&(Some(behind), "refuses entries")));
@@ -224,7 +227,7 @@ fn three_on_five() -> (Sim, StoreId, StoreId) {
     (settings.replicas, settings.scheduler) = (3, true);
     let mut sim = Sim::new(config);
     let leads = |sim: &mut Sim| frame(sim).regions[0].leader;
-    assert!(sim.run_while_not(10_000, |sim| leads(sim).is_some()));
+    assert!(sim.run_until_condition(10_000, |sim| leads(sim).is_some()));
     let leader = leads(&mut sim).expect("it was found");
     sim.run_ms(2_000);
     let frame = frame(&mut sim);
@@ -248,7 +251,7 @@ fn destroyed_peer_is_traced_to_conf_change() {
             .iter()
             .any(|one| one.id == gone && one.peer.is_none())
     };
-    assert!(sim.run_while_not(20_000, is_gone), "it stays");
+    assert!(sim.run_until_condition(20_000, is_gone), "it stays");
     let why = why(&mut sim, WhyTopic::Role(gone));
     let words = words(&why);
     let kinds: Vec<&str> = words.iter().map(|(_, word)| *word).collect();
@@ -266,7 +269,10 @@ fn missing_replica_is_traced_to_partition() {
     };
     act(&mut sim, Action::Operator { request });
     let is_member = |sim: &mut Sim| frame(sim).region.peer_on(new).is_some();
-    assert!(sim.run_while_not(20_000, is_member), "it is no member");
+    assert!(
+        sim.run_until_condition(20_000, is_member),
+        "it is no member"
+    );
     let words = words(&why(&mut sim, WhyTopic::Role(new)));
     let kinds: Vec<&str> = words.iter().map(|(_, word)| *word).collect();
     assert_eq!(kinds, ["you", "you", "members"]);

@@ -18,7 +18,7 @@ use types::{
 };
 
 use super::{
-    Client, ClientContext, PAUSE_MAX_MS,
+    BACKOFF_MAX_MS, Client, ClientContext,
     routes::{Route, Routes},
 };
 use crate::{
@@ -38,7 +38,7 @@ pub(super) struct LeaderSearch {
 }
 
 impl LeaderSearch {
-    pub(super) fn has_begun(&self) -> bool {
+    pub(super) fn has_started(&self) -> bool {
         !self.open.is_empty() || !self.named.is_empty()
     }
 
@@ -100,7 +100,7 @@ pub(super) const fn may_have_moved(error: &ReplyError) -> bool {
 
 impl Client {
     /// Clears the route cache and all store liveness data, as if the client had just started.
-    pub(crate) fn forget_routes(&mut self) {
+    pub(crate) fn clear_routes(&mut self) {
         (self.routes, self.answered_at) = (Routes::default(), SortedMap::new());
     }
 
@@ -130,11 +130,11 @@ impl Client {
             ctx.queue.push(due, Event::Request { store, request });
         }
         let both_ways = 2 * ctx.settings.latency_ms_max;
-        self.send_after(id, both_ways + PAUSE_MAX_MS, ctx);
+        self.send_after(id, both_ways + BACKOFF_MAX_MS, ctx);
     }
 
     /// Handles a store's response to a [probe](Request::is_probe).
-    pub(super) fn on_search_answer(
+    pub(super) fn on_probe_response(
         &mut self,
         from: StoreId,
         reply: &Reply,
@@ -153,7 +153,7 @@ impl Client {
             }
             Ok(_) | Err(_) => None,
         };
-        self.on_leader_named(from, reply.id, leader, ctx);
+        self.on_leader_reported(from, reply.id, leader, ctx);
     }
 
     /// Finds the operation that is waiting for the response to a probe.
@@ -166,7 +166,7 @@ impl Client {
 
     /// Records the leader reported by a store, if any, and sends the operation once the search is
     /// decided.
-    pub(super) fn on_leader_named(
+    pub(super) fn on_leader_reported(
         &mut self,
         from: StoreId,
         question: RequestId,
@@ -189,7 +189,7 @@ impl Client {
             self.retry(id, ctx);
         } else {
             operation.refusals += 1;
-            let pause = operation.pause_ms();
+            let pause = operation.backoff_ms();
             self.send_after(id, pause, ctx);
         }
     }
@@ -201,7 +201,7 @@ impl Client {
             return;
         };
         let search = std::mem::take(&mut operation.search);
-        if !search.has_begun() {
+        if !search.has_started() {
             return;
         }
         let key = operation.command().key().clone();

@@ -157,7 +157,7 @@ fn backs_off_and_tries_next_store_without_hint() {
     bench.answer(first, request, Err(not_leader(None)));
     let (second, _) = bench.next_request().expect("sent again");
     assert_eq!(second, StoreId::new(2));
-    assert!(bench.now.since(asked_at) >= PAUSE_STEP_MS * 1_000);
+    assert!(bench.now.since(asked_at) >= BACKOFF_STEP_MS * 1_000);
 }
 
 #[test]
@@ -381,7 +381,7 @@ fn search_prefers_leader_that_did_not_time_out() {
 fn circular_leader_hints_trigger_search() {
     let mut bench = Bench::new();
     bench.put(None);
-    for _ in 0..REFUSALS_PER_SEARCH {
+    for _ in 0..REJECTIONS_PER_SEARCH {
         let (store, request) = bench.next_request().expect("an attempt");
         bench.answer(store, request, Err(not_leader(Some(3 - store.get()))));
     }

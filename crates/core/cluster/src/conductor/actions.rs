@@ -13,7 +13,7 @@ use types::{
     workload::Workload,
 };
 
-use super::{Conductor, PAGE_CLIENT};
+use super::{Conductor, UI_CLIENT};
 use crate::{
     queue::{Event, whole_ms},
     recording::ExternalInput,
@@ -30,13 +30,13 @@ impl Conductor {
     pub fn act(&mut self, action: Action) -> Result<Acted, Misuse> {
         let settings = self.check(&action)?;
         if let Action::Crash { store } | Action::RemoveStore { store } = action {
-            self.note_answer(store);
+            self.record_output(store);
         }
         self.record(ExternalInput::Act(action.clone()));
         match action {
             Action::Crash { store } => {
-                self.drop_owed(store);
-                self.end_life(store, SlotLife::Crashed);
+                self.cancel_pending_output(store);
+                self.end_process(store, SlotLife::Crashed);
                 self.close_if_complete();
             }
             Action::Start { store } => {
@@ -46,7 +46,7 @@ impl Conductor {
             Action::Partition { groups } => self.network.cut(groups),
             Action::Heal => {
                 self.network.heal();
-                self.deliver_freed();
+                self.deliver_unclogged();
             }
             Action::Set { .. } => {
                 let before = std::mem::replace(&mut self.settings, settings);
@@ -73,14 +73,14 @@ impl Conductor {
             Action::RemoveStore { store } => self.remove_store(store),
             Action::Workload(workload) => self.switch_workload(workload),
             Action::ForgetRoutes => {
-                self.with_client(PAGE_CLIENT, |client, _| client.forget_routes());
+                self.with_client(UI_CLIENT, |client, _| client.clear_routes());
             }
             Action::Submit { command, via } => {
                 let operation =
-                    self.with_client(PAGE_CLIENT, |client, ctx| client.submit(command, via, ctx));
+                    self.with_client(UI_CLIENT, |client, ctx| client.submit(command, via, ctx));
                 return Ok(Acted::Submitted(operation.expect("the page has a client")));
             }
-            fault => self.disturb_machine(&fault),
+            fault => self.inject_machine_fault(&fault),
         }
         Ok(Acted::Done)
     }
@@ -203,7 +203,7 @@ impl Conductor {
                 self.queue.push(due, Event::Options { store });
             }
         }
-        self.deliver_freed();
+        self.deliver_unclogged();
     }
 
     /// The IDs of all stores, excluding the scheduler.

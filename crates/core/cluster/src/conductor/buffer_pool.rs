@@ -5,7 +5,7 @@ use types::io::{Delivered, Output};
 use crate::round::{Delivery, Round, StoreRequest};
 
 /// The maximum number of pooled buffers of each kind. Most rounds involve fewer stores than this.
-const KEPT: usize = 8;
+const POOLED_MAX: usize = 8;
 
 /// Empty buffers available for reuse.
 #[derive(Debug, Clone, Default)]
@@ -29,18 +29,18 @@ impl BufferPool {
         std::mem::take(&mut self.deliveries)
     }
 
-    pub(super) fn keep_output(&mut self, mut output: Box<Output>) {
-        if self.outputs.len() < KEPT {
+    pub(super) fn recycle_output(&mut self, mut output: Box<Output>) {
+        if self.outputs.len() < POOLED_MAX {
             output.clear();
             self.outputs.push(output);
         }
     }
 
-    pub(super) fn keep_round(&mut self, round: Round) {
+    pub(super) fn recycle_round(&mut self, round: Round) {
         self.deliveries = round.deliveries;
         for delivery in self.deliveries.drain(..) {
             if let StoreRequest::Handle(envelope) = delivery.request
-                && self.inputs.len() < KEPT
+                && self.inputs.len() < POOLED_MAX
             {
                 let mut inputs = envelope.inputs;
                 inputs.clear();

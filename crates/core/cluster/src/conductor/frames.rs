@@ -11,7 +11,7 @@ use types::{
     verdict::{Checks, Violation},
 };
 
-use super::{Conductor, PAGE_CLIENT};
+use super::{Conductor, UI_CLIENT};
 use crate::{
     queue::Event,
     slot::{Slot, SlotLife},
@@ -35,10 +35,10 @@ impl Conductor {
             scheduler: self.scheduler_life(),
             stores: ids.into_iter().map(|id| self.store_frame(id)).collect(),
             messages: self.messages(),
-            lost: self.projection.lost_lately(self.now),
+            lost: self.projection.recently_lost(self.now),
             cut: self.network.groups().to_vec(),
             blocked: self.network.blocked(),
-            links: self.network.own_plans(),
+            links: self.network.link_overrides(),
             operations: self.newest_operations(),
             logged: self.projection.newest_logged(),
             admin: self.admin.operations(self.now).collect(),
@@ -55,9 +55,9 @@ impl Conductor {
     }
 
     /// Finds the UI client's operation that an unanswered request belongs to.
-    pub(crate) fn page_operation(&self, request: RequestId) -> Option<OperationId> {
+    pub(crate) fn ui_operation(&self, request: RequestId) -> Option<OperationId> {
         let page = self.clients.get(&request.client);
-        let page = page.filter(|_| request.client == PAGE_CLIENT);
+        let page = page.filter(|_| request.client == UI_CLIENT);
         page?.unanswered.get(&request).copied()
     }
 
@@ -69,7 +69,7 @@ impl Conductor {
     /// Whether the facts or message arrivals since the last frame already fill half of the next
     /// one.
     #[must_use]
-    pub fn has_much_to_show(&self) -> bool {
+    pub fn is_frame_half_full(&self) -> bool {
         self.projection.is_half_full()
     }
 
@@ -118,7 +118,7 @@ impl Conductor {
     }
 
     fn newest_operations(&self) -> Vec<OperationFrame> {
-        let page = &self.clients[&PAGE_CLIENT];
+        let page = &self.clients[&UI_CLIENT];
         let mut newest: Vec<OperationFrame> = page
             .operations()
             .rev()

@@ -25,14 +25,14 @@ impl Conductor {
             return;
         }
         self.record(ExternalInput::StoreLate(store));
-        self.forget_owed(store);
+        self.remove_pending_output(store);
         self.slot(store).late = Some(Late::default());
         self.close_if_complete();
     }
 
     /// Accepts a late store's output and schedules it for the next whole millisecond. Returns
     /// `false` if the store was not late.
-    pub fn late_answer(&mut self, store: StoreId, output: Box<Output>) -> bool {
+    pub fn late_output(&mut self, store: StoreId, output: Box<Output>) -> bool {
         let late = self.slots.get(&store).and_then(|slot| slot.late.as_ref());
         if late.is_none_or(|late| late.answer.is_some()) {
             return false;
@@ -150,7 +150,7 @@ impl Conductor {
         let life = self.slots.get(&store).map(|slot| &slot.life);
         if matches!(life, Some(SlotLife::Starting(_))) {
             self.record(ExternalInput::LoadFailed(store, stop.clone()));
-            self.drop_owed(store);
+            self.cancel_pending_output(store);
             self.stopped(store, stop);
             self.close_if_complete();
         }
@@ -159,9 +159,9 @@ impl Conductor {
     /// Reports that a store's process exited on its own, for example because it panicked.
     pub fn died(&mut self, store: StoreId, stop: Stop) {
         if self.slots.get(&store).is_some_and(super::Slot::is_alive) {
-            self.note_answer(store);
+            self.record_output(store);
             self.record(ExternalInput::Died(store, stop.clone()));
-            self.drop_owed(store);
+            self.cancel_pending_output(store);
             self.stopped(store, stop);
             self.close_if_complete();
         }
@@ -169,7 +169,7 @@ impl Conductor {
 
     /// Records that the store has already responded in the open round. Call this before ending its
     /// process.
-    pub(super) fn note_answer(&mut self, store: StoreId) {
+    pub(super) fn record_output(&mut self, store: StoreId) {
         let round = self.round.as_ref();
         let owed = round.and_then(|round| round.owed.get(&store));
         let Some(owed) = owed else { return };
@@ -177,21 +177,21 @@ impl Conductor {
         // The monitor must see the output before the exit of the process that produced it.
         if let Some(invariant_monitor) = &mut self.invariant_monitor {
             let (at, event) = (self.now, owed.event);
-            invariant_monitor.answered(Moment { at, event }, store, output);
+            invariant_monitor.on_output(Moment { at, event }, store, output);
         }
         self.record(ExternalInput::AnswerCame(store));
     }
 
     /// Stops waiting for a store's output. An output that has already arrived is kept.
-    pub(super) fn drop_owed(&mut self, store: StoreId) {
+    pub(super) fn cancel_pending_output(&mut self, store: StoreId) {
         let round = self.round.as_ref();
         let owed = round.and_then(|round| round.owed.get(&store));
         if owed.is_some_and(|owed| owed.output.is_none()) {
-            self.forget_owed(store);
+            self.remove_pending_output(store);
         }
     }
 
-    fn forget_owed(&mut self, store: StoreId) {
+    fn remove_pending_output(&mut self, store: StoreId) {
         if let Some(round) = &mut self.round {
             round.owed.remove(&store);
         }

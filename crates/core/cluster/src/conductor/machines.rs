@@ -18,7 +18,7 @@ use crate::{
 
 impl Conductor {
     /// Injects a fault into a store's process, clock or disk.
-    pub(super) fn disturb_machine(&mut self, fault: &Action) {
+    pub(super) fn inject_machine_fault(&mut self, fault: &Action) {
         match *fault {
             Action::Pause { store } => self.slot(store).pause = Some(Pause::default()),
             Action::Resume { store } => self.resume_store(store),
@@ -121,7 +121,7 @@ impl Conductor {
         };
         self.slots.insert(replacement, slot);
         self.network.rename(store, replacement);
-        self.deliver_freed();
+        self.deliver_unclogged();
         self.projection.wiped(store, replacement);
         self.effects.push(HostEffect::Wipe { store, replacement });
         let due = self.draw_disk_due();
@@ -155,15 +155,15 @@ impl Conductor {
 
     /// Removes a store and its disk. Messages that it has already sent are still delivered.
     pub(super) fn remove_store(&mut self, store: StoreId) {
-        self.drop_owed(store);
+        self.cancel_pending_output(store);
         if self.slots[&store].is_alive() {
-            self.end_life(store, SlotLife::Crashed);
+            self.end_process(store, SlotLife::Crashed);
         }
         self.slots.remove(&store);
         self.report_store_removal(store);
         self.network.remove_store(store);
-        self.deliver_freed();
-        self.projection.gone(store);
+        self.deliver_unclogged();
+        self.projection.remove_store(store);
         let replacement = store;
         self.effects.push(HostEffect::Wipe { store, replacement });
         self.close_if_complete();

@@ -54,7 +54,7 @@ impl Conductor {
         // Once the monitor has seen a process exit, it must not see further output from it.
         if lives && let Some(invariant_monitor) = &mut self.invariant_monitor {
             let at = self.now;
-            invariant_monitor.answered(Moment { at, event }, store, &output);
+            invariant_monitor.on_output(Moment { at, event }, store, &output);
         }
         let crashes = lives && self.reaches_crash_moment(store, &output);
         for (nth, message) in (0..).zip(output.messages.drain(..)) {
@@ -74,7 +74,7 @@ impl Conductor {
         for fact in output.facts.drain(..) {
             self.admin.on_fact(store, &fact, self.now);
             if let FactBody::Proposed { request, at } = fact.body
-                && let Some(operation) = self.page_operation(request)
+                && let Some(operation) = self.ui_operation(request)
             {
                 let region = fact.region;
                 self.projection.logged(LoggedOperation {
@@ -91,7 +91,7 @@ impl Conductor {
         if crashes && self.slots[&store].is_alive() {
             self.crash_as_planned(store);
         }
-        self.spare.keep_output(output);
+        self.spare.recycle_output(output);
     }
 
     /// Starts an output's write and sets its timer, or ends the process if the store stopped.
@@ -189,11 +189,11 @@ impl Conductor {
 
     /// Handles a store that stopped itself or whose process died.
     pub(super) fn stopped(&mut self, store: StoreId, stop: Stop) {
-        self.end_life(store, SlotLife::Stopped(stop));
+        self.end_process(store, SlotLife::Stopped(stop));
     }
 
     /// Ends the process of a store. Messages that it has already sent still arrive.
-    pub(super) fn end_life(&mut self, store: StoreId, life: SlotLife) {
+    pub(super) fn end_process(&mut self, store: StoreId, life: SlotLife) {
         let slot = self.slots.get_mut(&store).expect("a store has a slot");
         let cut_off = slot.write.map(|write| write.cycle);
         slot.end(life, &mut self.queue);

@@ -8,7 +8,7 @@ use types::{
 };
 
 use super::Conductor;
-use crate::queue::{Event, Flight, MessageName, after_ms, whole_ms};
+use crate::queue::{Event, Flight, MessageKey, after_ms, whole_ms};
 
 impl Conductor {
     /// Records a lost message for statistics and display.
@@ -43,13 +43,13 @@ impl Conductor {
                 self.network.keep(flight, self.now);
             }
         }
-        self.deliver_freed();
+        self.deliver_unclogged();
     }
 
     /// Delivers the messages of links that are no longer clogged. If a link with limited bandwidth
     /// became faster, its queued messages arrive earlier.
-    pub(super) fn deliver_freed(&mut self) {
-        for flight in self.network.freed(self.now, &self.settings) {
+    pub(super) fn deliver_unclogged(&mut self) {
+        for flight in self.network.release_unclogged(self.now, &self.settings) {
             self.schedule_message(flight);
         }
         for way in self.network.faster_links(self.now, &self.settings) {
@@ -79,14 +79,14 @@ impl Conductor {
     }
 
     /// Finds an undelivered message, whether held or in flight.
-    fn find_message(&self, name: MessageName) -> Option<&Flight> {
+    fn find_message(&self, name: MessageKey) -> Option<&Flight> {
         let flying = || self.queue.find(name).map(|(_, flight)| flight);
         self.network.find(name).or_else(flying)
     }
 
     pub(super) fn check_message(
         &self,
-        name: MessageName,
+        name: MessageKey,
         action: MessageAction,
     ) -> Result<(), Misuse> {
         let (id, duplicate) = name;
@@ -111,11 +111,11 @@ impl Conductor {
     }
 
     /// Executes an action that [`Conductor::check_message`] has validated.
-    pub(super) fn handle_message(&mut self, name: MessageName, action: MessageAction) {
+    pub(super) fn handle_message(&mut self, name: MessageKey, action: MessageAction) {
         self.network.counts.by_hand += 1;
         if action == MessageAction::Double {
             if let Some(flight) = self.find_message(name) {
-                let copy = self.second_copy(flight);
+                let copy = self.duplicate_of(flight);
                 self.counter.handled(copy.name());
                 self.schedule_message(copy);
             }
@@ -145,7 +145,7 @@ impl Conductor {
         }
     }
 
-    fn take_message(&mut self, name: MessageName) -> Option<Flight> {
+    fn take_message(&mut self, name: MessageKey) -> Option<Flight> {
         if let Some(flight) = self.network.take(name) {
             return Some(flight);
         }
@@ -157,7 +157,7 @@ impl Conductor {
     }
 
     /// Creates a duplicate of `flight`, sent now with the same latency.
-    fn second_copy(&self, flight: &Flight) -> Flight {
+    fn duplicate_of(&self, flight: &Flight) -> Flight {
         let mut copy = flight.clone();
         let takes = flight.frame.due.since(flight.frame.sent);
         copy.frame.sent = self.now;

@@ -110,6 +110,6 @@ impl Conductor {
         if let Some(PlannedCrash { moment, .. }) = self.slot(store).planned_crash.take() {
             self.projection.crashed(store, moment, self.now, self.event);
         }
-        self.end_life(store, SlotLife::Crashed);
+        self.end_process(store, SlotLife::Crashed);
     }
 }

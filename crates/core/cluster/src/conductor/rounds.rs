@@ -24,18 +24,18 @@ use crate::{
 };
 
 /// The request for one store in the new round.
-enum Parcel {
+enum PendingRequest {
     Boot(EventId),
     Inputs(Vec<Delivered>),
 }
 
-type Parcels = SortedMap<StoreId, Parcel>;
+type PendingRequests = SortedMap<StoreId, PendingRequest>;
 
 impl Conductor {
     /// Returns the host's next step, considering only events due at or before `until`.
     pub fn next(&mut self, until: VirtualTime) -> Next {
         if self.round.is_some() {
-            return Next::Held(self.owed_answers());
+            return Next::Held(self.pending_outputs());
         }
         match self.queue.first() {
             Some((key, _)) if key.due <= until => {
@@ -54,7 +54,7 @@ impl Conductor {
     /// a store may respond differently to one event than to a batch.
     pub fn step_one(&mut self) -> Next {
         if self.round.is_some() {
-            return Next::Held(self.owed_answers());
+            return Next::Held(self.pending_outputs());
         }
         let Some((key, _)) = self.queue.first() else {
             return Next::Idle { next_at: None };
@@ -81,7 +81,7 @@ impl Conductor {
         };
         // The scheduler replaces the replicas of a store that is down for a long time.
         let repairs = self.settings.repair && !self.slots.values().all(Slot::is_alive);
-        !repairs && !self.projection.looks_for_event() && self.queue.events().all(is_routine)
+        !repairs && !self.projection.has_stop_event() && self.queue.events().all(is_routine)
     }
 
     #[must_use]
@@ -91,7 +91,7 @@ impl Conductor {
 
     /// The store outputs that the open round is still waiting for.
     #[must_use]
-    pub fn owed_answers(&self) -> Vec<Owed> {
+    pub fn pending_outputs(&self) -> Vec<Owed> {
         let round = self.round.iter();
         round
             .flat_map(|round| round.owed.iter())
@@ -109,16 +109,16 @@ impl Conductor {
             return Next::Held(held);
         }
         let first = self.event.next();
-        let mut parcels = Parcels::default();
+        let mut pending_requests = PendingRequests::default();
         // An event can cancel a later one in this round; for example, stopping a store cancels its
         // timer. Newly scheduled events sort after `last`.
         while let Some((key, event)) = self.queue.pop_up_to(last) {
             self.event = self.event.next();
             let name = (self.event, key.due, event.name());
             self.run_hash = fingerprint::chain(self.run_hash, &name);
-            self.handle_event(event, &mut parcels);
+            self.handle_event(event, &mut pending_requests);
         }
-        let deliveries = self.hand_out(parcels);
+        let deliveries = self.dispatch(pending_requests);
         Next::Round(Round {
             at: self.now,
             first,
@@ -147,24 +147,24 @@ impl Conductor {
         }
     }
 
-    fn handle_event(&mut self, event: Event, parcels: &mut Parcels) {
+    fn handle_event(&mut self, event: Event, pending_requests: &mut PendingRequests) {
         match event {
-            Event::Boot { store } => self.boot(store, parcels),
+            Event::Boot { store } => self.boot(store, pending_requests),
             Event::Wake { store } => {
                 self.slot(store).timer = None;
-                self.deliver(store, Input::Wake, parcels);
+                self.deliver(store, Input::Wake, pending_requests);
             }
-            Event::Message(flight) => self.arrive(*flight, parcels),
-            Event::Durable { store, cycle } => self.finish_write(store, cycle, parcels),
-            Event::LateAnswer { store, output } => self.catch_up(store, output, parcels),
+            Event::Message(flight) => self.arrive(*flight, pending_requests),
+            Event::Durable { store, cycle } => self.finish_write(store, cycle, pending_requests),
+            Event::LateAnswer { store, output } => self.catch_up(store, output, pending_requests),
             Event::Request { request, .. } if self.loses(request.id, false) => {}
             Event::Request { store, request } => {
                 if self.is_up(store) {
-                    self.counter.asked(&request);
+                    self.counter.on_request(&request);
                     self.notify_monitor(|invariant_monitor, moment| {
-                        invariant_monitor.asked(moment, store, &request);
+                        invariant_monitor.on_request(moment, store, &request);
                     });
-                    self.deliver(store, Input::Request(*request), parcels);
+                    self.deliver(store, Input::Request(*request), pending_requests);
                 } else {
                     let latency = draw_client_latency(&self.settings, &mut self.rng);
                     let request = request.id;
@@ -178,27 +178,27 @@ impl Conductor {
             | Event::Retry { .. }
             | Event::Deadline { .. }
             | Event::Think { .. } => self.handle_client_event(event),
-            Event::Options { store } => self.send_options(store, parcels),
+            Event::Options { store } => self.send_options(store, pending_requests),
             Event::Resumed { store } => {
                 let waiting = self.end_pause(store);
                 if !waiting.is_empty() {
-                    parcels.insert(store, Parcel::Inputs(waiting));
+                    pending_requests.insert(store, PendingRequest::Inputs(waiting));
                 }
             }
             Event::ToScheduler { .. }
             | Event::FromScheduler { .. }
             | Event::FindRoute { .. }
-            | Event::Operator { .. } => self.handle_scheduler_event(event, parcels),
+            | Event::Operator { .. } => self.handle_scheduler_event(event, pending_requests),
             // A store that is down receives the rules when it restarts.
             Event::Rules { store } => {
                 if self.is_up(store) {
                     let rules = self.slots[&store].rules.clone();
-                    self.deliver(store, Input::Rules(rules), parcels);
+                    self.deliver(store, Input::Rules(rules), pending_requests);
                 }
             }
             Event::Admin { id, store, request } if self.is_up(store) => {
                 self.admin.delivered(id, self.event);
-                self.deliver(store, Input::Admin(*request), parcels);
+                self.deliver(store, Input::Admin(*request), pending_requests);
             }
             Event::Admin { id, store, .. } => {
                 self.admin.fail(id, AdminError::StoreDown(store), self.now);
@@ -207,7 +207,12 @@ impl Conductor {
     }
 
     /// Notifies a store that its write is durable, unless a planned crash triggers first.
-    fn finish_write(&mut self, store: StoreId, cycle: Cycle, parcels: &mut Parcels) {
+    fn finish_write(
+        &mut self,
+        store: StoreId,
+        cycle: Cycle,
+        pending_requests: &mut PendingRequests,
+    ) {
         self.really_durable.remove(&(store, cycle));
         self.notify_monitor(|invariant_monitor, moment| {
             invariant_monitor.durable(moment, store, cycle);
@@ -215,10 +220,10 @@ impl Conductor {
         self.slot(store).write = None;
         self.projection.durable(store, self.now);
         if self.write_reaches_crash_moment(store) {
-            parcels.remove(&store);
+            pending_requests.remove(&store);
             self.crash_as_planned(store);
         } else {
-            self.deliver(store, Input::Durable(cycle), parcels);
+            self.deliver(store, Input::Durable(cycle), pending_requests);
         }
     }
 
@@ -255,13 +260,17 @@ impl Conductor {
     }
 
     /// Handles messages to and from the scheduler.
-    fn handle_scheduler_event(&mut self, event: Event, parcels: &mut Parcels) {
+    fn handle_scheduler_event(&mut self, event: Event, pending_requests: &mut PendingRequests) {
         let scheduler = StoreId::SCHEDULER;
         match event {
             Event::ToScheduler { from, message } => {
                 if self.reaches_scheduler(from) {
                     let message = *message;
-                    self.deliver(scheduler, Input::ToScheduler { from, message }, parcels);
+                    self.deliver(
+                        scheduler,
+                        Input::ToScheduler { from, message },
+                        pending_requests,
+                    );
                 } else if let ToScheduler::AskPeerIds(change) = &*message {
                     self.on_ids_lost(change, AdminError::SchedulerUnavailable);
                 }
@@ -271,7 +280,7 @@ impl Conductor {
                     self.counter.fault_counts.scheduler_unreached += 1;
                     AdminError::SchedulerUnavailable
                 } else if self.is_up(to) {
-                    return self.deliver(to, Input::FromScheduler(*message), parcels);
+                    return self.deliver(to, Input::FromScheduler(*message), pending_requests);
                 } else {
                     AdminError::StoreDown(to)
                 };
@@ -281,7 +290,7 @@ impl Conductor {
             }
             Event::FindRoute { request } => {
                 if self.reaches_scheduler(scheduler) {
-                    self.deliver(scheduler, Input::FindRoute(*request), parcels);
+                    self.deliver(scheduler, Input::FindRoute(*request), pending_requests);
                 }
             }
             Event::Operator { id, request } => {
@@ -289,7 +298,7 @@ impl Conductor {
                     if let Some(id) = id {
                         self.admin.delivered(id, self.event);
                     }
-                    self.deliver(scheduler, Input::Operator(*request), parcels);
+                    self.deliver(scheduler, Input::Operator(*request), pending_requests);
                 } else if let Some(id) = id {
                     self.admin
                         .fail(id, AdminError::SchedulerUnavailable, self.now);
@@ -313,7 +322,7 @@ impl Conductor {
     }
 
     /// Sends the current options to a running store. A store that is down receives them on restart.
-    fn send_options(&mut self, store: StoreId, parcels: &mut Parcels) {
+    fn send_options(&mut self, store: StoreId, pending_requests: &mut PendingRequests) {
         if !self.is_up(store) {
             return;
         }
@@ -322,24 +331,24 @@ impl Conductor {
         } else {
             Input::Options(self.settings.store_options())
         };
-        self.deliver(store, input, parcels);
+        self.deliver(store, input, pending_requests);
     }
 
-    fn boot(&mut self, store: StoreId, parcels: &mut Parcels) {
+    fn boot(&mut self, store: StoreId, pending_requests: &mut PendingRequests) {
         self.slot(store).life = SlotLife::Starting(Load::Booting);
-        parcels.insert(store, Parcel::Boot(self.event));
+        pending_requests.insert(store, PendingRequest::Boot(self.event));
     }
 
     /// Delivers a message unless the link is cut or the receiver is down. A starting store counts
     /// as down until it has responded to its boot request.
-    fn arrive(&mut self, flight: Flight, parcels: &mut Parcels) {
+    fn arrive(&mut self, flight: Flight, pending_requests: &mut PendingRequests) {
         let frame = flight.frame;
         let up = self.is_up(frame.to);
         if self.network.is_cut(frame.from, frame.to) {
             self.lose(frame, LossReason::Cut);
         } else if up {
             self.counter.arrived(&frame);
-            self.deliver(frame.to, Input::Message(flight.message), parcels);
+            self.deliver(frame.to, Input::Message(flight.message), pending_requests);
             self.projection.arrived(frame, self.now);
         } else {
             self.lose(frame, LossReason::Down);
@@ -353,7 +362,7 @@ impl Conductor {
     }
 
     /// Adds an input to the store's envelope, or queues it while the store is paused or late.
-    fn deliver(&mut self, store: StoreId, input: Input, parcels: &mut Parcels) {
+    fn deliver(&mut self, store: StoreId, input: Input, pending_requests: &mut PendingRequests) {
         let delivered = Delivered {
             event: self.event,
             input,
@@ -368,15 +377,20 @@ impl Conductor {
             late.waiting.push(delivered);
             return;
         }
-        let empty = || Parcel::Inputs(self.spare.inputs());
-        match parcels.entry(store).or_insert_with(empty) {
-            Parcel::Inputs(inputs) => inputs.push(delivered),
-            Parcel::Boot(_) => unreachable!("{store} gets inputs before it has booted"),
+        let empty = || PendingRequest::Inputs(self.spare.inputs());
+        match pending_requests.entry(store).or_insert_with(empty) {
+            PendingRequest::Inputs(inputs) => inputs.push(delivered),
+            PendingRequest::Boot(_) => unreachable!("{store} gets inputs before it has booted"),
         }
     }
 
     /// Merges a late store's output and delivers the inputs queued behind it.
-    fn catch_up(&mut self, store: StoreId, output: Box<Output>, parcels: &mut Parcels) {
+    fn catch_up(
+        &mut self,
+        store: StoreId,
+        output: Box<Output>,
+        pending_requests: &mut PendingRequests,
+    ) {
         let (id, slot) = (self.event, self.slot(store));
         let incarnation = slot.incarnation;
         let mut waiting = slot
@@ -390,27 +404,27 @@ impl Conductor {
         }
         self.merge(store, incarnation, id, output);
         if self.slots[&store].is_alive() && !waiting.is_empty() {
-            parcels.insert(store, Parcel::Inputs(waiting));
+            pending_requests.insert(store, PendingRequest::Inputs(waiting));
         }
     }
 
     /// Opens a round with these requests.
-    fn hand_out(&mut self, parcels: Parcels) -> Vec<Delivery> {
+    fn dispatch(&mut self, pending_requests: PendingRequests) -> Vec<Delivery> {
         let mut round = OpenRound::default();
         let mut deliveries = self.spare.deliveries();
-        for (store, parcel) in parcels {
+        for (store, pending_request) in pending_requests {
             let slot = self.slot(store);
             // Decide this before the store runs, so that the host can still withhold its write.
             let moment = slot.planned_crash.map(|planned| planned.moment);
             slot.crashes_at_vote = moment == Some(CrashMoment::BeforeVote);
             let incarnation = slot.incarnation;
             let now = self.store_time(store);
-            let (event, request) = match parcel {
-                Parcel::Boot(event) => {
+            let (event, request) = match pending_request {
+                PendingRequest::Boot(event) => {
                     let config = Box::new(self.boot_config(store, incarnation));
                     (event, StoreRequest::Boot { config, now, event })
                 }
-                Parcel::Inputs(inputs) => {
+                PendingRequest::Inputs(inputs) => {
                     let last = inputs.last().expect("an envelope has an input");
                     (last.event, StoreRequest::Handle(Envelope { now, inputs }))
                 }
@@ -433,7 +447,7 @@ impl Conductor {
 
     /// Accepts a store's output for the open round. The last output closes the round, and all
     /// outputs are then merged in store ID order. A late store's output is forwarded to
-    /// [`Conductor::late_answer`].
+    /// [`Conductor::late_output`].
     ///
     /// Returns `false` if no output was expected, for example after a crash.
     pub fn answer(&mut self, store: StoreId, output: impl Into<Box<Output>>) -> bool {
@@ -448,7 +462,7 @@ impl Conductor {
                 self.close_if_complete();
                 true
             }
-            _ => self.late_answer(store, output),
+            _ => self.late_output(store, output),
         }
     }
 

@@ -2,7 +2,7 @@
 
 use types::{id::ClientId, workload::Workload};
 
-use super::{Conductor, PAGE_CLIENT};
+use super::{Conductor, UI_CLIENT};
 use crate::{client::Client, workload::OperationGenerator};
 
 impl Conductor {
@@ -15,13 +15,13 @@ impl Conductor {
             return;
         };
         // Use new client IDs, because timers and replies for the old clients may still arrive.
-        let last = self.clients.keys().copied().max().unwrap_or(PAGE_CLIENT);
+        let last = self.clients.keys().copied().max().unwrap_or(UI_CLIENT);
         self.clients.retain(|_, client| !client.is_finished());
         for nth in 1..=u64::from(workload.clients) {
             let id: ClientId = last.plus(nth);
             let (seed, segment) = (self.settings.seed, self.event.segment);
             let generator = OperationGenerator::of_workload(workload, seed, segment, id);
-            let client = self.clients[&PAGE_CLIENT].for_workload(id, generator);
+            let client = self.clients[&UI_CLIENT].for_workload(id, generator);
             self.clients.insert(id, client);
             self.with_client(id, Client::schedule_next_operation);
         }

@@ -25,7 +25,7 @@ use crate::{
 };
 
 /// How long a reordered message is held back, in multiples of the maximum latency.
-const HELD_BACK: (u64, u64) = (2, 5);
+const REORDER_FACTOR: (u64, u64) = (2, 5);
 /// The maximum queuing delay on a bandwidth-limited link, in milliseconds. Further messages are
 /// dropped, as in a buffer overflow.
 const BACKLOG_MS_MAX: u64 = 10_000;
@@ -41,7 +41,7 @@ const ENTRY_BYTES: u64 = 32;
 /// While entries or chunks are being sent, heartbeats get `1 / HEARTBEAT_SHARE` of the bandwidth.
 const HEARTBEAT_SHARE: u64 = 8;
 /// The heartbeats that each region may send per minimum election timeout, regardless of that share.
-const HEARTBEATS_LEFT: u64 = 2;
+const HEARTBEATS_MIN: u64 = 2;
 
 /// The latency at every fifth percentile, in thousandths of the latency range, interpolated
 /// linearly. For example, 90% of messages fall within the lowest 30% of the range.
@@ -64,7 +64,7 @@ pub(super) enum LaneKind {
 
 impl LaneKind {
     const fn of(kind: MessageKind) -> Self {
-        if is_chunk_answer(kind) {
+        if is_chunk_response(kind) {
             Self::Chunks
         } else if is_short(kind) {
             Self::Short
@@ -75,7 +75,7 @@ impl LaneKind {
 }
 
 /// Whether a message is a response to a chunk request.
-pub(crate) const fn is_chunk_answer(kind: MessageKind) -> bool {
+pub(crate) const fn is_chunk_response(kind: MessageKind) -> bool {
     matches!(kind, MessageKind::Chunk | MessageKind::ChunkRefused)
 }
 
@@ -133,7 +133,7 @@ impl HeartbeatRound {
         let tick = settings.tick_ms * US_PER_MS;
         let mut pause = self.lasts.max(tick * settings.heartbeat_ticks);
         if is_busy {
-            let longest = tick * settings.election_ticks / HEARTBEATS_LEFT;
+            let longest = tick * settings.election_ticks / HEARTBEATS_MIN;
             pause = pause.max(longest.min(HEARTBEAT_SHARE * self.lasts));
         }
         self.next = self.since.plus(pause);
@@ -208,7 +208,7 @@ impl Link {
             return None;
         }
         let is_busy = self.is_busy(now);
-        let lasts = time_of(self.bytes_beside_others(message, lane, now), plan);
+        let lasts = time_of(self.batched_size(message, lane, now), plan);
         // A message that overtakes others delays them by its transmission time.
         let passed: &mut [&mut Lane] = match lane {
             LaneKind::Short => &mut [&mut self.ordinary, &mut self.chunks],
@@ -228,7 +228,7 @@ impl Link {
 
     /// The size of a message in bytes. Packet overhead is omitted if it can share a packet with
     /// queued messages.
-    fn bytes_beside_others(&self, message: &StoreMessage, lane: LaneKind, now: VirtualTime) -> u64 {
+    fn batched_size(&self, message: &StoreMessage, lane: LaneKind, now: VirtualTime) -> u64 {
         let free_at = match lane {
             LaneKind::Short | LaneKind::Ordinary => self.short.free_at.max(self.ordinary.free_at),
             LaneKind::Chunks => self.chunks.free_at,
@@ -288,7 +288,7 @@ impl Link {
     }
 
     /// Whether the link is faster than when its queued messages were scheduled.
-    pub(super) fn is_quicker(&self, plan: &LinkPlan, now: VirtualTime) -> bool {
+    pub(super) fn is_faster(&self, plan: &LinkPlan, now: VirtualTime) -> bool {
         let is_raised = plan.bytes_per_ms == 0 || plan.bytes_per_ms > self.limit;
         let free_at = self.ordinary.free_at.max(self.chunks.free_at);
         self.limit > 0 && is_raised && free_at > now
@@ -368,8 +368,8 @@ fn long_tail(draw: u64) -> u64 {
 pub(super) fn draw_delay(plan: &LinkPlan, rng: &mut Rng) -> (u64, bool) {
     let longest = plan.latency_ms_max;
     let latency = draw_latency(plan.latency_ms_min, longest, plan.latency_shape, rng);
-    let held_back = rng.happens(plan.reorder_permille);
-    let (least, most) = HELD_BACK;
+    let held_back = rng.chance(plan.reorder_permille);
+    let (least, most) = REORDER_FACTOR;
     let extra = rng.between(least * longest, most * longest);
     if held_back {
         (latency + extra, true)

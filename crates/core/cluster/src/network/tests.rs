@@ -215,9 +215,9 @@ impl Bench {
         }
     }
 
-    fn freed(&mut self, at_ms: u64) -> Vec<(u32, u64)> {
+    fn release_unclogged(&mut self, at_ms: u64) -> Vec<(u32, u64)> {
         let now = VirtualTime::new(at_ms * 1_000);
-        let freed = self.network.freed(now, &Settings::default());
+        let freed = self.network.release_unclogged(now, &Settings::default());
         let brief = |flight: &Flight| (flight.frame.id.nth, flight.frame.due.get() / 1_000);
         freed.iter().map(brief).collect()
     }
@@ -384,9 +384,9 @@ fn clogged_link_releases_messages_in_order() {
         assert!(matches!(bench.send(message(1, 2), at), Sent::Waiting));
     }
     assert_eq!(bench.network.held_messages().count(), 3);
-    assert_eq!(bench.freed(100), [], "it is clogged");
+    assert_eq!(bench.release_unclogged(100), [], "it is clogged");
     bench.network.heal();
-    assert_eq!(bench.freed(105), [(1, 105), (2, 105), (3, 110)]);
+    assert_eq!(bench.release_unclogged(105), [(1, 105), (2, 105), (3, 110)]);
     assert_eq!(bench.network.held_messages().count(), 0);
     assert_eq!(bench.due_ms(message(1, 2), 106), 116);
 }
@@ -401,7 +401,7 @@ fn unclogged_link_respects_bandwidth_limit() {
         assert!(matches!(bench.send(append(1, 2, 104), 0), Sent::Waiting));
     }
     bench.network.heal();
-    assert_eq!(bench.freed(200), [(1, 200), (2, 220), (3, 240)]);
+    assert_eq!(bench.release_unclogged(200), [(1, 200), (2, 220), (3, 240)]);
     assert_eq!(bench.due_ms(append(1, 2, 104), 200), 266);
 }
 
@@ -421,7 +421,11 @@ fn renamed_store_keeps_links_and_releases_messages() {
     let mut bench = Bench::new(exact(|plan| plan.clogged = true));
     assert!(matches!(bench.send(message(1, 2), 0), Sent::Waiting));
     bench.network.rename(StoreId::new(2), StoreId::new(9));
-    assert_eq!(bench.freed(50), [(1, 50)], "to a store that is no more");
+    assert_eq!(
+        bench.release_unclogged(50),
+        [(1, 50)],
+        "to a store that is no more"
+    );
     assert!(matches!(bench.send(message(1, 9), 50), Sent::Waiting));
 }
 

@@ -8,7 +8,7 @@ use types::{action::Action, frame::Frame, time::VirtualTime};
 
 use super::{
     Divergence, check_engine,
-    playback::{Keyframe, Place},
+    playback::{Cursor, Keyframe},
 };
 use crate::{
     conductor::Conductor,
@@ -23,7 +23,7 @@ pub struct Continuation<N: Node> {
     earlier: Recording,
     segment: Segment,
     setup: N::Setup,
-    place: Place,
+    place: Cursor,
     here: Keyframe<N>,
 }
 
@@ -48,14 +48,14 @@ impl<N: Node> Continuation<N> {
         let mut segment = recording.segments.pop().expect("it has a segment");
         check_engine(&segment)?;
         // Compare only the run hash: comparing each store's output removes it from the recorder.
-        segment.truncate_answers(0);
+        segment.truncate_output_hashes(0);
         let mut conductor = Conductor::resume(segment.saved.clone());
         conductor.watch();
-        conductor.record_page_client();
+        conductor.record_ui_client();
         conductor.begin();
         Ok(Self {
             earlier: recording,
-            place: Place::beginning(0),
+            place: Cursor::beginning(0),
             here: Keyframe::at(conductor),
             segment,
             setup,
@@ -68,7 +68,7 @@ impl<N: Node> Continuation<N> {
         let is_last = until >= end.now;
         let limit = if is_last { INSTANT_MAX } else { until };
         let mut replayer = self.here.replayer(&self.segment, &self.setup);
-        while replayer.play_on(&self.segment, &mut self.place, limit)? {}
+        while replayer.replay_next(&self.segment, &mut self.place, limit)? {}
         replayer.conductor.advance_to(until.min(end.now));
         self.here = replayer.into_keyframe(&self.segment);
         let found = self.here.conductor.run_hash();

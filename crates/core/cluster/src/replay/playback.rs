@@ -35,13 +35,13 @@ use crate::{
 /// live run reaches this limit after two minutes.
 const KEYFRAMES_MAX: usize = 24;
 /// The minimum virtual time between keyframes, in microseconds.
-const KEYFRAMES_APART_US: u64 = 500_000;
+const KEYFRAME_INTERVAL_US: u64 = 500_000;
 /// The virtual time between keyframes while the seek target is far away, in microseconds.
-const FAR_APART_US: u64 = 5_000_000;
+const FAR_INTERVAL_US: u64 = 5_000_000;
 /// The distance from the current position at which keyframe gaps may double, in microseconds.
 const NEAR_US: u64 = 10_000_000;
 /// A keyframe's memory overhead excluding its disks, expressed as a number of disk rows.
-const ROWS_OF_THE_REST: u64 = 500;
+const KEYFRAME_OVERHEAD_ROWS: u64 = 500;
 
 /// The target of a seek.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -86,13 +86,13 @@ pub enum SeekError {
 /// A position in a recording: the segment, the last event, and the number of the segment's external
 /// inputs already applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Place {
+pub(super) struct Cursor {
     segment: usize,
     seq: u64,
     pub(super) inputs: usize,
 }
 
-impl Place {
+impl Cursor {
     /// The beginning of a segment.
     pub(super) const fn beginning(segment: usize) -> Self {
         Self {
@@ -117,8 +117,8 @@ pub(super) struct Keyframe<N> {
 pub struct Playback<N: Node> {
     recording: Recording,
     setup: N::Setup,
-    keyframes: BTreeMap<Place, Keyframe<N>>,
-    here: Option<(Place, Keyframe<N>)>,
+    keyframes: BTreeMap<Cursor, Keyframe<N>>,
+    here: Option<(Cursor, Keyframe<N>)>,
 }
 
 impl<N: Node> Playback<N> {
@@ -164,7 +164,7 @@ impl<N: Node> Playback<N> {
     }
 
     /// Drops every other keyframe to save memory. Every position remains reachable.
-    pub fn forget_half(&mut self) {
+    pub fn thin_keyframes(&mut self) {
         let mut nth = 0_usize;
         self.keyframes.retain(|_, _| {
             nth += 1;
@@ -174,7 +174,7 @@ impl<N: Node> Playback<N> {
 
     /// Drops the segment's output hashes up to the current position. They have already been
     /// verified, and they dominate the recording's size: 1 MB per minute at 50 writes per second.
-    pub fn forget_compared_hashes(&mut self) {
+    pub fn discard_compared_hashes(&mut self) {
         if let Some((place, here)) = &self.here {
             let segment = &mut self.recording.segments[place.segment];
             let compared = here.answers.saturating_sub(segment.answers_forgotten);
@@ -221,9 +221,9 @@ impl<N: Node> Playback<N> {
         begun.count().saturating_sub(1)
     }
 
-    fn place(&self) -> Place {
+    fn place(&self) -> Cursor {
         let here = self.here.as_ref().map(|(place, _)| *place);
-        here.unwrap_or(Place::beginning(0))
+        here.unwrap_or(Cursor::beginning(0))
     }
 
     fn forward(&mut self) -> Result<(), SeekError> {
@@ -251,7 +251,7 @@ impl<N: Node> Playback<N> {
         let segment = &self.recording.segments[here.segment];
         let mut replayer = keyframe.replayer(segment, &self.setup);
         let mut before = place.seq;
-        while replayer.play_on(segment, &mut place, INSTANT_MAX)? {
+        while replayer.replay_next(segment, &mut place, INSTANT_MAX)? {
             if replayer.conductor.is_round_open() {
                 continue;
             }
@@ -264,7 +264,7 @@ impl<N: Node> Playback<N> {
     }
 
     /// Returns the latest keyframe in `segment` before `until`, or the start of the segment.
-    fn start(&self, segment: usize, until: Target) -> (Place, Keyframe<N>) {
+    fn start(&self, segment: usize, until: Target) -> (Cursor, Keyframe<N>) {
         let here = self
             .here
             .as_ref()
@@ -283,7 +283,7 @@ impl<N: Node> Playback<N> {
             Some((place, keyframe)) => (*place, keyframe.clone()),
             None => {
                 let first = Keyframe::first(&self.recording.segments[segment]);
-                (Place::beginning(segment), first)
+                (Cursor::beginning(segment), first)
             }
         }
     }
@@ -294,7 +294,8 @@ impl<N: Node> Playback<N> {
         let segment = &self.recording.segments[nth];
         let mut replayer = keyframe.replayer(segment, &self.setup);
         let begin = replayer.conductor.now();
-        let far_apart = FAR_APART_US.max(until.way(segment, &replayer) / KEYFRAMES_MAX as u64);
+        let far_apart =
+            FAR_INTERVAL_US.max(until.remaining_us(segment, &replayer) / KEYFRAMES_MAX as u64);
         // The time of the last keyframe. The starting point may already have one.
         let mut kept = self.keyframes.contains_key(&place).then_some(begin);
         while !until.is_reached(&replayer.conductor) {
@@ -302,7 +303,8 @@ impl<N: Node> Playback<N> {
             let apart = match until {
                 // The user is not browsing near this goal, so few keyframes are needed.
                 Target::End => far_apart,
-                _ => (until.way(segment, &replayer) / 4).clamp(KEYFRAMES_APART_US, far_apart),
+                _ => (until.remaining_us(segment, &replayer) / 4)
+                    .clamp(KEYFRAME_INTERVAL_US, far_apart),
             };
             let is_due = kept.is_none_or(|kept| now.since(kept) >= apart);
             if is_due && !replayer.conductor.is_round_open() {
@@ -315,7 +317,7 @@ impl<N: Node> Playback<N> {
                 keep(&mut self.keyframes, place, keyframe);
                 kept = Some(now);
             }
-            if !replayer.play_on(segment, &mut place, until.time())? {
+            if !replayer.replay_next(segment, &mut place, until.time())? {
                 break;
             }
         }
@@ -369,17 +371,17 @@ impl<N: Node> Playback<N> {
         // A reload restarts every store, so earlier segments contain no causes.
         let segment = &self.recording.segments[here.segment];
         let mut replayer = Keyframe::<N>::first(segment).replayer(segment, &self.setup);
-        let mut place = Place::beginning(here.segment);
+        let mut place = Cursor::beginning(here.segment);
         // Include the last round and its outputs.
         while place < here || replayer.conductor.is_round_open() {
             let before = place.inputs;
-            if !replayer.play_on(segment, &mut place, INSTANT_MAX)? {
+            if !replayer.replay_next(segment, &mut place, INSTANT_MAX)? {
                 break;
             }
             for fact in replayer.conductor.take_facts() {
                 match topic {
                     WhyTopic::Entry(..) | WhyTopic::Operation(_) => {
-                        let operation_of = |request| replayer.conductor.page_operation(request);
+                        let operation_of = |request| replayer.conductor.ui_operation(request);
                         entries.fact(fact, operation_of);
                     }
                     _ => history.fact(fact),
@@ -411,7 +413,7 @@ impl<N: Node> Playback<N> {
         let (place, here) = self.here.as_ref()?;
         let mut segment = self.recording.segments[place.segment].clone();
         segment.inputs.truncate(place.inputs);
-        segment.truncate_answers(here.answers);
+        segment.truncate_output_hashes(here.answers);
         segment.end = Checkpoint {
             seq: place.seq,
             now: here.conductor.now(),
@@ -456,15 +458,15 @@ impl<N: Node> Playback<N> {
 
 /// Adds a keyframe, evicting the least useful one if over the limit.
 fn keep<N: Node>(
-    keyframes: &mut BTreeMap<Place, Keyframe<N>>,
-    place: Place,
+    keyframes: &mut BTreeMap<Cursor, Keyframe<N>>,
+    place: Cursor,
     keyframe: Keyframe<N>,
 ) {
     let here = keyframe.conductor.now().get();
     keyframes.insert(place, keyframe);
     while keyframes.len() > KEYFRAMES_MAX {
         let costs: Vec<Cost> = keyframes.values().map(Keyframe::cost).collect();
-        let least = least_missed(&costs, here).and_then(|nth| keyframes.keys().nth(nth).copied());
+        let least = pick_eviction(&costs, here).and_then(|nth| keyframes.keys().nth(nth).copied());
         let Some(least) = least else {
             return;
         };
@@ -485,11 +487,11 @@ struct Cost {
 ///
 /// Large keyframes are evicted sooner, because distant keyframes share no entries. This favors the
 /// small ones taken just after a compaction.
-fn least_missed(keyframes: &[Cost], here: u64) -> Option<usize> {
+fn pick_eviction(keyframes: &[Cost], here: u64) -> Option<usize> {
     let least = keyframes.windows(3).enumerate().min_by_key(|(_, three)| {
         let gap = u128::from(three[2].us.saturating_sub(three[0].us));
         let distance = u128::from(three[1].us.abs_diff(here).saturating_add(NEAR_US));
-        (gap << 32) / (distance * u128::from(three[1].rows + ROWS_OF_THE_REST))
+        (gap << 32) / (distance * u128::from(three[1].rows + KEYFRAME_OVERHEAD_ROWS))
     });
     least.map(|(nth, _)| nth + 1)
 }
@@ -512,7 +514,7 @@ impl Target {
     }
 
     /// The virtual time left to replay, in microseconds. This is an estimate for event targets.
-    fn way<N: Node>(self, segment: &Segment, replayer: &Replayer<'_, N>) -> u64 {
+    fn remaining_us<N: Node>(self, segment: &Segment, replayer: &Replayer<'_, N>) -> u64 {
         let left = segment.end.now.since(replayer.conductor.now());
         match self {
             Self::Time(now) => now.since(replayer.conductor.now()).min(left),
@@ -577,14 +579,14 @@ impl<N: Node> Keyframe<N> {
             late: self.late,
             forgotten: forgotten.saturating_sub(self.answers),
             recorded: segment.answers[self.answers.saturating_sub(forgotten)..].iter(),
-            has_hashes: segment.answer_count() > 0,
+            has_hashes: segment.output_hash_count() > 0,
         }
     }
 }
 
 impl<N: Node> Replayer<'_, N> {
     fn answers_passed(&self, segment: &Segment) -> usize {
-        segment.answer_count() - self.forgotten - self.recorded.len()
+        segment.output_hash_count() - self.forgotten - self.recorded.len()
     }
 
     /// Converts the current state into a keyframe. No round may be open.
@@ -598,10 +600,10 @@ impl<N: Node> Replayer<'_, N> {
     }
 
     /// Replays the next recorded step. Returns `false` if there is none at or before `until`.
-    pub(super) fn play_on(
+    pub(super) fn replay_next(
         &mut self,
         segment: &Segment,
-        place: &mut Place,
+        place: &mut Cursor,
         until: VirtualTime,
     ) -> Result<bool, Divergence> {
         let here = self.event().seq;
@@ -628,10 +630,10 @@ impl<N: Node> Replayer<'_, N> {
         } else {
             let limit = next.map_or(segment.end.now, |next| next.at.now);
             match self.conductor.next(limit.min(until)) {
-                Next::Round(round) => self.hand_out(&round)?,
+                Next::Round(round) => self.dispatch(&round)?,
                 Next::Held(owed) => self.finish_writes(&owed)?,
                 Next::Idle { .. } if limit > until => return Ok(false),
-                Next::Idle { .. } => return Err(self.passed_by(segment.end.seq, false)),
+                Next::Idle { .. } => return Err(self.position_missed(segment.end.seq, false)),
             }
         }
         place.seq = self.event().seq;
@@ -643,7 +645,7 @@ impl<N: Node> Replayer<'_, N> {
     fn advance_clock(
         &mut self,
         segment: &Segment,
-        place: &mut Place,
+        place: &mut Cursor,
         now: VirtualTime,
     ) -> Result<(), Divergence> {
         while let Some(input) = segment.inputs.get(place.inputs) {
@@ -663,7 +665,7 @@ impl<N: Node> Replayer<'_, N> {
 
 #[cfg(test)]
 mod tests {
-    use super::{Cost, FAR_APART_US, KEYFRAMES_MAX, least_missed};
+    use super::{Cost, FAR_INTERVAL_US, KEYFRAMES_MAX, pick_eviction};
 
     /// Adds a keyframe time with the same eviction policy as [`super::keep`].
     fn keep(times: &mut Vec<u64>, now: u64) {
@@ -672,7 +674,7 @@ mod tests {
         }
         while times.len() > KEYFRAMES_MAX {
             let costs: Vec<Cost> = times.iter().map(|&us| Cost { us, rows: 0 }).collect();
-            times.remove(least_missed(&costs, now).expect("there are enough"));
+            times.remove(pick_eviction(&costs, now).expect("there are enough"));
         }
     }
 
@@ -681,7 +683,7 @@ mod tests {
         const SECOND: u64 = 1_000_000;
         let end = 600 * SECOND;
         let mut times = Vec::new();
-        for now in (0..=end).step_by(FAR_APART_US as usize) {
+        for now in (0..=end).step_by(FAR_INTERVAL_US as usize) {
             keep(&mut times, now);
         }
         // Simulate a user seeking near the end.

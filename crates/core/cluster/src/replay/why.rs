@@ -94,7 +94,7 @@ impl Causes {
                 let planned = self.planned_crash_in(0, self.happenings.len(), store);
                 let (stop, planned) = (self.stop_of(store), planned.filter(|_| is_down));
                 if let Some(crash) = planned.filter(|_| planned > stop) {
-                    self.way_to_crash(crash, store, &mut links);
+                    self.add_planned_crash(crash, store, &mut links);
                 } else if let Some(stop) = stop {
                     links.push(stop);
                 } else if of(store).is_some_and(|store| store.peer.is_some()) {
@@ -191,7 +191,7 @@ impl Causes {
     }
 
     /// Adds the planned crash at index `crash` and the action that scheduled it.
-    fn way_to_crash(&self, crash: usize, store: StoreId, links: &mut Vec<usize>) {
+    fn add_planned_crash(&self, crash: usize, store: StoreId, links: &mut Vec<usize>) {
         let plans =
             |action: &Action| matches!(action, Action::CrashAt { store: of, .. } if *of == store);
         links.extend(self.act_in(0, crash, plans));
@@ -199,7 +199,7 @@ impl Causes {
     }
 
     /// Finds the last action or crash before index `to` that may have made `leader` unreachable.
-    fn silence_of(&self, leader: RoleChange, to: usize) -> Option<usize> {
+    fn disruption_of(&self, leader: RoleChange, to: usize) -> Option<usize> {
         let cuts = |action: &Action| may_cut_off(action, leader.store);
         let crash = self.planned_crash_in(leader.nth, to, leader.store);
         self.act_in(leader.nth, to, cuts).max(crash)
@@ -213,7 +213,7 @@ impl Causes {
         match now.role {
             Role::Leader => self.votes_of(now, links),
             Role::Candidate | Role::PreCandidate => {
-                self.refusals_of(now, links);
+                self.rejections_of(now, links);
                 self.campaign_of(now, links);
             }
             Role::Follower => self.leader_of(now.term, links),
@@ -252,12 +252,12 @@ impl Causes {
     }
 
     /// Adds the last two vote rejections that a candidate received.
-    fn refusals_of(&self, candidate: RoleChange, links: &mut Vec<usize>) {
-        self.refusals(candidate.nth, candidate.term, None, links);
+    fn rejections_of(&self, candidate: RoleChange, links: &mut Vec<usize>) {
+        self.rejections(candidate.nth, candidate.term, None, links);
     }
 
     /// Adds the last two vote rejections in a term, optionally only those from the store `by`.
-    fn refusals(&self, from: usize, term: Term, by: Option<StoreId>, links: &mut Vec<usize>) {
+    fn rejections(&self, from: usize, term: Term, by: Option<StoreId>, links: &mut Vec<usize>) {
         let after = self.happenings.iter().enumerate().skip(from);
         let refusals = after.filter(|(_, happening)| match happening {
             Happening::Fact(fact) => {
@@ -287,7 +287,7 @@ impl Causes {
         links.push(campaign.nth);
         let before = |change: &RoleChange| change.role == Role::Leader && change.nth < campaign.nth;
         if let Some(leader) = self.role_changes().rfind(before) {
-            links.extend(self.silence_of(leader, campaign.nth));
+            links.extend(self.disruption_of(leader, campaign.nth));
         }
         campaign.nth
     }
@@ -302,7 +302,7 @@ impl Causes {
             let steps_down =
                 |change: &RoleChange| change.nth > from && change.store == leader.store;
             links.push(from);
-            links.extend(self.silence_of(leader, self.happenings.len()));
+            links.extend(self.disruption_of(leader, self.happenings.len()));
             links.extend(
                 self.role_changes()
                     .find(steps_down)
@@ -312,7 +312,7 @@ impl Causes {
         let campaigns = |change: &RoleChange| change.nth > from && change.is_campaign();
         if let Some(campaign) = self.role_changes().rfind(campaigns) {
             links.push(campaign.nth);
-            self.refusals_of(campaign, links);
+            self.rejections_of(campaign, links);
         }
     }
 
@@ -325,7 +325,7 @@ impl Causes {
         let comes = |change: &RoleChange| change.store == store && change.term == term;
         links.extend(self.role_changes().find(comes).map(|change| change.nth));
         self.leader_of(term, links);
-        self.refusals(0, term, Some(store), links);
+        self.rejections(0, term, Some(store), links);
     }
 
     /// Finds the fact that records a store's vote in a term. A candidate votes for itself.

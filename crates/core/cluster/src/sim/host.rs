@@ -272,13 +272,13 @@ impl<N: Node> SimulatedHost<N> {
         self.deliver_late(conductor, false);
         match conductor.next(until) {
             Next::Round(round) => self.round(conductor, round),
-            Next::Held(owed) => self.resolve_owed(conductor, &owed),
+            Next::Held(owed) => self.resolve_pending(conductor, &owed),
             // Late events are scheduled in steps rather than time. An idle cluster takes no steps,
             // so deliver them now.
             Next::Idle { .. } if !self.deliver_late(conductor, true) => return false,
             Next::Idle { .. } => {}
         }
-        self.carry_out(conductor);
+        self.execute_effects(conductor);
         true
     }
 
@@ -288,18 +288,18 @@ impl<N: Node> SimulatedHost<N> {
             match conductor.step_one() {
                 Next::Round(round) => {
                     self.round(conductor, round);
-                    self.carry_out(conductor);
+                    self.execute_effects(conductor);
                     return;
                 }
-                Next::Held(owed) => self.resolve_owed(conductor, &owed),
+                Next::Held(owed) => self.resolve_pending(conductor, &owed),
                 Next::Idle { .. } => return,
             }
-            self.carry_out(conductor);
+            self.execute_effects(conductor);
         }
     }
 
     /// Executes the conductor's pending effects.
-    pub(super) fn carry_out(&mut self, conductor: &mut Conductor) {
+    pub(super) fn execute_effects(&mut self, conductor: &mut Conductor) {
         for effect in conductor.take_effects() {
             match effect {
                 HostEffect::Crash { store } => self.crash(conductor, store),
@@ -407,12 +407,12 @@ impl<N: Node> SimulatedHost<N> {
     fn round(&mut self, conductor: &mut Conductor, round: Round) {
         let mut late = Vec::new();
         // An event in this round may have stopped a store.
-        self.carry_out(conductor);
+        self.execute_effects(conductor);
         let random_crash = self.draw_crash(&round);
         for delivery in &round.deliveries {
             let store = delivery.store;
             let output = self.call(conductor, delivery);
-            let late_by_chance = self.rng.happens(self.config.late_answers_permille);
+            let late_by_chance = self.rng.chance(self.config.late_answers_permille);
             if late_by_chance || self.stuck.contains(&store) {
                 late.push((store, output));
                 continue;
@@ -432,7 +432,10 @@ impl<N: Node> SimulatedHost<N> {
         for (store, output) in late {
             // The round no longer waits for a crashed store, but it does wait for one that failed
             // to boot, even though that store has no node.
-            if conductor.owed_answers().contains(&Owed::Answer { store }) {
+            if conductor
+                .pending_outputs()
+                .contains(&Owed::Answer { store })
+            {
                 conductor.store_late(store);
                 self.counts.late_answers += 1;
                 self.delay(store, LateKind::Answer(output));
@@ -491,7 +494,7 @@ impl<N: Node> SimulatedHost<N> {
         let permille = self.config.crashes_permille;
         let mut chosen = None;
         for delivery in &round.deliveries {
-            let (crash, answered) = (self.rng.happens(permille), self.rng.happens(500));
+            let (crash, answered) = (self.rng.chance(permille), self.rng.chance(500));
             if crash {
                 chosen = Some((delivery.store, answered));
             }
@@ -501,7 +504,7 @@ impl<N: Node> SimulatedHost<N> {
 
     fn crash_store(&mut self, conductor: &mut Conductor, store: StoreId, cause: CrashCause) {
         let owed = Owed::Answer { store };
-        let unanswered = conductor.owed_answers().contains(&owed);
+        let unanswered = conductor.pending_outputs().contains(&owed);
         if conductor.act(Action::Crash { store }).is_ok() {
             if unanswered {
                 self.counts.crashes_unanswered += 1;
@@ -509,7 +512,7 @@ impl<N: Node> SimulatedHost<N> {
                 self.counts.crashes_answered += 1;
             }
             self.crash_cause = cause;
-            self.carry_out(conductor);
+            self.execute_effects(conductor);
             self.crash_cause = CrashCause::Conductor;
             self.delay(store, LateKind::Start);
         }
@@ -517,7 +520,7 @@ impl<N: Node> SimulatedHost<N> {
 
     fn call(&mut self, conductor: &mut Conductor, delivery: &Delivery) -> Box<Output> {
         let store = delivery.store;
-        let (spare, crashes_at_vote) = (conductor.take_spare(), conductor.crashes_at_vote(store));
+        let (spare, crashes_at_vote) = (conductor.take_buffer(), conductor.crashes_at_vote(store));
         let (log, moment) = (&mut self.event_log, conductor.moment());
         if let StoreRequest::Handle(envelope) = &delivery.request {
             let inputs = envelope.inputs.iter().map(|delivered| &delivered.input);
@@ -575,11 +578,11 @@ impl<N: Node> SimulatedHost<N> {
     }
 
     /// Completes or delays each write, load and output that the clock is waiting for.
-    fn resolve_owed(&mut self, conductor: &mut Conductor, owed: &[Owed]) {
+    fn resolve_pending(&mut self, conductor: &mut Conductor, owed: &[Owed]) {
         for owed in owed {
             match *owed {
                 Owed::Disk { store, cycle } => {
-                    if self.rng.happens(self.config.late_disks_permille) {
+                    if self.rng.chance(self.config.late_disks_permille) {
                         conductor.disk_late(store, cycle);
                         let open = self.machines.get(&store).and_then(Machine::next_write);
                         self.counts.late_disks += u64::from(open.is_some_and(holds_raft_state));
@@ -589,7 +592,7 @@ impl<N: Node> SimulatedHost<N> {
                     }
                 }
                 Owed::Load { store } => {
-                    if self.rng.happens(self.config.late_loads_permille) {
+                    if self.rng.chance(self.config.late_loads_permille) {
                         conductor.load_late(store);
                         self.counts.late_loads += 1;
                         self.delay(store, LateKind::Load);
@@ -667,14 +670,14 @@ impl<N: Node> SimulatedHost<N> {
             let store = late.store;
             match late.kind {
                 LateKind::Answer(output) => {
-                    conductor.late_answer(store, output);
+                    conductor.late_output(store, output);
                 }
                 LateKind::Disk(cycle) => self.durable(conductor, store, cycle),
                 LateKind::Load => self.load(conductor, store),
                 // The script may have started the store already.
                 LateKind::Start => drop(conductor.act(Action::Start { store })),
             }
-            self.carry_out(conductor);
+            self.execute_effects(conductor);
         }
         any
     }

@@ -29,7 +29,7 @@ pub struct Converted {
 
 /// Why a history cannot be checked.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum HistoryFault {
+pub enum InvalidHistory {
     /// Events are missing, possibly including a write that a read observed.
     #[error("{events} events did not fit in the history")]
     Incomplete { events: u64 },
@@ -74,11 +74,11 @@ impl History {
     ///
     /// # Errors
     ///
-    /// Returns [`HistoryFault`] if the history is incomplete or inconsistent.
-    pub fn convert(&self) -> Result<Converted, HistoryFault> {
+    /// Returns [`InvalidHistory`] if the history is incomplete or inconsistent.
+    pub fn convert(&self) -> Result<Converted, InvalidHistory> {
         if self.skipped > 0 {
             let events = self.skipped;
-            return Err(HistoryFault::Incomplete { events });
+            return Err(InvalidHistory::Incomplete { events });
         }
         let mut converted = Converted::default();
         let mut clients = CheckerClients::default();
@@ -113,7 +113,7 @@ impl History {
     }
 
     /// The operations in the order of their first attempts, each with its last known state.
-    fn operations(&self) -> Result<Vec<KnownOperation<'_>>, HistoryFault> {
+    fn operations(&self) -> Result<Vec<KnownOperation<'_>>, InvalidHistory> {
         let mut positions: BTreeMap<(ClientId, OperationId), usize> = BTreeMap::new();
         let mut all: Vec<KnownOperation<'_>> = Vec::new();
         for event in &self.events {
@@ -126,7 +126,7 @@ impl History {
                 } => {
                     let (client, operation) = (*client, *operation);
                     if positions.insert((client, operation), all.len()).is_some() {
-                        return Err(HistoryFault::Twice { client, operation });
+                        return Err(InvalidHistory::Twice { client, operation });
                     }
                     all.push(KnownOperation {
                         client,
@@ -143,7 +143,7 @@ impl History {
                     ..
                 } => {
                     let (client, operation) = (*client, *operation);
-                    let stray = HistoryFault::Stray { client, operation };
+                    let stray = InvalidHistory::Stray { client, operation };
                     let position = positions.get(&(client, operation)).ok_or(stray)?;
                     all[*position].state = Some(state);
                 }
@@ -154,8 +154,8 @@ impl History {
 }
 
 impl KnownOperation<'_> {
-    fn actions(&self, answer: Option<&CommandResult>) -> Result<Vec<KeyAction>, HistoryFault> {
-        key_actions(self.command, answer).map_err(|Mismatch| HistoryFault::Mismatch {
+    fn actions(&self, answer: Option<&CommandResult>) -> Result<Vec<KeyAction>, InvalidHistory> {
+        key_actions(self.command, answer).map_err(|Mismatch| InvalidHistory::Mismatch {
             client: self.client,
             operation: self.operation,
         })

@@ -193,9 +193,9 @@ impl OperationGenerator {
 
     fn draw_family(&mut self) -> ColumnFamily {
         let permille = u64::from(self.plan.family_permille);
-        if permille == 0 || !self.rng.happens(permille) {
+        if permille == 0 || !self.rng.chance(permille) {
             ColumnFamily::Default
-        } else if self.rng.happens(500) {
+        } else if self.rng.chance(500) {
             ColumnFamily::Lock
         } else {
             ColumnFamily::Write
@@ -207,10 +207,10 @@ impl OperationGenerator {
     fn draw_batch(&mut self, mut key: Bytes, name: &str) -> Command {
         let mut changes = Vec::new();
         for nth in 0..self.rng.between(1, BATCH_CHANGES) {
-            if nth > 0 && self.rng.happens(500) {
+            if nth > 0 && self.rng.chance(500) {
                 key = self.draw_key();
             }
-            let is_put = !self.rng.happens(250);
+            let is_put = !self.rng.chance(250);
             changes.push(Change {
                 cf: self.draw_family(),
                 key: key.clone(),

@@ -1,16 +1,16 @@
 //! Simulated clients, and the history of their operations.
 
+mod checker;
 mod convert;
 mod generator;
 mod history;
-mod judge;
 mod meter;
 
+pub use checker::HistoryJudge;
 pub use convert::key_of;
-pub use convert::{Converted, HistoryFault};
+pub use convert::{Converted, InvalidHistory};
 pub(crate) use generator::{KeyTable, OperationGenerator};
 pub use history::{HISTORY_LENGTH_MAX, History, HistoryEvent};
-pub use judge::HistoryJudge;
 pub(crate) use meter::LoadMeter;
 
 use serde::{Deserialize, Serialize};

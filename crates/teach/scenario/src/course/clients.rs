@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use bytes::Bytes;
-use cluster::PAGE_CLIENT;
+use cluster::UI_CLIENT;
 use types::{
     action::{Action, OperationId},
     frame::{Life, OperationState},
@@ -62,7 +62,7 @@ pub(super) struct Client {
 impl Client {
     /// The first client reuses the page's client ID, so its operations appear in the UI.
     const fn id(&self) -> ClientId {
-        ClientId::new(PAGE_CLIENT.get() + self.nth)
+        ClientId::new(UI_CLIENT.get() + self.nth)
     }
 
     fn key(&self, value: u64) -> Bytes {
@@ -286,7 +286,7 @@ impl Runner {
 
     /// Picks a client's next command. In mixed workloads, half of the commands are writes.
     fn choose(&mut self, nth: usize) -> Option<Command> {
-        let writes = self.rng.happens(500);
+        let writes = self.rng.chance(500);
         let count = self.clients.len() as u64;
         let shared = Bytes::from(self.rng.below(count).to_string());
         let client = &mut self.clients[nth];
@@ -363,7 +363,7 @@ impl Runner {
     fn change_network(&mut self, faults: Faults<'_>) -> Outcome<VirtualTime> {
         if faults.has("partitions") {
             let stores = self.stores().into_iter();
-            let (one, other): (Vec<_>, Vec<_>) = stores.partition(|_| self.rng.happens(500));
+            let (one, other): (Vec<_>, Vec<_>) = stores.partition(|_| self.rng.chance(500));
             let is_whole = one.is_empty() || other.is_empty();
             let groups = vec![one, other];
             self.act(if is_whole {
@@ -383,15 +383,15 @@ impl Runner {
     fn churn(&mut self) -> Outcome {
         let (lost, back, dead) = (self.any_store(), self.any_store(), self.any_store());
         let mut away = self.away();
-        if self.rng.happens(200) {
+        if self.rng.chance(200) {
             away.push(lost);
         }
-        if self.rng.happens(500) {
+        if self.rng.chance(500) {
             away.retain(|id| *id != back);
             self.start_if_down(back)?;
         }
         self.disconnect(away)?;
-        if self.rng.happens(200) && !self.is_down(dead) {
+        if self.rng.chance(200) && !self.is_down(dead) {
             self.act(Action::Crash { store: dead })?;
         }
         Ok(())
@@ -457,14 +457,14 @@ impl Runner {
             if let Some(leader) = leader {
                 self.start(1, Some(leader))?;
             }
-            let is_long = self.rng.happens(100);
+            let is_long = self.rng.chance(100);
             let ms = self.rng.below(if is_long { ELECTION_MS / 2 } else { 13 });
             self.pass(ms)?;
             let mut away = self.away();
             if let Some(store) = leader {
                 if crashes {
                     self.act(Action::Crash { store })?;
-                } else if self.rng.happens(500) {
+                } else if self.rng.chance(500) {
                     away.push(store);
                     self.disconnect(away.clone())?;
                 }

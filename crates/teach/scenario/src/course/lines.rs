@@ -1,7 +1,7 @@
 //! Interprets course test scripts. Unrecognized lines are treated as scenario lines.
 
 use bytes::Bytes;
-use cluster::PAGE_CLIENT;
+use cluster::UI_CLIENT;
 use types::{
     frame::OperationState,
     id::{ClientId, StoreId},
@@ -13,7 +13,7 @@ use super::runner::{Outcome, Runner, VALUE_BYTES};
 use crate::words::{number, store};
 
 /// First ID of the background clients, whose requests stay pending while the test continues.
-const OTHER_CLIENT: u64 = PAGE_CLIENT.get() + 50;
+const OTHER_CLIENT: u64 = UI_CLIENT.get() + 50;
 
 fn stores(texts: &[&str]) -> Outcome<Vec<StoreId>> {
     texts.iter().map(|text| store(text)).collect()

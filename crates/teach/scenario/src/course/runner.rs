@@ -323,7 +323,7 @@ impl Runner {
             let operation = self.submit(command.clone(), None)?;
             let state = loop {
                 self.pass(5)?;
-                if let Some(state) = self.outcome(cluster::PAGE_CLIENT, operation) {
+                if let Some(state) = self.outcome(cluster::UI_CLIENT, operation) {
                     break state;
                 }
                 if self.now() >= end {
@@ -370,7 +370,7 @@ impl Runner {
                 if self.holders(&key) >= wanted {
                     return Ok(());
                 }
-                let state = self.outcome(cluster::PAGE_CLIENT, operation);
+                let state = self.outcome(cluster::UI_CLIENT, operation);
                 if matches!(
                     state,
                     Some(OperationState::Failed { .. } | OperationState::NeverSent { .. })

@@ -373,7 +373,7 @@ impl Live {
                     self.inject_disk_fault(store, replacement, DiskFault::Wipe);
                 }
             }
-            self.memory.carry_out(&mut self.conductor, effect);
+            self.memory.execute_effect(&mut self.conductor, effect);
         }
     }
 
@@ -464,7 +464,7 @@ impl Live {
             return true;
         }
         if self.conductor.is_round_open() {
-            let owed = self.conductor.owed_answers();
+            let owed = self.conductor.pending_outputs();
             return self.wait_for(owed, real);
         }
         self.judge();
@@ -546,7 +546,7 @@ impl Live {
         // The user is waiting for the store to boot, so send a frame as soon as it is up.
         self.frames.credit |= round.deliveries.iter().any(|it| boots(&it.request));
         if self.is_simulated {
-            return self.memory.hand_out(&mut self.conductor, round);
+            return self.memory.dispatch(&mut self.conductor, round);
         }
         for delivery in round.deliveries {
             let store = delivery.store;
@@ -634,7 +634,7 @@ impl Live {
         }
         let apart_us = if frames.seen {
             apart_us
-        } else if self.conductor.has_much_to_show() {
+        } else if self.conductor.is_frame_half_full() {
             HIDDEN_BUSY_FRAMES_APART_US
         } else {
             HIDDEN_FRAMES_APART_US

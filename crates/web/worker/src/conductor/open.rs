@@ -231,7 +231,7 @@ impl ConductorWorker {
         resumed: bool,
     ) {
         conductor.watch();
-        conductor.record_page_client();
+        conductor.record_ui_client();
         let mut copies = SortedMap::new();
         if let Some(db) = handle.db.clone() {
             // Save before running anything, so that a segment number is never reused.

@@ -395,7 +395,7 @@ impl TrialRun {
         let region = self.sim.conductor().region().id;
         let (limits, checker) = (&self.plan.setup.limits, &mut self.checker);
         let judged = self.sim.node(store).and_then(|node| {
-            progress_probe::judge(region, node.raft(), limits, |progress| {
+            progress_probe::with_progress(region, node.raft(), limits, |progress| {
                 checker.observe(moment, store, Observation::Progress(progress))
             })
         });

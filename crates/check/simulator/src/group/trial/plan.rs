@@ -77,15 +77,15 @@ impl TrialPlan {
         let settings = draw_settings(trial, &mut rng);
         let mut kinds: Vec<FaultKind> = FaultKind::BASIC
             .into_iter()
-            .filter(|_| rng.happens(600))
+            .filter(|_| rng.chance(600))
             .collect();
         // Use a separate RNG so that seeds without these faults produce unchanged trials.
         let mut machines = Rng::new(&("machines", trial.seed, trial.preset));
-        let has_more = machines.happens(400);
+        let has_more = machines.chance(400);
         let more = FaultKind::OF_GROUPS.into_iter();
-        kinds.extend(more.filter(|_| machines.happens(500) && has_more));
+        kinds.extend(more.filter(|_| machines.chance(500) && has_more));
         // Few groups install a snapshot, so this fault must be planned more often than others.
-        if machines.happens(500) && !kinds.contains(&FaultKind::SnapshotCrash) {
+        if machines.chance(500) && !kinds.contains(&FaultKind::SnapshotCrash) {
             kinds.push(FaultKind::SnapshotCrash);
         }
         let longest = rng.between(300, 1_500);
@@ -98,7 +98,7 @@ impl TrialPlan {
             drift_permille: 40,
         };
         let until = VirtualTime::new(FAULTS_MS * US_PER_MS);
-        let mut host = if rng.happens(300) {
+        let mut host = if rng.chance(300) {
             HostConfig::unreliable(trial.seed)
         } else {
             HostConfig::new(trial.seed)
@@ -121,7 +121,7 @@ impl TrialPlan {
         let step_pause = rng.between(60, 300);
         let submit_pause = rng.between(8, 30);
         let reads_mostly = if setup.lease.is_some() { 700 } else { 150 };
-        let write_permille = if rng.happens(reads_mostly) { 20 } else { 700 };
+        let write_permille = if rng.chance(reads_mostly) { 20 } else { 700 };
         Self {
             config,
             setup,
@@ -160,7 +160,7 @@ fn draw_wide_drift(trial: &Trial, settings: &Settings) -> Vec<(VirtualTime, Scri
     let mut script = Vec::new();
     for ms in (0..FAULTS_MS).step_by(300).chain([FAULTS_MS]) {
         for store in (1..=settings.stores).map(StoreId::new) {
-            let rate = match rng.happens(500) {
+            let rate = match rng.chance(500) {
                 _ if ms == FAULTS_MS => ClockRate::TRUE,
                 true => ClockRate::HALF,
                 false => ClockRate::DOUBLE,
@@ -177,8 +177,8 @@ fn draw_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> GroupSetup {
     let first = rng.between(3, settings.stores.min(5));
     let apply_at_once = rng.between(1, 8);
     let host_options = HostOptions {
-        reads_by_index: rng.happens(700) || trial.preset == Preset::Etcd,
-        apply_at_once: rng.happens(400).then_some(apply_at_once),
+        reads_by_index: rng.chance(700) || trial.preset == Preset::Etcd,
+        apply_at_once: rng.chance(400).then_some(apply_at_once),
         flush_permille: rng.below(60),
         not_ready_permille: rng.below(500),
     };
@@ -190,8 +190,8 @@ fn draw_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> GroupSetup {
         },
         refusal_us,
     };
-    let has_lease = rng.happens(500) && trial.preset == Preset::Etcd || trial.has_wide_drift;
-    let limits = if rng.happens(400) {
+    let has_lease = rng.chance(500) && trial.preset == Preset::Etcd || trial.has_wide_drift;
+    let limits = if rng.chance(400) {
         Limits {
             in_flight_appends: as_usize(rng.between(1, 4)),
             in_flight_bytes: as_usize(rng.between(100, 2_000)),
@@ -221,7 +221,7 @@ fn draw_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> GroupSetup {
 fn draw_steps(preset: Preset, rng: &mut Rng) -> Vec<StepKind> {
     let mut step_kinds = Vec::new();
     for (kind, permille, times) in STEPS {
-        let is_in = rng.happens(permille);
+        let is_in = rng.chance(permille);
         if is_in && (kind != StepKind::Change || preset != Preset::Mit6824) {
             step_kinds.extend((0..times).map(|_| kind));
         }

@@ -82,7 +82,7 @@ impl TrialRun {
             StepKind::Change => self.change(),
             StepKind::Transfer => self.transfer(Transferee::Connected),
             StepKind::TransferToUnreachable => {
-                let cannot_receive = self.rng.happens(500);
+                let cannot_receive = self.rng.chance(500);
                 self.transfer(if cannot_receive {
                     Transferee::CannotReceive
                 } else {
@@ -122,7 +122,7 @@ impl TrialRun {
     /// followers need a snapshot.
     fn compact(&mut self, store: StoreId) {
         let keep = self.rng.below(6);
-        let all = self.rng.happens(300);
+        let all = self.rng.chance(300);
         let leader = self.leader().map(|(store, _)| store);
         let stores = if all { self.stores() } else { vec![store] };
         for store in stores.into_iter().chain(leader) {
@@ -155,7 +155,7 @@ impl TrialRun {
         if let Some(leader) = self.leader().map(|(store, _)| store) {
             self.block(vec![(leader, other), (other, leader)], 4);
             // The other store may start an election before its timeout.
-            if self.rng.happens(500) {
+            if self.rng.chance(500) {
                 self.admin(other, AdminCommand::Campaign);
             }
         }
@@ -189,7 +189,7 @@ impl TrialRun {
             5..=7 => Transition::JointExplicit,
             _ => Transition::JointImplicit,
         };
-        let steps = if self.rng.happens(600) {
+        let steps = if self.rng.chance(600) {
             1
         } else {
             self.rng.between(2, 3)
@@ -209,7 +209,7 @@ impl TrialRun {
                 break;
             };
             rest.retain(|other| *other != peer);
-            let is_first = self.rng.happens(600);
+            let is_first = self.rng.chance(600);
             let step = if conf_state.is_voter(peer) {
                 if voters <= 2 {
                     continue;
@@ -234,7 +234,7 @@ impl TrialRun {
     /// Submits a random command. The client locates the leader.
     pub(super) fn submit(&mut self) {
         let key = Bytes::from(format!("k{}", self.rng.below(4)));
-        let writes = self.rng.happens(self.plan.write_permille);
+        let writes = self.rng.chance(self.plan.write_permille);
         let command = match self.rng.below(7) {
             _ if !writes => Command::get(key),
             0 => Command::delete(key),

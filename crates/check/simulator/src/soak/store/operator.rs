@@ -116,7 +116,7 @@ impl SoakRun {
                 let (from, to) = (self.member(&at), self.store_without_peer(&at));
                 if let (Some(PeerMeta { store: from, .. }), Some(to)) = (from, to) {
                     self.ask(OperatorRequest::MovePeer { region, from, to });
-                    if self.operator.rng.happens(300) {
+                    if self.operator.rng.chance(300) {
                         self.split(&at);
                     }
                 }
@@ -191,8 +191,8 @@ impl SoakRun {
         let region = at.region.id;
         let keys = u64::from(self.plan.clients.keys);
         let key = format!("k{:03}", self.operator.rng.below(keys));
-        let key = self.operator.rng.happens(600).then(|| key.into());
-        if self.operator.rng.happens(500) {
+        let key = self.operator.rng.chance(600).then(|| key.into());
+        if self.operator.rng.chance(500) {
             self.ask(OperatorRequest::Split { region, key });
         } else {
             let step = OperatorStep::Split { key };
@@ -205,7 +205,7 @@ impl SoakRun {
         let Some(to) = self.other_member(at) else {
             return;
         };
-        if self.operator.rng.happens(500) {
+        if self.operator.rng.chance(500) {
             let to = to.store;
             self.ask(OperatorRequest::TransferLeader { region, to });
         } else {

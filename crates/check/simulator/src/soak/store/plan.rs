@@ -82,7 +82,7 @@ impl Plan {
         }
         let until = VirtualTime::new(rng.between(16_000, 28_000) * US_PER_MS);
         let swarm = |kind: &FaultKind, rng: &mut Rng| {
-            let is_in = rng.happens(SWARM_PERMILLE);
+            let is_in = rng.chance(SWARM_PERMILLE);
             let is_of_regions = FaultKind::OF_REGIONS.contains(kind);
             is_in
                 && (if has_many_regions {
@@ -109,14 +109,14 @@ impl Plan {
         if has_many_regions {
             clients.keys = small(rng.between(20, 60));
             region_commands = RegionCommand::VARIANTS.to_vec();
-            region_commands.retain(|_| rng.happens(SWARM_PERMILLE));
+            region_commands.retain(|_| rng.chance(SWARM_PERMILLE));
         }
         let mut script = draw_plan(seed, &settings, until, &kinds, timing);
         write_long_values(&settings, &mut script, &mut rng);
         let lost_disks = lost_disks(script.iter().map(|(_, script_step)| script_step));
         let (core, lasting_fault) = draw_core(&settings, &lost_disks, &mut rng);
-        let lasting_fault = match !has_many_regions && rng.happens(500) {
-            true if rng.happens(500) => LastingFault::DiskFull,
+        let lasting_fault = match !has_many_regions && rng.chance(500) {
+            true if rng.chance(500) => LastingFault::DiskFull,
             true => LastingFault::CannotSend,
             false => lasting_fault,
         };
@@ -181,9 +181,9 @@ fn one_of<T: Copy>(all: &[T], rng: &mut Rng) -> T {
 /// Adds a scheduler and lowers the region size limit so that regions split continuously.
 fn with_regions(settings: Settings, rng: &mut Rng) -> Settings {
     let most = (settings.stores - 1) / 2 * 2 + 1;
-    let is_wide = rng.happens(200);
+    let is_wide = rng.chance(200);
     let region_max_bytes = rng.between(150, 600);
-    let mut switch = |permille| rng.happens(permille);
+    let mut switch = |permille| rng.chance(permille);
     Settings {
         scheduler: true,
         replicas: if is_wide { most.min(5) } else { 3 },
@@ -200,7 +200,7 @@ fn with_regions(settings: Settings, rng: &mut Rng) -> Settings {
         store_heartbeat_ticks: rng.between(2, 10),
         read_mode: one_of(&ReadMode::ALL, rng),
         log_gc_entries: rng.between(10, 200),
-        max_raft_state_bytes: if rng.happens(300) {
+        max_raft_state_bytes: if rng.chance(300) {
             rng.between(500, 4_000)
         } else {
             0
@@ -213,15 +213,15 @@ fn with_regions(settings: Settings, rng: &mut Rng) -> Settings {
 fn draw_clients(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
     let mut share = |most| {
         let share = rng.between(0, most);
-        let is_in = rng.happens(SWARM_PERMILLE);
+        let is_in = rng.chance(SWARM_PERMILLE);
         if is_in { small(share) } else { 0 }
     };
     let (delete_permille, append_permille) = (share(100), share(250));
     let (scan_permille, compare_and_set_permille) = (share(80), share(200));
     let (batch_permille, family_permille) = (share(80), share(300));
     let open_max = small(rng.between(2, 4));
-    let is_open = rng.happens(250);
-    let is_zipf = rng.happens(400);
+    let is_open = rng.chance(250);
+    let is_zipf = rng.chance(400);
     WorkloadPlan {
         clients: small(rng.between(3, 6)),
         keys: small(rng.between(2, 10)),
@@ -251,7 +251,7 @@ fn draw_clients(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
 fn draw_host(seed: u64, rng: &mut Rng) -> HostConfig {
     let unreliable = HostConfig::unreliable(seed);
     let mut draw = |permille| {
-        let is_in = rng.happens(HOST_PERMILLE);
+        let is_in = rng.chance(HOST_PERMILLE);
         if is_in { permille } else { 0 }
     };
     HostConfig {
@@ -315,12 +315,12 @@ fn draw_core(
 ) -> (Vec<StoreId>, LastingFault) {
     let mut core: Vec<StoreId> = (1..=settings.stores).map(StoreId::new).collect();
     core.retain(|store| !lost_disks.contains(store));
-    let is_whole = rng.happens(WHOLE_PERMILLE);
+    let is_whole = rng.chance(WHOLE_PERMILLE);
     // A region must keep its quorum, wherever its replicas are.
     let spare = (settings.stores.min(settings.replicas) - 1) / 2;
     let quorum = settings.stores - spare;
     let size = rng.between(quorum, settings.stores);
-    let lasting_fault = if rng.happens(500) {
+    let lasting_fault = if rng.chance(500) {
         LastingFault::Crashed
     } else {
         LastingFault::CutOff

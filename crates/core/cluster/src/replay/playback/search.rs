@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use types::until::{Until, UntilEvent};
 
-use super::{INSTANT_MAX, Keyframe, Node, Place, Playback, SeekError, Target, check_engine};
+use super::{Cursor, INSTANT_MAX, Keyframe, Node, Playback, SeekError, Target, check_engine};
 
 impl<N: Node> Playback<N> {
     /// Seeks to the next or previous event that matches `until`.
@@ -58,7 +58,7 @@ impl<N: Node> Playback<N> {
     /// Returns the first or last event in `events` that matches `until`.
     fn scan(
         &self,
-        (mut place, keyframe): (Place, Keyframe<N>),
+        (mut place, keyframe): (Cursor, Keyframe<N>),
         events: RangeInclusive<u64>,
         until: Until,
         is_first: bool,
@@ -68,7 +68,7 @@ impl<N: Node> Playback<N> {
         let mut replayer = keyframe.replayer(segment, &self.setup);
         replayer.conductor.run_until(Some(until));
         let mut found = None;
-        while replayer.play_on(segment, &mut place, INSTANT_MAX)? {
+        while replayer.replay_next(segment, &mut place, INSTANT_MAX)? {
             drop(replayer.conductor.take_history());
             if replayer.conductor.is_round_open() {
                 continue;

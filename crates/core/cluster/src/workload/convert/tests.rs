@@ -139,7 +139,7 @@ fn wrong_result_is_detected_for_each_command() {
         assert!(!script(Some(nth)).is_linearizable(), "step {nth}");
     }
     let mismatch = script(Some(0)).history.convert();
-    assert!(matches!(mismatch, Err(HistoryFault::Mismatch { .. })));
+    assert!(matches!(mismatch, Err(InvalidHistory::Mismatch { .. })));
 }
 
 #[test]
@@ -251,14 +251,17 @@ fn incomplete_or_inconsistent_history_is_rejected() {
     let whole = script.history.clone();
     let mut gap = whole.clone();
     gap.skipped = 1;
-    assert_eq!(gap.convert(), Err(HistoryFault::Incomplete { events: 1 }));
+    assert_eq!(gap.convert(), Err(InvalidHistory::Incomplete { events: 1 }));
     let mut headless = whole.clone();
     headless.events.remove(0);
     assert!(matches!(
         headless.convert(),
-        Err(HistoryFault::Stray { .. })
+        Err(InvalidHistory::Stray { .. })
     ));
     let mut doubled = whole.clone();
     doubled.extend(whole);
-    assert!(matches!(doubled.convert(), Err(HistoryFault::Twice { .. })));
+    assert!(matches!(
+        doubled.convert(),
+        Err(InvalidHistory::Twice { .. })
+    ));
 }

@@ -37,7 +37,7 @@ pub(super) struct User {
 impl User {
     pub(super) fn new(seed: u64) -> Self {
         let mut rng = Rng::new(&("page", seed));
-        let destroys_data = rng.happens(200);
+        let destroys_data = rng.chance(200);
         Self { rng, destroys_data }
     }
 
@@ -48,7 +48,7 @@ impl User {
             seed,
             stores: self.rng.between(3, 6),
             replicas: self.rng.between(1, 5),
-            scheduler: self.rng.happens(700),
+            scheduler: self.rng.chance(700),
             preset: self.pick(&[
                 Preset::TinyKv,
                 Preset::TinyKv,
@@ -82,7 +82,7 @@ impl User {
     /// Sends one request, or an overlapping split and voter change. Returns the expected effects.
     pub(super) fn request_while_healthy(&mut self, session: &mut Session) -> Result<Vec<Goal>> {
         session.notices.clear();
-        if self.rng.happens(600) {
+        if self.rng.chance(600) {
             return Ok(Vec::from_iter(self.request(session)));
         }
         let mut requests = [Self::change_voters, Self::split];
@@ -138,7 +138,7 @@ impl User {
 
     /// Clicks a random command of the registry that changes the cluster.
     fn click_anything(&mut self, session: &mut Session) {
-        if self.rng.happens(50) {
+        if self.rng.chance(50) {
             split(session, "");
             return;
         }
@@ -179,7 +179,7 @@ impl User {
 
     fn partition(&mut self, session: &mut Session) {
         let far_side = self.subset(session);
-        let one_way = self.rng.happens(300);
+        let one_way = self.rng.chance(300);
         let apply = NetworkMsg::Partition { one_way };
         use_tool(session, Tool::Partition, far_side, apply.into());
     }
@@ -207,7 +207,7 @@ impl User {
 
     fn subset(&mut self, session: &Session) -> Vec<StoreId> {
         let mut stores = session.page.stores();
-        stores.retain(|_| self.rng.happens(450));
+        stores.retain(|_| self.rng.chance(450));
         stores
     }
 

@@ -9,10 +9,10 @@ use types::{
 use super::{Client, ClientContext, has_session};
 
 /// The number of rejections per operation for which a leader hint is followed without backoff.
-const HINTS_AT_ONCE: u32 = 3;
+const IMMEDIATE_HINT_RETRIES: u32 = 3;
 
 /// Why an attempt failed.
-pub(super) enum Refusal {
+pub(super) enum Rejection {
     /// The store has no running process.
     ConnectionRefused,
     Error(ReplyError),
@@ -37,7 +37,7 @@ impl Client {
     pub(super) fn refused(
         &mut self,
         id: OperationId,
-        refusal: Refusal,
+        refusal: Rejection,
         ctx: &mut ClientContext<'_>,
     ) {
         let Some(operation) = self.operations.get_mut(&id) else {
@@ -48,7 +48,7 @@ impl Client {
         let is_sent = self.unanswered.values().any(|open| *open == id);
         let is_undetermined = matches!(
             refusal,
-            Refusal::Error(ReplyError::Undetermined { .. } | ReplyError::SessionAhead { .. })
+            Rejection::Error(ReplyError::Undetermined { .. } | ReplyError::SessionAhead { .. })
         );
         operation.is_undetermined |= is_undetermined;
         let may_take_effect = is_sent || operation.is_undetermined;
@@ -61,23 +61,23 @@ impl Client {
                 self.settle(id, OperationState::Unknown { since: at }, ctx);
             }
             (OperationState::Unknown { .. }, _) if may_take_effect => {}
-            (OperationState::Unknown { .. }, Refusal::Error(error)) => {
+            (OperationState::Unknown { .. }, Rejection::Error(error)) => {
                 self.settle(id, OperationState::Failed { at, error }, ctx);
             }
-            (OperationState::Unknown { .. }, Refusal::ConnectionRefused) => {
+            (OperationState::Unknown { .. }, Rejection::ConnectionRefused) => {
                 self.settle(id, OperationState::NeverSent { at }, ctx);
             }
             // The user chose the store, so leave any retry to them. Later writes may have changed
             // the key.
             (
                 OperationState::Open,
-                Refusal::Error(
+                Rejection::Error(
                     error @ (ReplyError::NotLeader { .. } | ReplyError::StaleCommand { .. }),
                 ),
             ) if operation.frame.via.is_some() && !may_take_effect => {
                 self.settle(id, OperationState::Failed { at, error }, ctx);
             }
-            (OperationState::Open, Refusal::Error(error)) if is_final => {
+            (OperationState::Open, Rejection::Error(error)) if is_final => {
                 let state = if may_take_effect {
                     OperationState::Unknown { since: at }
                 } else {
@@ -92,16 +92,16 @@ impl Client {
 
     /// Retries an operation: immediately if the rejection named another leader or newer regions,
     /// and after a backoff otherwise.
-    fn try_again(&mut self, id: OperationId, refusal: &Refusal, ctx: &mut ClientContext<'_>) {
+    fn try_again(&mut self, id: OperationId, refusal: &Rejection, ctx: &mut ClientContext<'_>) {
         let is_refused = !self.unanswered.values().any(|open| *open == id);
         let operation = self.operations.get_mut(&id);
         let operation = operation.expect("an open operation is kept");
         operation.refusals += 1;
-        if let Refusal::Error(ReplyError::EpochNotMatch { .. }) = refusal {
+        if let Rejection::Error(ReplyError::EpochNotMatch { .. }) = refusal {
             let known = self.routes.find(operation.command().key());
-            let is_news = known.is_some_and(|known| known.region.epoch != operation.epoch);
+            let is_newer = known.is_some_and(|known| known.region.epoch != operation.epoch);
             // A newer epoch is progress, so it does not count toward the next search.
-            operation.refusals_at_search += u32::from(is_news);
+            operation.refusals_at_search += u32::from(is_newer);
         }
         // No earlier attempt can still take effect, so start a fresh deadline.
         if is_refused && std::mem::take(&mut operation.is_overdue) {
@@ -109,14 +109,14 @@ impl Client {
         }
         let operation = &self.operations[&id];
         let is_sent_at_once = match refusal {
-            Refusal::Error(ReplyError::NotLeader { leader, .. }) => {
+            Rejection::Error(ReplyError::NotLeader { leader, .. }) => {
                 let known = self.routes.leader(operation.region);
                 let is_named = leader.is_some_and(|peer| known == Some(peer.store));
-                is_named && operation.refusals <= HINTS_AT_ONCE
+                is_named && operation.refusals <= IMMEDIATE_HINT_RETRIES
             }
             // The store just reported its current regions. If the route did not change, the store
             // is stale, so back off.
-            Refusal::Error(ReplyError::EpochNotMatch { .. }) => {
+            Rejection::Error(ReplyError::EpochNotMatch { .. }) => {
                 let known = self.routes.find(operation.command().key());
                 let asked = (operation.region, operation.epoch);
                 known.is_none_or(|known| (known.region.id, known.region.epoch) != asked)
@@ -127,17 +127,17 @@ impl Client {
             self.send(id, ctx);
             return;
         }
-        let pause = operation.pause_ms();
+        let pause = operation.backoff_ms();
         self.send_after(id, pause, ctx);
     }
 }
 
 /// Whether the command itself caused the rejection, in which case every store would reject it.
-const fn is_final(command: &Command, refusal: &Refusal) -> bool {
+const fn is_final(command: &Command, refusal: &Rejection) -> bool {
     match refusal {
-        Refusal::Error(ReplyError::ValueTooLong { .. }) => true,
+        Rejection::Error(ReplyError::ValueTooLong { .. }) => true,
         // The region was looked up by the batch's first key, so another key must be out of range.
-        Refusal::Error(ReplyError::KeyNotInRegion { .. }) => {
+        Rejection::Error(ReplyError::KeyNotInRegion { .. }) => {
             matches!(command, Command::Batch { .. })
         }
         _ => false,

@@ -18,7 +18,7 @@ use types::{
 use super::{HistoryEvent, convert};
 
 /// The number of completed operations retained for display in a verdict.
-const REMEMBERED: usize = 1_024;
+const COMPLETED_RETAINED: usize = 1_024;
 
 /// An incremental linearizability checker. Scans are ignored, because the checker handles each key
 /// separately.
@@ -83,7 +83,7 @@ impl HistoryJudge {
         if self.next == first {
             return;
         }
-        self.forget_old(client, operation);
+        self.evict_old(client, operation);
         let placed = Placed {
             client,
             operation,
@@ -100,7 +100,7 @@ impl HistoryJudge {
 
     /// Drops timed-out operations that are so much older than `newest` that the client no longer
     /// tracks them and ignores their replies. They stay open in the checker.
-    fn forget_old(&mut self, client: ClientId, newest: OperationId) {
+    fn evict_old(&mut self, client: ClientId, newest: OperationId) {
         let shown = OPERATIONS_SHOWN as u64;
         let oldest = OperationId::new(newest.get().saturating_sub(shown));
         let old = (client, OperationId::ZERO)..=(client, oldest);
@@ -139,7 +139,7 @@ impl HistoryJudge {
         }
         placed.result = Some(result.clone());
         self.answered.push_back((numbers, placed));
-        if self.answered.len() > REMEMBERED {
+        if self.answered.len() > COMPLETED_RETAINED {
             self.answered.pop_front();
         }
     }
