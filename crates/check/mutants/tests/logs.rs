@@ -24,7 +24,7 @@ use support::on_two_threads;
 /// Number of messages in a short run, enough for most faults to occur several times.
 const MESSAGES: u64 = 250;
 /// Number of messages in a run that should trigger a bug.
-const HUNT_MESSAGES: u64 = 3_000;
+const BUG_SEARCH_MESSAGES: u64 = 3_000;
 
 fn number(name: &str, usual: u64) -> u64 {
     let value = std::env::var(name).ok();
@@ -221,7 +221,7 @@ fn hunt(bug: &InjectedBug) -> Option<String> {
     (first..first + SEEDS).find_map(|seed| {
         let log = trial::state_lines(&Trial {
             rules: bug.rules,
-            messages: HUNT_MESSAGES,
+            messages: BUG_SEARCH_MESSAGES,
             strict: false,
             ..Trial::new(seed, bug.preset)
         });

@@ -25,7 +25,7 @@ use support::on_two_threads;
 const SEEDS: u64 = 300;
 
 /// Number of messages exchanged before faults are healed, unless a violation ends the run first.
-const HUNT_MESSAGES: u64 = 4_000;
+const BUG_SEARCH_MESSAGES: u64 = 4_000;
 
 /// The first seed that triggers each rare bug. Other bugs are triggered within the first few seeds.
 const SEEDS_OF_RARE_BUGS: [(&str, u64); 10] = [
@@ -73,7 +73,7 @@ fn hunt(broken: &InjectedBug, first: u64) -> Result<(), String> {
     for seed in (0..SEEDS).map(|nth| first + nth) {
         let trial = Trial {
             rules: broken.rules,
-            messages: HUNT_MESSAGES,
+            messages: BUG_SEARCH_MESSAGES,
             strict: false,
             has_wide_drift: broken.name == "lease_without_a_margin",
             ..Trial::new(seed, broken.preset)
@@ -112,7 +112,7 @@ fn every_bug_is_caught_within_300_seeds() {
 fn allowed_clock_drift_causes_no_stale_reads() {
     for seed in 1..=12 {
         let trial = Trial {
-            messages: HUNT_MESSAGES,
+            messages: BUG_SEARCH_MESSAGES,
             has_wide_drift: true,
             ..Trial::new(seed, Preset::Etcd)
         };

@@ -49,7 +49,7 @@ impl GroupNode {
                 None
             }
         }
-        .map(|request| self.state.carry_out(request.command));
+        .map(|request| self.state.execute(request.command));
         let Some((term, id)) = self.waiting.remove(&entry.index) else {
             return;
         };

@@ -220,8 +220,8 @@ impl GroupNode {
             let passed = u32::try_from(passed).unwrap_or(u32::MAX);
             self.raft.advance_ticks(passed);
         }
-        self.ask_reads_again(output);
-        self.give_up_snapshots();
+        self.retry_reads(output);
+        self.expire_snapshots();
     }
 
     fn is_removed_leader(&self) -> bool {

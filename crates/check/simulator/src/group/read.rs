@@ -24,7 +24,7 @@ pub(super) struct PendingRead {
 }
 
 /// Maximum number of attempts before a get is rejected.
-const TIMES_MAX: u32 = 4;
+const ATTEMPTS_MAX: u32 = 4;
 
 impl GroupNode {
     pub(super) fn read(&mut self, request: &Request, output: &mut Output) {
@@ -56,7 +56,7 @@ impl GroupNode {
 
     /// Retries read index requests that got no response within an election timeout, reusing their
     /// IDs. A get has no side effects, so it is safe to reject at any time.
-    pub(super) fn ask_reads_again(&mut self, output: &mut Output) {
+    pub(super) fn retry_reads(&mut self, output: &mut Output) {
         let due = self.ticks.saturating_sub(self.election_ticks);
         let is_due = |read: &PendingRead| read.index.is_none() && read.asked <= due;
         let late = self.reads.iter().filter(|(_, read)| is_due(read));
@@ -65,7 +65,7 @@ impl GroupNode {
             let Some(mut read) = self.reads.remove(&id) else {
                 continue;
             };
-            if read.times < TIMES_MAX && self.raft.read_index(id).is_ok() {
+            if read.times < ATTEMPTS_MAX && self.raft.read_index(id).is_ok() {
                 (read.asked, read.times) = (self.ticks, read.times + 1);
                 self.reads.insert(id, read);
             } else {

@@ -7,7 +7,7 @@ use types::{event::EventId, id::PeerId, io::Output, raft::Snapshot, view::FactBo
 use super::{GroupNode, disk::Batch, state::State};
 
 /// A snapshot counts as lost after this many minimum election timeouts.
-const LOST_AFTER: u64 = 2;
+const SNAPSHOT_TIMEOUT: u64 = 2;
 
 // Leader side.
 
@@ -27,7 +27,7 @@ impl GroupNode {
     }
 
     /// Reports a failure for each snapshot that was not acknowledged in time.
-    pub(super) fn give_up_snapshots(&mut self) {
+    pub(super) fn expire_snapshots(&mut self) {
         let is_sent = |state| matches!(state, ProgressState::Snapshot { last: Some(_) });
         let sent = self
             .raft
@@ -35,8 +35,8 @@ impl GroupNode {
             .filter(|follower| is_sent(follower.state()));
         let open: Vec<PeerId> = sent.map(raft::progress::Progress::id).collect();
         self.snapshots_sent.retain(|to, _| open.contains(to));
-        let (now, patience) = (self.ticks, LOST_AFTER * self.election_ticks);
-        let is_lost = |since: &u64| now.saturating_sub(*since) >= patience;
+        let (now, time_limit) = (self.ticks, SNAPSHOT_TIMEOUT * self.election_ticks);
+        let is_lost = |since: &u64| now.saturating_sub(*since) >= time_limit;
         for to in open {
             if self.snapshots_sent.get(&to).is_some_and(is_lost) {
                 self.snapshots_sent.remove(&to);
@@ -47,7 +47,7 @@ impl GroupNode {
 
     pub(super) fn snapshot_deadline(&self) -> Option<u64> {
         let since = self.snapshots_sent.values().min()?;
-        Some(since + LOST_AFTER * self.election_ticks)
+        Some(since + SNAPSHOT_TIMEOUT * self.election_ticks)
     }
 
     /// Decides at random whether this write also saves the state machine.

@@ -64,7 +64,7 @@ impl State {
     }
 
     /// Executes a command with the same semantics as a store.
-    pub(super) fn carry_out(&mut self, command: Command) -> Result<CommandResult, ReplyError> {
+    pub(super) fn execute(&mut self, command: Command) -> Result<CommandResult, ReplyError> {
         Ok(match command {
             Command::Put { cf, key, value } => {
                 self.data.insert((cf, key), value);

@@ -4,12 +4,12 @@ use super::{Profile, RareEvent, Totals};
 use crate::FaultKind;
 
 /// Minimum number of seeds for the thresholds to apply.
-pub const SEEDS_JUDGED: u64 = 1_000;
+pub const COVERAGE_SEEDS_MIN: u64 = 1_000;
 /// The median run of each kind must acknowledge at least this many operations.
 pub const ACKNOWLEDGED_MIN: u64 = 300;
 /// Each kind of run has a leader for at least this share of virtual time, in thousandths.
 pub const LEADER_PERMILLE_MIN: u64 = 500;
-/// Each kind of fault must take effect at least this often per [`SEEDS_JUDGED`] seeds.
+/// Each kind of fault must take effect at least this often per [`COVERAGE_SEEDS_MIN`] seeds.
 pub const FAULT_MIN: u64 = 100;
 /// Maximum fraction of seeds, in thousandths, that may be excused because faults destroyed a
 /// quorum.
@@ -40,13 +40,13 @@ pub enum CoverageGap {
     Unknown { histories: usize },
 }
 
-/// Returns the missed thresholds, or an empty list for fewer than [`SEEDS_JUDGED`] seeds. Raw
+/// Returns the missed thresholds, or an empty list for fewer than [`COVERAGE_SEEDS_MIN`] seeds. Raw
 /// groups are exempt from the operation and leader thresholds, because they have no workload and
 /// their faults never pause.
 #[must_use]
 pub fn missed(totals: &Totals) -> Vec<CoverageGap> {
     let mut missed = Vec::new();
-    if totals.seeds < SEEDS_JUDGED {
+    if totals.seeds < COVERAGE_SEEDS_MIN {
         return missed;
     }
     for run in totals.profile.runs_with_clients() {
@@ -60,7 +60,7 @@ pub fn missed(totals: &Totals) -> Vec<CoverageGap> {
             missed.push(CoverageGap::LeaderTime { run, permille });
         }
     }
-    let wanted = totals.seeds.saturating_mul(FAULT_MIN) / SEEDS_JUDGED;
+    let wanted = totals.seeds.saturating_mul(FAULT_MIN) / COVERAGE_SEEDS_MIN;
     for (&kind, &times) in &totals.faults {
         if times < wanted {
             missed.push(CoverageGap::Fault {

@@ -16,7 +16,7 @@ const OWN_CLIENTS: u64 = 1 << 40;
 
 /// Returns the client that verifies a region after healing. Each region has its own, because a
 /// session runs operations sequentially and one stuck region would block the others.
-pub(super) const fn own_client(region: RegionId) -> ClientId {
+pub(super) const fn verification_client(region: RegionId) -> ClientId {
     ClientId::new(OWN_CLIENTS + region.get())
 }
 
@@ -28,7 +28,7 @@ pub(super) struct ClientHistory {
 
 /// Counts of operation outcomes.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Endings {
+pub(super) struct OutcomeCounts {
     /// Operations that were acknowledged.
     pub(super) acknowledged: u64,
     /// Operations that timed out on the client.
@@ -53,8 +53,8 @@ impl ClientHistory {
     }
 
     /// Counts the outcomes of workload operations, excluding the verification clients.
-    pub(super) fn endings(&self) -> Endings {
-        let mut endings = Endings::default();
+    pub(super) fn endings(&self) -> OutcomeCounts {
+        let mut endings = OutcomeCounts::default();
         let mut given_up: BTreeSet<(ClientId, OperationId)> = BTreeSet::new();
         for event in &self.history.events {
             if let HistoryEvent::Returned {
@@ -95,7 +95,10 @@ pub(super) mod tests {
 
     /// Builds a verification read that returns after 10 ms.
     pub(crate) fn read(key: Bytes, value: Option<&'static str>, at: VirtualTime) -> History {
-        let (client, operation) = (own_client(RegionId::new(1)), OperationId::new(1_000));
+        let (client, operation) = (
+            verification_client(RegionId::new(1)),
+            OperationId::new(1_000),
+        );
         let value = value.map(|value| Bytes::from_static(value.as_bytes()));
         let result = CommandResult::Get { value };
         let invoked = HistoryEvent::Invoked {
@@ -155,7 +158,7 @@ pub(super) mod tests {
         let endings = client_history(Some(30)).endings();
         let acknowledged = 1;
         let (unknown, late) = (1, 1);
-        let wanted = Endings {
+        let wanted = OutcomeCounts {
             acknowledged,
             unknown,
             late,

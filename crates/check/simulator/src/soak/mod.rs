@@ -78,7 +78,7 @@ impl InjectedBug {
 }
 
 /// Number of messages that a raw group with an injected bug exchanges before healing.
-const HUNT_MESSAGES: u64 = 4_000;
+const BUG_SEARCH_MESSAGES: u64 = 4_000;
 
 /// Runs one seed. An injected bug is active for the whole run, and runs that it does not apply to
 /// are skipped.

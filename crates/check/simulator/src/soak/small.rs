@@ -2,7 +2,9 @@
 
 use raft::CORRECT;
 
-use super::{Failure, HUNT_MESSAGES, InjectedBug, InjectedRaftBug, Profile, preset_of, store};
+use super::{
+    BUG_SEARCH_MESSAGES, Failure, InjectedBug, InjectedRaftBug, Profile, preset_of, store,
+};
 use crate::{
     group::trial::{self, FixedTrial, Trial},
     shrink::{Reproduction, Step},
@@ -123,7 +125,7 @@ pub(super) fn group_of(seed: u64, bug: Option<InjectedRaftBug>) -> Trial {
     match bug {
         Some(bug) => Trial {
             rules: bug.rules,
-            messages: HUNT_MESSAGES,
+            messages: BUG_SEARCH_MESSAGES,
             strict: false,
             ..Trial::new(seed, bug.preset)
         },

@@ -225,7 +225,7 @@ mod a_snapshot_over_a_slow_link {
 
     use super::{
         draw,
-        slow_snapshot::{Trip, come_back},
+        slow_snapshot::{Trip, measure_catch_up},
     };
 
     /// Fixed allowance for latency, disk writes and the next heartbeat.
@@ -247,7 +247,7 @@ mod a_snapshot_over_a_slow_link {
                     written_percent: 13,
                     clocks,
                 };
-                let arrival = come_back(&trip);
+                let arrival = measure_catch_up(&trip);
                 let limit_ms = 2 * arrival.needed_ms + USUAL_MS;
                 let is_in_time = arrival.level_ms.is_some_and(|ms| ms <= limit_ms);
                 assert!(is_in_time, "{trip}, {clocks:?}: {arrival}");
@@ -270,7 +270,7 @@ mod a_snapshot_over_a_slow_link {
                 written_percent: draw(&mut state, 45),
                 clocks: (ClockRate::TRUE, ClockRate::TRUE),
             };
-            let arrival = come_back(&trip);
+            let arrival = measure_catch_up(&trip);
             let is_in_time = |ms: Option<u64>, needed_ms: u64| {
                 ms.is_some_and(|ms| ms <= 2 * needed_ms + USUAL_MS)
             };

@@ -18,7 +18,7 @@ use types::{
 pub(crate) type Sim = Simulation<Server>;
 
 /// How long a run waits for an expected event, in virtual milliseconds.
-pub(crate) const PATIENCE_MS: u64 = 300_000;
+pub(crate) const TIMEOUT_MS: u64 = 300_000;
 const MINUTE_MS: u64 = 60_000;
 
 /// A cluster with default settings, except for `change`.
@@ -161,7 +161,7 @@ pub(crate) fn come_back_over_slow_links(
     let store = store.expect("a follower");
     act(&mut sim, Action::Crash { store });
     for nth in 0..missed.values {
-        let written = write(&mut sim, &format!("big{nth}"), missed.bytes, PATIENCE_MS);
+        let written = write(&mut sim, &format!("big{nth}"), missed.bytes, TIMEOUT_MS);
         assert!(written.is_some(), "seed {seed}: two of three are a quorum");
     }
     set(&mut sim, "bytes_per_ms", 100);
@@ -184,7 +184,7 @@ pub(crate) fn come_back_over_slow_links(
     }
     sim.run_until(begin.plus(MINUTE_MS * 1_000));
     let (writes_per_minute, terms) = (count_writes(&mut sim), term(&sim).get() - first.get());
-    if caught_up_ms.is_none() && sim.run_until_condition(PATIENCE_MS - MINUTE_MS, is_there) {
+    if caught_up_ms.is_none() && sim.run_until_condition(TIMEOUT_MS - MINUTE_MS, is_there) {
         caught_up_ms = Some(sim.conductor().now().since(begin) / 1_000);
     }
     Return {
@@ -200,10 +200,10 @@ pub(crate) fn fill_the_leaders_disk(seed: u64, change: &[(&str, &str)]) -> (Opti
     let change = [&[("stores", "3")], change].concat();
     let mut sim = cluster(seed, &change);
     let store = wait_for_leader(&mut sim);
-    let written = write(&mut sim, "before", 10, PATIENCE_MS);
+    let written = write(&mut sim, "before", 10, TIMEOUT_MS);
     assert!(written.is_some(), "seed {seed}");
     act(&mut sim, Action::FillDisk { store, full: true });
-    let served = write(&mut sim, "after", 10, PATIENCE_MS);
+    let served = write(&mut sim, "after", 10, TIMEOUT_MS);
     let next = leader(&sim);
     let mut stays = next.is_some_and(|next| next != store);
     for nth in 0..20 {
@@ -220,7 +220,7 @@ pub(crate) fn leave_the_leader_one_follower(seed: u64, change: &[(&str, &str)]) 
     let change = [&[("stores", "5")], change].concat();
     let mut sim = cluster(seed, &change);
     let a = wait_for_leader(&mut sim);
-    assert!(write(&mut sim, "before", 10, PATIENCE_MS).is_some());
+    assert!(write(&mut sim, "before", 10, TIMEOUT_MS).is_some());
     let others: Vec<StoreId> = stores(&sim).into_iter().filter(|id| *id != a).collect();
     let (b, c, d) = (others[0], others[1], others[2]);
     let open = [(a, b), (b, c), (b, d), (c, d)];
@@ -234,7 +234,7 @@ pub(crate) fn leave_the_leader_one_follower(seed: u64, change: &[(&str, &str)]) 
         }
     }
     act(&mut sim, Action::Block { ways });
-    write(&mut sim, "after", 10, PATIENCE_MS)
+    write(&mut sim, "after", 10, TIMEOUT_MS)
 }
 
 /// The component that receives the split request during a move.
@@ -256,7 +256,7 @@ pub(crate) fn split_in_the_midst_of_a_move(
     let mut sim = cluster(seed, &[&usual, change].concat());
     let leader_store = wait_for_leader(&mut sim);
     for key in ["a", "m", "z"] {
-        assert!(write(&mut sim, key, 100, PATIENCE_MS).is_some());
+        assert!(write(&mut sim, key, 100, TIMEOUT_MS).is_some());
     }
     let region = sim.conductor().region().id;
     let from = peer(&sim, leader_store).expect("it leads").region.peers;

@@ -178,7 +178,7 @@ fn regions(trip: &Trip) -> (Sim, StoreId) {
 }
 
 /// Crashes a follower while clients write, then restarts it behind slow links.
-pub(crate) fn come_back(trip: &Trip) -> Arrival {
+pub(crate) fn measure_catch_up(trip: &Trip) -> Arrival {
     let (mut sim, leader) = regions(trip);
     let follower = (1..=3).map(StoreId::new).find(|id| *id != leader);
     let follower = follower.expect("a follower");

@@ -19,8 +19,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, admin, all, check_replay, converge, crash, done, isolate, led, peer, put, read,
-    regions_of, seconds, split_at, start, state, store, submit, wait_for_leader,
+    Sim, act, admin, all, check_replay, cluster_with_leader, converge, crash, done, isolate, peer,
+    put, read, regions_of, seconds, split_at, start, state, store, submit, wait_for_leader,
 };
 
 fn b(text: &str) -> Bytes {
@@ -101,7 +101,7 @@ fn append_and_cas_survive_full_restart() {
 
 #[test]
 fn oversized_append_fails_without_effect() {
-    let (mut sim, _) = led(1);
+    let (mut sim, _) = cluster_with_leader(1);
     let most = usize::try_from(VALUE_BYTES_MAX).expect("a megabyte");
     let id = submit(&mut sim, put("k", &"x".repeat(most)), None);
     assert_eq!(done(&mut sim, id), CommandResult::Put);
@@ -132,7 +132,7 @@ fn oversized_append_fails_without_effect() {
 
 #[test]
 fn batch_enforces_count_and_size_limits() {
-    let (mut sim, _) = led(1);
+    let (mut sim, _) = cluster_with_leader(1);
     let change = |key: u64, bytes: u64| Change {
         cf: ColumnFamily::Lock,
         key: key.to_string().into(),
@@ -466,7 +466,7 @@ fn is_written(sim: &mut Sim, key: &str) -> bool {
 fn client_finds_leader_while_follower_is_paused() {
     for seed in 0..10 {
         for paused in 1..=5 {
-            let (mut sim, leader) = led(seed);
+            let (mut sim, leader) = cluster_with_leader(seed);
             let paused = store(paused);
             if paused == leader {
                 continue;
@@ -481,7 +481,7 @@ fn client_finds_leader_while_follower_is_paused() {
 fn client_finds_new_leader_after_pause_or_partition() {
     for seed in 0..10 {
         for is_paused in [true, false] {
-            let (mut sim, old) = led(seed);
+            let (mut sim, old) = cluster_with_leader(seed);
             assert!(is_written(&mut sim, "k"));
             if is_paused {
                 act(&mut sim, Action::Pause { store: old });
@@ -510,11 +510,11 @@ fn put_to_isolated_leader_does_not_block_session() {
         isolate(&mut sim, &[old]);
         let stuck = submit(&mut sim, put("k", "lost"), Some(old));
         wait_for_leader(&mut sim, &[old]);
-        let patience = sim.conductor().settings().client_timeout_ms;
+        let time_limit = sim.conductor().settings().client_timeout_ms;
         let next = submit(&mut sim, put("k", "v"), None);
         let is_done = |sim: &mut Sim| matches!(state(sim, next), OperationState::Done { .. });
         assert!(
-            sim.run_until_condition(patience + 1_000, is_done),
+            sim.run_until_condition(time_limit + 1_000, is_done),
             "seed {seed}"
         );
         assert!(matches!(

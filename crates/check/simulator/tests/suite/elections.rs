@@ -5,8 +5,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, agreement, all, commit, converge, crash, default_cluster, isolate, leader, led, peer,
-    read, set, start, store, submit, wait_for_leader, write,
+    Sim, act, agreement, all, cluster_with_leader, commit, converge, crash, default_cluster,
+    isolate, leader, peer, read, set, start, store, submit, wait_for_leader, write,
 };
 
 #[test]
@@ -26,7 +26,7 @@ fn new_cluster_elects_leader_within_3_seconds() {
 
 #[test]
 fn idle_cluster_sends_only_heartbeats() {
-    let (mut sim, _) = led(1);
+    let (mut sim, _) = cluster_with_leader(1);
     let seen = |sim: &Sim| (sim.conductor().event().seq, sim.counts().messages);
     let others = sim.conductor().running().len() as u64 - 1;
     sim.run_ms(2_000);
@@ -63,7 +63,7 @@ fn write_is_readable_and_replicated() {
 #[test]
 fn write_survives_leader_crash() {
     for seed in 0..20 {
-        let (mut sim, first) = led(seed);
+        let (mut sim, first) = cluster_with_leader(seed);
         write(&mut sim, "key", "value");
         crash(&mut sim, first);
         let second = wait_for_leader(&mut sim, &[first]);
@@ -82,7 +82,7 @@ fn write_survives_leader_crash() {
 #[test]
 fn minority_cannot_commit_or_elect_leader() {
     for seed in 0..10 {
-        let (mut sim, old) = led(seed);
+        let (mut sim, old) = cluster_with_leader(seed);
         let ally = if old == store(1) { store(2) } else { store(1) };
         isolate(&mut sim, &[old, ally]);
         sim.run_ms(50);
@@ -106,7 +106,7 @@ fn minority_cannot_commit_or_elect_leader() {
 #[test]
 fn data_survives_full_cluster_restart() {
     for seed in 0..10 {
-        let (mut sim, _) = led(seed);
+        let (mut sim, _) = cluster_with_leader(seed);
         write(&mut sim, "key", "value");
         for id in 1..=5 {
             crash(&mut sim, store(id));
@@ -127,7 +127,7 @@ fn data_survives_full_cluster_restart() {
 #[test]
 fn in_flight_message_reaches_restarted_store() {
     for seed in 0..10 {
-        let (mut sim, leader) = led(seed);
+        let (mut sim, leader) = cluster_with_leader(seed);
         set(&mut sim, "latency_ms_max", 300);
         set(&mut sim, "latency_ms_min", 300);
         sim.run_ms(150);
@@ -165,7 +165,7 @@ fn in_flight_message_reaches_restarted_store() {
 
 #[test]
 fn crash_drops_inbound_but_not_outbound_messages() {
-    let (mut sim, leader) = led(3);
+    let (mut sim, leader) = cluster_with_leader(3);
     set(&mut sim, "latency_ms_max", 300);
     set(&mut sim, "latency_ms_min", 300);
     sim.run_ms(150);
@@ -193,7 +193,7 @@ fn crash_drops_inbound_but_not_outbound_messages() {
 
 #[test]
 fn partition_drops_in_flight_message() {
-    let (mut sim, leader) = led(4);
+    let (mut sim, leader) = cluster_with_leader(4);
     set(&mut sim, "latency_ms_max", 300);
     set(&mut sim, "latency_ms_min", 300);
     sim.run_ms(150);
@@ -212,7 +212,7 @@ fn partition_drops_in_flight_message() {
 
 #[test]
 fn leader_that_cannot_send_is_replaced() {
-    let (mut sim, leader) = led(5);
+    let (mut sim, leader) = cluster_with_leader(5);
     let others = all(&sim).into_iter().filter(|other| *other != leader);
     let ways = others.map(|other| (leader, other)).collect();
     act(&mut sim, Action::Block { ways });
@@ -232,7 +232,7 @@ fn leader_that_cannot_send_is_replaced() {
 
 #[test]
 fn block_with_unknown_store_is_rejected() {
-    let (mut sim, leader) = led(6);
+    let (mut sim, leader) = cluster_with_leader(6);
     let ways = vec![(leader, store(99))];
     let refused = sim.act(Action::Block { ways });
     assert_eq!(refused, Err(Misuse::NoSuchStore { store: store(99) }));
@@ -242,7 +242,7 @@ fn block_with_unknown_store_is_rejected() {
 #[test]
 fn majority_keeps_new_leader_after_reload() {
     for seed in 0..20 {
-        let (mut sim, old) = led(seed);
+        let (mut sim, old) = cluster_with_leader(seed);
         isolate(&mut sim, &[old]);
         sim.reload();
         let new = wait_for_leader(&mut sim, &[old]);

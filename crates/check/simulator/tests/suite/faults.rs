@@ -20,10 +20,10 @@ fn check_safety(seed: u64, config: SimulationConfig) -> Run {
     let mut invariants = Invariants::of(&sim);
     for second in 1..=15 {
         sim.run_until(seconds(second));
-        invariants.judge(&mut sim);
+        invariants.check_invariants(&mut sim);
     }
     converge(&mut sim);
-    invariants.judge(&mut sim);
+    invariants.check_invariants(&mut sim);
     let history = sim.conductor_mut().take_history();
     assert_eq!(history.skipped, 0, "seed {seed}");
     let acknowledged = acknowledged(&history);

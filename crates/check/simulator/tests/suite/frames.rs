@@ -10,7 +10,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, admin, all, frame, isolate, led, peer, put, split_at, submit, wait_for_leader, write,
+    Sim, admin, all, cluster_with_leader, frame, isolate, peer, put, split_at, submit,
+    wait_for_leader, write,
 };
 
 #[test]
@@ -69,7 +70,7 @@ fn check_equal(seed: u64, shown: &StoreFrame, view: &PeerView) {
 
 #[test]
 fn in_flight_messages_are_unique_and_not_yet_due() {
-    let (mut sim, _) = led(3);
+    let (mut sim, _) = cluster_with_leader(3);
     crate::support::set(&mut sim, "duplicate_permille", 300);
     for _ in 0..200 {
         sim.run_ms(7);
@@ -87,7 +88,7 @@ fn in_flight_messages_are_unique_and_not_yet_due() {
 #[test]
 fn every_message_appears_at_any_frame_rate() {
     let seen = |apart_ms: u64| {
-        let (mut sim, _) = led(3);
+        let (mut sim, _) = cluster_with_leader(3);
         sim.conductor_mut().frame();
         let mut seen = BTreeSet::new();
         for _ in 0..3_000 / apart_ms {
@@ -104,7 +105,7 @@ fn every_message_appears_at_any_frame_rate() {
 
 #[test]
 fn frame_limits_operations_and_counts_skipped_facts() {
-    let (mut sim, _) = led(1);
+    let (mut sim, _) = cluster_with_leader(1);
     write(&mut sim, "key", "value");
     sim.conductor_mut().frame();
     let ids: Vec<_> = (0..100)
@@ -130,7 +131,7 @@ fn frame_limits_operations_and_counts_skipped_facts() {
 
 #[test]
 fn crashed_store_shows_last_known_state() {
-    let (mut sim, leader) = led(1);
+    let (mut sim, leader) = cluster_with_leader(1);
     write(&mut sim, "key", "value");
     let last = peer(&sim, leader).last;
     crate::support::crash(&mut sim, leader);
@@ -150,7 +151,7 @@ fn crashed_store_shows_last_known_state() {
 
 #[test]
 fn crashed_store_shows_pending_write_until_restart() {
-    let (mut sim, leader) = led(1);
+    let (mut sim, leader) = cluster_with_leader(1);
     submit(&mut sim, put("key", "value"), Some(leader));
     let writing = |sim: &mut Sim| {
         let frame = sim.conductor_mut().frame();
@@ -168,7 +169,7 @@ fn crashed_store_shows_pending_write_until_restart() {
 
 #[test]
 fn frame_maps_operation_to_log_entry() {
-    let (mut sim, leader) = led(7);
+    let (mut sim, leader) = cluster_with_leader(7);
     let written = submit(&mut sim, put("drink", "tea"), None);
     sim.run_ms(1_000);
     let frame = frame(&mut sim);

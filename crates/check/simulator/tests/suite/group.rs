@@ -35,7 +35,7 @@ fn raw_group_is_safe_under_faults_and_replays() {
         let mut sim = Group::new(config);
         let mut invariants = Invariants::of(&sim);
         sim.run_until(until);
-        invariants.judge(&mut sim);
+        invariants.check_invariants(&mut sim);
         applied += sim
             .node(StoreId::new(1))
             .map_or(0, |node| node.data().len());

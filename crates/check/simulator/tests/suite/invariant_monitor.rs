@@ -8,7 +8,7 @@ use types::{
     verdict::{HistoryCheck, HistoryVerdict},
 };
 
-use crate::support::{Sim, crash, get, led, put, seconds, wait_for_leader, write};
+use crate::support::{Sim, cluster_with_leader, crash, get, put, seconds, wait_for_leader, write};
 
 /// Runs a seed with faults, checking every 700 ms and reloading every 1.4 s. Returns the
 /// observation and restart counts, summed over all checks.
@@ -69,7 +69,7 @@ fn checking_does_not_change_run() {
 
 #[test]
 fn log_from_before_reload_is_accepted() {
-    let (mut sim, leader) = led(11);
+    let (mut sim, leader) = cluster_with_leader(11);
     write(&mut sim, "key", "value");
     crash(&mut sim, leader);
     sim.run_ms(50);

@@ -4,8 +4,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, agreement, check_replay, converge, crash, frame, led, peer, start, state, submit,
-    wait_for_leader, write,
+    Sim, agreement, check_replay, cluster_with_leader, converge, crash, frame, peer, start, state,
+    submit, wait_for_leader, write,
 };
 
 fn life(sim: &mut Sim, id: StoreId) -> Life {
@@ -17,7 +17,7 @@ fn life(sim: &mut Sim, id: StoreId) -> Life {
 #[test]
 fn stalled_leader_is_replaced_and_catches_up() {
     for seed in 0..10 {
-        let (mut sim, stuck) = led(seed);
+        let (mut sim, stuck) = cluster_with_leader(seed);
         sim.set_stuck(stuck, true);
         let leader = wait_for_leader(&mut sim, &[stuck]);
         assert_eq!(life(&mut sim, stuck), Life::Late);
@@ -34,7 +34,7 @@ fn stalled_leader_is_replaced_and_catches_up() {
 
 #[test]
 fn messages_to_stalled_store_are_queued() {
-    let (mut sim, leader) = led(11);
+    let (mut sim, leader) = cluster_with_leader(11);
     let follower = if leader == StoreId::new(1) {
         StoreId::new(2)
     } else {
@@ -57,7 +57,7 @@ fn messages_to_stalled_store_are_queued() {
 #[test]
 fn stalled_store_can_crash_and_restart() {
     for seed in 0..10 {
-        let (mut sim, stuck) = led(seed);
+        let (mut sim, stuck) = cluster_with_leader(seed);
         sim.set_stuck(stuck, true);
         sim.run_ms(700);
         assert_eq!(life(&mut sim, stuck), Life::Late);
@@ -71,7 +71,7 @@ fn stalled_store_can_crash_and_restart() {
 
 #[test]
 fn request_to_stalled_store_is_unknown_until_reply() {
-    let (mut sim, stuck) = led(2);
+    let (mut sim, stuck) = cluster_with_leader(2);
     sim.set_stuck(stuck, true);
     sim.run_ms(200);
     let id = submit(&mut sim, crate::support::put("key", "value"), Some(stuck));

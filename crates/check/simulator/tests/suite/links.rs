@@ -11,8 +11,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, all, check_replay, converge, crash, frame, invariants::Invariants, led, put, seconds,
-    set, store, submit, write,
+    Sim, act, all, check_replay, cluster_with_leader, converge, crash, frame,
+    invariants::Invariants, put, seconds, set, store, submit, write,
 };
 
 /// The default settings of a link, with one change.
@@ -64,7 +64,7 @@ fn followers(sim: &Sim, leader: StoreId) -> (StoreId, StoreId) {
 
 /// A cluster with a leader, and a message in flight from it.
 fn with_message(seed: u64) -> (Sim, MessageFrame) {
-    let (mut sim, leader) = led(seed);
+    let (mut sim, leader) = cluster_with_leader(seed);
     let (to, _) = followers(&sim, leader);
     let found = sim.run_until_condition(1_000, |sim| !on_link(sim, leader, to).is_empty());
     assert!(found, "a leader speaks");
@@ -74,7 +74,7 @@ fn with_message(seed: u64) -> (Sim, MessageFrame) {
 
 #[test]
 fn link_latency_applies_in_one_direction() {
-    let (mut sim, leader) = led(1);
+    let (mut sim, leader) = cluster_with_leader(1);
     let (slow, usual) = followers(&sim, leader);
     let own = plan(|plan| {
         plan.latency_ms_min = 300;
@@ -111,7 +111,7 @@ fn link_latency_applies_in_one_direction() {
 
 #[test]
 fn clogged_link_holds_then_delivers_in_order() {
-    let (mut sim, leader) = led(2);
+    let (mut sim, leader) = cluster_with_leader(2);
     let (far, _) = followers(&sim, leader);
     let flying = |sim: &mut Sim| !on_link(sim, leader, far).is_empty();
     assert!(sim.run_until_condition(1_000, flying), "a leader speaks");
@@ -141,7 +141,7 @@ fn clogged_link_holds_then_delivers_in_order() {
 #[test]
 fn bandwidth_limit_delays_large_value() {
     let commits_after = |bytes_per_ms| {
-        let (mut sim, leader) = led(3);
+        let (mut sim, leader) = cluster_with_leader(3);
         for to in all(&sim).into_iter().filter(|to| *to != leader) {
             link(
                 &mut sim,
@@ -164,7 +164,7 @@ fn bandwidth_limit_delays_large_value() {
 #[test]
 fn lifting_bandwidth_limit_reschedules_messages() {
     for by_plan in [false, true] {
-        let (mut sim, leader) = led(3);
+        let (mut sim, leader) = cluster_with_leader(3);
         let (slow, _) = followers(&sim, leader);
         if by_plan {
             let own = plan(|plan| plan.bytes_per_ms = 1);
@@ -192,7 +192,7 @@ fn lifting_bandwidth_limit_reschedules_messages() {
 
 #[test]
 fn global_bandwidth_and_long_tail_settings_apply() {
-    let (mut sim, _) = led(4);
+    let (mut sim, _) = cluster_with_leader(4);
     set(&mut sim, "latency_ms_max", 200);
     set(&mut sim, "latency_shape", 1);
     set(&mut sim, "bytes_per_ms", 100);
@@ -364,7 +364,7 @@ fn reload_keeps_link_settings_but_not_held_messages() {
 
 #[test]
 fn wiped_store_keeps_link_settings() {
-    let (mut sim, _) = led(10);
+    let (mut sim, _) = cluster_with_leader(10);
     link(
         &mut sim,
         store(1),
@@ -447,7 +447,7 @@ fn network_faults_are_safe_and_replay() {
                 // Some actions are invalid, such as a link from a store to itself.
                 drop(sim.act(action));
             }
-            invariants.judge(&mut sim);
+            invariants.check_invariants(&mut sim);
         }
         for message in frame(&mut sim).messages {
             drop(sim.act(action(&message, MessageAction::Release)));
@@ -457,7 +457,7 @@ fn network_faults_are_safe_and_replay() {
         }
         sim.run_until(seconds(14));
         converge(&mut sim);
-        invariants.judge(&mut sim);
+        invariants.check_invariants(&mut sim);
         check_replay(&mut sim);
         let counts = sim.conductor().network_counts();
         tricks.own_plan += counts.own_plan;
@@ -480,7 +480,7 @@ fn network_faults_are_safe_and_replay() {
 
 #[test]
 fn message_actions_are_not_counted_as_faults() {
-    let (mut sim, _) = led(3);
+    let (mut sim, _) = cluster_with_leader(3);
     let mut chosen = 0;
     for turn in 0..300 {
         sim.run_ms(5);

@@ -21,9 +21,9 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, admin, all, check_replay, commit, converge, crash, default_cluster, done, frame, get,
-    leader, led, peer, put, read, regions_of, seconds, set, split_at, start, state, store, submit,
-    wait_for_leader, write,
+    Sim, act, admin, all, check_replay, cluster_with_leader, commit, converge, crash,
+    default_cluster, done, frame, get, leader, peer, put, read, regions_of, seconds, set, split_at,
+    start, state, store, submit, wait_for_leader, write,
 };
 
 fn shown(sim: &mut Sim, id: StoreId) -> Option<StoreFrame> {
@@ -39,7 +39,7 @@ fn follower(sim: &Sim) -> StoreId {
 
 #[test]
 fn paused_leader_steps_down_after_resume() {
-    let (mut sim, old) = led(1);
+    let (mut sim, old) = cluster_with_leader(1);
     act(&mut sim, Action::Pause { store: old });
     assert_eq!(
         shown(&mut sim, old).map(|store| store.life),
@@ -58,7 +58,7 @@ fn paused_leader_steps_down_after_resume() {
 
 #[test]
 fn paused_store_is_silent_and_rejects_second_pause() {
-    let (mut sim, _) = led(2);
+    let (mut sim, _) = cluster_with_leader(2);
     let store = follower(&sim);
     act(&mut sim, Action::Pause { store });
     assert_eq!(
@@ -150,7 +150,7 @@ fn lease_expires_before_election_under_max_drift() {
 
 #[test]
 fn full_disk_blocks_acks_until_space_is_freed() {
-    let (mut sim, led_by) = led(3);
+    let (mut sim, led_by) = cluster_with_leader(3);
     let settings = *sim.conductor().settings();
     let full: Vec<StoreId> = all(&sim).into_iter().filter(|id| *id != led_by).collect();
     for store in full.clone() {
@@ -189,7 +189,7 @@ fn full_disk_blocks_acks_until_space_is_freed() {
 
 #[test]
 fn stalled_disk_delays_commit() {
-    let (mut sim, led_by) = led(3);
+    let (mut sim, led_by) = cluster_with_leader(3);
     let others: Vec<StoreId> = all(&sim).into_iter().filter(|id| *id != led_by).collect();
     for &store in &others {
         act(&mut sim, Action::StallDisk { store });
@@ -210,7 +210,7 @@ fn stalled_disk_delays_commit() {
 #[test]
 fn write_blocked_by_full_disk_is_lost_on_crash() {
     for seed in 0..20 {
-        let (mut sim, _) = led(seed);
+        let (mut sim, _) = cluster_with_leader(seed);
         let store = follower(&sim);
         let before = peer(&sim, store).last;
         act(&mut sim, Action::FillDisk { store, full: true });
@@ -231,13 +231,13 @@ fn write_blocked_by_full_disk_is_lost_on_crash() {
 #[test]
 fn corrupt_row_prevents_start_until_wipe() {
     let rows = {
-        let (mut sim, _) = led(4);
+        let (mut sim, _) = cluster_with_leader(4);
         write(&mut sim, "key", "value");
         sim.run_ms(500);
         sim.disk(follower(&sim)).expect("it has one").rows().size()
     };
     for nth in 0..u64::try_from(rows).expect("few rows") {
-        let (mut sim, _) = led(4);
+        let (mut sim, _) = cluster_with_leader(4);
         write(&mut sim, "key", "value");
         sim.run_ms(500);
         let store = follower(&sim);
@@ -273,7 +273,7 @@ fn corrupt_row_prevents_start_until_wipe() {
 
 #[test]
 fn wiped_store_keeps_faults_and_id_after_reload() {
-    let (mut sim, _) = led(5);
+    let (mut sim, _) = cluster_with_leader(5);
     let store = follower(&sim);
     let others = all(&sim).into_iter().filter(|id| *id != store).collect();
     let groups = vec![vec![store], others];
@@ -377,7 +377,7 @@ fn until_dead(sim: &mut Sim, id: StoreId) {
 }
 
 /// Whether the store has an in-flight acknowledgment of an entry after `index`.
-fn has_said(sim: &mut Sim, id: StoreId, index: LogIndex) -> bool {
+fn has_acked(sim: &mut Sim, id: StoreId, index: LogIndex) -> bool {
     let messages = frame(sim).messages.into_iter();
     let mut its_own = messages.filter(|message| message.from == id);
     its_own.any(|message| matches!(message.detail, MessageDetail::Matched(to) if to > index))
@@ -391,7 +391,7 @@ fn crash_point_determines_write_and_ack() {
         (CrashPoint::AfterMessages, true, true),
     ] {
         for seed in 0..10 {
-            let (mut sim, _) = led(seed);
+            let (mut sim, _) = cluster_with_leader(seed);
             sim.run_ms(500);
             let id = follower(&sim);
             let before = sim.disk(id).expect("it has one").cycle();
@@ -400,7 +400,7 @@ fn crash_point_determines_write_and_ack() {
             sim.crash_at(id, point);
             let put = submit(&mut sim, put("key", "value"), None);
             until_dead(&mut sim, id);
-            assert_eq!(has_said(&mut sim, id, last), says_it, "seed {seed}");
+            assert_eq!(has_acked(&mut sim, id, last), says_it, "seed {seed}");
             let after = sim.disk(id).expect("it has one").cycle();
             assert_eq!(after > before, has_it, "seed {seed}: {before} {after}");
             done(&mut sim, put);
@@ -450,7 +450,7 @@ fn split_is_atomic_across_crash() {
 
 #[test]
 fn reload_ends_pauses_and_keeps_clocks_monotonic() {
-    let (mut sim, _) = led(6);
+    let (mut sim, _) = cluster_with_leader(6);
     let store = follower(&sim);
     let rate = ClockRate { ahead: 2, of: 1 };
     act(&mut sim, Action::Drift { store, rate });

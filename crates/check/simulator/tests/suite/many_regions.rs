@@ -18,7 +18,7 @@ use types::{
 use crate::support::{Sim, done, seconds, submit};
 
 /// Faults that cause leader changes, quorum loss and message loss.
-const HURTING: [FaultKind; 3] = [FaultKind::Crash, FaultKind::Partition, FaultKind::Loss];
+const DISRUPTIVE_FAULTS: [FaultKind; 3] = [FaultKind::Crash, FaultKind::Partition, FaultKind::Loss];
 /// How long clients keep issuing operations.
 const BUSY_SECONDS: u64 = 15;
 
@@ -150,7 +150,7 @@ fn regions_split_under_load() {
 fn regions_survive_faults_and_compaction() {
     let mut regions = 0;
     for seed in 0..8 {
-        regions += run(seed, config(seed, &HURTING)).0;
+        regions += run(seed, config(seed, &DISRUPTIVE_FAULTS)).0;
     }
     assert!(regions > 24, "{regions} regions in all runs");
 }
@@ -175,7 +175,7 @@ fn regions_survive_moves_and_scheduler_crashes() {
 fn regions_survive_faults_on_more_seeds() {
     for nth in 0..12 {
         run(4 + nth, config(4 + nth, &[]));
-        run(8 + nth, config(8 + nth, &HURTING));
+        run(8 + nth, config(8 + nth, &DISRUPTIVE_FAULTS));
         run(108 + nth, config(108 + nth, &FaultKind::BASIC));
         run(205 + nth, unreliable(205 + nth));
     }

@@ -116,7 +116,7 @@ fn show(outcomes: &[Outcome], counters: &[(&str, u64)], commits: u64) {
     println!("{longest:>10} ms at most to come together");
 }
 
-fn judge(usual: Range<u64>) {
+fn check_seeds(usual: Range<u64>) {
     let trials = trials(usual);
     let (outcomes, failures) = run_all(&trials);
     let counters = counters(&outcomes);
@@ -143,11 +143,11 @@ fn judge(usual: Range<u64>) {
 
 #[test]
 fn random_groups_are_safe_and_converge() {
-    judge(0..SEEDS);
+    check_seeds(0..SEEDS);
 }
 
 #[test]
 #[ignore = "further seeds"]
 fn random_groups_are_safe_on_more_seeds() {
-    judge(SEEDS..SEEDS + MORE_SEEDS);
+    check_seeds(SEEDS..SEEDS + MORE_SEEDS);
 }

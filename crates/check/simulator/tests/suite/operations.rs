@@ -6,14 +6,14 @@ use types::{
 };
 
 use crate::support::{
-    agreement, check_replay, commit, converge, crash, default_cluster, done, get, isolate, led,
-    put, state, store, submit, wait_for_leader, write,
+    agreement, check_replay, cluster_with_leader, commit, converge, crash, default_cluster, done,
+    get, isolate, put, state, store, submit, wait_for_leader, write,
 };
 
 #[test]
 fn isolated_leader_times_out_and_commits_nothing() {
     for seed in 0..20 {
-        let (mut sim, old) = led(seed);
+        let (mut sim, old) = cluster_with_leader(seed);
         write(&mut sim, "key", "before");
         sim.run_ms(300);
         isolate(&mut sim, &[old]);
@@ -54,7 +54,7 @@ fn isolated_leader_times_out_and_commits_nothing() {
 
 #[test]
 fn follower_rejects_put_with_leader_hint() {
-    let (mut sim, leader) = led(1);
+    let (mut sim, leader) = cluster_with_leader(1);
     let follower = if leader == store(1) {
         store(2)
     } else {
@@ -122,7 +122,7 @@ fn scan_is_ordered_and_skips_deleted_key() {
 
 #[test]
 fn invalid_action_has_no_effect() {
-    let (mut sim, _) = led(1);
+    let (mut sim, _) = cluster_with_leader(1);
     let before = sim.end();
     let set = |name: &str, value| Action::Set {
         name: name.to_owned(),

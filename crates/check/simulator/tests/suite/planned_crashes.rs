@@ -8,8 +8,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, admin, all, check_replay, commit, converge, frame, isolate, led, peer, put, read,
-    start, submit, write,
+    Sim, act, admin, all, check_replay, cluster_with_leader, commit, converge, frame, isolate,
+    peer, put, read, start, submit, write,
 };
 
 fn plan(sim: &mut Sim, store: StoreId, moment: Option<CrashMoment>) {
@@ -38,7 +38,7 @@ fn followers(sim: &Sim, leader: StoreId) -> [StoreId; 2] {
 #[test]
 fn crash_before_vote_loses_vote() {
     for seed in 0..12 {
-        let (mut sim, leader) = led(seed);
+        let (mut sim, leader) = cluster_with_leader(seed);
         converge(&mut sim);
         let [candidate, voter] = followers(&sim, leader);
         let store = if seed % 2 == 0 { voter } else { candidate };
@@ -61,7 +61,7 @@ fn crash_before_vote_loses_vote() {
 #[test]
 fn crash_after_append_keeps_uncommitted_entry() {
     for seed in 0..12 {
-        let (mut sim, leader) = led(seed);
+        let (mut sim, leader) = cluster_with_leader(seed);
         converge(&mut sim);
         let [follower, _] = followers(&sim, leader);
         let store = if seed % 2 == 0 { leader } else { follower };
@@ -81,7 +81,7 @@ fn crash_after_append_keeps_uncommitted_entry() {
 
 #[test]
 fn canceled_crash_does_not_happen() {
-    let (mut sim, leader) = led(1);
+    let (mut sim, leader) = cluster_with_leader(1);
     converge(&mut sim);
     plan(&mut sim, leader, Some(CrashMoment::AfterAppend));
     plan(&mut sim, leader, None);

@@ -9,7 +9,9 @@ use types::{
     store::Command,
 };
 
-use crate::support::{Sim, check_replay, crash, led, seconds, start, wait_for_leader, write};
+use crate::support::{
+    Sim, check_replay, cluster_with_leader, crash, seconds, start, wait_for_leader, write,
+};
 
 fn run(seed: u64, host: HostConfig) -> Sim {
     let until = seconds(10);
@@ -36,7 +38,7 @@ fn replay_matches_with_unreliable_host() {
 
 #[test]
 fn driven_client_operations_are_replayed() {
-    let (mut sim, _) = led(7);
+    let (mut sim, _) = cluster_with_leader(7);
     sim.conductor_mut().set_client_loss(300);
     for nth in 0..40 {
         let client = ClientId::new(50 + nth % 4);
@@ -104,7 +106,7 @@ fn every_segment_replays_after_reload() {
 
 #[test]
 fn reload_keeps_partition_and_abandons_operations() {
-    let (mut sim, leader) = led(7);
+    let (mut sim, leader) = cluster_with_leader(7);
     crate::support::isolate(&mut sim, &[leader]);
     let put = crate::support::put("key", "value");
     let id = crate::support::submit(&mut sim, put, Some(leader));
@@ -244,7 +246,7 @@ fn invalid_external_input_diverges_without_panic() {
 }
 
 fn recorded(seed: u64) -> Recording {
-    let (mut sim, leader) = led(seed);
+    let (mut sim, leader) = cluster_with_leader(seed);
     write(&mut sim, "key", "value");
     crash(&mut sim, leader);
     sim.run_ms(500);

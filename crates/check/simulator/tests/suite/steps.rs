@@ -10,11 +10,11 @@ use types::{
     view::FactBody,
 };
 
-use crate::support::{Sim, check_replay, frame, led, put, seconds, submit};
+use crate::support::{Sim, check_replay, cluster_with_leader, frame, put, seconds, submit};
 
 #[test]
 fn step_processes_exactly_one_event() {
-    let (mut sim, _) = led(1);
+    let (mut sim, _) = cluster_with_leader(1);
     for _ in 0..500 {
         let before = sim.conductor().event();
         sim.step();
@@ -205,7 +205,7 @@ fn writing() -> Output {
 
 #[test]
 fn idle_cluster_reports_only_timer_resets() {
-    let (mut sim, _) = led(7);
+    let (mut sim, _) = cluster_with_leader(7);
     sim.run_until(seconds(10));
     frame(&mut sim);
     sim.run_until(seconds(40));

@@ -9,7 +9,9 @@ use types::{
     scheduler::OperatorRequest,
 };
 
-use crate::support::{Sim, act, check_replay, frame, isolate, led, read, set, store, write};
+use crate::support::{
+    Sim, act, check_replay, cluster_with_leader, frame, isolate, read, set, store, write,
+};
 
 /// Three replicas on four stores, and a scheduler.
 fn four(seed: u64) -> Sim {
@@ -92,7 +94,7 @@ fn added_store_replaces_drained_store() {
 
 #[test]
 fn store_count_stays_between_1_and_9() {
-    let (mut sim, _) = led(1);
+    let (mut sim, _) = cluster_with_leader(1);
     for _ in 6..=STORES_MAX {
         add(&mut sim);
     }
@@ -125,7 +127,7 @@ fn store_count_stays_between_1_and_9() {
 
 #[test]
 fn partition_groups_track_added_and_removed_stores() {
-    let (mut sim, _) = led(2);
+    let (mut sim, _) = cluster_with_leader(2);
     let groups = vec![vec![store(1), store(2), store(3), store(4)], vec![store(5)]];
     act(&mut sim, Action::Partition { groups });
     let ways = vec![(store(5), store(1)), (store(2), store(3))];

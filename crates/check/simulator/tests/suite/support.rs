@@ -35,7 +35,7 @@ pub(crate) fn default_cluster(seed: u64) -> Sim {
 }
 
 /// Creates a cluster with default settings and waits for a leader.
-pub(crate) fn led(seed: u64) -> (Sim, StoreId) {
+pub(crate) fn cluster_with_leader(seed: u64) -> (Sim, StoreId) {
     let mut sim = default_cluster(seed);
     let leader = wait_for_leader(&mut sim, &[]);
     (sim, leader)

@@ -17,7 +17,10 @@ use types::{
 
 use crate::{
     seek::playback,
-    support::{Sim, act, admin, all, crash, frame, isolate, led, put, submit, wait_for_leader},
+    support::{
+        Sim, act, admin, all, cluster_with_leader, crash, frame, isolate, put, submit,
+        wait_for_leader,
+    },
 };
 
 const REGION: RegionId = RegionId::new(1);
@@ -68,7 +71,7 @@ fn stores(sim: &mut Sim) -> Vec<StoreFrame> {
 #[test]
 fn vote_is_traced_to_campaign_and_crash() {
     for seed in 0..5 {
-        let (mut sim, first) = led(seed);
+        let (mut sim, first) = cluster_with_leader(seed);
         crash(&mut sim, first);
         let second = wait_for_leader(&mut sim, &[first]);
         sim.run_ms(300);
@@ -103,7 +106,7 @@ fn vote_is_traced_to_campaign_and_crash() {
 #[test]
 fn missed_election_explains_missing_vote() {
     for seed in 0..5 {
-        let (mut sim, first) = led(seed);
+        let (mut sim, first) = cluster_with_leader(seed);
         let others = all(&sim).into_iter().filter(|one| *one != first);
         let others: Vec<StoreId> = others.collect();
         // It learns of the new term only from the new leader.
@@ -129,7 +132,7 @@ fn missed_election_explains_missing_vote() {
 
 #[test]
 fn rejected_append_reports_missing_entry() {
-    let (mut sim, leader) = led(1);
+    let (mut sim, leader) = cluster_with_leader(1);
     let behind = all(&sim).into_iter().find(|one| *one != leader);
     let behind = behind.expect("there are five");
     isolate(&mut sim, &[behind]);
@@ -184,7 +187,7 @@ fn rejected_append_reports_missing_entry() {
 #[test]
 fn rejected_vote_is_traced_to_campaign() {
     for seed in 0..5 {
-        let (mut sim, first) = led(seed);
+        let (mut sim, first) = cluster_with_leader(seed);
         let behind = all(&sim).into_iter().find(|one| *one != first);
         let behind = behind.expect("there are five");
         isolate(&mut sim, &[behind]);
@@ -282,7 +285,7 @@ fn missing_replica_is_traced_to_partition() {
 
 #[test]
 fn missing_leader_is_traced_to_crash_and_campaign() {
-    let (mut sim, leader) = led(3);
+    let (mut sim, leader) = cluster_with_leader(3);
     let others = all(&sim).into_iter().filter(|one| *one != leader);
     let others: Vec<StoreId> = others.collect();
     for store in [others[0], others[1], leader] {
@@ -296,7 +299,7 @@ fn missing_leader_is_traced_to_crash_and_campaign() {
 
 #[test]
 fn paused_store_is_traced_to_user_action() {
-    let (mut sim, leader) = led(4);
+    let (mut sim, leader) = cluster_with_leader(4);
     let other = all(&sim).into_iter().find(|one| *one != leader);
     let store = other.expect("there are five");
     act(&mut sim, Action::Pause { store });
@@ -311,7 +314,7 @@ fn paused_store_is_traced_to_user_action() {
 
 #[test]
 fn new_leader_is_traced_to_clogged_links() {
-    let (mut sim, first) = led(2);
+    let (mut sim, first) = cluster_with_leader(2);
     let plan = LinkPlan {
         clogged: true,
         ..LinkPlan::of(&frame(&mut sim).settings)
@@ -343,7 +346,7 @@ fn new_leader_is_traced_to_clogged_links() {
 
 #[test]
 fn planned_crash_explains_downtime_and_new_leader() {
-    let (mut sim, store) = led(1);
+    let (mut sim, store) = cluster_with_leader(1);
     let moment = Some(CrashMoment::AfterAppend);
     act(&mut sim, Action::CrashAt { store, moment });
     submit(&mut sim, put("key", "value"), None);

@@ -10,7 +10,7 @@ use types::{
     workload::{LoadSample, Workload},
 };
 
-use crate::support::{act, check_replay, converge, crash, frame, led, set};
+use crate::support::{act, check_replay, cluster_with_leader, converge, crash, frame, set};
 
 fn writers() -> Workload {
     Workload {
@@ -22,7 +22,7 @@ fn writers() -> Workload {
 
 #[test]
 fn load_samples_reflect_elections_and_latency() {
-    let (mut sim, leader) = led(2);
+    let (mut sim, leader) = cluster_with_leader(2);
     act(&mut sim, Action::Workload(Some(writers())));
     sim.run_ms(3_000);
     let calm = frame(&mut sim).load.samples;
@@ -43,7 +43,7 @@ fn load_samples_reflect_elections_and_latency() {
 
 #[test]
 fn history_stays_decidable_after_quorum_loss() {
-    let (mut sim, leader) = led(4);
+    let (mut sim, leader) = cluster_with_leader(4);
     let mixed = Workload {
         write_percent: 80,
         ..writers()
@@ -66,7 +66,7 @@ fn history_stays_decidable_after_quorum_loss() {
 
 #[test]
 fn frame_keeps_election_facts_when_truncated() {
-    let (mut sim, leader) = led(2);
+    let (mut sim, leader) = cluster_with_leader(2);
     act(&mut sim, Action::Workload(Some(writers())));
     frame(&mut sim);
     crash(&mut sim, leader);
@@ -82,7 +82,7 @@ fn frame_keeps_election_facts_when_truncated() {
 
 #[test]
 fn workload_can_be_replaced_and_stopped() {
-    let (mut sim, _) = led(3);
+    let (mut sim, _) = cluster_with_leader(3);
     for _ in 0..3 {
         act(&mut sim, Action::Workload(Some(writers())));
         sim.run_ms(4_000);
@@ -100,7 +100,7 @@ fn workload_can_be_replaced_and_stopped() {
 
 #[test]
 fn out_of_range_workload_is_rejected() {
-    let (mut sim, _) = led(4);
+    let (mut sim, _) = cluster_with_leader(4);
     let workload = Workload {
         per_second: 0,
         ..Workload::default()

@@ -162,7 +162,7 @@ impl Trial {
 /// Returns the first [`Failure`].
 pub fn run(trial: &Trial) -> Result<Outcome, Failure> {
     let mut trial_run = TrialRun::new(trial);
-    let outcome = trial_run.carry_out();
+    let outcome = trial_run.execute();
     outcome.map_err(|reason| trial_run.failure(reason))
 }
 
@@ -234,7 +234,7 @@ impl TrialRun {
         self.sim.conductor().now()
     }
 
-    fn carry_out(&mut self) -> Result<Outcome, Reason> {
+    fn execute(&mut self) -> Result<Outcome, Reason> {
         self.run_faults()?;
         self.end_faults();
         self.settle()?;
@@ -346,14 +346,14 @@ impl TrialRun {
     fn advance_to(&mut self, until: VirtualTime) -> Result<(), Reason> {
         loop {
             let went_on = self.sim.advance(until);
-            self.judge()?;
+            self.check_invariants()?;
             if !went_on {
                 return Ok(());
             }
         }
     }
 
-    fn judge(&mut self) -> Result<(), Reason> {
+    fn check_invariants(&mut self) -> Result<(), Reason> {
         let observed = self.sim.take_observed();
         if let Some(lines) = &mut self.state_lines {
             lines.take(&self.sim, &observed);
@@ -367,9 +367,9 @@ impl TrialRun {
                 return Err(reason);
             }
             if last != Some(seen.store) {
-                self.judge_progress(seen.store)?;
+                self.check_follower_progress(seen.store)?;
                 if self.trial.strict {
-                    self.judge_messages(seen.store)?;
+                    self.check_messages(seen.store)?;
                 }
             }
             last = Some(seen.store);
@@ -377,7 +377,7 @@ impl TrialRun {
         Ok(())
     }
 
-    fn judge_messages(&self, store: StoreId) -> Result<(), Reason> {
+    fn check_messages(&self, store: StoreId) -> Result<(), Reason> {
         let Some(node) = self.sim.node(store) else {
             return Ok(());
         };
@@ -390,7 +390,7 @@ impl TrialRun {
         })
     }
 
-    fn judge_progress(&mut self, store: StoreId) -> Result<(), Reason> {
+    fn check_follower_progress(&mut self, store: StoreId) -> Result<(), Reason> {
         let moment = self.sim.conductor().moment();
         let region = self.sim.conductor().region().id;
         let (limits, checker) = (&self.plan.setup.limits, &mut self.checker);

@@ -57,7 +57,7 @@ impl TrialRun {
 #[must_use]
 pub fn fixed_trial_of(trial: &Trial) -> Option<(FixedTrial, Failure)> {
     let mut trial_run = TrialRun::new(trial);
-    let reason = trial_run.carry_out().err()?;
+    let reason = trial_run.execute().err()?;
     let fixed = FixedTrial {
         run: trial_run.reproduction(),
         settles: trial_run.healed_at.is_some(),

@@ -20,9 +20,9 @@ const BARE_QUORUM_TIMEOUTS: u64 = 40;
 /// Number of bare-quorum rounds per trial.
 const BARE_QUORUM_ROUNDS: u32 = 3;
 /// Interval at which the simulated operator polls the group.
-const LOOK_MS: u64 = 20;
+const POLL_INTERVAL_MS: u64 = 20;
 /// Number of polls between operator actions.
-const ACT_LOOKS: u64 = 10;
+const POLLS_PER_ACTION: u64 = 10;
 
 const FINAL_KEY: Bytes = Bytes::from_static(b"fresh");
 
@@ -51,22 +51,22 @@ impl TrialRun {
     /// Some groups apply only a few entries at a time, so the timeout restarts whenever the slowest
     /// member makes progress on the entries that existed when the wait began.
     fn converge(&mut self, value: Option<&Bytes>, timeouts: u64) -> Result<(), Reason> {
-        let patience = timeouts * self.timeout_us();
-        let mut end = self.now().plus(patience);
+        let time_limit = timeouts * self.timeout_us();
+        let mut end = self.now().plus(time_limit);
         let nodes = self.stores().into_iter();
         let nodes = nodes.filter_map(|store| self.sim.node(store));
         let backlog = nodes.map(|node| node.raft().log().last_index()).max();
         let mut applied = self.least_applied();
         for look in 0.. {
-            if look % ACT_LOOKS == 0 {
+            if look % POLLS_PER_ACTION == 0 {
                 self.operate(value);
             }
-            let until = self.now().plus(LOOK_MS * US_PER_MS);
+            let until = self.now().plus(POLL_INTERVAL_MS * US_PER_MS);
             self.advance_to(until)?;
             let now_applied = self.least_applied();
             if now_applied > applied && now_applied < backlog {
                 applied = now_applied;
-                end = self.now().plus(patience);
+                end = self.now().plus(time_limit);
             }
             match self.converged(value) {
                 Some(Ok(())) => break,

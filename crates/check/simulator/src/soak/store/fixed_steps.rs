@@ -95,7 +95,7 @@ impl SoakRun {
                 Some(ScriptStep::Act(action)) => {
                     self.operator.note_request(&action);
                     self.act(action);
-                    self.judge()?;
+                    self.check_invariants()?;
                 }
                 Some(ScriptStep::CrashAt { store, point }) => self.sim.crash_at(store, point),
             }

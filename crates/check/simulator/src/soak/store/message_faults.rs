@@ -59,7 +59,7 @@ impl SoakRun {
             self.handle();
             self.operate();
             // An action can violate an invariant before time passes.
-            self.judge()?;
+            self.check_invariants()?;
         }
         self.advance_to(self.plan.until)
     }

@@ -52,13 +52,13 @@ const SHOWN: usize = 30;
 /// Runs a cluster of stores with this seed, and with the injected bug if there is one.
 pub(super) fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>, report: &mut SeedReport) {
     let mut soak_run = SoakRun::with_rules(Plan::of(seed, profile, bug), bug);
-    let end = soak_run.carry_out();
+    let end = soak_run.execute();
     soak_run.fill_report(report);
     let failed = match end {
-        Ok(End::Converged) => soak_run.judge_history(report),
+        Ok(End::Converged) => soak_run.check_history(report),
         Ok(End::Excused(expected_unavailable)) => {
             report.excused.push(expected_unavailable);
-            soak_run.judge_history(report)
+            soak_run.check_history(report)
         }
         Err(reason) => Err(reason),
     };
@@ -179,7 +179,7 @@ impl SoakRun {
         self.sim.conductor().moment()
     }
 
-    fn carry_out(&mut self) -> Result<End, Reason> {
+    fn execute(&mut self) -> Result<End, Reason> {
         self.run_faults()?;
         self.effective_faults = Some(crate::effective_faults(&self.sim));
         self.returned_stores = self.replacements();
@@ -219,17 +219,17 @@ impl SoakRun {
 
     /// Runs to the end and checks everything, including the history.
     fn finish(&mut self, report: &mut SeedReport) -> Result<(), Reason> {
-        self.carry_out()?;
+        self.execute()?;
         let history = self.sim.conductor_mut().take_history();
         self.client_history.add(history);
-        self.judge_history(report)
+        self.check_history(report)
     }
 
     /// Advances time to `until`, and checks the invariants after each step.
     fn advance_to(&mut self, until: VirtualTime) -> Result<(), Reason> {
         loop {
             let went_on = self.sim.advance(until);
-            self.judge()?;
+            self.check_invariants()?;
             if self.sim.conductor().event().seq >= self.stops_at {
                 return Err(Reason::StopReached);
             }
@@ -239,14 +239,14 @@ impl SoakRun {
         }
     }
 
-    fn judge(&mut self) -> Result<(), Reason> {
+    fn check_invariants(&mut self) -> Result<(), Reason> {
         let observed = self.sim.take_observed();
         self.metrics.take(&observed);
         check_events(&mut self.checker, &observed).map_err(Reason::Violation)?;
         let mut spoke: Vec<StoreId> = observed.iter().map(|observed| observed.store).collect();
         spoke.dedup();
         for store in spoke {
-            self.judge_progress(store)?;
+            self.check_follower_progress(store)?;
         }
         for Observed {
             store, host_event, ..
@@ -352,7 +352,7 @@ impl SoakRun {
     }
 
     /// Checks that the client history is linearizable (R16).
-    fn judge_history(&self, report: &mut SeedReport) -> Result<(), Reason> {
+    fn check_history(&self, report: &mut SeedReport) -> Result<(), Reason> {
         let none = |error: String| Reason::History {
             region: None,
             what: format!("no history: {error}"),

@@ -24,7 +24,7 @@ use super::{
 
 /// A region at its newest known epoch.
 #[derive(Debug, Clone)]
-pub(super) struct Newest {
+pub(super) struct LatestRegion {
     pub(super) region: Region,
     /// The available stores that must hold a peer of the region.
     pub(super) homes: Vec<StoreId>,
@@ -45,7 +45,7 @@ type Memberships = BTreeMap<RegionId, Membership>;
 pub(super) type Unavailable = BTreeMap<RegionId, ExpectedUnavailable>;
 
 impl SoakRun {
-    pub(super) fn newest(&self) -> BTreeMap<RegionId, Newest> {
+    pub(super) fn newest(&self) -> BTreeMap<RegionId, LatestRegion> {
         let mut in_core = Memberships::new();
         for store in &self.plan.core {
             for (region, raft) in self.groups_on(*store) {
@@ -68,7 +68,7 @@ impl SoakRun {
             homes.retain(|home| {
                 self.condition_for(*home, &region, &unavailable) == Condition::Available
             });
-            let newest = Newest {
+            let newest = LatestRegion {
                 region,
                 homes,
                 expected_unavailable: unavailable.get(&id).copied(),

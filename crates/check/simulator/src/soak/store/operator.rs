@@ -76,14 +76,14 @@ impl Operator {
 
 /// A leader's store, and its view of its region.
 #[derive(Debug, Clone)]
-pub(super) struct Led {
+pub(super) struct RegionLeader {
     pub(super) store: StoreId,
     pub(super) region: Region,
 }
 
 impl SoakRun {
     /// Returns the store and region of every peer in the leader role, including stale leaders.
-    pub(super) fn led(&self) -> Vec<Led> {
+    pub(super) fn region_leaders(&self) -> Vec<RegionLeader> {
         let leads = |raft: &RawNode<Instrumented>| raft.role() == Role::Leader;
         let mut led = Vec::new();
         for (store, _) in self.sim.conductor().running() {
@@ -94,7 +94,7 @@ impl SoakRun {
                 .filter(|(_, raft)| leads(raft))
             {
                 let region = region.clone();
-                led.push(Led { store, region });
+                led.push(RegionLeader { store, region });
             }
         }
         led
@@ -102,7 +102,7 @@ impl SoakRun {
 
     /// Issues a random command to a random region.
     pub(super) fn operate(&mut self) {
-        let led = self.led();
+        let led = self.region_leaders();
         let (Some(command), Some(at)) = (
             self.operator.rng.pick(&self.operator.region_commands),
             self.operator.rng.pick(&led),
@@ -132,7 +132,7 @@ impl SoakRun {
                 }
             }
             RegionCommand::Add | RegionCommand::Remove => {}
-            RegionCommand::Transfer => self.hand_over(&at),
+            RegionCommand::Transfer => self.transfer_leader(&at),
             RegionCommand::Compact => {
                 let keep = self.operator.rng.below(6);
                 self.admin(at.store, region, AdminCommand::CompactLog { keep });
@@ -170,24 +170,24 @@ impl SoakRun {
         self.act(Action::Operator { request });
     }
 
-    fn member(&mut self, at: &Led) -> Option<PeerMeta> {
+    fn member(&mut self, at: &RegionLeader) -> Option<PeerMeta> {
         self.operator.rng.pick(&at.region.peers)
     }
 
-    fn other_member(&mut self, at: &Led) -> Option<PeerMeta> {
+    fn other_member(&mut self, at: &RegionLeader) -> Option<PeerMeta> {
         let mut others = at.region.peers.clone();
         others.retain(|peer| peer.store != at.store);
         self.operator.rng.pick(&others)
     }
 
     /// Picks a random store that has no peer of the region.
-    fn store_without_peer(&mut self, at: &Led) -> Option<StoreId> {
+    fn store_without_peer(&mut self, at: &RegionLeader) -> Option<StoreId> {
         let mut stores = self.store_ids();
         stores.retain(|store| at.region.peer_on(*store).is_none());
         self.operator.rng.pick(&stores)
     }
 
-    fn split(&mut self, at: &Led) {
+    fn split(&mut self, at: &RegionLeader) {
         let region = at.region.id;
         let keys = u64::from(self.plan.clients.keys);
         let key = format!("k{:03}", self.operator.rng.below(keys));
@@ -200,7 +200,7 @@ impl SoakRun {
         }
     }
 
-    fn hand_over(&mut self, at: &Led) {
+    fn transfer_leader(&mut self, at: &RegionLeader) {
         let region = at.region.id;
         let Some(to) = self.other_member(at) else {
             return;
@@ -215,7 +215,7 @@ impl SoakRun {
     }
 
     /// Replaces a peer with one on another store in a single joint change.
-    fn replace_jointly(&mut self, at: &Led) {
+    fn replace_jointly(&mut self, at: &RegionLeader) {
         let (Some(old), Some(store)) = (self.other_member(at), self.store_without_peer(at)) else {
             return;
         };

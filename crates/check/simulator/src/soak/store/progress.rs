@@ -8,7 +8,7 @@ use cluster::Node;
 
 impl SoakRun {
     /// Checks the progress that leaders on this store record for their followers.
-    pub(super) fn judge_progress(&mut self, store: StoreId) -> Result<(), Reason> {
+    pub(super) fn check_follower_progress(&mut self, store: StoreId) -> Result<(), Reason> {
         let moment = self.moment();
         let (checker, mut judged) = (&mut self.checker, Ok(()));
         if let Some(node) = self.sim.node(store) {

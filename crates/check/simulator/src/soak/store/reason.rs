@@ -105,7 +105,7 @@ impl SoakRun {
                 let what = self
                     .leader_location(*region)
                     .line("R17 liveness", moment, what);
-                (what, self.peers_in_words())
+                (what, self.format_peers())
             }
             Reason::StopReached => (format!("{moment}, no violation"), Vec::new()),
         };

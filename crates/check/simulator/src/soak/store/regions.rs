@@ -21,9 +21,9 @@ use types::{
 use super::{
     End, Reason, SoakRun,
     final_write::{FinalWrite, Lead},
-    newest::Newest,
+    newest::LatestRegion,
     reason::Lack,
-    text::peer_in_words,
+    text::format_peer,
 };
 
 /// Appended to the first key of a region. The result lies in the region, and no client uses it.
@@ -84,7 +84,7 @@ impl SoakRun {
     /// Attempts the final write on each available region that has not completed it.
     fn write_to_regions(
         &mut self,
-        newest: &BTreeMap<RegionId, Newest>,
+        newest: &BTreeMap<RegionId, LatestRegion>,
         writes: &mut BTreeMap<RegionId, FinalWrite>,
         look: u64,
     ) {
@@ -119,14 +119,14 @@ impl SoakRun {
     }
 
     /// Describes each peer on the healed stores, sorted by region.
-    pub(super) fn peers_in_words(&self) -> Vec<String> {
+    pub(super) fn format_peers(&self) -> Vec<String> {
         let mut peers = Vec::new();
         for store in &self.plan.core {
             let node = self.sim.node(*store).and_then(|node| node.store());
             let views = node.into_iter().flat_map(|node| node.view().peers);
             // Views and groups are in the same order.
             peers.extend(views.zip(self.groups_on(*store)).map(|(view, (_, raft))| {
-                let text = peer_in_words(*store, &view, raft.conf_state());
+                let text = format_peer(*store, &view, raft.conf_state());
                 (view.region.id, text)
             }));
         }
@@ -136,7 +136,7 @@ impl SoakRun {
 
     fn check_regions(
         &self,
-        newest: &BTreeMap<RegionId, Newest>,
+        newest: &BTreeMap<RegionId, LatestRegion>,
         writes: &BTreeMap<RegionId, FinalWrite>,
     ) -> Result<(), Reason> {
         for (id, newest) in available(newest) {
@@ -158,7 +158,7 @@ impl SoakRun {
     /// Checks that every peer belongs to its region (M12) and that the regions cover all keys
     /// without overlap (M1). Removed peers of unavailable regions are ignored, because no peer is
     /// left to notify them.
-    fn check_shapes(&self, newest: &BTreeMap<RegionId, Newest>) -> Result<(), Reason> {
+    fn check_shapes(&self, newest: &BTreeMap<RegionId, LatestRegion>) -> Result<(), Reason> {
         let mut peers = Vec::new();
         for store in &self.plan.core {
             peers.extend(self.groups_on(*store).map(|(shape, raft)| ReportedPeer {
@@ -193,7 +193,7 @@ impl SoakRun {
 
     /// Checks that the scheduler's view of each available region is up to date. It may be stale for
     /// an unavailable region and for regions split from one.
-    fn check_scheduler(&self, newest: &BTreeMap<RegionId, Newest>) -> Result<(), Reason> {
+    fn check_scheduler(&self, newest: &BTreeMap<RegionId, LatestRegion>) -> Result<(), Reason> {
         let node = self.sim.node(StoreId::SCHEDULER);
         let Some(scheduler) = node.and_then(|node| node.scheduler()) else {
             return Err(stuck(None, Lack::Scheduler, "there is no scheduler"));
@@ -272,7 +272,9 @@ impl SoakRun {
 }
 
 /// The regions that can converge.
-fn available(all: &BTreeMap<RegionId, Newest>) -> impl Iterator<Item = (&RegionId, &Newest)> {
+fn available(
+    all: &BTreeMap<RegionId, LatestRegion>,
+) -> impl Iterator<Item = (&RegionId, &LatestRegion)> {
     all.iter()
         .filter(|(_, newest)| newest.expected_unavailable.is_none())
 }

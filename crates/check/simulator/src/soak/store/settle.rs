@@ -18,7 +18,7 @@ use types::{
 use super::{
     super::{
         expected_unavailable::{Condition, expected_unavailable},
-        history::own_client,
+        history::verification_client,
     },
     End, LastingFault, Reason, SoakRun,
     final_write::FinalWrite,
@@ -29,9 +29,9 @@ use cluster::SavedLife;
 /// timeouts, some failed elections, and resending long logs.
 const CONVERGE_TIMEOUTS: u64 = 120;
 /// Interval at which the cluster is polled.
-const LOOK_MS: u64 = 20;
+const POLL_INTERVAL_MS: u64 = 20;
 /// Minimum number of polls between retries of the final write.
-const WRITE_LOOKS: u64 = 25;
+const POLLS_PER_WRITE: u64 = 25;
 
 const FINAL_KEY: &[u8] = b"fresh";
 
@@ -153,7 +153,7 @@ impl SoakRun {
     }
 
     pub(super) fn advance_and_check(&mut self) -> Result<(), Reason> {
-        self.advance_to(self.now().plus(LOOK_MS * US_PER_MS))
+        self.advance_to(self.now().plus(POLL_INTERVAL_MS * US_PER_MS))
     }
 
     /// Returns the convergence deadline for a phase that starts at `from`.
@@ -175,7 +175,7 @@ impl SoakRun {
         final_write: &FinalWrite,
         look: u64,
     ) -> bool {
-        let is_due = look.is_multiple_of(WRITE_LOOKS);
+        let is_due = look.is_multiple_of(POLLS_PER_WRITE);
         is_due && final_write.written().is_none() && !self.any_open(region, &final_write.tried)
     }
 
@@ -188,7 +188,7 @@ impl SoakRun {
 
     pub(super) fn submit(&mut self, region: RegionId, command: Command) -> OperationId {
         let conductor = self.sim.conductor_mut();
-        conductor.drive(own_client(region), command)
+        conductor.drive(verification_client(region), command)
     }
 
     fn any(
@@ -200,7 +200,7 @@ impl SoakRun {
         let conductor = self.sim.conductor();
         let mut states = of
             .iter()
-            .filter_map(|id| conductor.operation_state(own_client(region), *id));
+            .filter_map(|id| conductor.operation_state(verification_client(region), *id));
         states.any(is_wanted)
     }
 

@@ -10,10 +10,10 @@ use types::{
 use super::{
     super::{
         expected_unavailable::{Condition, expected_unavailable},
-        history::{own_client, tests::read},
+        history::{tests::read, verification_client},
         tests::{REGISTRIES, of_machines},
     },
-    newest::{Membership, Newest, Unavailable},
+    newest::{LatestRegion, Membership, Unavailable},
     *,
 };
 use cluster::sim::ScriptStep;
@@ -167,7 +167,7 @@ fn a_false_answer_to_a_client_is_found_in_the_history() {
     soak_run
         .client_history
         .add(read(key, Some("never written"), soak_run.now()));
-    let Err(reason) = soak_run.judge_history(&mut report) else {
+    let Err(reason) = soak_run.check_history(&mut report) else {
         panic!("the answer was accepted");
     };
     let failure = soak_run.failure(1, &reason);
@@ -226,7 +226,7 @@ fn stuck_region_trace_lists_each_peer() {
         let state = soak_run
             .sim
             .conductor()
-            .operation_state(own_client(RegionId::new(1)), *id);
+            .operation_state(verification_client(RegionId::new(1)), *id);
         state == Some(&OperationState::Open)
     });
     assert!(operations.count() <= 1, "writes to one region pile up");
@@ -235,7 +235,7 @@ fn stuck_region_trace_lists_each_peer() {
 /// Returns each region's voter stores and its expected unavailability, if any.
 fn voters_and_reasons(soak_run: &SoakRun) -> Vec<(Vec<StoreId>, Option<ExpectedUnavailable>)> {
     let newest = soak_run.newest().into_values();
-    let of_region = |newest: Newest| {
+    let of_region = |newest: LatestRegion| {
         let peers = newest.region.peers.iter();
         (
             peers.map(|peer| peer.store).collect(),
@@ -329,7 +329,11 @@ fn missing_peer_without_fault_is_not_excused() {
 
 /// Adds a learner to a three-voter region. Returns the region ID and the leader's configuration.
 fn add_learner(soak_run: &mut SoakRun) -> (RegionId, ConfState) {
-    let led = soak_run.led().into_iter().next().expect("a region");
+    let led = soak_run
+        .region_leaders()
+        .into_iter()
+        .next()
+        .expect("a region");
     let (region, mut stores) = (led.region.id, soak_run.store_ids());
     stores.retain(|store| led.region.peer_on(*store).is_none());
     let (name, value) = ("via_learner".to_owned(), 1);
@@ -369,7 +373,11 @@ fn membership_outlives_stores_and_excludes_learners() {
 #[test]
 fn unavailable_region_blocks_overlapping_regions() {
     let (soak_run, _) = spread();
-    let led = soak_run.led().into_iter().next().expect("a region");
+    let led = soak_run
+        .region_leaders()
+        .into_iter()
+        .next()
+        .expect("a region");
     let mut other = led.region.clone();
     other.id = RegionId::new(1_000);
     let mut unavailable = Unavailable::new();

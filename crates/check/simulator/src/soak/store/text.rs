@@ -19,11 +19,11 @@ pub(super) fn in_words(operation: &Operation) -> String {
     let end = returned.map_or_else(|| "unknown".to_owned(), |instant| instant.to_string());
     format!(
         "client {client}, {invoked} to {end} us: {}",
-        action_in_words(action)
+        format_action(action)
     )
 }
 
-fn action_in_words(action: &Action) -> String {
+fn format_action(action: &Action) -> String {
     use Action::{Append, CompareAndSet, Delete, Get, Put};
     let shown = |value: &Vec<u8>| String::from_utf8_lossy(value).into_owned();
     let known = |value: &Option<Vec<u8>>| value.as_ref().map_or("nothing".to_owned(), shown);
@@ -44,7 +44,7 @@ fn action_in_words(action: &Action) -> String {
 }
 
 /// Returns a suffix for the peer's membership role, or an empty string for a plain voter.
-fn vote_in_words(members: &ConfState, peer: PeerId) -> &'static str {
+fn role_suffix(members: &ConfState, peer: PeerId) -> &'static str {
     let [incoming, outgoing] = [&members.voters, &members.outgoing].map(|it| it.contains(&peer));
     match (incoming, outgoing) {
         (false, false) => " (learner)",
@@ -55,10 +55,10 @@ fn vote_in_words(members: &ConfState, peer: PeerId) -> &'static str {
 }
 
 /// Formats a peer's current state as one line.
-pub(super) fn peer_in_words(store: StoreId, view: &PeerView, members: &ConfState) -> String {
+pub(super) fn format_peer(store: StoreId, view: &PeerView, members: &ConfState) -> String {
     let epoch = view.region.epoch;
     let known = view.region.peers.iter().map(|peer| {
-        let vote = vote_in_words(members, peer.id);
+        let vote = role_suffix(members, peer.id);
         format!("{} on {}{vote}", peer.id, peer.store)
     });
     let known: Vec<String> = known.collect();

@@ -34,7 +34,7 @@ impl Invariants {
     }
 
     /// Checks the events since the last call. Panics if an invariant is violated.
-    pub(crate) fn judge<N: Node>(&mut self, sim: &mut Simulation<N>) {
+    pub(crate) fn check_invariants<N: Node>(&mut self, sim: &mut Simulation<N>) {
         let seed = sim.conductor().settings().seed;
         if let Err(violation) = check_events(&mut self.watch, &sim.take_observed()) {
             panic!("seed {seed}: {violation}");
