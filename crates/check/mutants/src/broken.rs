@@ -14,7 +14,7 @@ mod replication;
 macro_rules! broken {
     ($($module:ident::$name:ident: $of:ident, [$($caught:literal)+], $preset:ident;)*) => {
         /// All injected Raft bugs, in the order of the Raft core's modules.
-        pub static CATALOGUE: &[InjectedBug] = &[$(InjectedBug {
+        pub static CATALOG: &[InjectedBug] = &[$(InjectedBug {
             name: stringify!($name),
             of: stringify!($of),
             caught_by: &[$($caught),+],

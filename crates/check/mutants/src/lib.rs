@@ -19,7 +19,7 @@ mod broken;
 mod scheduling;
 mod stores;
 
-pub use broken::CATALOGUE;
+pub use broken::CATALOG;
 pub use scheduling::SCHEDULING;
 pub use stores::STORES;
 
@@ -67,7 +67,7 @@ pub const RULE_REGISTRIES: RuleRegistries = RuleRegistries {
 /// Looks up a Raft core bug by name.
 #[must_use]
 pub fn find(name: &str) -> Option<&'static InjectedBug> {
-    CATALOGUE.iter().find(|broken| broken.name == name)
+    CATALOG.iter().find(|broken| broken.name == name)
 }
 
 /// Returns the store rules for the named Raft or store bug, or `None` if there is no such bug.
@@ -89,7 +89,7 @@ pub fn scheduler_rules(name: &str) -> Option<&'static scheduler::rules::Rules> {
 /// Returns `name` with a static lifetime, or `None` if there is no such bug.
 #[must_use]
 pub fn name(name: &str) -> Option<&'static str> {
-    let of_raft = CATALOGUE.iter().map(|broken| broken.name);
+    let of_raft = CATALOG.iter().map(|broken| broken.name);
     let of_stores = STORES.iter().map(|broken| broken.name);
     let of_scheduler = SCHEDULING.iter().map(|broken| broken.name);
     let mut names = of_raft.chain(of_stores).chain(of_scheduler);
@@ -104,7 +104,7 @@ mod tests {
 
     #[test]
     fn bug_names_are_unique_and_resolvable() {
-        let of_raft = CATALOGUE.iter().map(|broken| broken.name);
+        let of_raft = CATALOG.iter().map(|broken| broken.name);
         let of_stores = STORES.iter().map(|broken| broken.name);
         let of_scheduler = SCHEDULING.iter().map(|broken| broken.name);
         let names: Vec<&str> = of_raft.chain(of_stores).chain(of_scheduler).collect();

@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use cluster::Server;
 use cluster::sim::{HostConfig, Simulation};
-use mutants::{CATALOGUE, InjectedBug, RULE_REGISTRIES};
+use mutants::{CATALOG, InjectedBug, RULE_REGISTRIES};
 use types::{action::Action, frame::Life, id::StoreId, io::Stop, time::VirtualTime};
 
 use support::on_two_threads;
@@ -52,7 +52,7 @@ fn run(broken: Option<&InjectedBug>, seed: u64) -> End {
 
 /// Runs every bug with these seeds. At least 15 bugs must be detected, and none may cause a panic.
 fn judge_bugs(seeds: Range<u64>) {
-    let ends = on_two_threads(CATALOGUE.iter().collect(), |bug: &InjectedBug| {
+    let ends = on_two_threads(CATALOG.iter().collect(), |bug: &InjectedBug| {
         let ends = seeds.clone().map(|seed| run(Some(bug), seed));
         ends.collect::<Vec<End>>()
     });

@@ -15,7 +15,7 @@ mod support;
 use std::ops::Range;
 use std::process::Command;
 
-use mutants::{CATALOGUE, InjectedBug};
+use mutants::{CATALOG, InjectedBug};
 use simulator::group::trial::{self, Reason, Trial};
 use types::raft::Preset;
 
@@ -93,7 +93,7 @@ fn hunt(broken: &InjectedBug, first: u64) -> Result<(), String> {
 fn hunt_all(first: impl Fn(&InjectedBug) -> u64 + Sync) {
     let only = std::env::var("BUG").ok();
     let wanted = |broken: &&InjectedBug| only.as_ref().is_none_or(|name| name == broken.name);
-    let todo: Vec<&InjectedBug> = CATALOGUE.iter().filter(wanted).collect();
+    let todo: Vec<&InjectedBug> = CATALOG.iter().filter(wanted).collect();
     assert!(!todo.is_empty(), "no injected bug is called {only:?}");
     let caught = on_two_threads(todo, |broken| {
         let first = wanted_seed().unwrap_or_else(|| first(broken));

@@ -9,7 +9,7 @@
 
 mod support;
 
-use mutants::{CATALOGUE, InjectedBug};
+use mutants::{CATALOG, InjectedBug};
 use raft::CORRECT;
 use simulator::group::trial::{self, Reason, Trial, shrink_trial};
 
@@ -104,7 +104,7 @@ const WRITTEN_SEEDS: u64 = 4;
 
 #[test]
 fn a_failing_run_comes_out_again_from_its_written_steps_to_the_last_event() {
-    let failures = on_two_threads(CATALOGUE.iter().collect(), |broken: &InjectedBug| {
+    let failures = on_two_threads(CATALOG.iter().collect(), |broken: &InjectedBug| {
         let mut failures = 0;
         for seed in 1..=WRITTEN_SEEDS {
             let trial = Trial {
@@ -130,7 +130,7 @@ fn judge(usual: impl Fn(usize, &InjectedBug) -> bool) {
         Some(name) => name == broken.name,
         None => usual(*nth, broken),
     };
-    let rules = CATALOGUE.iter().enumerate().filter(wanted);
+    let rules = CATALOG.iter().enumerate().filter(wanted);
     let rules: Vec<&'static InjectedBug> = rules.map(|(_, broken)| broken).collect();
     let rows: Vec<Row> = on_two_threads(rules, shrunk)
         .into_iter()

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use mutants::CATALOGUE;
+use mutants::CATALOG;
 
 fn read(path: &str) -> String {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
@@ -18,7 +18,7 @@ fn web_app_lists_each_raft_bug_once() {
         line.strip_prefix('"')?.strip_suffix("\",")
     });
     let offered: Vec<&str> = names.filter(|name| name.contains('_')).collect();
-    let all: BTreeSet<&str> = CATALOGUE.iter().map(|broken| broken.name).collect();
+    let all: BTreeSet<&str> = CATALOG.iter().map(|broken| broken.name).collect();
     assert_eq!(offered.len(), all.len());
     assert_eq!(offered.into_iter().collect::<BTreeSet<_>>(), all);
 }
@@ -33,7 +33,7 @@ fn docs_reference_existing_bugs_and_tests() {
         names.map(str::to_owned).collect()
     };
     let mutations = quoted(include_str!("../../../../docs/reference/injected-bugs.md"));
-    for broken in CATALOGUE {
+    for broken in CATALOG {
         assert!(
             mutations.iter().any(|name| name == broken.name),
             "{}",

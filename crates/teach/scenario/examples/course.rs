@@ -41,7 +41,7 @@ fn main() {
     let wanted = arguments.next().unwrap_or_default();
     let mut bugs: Vec<String> = arguments.collect();
     if bugs == ["any"] {
-        let of_raft = mutants::CATALOGUE.iter().map(|bug| bug.name);
+        let of_raft = mutants::CATALOG.iter().map(|bug| bug.name);
         let of_stores = mutants::STORES.iter().map(|bug| bug.name);
         bugs = of_raft.chain(of_stores).map(str::to_owned).collect();
     }
