@@ -1,9 +1,7 @@
 //! R5, state machine safety: all peers at the same applied index have the same data, even across
 //! restarts (paper, section 5.4.3). R7 checks that they applied the same commands.
 
-use std::collections::BTreeMap;
-
-use types::raft::LogIndex;
+use types::{raft::LogIndex, sorted::SortedMap};
 
 use crate::replica::Replica;
 use crate::violation::{CheckResult, Invariant};
@@ -11,7 +9,7 @@ use crate::violation::{CheckResult, Invariant};
 /// The hash of the data at each applied index.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct AppliedHashes {
-    by_index: BTreeMap<LogIndex, u64>,
+    by_index: SortedMap<LogIndex, u64>,
     floor: LogIndex,
 }
 
@@ -40,13 +38,10 @@ impl AppliedHashes {
 
     /// Discards the hashes below `floor`, which no peer will apply again.
     pub(crate) fn discard_below(&mut self, floor: LogIndex) {
-        while let Some(entry) = self.by_index.first_entry() {
-            if *entry.key() >= floor {
-                break;
-            }
-            entry.remove();
+        if floor > self.floor {
+            self.by_index.retain(|index, _| *index >= floor);
+            self.floor = floor;
         }
-        self.floor = self.floor.max(floor);
     }
 }
 

@@ -125,11 +125,7 @@ impl Peer {
         result: Option<&Result<CommandResult, ReplyError>>,
         ctx: &mut PeerContext<'_>,
     ) {
-        while let Some(waiting) = self.pending.first_entry() {
-            if waiting.key().index > at.index {
-                break;
-            }
-            let (place, id) = waiting.remove_entry();
+        while let Some((place, id)) = self.pop_pending(at.index) {
             let stale = || Err(ReplyError::StaleCommand { term: at.term });
             let result = match (self.rules.decide_answer)(&AnswerCheck { place, at }) {
                 AnswerVerdict::Result => result.cloned().unwrap_or_else(stale),

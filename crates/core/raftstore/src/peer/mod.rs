@@ -18,7 +18,7 @@ mod ready;
 pub(crate) mod snapshot;
 mod split;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use raft::{Instrumented, RawNode, Ready};
 use serde::Serialize;
@@ -149,7 +149,7 @@ pub(crate) struct Peer {
     waiting: VecDeque<Entry>,
     /// Proposed requests awaiting a reply. They are kept when this peer steps down, because a new
     /// leader may still commit them.
-    pending: BTreeMap<LogPosition, RequestId>,
+    pending: SortedMap<LogPosition, RequestId>,
     /// The sequence number and log position of each session's last large command.
     long_commands: SortedMap<ClientId, (u64, LogPosition)>,
     /// The term of the last applied entry. All requests from earlier terms have been answered.
@@ -207,7 +207,7 @@ impl Peer {
             flushed: applied,
             compact_index: LogIndex::ZERO,
             waiting: VecDeque::new(),
-            pending: BTreeMap::new(),
+            pending: SortedMap::new(),
             long_commands: SortedMap::new(),
             answered_term: Term::ZERO,
             reads: Reads::default(),
@@ -325,14 +325,18 @@ impl Peer {
         self.storage.flush_ops(Flush::Barrier, self.applied, ops)
     }
 
+    /// Removes the first pending request, unless its index is greater than `to`.
+    fn pop_pending(&mut self, to: LogIndex) -> Option<(LogPosition, RequestId)> {
+        self.pending
+            .first_key_value()
+            .filter(|(first, _)| first.index <= to)?;
+        self.pending.pop_first()
+    }
+
     /// Fails the pending requests up to `to`, whose results this peer can no longer determine.
     pub(crate) fn fail_pending(&mut self, to: LogIndex, ctx: &mut PeerContext<'_>) {
         let region = self.region.id;
-        while let Some(first) = self.pending.first_entry() {
-            if first.key().index > to {
-                break;
-            }
-            let id = first.remove();
+        while let Some((_, id)) = self.pop_pending(to) {
             if let Some(error) = (self.rules.final_reply)(region) {
                 ctx.reject(id, error);
             }
