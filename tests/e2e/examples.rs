@@ -163,7 +163,10 @@ async fn mdbook_example_runs() -> Result<()> {
 #[tokio::test]
 async fn embed_form_generates_matching_snippet() -> Result<()> {
     beside(|bench| async move {
-        let (_site, page) = example(&bench, "/build.html").await?;
+        // Unlike the other examples, the form is a page of the playground itself.
+        let session = bench.browser(&Options::default()).await?;
+        let page = Page::new(session, &bench.server.url("/examples/build.html"));
+        page.session.driver.goto(page.url.as_str()).await?;
         let choose = "const [name, value] = arguments;
             const field = document.querySelector(`[name=${name}]`);
             field.value = value;

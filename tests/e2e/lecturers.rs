@@ -292,7 +292,7 @@ async fn remote_control_navigates_playlist() -> Result<()> {
             .await
         };
         press_until(PAGE_DOWN, "2A lost write").await?;
-        reads(&page, "[data-testid=headline]", "S1 has the entry").await?;
+        reads(&page, "[data-testid=headline]", "Only S1 has the entry").await?;
         screens::check(&page, Kind::chosen()?, "a chapter").await?;
         press_until(PAGE_DOWN, "3").await?;
         page.session.driver.refresh().await?;
